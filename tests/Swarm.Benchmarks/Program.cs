@@ -2,6 +2,7 @@ using System.Globalization;
 using Swarm.Benchmarks;
 using Swarm.Benchmarks.Activities;
 using Swarm.Benchmarks.Analysis;
+using Swarm.Benchmarks.Archive;
 using Swarm.Benchmarks.Core;
 using Swarm.Benchmarks.Lab;
 using Swarm.Benchmarks.Learning;
@@ -13,7 +14,7 @@ using Swarm.Benchmarks.Sites;
 using Swarm.Simulation.Disasters;
 
 // NAME [--json FILE]: runs a group of benchmarks, prints its table and writes every metric as flat JSON.
-// lab, selection and sites --only PART,...: only the parts whose names contain one of these.
+// archive, lab, selection and sites --only PART,...: only the parts whose names contain one of these.
 // lab --agents N: the number of agents (default 30).
 // overlay --data FOLDER: also use the measured latencies in a folder.
 // learn UPDATES: trains the overlay builder dgro-dqn (docs/design/overlay.md).
@@ -32,6 +33,8 @@ SortedDictionary<string, (string Help, Func<BenchmarkReport, CancellationToken, 
     ["activities"] = ("real daemons: activities/s, overhead, latency, memory, against Dask, GNU parallel, snakemake",
         ActivitiesBenchmark.RunAsync),
     ["analysis"] = ("failure analysis and statistics of 100,000 activities", AnalysisBenchmark.RunAsync),
+    ["archive"] = ("real daemons: memory, restart and join after 10,000,000 activities or 100,000 campaigns",
+        (figures, ct) => ArchiveBenchmark.RunAsync(part => only.Any(part.StartsWith), figures, ct)),
     ["core"] = ("the core alone: steps/s, bytes per step, votes and rounds/s, codecs", (figures, _) =>
     {
         CoreBenchmark.Run(figures);
@@ -76,7 +79,8 @@ if (args.Length == 0)
 }
 
 bool AreKnown() => options.All(
-    option => option is ["--json", _] || (option is ["--only", _] && args[0] is "lab" or "selection" or "sites")
+    option => option is ["--json", _]
+        || (option is ["--only", _] && args[0] is "archive" or "lab" or "selection" or "sites")
         || (option is ["--data", _] && args[0] == "overlay")
         || (option is ["--agents", var count] && args[0] == "lab" && int.TryParse(count, out int wanted)
             && wanted > 3));
@@ -85,7 +89,7 @@ if (!groups.TryGetValue(args[0], out (string Help, Func<BenchmarkReport, Cancell
 {
     Console.Error.WriteLine(
         $"usage: bench.sh {string.Join('|', groups.Keys)} [--json FILE]; "
-        + "lab, selection and sites have --only PART,..., overlay --data FOLDER and lab --agents N too");
+        + "archive, lab, selection and sites have --only PART,..., overlay --data FOLDER and lab --agents N too");
     return 2;
 }
 

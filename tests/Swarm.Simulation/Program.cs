@@ -12,6 +12,7 @@ using Swarm.Simulation.Scenarios;
 //   [--from N] [--count M] [--minutes T] [--jobs J] [--state FILE] [--first]   many seeds; FILE allows resuming
 //   --seed N [--keep 0,3] [--trace | --words] [--shrink] [--real]              one seed, with its transcript
 //   --small                                                                    swarms from one agent up
+//   --checkpoints                                                              checkpoints of the state, and restarts
 //   --resume                                                                   resumed campaigns, checkpoints, retries
 //   --policy NAME                                                              use another scheduling policy
 //   long --file FILE [--schedules 100000] [--jobs 2] [--minutes T]             a resumable run of many schedules

@@ -57,4 +57,9 @@ public sealed record SimOptions
 
     /// <summary>Whether campaigns are resumed, and have checkpoints, retry policies and canceled activities.</summary>
     public bool IsResuming { get; init; }
+
+    /// <summary>
+    /// Whether agents take frequent checkpoints and restart from them, and the user deletes campaigns.
+    /// </summary>
+    public bool IsCheckpointing { get; init; }
 }

@@ -27,7 +27,8 @@ public sealed class Simulator
         string keeps = options.Keep is { } kept ? $" --keep {string.Join(',', kept)}" : "";
         string signs = options.HasRealSignatures ? " --real" : "";
         string policy = options.Policy == PolicyKind.Swarm ? "" : $" --policy {options.Policy}";
-        string upgrade = (options.IsUpgrading ? " --upgrade" : "") + (options.IsResuming ? " --resume" : "");
+        string upgrade = (options.IsUpgrading ? " --upgrade" : "") + (options.IsResuming ? " --resume" : "")
+            + (options.IsCheckpointing ? " --checkpoints" : "");
         _monitor = new InvariantMonitor(seed, options.Scale.Flag + policy + signs + upgrade + keeps, transcript);
         _world = new SimWorld(seed, options, _monitor);
         _monitor.Attach(_world);
@@ -71,6 +72,12 @@ public sealed class Simulator
 
     /// <summary>How many activities were completed with an earlier result.</summary>
     public int Reused => _monitor.Resume?.Reused ?? 0;
+
+    /// <summary>How many processes started from a checkpoint.</summary>
+    public int CheckpointStarts => _world.Checkpoints?.Starts ?? 0;
+
+    /// <summary>How many campaigns were brought back from the archive, summed over all processes.</summary>
+    public int Restored => _world.Checkpoints?.Restored ?? 0;
 
     /// <summary>The number of members removed from a view.</summary>
     public int Cuts => _monitor.Cuts;

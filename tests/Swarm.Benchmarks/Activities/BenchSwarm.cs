@@ -166,6 +166,46 @@ internal sealed class BenchSwarm : IAsyncDisposable
         return Stopwatch.GetElapsedTime(began);
     }
 
+    /// <summary>Starts one more agent, and returns the time until it is a member.</summary>
+    internal async Task<TimeSpan> JoinAsync(CancellationToken ct)
+    {
+        long began = Stopwatch.GetTimestamp();
+        _daemons.Add(StartJoiner(_daemons.Count));
+        await WhenReadyAsync(_daemons.Count - 1, ct);
+        return Stopwatch.GetElapsedTime(began);
+    }
+
+    /// <summary>
+    /// Stops the agent that was started last, and waits until it has left. It can then join again with its state.
+    /// </summary>
+    internal async Task StopLastAsync(bool keepsState, CancellationToken ct)
+    {
+        const int Terminate = 15;
+        using Process last = _daemons[^1];
+        Signal(last.Id, Terminate);
+        await last.WaitForExitAsync(ct);
+        _daemons.RemoveAt(_daemons.Count - 1);
+        await MembersAsync(_daemons.Count, ct);
+        if (!keepsState)
+        {
+            // It keeps its identity, which the swarm has on record.
+            File.Delete(Path.Combine(RootOf(_daemons.Count), "..", "checkpoints"));
+        }
+    }
+
+    private Process StartJoiner(int index) =>
+        Start($"a{index}", LoopbackPort.Reserve(), Path.Combine(_folder, "secret"), $"127.0.0.1:{_port}");
+
+    private async Task WhenReadyAsync(int index, CancellationToken ct)
+    {
+        while (!File.Exists(SocketOf($"a{index}")))
+        {
+            await Task.Delay(s_pollInterval, ct);
+        }
+
+        await MembersAsync(index + 1, ct);
+    }
+
     /// <summary>What the first agent logged.</summary>
     internal IEnumerable<string> FirstLog() => File.ReadLines(Path.Combine(_folder, "a0.log"));
 

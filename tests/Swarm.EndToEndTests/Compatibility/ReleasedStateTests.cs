@@ -68,6 +68,31 @@ public sealed class ReleasedStateTests(TestPrograms programs, ITestOutputHelper 
         await AssertAsReleasedAsync(swarm);
     }
 
+    [RequiresTool("nats-server")]
+    public async Task The_campaigns_are_archived_and_the_log_is_trimmed_without_a_change_to_them()
+    {
+        await using TestSwarm swarm = TestSwarm.Empty(programs, output);
+        ReleasedFixture.ExtractTo(swarm.Home.Folder);
+        string state = swarm.Home.File("alpha");
+        await IssueNewCertificateAsync(state, swarm.Home.File("issuer"));
+        TestAgent alpha = await swarm.AddAsync("alpha", "--state", state, "--set", "pool.retention=00:00:00");
+        await swarm.WaitForEndAsync("half-done", "alpha");
+        await alpha.WaitForLogAsync("the swarm uses protocol");
+
+        long first = (await swarm.JsonAsync("pool", "checkpoint")).GetProperty("sequence").GetInt64();
+        (await swarm.RunAsync("pool", "checkpoint")).AssertSuccess();
+        await alpha.WaitForLogAsync("trimmed the log");
+        await alpha.KillHostAsync();
+        File.Delete(Path.Combine(state, "checkpoints"));
+        await alpha.StartAsync("--state", state);
+
+        Assert.Equal(first, (await swarm.JsonAsync("pool", "status")).GetProperty("firstSequence").GetInt64());
+        await AssertAsReleasedAsync(swarm);
+        (await swarm.RunAsync("campaign", "delete", "completed")).AssertSuccess();
+        Assert.True((await swarm.JsonAsync("data", "gc"))[0].GetProperty("bytes").GetInt64() > 0);
+        Assert.Equal(4, (await swarm.RunAsync("campaign", "show", "completed")).ExitCode);
+    }
+
     private static async Task AssertAsReleasedAsync(TestSwarm swarm)
     {
         string[] files = Directory.GetFiles(swarm.Home.File("expected"));

@@ -11,8 +11,9 @@ internal sealed class LiveSwarm : IAsyncDisposable
     private readonly TempFolder _folder = new();
     private readonly Dictionary<string, LiveAgent> _agents = [];
     private readonly NatsServer _broker;
+    private readonly PoolOptions _pool;
 
-    private LiveSwarm(NatsServer broker) => _broker = broker;
+    private LiveSwarm(NatsServer broker, PoolOptions pool) => (_broker, _pool) = (broker, pool);
 
     internal LiveAgent this[string name] => _agents[name];
 
@@ -21,9 +22,12 @@ internal sealed class LiveSwarm : IAsyncDisposable
     internal NatsServer Broker => _broker;
 
     /// <summary>Starts agents and waits until they share a view.</summary>
-    internal static async Task<LiveSwarm> StartAsync(params string[] names)
+    internal static Task<LiveSwarm> StartAsync(params string[] names) => StartAsync(new PoolOptions(), names);
+
+    /// <summary>The same with other settings for the log.</summary>
+    internal static async Task<LiveSwarm> StartAsync(PoolOptions pool, params string[] names)
     {
-        LiveSwarm swarm = new(await NatsServer.StartAsync());
+        LiveSwarm swarm = new(await NatsServer.StartAsync(), pool);
         try
         {
             foreach (string name in names)
@@ -61,7 +65,7 @@ internal sealed class LiveSwarm : IAsyncDisposable
             Join = [.. _agents.Values.Take(1).Select(other => $"127.0.0.1:{other.Options.Port}")],
             AcceptDataLoss = true,
             Cores = 2,
-            Pool = new PoolOptions { Url = _broker.Url },
+            Pool = _pool with { Url = _broker.Url },
             Fabric = change?.Invoke(fabric) ?? fabric,
             Execution = new ExecutionOptions { KillGrace = TimeSpan.FromMilliseconds(200) },
         });

@@ -10,6 +10,7 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
     private readonly CertificateChecker _certificates = new();
     private readonly SingleRunChecker _singleRun = new();
     private readonly LedgerChecker _ledger = new();
+    private readonly ArchiveChecker _archive = new();
     private readonly OverlayChecker _overlay = new();
     private readonly List<AgentEvent> _seen = [];
     private LogChecker _log = null!;
@@ -84,6 +85,7 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
             // The first process's events are kept for comparison with the others.
             events = [.. _seen];
             AgentInput.LogEntryRead stored = _world.EventLog.Entries[(int)entry.Sequence - 1];
+            ThrowIfViolated(_archive.Check(stored, events, process.Core.Queries));
             ThrowIfViolated(Limits.Check(events, process.Core.Queries));
             ThrowIfViolated(_log.Check(stored, events, process.Core.Queries));
             ThrowIfViolated(Resume?.Check(stored, events, process.Core.Queries));

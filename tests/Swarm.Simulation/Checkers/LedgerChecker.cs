@@ -69,7 +69,9 @@ internal sealed class LedgerChecker
 
     private static bool IsSame(AgentEvent one, AgentEvent other) =>
         one is AgentEvent.ViewChanged { View: { } view } && other is AgentEvent.ViewChanged { View: { } another }
-            ? view.Epoch == another.Epoch && view.BucketBits == another.BucketBits
-                && view.Members.SequenceEqual(another.Members)
+            ? (view.Epoch == another.Epoch && view.BucketBits == another.BucketBits
+                && view.Members.SequenceEqual(another.Members))
+                // Members that were loaded from a checkpoint are other objects.
+                || view.DigestIn(default) == another.DigestIn(default)
             : one.Equals(other);
 }

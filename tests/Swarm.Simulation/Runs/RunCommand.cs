@@ -6,7 +6,7 @@ namespace Swarm.Simulation.Runs;
 internal static class RunCommand
 {
     private static readonly string[] s_flags =
-        ["--small", "--trace", "--words", "--shrink", "--first", "--real", "--upgrade", "--resume"];
+        ["--small", "--trace", "--words", "--shrink", "--first", "--real", "--upgrade", "--resume", "--checkpoints"];
 
     private static readonly string[] s_options =
         ["--seed", "--keep", "--from", "--count", "--minutes", "--jobs", "--state", "--policy"];
@@ -23,6 +23,7 @@ internal static class RunCommand
             HasRealSignatures = arguments.Has("--real"),
             IsUpgrading = arguments.Has("--upgrade"),
             IsResuming = arguments.Has("--resume"),
+            IsCheckpointing = arguments.Has("--checkpoints"),
             TracesMessages = arguments.Has("--words"),
         };
         return arguments.Has("--seed")

@@ -9,23 +9,27 @@ namespace Swarm.Simulation.World;
 /// Runs the production signature checks once for many processes, since the verdicts depend only on the log. The first
 /// agent has its own instance, and its state is compared with the others as usual.
 /// </summary>
-internal sealed class SharedVerifier(ISignatureVerifier signatures)
+/// <param name="signatures">Verifies signatures.</param>
+/// <param name="start">The checkpoint after which it reads; null for the start of the log.</param>
+internal sealed class SharedVerifier(ISignatureVerifier signatures, StateImage? start = null)
 {
     private const int CacheSize = 1_024;
 
-    private readonly LogEntryVerifier _entries = new(signatures);
+    private readonly LogEntryVerifier _entries = StartAt(signatures, start);
     private readonly List<(AgentInput.LogEntryRead Good, PeerMessageVerifier Peers)> _read = [];
     private readonly CachedVerdict[] _cache = new CachedVerdict[CacheSize];
 
     /// <summary>The peer verifier before any entry is read.</summary>
-    internal PeerMessageVerifier Initial { get; } = new(KeyTable.Empty, signatures);
+    internal PeerMessageVerifier Initial =>
+        field ??= new(start is null ? KeyTable.Empty : _entries.Keys, signatures);
 
     /// <summary>
     /// Returns the entry without its invalid signatures, and the peer verifier that applies after it.
     /// </summary>
     internal (AgentInput.LogEntryRead Good, PeerMessageVerifier Peers) Read(AgentInput.LogEntryRead entry)
     {
-        if (entry.Sequence > (ulong)_read.Count)
+        int index = (int)(entry.Sequence - (start?.Sequence ?? 0)) - 1;
+        if (index >= _read.Count)
         {
             KeyTable before = _entries.Keys;
             PeerMessageVerifier peers = _read.Count > 0 ? _read[^1].Peers : Initial;
@@ -33,7 +37,7 @@ internal sealed class SharedVerifier(ISignatureVerifier signatures)
             _read.Add((good, _entries.Keys == before ? peers : new PeerMessageVerifier(_entries.Keys, signatures)));
         }
 
-        return _read[(int)entry.Sequence - 1];
+        return _read[index];
     }
 
     /// <summary>Verifies a message, caching the verdict for its other recipients.</summary>
@@ -46,6 +50,17 @@ internal sealed class SharedVerifier(ISignatureVerifier signatures)
         }
 
         return known.Verdict;
+    }
+
+    private static LogEntryVerifier StartAt(ISignatureVerifier signatures, StateImage? start)
+    {
+        LogEntryVerifier entries = new(signatures);
+        if (start is not null)
+        {
+            entries.Load(start);
+        }
+
+        return entries;
     }
 
     private readonly record struct CachedVerdict(

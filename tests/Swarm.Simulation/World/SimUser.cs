@@ -37,6 +37,12 @@ internal sealed class SimUser(SimWorld world, Rng rng, bool isSteady)
     {
         CampaignId id = campaign.Graph.Id;
         Request(atMicros, campaign, () => _states.ContainsKey(id));
+        if (world.Checkpoints is not null)
+        {
+            // A client that never got its answer submits again much later.
+            world.Clock.After(atMicros + 20_000_000, () => SendOnce(campaign));
+        }
+
         if (rng.Below(8) == 0 && !isSteady)
         {
             Request(
@@ -61,6 +67,11 @@ internal sealed class SimUser(SimWorld world, Rng rng, bool isSteady)
         }
 
         _ended.Add(campaign);
+        if (state == ActivityState.Completed && world.Checkpoints?.DrawDeletion() == true)
+        {
+            world.Clock.After(rng.Below(10_000_000), () => SendOnce(new LogEntry.CampaignDeleted(campaign)));
+        }
+
         if (state != ActivityState.Completed && !isSteady && rng.Below(2) == 0 && _retried.Add(campaign))
         {
             Request(
@@ -83,12 +94,16 @@ internal sealed class SimUser(SimWorld world, Rng rng, bool isSteady)
             return;
         }
 
+        SendOnce(request);
+        world.Clock.After(RetryMicros, () => Send(request, isMet));
+    }
+
+    private void SendOnce(LogEntry request)
+    {
         SimAgent[] up = [.. world.Agents.Where(agent => agent.IsUp && agent.Process!.Self != default)];
         if (up.Length > 0)
         {
             world.EventLog.Append(up[rng.Below(up.Length)], request, _ => { });
         }
-
-        world.Clock.After(RetryMicros, () => Send(request, isMet));
     }
 }

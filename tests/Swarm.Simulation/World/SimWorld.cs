@@ -91,6 +91,7 @@ internal sealed class SimWorld
         Runs = new SimRuns(Clock, Network, Agents, Stream(seed, 5));
         User = new SimUser(this, Stream(seed, 6), options.IsUserSteady);
         Runs.Resume = options.IsResuming ? new SimResume(this, Stream(seed, 31)) : null;
+        Checkpoints = options.IsCheckpointing ? new SimCheckpoints(Stream(seed, 40), monitor) : null;
         PlanWork(Stream(seed, 7), Stream(seed, 21), options);
     }
 
@@ -111,6 +112,9 @@ internal sealed class SimWorld
     internal InvariantMonitor Monitor { get; }
 
     internal ISimSigner Signer { get; }
+
+    /// <summary>The checkpoints and the archive; null if agents take none.</summary>
+    internal SimCheckpoints? Checkpoints { get; }
 
     /// <summary>The consensus rules.</summary>
     internal SwarmRules Rules { get; }
@@ -154,17 +158,27 @@ internal sealed class SimWorld
             MaxBatch = _maxBatch,
             Protocol = agent.Protocol,
             RingSteps = _ringSteps,
+            CheckpointWork = Checkpoints?.Work ?? 0,
+            CheckpointIdleMicros = 500_000,
         };
         AgentCore core = new(settings, agent.Id, _rng.Next());
+        StateImage? start = Checkpoints?.StartOf(agent, core, settings);
         SimProcess process = new(agent, core, new SimTicks(_busyTickMicros), Clock, Step)
         {
-            Filter = new SimInputFilter(agent.Index == 0 ? new SharedVerifier(Signer) : _verifier ??= new(Signer)),
+            Filter = new SimInputFilter(
+                agent.Index == 0 || start is not null ? new SharedVerifier(Signer, start) : _verifier ??= new(Signer)),
+            NextEntry = (start?.Sequence ?? 0) + 1,
             OnForged = Monitor.OnForged,
         };
         agent.Processes.RemoveAll(earlier => !earlier.IsUp);
         agent.Processes.Add(process);
         Monitor.Trace($"{agent.Id} starts as process {process.Number}");
         process.Start();
+        if (start is not null)
+        {
+            process.Post(new AgentInput.CheckpointLoaded(start));
+        }
+
         EventLog.Read(process);
     }
 
@@ -258,9 +272,11 @@ internal sealed class SimWorld
     {
         Steps += input is AgentInput.Idle ? 0 : 1;
         _outbox.Clear();
+        input = input is AgentInput.LogEntryRead read ? Checkpoints?.Complete(process, read) ?? input : input;
         process.Core.Step(input, process.LocalNow, _outbox);
         if (input is AgentInput.LogEntryRead entry)
         {
+            Checkpoints?.OnApplied(process, _outbox.Effects);
             Monitor.OnApplied(process, entry, _outbox.Effects);
         }
 
@@ -313,7 +329,7 @@ internal sealed class SimWorld
             case Effect.ComputeRings compute:
                 ComputeRings(process, compute.Task);
                 break;
-            case Effect.Discard:
+            case Effect.Discard or Effect.SaveCheckpoint:
                 break;
             default:
                 throw Invariant.Unreachable(effect);

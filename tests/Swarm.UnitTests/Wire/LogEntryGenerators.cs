@@ -15,7 +15,19 @@ internal static class LogEntryGenerators
         Gen.OneOf(
             Founded, Joining, Leaving, Installed, Claimed, Present, Barred, Evicted, Cleared, Trusted,
             Rings, Canceled, Retried, Assigned, Running, Finished, Activated, ActivitiesCanceled, ReplicasRequested,
-            ReplicaReported);
+            ReplicaReported, Deleted, CheckpointRequested, CheckpointSigned);
+
+    private static Gen<LogEntry> Deleted =>
+        ValueGenerators.Campaigns.Select(campaign => (LogEntry)new LogEntry.CampaignDeleted(campaign));
+
+    private static Gen<LogEntry> CheckpointRequested =>
+        ValueGenerators.Sequences.Select(previous => (LogEntry)new LogEntry.CheckpointRequested(previous));
+
+    private static Gen<LogEntry> CheckpointSigned =>
+        from checkpoint in ValueGenerators.Sequences
+        from digest in ValueGenerators.Digests
+        select (LogEntry)new LogEntry.CheckpointSigned(
+            checkpoint, digest, new Swarm.Core.Authorisation.OwnerProof([digest.ToArray()], new byte[64]));
 
     private static Gen<LogEntry> ReplicasRequested =>
         ValueGenerators.Agents.ArrayOf(3).Select(agents => (LogEntry)new LogEntry.ReplicasRequested(agents));

@@ -1,0 +1,100 @@
+using Swarm.Core;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Queries;
+using Swarm.Core.Settings;
+using Swarm.Core.State.Snapshots;
+using Swarm.Simulation.Checkers;
+
+namespace Swarm.Simulation.World;
+
+/// <summary>
+/// Plays the host's part in checkpoints: stores them and the archive, and starts processes from the newest stable one.
+/// The first agent always replays the whole log, so the checkers compare a checkpoint plus its tail with a full replay.
+/// </summary>
+internal sealed class SimCheckpoints(Rng rng, InvariantMonitor monitor)
+{
+    private readonly SortedDictionary<ulong, (Digest Digest, CheckpointVotes Votes)> _taken = [];
+    private readonly Dictionary<ArchiveLocation, CampaignImage> _archive = [];
+    private readonly Dictionary<AgentId, CoreSettings> _settings = [];
+    private StateImage? _stable;
+
+    /// <summary>How much work makes an agent request a checkpoint.</summary>
+    internal long Work { get; } = 40 + rng.Below(400);
+
+    /// <summary>How many processes started from a checkpoint.</summary>
+    internal int Starts { get; private set; }
+
+    /// <summary>How many campaigns were brought back from the archive, summed over all processes.</summary>
+    internal int Restored { get; private set; }
+
+    /// <summary>The checkpoint that a new process of an agent starts from, or null.</summary>
+    internal StateImage? StartOf(SimAgent agent, AgentCore core, CoreSettings settings)
+    {
+        _settings[agent.Id] = settings;
+        core.Queries.OpenArchived = header => new CampaignQueries(_archive[header.Location]);
+        Starts += agent.Index > 0 && _stable is not null ? 1 : 0;
+        return agent.Index > 0 ? _stable : null;
+    }
+
+    /// <summary>An entry with the archived campaigns that it needs.</summary>
+    internal AgentInput.LogEntryRead Complete(SimProcess process, AgentInput.LogEntryRead entry)
+    {
+        IReadOnlyList<CampaignHeader> needed =
+            entry.Event.MayNeedArchive ? process.Core.Queries.ArchivedNeededBy(entry.Event) : [];
+        Restored += needed.Count;
+        return needed.Count == 0 ? entry : entry with { Archived = [.. needed.Select(one => _archive[one.Location])] };
+    }
+
+    /// <summary>
+    /// Stores an entry's checkpoint, after comparing it with the others' and with its state.
+    /// </summary>
+    internal void OnApplied(SimProcess process, IReadOnlyList<Effect> effects)
+    {
+        if (effects.OfType<Effect.SaveCheckpoint>().SingleOrDefault() is not { } checkpoint)
+        {
+            return;
+        }
+
+        StateImage image = checkpoint.Image;
+        Digest digest = DigestOf(checkpoint);
+        if (_taken.TryAdd(image.Sequence, (digest, new CheckpointVotes())))
+        {
+            foreach ((int index, CampaignImage campaign) in checkpoint.Archived.Index())
+            {
+                _archive[new ArchiveLocation(image.Sequence, index)] = campaign;
+            }
+
+            if (StateComparer.Compare(process.Core, image, _settings[process.Agent.Id]) is { } difference)
+            {
+                throw monitor.Violation($"checkpoint {image.Sequence} does not restore {difference}");
+            }
+        }
+
+        (Digest first, CheckpointVotes votes) = _taken[image.Sequence];
+        if (digest != first)
+        {
+            throw monitor.Violation($"checkpoint {image.Sequence} of {process.Agent.Id} differs from that of others");
+        }
+
+        votes.Add(process.Agent.Id, digest);
+        if (votes.IsStable(digest, checkpoint.Signers) && image.Sequence > (_stable?.Sequence ?? 0))
+        {
+            _stable = image;
+        }
+    }
+
+    /// <summary>Whether the user deletes a campaign that has completed.</summary>
+    internal bool DrawDeletion() => rng.Below(4) == 0;
+
+    private static Digest DigestOf(Effect.SaveCheckpoint checkpoint)
+    {
+        SnapshotWriter all = new();
+        all.Add(checkpoint.Image.State.Span).AddEach(checkpoint.Image.Catalog, page => all.Add(page.Span))
+            .AddEach(checkpoint.Signers, signer => all.Add(signer))
+            .AddEach(checkpoint.Released, location => all.Add(location.Checkpoint).Add(location.Index))
+            .AddEach(
+                checkpoint.Image.Campaigns.Concat(checkpoint.Archived), one => all.Add(one.Id).Add(one.State.Span));
+        return Digest.Of(all.Written.Span);
+    }
+}
