@@ -50,6 +50,7 @@ nav:
       - operators/authorisation.md
       - operators/broker.md
       - operators/replication.md
+      - operators/checkpoints.md
       - operators/external-broker.md
       - operators/storage.md
       - operators/movers.md
@@ -81,6 +82,7 @@ nav:
       - design/protocol.md
       - design/membership.md
       - design/replication.md
+      - design/checkpoints.md
       - design/placement.md
       - design/policies.md
       - design/overlay.md

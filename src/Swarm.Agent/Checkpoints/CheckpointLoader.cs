@@ -1,7 +1,6 @@
 using Google.Protobuf;
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.EventLog;
-using Swarm.Agent.Replication;
 using Swarm.Agent.Security.Users;
 using Swarm.Agent.Wire;
 using Swarm.Core.Messages;

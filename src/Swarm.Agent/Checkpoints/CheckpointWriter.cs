@@ -4,7 +4,6 @@ using Swarm.Agent.Configuration;
 using Swarm.Agent.EventLog;
 using Swarm.Agent.EventLog.Connection;
 using Swarm.Agent.Platform;
-using Swarm.Agent.Replication;
 using Swarm.Agent.Security.Users;
 using Swarm.Agent.Wire;
 using Swarm.Core.Messages;

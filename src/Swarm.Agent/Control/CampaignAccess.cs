@@ -1,4 +1,3 @@
-using Swarm.Agent.Replication;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
 using Swarm.Core.Queries;

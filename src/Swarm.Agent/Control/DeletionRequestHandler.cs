@@ -1,5 +1,4 @@
 using Swarm.Agent.Peers;
-using Swarm.Agent.Replication;
 using Swarm.Agent.Runtime;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;

@@ -1,6 +1,5 @@
 using Polly;
 using Polly.Retry;
-using Swarm.Agent.Replication;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Security.Users;
 using Swarm.Agent.Staging;

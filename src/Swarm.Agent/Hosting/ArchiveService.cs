@@ -8,12 +8,14 @@ using Swarm.Agent.Runtime;
 
 namespace Swarm.Agent.Hosting;
 
-/// <summary>Connects the core's queries to the archive, closes unused campaigns, and trims the log.</summary>
+/// <summary>Connects the core to the archive, closes unused campaigns, and trims the log.</summary>
 internal sealed class ArchiveService(
     AgentOptions options,
     RecordedCore recorded,
     CoreQueryQueue queries,
+    EffectRunner effects,
     AgentEventObserver observer,
+    CampaignWatch watch,
     ArchiveCache cache,
     DeletedCampaigns deleted,
     CheckpointWriter writer,
@@ -27,6 +29,11 @@ internal sealed class ArchiveService(
     {
         recorded.Core.Queries.OpenArchived = cache.Find;
         queries.OpenArchivedAsync = cache.OpenAsync;
+        effects.SaveCheckpoint = checkpoint =>
+        {
+            writer.Save(checkpoint, watch.ChangesOf);
+            cache.OnArchived(checkpoint);
+        };
         observer.CampaignRestored = cache.OnRestored;
         observer.CampaignDeleted = campaign =>
         {

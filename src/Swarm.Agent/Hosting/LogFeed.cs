@@ -2,7 +2,6 @@ using Swarm.Agent.Control;
 using Swarm.Agent.EventLog;
 using Swarm.Agent.Peers;
 using Swarm.Agent.Peers.Contracts;
-using Swarm.Agent.Runtime;
 using Swarm.Agent.Security.Signing;
 using Swarm.Agent.Security.Users;
 using Swarm.Core.Messages;

@@ -1,5 +1,3 @@
-using Swarm.Agent.Checkpoints;
-using Swarm.Agent.Control;
 using Swarm.Agent.Execution.Attempts;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Runtime;
@@ -18,9 +16,6 @@ internal sealed class EffectRunner(
     ActivityRunner runner,
     DataFabric fabric,
     AgentEventObserver observer,
-    ArchiveCache archive,
-    CheckpointWriter checkpoints,
-    CampaignWatch watch,
     AgentMailbox mailbox) : IAsyncDisposable
 {
     private readonly TaskSet _tasks = new();
@@ -32,6 +27,9 @@ internal sealed class EffectRunner(
 
     /// <summary>Completes with the first unexpected exception.</summary>
     internal Task<Exception> Failed => _tasks.Failed;
+
+    /// <summary>Starts to store a checkpoint. It is set before the loop starts.</summary>
+    internal Action<Effect.SaveCheckpoint> SaveCheckpoint { get; set; } = effect => throw Invariant.Unreachable(effect);
 
     internal void Dispatch(Effect effect)
     {
@@ -71,8 +69,7 @@ internal sealed class EffectRunner(
                 _tasks.Start(() => ArrangeAsync(arrange));
                 break;
             case Effect.SaveCheckpoint checkpoint:
-                checkpoints.Save(checkpoint, watch.ChangesOf);
-                archive.OnArchived(checkpoint);
+                SaveCheckpoint(checkpoint);
                 break;
             case Effect.Observe observe:
                 observer.OnEvent(observe.Event);

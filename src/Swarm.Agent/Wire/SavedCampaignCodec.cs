@@ -1,6 +1,5 @@
 using Google.Protobuf;
 using Swarm.Core.Messages;
-using Swarm.Plugins.Movers;
 using Swarm.Protocol;
 using V1 = Swarm.Protocol.V1;
 

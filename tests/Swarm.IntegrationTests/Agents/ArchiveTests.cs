@@ -1,7 +1,6 @@
 using Grpc.Core;
 using Swarm.Agent.Checkpoints;
 using Swarm.Agent.Security.Users;
-using Swarm.Analysis.Client;
 using Swarm.Core.Messages;
 using Swarm.Core.Queries;
 using Swarm.IntegrationTests.Execution;

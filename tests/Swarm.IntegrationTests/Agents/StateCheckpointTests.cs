@@ -125,7 +125,7 @@ public sealed class StateCheckpointTests : IDisposable
         await using LiveSwarm ours = await LiveSwarm.StartAsync("alpha");
         await using LiveSwarm theirs = await LiveSwarm.StartAsync("alpha");
         CheckpointSignatures verifier = ours["alpha"].Get<CheckpointSignatures>();
-        long now = (long)(DateTimeOffset.UtcNow - DateTimeOffset.UnixEpoch).TotalMicroseconds;
+        long now = (long)(TimeProvider.System.GetUtcNow() - DateTimeOffset.UnixEpoch).TotalMicroseconds;
         string? Verify(LogEntry.CheckpointSigned signed) =>
             verifier.GetRefusalReason(new(9, AgentId.Parse("alpha"), now, signed), signed);
 

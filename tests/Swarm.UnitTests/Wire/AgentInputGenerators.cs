@@ -21,6 +21,8 @@ internal static class AgentInputGenerators
         Peer,
         Signed,
         Entry,
+        EntryWithArchived,
+        Loaded,
         AppendCompleted,
         Advanced,
         Ended,
@@ -55,7 +57,26 @@ internal static class AgentInputGenerators
         select (LogEntry)new LogEntry.CampaignSubmitted(graph, body)
         {
             Owner = new CampaignOwner("ann", ["lab"]) { VerificationError = error },
+            Bytes = Swarm.Protocol.CampaignCodec.Encode(graph),
         };
+
+    private static Gen<CampaignImage[]> Images =>
+        from submitted in Submitted
+        from micros in ValueGenerators.Longs
+        from state in ValueGenerators.Signatures
+        select new[] { new CampaignImage((LogEntry.CampaignSubmitted)submitted, micros, state) };
+
+    private static Gen<AgentInput> Loaded =>
+        from sequence in ValueGenerators.Sequences
+        from state in ValueGenerators.Signatures
+        from campaigns in Images
+        from page in ValueGenerators.Signatures
+        select (AgentInput)new AgentInput.CheckpointLoaded(new StateImage(sequence, state, campaigns, [page]));
+
+    private static Gen<AgentInput> EntryWithArchived =>
+        from entry in Entry
+        from campaigns in Images
+        select (AgentInput)((AgentInput.LogEntryRead)entry with { Archived = campaigns });
 
     private static Gen<AgentInput> AppendCompleted =>
         from number in ValueGenerators.Longs

@@ -251,7 +251,7 @@ internal sealed class ConsensusReplica(ReplicatedState state, BallotTimeout time
 
             round.ChangeBallot(1, now, outbox);
         }
-        else if (round.Context.IsForced(proposal) || proposal.Batch.Items.All(IsValid))
+        else if (round.Context.IsForced(proposal) || proposal.Batch.Items.Where(IsInMemory).All(IsValid))
         {
             round.Accept(proposal, now, outbox);
             RecordProgress(round, now, outbox);
@@ -265,10 +265,13 @@ internal sealed class ConsensusReplica(ReplicatedState state, BallotTimeout time
 
     // The attempt must have been ready at or after the proposer's basis. A later change is no reason to reject it,
     // because the state machine ignores stale assignments.
-    private bool IsValid(BatchItem item) => state.Ledger.Archive.HasLeft(item.Activity.Campaign)
-        || (item.IsRevocation
+    private bool IsValid(BatchItem item) =>
+        item.IsRevocation
             ? state.Ledger.IsOverdue(item.Activity, item.Attempt)
-            : state.Ledger.WasReady(item.Activity, item.Attempt) && CanRun(item));
+            : state.Ledger.WasReady(item.Activity, item.Attempt) && CanRun(item);
+
+    // A campaign may have ended and been archived since the proposer's basis. Its assignments have no effect.
+    private bool IsInMemory(BatchItem item) => !state.Ledger.Archive.HasLeft(item.Activity.Campaign);
 
     private bool CanRun(BatchItem item)
     {

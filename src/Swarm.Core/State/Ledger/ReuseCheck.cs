@@ -1,5 +1,4 @@
 using Swarm.Core.Messages;
-using Swarm.Core.Policies;
 using Swarm.Core.Primitives;
 
 namespace Swarm.Core.State.Ledger;

@@ -9,6 +9,8 @@ internal static class TaskRules
     private static readonly Dictionary<string, string> s_mayStart = new()
     {
         ["src/Swarm.Agent/Loop/AgentLoop.cs"] = "the one deciding thread; the host awaits it",
+        ["src/Swarm.Agent/Checkpoints/CheckpointWriter.cs"] =
+            "encodes a checkpoint off the event loop; a task that DisposeAsync waits for awaits it",
         ["src/Swarm.Agent/Execution/Spawning/ChildWatcher.cs"] =
             "waits in epoll for programs; Dispose ends and joins it",
         ["src/Swarm.Agent/Execution/Cgroups/MemoryCgroupV1.cs"] =
