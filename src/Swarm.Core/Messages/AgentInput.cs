@@ -50,7 +50,7 @@ public abstract record AgentInput
     /// <param name="BrokerMicros">When the broker stored it, in microseconds since 1970.</param>
     /// <param name="Event">Its content.</param>
     public sealed record LogEntryRead(ulong Sequence, AgentId Author, long BrokerMicros, LogEntry Event) : AgentInput
-{
+    {
         /// <summary>The archived campaigns that the entry needs; see <c>CoreQueries.ArchivedNeededBy</c>.</summary>
         public IReadOnlyList<CampaignImage> Archived { get; init; } = [];
     }
