@@ -306,6 +306,7 @@ public sealed class AgentCore
         else if (IsMember)
         {
             _consensus.OnSigned(message, _now, outbox);
+            _scheduler.OnSigned(message);
         }
     }
 

@@ -4,6 +4,7 @@ using Swarm.Simulation.Membership;
 using Swarm.Simulation.ModelChecking;
 using Swarm.Simulation.Mutants;
 using Swarm.Simulation.Overlays;
+using Swarm.Simulation.Proposers;
 using Swarm.Simulation.Runs;
 using Swarm.Simulation.Scenarios;
 
@@ -17,6 +18,7 @@ using Swarm.Simulation.Scenarios;
 //   long --file FILE [--schedules 100000] [--jobs 2] [--minutes T]             a resumable run of many schedules
 //   disasters [--only NAME] [--seeds N]                                        crashes, Byzantine members, message loss
 //   scheduling [--only NAME] [--seeds N] [--trace]                             idle cores, reservations, fair share
+//   proposers [--only NAME] [--seeds N]                                        shares and latency, protocol 6 and 7
 //   overlay [--agents N] [--seed S]                                            ring agreement
 //   membership [--agents N] [--seed S] [--only HARM] [--trace]                 joins and removals
 //   rival [--from N] [--schedules M] [--calm]                                  live-majority baseline, same networks
@@ -30,6 +32,7 @@ try
         ["--replay", string file, .. string[] rest] => ReplayCommand.Run(file, rest, Console.WriteLine),
         ["disasters", .. string[] rest] => DisasterCommand.Run(rest, Console.WriteLine),
         ["scheduling", .. string[] rest] => ScenarioCommand.Run(rest, Console.WriteLine),
+        ["proposers", .. string[] rest] => ProposerCommand.Run(rest, Console.WriteLine),
         ["overlay", .. string[] rest] => OverlayCommand.Run(rest, Console.WriteLine),
         ["membership", .. string[] rest] => MembershipCommand.Run(rest, Console.WriteLine),
         ["rival", .. string[] rest] => BaselineCommand.Run(rest, Console.WriteLine),

@@ -52,6 +52,9 @@ public sealed record SimOptions
     /// <summary>Fixed agents and campaigns instead of drawn ones; null to draw them.</summary>
     internal Scenarios.Scenario? Scenario { get; init; }
 
+    /// <summary>The protocol version that all agents start with.</summary>
+    public int Protocol { get; init; } = Core.Primitives.ProtocolVersion.Latest;
+
     /// <summary>Whether a rolling upgrade to the next protocol version runs beside the faults.</summary>
     public bool IsUpgrading { get; init; }
 

@@ -61,10 +61,12 @@ internal sealed class AgentListBuilder(CoreQueries queries, AgentId self, Instan
 
     private bool IsBarred(Member member) => queries.ProofAgainst(member.Agent) is not null;
 
-    private string GetExclusionReason(AgentId agent) => queries.GetEvictionReason(agent)
+    private string GetReason(AgentId agent) => queries.GetEvictionReason(agent)
         ?? (queries.ProofAgainst(agent) is { First: var first, Second: var second }
             ? $"signed both {first.Batch.Short} and {second.Batch.Short} for slot {first.Slot}, ballot {first.Ballot}"
-            : "");
+            : queries.ShareViolations(now).FirstOrDefault(one => one.Proposer.Agent == agent) is { } excess
+                ? $"assigned itself {excess.Ignored} activities beyond its share in slot {excess.Slot}"
+                : "");
 
     private V1.AgentEntry Describe(Member member, string state, (long SilentMicros, long RoundTripMicros) liveness)
     {
@@ -74,7 +76,7 @@ internal sealed class AgentListBuilder(CoreQueries queries, AgentId self, Instan
             Incarnation = member.Key.Incarnation.Sequence,
             Endpoint = member.Endpoint,
             State = state,
-            Why = GetExclusionReason(member.Agent),
+            Why = GetReason(member.Agent),
             RoundTripMicros = liveness.RoundTripMicros,
             SilentMicros = liveness.SilentMicros,
             Offered = ModelCodec.Encode(member.Capabilities.Resources),

@@ -185,6 +185,7 @@ internal sealed class AgentRequestHandler(
             Folded = queries.AppliedSequence,
             Protocol = queries.Protocol,
             MaxProtocol = queries.ProtocolOf(facts.Agent),
+            ReportedProposers = { queries.ShareViolations(now).Select(one => one.Proposer.Agent.Text) },
             Running = queries.Running,
             Queued = queries.Queued,
             Offered = ModelCodec.Encode(facts.Capabilities.Resources),

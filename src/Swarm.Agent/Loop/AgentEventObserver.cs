@@ -97,6 +97,10 @@ internal sealed class AgentEventObserver(
                 Log.MemberBarred(
                     logger, barred.Proof.First.Voter.ToString(), barred.Proof.First.Slot, barred.Proof.First.Ballot);
                 break;
+            case AgentEvent.ShareExceeded { Violation: var violation }:
+                telemetry.PeersMisbehaved.Add(1);
+                Log.ShareExceeded(logger, violation.Proposer.Agent, violation.Ignored, violation.Slot);
+                break;
             case AgentEvent.OverlayDataRejected doubted:
                 Log.OverlayDoubted(logger, doubted.Member.ToString(), doubted.Why);
                 break;

@@ -69,4 +69,9 @@ internal static partial class Log
 
     [LoggerMessage(EventId = 1034, Level = LogLevel.Information, Message = "the swarm uses protocol {Protocol}")]
     internal static partial void ProtocolChanged(ILogger logger, int protocol);
+
+    [LoggerMessage(EventId = 1045, Level = LogLevel.Error,
+        Message = "{Agent} assigned itself {Ignored} activities beyond its share as the proposer of slot {Slot}; "
+            + "they were ignored. A correct agent never does this: check it, or remove it with 'swarm agent evict'")]
+    internal static partial void ShareExceeded(ILogger logger, AgentId agent, int ignored, Slot slot);
 }

@@ -12,7 +12,7 @@ internal static class BatchCodec
 {
     internal static V1.Batch Write(Batch batch)
     {
-        V1.Batch wire = new();
+        V1.Batch wire = new() { Proposer = batch.Proposer == default ? null : MembershipCodec.Write(batch.Proposer) };
         ColumnsOf(wire).Write(batch.Items, item => (item.Activity, item.Attempt));
         Dictionary<MemberKey, int> indexes = [];
         foreach (BatchItem item in batch.Items)
@@ -41,7 +41,10 @@ internal static class BatchCodec
             items[i] = new BatchItem(rows[i].Activity, rows[i].Attempt, winner);
         }
 
-        return new Batch(items);
+        return new Batch(items)
+        {
+            Proposer = batch.Proposer is null ? default : MembershipCodec.Read(batch.Proposer),
+        };
     }
 
     private static ActivityColumns ColumnsOf(V1.Batch wire) =>

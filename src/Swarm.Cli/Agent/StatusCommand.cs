@@ -71,6 +71,11 @@ internal static class StatusCommand
         .Field("folded", "entries applied", Cell.Of(agent.Counters.Folded))
         .Field("decisions", "decisions", Cell.Of(agent.Counters.Decisions))
         .Field("roundTimeouts", "round timeouts", Cell.Of(agent.Counters.RoundTimeouts))
+        .Field("reportedProposers", "reported proposers", new Cell(
+            agent.ReportedProposers,
+            agent.ReportedProposers.Count == 0
+                ? "" : $"{string.Join(", ", agent.ReportedProposers)} (see 'swarm agent list')",
+            Tone.Bad))
         .Field("entriesIgnored", "ignored entries", Cell.Of(agent.Counters.EntriesIgnored))
         .Field("peerMessagesDropped", "dropped messages", Cell.Of(agent.Counters.PeerMessagesDropped))
         .Field("requestsRefused", "refused requests", Cell.Of(agent.Counters.RequestsRefused))

@@ -54,6 +54,9 @@ public abstract record AgentEvent
     /// <summary>A member was banned for equivocation. From the next view on, it is on no committee.</summary>
     public sealed record MemberBanned(EquivocationProof Proof) : AgentEvent;
 
+    /// <summary>A proposer exceeded its allowance. It is emitted at most once a minute for each agent.</summary>
+    public sealed record ShareExceeded(ShareViolation Violation) : AgentEvent;
+
     /// <summary>New overlay rings were installed for the current view.</summary>
     public sealed record RingsInstalled(RingProposal Rings) : AgentEvent;
 

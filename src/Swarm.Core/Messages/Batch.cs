@@ -10,6 +10,12 @@ public sealed record Batch(IReadOnlyList<BatchItem> Items)
     public const int MaxItems = 512;
 
     /// <summary>
+    /// The member that built it; default in a view whose proposers do not rotate. The deciding ballot does not show
+    /// this, because its proposer may have been forced to repeat the batch.
+    /// </summary>
+    public MemberKey Proposer { get; init; }
+
+    /// <summary>
     /// The digest that is voted on. It covers the swarm and the slot, so a vote cannot be replayed elsewhere.
     /// </summary>
     public Digest DigestIn(Digest swarm, Slot slot)
@@ -21,6 +27,6 @@ public sealed record Batch(IReadOnlyList<BatchItem> Items)
             bytes.Add(item.Activity.Campaign.Text).Add(item.Activity.Index).Add(item.Attempt.Number).Add(item.Winner);
         }
 
-        return bytes.Digest();
+        return (Proposer == default ? bytes : bytes.Add(Proposer)).Digest();
     }
 }

@@ -1,3 +1,5 @@
+using Swarm.Core.Views;
+
 namespace Swarm.Core.Messages;
 
 /// <summary>The position of one decision. A bucket's slot numbers restart in each epoch.</summary>
@@ -8,6 +10,9 @@ public readonly record struct Slot(long Epoch, int Bucket, long Number)
 {
     /// <summary>The slot after this one.</summary>
     public Slot Next => this with { Number = Number + 1 };
+
+    /// <summary>Whether the next slot has another first proposer, if proposers rotate.</summary>
+    internal bool EndsTerm => (Number + 1) % Committee.TermSlots == 0;
 
     /// <inheritdoc/>
     public override string ToString() => $"{Epoch}.{Bucket}.{Number}";

@@ -24,6 +24,11 @@ public static class ProtocolVersion
     /// <summary>Agents sign checkpoints of the replicated state, and finished campaigns move to the archive.</summary>
     public const int StateCheckpoints = 7;
 
+    /// <summary>
+    /// From the next view on, the proposer rotates, and the work that it assigns to itself is limited.
+    /// </summary>
+    public const int RotatingProposer = 7;
+
     /// <summary>The highest version that this build supports.</summary>
     public const int Latest = StateCheckpoints;
 }

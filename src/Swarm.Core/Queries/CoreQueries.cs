@@ -113,6 +113,13 @@ public sealed class CoreQueries
     /// <summary>The equivocation proof against an agent; null if there is none or it was cleared.</summary>
     public EquivocationProof? ProofAgainst(AgentId agent) => _state.Views.Bans.ProofAgainst(agent);
 
+    /// <summary>The proposers that exceeded their allowance within the last day.</summary>
+    public IEnumerable<ShareViolation> ShareViolations(Instant now) =>
+        _state.ProposerShares.ReportsAt(EstimateBrokerMicros(now));
+
+    /// <summary>The first proposer of a bucket's next slot.</summary>
+    public MemberKey NextProposer(int bucket) => _state.CommitteeOf(_state.NextSlot(bucket)).Proposer(0);
+
     /// <summary>The operator's reason for evicting an agent; null if it is not evicted.</summary>
     public string? GetEvictionReason(AgentId agent) => _state.Views.Bans.GetEvictionReason(agent);
 

@@ -51,6 +51,9 @@ internal sealed class ReplicatedState
     /// <summary>Each agent's recent failures.</summary>
     internal FailureBackoff Backoff { get; } = new();
 
+    /// <summary>How much work each proposer may still assign to itself, and which ones exceeded that.</summary>
+    internal ProposerShares ProposerShares { get; } = new();
+
     /// <summary>The scheduling policy.</summary>
     internal ISchedulingPolicy Policy { get; }
 
@@ -77,6 +80,9 @@ internal sealed class ReplicatedState
     /// <summary>The committee of a bucket.</summary>
     internal Committee CommitteeOf(int bucket) => _decisions.CommitteeOf(bucket);
 
+    /// <summary>The committee of a slot of the current view, in the order of its proposers.</summary>
+    internal Committee CommitteeOf(Slot slot) => _decisions.CommitteeOf(slot);
+
     /// <summary>The slot that a bucket decides next.</summary>
     internal Slot NextSlot(int bucket) => _decisions.NextSlot(bucket);
 
@@ -84,8 +90,26 @@ internal sealed class ReplicatedState
     /// Whether a bucket's first proposer keeps deciding batches without effect while work is ready. A correct proposer
     /// does so for at most the pipeline depth.
     /// </summary>
-    internal bool IsProposerStalling(int bucket) =>
-        _decisions.IneffectiveCount(bucket) > Views.Rules.Depth && Ledger.Ready.CountIn(bucket) > 0;
+    internal bool IsProposerStalling(Slot slot) =>
+        _decisions.IneffectiveCount(slot.Bucket) > Views.Rules.Depth && Ledger.Ready.CountIn(slot.Bucket) > 0
+        && CommitteeOf(slot).Proposer(0) == CommitteeOf(NextSlot(slot.Bucket)).Proposer(0);
+
+    /// <summary>
+    /// Whether an assignment counts against a proposer's allowance: it is to the proposer, the attempt is ready, and
+    /// another member could run it.
+    /// </summary>
+    internal bool IsChargedTo(MemberKey proposer, BatchItem item)
+    {
+        if (item.IsRevocation || item.Winner != proposer || !Ledger.IsReady(item.Activity, item.Attempt))
+        {
+            return false;
+        }
+
+        CampaignRecord campaign = Ledger.Find(item.Activity.Campaign)!;
+        ActivitySpec spec = campaign.Spec(item.Activity.Index);
+        return View.Members.Any(
+            other => other.Key != proposer && other.Capabilities.CanRun(other.Agent, campaign.Owner, spec));
+    }
 
     /// <summary>
     /// Whether an agent leaves an activity to others, because its kind has needed more memory than the agent offers and
@@ -190,6 +214,7 @@ internal sealed class ReplicatedState
         if (result.IsViewNew)
         {
             _decisions.Reset(Views);
+            ProposerShares.OnViewChanged(View, BrokerMicros);
             Ledger.OnViewChanged(
                 View, agent => Views.Roster.IsLeaving(agent) || Views.Bans.GetEvictionReason(agent) is not null,
                 result);
@@ -251,12 +276,42 @@ internal sealed class ReplicatedState
         if (result.IgnoreReason is null)
         {
             result.Decided = assigned;
-            foreach (BatchItem item in assigned.Batch.Items)
+            AssignWithinShare(assigned, result);
+            _decisions.RecordEffect(assigned, hadEffect: result.Opened.Count + result.Closed.Count > 0);
+        }
+    }
+
+    private void AssignWithinShare(LogEntry.Assigned assigned, ApplyResult result)
+    {
+        (Slot slot, MemberKey proposer) = (assigned.Slot, assigned.Batch.Proposer);
+        Committee committee = CommitteeOf(slot);
+        bool isLimited = Views.RotatesProposers && ProposerShares.AppliesTo(committee, assigned.Certificate.Ballot)
+            && View.Has(proposer);
+        long allowance = isLimited
+            ? ProposerShares.Allowance(slot.Bucket, committee, View.Find(proposer.Agent)!, keepsCredit: true) : 0;
+        (int own, int ignored) = (0, 0);
+        foreach (BatchItem item in assigned.Batch.Items)
+        {
+            bool isCharged = isLimited && IsChargedTo(proposer, item) && Ledger.HasEffect(item);
+            if (isCharged && own >= allowance)
             {
-                Ledger.Assign(item, result);
+                ignored++;
+                continue;
             }
 
-            _decisions.RecordEffect(assigned, hadEffect: result.Opened.Count + result.Closed.Count > 0);
+            own += isCharged ? 1 : 0;
+            Ledger.Assign(item, result);
+        }
+
+        if (Views.RotatesProposers && committee.Quorum.Faults > 0)
+        {
+            ProposerShares.Add(slot, committee, proposer, own, result.Opened.Count(one => one.Winner != proposer));
+        }
+
+        if (ignored > 0)
+        {
+            ShareViolation violation = new(proposer, slot, ignored, BrokerMicros);
+            result.ShareExceeded = ProposerShares.Report(violation) ? violation : null;
         }
     }
 }

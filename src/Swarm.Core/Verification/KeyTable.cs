@@ -53,7 +53,7 @@ public sealed class KeyTable
         views.Swarm,
         [
             .. _epochs.TakeLast(KeptEpochs - 1),
-            new CommitteeCache(views.Swarm, views.View, views.Rules.Seats),
+            new CommitteeCache(views.Swarm, views.View, views.Rules.Seats, views.RotatesProposers),
         ],
         _newest);
 

@@ -8,6 +8,9 @@ namespace Swarm.Core.Views;
 /// </summary>
 public sealed class Committee
 {
+    /// <summary>How many consecutive slots have the same first proposer; more than any pipeline depth.</summary>
+    public const int TermSlots = 32;
+
     private readonly MemberKey[] _members;
 
     private Committee(MemberKey[] members) => _members = members;
@@ -44,6 +47,17 @@ public sealed class Committee
         }
 
         return new Committee([.. highest.Select(one => one.Member)]);
+    }
+
+    /// <summary>
+    /// The same members, ranked for the term of a slot. The epoch counts too, because slot numbers restart in each view
+    /// and frequent views would otherwise keep one member first.
+    /// </summary>
+    public Committee InTermOf(long epoch, long slotNumber)
+    {
+        ulong term = (ulong)epoch + ((ulong)slotNumber / TermSlots);
+        int first = _members.Length == 0 ? 0 : (int)(term % (ulong)_members.Length);
+        return first == 0 ? this : new Committee([.. _members.AsSpan(first), .. _members.AsSpan(0, first)]);
     }
 
     /// <summary>The proposer of a ballot.</summary>

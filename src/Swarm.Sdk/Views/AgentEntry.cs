@@ -21,7 +21,7 @@ public sealed record AgentEntry(
     /// <summary>The members that monitor it for failure.</summary>
     public IReadOnlyList<string> Observers { get; init; } = [];
 
-    /// <summary>The evidence against it when it is barred, the operator's reason when it is evicted; else empty.
+    /// <summary>The evidence against a barred or reported agent, or the reason for an eviction; else empty.
     /// </summary>
     public string Why { get; init; } = "";
 }

@@ -35,4 +35,7 @@ public sealed record AgentStatus(
 
     /// <summary>The highest protocol version that this agent offers; 0 if it is too old to report it.</summary>
     public int MaxProtocol { get; init; }
+
+    /// <summary>The agents that assigned themselves more than their share as proposers within the last day.</summary>
+    public IReadOnlyList<string> ReportedProposers { get; init; } = [];
 }

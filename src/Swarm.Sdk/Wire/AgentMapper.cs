@@ -46,6 +46,7 @@ internal static class AgentMapper
         Lab = wire.Lab,
         Protocol = wire.Protocol,
         MaxProtocol = wire.MaxProtocol,
+        ReportedProposers = [.. wire.ReportedProposers],
     };
 
     internal static Views.LinkTraffic Of(Protocol.V1.LinkTraffic wire) => new(

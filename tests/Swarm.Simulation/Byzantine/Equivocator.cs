@@ -53,7 +53,7 @@ internal sealed class Equivocator(
     {
         if (!_forks.TryGetValue((proposal.Slot, proposal.Ballot), out Fork? fork))
         {
-            Batch other = (twist ?? Twist)(sender, proposal.Batch);
+            Batch other = (twist ?? Twist)(sender, proposal.Batch) with { Proposer = proposal.Batch.Proposer };
             Digest digest = other.DigestIn(sender.Core.Queries.Swarm, proposal.Slot);
             _forks[(proposal.Slot, proposal.Ballot)] = fork = new Fork(proposal.Vote.Batch, other, digest);
         }

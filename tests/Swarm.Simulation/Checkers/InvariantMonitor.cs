@@ -44,6 +44,9 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
     /// <summary>The number of ballot timeouts, summed over all processes.</summary>
     internal int RoundTimeouts { get; private set; }
 
+    /// <summary>The proposers that were reported for exceeding their share.</summary>
+    internal HashSet<AgentId> ReportedProposers { get; } = [];
+
     /// <summary>The attempts that are open under concurrency limits.</summary>
     internal LimitChecker Limits { get; } = new();
 
@@ -155,6 +158,13 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
                 isByzantine ? null : $"{process.Agent.Id} accuses honest member {misbehaved.Peer}: {misbehaved.Why}");
         }
 
+        if (seen is AgentEvent.ShareExceeded { Violation.Proposer: var proposer })
+        {
+            bool isByzantine = _world.Agents.Any(agent => agent.Id == proposer.Agent && agent.IsByzantine);
+            ThrowIfViolated(isByzantine ? null : $"honest proposer {proposer} is reported for exceeding its share");
+            ReportedProposers.Add(proposer.Agent);
+        }
+
         CampaignChange? change = seen switch
         {
             AgentEvent.CampaignAccepted accepted => accepted.Change,
@@ -202,7 +212,8 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
 
     private static bool IsOfTheLog(AgentEvent seen) =>
         seen is AgentEvent.EntryIgnored or AgentEvent.ViewChanged or AgentEvent.MemberBanned or AgentEvent.MemberJoining
-            or AgentEvent.CampaignAccepted or AgentEvent.CampaignChanged or AgentEvent.ResultRefused;
+            or AgentEvent.CampaignAccepted or AgentEvent.CampaignChanged or AgentEvent.ResultRefused
+            or AgentEvent.ShareExceeded;
 
     private void ThrowIfViolated(string? violation)
     {

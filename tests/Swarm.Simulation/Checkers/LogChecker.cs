@@ -18,6 +18,7 @@ internal sealed class LogChecker(ISimSigner signer, SwarmRules rules, LimitCheck
     private readonly LifecycleChecker _lifecycles = new(limits.IsHeldBack);
     private readonly RingChecker _rings = new(signer);
     private readonly ProtocolChecker _protocol = new();
+    private readonly ShareChecker _shares = new(rules.Seats);
 
     /// <summary>The number of applied decisions.</summary>
     internal int Decisions { get; private set; }
@@ -53,13 +54,16 @@ internal sealed class LogChecker(ISimSigner signer, SwarmRules rules, LimitCheck
         string? wrong = entry.Event is LogEntry.Assigned assigned ? CheckDecision(assigned, isApplied, queries) : null;
         wrong ??= entry.Event is LogEntry.RingsInstalled rings
             ? _rings.Check(rings, isApplied, _views.View, queries.Swarm) : null;
-        wrong ??= _lifecycles.Check(entry, events, isApplied, _views.View);
+        LogEntry allowed = isApplied && entry.Event is LogEntry.Assigned decided
+            ? _shares.Apply(decided, events, queries) : entry.Event;
+        wrong ??= _lifecycles.Check(entry with { Event = allowed }, events, isApplied, _views.View);
         MemberView before = _views.View;
         wrong ??= _views.Check(entry, isApplied, queries);
         wrong ??= _protocol.Check(entry, isApplied, queries);
         if (wrong is null && _views.View.Epoch != before.Epoch)
         {
             _nextSlots.Clear();
+            _shares.OnView(_views.View, Protocol);
             wrong = _lifecycles.CheckView(entry.Sequence, events, _views.View);
         }
 
@@ -95,7 +99,7 @@ internal sealed class LogChecker(ISimSigner signer, SwarmRules rules, LimitCheck
             return false;
         }
 
-        Digest batch = assigned.Batch.DigestIn(swarm, slot);
+        Digest batch = (_shares.Rotates ? assigned.Batch : new Batch(assigned.Batch.Items)).DigestIn(swarm, slot);
         Committee committee = Committee.Of(swarm, view, slot.Bucket, rules.Seats);
         int quorum = AgreementChecker.QuorumOf(committee.Members.Count);
 

@@ -89,8 +89,7 @@ public static class ByzantineFaults
     {
         internal override void Begin(SimWorld world)
         {
-            CoreQueries queries = world.Agents[0].Process!.Core.Queries;
-            MemberKey first = Committee.Of(queries.Swarm, queries.View, 0, world.Rules.Seats).Proposer(0);
+            MemberKey first = world.Agents[0].Process!.Core.Queries.NextProposer(0);
             SimAgent byzantine = world.Agents.First(agent => agent.Id == first.Agent);
             byzantine.IsByzantine = true;
             byzantine.Behaviours.Add(Make(new ByzantineSigner(world)));
@@ -105,6 +104,28 @@ public static class ByzantineFaults
     public sealed record SilentFirstProposer(long AtMicros, long ForMicros) : FirstProposer(AtMicros, ForMicros)
     {
         private protected override IByzantineBehaviour Make(ByzantineSigner signer) => new SilentProposer(0);
+    }
+
+    /// <summary>It takes all ready work whenever it proposes.</summary>
+    public sealed record Greed(long AtMicros, long ForMicros, int Agent, long DelayMicros)
+        : ByzantineFault(AtMicros, ForMicros, Agent)
+    {
+        private protected override IByzantineBehaviour Make(ByzantineSigner signer) =>
+            new GreedyProposer(DelayMicros, hidesName: false);
+    }
+
+    /// <summary>The first proposer of the first bucket takes all ready work, and does not name itself.</summary>
+    public sealed record UnnamedFirstProposer(long AtMicros, long ForMicros) : FirstProposer(AtMicros, ForMicros)
+    {
+        private protected override IByzantineBehaviour Make(ByzantineSigner signer) =>
+            new GreedyProposer(0, hidesName: true);
+    }
+
+    /// <summary>The first proposer of the first bucket never proposes the activities of one campaign.</summary>
+    public sealed record StarvingFirstProposer(long AtMicros, long ForMicros, CampaignId Victim)
+        : FirstProposer(AtMicros, ForMicros)
+    {
+        private protected override IByzantineBehaviour Make(ByzantineSigner signer) => new StarvingProposer(Victim);
     }
 
     /// <summary>It proposes two batches and votes for both.</summary>

@@ -61,6 +61,11 @@ internal sealed class SimWorld
         ];
         Agents = options.Scenario is { } scenario
             ? [.. scenario.Agents.Select((offer, index) => new SimAgent(index, offer))] : Agents;
+        foreach (SimAgent agent in Agents)
+        {
+            agent.Protocol = options.Protocol;
+        }
+
         long drawn = 10_000 + draws.Below(40_000);
         _busyTickMicros = options.BusyTickMicros ?? drawn;
         _maxBatch = options.Bag?.MaxBatch ?? Batch.MaxItems;
@@ -278,6 +283,12 @@ internal sealed class SimWorld
             case Effect.Send send:
                 Send(process, send);
                 break;
+            case Effect.Sign { Draft: PeerMessage.Proposal proposal } when process.Agent.Behaviours.Count > 0
+                && (proposal.Ballot == 0 || proposal.Batch.Proposer == process.Self):
+                Clock.After(
+                    process.Agent.Behaviours.Max(behaviour => behaviour.ProposalDelayMicros),
+                    () => SignAltered(process, proposal));
+                break;
             case Effect.Sign sign:
                 Sign(process, sign);
                 break;
@@ -358,6 +369,15 @@ internal sealed class SimWorld
         Monitor.OnSigned(process, sign.Draft);
         AgentInput.Signed signed = new(sign.Draft, Signer.Sign(process.Agent.Id, sign.Statement));
         Clock.After(20 + _rng.Below(200), () => process.Post(signed));
+    }
+
+    private void SignAltered(SimProcess process, PeerMessage.Proposal proposal)
+    {
+        Digest swarm = process.Core.Queries.Swarm;
+        Batch batch = process.Agent.Behaviours.Aggregate(
+            proposal.Batch, (made, behaviour) => behaviour.Alter(process, proposal.Slot, made));
+        SignedVote vote = proposal.Vote with { Batch = batch.DigestIn(swarm, proposal.Slot) };
+        Sign(process, new Effect.Sign(proposal with { Batch = batch, Vote = vote }, Statement.Of(vote, swarm)));
     }
 
     // The delay models one core of a small machine.

@@ -119,7 +119,10 @@ internal static class ValueGenerators
         from cut in ViewVotes
         select new RingVote(cut.Epoch, cut.View, cut.Voter, cut.Signature);
 
-    internal static Gen<Batch> Batches { get; } = Items.ArrayOf().Select(items => new Batch(items));
+    internal static Gen<Batch> Batches { get; } =
+        from items in Items.ArrayOf()
+        from named in Items
+        select new Batch(items) { Proposer = named.Winner };
 
     internal static Gen<SignedVote> Votes { get; } =
         from slot in Slots

@@ -134,7 +134,7 @@ internal sealed class ConsensusReplica(ReplicatedState state, BallotTimeout time
         BallotChoice choice = round.Choice;
         Batch? batch = choice.Kind switch
         {
-            BallotChoiceKind.Free => make(),
+            BallotChoiceKind.Free => make() is { } made ? made with { Proposer = NameInBatch(_self) } : null,
             BallotChoiceKind.Forced => round.BatchOf(choice.Batch),
             _ => null,
         };
@@ -226,6 +226,13 @@ internal sealed class ConsensusReplica(ReplicatedState state, BallotTimeout time
         else if (Find(change.Slot) is { } round)
         {
             round.OnChange(changed, now, outbox);
+
+            // A proposer that has used up its allowance passes its ballot on, and no timer need run out for that.
+            if (state.Views.RotatesProposers && round is { HasProposerMovedOn: true, HasPrepared: false, IsDone: false }
+                && round.Deferred is null && from == round.Committee.Proposer(round.Ballot))
+            {
+                round.ChangeBallot(round.Ballot + 1, now, outbox);
+            }
         }
     }
 
@@ -239,7 +246,7 @@ internal sealed class ConsensusReplica(ReplicatedState state, BallotTimeout time
         }
 
         round.TakeDeferred();
-        if (proposal.Ballot == 0 && state.IsProposerStalling(round.Slot.Bucket)
+        if (proposal.Ballot == 0 && state.IsProposerStalling(round.Slot)
             && !proposal.Batch.Items.Any(state.Ledger.HasEffect))
         {
             // An honest proposer can lose the places under a limit to other buckets several times in a row.
@@ -250,6 +257,11 @@ internal sealed class ConsensusReplica(ReplicatedState state, BallotTimeout time
             }
 
             round.ChangeBallot(1, now, outbox);
+        }
+        else if (proposal.Batch.Proposer != NameInBatch(proposal.Vote.Voter) && !round.Context.IsForced(proposal))
+        {
+            outbox.Observe(
+                new AgentEvent.PeerMisbehaved(proposal.Vote.Voter, "a new batch that does not name its proposer"));
         }
         else if (round.Context.IsForced(proposal) || proposal.Batch.Items.All(IsValid))
         {
@@ -262,6 +274,8 @@ internal sealed class ConsensusReplica(ReplicatedState state, BallotTimeout time
                 proposal.Vote.Voter, "a proposal of work that was never ready, or for a member that cannot run it"));
         }
     }
+
+    private MemberKey NameInBatch(MemberKey proposer) => state.Views.RotatesProposers ? proposer : default;
 
     // The attempt must have been ready at or after the proposer's basis. A later change is no reason to reject it,
     // because the state machine ignores stale assignments.
@@ -330,7 +344,7 @@ internal sealed class ConsensusReplica(ReplicatedState state, BallotTimeout time
 
         if (!rounds.TryGetValue(slot.Number, out Round? round))
         {
-            RoundContext seat = new(state.Views.Swarm, slot, committee, _self, state.Views.Rules.Mode);
+            RoundContext seat = new(state.Views.Swarm, slot, state.CommitteeOf(slot), _self, state.Views.Rules.Mode);
             rounds[slot.Number] = round = new Round(seat);
         }
 

@@ -35,7 +35,19 @@ internal sealed class AuctionScheduler(
     {
         _isDirty |= applied.AffectsBidsOf(self, bids.BidsForAll) || state.Ledger.Ready.Revision != _readySeen;
         _readySeen = state.Ledger.Ready.Revision;
+        if (state.Views.RotatesProposers && applied.Decided is { Slot: var slot })
+        {
+            _isDirty |= _sent.GetValueOrDefault(slot.Bucket)?.HasReached(RecipientsOf(slot.Bucket)) == false;
+            if (slot.EndsTerm && state.CommitteeOf(slot).Proposer(0) == self)
+            {
+                _collectors.GetValueOrDefault(slot.Bucket)?.DropOlderBids();
+            }
+        }
     }
+
+    /// <summary>Marks the bids for resending if this member has signed a move to another proposer.</summary>
+    internal void OnSigned(PeerMessage message) =>
+        _isDirty |= message is PeerMessage.BallotChanged && state.Views.RotatesProposers;
 
     /// <summary>The activity for which this agent keeps memory or accelerators, if any.</summary>
     internal ActivityId? Reserved => bids.Reservation?.Activity;
@@ -146,7 +158,7 @@ internal sealed class AuctionScheduler(
             if (state.Ledger.Ready.HasAdmittedIn(bucket)
                 && (!_sent.TryGetValue(bucket, out SentBid? sent)
                     || !sent.IsMostlyUnused
-                    || sent.Proposer != ProposerOf(bucket)
+                    || !sent.HasReached(RecipientsOf(bucket))
                     || now.Since(sent.At) >= settings.RepeatMicros))
             {
                 return false;
@@ -164,13 +176,20 @@ internal sealed class AuctionScheduler(
         return true;
     }
 
-    private MemberKey ProposerOf(int bucket) =>
-        state.CommitteeOf(bucket).Proposer(consensus.Next(bucket)?.Ballot ?? 0);
+    // The next term's proposer opens its first slot while the last ones of this term are open, so it needs bids early.
+    private (MemberKey Proposer, MemberKey Successor) RecipientsOf(int bucket)
+    {
+        Slot next = state.NextSlot(bucket);
+        Committee committee = state.CommitteeOf(next);
+        MemberKey proposer = committee.Proposer(consensus.Next(bucket)?.Ballot ?? 0);
+        MemberKey coming = state.CommitteeOf(next with { Number = next.Number + state.Views.Rules.Depth }).Proposer(0);
+        return (proposer, coming == committee.Proposer(0) ? proposer : coming);
+    }
 
     private void SendBid(OwnBid own, MemberKey self, Instant now, Outbox outbox)
     {
         int bucket = own.Bid.Bucket;
-        MemberKey proposer = ProposerOf(bucket);
+        (MemberKey proposer, MemberKey successor) = RecipientsOf(bucket);
 
         // In a large swarm most decisions concern other members, and the proposer knows its own assignments.
         (Slot, int, long, long) news = bids.BidsForAll
@@ -179,7 +198,7 @@ internal sealed class AuctionScheduler(
         SentBid? before = _sent.GetValueOrDefault(bucket);
         Instant? owedSince = own.ExpectsAssignment ? before?.OverdueSince ?? now : null;
         bool isPassedOver = owedSince is { } since && now.Since(since) >= settings.RepeatMicros;
-        if (before is not null && before.IsSameAs(proposer, own.Bid, news)
+        if (before is not null && before.HasReached((proposer, successor)) && before.IsSameAs(own.Bid, news)
             && !isPassedOver && now.Since(before.At) < settings.RepeatMicros)
         {
             return;
@@ -189,6 +208,7 @@ internal sealed class AuctionScheduler(
         SentBid sent = new(proposer, bid)
         {
             At = now,
+            Successor = successor,
             Revision = news,
             IsComplete = own.IsComplete,
             ExpectsProposal = own.ExpectsProposal,
@@ -200,7 +220,9 @@ internal sealed class AuctionScheduler(
         }
 
         _sent[bucket] = sent;
-        foreach (MemberKey recipient in isPassedOver ? state.CommitteeOf(bucket).Members : [proposer])
+        IReadOnlyList<MemberKey> recipients = isPassedOver ? state.CommitteeOf(bucket).Members
+            : successor == proposer ? [proposer] : [proposer, successor];
+        foreach (MemberKey recipient in recipients)
         {
             if (recipient == self)
             {

@@ -81,6 +81,15 @@ internal sealed class BidCollector(CoreSettings settings, ReplicatedState state)
         return $"it bids {item.RunMicros / 1000} ms for a run that the log estimates at {expected / 1000} ms there";
     }
 
+    /// <summary>Drops the bids from before the last entry. After this member's term, no bidder updates them.</summary>
+    internal void DropOlderBids()
+    {
+        foreach (ReceivedBid old in _offers.Values.Where(offer => offer.Bid.Basis < state.AppliedSequence).ToArray())
+        {
+            _offers.Remove(old.Member.Agent);
+        }
+    }
+
     /// <summary>The newest bids.</summary>
     internal IEnumerable<(MemberKey Bidder, Bid Bid)> Bids =>
         _offers.Values.Select(offer => (offer.Member, offer.Bid));

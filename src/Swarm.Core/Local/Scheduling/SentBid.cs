@@ -36,17 +36,22 @@ internal sealed class SentBid(MemberKey proposer, Bid bid)
     /// </summary>
     internal Instant? OverdueSince { get; set; }
 
-    /// <summary>The recipient.</summary>
-    internal MemberKey Proposer => proposer;
+    /// <summary>The first proposer of the coming slots, which received it too; often the same member.</summary>
+    internal required MemberKey Successor { get; init; }
+
+    /// <summary>Whether both members received it.</summary>
+    internal bool HasReached((MemberKey Proposer, MemberKey Successor) recipients) =>
+        (recipients.Proposer == proposer || recipients.Proposer == Successor)
+        && (recipients.Successor == proposer || recipients.Successor == Successor);
 
     /// <summary>Whether at least half of its items and budget are unused.</summary>
     internal bool IsMostlyUnused => IsComplete
         && _itemsLeft > 0 && _itemsLeft >= bid.Items.Count / 2
         && _budgetLeft > 0 && _budgetLeft >= bid.BudgetMilliCores / 2;
 
-    /// <summary>Whether another bid is equivalent and has the same recipient.</summary>
-    internal bool IsSameAs(MemberKey recipient, Bid other, (Slot, int, long, long) revision) =>
-        recipient == proposer && other.BudgetMilliCores == bid.BudgetMilliCores && revision == Revision
+    /// <summary>Whether another bid is equivalent apart from its recipients.</summary>
+    internal bool IsSameAs(Bid other, (Slot, int, long, long) revision) =>
+        other.BudgetMilliCores == bid.BudgetMilliCores && revision == Revision
         && (other.FreeMemoryBytes, other.FreeGpus) == (bid.FreeMemoryBytes, bid.FreeGpus);
 
     /// <summary>Records an assignment to this agent or another.</summary>

@@ -17,13 +17,18 @@ namespace Swarm.Core.Local.Scheduling;
 internal sealed class SlotPipeline(CoreSettings settings, ReplicatedState state, ConsensusReplica consensus)
 {
     private readonly Dictionary<int, Instant> _proposedAt = [];
+    private readonly OwnShare _share = new(state);
 
     /// <summary>
     /// Builds a batch from ready work that is not in other open slots; null if nothing can be assigned yet.
     /// </summary>
     internal delegate Batch? BatchFactory(int bucket, IReadOnlyDictionary<ActivityId, BatchItem> open);
 
-    internal void Reset() => _proposedAt.Clear();
+    internal void Reset()
+    {
+        _proposedAt.Clear();
+        _share.Reset();
+    }
 
     /// <summary>Proposes in the bucket's slots in which this member is the proposer.</summary>
     internal void Propose(int bucket, BatchFactory make, Instant now, Outbox outbox)
@@ -41,7 +46,7 @@ internal sealed class SlotPipeline(CoreSettings settings, ReplicatedState state,
             UpdateTimer(round, isAwaited, now);
             if (round.IsMyTurn && (isAwaited || round.Ballot > 0 || slot == next || IsPaceElapsed(bucket, now)))
             {
-                consensus.Propose(round, () => MakeBatch(round, isAwaited, make), now, outbox);
+                consensus.Propose(round, () => MakeBatch(round, isAwaited, make, now, outbox), now, outbox);
                 if (round.HasProposed)
                 {
                     _proposedAt[bucket] = now;
@@ -73,7 +78,7 @@ internal sealed class SlotPipeline(CoreSettings settings, ReplicatedState state,
 
     // A slot that later slots wait for, or whose work has gone, is closed with an empty batch if there is nothing to
     // assign.
-    private Batch? MakeBatch(Round round, bool isAwaited, BatchFactory make)
+    private Batch? MakeBatch(Round round, bool isAwaited, BatchFactory make, Instant now, Outbox outbox)
     {
         int bucket = round.Slot.Bucket;
         Dictionary<ActivityId, BatchItem> open = ItemsInOtherSlots(round);
@@ -87,7 +92,19 @@ internal sealed class SlotPipeline(CoreSettings settings, ReplicatedState state,
         }
 
         bool isAnythingLeft = state.Ledger.Ready.AdmittedIn(bucket).Any(ready => !open.ContainsKey(ready.Activity));
-        Batch? made = isAnythingLeft ? make(bucket, open) : null;
+        Batch? made = isAnythingLeft && make(bucket, open) is { } built ? _share.Trim(built, round) : null;
+        if (made is { Items.Count: 0 } && !isAwaited)
+        {
+            // The work is best placed here, and this member may not assign it. The next proposer may. Bids follow only
+            // the ballot of the next slot, so a later slot waits until it is that.
+            if (round.Slot == state.NextSlot(bucket))
+            {
+                round.ChangeBallot(round.Ballot + 1, now, outbox);
+            }
+
+            return null;
+        }
+
         return made ?? (isAwaited || (round.Ballot > 0 && !isAnythingLeft) ? new Batch([]) : null);
     }
 

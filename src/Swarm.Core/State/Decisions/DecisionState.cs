@@ -10,12 +10,15 @@ namespace Swarm.Core.State.Decisions;
 /// </summary>
 internal sealed class DecisionState
 {
-    private CommitteeCache _committees = new(default, MemberView.None, 0);
+    private CommitteeCache _committees = new(default, MemberView.None, 0, false);
     private Digest _swarm;
     private long[] _next = [0];
     private int[] _ineffective = [0];
 
     internal Committee CommitteeOf(int bucket) => _committees.Of(bucket);
+
+    /// <summary>The committee of a slot of the current view, in the order of its proposers.</summary>
+    internal Committee CommitteeOf(Slot slot) => _committees.Of(slot)!;
 
     /// <summary>The slot that a bucket decides next.</summary>
     internal Slot NextSlot(int bucket) => new(_committees.View.Epoch, bucket, _next[bucket]);
@@ -27,7 +30,7 @@ internal sealed class DecisionState
     internal void Reset(MembershipState views)
     {
         _swarm = views.Swarm;
-        _committees = new CommitteeCache(views.Swarm, views.View, views.Rules.Seats);
+        _committees = new CommitteeCache(views.Swarm, views.View, views.Rules.Seats, views.RotatesProposers);
         _next = new long[views.View.Buckets];
         _ineffective = new int[views.View.Buckets];
     }
@@ -37,8 +40,11 @@ internal sealed class DecisionState
     internal string? Apply(LogEntry.Assigned assigned)
     {
         Slot slot = assigned.Slot;
+
+        // Agents of an older protocol do not decode a batch's proposer, so it must not affect validity for them.
+        Batch batch = _committees.Rotates ? assigned.Batch : assigned.Batch with { Proposer = default };
         string? problem = ValidateSlot(slot) ?? assigned.Certificate.Validate(
-            slot, assigned.Batch.DigestIn(_swarm, slot), CommitteeOf(slot.Bucket));
+            slot, batch.DigestIn(_swarm, slot), CommitteeOf(slot.Bucket));
 
         // An invalid decision may name a bucket that does not exist.
         if (problem is null)
@@ -52,7 +58,11 @@ internal sealed class DecisionState
     /// <summary>Records whether an applied decision had any effect.</summary>
     internal void RecordEffect(LogEntry.Assigned decided, bool hadEffect)
     {
-        if (decided.Certificate.Ballot == 0)
+        if (_committees.Rotates && decided.Slot.EndsTerm)
+        {
+            _ineffective[decided.Slot.Bucket] = 0;
+        }
+        else if (decided.Certificate.Ballot == 0)
         {
             _ineffective[decided.Slot.Bucket] = hadEffect ? 0 : _ineffective[decided.Slot.Bucket] + 1;
         }

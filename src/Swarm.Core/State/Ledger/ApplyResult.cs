@@ -39,6 +39,9 @@ internal sealed class ApplyResult
     /// <summary>The proof by which a member was banned, or null.</summary>
     internal EquivocationProof? Banned { get; set; }
 
+    /// <summary>The violation for which a proposer was reported, or null.</summary>
+    internal ShareViolation? ShareExceeded { get; set; }
+
     /// <summary>The rings that were installed, or null.</summary>
     internal RingProposal? Rings { get; set; }
 
@@ -64,6 +67,11 @@ internal sealed class ApplyResult
         if (Banned is { } proof)
         {
             outbox.Observe(new AgentEvent.MemberBanned(proof));
+        }
+
+        if (ShareExceeded is { } violation)
+        {
+            outbox.Observe(new AgentEvent.ShareExceeded(violation));
         }
 
         if (Rings is { } rings)
@@ -111,6 +119,7 @@ internal sealed class ApplyResult
         IsViewNew = false;
         Joining = null;
         Banned = null;
+        ShareExceeded = null;
         Rings = null;
         IgnoreReason = null;
     }

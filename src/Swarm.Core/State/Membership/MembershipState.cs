@@ -30,6 +30,12 @@ internal sealed class MembershipState
     /// <summary>The active protocol version: its rules apply to the next entry.</summary>
     internal int Protocol { get; private set; } = ProtocolVersion.Oldest;
 
+    /// <summary>
+    /// Whether proposers rotate in the current view. It never changes within a view, because members that have read
+    /// different amounts of the log must agree on a ballot's proposer.
+    /// </summary>
+    internal bool RotatesProposers { get; private set; }
+
     /// <summary>The highest protocol version that all members and joiners support.</summary>
     internal int CommonProtocol { get; private set; } = ProtocolVersion.Oldest;
 
@@ -117,6 +123,7 @@ internal sealed class MembershipState
             UnderActiveRules(founded.Capabilities));
         Roster.Add(founder, founded.Nonce, founded.Protocol);
         View = MemberView.Of(1, [founder], []);
+        RotatesProposers = Protocol >= ProtocolVersion.RotatingProposer;
         return null;
     }
 
@@ -213,6 +220,7 @@ internal sealed class MembershipState
             }
 
             View = view;
+            RotatesProposers = Protocol >= ProtocolVersion.RotatingProposer;
             _claims.Clear();
         }
 

@@ -199,7 +199,7 @@ public sealed class ByzantineMemberTests
 
     private static PeerMessage.Proposal Another(Loopback swarm, PeerMessage.Proposal proposal)
     {
-        Batch batch = new([.. proposal.Batch.Items.Skip(1)]);
+        Batch batch = proposal.Batch with { Items = [.. proposal.Batch.Items.Skip(1)] };
         Digest digest = batch.DigestIn(swarm.Agents[0].Core.Queries.Swarm, proposal.Slot);
         return proposal with { Batch = batch, Vote = Sign(swarm, proposal.Vote with { Batch = digest }) };
     }
