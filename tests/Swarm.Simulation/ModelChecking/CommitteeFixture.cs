@@ -62,7 +62,12 @@ internal sealed class CommitteeFixture
     {
         Capabilities offered = Settings.Capabilities;
         PublicKey key = Settings.PublicKey;
-        Apply(new LogEntry.Founded(Digest.Of([1]), rules, key, "e:1", offered));
+
+        // Without rotation, ranks are the committee's own and any member may propose any batch, which covers more.
+        Apply(new LogEntry.Founded(Digest.Of([1]), rules, key, "e:1", offered)
+        {
+            Protocol = ProtocolVersion.CampaignControls,
+        });
         for (byte i = 1; i < Members; i++)
         {
             Apply(new LogEntry.Joining(Digest.Of([1, i]), key, "e:1", offered), i);

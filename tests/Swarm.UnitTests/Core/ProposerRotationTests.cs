@@ -1,8 +1,10 @@
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.Views;
+using Swarm.Model;
 using Swarm.Simulation;
 using Swarm.Simulation.Proposers;
+using Xunit;
 
 namespace Swarm.UnitTests.Core;
 

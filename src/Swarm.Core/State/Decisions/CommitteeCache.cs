@@ -19,6 +19,8 @@ internal sealed class CommitteeCache(Digest swarm, MemberView view, int seats, b
     /// The committee that decides a slot, in the order of its proposers; null if the slot belongs to another view.
     /// </summary>
     internal Committee? Of(Slot slot) =>
-        slot.Epoch != view.Epoch || (uint)slot.Bucket >= (uint)view.Buckets ? null
-        : rotates ? Of(slot.Bucket).InTermOf(slot.Epoch, slot.Number) : Of(slot.Bucket);
+        slot.Epoch == view.Epoch && (uint)slot.Bucket < (uint)view.Buckets ? Ranked(slot) : null;
+
+    private Committee Ranked(Slot slot) =>
+        rotates ? Of(slot.Bucket).InTermOf(slot.Epoch, slot.Number) : Of(slot.Bucket);
 }

@@ -92,6 +92,7 @@ public sealed class BudgetSplitTests
     private SentBid MakeBid(int budget, int at, params int[] offered) =>
         new(_self, new Bid(2, 0, 1, 0, budget, [], [.. offered.Select(Item)]))
         {
+            Successor = default,
             At = new Instant(at),
             Revision = default,
             IsComplete = true,
