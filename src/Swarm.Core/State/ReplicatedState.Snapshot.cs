@@ -31,6 +31,7 @@ internal sealed partial class ReplicatedState
         Ledger.BeginEntry(AppliedSequence, BrokerMicros, WorkMicros, Views.Protocol);
         Ledger.Ready.BeginEntry(AppliedSequence, BrokerMicros, Views.Protocol);
         Ledger.Load(from, image, View);
+        ProposerShares.Load(from);
         History.Load(from);
         Kinds.Load(from);
         Performance.Load(from, Ledger);
@@ -61,6 +62,7 @@ internal sealed partial class ReplicatedState
         _decisions.Save(to);
         Rings.Save(to.Add(WorkMicros));
         Ledger.Save(to);
+        ProposerShares.Save(to);
         History.Save(to);
         Kinds.Save(to);
         Performance.Save(to);

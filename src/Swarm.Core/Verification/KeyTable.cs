@@ -49,7 +49,10 @@ public sealed class KeyTable
     /// <summary>The table of a membership that was loaded from a checkpoint.</summary>
     internal static KeyTable Of(MembershipState views) => new(
         views.Swarm,
-        [.. views.RecentViews.Select(view => new CommitteeCache(views.Swarm, view, views.Rules.Seats))],
+        [
+            .. views.RecentViews.Select(
+                view => new CommitteeCache(views.Swarm, view, views.Rules.Seats, views.RotatesProposers)),
+        ],
         views.Roster.Candidates.Concat(views.Roster.Departures.Select(gone => gone.Member))
             .ToImmutableSortedDictionary(member => member.Agent, member => member));
 
@@ -58,7 +61,7 @@ public sealed class KeyTable
         views.Swarm,
         [
             .. _epochs.TakeLast(MembershipState.KeptEpochs - 1),
-            new CommitteeCache(views.Swarm, views.View, views.Rules.Seats),
+            new CommitteeCache(views.Swarm, views.View, views.Rules.Seats, views.RotatesProposers),
         ],
         _newest);
 

@@ -10,7 +10,7 @@ internal sealed partial class MembershipState
     {
         ReplayLimits limits = Rules.Limits;
         HashSet<MemberKey> written = [];
-        to.Add(Swarm).Add(Protocol).Add(CommonProtocol).Add(Changes)
+        to.Add(Swarm).Add(Protocol).Add(CommonProtocol).Add(Changes).Add(RotatesProposers)
             .Add((int)Rules.Mode).Add(Rules.Seats).Add(Rules.Depth)
             .Add(limits.LossWaitMicros).Add(limits.StartWaitMicros).Add(limits.ProgressWaitMicros)
             .Add(limits.LimitGraceMicros).Add(limits.MaxSilenceMicros).Add(limits.MaxReleases).Add(limits.MaxLostAgents)
@@ -25,6 +25,7 @@ internal sealed partial class MembershipState
     {
         Dictionary<MemberKey, Member> read = [];
         (Swarm, Protocol, CommonProtocol, Changes) = (from.Digest(), from.Int32(), from.Int32(), from.Int64());
+        RotatesProposers = from.Flag();
         Rules = new SwarmRules((AgreementMode)from.Int32(), from.Int32())
         {
             Depth = from.Int32(),
