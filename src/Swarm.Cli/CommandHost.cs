@@ -41,7 +41,7 @@ internal sealed class CommandHost : IDisposable
     internal async Task<int> RunAsync(string[] args, TimeProvider time, CancellationToken cancellationToken)
     {
         CommandBinder binder = new(Terminal, _variable, time);
-        ParseResult parsed = SwarmCommands.Create(binder).Parse(
+        ParseResult parsed = Pegasus.PegasusFlags.LeaveToProgram(SwarmCommands.Create(binder), args).Parse(
             args.Length == 0 ? ["--help"] : Campaign.ResumeOption.Disambiguate(args), s_noResponseFiles);
         if (parsed.Errors.Count > 0)
         {

@@ -107,11 +107,30 @@ internal sealed class ActivityReader(List<CampaignProblem> problems)
                 inputs[count++] = new ActivityInput(reference, _strings.Get(input.Name), input.Executable)
                 {
                     IsReadOnly = input.ReadOnly,
+                    Mirrors = input.Mirrors.Count == 0 ? [] : ReadMirrors(input),
                 };
             }
         }
 
         return count == inputs.Length ? inputs : inputs[..count];
+    }
+
+    // An older agent skips the field, so a bad value must not make the campaign invalid.
+    private static DataRef.Uri[] ReadMirrors(V1.Input input)
+    {
+        return [.. input.Mirrors.Select(Parse).OfType<DataRef.Uri>()];
+
+        static DataRef? Parse(string text)
+        {
+            try
+            {
+                return DataRef.Parse(text);
+            }
+            catch (FormatException)
+            {
+                return null;
+            }
+        }
     }
 
     private DataRef[] ReadOutputs(V1.Activity wire, RepeatedField<string> references)

@@ -70,6 +70,7 @@ internal static class ActivityWriter
         Name = input.Name,
         Executable = input.Executable,
         ReadOnly = input.IsReadOnly,
+        Mirrors = { input.Mirrors.Select(mirror => mirror.ToString()) },
     };
 
     private static V1.RetryPolicy? Write(RetryPolicy? policy) => policy is null ? null : new()

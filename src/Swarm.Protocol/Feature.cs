@@ -67,6 +67,11 @@ internal sealed record Feature(string Name, string Description)
                 campaign.Settings.Metadata.Count + campaign.Settings.InputMetadata.Count > 0
                 || campaign.Activities.Any(activity => activity.Metadata.Count + activity.OutputMetadata.Count > 0),
         },
+        // It needs no protocol version either: an older agent tries only the first source.
+        OfActivity(
+            "input-mirrors",
+            "several sources for an input",
+            activity => activity.Inputs.Any(input => input.Mirrors.Count > 0)),
         new("replication", "replicating and backing up the log")
         {
             IsUsedByRequest =

@@ -39,8 +39,8 @@ internal sealed record CampaignLaunch(
         if (file.Extension != ".cs")
         {
             throw new FormatException(
-                $"'{file}' is not a C# file. A campaign is a C# program, such as campaign.cs, or a "
-                + "WfFormat instance, such as workflow.json.");
+                $"'{file}' is not a C# file. A campaign is a C# program, such as campaign.cs, a Pegasus "
+                + "workflow, such as workflow.yml, or a WfFormat instance, such as workflow.json.");
         }
 
         if (id is not null)

@@ -27,6 +27,12 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
     /// <summary>The campaign program's arguments for that command.</summary>
     internal IReadOnlyList<string> Arguments { get; init; } = [];
 
+    /// <summary>The options that that command must repeat.</summary>
+    internal IReadOnlyList<string> Flags { get; init; } = [];
+
+    /// <summary>Whether the results belong in one folder.</summary>
+    internal bool FetchesFlat { get; init; }
+
     /// <summary>Makes the overview; the agent is asked for what the report's page does not show.</summary>
     internal async Task<Report> OfAsync(CampaignReport report, CancellationToken cancellationToken)
     {
@@ -65,14 +71,15 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
             overview.Lines(
                 "",
                 "after a fix, run only what changed or failed",
-                [$"swarm campaign run {ShellWords.Quote(File)} --resume {id}{context.AgentFlag}{arguments}"]);
+                [$"swarm campaign run {ShellWords.Join([File, .. Flags])} --resume {id}{context.AgentFlag}{arguments}"]);
         }
 
         bool hasResults = SuggestsFetch && summary.Completed > 0 && (report.Published.Count > 0
             || (await ListAsync(id, new ActivityFilter { Outputs = OutputScope.Final }, 1, cancellationToken))
                 .Count > 0);
+        string flat = FetchesFlat ? " --flat" : "";
         return overview.Lines(
-            "", "fetch the results", hasResults ? [$"swarm data get {id} results{context.AgentFlag}"] : []);
+            "", "fetch the results", hasResults ? [$"swarm data get {id} results{flat}{context.AgentFlag}"] : []);
     }
 
     /// <summary>One row for each kind of activity, such as <c>align-*</c>.</summary>

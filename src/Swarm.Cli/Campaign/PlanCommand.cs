@@ -1,4 +1,6 @@
 using System.CommandLine;
+using Swarm.Cli.Pegasus;
+using Swarm.Cli.Pegasus.Planning;
 using Swarm.Sdk;
 using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Formats;
@@ -16,6 +18,9 @@ internal static class PlanCommand
     /// <summary>The command's options.</summary>
     internal sealed record Options(FileInfo File, WfFormatOptions Replay, IReadOnlyList<string> Arguments)
     {
+        /// <summary>How a Pegasus workflow is imported.</summary>
+        internal PegasusOptions Pegasus { get; init; } = new();
+
         /// <summary>Warnings about the command line.</summary>
         internal IReadOnlyList<string> Warnings { get; init; } = [];
     }
@@ -24,19 +29,23 @@ internal static class PlanCommand
     {
         Argument<FileInfo> file = new("FILE") { Description = WorkflowFileImporter.ArgumentDescription };
         ReplayOptions replay = new();
+        PegasusFlags pegasus = new();
         Argument<string[]> arguments = ProgramArguments.Create();
         return binder.Bind(
-            new Command("plan", "Check a campaign and show what it would do, without running it; needs no agent")
+            pegasus.AddTo(new Command("plan", "Check a campaign and show what it would do, without running it; needs no agent")
             {
                 file, replay.TimeScale, replay.SizeScale, replay.IgnoreNeeds, arguments,
-            },
+            }),
             parsed =>
             {
                 FileInfo named = parsed.GetRequiredValue(file);
                 IReadOnlyList<string> warnings = ProgramArguments.NearMisses(parsed, arguments, named);
                 return new Options(
                     CampaignLaunch.Checked(named, id: null), replay.Read(parsed), parsed.GetValue(arguments) ?? [])
-                { Warnings = warnings };
+                {
+                    Pegasus = pegasus.Read(parsed, named, parsed.GetValue(arguments) ?? []),
+                    Warnings = warnings,
+                };
             },
             RunAsync);
     }
@@ -48,9 +57,8 @@ internal static class PlanCommand
         IReadOnlyList<AgentAddress> agents = context.HasAgent ? context.LocateAll() : [];
         if (WorkflowFileImporter.IsDocument(options.File))
         {
-            Sdk.Campaign campaign =
-                await WorkflowFileImporter.ReadAsync(options.File, options.Replay, context, cancellationToken);
-            FrozenCampaign frozen = await campaign.FreezeAsync(cancellationToken);
+            FrozenCampaign frozen = await WorkflowFileImporter.ReadAsync(
+                options.File, options.Replay, options.Pegasus, context, cancellationToken);
             return await WriteAsync(frozen.Graph.Name, frozen.Bytes, agents, context, cancellationToken);
         }
 

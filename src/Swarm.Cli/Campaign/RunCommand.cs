@@ -1,10 +1,13 @@
 using System.CommandLine;
 using Swarm.Cli.Output;
+using Swarm.Cli.Pegasus;
+using Swarm.Cli.Pegasus.Planning;
 using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Formats;
 using Swarm.Sdk.Views;
+using Swarm.Sdk.Wire;
 
 namespace Swarm.Cli.Campaign;
 
@@ -31,6 +34,9 @@ internal static class RunCommand
 
         /// <summary>The folder that receives the final outputs; null for none.</summary>
         internal string? Results { get; init; }
+
+        /// <summary>How a Pegasus workflow is imported.</summary>
+        internal PegasusOptions Pegasus { get; init; } = new();
 
         /// <summary>Warnings about the command line.</summary>
         internal IReadOnlyList<string> Warnings { get; init; } = [];
@@ -59,17 +65,19 @@ internal static class RunCommand
         };
         Option<string?> results = new("--results")
         {
-            Description = "Save the final outputs as DIR/ACTIVITY/... when the campaign ends",
+            Description = "Save the final outputs as DIR/ACTIVITY/... when the campaign ends; for a Pegasus "
+                + "workflow, the staged-out files as DIR/NAME",
             HelpName = "DIR",
         };
         ReplayOptions replay = new();
+        PegasusFlags pegasus = new();
         Argument<string[]> arguments = ProgramArguments.Create();
         return binder.Bind(
-            new Command("run", "Run a campaign and follow it; Ctrl-C detaches")
+            pegasus.AddTo(new Command("run", "Run a campaign and follow it; Ctrl-C detaches")
             {
                 file, id, resume, results, dryRun, detach, cancel, fresh,
                 replay.TimeScale, replay.SizeScale, replay.IgnoreNeeds, arguments,
-            },
+            }),
             parsed =>
             {
                 FileInfo named = parsed.GetRequiredValue(file);
@@ -86,6 +94,7 @@ internal static class RunCommand
                     IsDryRun = parsed.GetValue(dryRun),
                     IsDetached = parsed.GetValue(detach),
                     Results = parsed.GetValue(results),
+                    Pegasus = pegasus.Read(parsed, named, parsed.GetValue(arguments) ?? []),
                     Warnings = warnings,
                 });
             },
@@ -115,8 +124,8 @@ internal static class RunCommand
             context.Terminal.WriteMessage(options.Resume is null
                 ? "Dry run: nothing is submitted."
                 : "Dry run: nothing is submitted. The plan lists every activity, also those that would be reused.");
-            return await PlanCommand.RunAsync(
-                new PlanCommand.Options(options.File, options.Replay, options.Arguments), context, cancellationToken);
+            PlanCommand.Options plan = new(options.File, options.Replay, options.Arguments) { Pegasus = options.Pegasus };
+            return await PlanCommand.RunAsync(plan, context, cancellationToken);
         }
 
         if (options.Results is { } folder)
@@ -167,7 +176,7 @@ internal static class RunCommand
                         + "Swarm.Sdk"]);
                 }
 
-                int end = await FollowAsync(received.Notice, options, open, client, context, cancellationToken);
+                int end = await FollowAsync(received.Notice, options, open, client, null, context, cancellationToken);
                 code = code == ExitCode.Done ? end : code;
             }
 
@@ -193,8 +202,8 @@ internal static class RunCommand
         Options options, OpenCampaigns open, CommandContext context, CancellationToken cancellationToken)
     {
         WfFormatOptions replay = options.Replay with { Id = options.Id };
-        Sdk.Campaign campaign = await WorkflowFileImporter.ReadAsync(options.File, replay, context, cancellationToken);
-        FrozenCampaign frozen = await campaign.FreezeAsync(cancellationToken);
+        FrozenCampaign frozen =
+            await WorkflowFileImporter.ReadAsync(options.File, replay, options.Pegasus, context, cancellationToken);
         using SwarmClient client = context.Connect();
         if (options.Resume is { } earlier)
         {
@@ -207,7 +216,9 @@ internal static class RunCommand
         open.Add(id);
         open.IdleMessage = "Interrupted; the campaign had ended.";
         CampaignNotice notice = new(id, frozen.Graph.Name, "", 0) { Warnings = [.. frozen.Warnings, .. warnings] };
-        return await FollowAsync(notice, options, open, client, context, cancellationToken);
+        await using StageOut? stageOut = options.Results is { } folder && PegasusImporter.IsWorkflow(options.File.Name)
+            ? new StageOut(client, frozen.Graph, folder, cancellationToken) : null;
+        return await FollowAsync(notice, options, open, client, stageOut, context, cancellationToken);
     }
 
     private static async Task<int> FollowAsync(
@@ -215,6 +226,7 @@ internal static class RunCommand
         Options options,
         OpenCampaigns open,
         SwarmClient client,
+        StageOut? stageOut,
         CommandContext context,
         CancellationToken cancellationToken)
     {
@@ -237,6 +249,8 @@ internal static class RunCommand
             SuggestsFetch = options.Results is null,
             File = options.File.ToString(),
             Arguments = options.Arguments,
+            Flags = stageOut is null ? options.Pegasus.Flags : [.. options.Pegasus.Flags, "--results", options.Results!],
+            FetchesFlat = PegasusImporter.IsWorkflow(options.File.Name),
         };
         if (context.Form == OutputForm.Table)
         {
@@ -249,7 +263,8 @@ internal static class RunCommand
 
         if (options.Results is { } folder)
         {
-            int saved = (await client.SaveResultsAsync(notice.Id, folder, OutputScope.Final, cancellationToken)).Count;
+            int saved = stageOut is not null ? await stageOut.FinishAsync(context.Terminal, cancellationToken)
+                : (await client.SaveResultsAsync(notice.Id, folder, OutputScope.Final, cancellationToken)).Count;
             context.Terminal.WriteMessage(saved > 0
                 ? $"Saved {saved} file(s) in {Path.GetFullPath(folder)}"
                 : Data.GetCommand.NoResults(notice.Id, context));

@@ -1,5 +1,8 @@
 using System.Text;
+using Swarm.Cli.Pegasus;
+using Swarm.Cli.Pegasus.Planning;
 using Swarm.Model;
+using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Formats;
 using Swarm.Sdk.Formats.Documents;
 
@@ -9,20 +12,31 @@ namespace Swarm.Cli.Campaign;
 internal static class WorkflowFileImporter
 {
     /// <summary>The help text of the campaign file argument.</summary>
-    internal const string ArgumentDescription = "Campaign file: a C# program (.cs) or a WfFormat instance (.json)";
+    internal const string ArgumentDescription =
+        "Campaign file: a C# program (.cs), a Pegasus workflow (.yml) or a WfFormat instance (.json)";
 
     private const string Extension = ".json";
 
     /// <summary>Whether a file is a document to import rather than a program to run.</summary>
     internal static bool IsDocument(FileInfo file) =>
-        file.Exists && file.Extension.Equals(Extension, StringComparison.OrdinalIgnoreCase);
+        file.Exists
+        && (file.Extension.Equals(Extension, StringComparison.OrdinalIgnoreCase) || PegasusImporter.IsWorkflow(file.Name));
 
     /// <summary>Imports the document and prints the import notes.</summary>
     /// <exception cref="FormatException">The format is unknown.</exception>
     /// <exception cref="CampaignInvalidException">The document is invalid; all problems are listed.</exception>
-    internal static async Task<Sdk.Campaign> ReadAsync(
-        FileInfo file, WfFormatOptions options, CommandContext context, CancellationToken cancellationToken)
+    internal static async Task<FrozenCampaign> ReadAsync(
+        FileInfo file,
+        WfFormatOptions options,
+        PegasusOptions pegasus,
+        CommandContext context,
+        CancellationToken cancellationToken)
     {
+        if (PegasusImporter.IsWorkflow(file.Name))
+        {
+            return await Task.Run(() => ReadPegasus(file, options.Id, pegasus, context, cancellationToken));
+        }
+
         byte[] document = await Task.Run(() => AsUtf8(file), cancellationToken);
         ICampaignImporter[] importers = [new WfFormatImporter(options)];
         ICampaignImporter importer = importers.FirstOrDefault(known => known.Recognizes(document))
@@ -35,7 +49,21 @@ internal static class WorkflowFileImporter
             context.Terminal.WriteMessage($"{file.Name}: {Printable.Of(note.ToString(), 400)}");
         }
 
-        return report.Campaign;
+        return await report.Campaign.FreezeAsync(cancellationToken);
+    }
+
+    private static FrozenCampaign ReadPegasus(
+        FileInfo file, string? id, PegasusOptions options, CommandContext context, CancellationToken cancellationToken)
+    {
+        PegasusImporter importer = new(options, context.Variable);
+        try
+        {
+            return importer.Import(file.FullName, id is null ? CampaignId.New() : CampaignId.Parse(id), cancellationToken);
+        }
+        finally
+        {
+            context.Terminal.Warn(importer.Warnings.Select(warning => warning.ToString()));
+        }
     }
 
     // PowerShell saves redirected output as UTF-16.

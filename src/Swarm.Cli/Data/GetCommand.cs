@@ -3,6 +3,7 @@ using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Views;
+using Swarm.Sdk.Wire;
 
 namespace Swarm.Cli.Data;
 
@@ -14,6 +15,9 @@ internal static class GetCommand
     {
         /// <summary>Which outputs of a whole campaign are fetched.</summary>
         internal OutputScope Scope { get; init; }
+
+        /// <summary>Whether all outputs of a campaign go into one folder.</summary>
+        internal bool IsFlat { get; init; }
     }
 
     internal static Command Create(CommandBinder binder)
@@ -21,16 +25,21 @@ internal static class GetCommand
         Argument<string> reference = DataArgument.Create();
         reference.Description = "CAMPAIGN for its final outputs; or " + reference.Description;
         Option<bool> all = DataArgument.All();
+        Option<bool> flat = new("--flat")
+        {
+            Description = "Like --all, but without a folder for each activity, as a Pegasus workflow stages out",
+        };
         Argument<string> destination = new("DEST")
         {
             Description = "Destination file or folder",
             DefaultValueFactory = _ => ".",
         };
         return binder.Bind(
-            new Command("get", "Download data and verify its digest") { reference, destination, all },
+            new Command("get", "Download data and verify its digest") { reference, destination, all, flat },
             parsed => new Options(parsed.GetRequiredValue(reference), parsed.GetRequiredValue(destination))
             {
                 Scope = parsed.GetValue(all) ? OutputScope.All : OutputScope.Final,
+                IsFlat = parsed.GetValue(flat),
             },
             RunAsync);
     }
@@ -42,6 +51,7 @@ internal static class GetCommand
         string? campaign = DataArgument.CampaignOf(options.Reference);
         IReadOnlyList<string> written = campaign is null
             ? await client.Find(options.Reference).SaveAsAsync(options.Destination, cancellationToken)
+            : options.IsFlat ? await SaveFlatAsync(client, campaign, options.Destination, context, cancellationToken)
             : await client.SaveResultsAsync(campaign, options.Destination, options.Scope, cancellationToken);
         if (campaign is not null
             && await client.SummaryOfAsync(campaign, cancellationToken) is var summary
@@ -69,4 +79,13 @@ internal static class GetCommand
     internal static string NoResults(string campaign, CommandContext context) =>
         $"Campaign {campaign} has no final outputs. 'swarm data ls {campaign} --all{context.AgentFlag}' lists the "
         + "outputs of all completed activities.";
+
+    private static async Task<IReadOnlyList<string>> SaveFlatAsync(
+        SwarmClient client, string campaign, string folder, CommandContext context, CancellationToken cancellationToken)
+    {
+        FlatDownload download = new(client, await client.IdOfAsync(campaign, cancellationToken), folder);
+        IReadOnlyList<string> written = await download.FinishAsync(cancellationToken);
+        context.Terminal.Warn(download.Warnings);
+        return written;
+    }
 }

@@ -3,6 +3,8 @@ using Swarm.Analysis.Client;
 using Swarm.Analysis.Traces;
 using Swarm.Cli.Campaign;
 using Swarm.Cli.Output;
+using Swarm.Cli.Pegasus;
+using Swarm.Cli.Pegasus.Planning;
 using Swarm.Dashboard;
 using Swarm.Dashboard.Graphs;
 using Swarm.Sdk;
@@ -24,6 +26,9 @@ internal static class GraphCommand
     internal sealed record Options(
         string Campaign, FileInfo? File, string Format, FileInfo? To, bool Collapse, IReadOnlyList<string> Arguments)
     {
+        /// <summary>How a Pegasus workflow is imported.</summary>
+        internal PegasusOptions Pegasus { get; init; } = new();
+
         /// <summary>Warnings about the command line.</summary>
         internal IReadOnlyList<string> Warnings { get; init; } = [];
     }
@@ -31,19 +36,20 @@ internal static class GraphCommand
     internal static Command Create(CommandBinder binder)
     {
         Argument<string> campaign = CampaignArgument.OrLast();
-        campaign.Description += "; or a campaign file (.cs or .json), which is not run";
+        campaign.Description += "; or a campaign file (.cs, .yml or .json), which is not run";
         Option<string?> format =
             new("--format") { Description = "Format (default: by the extension of --to, else dot)" };
         format.AcceptOnlyFromAmong(Dot, Mermaid, Svg);
         Option<FileInfo?> to =
             new("--to") { Description = "Output file (default: standard output)", HelpName = "FILE" };
         Option<bool> collapse = new("--collapse") { Description = "Draw one node for each kind of activity" };
+        PegasusFlags pegasus = new();
         Argument<string[]> arguments = ProgramArguments.Create();
         return binder.Bind(
-            new Command("graph", "Write a campaign's dependency graph as DOT, Mermaid or SVG")
+            pegasus.AddTo(new Command("graph", "Write a campaign's dependency graph as DOT, Mermaid or SVG")
             {
                 campaign, format, to, collapse, arguments,
-            },
+            }),
             parsed =>
             {
                 string named = parsed.GetRequiredValue(campaign);
@@ -58,6 +64,7 @@ internal static class GraphCommand
                 return new Options(
                     named, file, parsed.GetValue(format) ?? FormatOf(target), target, parsed.GetValue(collapse), rest)
                 {
+                    Pegasus = pegasus.Read(parsed, file, rest),
                     Warnings = file is null ? [] : ProgramArguments.NearMisses(parsed, arguments, file),
                 };
             },
@@ -76,9 +83,9 @@ internal static class GraphCommand
 
         if (WorkflowFileImporter.IsDocument(file))
         {
-            Sdk.Campaign campaign =
-                await WorkflowFileImporter.ReadAsync(file, new WfFormatOptions(), context, cancellationToken);
-            return await WriteAsync(CampaignTrace.Of((await campaign.FreezeAsync(cancellationToken)).Graph));
+            FrozenCampaign frozen = await WorkflowFileImporter.ReadAsync(
+                file, new WfFormatOptions(), options.Pegasus, context, cancellationToken);
+            return await WriteAsync(CampaignTrace.Of(frozen.Graph));
         }
 
         CampaignLaunch launch = CampaignLaunch.Of(file, CampaignNotice.PlanMode, null, options.Arguments, []);
@@ -99,7 +106,7 @@ internal static class GraphCommand
 
     private static FileInfo? FileOf(string named, string[] arguments)
     {
-        bool isFile = Path.GetExtension(named).ToLowerInvariant() is ".cs" or ".json"
+        bool isFile = Path.GetExtension(named).ToLowerInvariant() is ".cs" or ".json" or ".yml" or ".yaml"
             || (named.Contains('/') && Path.Exists(named));
         string? extra =
             named.StartsWith('-') && !File.Exists(named) ? named : isFile ? null : arguments.FirstOrDefault();

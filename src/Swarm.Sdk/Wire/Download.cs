@@ -47,8 +47,8 @@ internal sealed class Download(SwarmClient client, string reference)
         return file.Path.Contains('/') && file.Path != path && RefPath.IsWithin(file.Path, path);
     }
 
-    // Files are saved in the order in which they were written, and those of one rank get the same time.
-    private async Task<IReadOnlyList<string>> SaveAllAsync(
+    /// <summary>Saves files in the order in which they were written; those of one rank get the same time.</summary>
+    internal async Task<IReadOnlyList<string>> SaveAllAsync(
         DataPlaces places, string folder, CancellationToken cancellationToken)
     {
         string full = Path.GetFullPath(folder);

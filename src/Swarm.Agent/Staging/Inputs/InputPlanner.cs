@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Staging.Outputs;
@@ -31,7 +32,35 @@ internal sealed class InputPlanner(
     private readonly TransferTracker _transfers = travel;
 
     /// <summary>The files of an input; those named by a digest are in the store.</summary>
-    internal async Task<IReadOnlyList<PlannedFile>> PlanAsync(ActivityInput input, CancellationToken cancellationToken)
+    internal Task<IReadOnlyList<PlannedFile>> PlanAsync(ActivityInput input, CancellationToken cancellationToken) =>
+        input.Mirrors.Count == 0 ? PlanSourceAsync(input, cancellationToken) : PlanMirroredAsync(input, cancellationToken);
+
+    // If no source delivers, the attempt ends as the first source would have ended it.
+    private async Task<IReadOnlyList<PlannedFile>> PlanMirroredAsync(
+        ActivityInput input, CancellationToken cancellationToken)
+    {
+        ExceptionDispatchInfo? first = null;
+        foreach (DataRef source in input.Mirrors.Where(ActivityInput.CanBeMirror).Prepend(input.Ref))
+        {
+            try
+            {
+                IReadOnlyList<PlannedFile> files =
+                    await PlanSourceAsync(input with { Ref = source with { Digest = input.Ref.Digest } }, cancellationToken);
+                return files is [{ Digest: { } found }] && input.Ref.WhyNot(found) is { } why
+                    ? throw StagingEndedException.Failed(ErrorCode.BadReference, why) : files;
+            }
+            catch (Exception unavailable) when (unavailable is StagingEndedException or SwarmException)
+            {
+                first ??= ExceptionDispatchInfo.Capture(unavailable);
+            }
+        }
+
+        first!.Throw();
+        return [];
+    }
+
+    private async Task<IReadOnlyList<PlannedFile>> PlanSourceAsync(
+        ActivityInput input, CancellationToken cancellationToken)
     {
         switch (input.Ref)
         {

@@ -1,0 +1,127 @@
+using System.CommandLine;
+using Swarm.Cli.Pegasus.Planning;
+using Swarm.Model;
+
+namespace Swarm.Cli.Pegasus;
+
+/// <summary>The command line options for Pegasus workflows.</summary>
+internal sealed class PegasusFlags
+{
+    private const string Prefix = "For a Pegasus workflow: ";
+
+    private readonly Option<string[]> _replicas = Repeatable("--replica-catalog", "FILE", "a replica catalog");
+    private readonly Option<string[]> _transformations =
+        Repeatable("--transformation-catalog", "FILE", "a transformation catalog");
+
+    private readonly Option<string[]> _siteCatalogs = Repeatable("--site-catalog", "FILE", "a site catalog");
+    private readonly Option<string[]> _inputs =
+        Repeatable("--input-dir", "DIR", "a folder with input files under their logical names");
+
+    private readonly Option<string[]> _sites =
+        Repeatable("--site", "SITE=PLACE", "run a site's jobs on an agent or on tag:NAME");
+
+    private readonly Option<string[]> _images =
+        Repeatable("--image", "NAME=FILE", "a local archive for a container or a registry image");
+
+    private readonly Option<string?> _properties = new("--conf")
+    {
+        Description = Prefix + "the properties file; by default pegasus.properties beside it",
+        HelpName = "FILE",
+    };
+
+    private readonly Option<string?> _arguments = new Option<string?>("--args")
+    {
+        Description = Prefix + "pass each argument unchanged (the default), or let a shell interpret them",
+    }.AcceptOnlyFromAmong("exact", "shell");
+
+    private readonly Option<bool> _strict = new("--strict") { Description = Prefix + "warnings are errors" };
+
+    private Option[] All =>
+        [_replicas, _transformations, _siteCatalogs, _properties, _inputs, _sites, _images, _arguments, _strict];
+
+    /// <summary>Removes these options if the command line names a C# program, which then receives them.</summary>
+    internal static RootCommand LeaveToProgram(RootCommand root, string[] args)
+    {
+        string[] own = [.. args.TakeWhile(argument => argument != "--")];
+        if (own.FirstOrDefault(one => PegasusImporter.IsWorkflow(one) || Path.GetExtension(one) == ".cs") is { } file
+            && !PegasusImporter.IsWorkflow(file))
+        {
+            foreach (Command command in root.Subcommands.SelectMany(noun => noun.Subcommands))
+            {
+                Option[] flags = [.. command.Options.Where(IsFlag)];
+                Array.ForEach(flags, flag => command.Options.Remove(flag));
+            }
+        }
+
+        return root;
+
+        static bool IsFlag(Option option) => option.Description?.StartsWith(Prefix, StringComparison.Ordinal) == true;
+    }
+
+    internal Command AddTo(Command command)
+    {
+        Array.ForEach(All, command.Options.Add);
+        return command;
+    }
+
+    /// <summary>The options for a campaign file.</summary>
+    /// <exception cref="FormatException">An option is malformed, or does not apply to the file.</exception>
+    internal PegasusOptions Read(ParseResult parsed, FileInfo? file, IReadOnlyList<string> programArguments)
+    {
+        bool isWorkflow = file is not null && PegasusImporter.IsWorkflow(file.Name);
+        if (!isWorkflow && All.FirstOrDefault(flag => parsed.GetResult(flag) is { Implicit: false }) is { } given)
+        {
+            throw new FormatException($"{given.Name} applies only to a Pegasus workflow (.yml). Leave it out.");
+        }
+
+        if (isWorkflow && programArguments is [{ } extra, ..])
+        {
+            throw new FormatException(
+                $"'{Printable.Of(extra, 60)}' is not an option for a Pegasus workflow. --help lists the options.");
+        }
+
+        return !isWorkflow ? new PegasusOptions() : new PegasusOptions
+        {
+            Catalogs = [.. new[] { _replicas, _transformations, _siteCatalogs }.SelectMany(one => Paths(parsed, one))],
+            Properties = parsed.GetValue(_properties) is { } named ? Existing(_properties, named) : null,
+            InputFolders = [.. Paths(parsed, _inputs)],
+            Sites = Pairs(parsed, _sites).ToDictionary(pair => pair.Key, pair => Placement.Parse(pair.Value)),
+            Images = Pairs(parsed, _images).ToDictionary(pair => pair.Key, pair => Existing(_images, pair.Value)),
+            UsesShell = parsed.GetValue(_arguments) == "shell",
+            IsStrict = parsed.GetValue(_strict),
+            Flags =
+            [
+                .. All.Where(flag => flag != _strict).SelectMany(flag =>
+                    parsed.GetResult(flag)?.Tokens.SelectMany(token => new[] { flag.Name, token.Value }) ?? []),
+            ],
+        };
+    }
+
+    private static Option<string[]> Repeatable(string name, string value, string description) =>
+        new(name) { Description = $"{Prefix}{description}; repeatable", HelpName = value };
+
+    private static Dictionary<string, string> Pairs(ParseResult parsed, Option<string[]> option)
+    {
+        Dictionary<string, string> pairs = [];
+        foreach (string pair in parsed.GetValue(option) ?? [])
+        {
+            if (pair.Split('=', 2) is not [{ Length: > 0 } key, { Length: > 0 } value] || !pairs.TryAdd(key, value))
+            {
+                throw new FormatException(
+                    $"{option.Name} is '{Printable.Of(pair)}'. Write {option.HelpName}, once for each name.");
+            }
+        }
+
+        return pairs;
+    }
+
+    private IEnumerable<string> Paths(ParseResult parsed, Option<string[]> option) =>
+        (parsed.GetValue(option) ?? []).Select(path => Existing(option, path));
+
+    private string Existing(Option option, string path) =>
+        (option == _inputs ? Directory.Exists(path) : File.Exists(path))
+            ? Path.GetFullPath(path)
+            : throw new FormatException(
+                $"{option.Name}: there is no {(option == _inputs ? "folder" : "file")} '{Printable.Of(path, 300)}'. "
+                + "Correct the path.");
+}

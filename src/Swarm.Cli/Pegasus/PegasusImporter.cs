@@ -1,0 +1,118 @@
+using Swarm.Cli.Pegasus.Definitions;
+using Swarm.Cli.Pegasus.Documents;
+using Swarm.Cli.Pegasus.Planning;
+using Swarm.Model;
+using Swarm.Sdk.Authoring;
+using Swarm.Sdk.Formats;
+using Swarm.Sdk.Wire;
+
+namespace Swarm.Cli.Pegasus;
+
+/// <summary>Imports a Pegasus 5 abstract workflow with its catalogs as a campaign that runs its programs.</summary>
+/// <param name="options">The command line's options.</param>
+/// <param name="environment">Reads the variables that <c>${NAME}</c> refers to.</param>
+internal sealed class PegasusImporter(PegasusOptions options, Func<string, string?> environment)
+{
+    private readonly Diagnostics _diagnostics = new();
+
+    /// <summary>What was ignored or reinterpreted, also if the import failed.</summary>
+    internal IEnumerable<ImportNote> Warnings => _diagnostics.Warnings;
+
+    /// <summary>Whether a file's name is that of a Pegasus workflow.</summary>
+    internal static bool IsWorkflow(string file) => Path.GetExtension(file).ToLowerInvariant() is ".yml" or ".yaml";
+
+    /// <summary>Imports a workflow and hashes the files that travel with it.</summary>
+    /// <exception cref="CampaignInvalidException">All errors, each with its file and line.</exception>
+    internal FrozenCampaign Import(string file, CampaignId id, CancellationToken cancellationToken)
+    {
+        BundledFiles files = new(cancellationToken);
+        ImportContext context = new(options, files, new(environment, _diagnostics), _diagnostics, cancellationToken);
+        WorkflowScope scope = Open(context, Path.GetFullPath(file)) ?? throw _diagnostics.ToException();
+        new WorkflowPlanner(context, scope).Run();
+        ReportUnusedFlags(scope, context);
+        Workflow workflow = scope.Workflow;
+        CampaignSettings settings = new()
+        {
+            Metadata = MetadataReader.Limit(workflow.Annotations.Metadata, workflow.At, _diagnostics),
+            InputMetadata = [.. context.InputMetadata.Select(input => new FileMetadata(input.Key, input.Value))],
+        };
+        if (context.Activities.IsFull)
+        {
+            _diagnostics.Error(
+                workflow.At, $"the workflow needs more than {CampaignGraph.MaxActivities} activities", "split it");
+        }
+
+        if (options.IsStrict)
+        {
+            _diagnostics.Escalate();
+        }
+
+        return (_diagnostics.HasErrors ? null : Freeze(id, workflow, context.Activities, files, settings))
+            ?? throw _diagnostics.ToException();
+    }
+
+    private WorkflowScope? Open(ImportContext context, string file)
+    {
+        DocumentLoader loader = context.Loader;
+        if (loader.ReadWorkflow(file) is not { } workflow)
+        {
+            return null;
+        }
+
+        string folder = Path.GetDirectoryName(file)!;
+        CatalogSet catalogs = loader.Assemble(
+            [.. options.Catalogs.Select(loader.ReadCatalog), workflow.Catalog],
+            folder,
+            loader.ReadProperties(options.Properties, folder),
+            CatalogSet.Empty with { InputFolders = options.InputFolders },
+            _ => null);
+
+        // Without a catalog, every job would seem to lack its program or its inputs.
+        return loader.HasFailed ? null : new WorkflowScope(workflow, file, catalogs);
+    }
+
+    private void ReportUnusedFlags(WorkflowScope scope, ImportContext context)
+    {
+        Catalog[] catalogs = [.. context.Loader.AllCatalogs];
+        IEnumerable<string> sites = catalogs.SelectMany(catalog => catalog.Sites.Keys
+            .Concat(catalog.Transformations.Values.SelectMany(same => same).SelectMany(program => program.Sites)
+                .Select(entry => entry.File.Site))
+            .Concat(catalog.Replicas.Values.SelectMany(replica => replica.Copies).Select(copy => copy.Site)))
+            .Concat(scope.Workflow.Jobs.Select(job => job.Annotations.Profiles.Site).OfType<string>());
+        foreach (string site in options.Sites.Keys.Except([PhysicalFile.LocalSite, ProgramResolver.DefaultSite])
+            .Where(site => !sites.Contains(site)))
+        {
+            _diagnostics.Warn(new Position("--site", 0), $"no catalog has the site {Diagnostics.Quote(site)}");
+        }
+
+        foreach (string image in options.Images.Keys.Except(catalogs.SelectMany(catalog => catalog.Containers.Values)
+            .SelectMany(container => new[] { container.Name, container.Image.Copies[0].Pfn })))
+        {
+            _diagnostics.Warn(new Position("--image", 0), $"no container has the name or image {Diagnostics.Quote(image)}");
+        }
+    }
+
+    private FrozenCampaign? Freeze(
+        CampaignId id, Workflow workflow, ActivityList activities, BundledFiles bundled, CampaignSettings settings)
+    {
+        LocalFile[] files = bundled.Select(activities.Specs.SelectMany(spec => spec.Inputs).Select(input => input.Ref));
+        try
+        {
+            CampaignGraph graph = CampaignGraph.Create(
+                id, ActivityList.Fit(workflow.Name), activities.Specs, [.. files.Select(file => file.Carried)], settings);
+            return new FrozenCampaign(graph, CampaignBytes.Encode(graph), files);
+        }
+        catch (CampaignInvalidException invalid)
+        {
+            foreach (CampaignProblem problem in invalid.Problems)
+            {
+                _diagnostics.Error(
+                    activities.PositionOf(problem.Activity) ?? workflow.At,
+                    (problem with { Remedy = "" }).ToString(),
+                    problem.Remedy);
+            }
+
+            return null;
+        }
+    }
+}

@@ -1,0 +1,46 @@
+using System.Text;
+using Swarm.Cli.Pegasus.Documents;
+using Swarm.Model;
+
+namespace Swarm.Cli.Pegasus.Planning;
+
+/// <summary>The activities of an import, with unique names and the positions that they come from.</summary>
+internal sealed class ActivityList
+{
+    // Leaves room for the prefixes of generated activities.
+    private const int MaxNameLength = 96;
+
+    private readonly Dictionary<string, Position> _positions = [];
+
+    internal List<ActivitySpec> Specs { get; } = [];
+
+    /// <summary>Whether more names are taken than a campaign can have activities.</summary>
+    internal bool IsFull => _positions.Count > CampaignGraph.MaxActivities;
+
+    /// <summary>A valid name that is as close to this one as possible.</summary>
+    internal static string Fit(string wanted) => wanted.Length <= MaxNameLength && Names.ProblemOf(wanted) is null
+        ? wanted : Distinguish(wanted, 0);
+
+    /// <summary>Takes a name for an activity that is added later.</summary>
+    internal string Reserve(string wanted, Position at)
+    {
+        string name = Fit(wanted);
+        for (int i = _positions.Count; !_positions.TryAdd(name, at); i++)
+        {
+            name = Distinguish(wanted, i);
+        }
+
+        return name;
+    }
+
+    /// <summary>The position that an activity comes from; null for an unknown name.</summary>
+    internal Position? PositionOf(string? name) =>
+        name is not null && _positions.TryGetValue(name, out Position at) ? at : null;
+
+    private static string Distinguish(string wanted, int number)
+    {
+        string hash = Digest.Of(Encoding.UTF8.GetBytes($"{number} {wanted}")).Short;
+        return string.Concat(wanted.Take(MaxNameLength - hash.Length - 1)
+            .Select(c => char.IsControl(c) || char.IsSurrogate(c) || c is '/' or '\\' ? '_' : c)) + "-" + hash;
+    }
+}

@@ -1,0 +1,129 @@
+using Swarm.Sdk.Views;
+
+namespace Swarm.Sdk.Wire;
+
+/// <summary>
+/// Fetches all outputs of a campaign that are not intermediate into one folder. If two activities have different files
+/// of one name, the outputs of the later one go into a folder of its own.
+/// </summary>
+/// <param name="client">The client.</param>
+/// <param name="campaign">The campaign's id.</param>
+/// <param name="folder">The folder.</param>
+internal sealed class FlatDownload(SwarmClient client, string campaign, string folder)
+{
+    private const int MaxDownloads = 4;
+    private const int MaxNamed = 5;
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, (string Activity, Digest Digest)> _claims = [];
+    private readonly Dictionary<string, IReadOnlyList<string>> _saved = [];
+    private readonly SortedDictionary<string, string> _missing = new(StringComparer.Ordinal);
+    private readonly SortedSet<string> _moved = new(StringComparer.Ordinal);
+
+    /// <summary>A warning if outputs were put into folders of their own; otherwise none.</summary>
+    internal IEnumerable<string> Warnings => _moved.Count == 0 ? [] :
+    [
+        $"{_moved.Count} activities wrote a file whose name another one has too, so their outputs are in folders of "
+            + $"their own, such as '{Path.Combine(folder, _moved.Min!)}'",
+    ];
+
+    /// <summary>
+    /// Saves outputs as soon as they exist, so that the later loss of an agent does not lose them. It ends with the
+    /// campaign, or at the first failure; <see cref="FinishAsync"/> tries again and reports it.
+    /// </summary>
+    /// <param name="hasResults">Whether an activity may have outputs to save.</param>
+    /// <param name="cancellationToken">Ends it without an exception.</param>
+    internal async Task FollowAsync(Func<string, bool> hasResults, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await SaveAllAsync(
+                client.WatchAsync(campaign, 0, cancellationToken)
+                    .Where(change => change is { State: ActivityState.Completed, Activity: { } name } && hasResults(name))
+                    .Select(change => (change.Activity!, change.Activity!)),
+                cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is SwarmException or IOException or UnauthorizedAccessException
+            or OperationCanceledException)
+        {
+            // The campaign goes on without it.
+        }
+    }
+
+    /// <summary>Saves the outputs that have not been saved yet.</summary>
+    /// <returns>The full paths of all saved files.</returns>
+    /// <exception cref="SwarmException">No agent has the outputs of some activity; the others were saved.</exception>
+    internal async Task<IReadOnlyList<string>> FinishAsync(CancellationToken cancellationToken)
+    {
+        _missing.Clear();
+        await SaveAllAsync(
+            client.ListActivitiesAsync(campaign, new ActivityFilter { Outputs = OutputScope.All }, cancellationToken)
+                .Where(activity => !IsSaved(activity.Name)).Select(activity => (activity.Name, $"@{activity.Index}")),
+            cancellationToken).ConfigureAwait(false);
+        return _missing.Count == 0
+            ? [.. _saved.Values.SelectMany(files => files).Distinct().Order(StringComparer.Ordinal)]
+            : throw new SwarmException(
+                ErrorCode.InputMissing,
+                $"The outputs of {_missing.Count} activities are not available; the others were saved in '{folder}'. "
+                + "Start the agents that hold them and fetch again, or run the campaign again with --resume.\n  "
+                + string.Join("\n  ", _missing.Take(MaxNamed).Select(one => $"'{Printable.Of(one.Key)}': {one.Value}")));
+    }
+
+    private bool IsSaved(string activity)
+    {
+        lock (_lock)
+        {
+            return _saved.ContainsKey(activity);
+        }
+    }
+
+    private Task SaveAllAsync(
+        IAsyncEnumerable<(string Name, string Selector)> activities, CancellationToken cancellationToken) =>
+        Parallel.ForEachAsync(
+            activities,
+            new ParallelOptions { MaxDegreeOfParallelism = MaxDownloads, CancellationToken = cancellationToken },
+            (activity, token) => SaveOneAsync(activity.Name, activity.Selector, token));
+
+    private async ValueTask SaveOneAsync(string activity, string selector, CancellationToken cancellationToken)
+    {
+        string reference = $"{campaign}/{selector}";
+        try
+        {
+            DataPlaces places = await client.LocateAsync(reference, cancellationToken).ConfigureAwait(false);
+            IReadOnlyList<string> files = await new Download(client, reference)
+                .SaveAllAsync(places, Claim(activity, places), cancellationToken).ConfigureAwait(false);
+            lock (_lock)
+            {
+                _saved[activity] = files;
+            }
+        }
+        catch (SwarmException lost) when (lost.Code == ErrorCode.InputMissing)
+        {
+            lock (_lock)
+            {
+                _missing[activity] = lost.Message;
+            }
+        }
+    }
+
+    private string Claim(string activity, DataPlaces places)
+    {
+        lock (_lock)
+        {
+            if (places.Files.Any(file => _claims.TryGetValue(file.Path, out var other)
+                && other.Activity != activity && other.Digest != file.Digest))
+            {
+                // The name comes from the agent and must not lead out of the folder.
+                _moved.Add(activity);
+                return Path.Combine(folder, RefPath.Normalize(activity, activity));
+            }
+
+            foreach (OutputFile file in places.Files)
+            {
+                _claims.TryAdd(file.Path, (activity, file.Digest));
+            }
+
+            return folder;
+        }
+    }
+}
