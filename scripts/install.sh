@@ -14,7 +14,7 @@ declare -A PROOF=(
   [nats-server]=nats-server [rsync]=rsync [openssh-client]=ssh [openssh-server]=sshd [e2fsprogs]=chattr [xfsprogs]=mkfs.xfs
   [python3-grpcio]=py:grpc [python3-grpc-tools]=py:grpc_tools [strace]=strace [iptables]=iptables [iproute2]=ip [gcc]=gcc
   [bowtie2]=bowtie2 [bowtie2-examples]=/usr/share/doc/bowtie2/examples [samtools]=samtools [bcftools]=bcftools
-  [imagemagick]=convert [parallel]=parallel [snakemake]=snakemake
+  [imagemagick]=convert [montage]=mProjectPP [parallel]=parallel [snakemake]=snakemake
   [python3-distributed]=py:distributed [etcd-server]=etcd [faketime]=faketime [time]=/usr/bin/time
   [podman]=podman [runc]=runc [bubblewrap]=bwrap [cwltool]=cwltool
   [environment-modules]=/etc/profile.d/modules.sh [shellcheck]=shellcheck [git]=git [debootstrap]=debootstrap
@@ -25,7 +25,7 @@ declare -A PROOF=(
 RUN="nats-server rsync openssh-client e2fsprogs"
 SLURM="slurmctld slurmd slurm-client slurm-wlm-basic-plugins munge"
 ACCOUNTS="slurmdbd mariadb-server-core"
-CAMPAIGNS="bowtie2 bowtie2-examples samtools bcftools imagemagick"
+CAMPAIGNS="bowtie2 bowtie2-examples samtools bcftools imagemagick montage"
 FLOWS="podman runc bubblewrap python3-distributed snakemake cwltool environment-modules"
 TEST="$RUN openssh-server $CAMPAIGNS $SLURM $ACCOUNTS $FLOWS strace iptables iproute2 gcc time xfsprogs"
 TEST="$TEST python3-grpcio python3-grpc-tools shellcheck git debootstrap chromium prometheus"
@@ -60,7 +60,7 @@ done
 # Debian 12 lacks these tools. With micromamba they are installed from conda-forge below the build's output; without
 # it their tests are skipped.
 forge=artifacts/tools/conda-forge
-FORGE="apptainer conda grpcurl mkdocs mypy parsl prov rocrate ruff seaweedfs"
+FORGE="apptainer conda grpcurl mkdocs mypy parsl pegasus-wms.api prov rocrate ruff seaweedfs"
 if [ "$list" = no ] && [ "$tests" = yes ] && [ "$(cat $forge/complete 2>/dev/null)" != "$FORGE" ] && command -v micromamba >/dev/null; then
   echo "Installing $FORGE from conda-forge (log: artifacts/conda-forge.log)" >&2
   mkdir -p artifacts

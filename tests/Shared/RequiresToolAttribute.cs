@@ -12,6 +12,9 @@ public sealed class RequiresToolAttribute : FactAttribute
     /// <summary>A nats-server that can replicate the log, which <c>scripts/install.sh</c> unpacks.</summary>
     public const string ReplicatingNats = "nats/nats-server";
 
+    /// <summary>The Python of the conda-forge environment, which has the API of Pegasus.</summary>
+    public const string ForgePython = "conda-forge/bin/python3";
+
     /// <summary>Takes program names, such as <c>nats-server</c>, or absolute paths.</summary>
     public RequiresToolAttribute(params string[] tools) => Skip = GetSkipReason(tools);
 
@@ -25,7 +28,7 @@ public sealed class RequiresToolAttribute : FactAttribute
     // Debian does not package these. scripts/install.sh installs them below the build output if micromamba is
     // available; otherwise they are optional.
     private static readonly string[] s_condaForgeTools =
-        ["apptainer", "conda", "grpcurl", "parsl-perf", "prov-convert", "weed"];
+        [ForgePython, "apptainer", "conda", "grpcurl", "parsl-perf", "prov-convert", "weed"];
     private static readonly string s_tools = Path.GetFullPath("../../../tools", AppContext.BaseDirectory);
 
     // scripts/install-htcondor.sh unpacks these, which only root can do.

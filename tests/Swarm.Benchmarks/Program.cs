@@ -6,6 +6,7 @@ using Swarm.Benchmarks.Core;
 using Swarm.Benchmarks.Lab;
 using Swarm.Benchmarks.Learning;
 using Swarm.Benchmarks.Overlay;
+using Swarm.Benchmarks.Pegasus;
 using Swarm.Benchmarks.Policies;
 using Swarm.Benchmarks.Prediction;
 using Swarm.Benchmarks.Selection;
@@ -48,6 +49,7 @@ SortedDictionary<string, (string Help, Func<BenchmarkReport, CancellationToken, 
             return Task.CompletedTask;
         }
     ),
+    ["pegasus"] = ("time and memory to accept a Pegasus workflow of 100,000 jobs", PegasusBenchmark.RunAsync),
     ["policies"] = ("makespans in virtual time: our agents against every other policy on the same workflows",
         PoliciesBenchmark.RunAsync),
     ["prediction"] = ("the error of predicted run times, memory and ends, on repeated runs of the example campaigns",

@@ -10,7 +10,7 @@ import sys
 from pathlib import Path
 from typing import Any
 
-from Pegasus.api import (  # type: ignore[import-not-found]
+from Pegasus.api import (
     EventType,
     Job,
     Namespace,

@@ -115,7 +115,7 @@ internal sealed class WorkflowReader(SourceFile file)
                 "write job or pegasusWorkflow");
         }
 
-        OrderedDictionary<string, FileUse> uses = [];
+        Dictionary<string, FileUse> uses = [];
         foreach (YamlSection use in entry.Sections("uses"))
         {
             ReadUse(use, uses);
@@ -130,7 +130,9 @@ internal sealed class WorkflowReader(SourceFile file)
             Stdin = ReadStream(entry, "stdin", LinkType.Input, uses),
             Stdout = ReadStream(entry, "stdout", LinkType.Output, uses),
             Stderr = ReadStream(entry, "stderr", LinkType.Output, uses),
-            Uses = [.. uses.Values],
+
+            // The Python API writes them in a different order each time, which must not matter to --resume.
+            Uses = [.. uses.Values.OrderBy(use => use.Lfn, StringComparer.Ordinal)],
             Annotations = ReadAnnotations(entry),
         };
         entry.ReportUnread();
@@ -167,7 +169,7 @@ internal sealed class WorkflowReader(SourceFile file)
         return lfn;
     }
 
-    private string? ReadStream(YamlSection job, string key, LinkType link, OrderedDictionary<string, FileUse> uses)
+    private string? ReadStream(YamlSection job, string key, LinkType link, Dictionary<string, FileUse> uses)
     {
         string? lfn = ReadLfn(job, key, job.Text(key));
         if (lfn is not null && !uses.TryAdd(lfn, new FileUse(lfn, link, job.PositionOf(key).Line))
@@ -181,7 +183,7 @@ internal sealed class WorkflowReader(SourceFile file)
         return lfn;
     }
 
-    private void ReadUse(YamlSection entry, OrderedDictionary<string, FileUse> uses)
+    private void ReadUse(YamlSection entry, Dictionary<string, FileUse> uses)
     {
         string? type = entry.RequiredText("type");
         LinkType? link = type?.ToLowerInvariant() switch
