@@ -40,6 +40,7 @@ nav:
       - authors/limits.md
       - authors/batch.md
       - authors/engines.md
+      - authors/pegasus.md
       - authors/wfformat.md
   - Operators:
       - operators/install.md

@@ -12,12 +12,15 @@ public sealed record ActivityInput(DataRef Ref, string Name, bool Executable = f
     public bool IsReadOnly { get; init; }
 
     /// <summary>
-    /// Copies in external storage that are tried in order if <see cref="Ref"/> cannot be fetched or has the wrong digest.
+    /// Copies in external storage that are tried in order if <see cref="Ref"/> cannot be fetched or has the wrong
+    /// digest.
     /// Those with the scheme <c>file</c> or <c>local</c> are skipped.
     /// </summary>
     public IReadOnlyList<DataRef.Uri> Mirrors { get; init; } = [];
 
-    /// <summary>Whether a reference can be a mirror. An agent's own files cannot: <c>allow.data</c> covers them.</summary>
+    /// <summary>
+    /// Whether a reference can be a mirror. An agent's own files cannot: <c>allow.data</c> covers them.
+    /// </summary>
     internal static bool CanBeMirror(DataRef.Uri reference) => reference.Scheme is not ("file" or "local");
 
     /// <summary>Creates an input with its default name: the path of a bundled file, otherwise the base name.</summary>

@@ -39,7 +39,8 @@ public sealed class PegasusTests(TestPrograms programs, ITestOutputHelper output
         await swarm.WaitForCommonViewAsync("a", "b", "c");
         string folder = await GenerateAsync(swarm, "wide", $"{swarm.RecordExecution}; {swarm.WaitFor("gate")}");
         Task<CommandResult> run = RunAsync(swarm, folder);
-        string? Interrupted() => swarm.Executions().FirstOrDefault(line => line.EndsWith(" c", StringComparison.Ordinal));
+        string? Interrupted() =>
+            swarm.Executions().FirstOrDefault(line => line.EndsWith(" c", StringComparison.Ordinal));
         await Until.HoldsAsync(() => Interrupted() is not null, s_limit, "agent c runs a job");
 
         await swarm["c"].KillAsync();
@@ -95,7 +96,8 @@ public sealed class PegasusTests(TestPrograms programs, ITestOutputHelper output
         Assert.Contains("did not print its success message", failed.Output);
         Assert.Contains($"--input-dir {folder} --results {folder}/results --resume", failed.Output);
         Assert.Single(swarm.Executions());
-        Assert.Equal(["a/x a\n", "db 0\n1\n2\n", "errors oops\n", "last b\nopen", "state saved\n"], FilesIn(folder, "results"));
+        Assert.Equal(
+            ["a/x a\n", "db 0\n1\n2\n", "errors oops\n", "last b\nopen", "state saved\n"], FilesIn(folder, "results"));
     }
 
     [RequiresTool("nats-server")]
@@ -148,8 +150,8 @@ public sealed class PegasusTests(TestPrograms programs, ITestOutputHelper output
     {
         string folder = Directory.CreateDirectory(swarm.Home.File(shape[0])).FullName;
         string script = Path.Combine(SwarmBinary.Repository, "tests", "Swarm.EndToEndTests", "pegasus_workflows.py");
-        string[][] commands =
-            [[RequiresToolAttribute.Find(RequiresToolAttribute.ForgePython)!, script, .. shape], ["/bin/sh", "by-hand.sh"]];
+        string python = RequiresToolAttribute.Find(RequiresToolAttribute.ForgePython)!;
+        string[][] commands = [[python, script, .. shape], ["/bin/sh", "by-hand.sh"]];
         foreach (string[] command in commands)
         {
             await using ChildProgram program = ChildProgram.Start(command, swarm.Home.Variables, folder);

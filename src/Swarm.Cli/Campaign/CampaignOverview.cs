@@ -67,11 +67,12 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
         overview.Lines("", "outputs", Outputs(report));
         if (summary.State == ActivityState.Failed)
         {
+            string file = ShellWords.Join([File, .. Flags]);
             string arguments = Arguments.Count > 0 ? $" -- {ShellWords.Join(Arguments)}" : "";
             overview.Lines(
                 "",
                 "after a fix, run only what changed or failed",
-                [$"swarm campaign run {ShellWords.Join([File, .. Flags])} --resume {id}{context.AgentFlag}{arguments}"]);
+                [$"swarm campaign run {file} --resume {id}{context.AgentFlag}{arguments}"]);
         }
 
         bool hasResults = SuggestsFetch && summary.Completed > 0 && (report.Published.Count > 0

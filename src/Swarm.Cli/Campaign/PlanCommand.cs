@@ -32,7 +32,8 @@ internal static class PlanCommand
         PegasusFlags pegasus = new();
         Argument<string[]> arguments = ProgramArguments.Create();
         return binder.Bind(
-            pegasus.AddTo(new Command("plan", "Check a campaign and show what it would do, without running it; needs no agent")
+            pegasus.AddTo(new Command(
+                "plan", "Check a campaign and show what it would do, without running it; needs no agent")
             {
                 file, replay.TimeScale, replay.SizeScale, replay.IgnoreNeeds, arguments,
             }),

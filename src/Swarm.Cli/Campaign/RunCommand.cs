@@ -7,7 +7,6 @@ using Swarm.Sdk;
 using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Formats;
 using Swarm.Sdk.Views;
-using Swarm.Sdk.Wire;
 
 namespace Swarm.Cli.Campaign;
 
@@ -124,7 +123,8 @@ internal static class RunCommand
             context.Terminal.WriteMessage(options.Resume is null
                 ? "Dry run: nothing is submitted."
                 : "Dry run: nothing is submitted. The plan lists every activity, also those that would be reused.");
-            PlanCommand.Options plan = new(options.File, options.Replay, options.Arguments) { Pegasus = options.Pegasus };
+            PlanCommand.Options plan =
+                new(options.File, options.Replay, options.Arguments) { Pegasus = options.Pegasus };
             return await PlanCommand.RunAsync(plan, context, cancellationToken);
         }
 
@@ -249,7 +249,8 @@ internal static class RunCommand
             SuggestsFetch = options.Results is null,
             File = options.File.ToString(),
             Arguments = options.Arguments,
-            Flags = stageOut is null ? options.Pegasus.Flags : [.. options.Pegasus.Flags, "--results", options.Results!],
+            Flags =
+                stageOut is null ? options.Pegasus.Flags : [.. options.Pegasus.Flags, "--results", options.Results!],
             FetchesFlat = PegasusImporter.IsWorkflow(options.File.Name),
         };
         if (context.Form == OutputForm.Table)

@@ -20,7 +20,8 @@ internal static class WorkflowFileImporter
     /// <summary>Whether a file is a document to import rather than a program to run.</summary>
     internal static bool IsDocument(FileInfo file) =>
         file.Exists
-        && (file.Extension.Equals(Extension, StringComparison.OrdinalIgnoreCase) || PegasusImporter.IsWorkflow(file.Name));
+        && (file.Extension.Equals(Extension, StringComparison.OrdinalIgnoreCase)
+            || PegasusImporter.IsWorkflow(file.Name));
 
     /// <summary>Imports the document and prints the import notes.</summary>
     /// <exception cref="FormatException">The format is unknown.</exception>
@@ -58,7 +59,8 @@ internal static class WorkflowFileImporter
         PegasusImporter importer = new(options, context.Variable);
         try
         {
-            return importer.Import(file.FullName, id is null ? CampaignId.New() : CampaignId.Parse(id), cancellationToken);
+            return importer.Import(
+                file.FullName, id is null ? CampaignId.New() : CampaignId.Parse(id), cancellationToken);
         }
         finally
         {

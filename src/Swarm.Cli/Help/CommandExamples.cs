@@ -10,6 +10,7 @@ internal static class CommandExamples
         "swarm campaign new first",
         "swarm campaign run first/campaign.cs --local --results out",
         "swarm campaign run campaign.cs --resume",
+        "swarm campaign run workflow.yml --site condorpool=tag:cluster --results out",
         "swarm campaign run campaign.cs --agent hpc --detach -- samples.csv",
         "swarm campaign plan campaign.cs",
         "swarm campaign list --limit 5",

@@ -88,7 +88,8 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
         foreach (string image in options.Images.Keys.Except(catalogs.SelectMany(catalog => catalog.Containers.Values)
             .SelectMany(container => new[] { container.Name, container.Image.Copies[0].Pfn })))
         {
-            _diagnostics.Warn(new Position("--image", 0), $"no container has the name or image {Diagnostics.Quote(image)}");
+            _diagnostics.Warn(
+                new Position("--image", 0), $"no container has the name or image {Diagnostics.Quote(image)}");
         }
     }
 
@@ -99,7 +100,8 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
         try
         {
             CampaignGraph graph = CampaignGraph.Create(
-                id, ActivityList.Fit(workflow.Name), activities.Specs, [.. files.Select(file => file.Carried)], settings);
+                id, ActivityList.Fit(workflow.Name), activities.Specs, [.. files.Select(file => file.Carried)],
+                settings);
             return new FrozenCampaign(graph, CampaignBytes.Encode(graph), files);
         }
         catch (CampaignInvalidException invalid)

@@ -39,7 +39,8 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
         {
             await SaveAllAsync(
                 client.WatchAsync(campaign, 0, cancellationToken)
-                    .Where(change => change is { State: ActivityState.Completed, Activity: { } name } && hasResults(name))
+                    .Where(
+                        change => change is { State: ActivityState.Completed, Activity: { } name } && hasResults(name))
                     .Select(change => (change.Activity!, change.Activity!)),
                 cancellationToken).ConfigureAwait(false);
         }
@@ -66,7 +67,8 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
                 ErrorCode.InputMissing,
                 $"The outputs of {_missing.Count} activities are not available; the others were saved in '{folder}'. "
                 + "Start the agents that hold them and fetch again, or run the campaign again with --resume.\n  "
-                + string.Join("\n  ", _missing.Take(MaxNamed).Select(one => $"'{Printable.Of(one.Key)}': {one.Value}")));
+                + string.Join(
+                    "\n  ", _missing.Take(MaxNamed).Select(one => $"'{Printable.Of(one.Key)}': {one.Value}")));
     }
 
     private bool IsSaved(string activity)

@@ -4,7 +4,9 @@ using Swarm.Benchmarks.Activities;
 
 namespace Swarm.Benchmarks.Pegasus;
 
-/// <summary>Measures how long a real agent takes to accept a Pegasus workflow of 100,000 jobs, and the memory.</summary>
+/// <summary>
+/// Measures how long a real agent takes to accept a Pegasus workflow of 100,000 jobs, and the memory.
+/// </summary>
 internal static class PegasusBenchmark
 {
     private const int Jobs = 100_000;
@@ -55,8 +57,8 @@ internal static class PegasusBenchmark
             throw new InvalidOperationException($"the workflow was not accepted (exit code {command.ExitCode})");
         }
 
-        double[] used =
-            [.. (await File.ReadAllTextAsync(usage, ct)).Split(' ').Select(one => double.Parse(one, CultureInfo.InvariantCulture))];
+        string[] fields = (await File.ReadAllTextAsync(usage, ct)).Split(' ');
+        double[] used = [.. fields.Select(one => double.Parse(one, CultureInfo.InvariantCulture))];
         return [used[0], used[1] + used[2], used[3] / 1024, agentBytes / MiB];
     }
 

@@ -33,7 +33,8 @@ internal sealed class InputPlanner(
 
     /// <summary>The files of an input; those named by a digest are in the store.</summary>
     internal Task<IReadOnlyList<PlannedFile>> PlanAsync(ActivityInput input, CancellationToken cancellationToken) =>
-        input.Mirrors.Count == 0 ? PlanSourceAsync(input, cancellationToken) : PlanMirroredAsync(input, cancellationToken);
+        input.Mirrors.Count == 0
+            ? PlanSourceAsync(input, cancellationToken) : PlanMirroredAsync(input, cancellationToken);
 
     // If no source delivers, the attempt ends as the first source would have ended it.
     private async Task<IReadOnlyList<PlannedFile>> PlanMirroredAsync(
@@ -45,7 +46,8 @@ internal sealed class InputPlanner(
             try
             {
                 IReadOnlyList<PlannedFile> files =
-                    await PlanSourceAsync(input with { Ref = source with { Digest = input.Ref.Digest } }, cancellationToken);
+                    await PlanSourceAsync(
+                        input with { Ref = source with { Digest = input.Ref.Digest } }, cancellationToken);
                 return files is [{ Digest: { } found }] && input.Ref.WhyNot(found) is { } why
                     ? throw StagingEndedException.Failed(ErrorCode.BadReference, why) : files;
             }

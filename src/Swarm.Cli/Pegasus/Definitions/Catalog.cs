@@ -7,7 +7,9 @@ internal sealed class Catalog
 {
     internal Dictionary<string, Replica> Replicas { get; } = [];
 
-    /// <summary>Replicas for all names that match; their paths can contain the groups <c>[0]</c>, <c>[1]</c>, ….</summary>
+    /// <summary>
+    /// Replicas for all names that match; their paths can contain the groups <c>[0]</c>, <c>[1]</c>, ….
+    /// </summary>
     internal List<(Regex Pattern, Replica Replica)> Patterns { get; } = [];
 
     /// <summary>The transformations by their name without namespace and version.</summary>

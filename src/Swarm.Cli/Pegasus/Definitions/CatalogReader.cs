@@ -115,7 +115,8 @@ internal sealed class CatalogReader(Catalog catalog)
 
         try
         {
-            catalog.Patterns.Add((new Regex($@"\A(?:{lfn})\z", RegexOptions.CultureInvariant, s_matchTimeout), replica));
+            catalog.Patterns.Add(
+                (new Regex($@"\A(?:{lfn})\z", RegexOptions.CultureInvariant, s_matchTimeout), replica));
         }
         catch (RegexParseException invalid)
         {
@@ -127,7 +128,8 @@ internal sealed class CatalogReader(Catalog catalog)
     private void ReadTransformation(YamlSection entry)
     {
         (Digest? checksum, Annotations shared) = (ReadChecksum(entry), Annotations.Read(entry));
-        TransformationName[] requires = [.. entry.Texts("requires").Order(StringComparer.Ordinal).Select(TransformationName.Parse)];
+        TransformationName[] requires =
+            [.. entry.Texts("requires").Order(StringComparer.Ordinal).Select(TransformationName.Parse)];
         List<TransformationSite> sites = [];
         ReadEach(entry, "sites", site => sites.AddRange(ReadProgram(site, checksum, shared) is { } one ? [one] : []));
         if (TransformationName.Read(entry) is not { } name)

@@ -49,7 +49,8 @@ internal static partial class HookReader
 
         if (Split(command) is not { Count: > 0 } words)
         {
-            diagnostics.Warn(hook.PositionOf("cmd"), "a hook is ignored: its command is blank or has an unclosed quote");
+            diagnostics.Warn(
+                hook.PositionOf("cmd"), "a hook is ignored: its command is blank or has an unclosed quote");
             return null;
         }
 

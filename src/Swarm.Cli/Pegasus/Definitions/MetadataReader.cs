@@ -45,7 +45,8 @@ internal static class MetadataReader
             return text;
         }
 
-        diagnostics.Warn(at, $"a metadata value is stored as one line of up to {MetadataLimits.MaxValueLength} characters");
+        diagnostics.Warn(
+            at, $"a metadata value is stored as one line of up to {MetadataLimits.MaxValueLength} characters");
         string line = string.Concat(text.Take(MetadataLimits.MaxValueLength).Select(c => char.IsControl(c) ? ' ' : c));
         return char.IsHighSurrogate(line[^1]) ? line[..^1] : line;
     }

@@ -3,7 +3,9 @@ using Swarm.Model;
 
 namespace Swarm.Cli.Pegasus.Definitions;
 
-/// <summary>The copies of an input file, a stageable program or an image, in the order in which they are tried.</summary>
+/// <summary>
+/// The copies of an input file, a stageable program or an image, in the order in which they are tried.
+/// </summary>
 internal sealed record Replica(IReadOnlyList<PhysicalFile> Copies, Digest? Checksum, Position At)
 {
     internal IReadOnlyDictionary<string, string> Metadata { get; init; } = Annotations.None.Metadata;

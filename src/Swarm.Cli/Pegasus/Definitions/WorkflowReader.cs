@@ -3,7 +3,9 @@ using Swarm.Model;
 
 namespace Swarm.Cli.Pegasus.Definitions;
 
-/// <summary>Reads a workflow file. It accepts what the parser of Pegasus accepts, which is more than its schema.</summary>
+/// <summary>
+/// Reads a workflow file. It accepts what the parser of Pegasus accepts, which is more than its schema.
+/// </summary>
 internal sealed class WorkflowReader(SourceFile file)
 {
     private static readonly string[] s_catalogKeys = ["replicaCatalog", "transformationCatalog", "siteCatalog"];

@@ -89,7 +89,8 @@ internal sealed class YamlReader(SourceFile file, Variables variables, Cancellat
         file.Diagnostics.Error(
             file.At(tab < 0 ? line : tab + 1),
             tab >= 0 ? "the line is indented with a tab"
-            : malformed is YamlException ? $"this is not valid YAML: {Printable.Of(malformed.Message.TrimEnd('.'), 300)}"
+            : malformed is YamlException
+                ? $"this is not valid YAML: {Printable.Of(malformed.Message.TrimEnd('.'), 300)}"
             : "this is not valid YAML",
             tab < 0 ? "correct it" : "YAML allows only spaces");
     }
@@ -160,7 +161,8 @@ internal sealed class YamlReader(SourceFile file, Variables variables, Cancellat
         if (!_anchors.TryGetValue(alias.Value, out var known))
         {
             throw new YamlException(
-                alias.Start, alias.End, $"the alias '*{alias.Value}' has no anchor; quote a value that starts with '*'");
+                alias.Start, alias.End,
+                $"the alias '*{alias.Value}' has no anchor; quote a value that starts with '*'");
         }
 
         Count(known.Values, known.Characters);

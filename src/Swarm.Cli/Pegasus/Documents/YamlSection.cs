@@ -92,7 +92,8 @@ internal sealed class YamlSection
             case "false" or "no" or "off":
                 return false;
             default:
-                File.Diagnostics.Error(PositionOf(key), $"'{key}' is {Diagnostics.Quote(text!)}", "write true or false");
+                File.Diagnostics.Error(
+                    PositionOf(key), $"'{key}' is {Diagnostics.Quote(text!)}", "write true or false");
                 return null;
         }
     }

@@ -65,7 +65,8 @@ internal sealed class BundledFiles(CancellationToken cancellationToken) : ILocal
             digest.Append(_buffer.AsSpan(0, read));
         }
 
-        bool isExecutable = !OperatingSystem.IsWindows() && File.GetUnixFileMode(fullPath).HasFlag(UnixFileMode.UserExecute);
+        bool isExecutable =
+            !OperatingSystem.IsWindows() && File.GetUnixFileMode(fullPath).HasFlag(UnixFileMode.UserExecute);
         return new CarriedFile("", sizeBytes, digest.Finish(), isExecutable);
     }
 }

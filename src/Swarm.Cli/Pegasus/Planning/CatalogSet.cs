@@ -26,7 +26,8 @@ internal sealed partial record CatalogSet(
         Replica[] found =
         [
             .. InputFolders.Where(folder => File.Exists(Path.Combine(folder, lfn)))
-                .Select(folder => new Replica([new(PhysicalFile.LocalSite, Path.Combine(folder, lfn), folder)], null, at)),
+                .Select(
+                    folder => new Replica([new(PhysicalFile.LocalSite, Path.Combine(folder, lfn), folder)], null, at)),
             .. Catalogs.SelectMany(catalog => catalog.Patterns.Select(one => Match(one, lfn, diagnostics))
                 .Prepend(catalog.Replicas.GetValueOrDefault(lfn))).OfType<Replica>(),
         ];
@@ -70,10 +71,10 @@ internal sealed partial record CatalogSet(
         try
         {
             Match match = entry.Pattern.Match(lfn);
-            string Fill(string pfn) => GroupReference().Replace(
-                pfn, number => match.Groups[number.Groups[1].Value] is { Name.Length: > 0 } group ? group.Value : number.Value);
-            return !match.Success ? null
-                : entry.Replica with { Copies = [.. entry.Replica.Copies.Select(one => one with { Pfn = Fill(one.Pfn) })] };
+            string GroupOf(Match number) =>
+                match.Groups[number.Groups[1].Value] is { Name.Length: > 0 } group ? group.Value : number.Value;
+            PhysicalFile Fill(PhysicalFile copy) => copy with { Pfn = GroupReference().Replace(copy.Pfn, GroupOf) };
+            return match.Success ? entry.Replica with { Copies = [.. entry.Replica.Copies.Select(Fill)] } : null;
         }
         catch (RegexMatchTimeoutException)
         {

@@ -13,7 +13,8 @@ internal sealed class JobCommand(Job job, string program, bool usesShell)
     private const string CapturedError = BundledFiles.PrivateFolder + "/stderr";
 
     private static readonly SearchValues<char> s_shellSyntax = SearchValues.Create(" \t\n'\"\\;|&<>$`*?(){}[]");
-    private static readonly string[] s_expanded = ["@agentdir", "@workingdir", "@outputdir", BundledFiles.PrivateFolder];
+    private static readonly string[] s_expanded =
+        ["@agentdir", "@workingdir", "@outputdir", BundledFiles.PrivateFolder];
 
     private readonly List<string> _before = [];
     private readonly List<string> _after = [];
@@ -46,8 +47,9 @@ internal sealed class JobCommand(Job job, string program, bool usesShell)
 
         IEnumerable<string> folders = files.Select(file => file.Lfn[..file.Lfn.LastIndexOf('/')]).Distinct();
         _before.Insert(0, $"mkdir -p {string.Join(' ', folders.Select(Quote))} || exit");
+        IEnumerable<string> required = files.Where(file => !file.IsOptional).Select(file => Quote(file.Lfn));
         _after.Add(
-            $"for file in {string.Join(' ', files.Where(file => !file.IsOptional).Select(file => Quote(file.Lfn)))}; do "
+            $"for file in {string.Join(' ', required)}; do "
             + "[ -e \"$file\" ] || { printf 'the job did not create %s\\n' \"$file\" >&2; exit 1; }; done");
     }
 
@@ -84,9 +86,11 @@ internal sealed class JobCommand(Job job, string program, bool usesShell)
 
     // Agents replace references in arguments by paths, but not in a shell's command line.
     private static bool WouldBeExpanded(string argument, ActivitySpec activity) =>
-        (argument.AsSpan().ContainsAny('@', '/') && s_expanded.Any(one => argument.Contains(one, StringComparison.Ordinal)))
+        (argument.AsSpan().ContainsAny('@', '/')
+            && s_expanded.Any(one => argument.Contains(one, StringComparison.Ordinal)))
         || (argument.Contains("://", StringComparison.Ordinal)
-            && activity.Inputs.Any(input => argument.Contains(input.Ref.ToString(), StringComparison.OrdinalIgnoreCase)));
+            && activity.Inputs.Any(
+                input => argument.Contains(input.Ref.ToString(), StringComparison.OrdinalIgnoreCase)));
 
     private IEnumerable<string> RunLines()
     {

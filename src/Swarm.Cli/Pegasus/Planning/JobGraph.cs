@@ -83,7 +83,8 @@ internal sealed class JobGraph
         foreach ((int index, Job job) in _jobs.Index().Where(job => !indexes.TryAdd(job.Item.Id, job.Index)))
         {
             _diagnostics.Error(
-                job.At, $"the id {Diagnostics.Quote(job.Id)} is also that of the job on line {_jobs[indexes[job.Id]].At.Line}",
+                job.At,
+                $"the id {Diagnostics.Quote(job.Id)} is also that of the job on line {_jobs[indexes[job.Id]].At.Line}",
                 "give each job its own id");
         }
 

@@ -113,6 +113,7 @@ internal sealed class JobPlanner(ImportContext context, WorkflowScope scope)
             Placement = placement,
             Resources = s_stageOutNeeds,
         };
-        context.Activities.Specs.Add(new OutputLayout(results, byFolder: true).ApplyTo(activity, at, context.Diagnostics));
+        context.Activities.Specs.Add(
+            new OutputLayout(results, byFolder: true).ApplyTo(activity, at, context.Diagnostics));
     }
 }

@@ -41,7 +41,8 @@ internal readonly struct OutputLayout(IReadOnlyList<FileUse> files, bool byFolde
         {
             Outputs = Declare(files),
             OptionalOutputs = Declare(files.Where(file => file.IsOptional)),
-            OutputMetadata = metadata.Length > MetadataLimits.MaxOutputs ? metadata[..MetadataLimits.MaxOutputs] : metadata,
+            OutputMetadata =
+                metadata.Length > MetadataLimits.MaxOutputs ? metadata[..MetadataLimits.MaxOutputs] : metadata,
         };
     }
 

@@ -10,7 +10,8 @@ internal sealed class PlannerArguments
     internal PlannerArguments(Job job, string folder, Diagnostics diagnostics)
     {
         // Pegasus joins the arguments and splits them again.
-        Queue<string> words = new(job.Arguments.SelectMany(one => one.Split(' ', StringSplitOptions.RemoveEmptyEntries)));
+        Queue<string> words =
+            new(job.Arguments.SelectMany(one => one.Split(' ', StringSplitOptions.RemoveEmptyEntries)));
         while (words.TryDequeue(out string? word))
         {
             if (word is ['-', 'D', _, ..] && word[2..].Split('=', 2) is [{ } key, { } text])

@@ -40,6 +40,7 @@ internal static class ProfileMapping
         .. from category in new[] { "", profiles.Category }.OfType<string>()
            let max = profiles.MaxJobs.GetValueOrDefault(category)
            where max > 0
-           select new ConcurrencyLimit(ActivityList.Fit(category.Length > 0 ? $"{workflow}.{category}" : workflow), max),
+           select new ConcurrencyLimit(
+               ActivityList.Fit(category.Length > 0 ? $"{workflow}.{category}" : workflow), max),
     ];
 }

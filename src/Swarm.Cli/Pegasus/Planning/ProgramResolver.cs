@@ -49,7 +49,8 @@ internal sealed class ProgramResolver(ImportContext context, CatalogSet catalogs
                 new(new PhysicalFile(profiles.Site ?? DefaultSite, pfn, "/"), false, null, null, Annotations.None, at);
             program = program is not { Sites.Count: > 0 } ? new Transformation(name, [], [installed], at) : program with
             {
-                Sites = [.. program.Sites.Select(one => one with { File = one.File with { Pfn = pfn }, IsStageable = false })],
+                Sites = [.. program.Sites.Select(
+                    one => one with { File = one.File with { Pfn = pfn }, IsStageable = false })],
             };
         }
 
@@ -201,7 +202,8 @@ internal sealed class ProgramResolver(ImportContext context, CatalogSet catalogs
         FileSource? source = context.Sources.Resolve(copies, name, problems);
         if (source is null)
         {
-            Diagnostics.Error(copies.At, $"{what} is not available: {problems[0]}", "put it there, or correct the path");
+            Diagnostics.Error(
+                copies.At, $"{what} is not available: {problems[0]}", "put it there, or correct the path");
         }
 
         return source;

@@ -4,7 +4,9 @@ using Swarm.Model;
 
 namespace Swarm.Cli.Pegasus.Planning;
 
-/// <summary>Chooses among the copies of a file: a local one travels with the campaign, and others are fetched.</summary>
+/// <summary>
+/// Chooses among the copies of a file: a local one travels with the campaign, and others are fetched.
+/// </summary>
 internal sealed class SourceResolver(PegasusOptions options, ILocalFiles local, Diagnostics diagnostics)
 {
     /// <summary>The path of a copy that is a plain file; null for another URL.</summary>
@@ -28,7 +30,8 @@ internal sealed class SourceResolver(PegasusOptions options, ILocalFiles local, 
         {
             try
             {
-                DataRef? found = PathOf(copy) is { } path ? OfPath(copy, path, name, replica, problems) : OfUrl(copy.Pfn);
+                DataRef? found =
+                    PathOf(copy) is { } path ? OfPath(copy, path, name, replica, problems) : OfUrl(copy.Pfn);
                 if (found is DataRef.Relative)
                 {
                     bundled = found with { Digest = null };

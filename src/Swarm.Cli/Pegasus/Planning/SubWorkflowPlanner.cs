@@ -20,7 +20,8 @@ internal sealed class SubWorkflowPlanner(ImportContext context, WorkflowScope sc
         string name = context.Activities.Reserve($"subworkflow_{job.Id}{scope.Suffix}", job.At);
         if (job.Annotations.Profiles != Profiles.None)
         {
-            context.Diagnostics.Warn(job.At, "the profiles of a sub-workflow job are ignored: they are for its planner");
+            context.Diagnostics.Warn(
+                job.At, "the profiles of a sub-workflow job are ignored: they are for its planner");
         }
 
         if (Enter(links) is not { } inner)
@@ -59,7 +60,8 @@ internal sealed class SubWorkflowPlanner(ImportContext context, WorkflowScope sc
     {
         Job job = links.Job;
         Dictionary<string, FileSource> inputs = links.Reads.ToDictionary(read => read.Use.Lfn, read => read.Source);
-        if (Locate(job.WorkflowFile!, job, inputs) is not { } file || context.Loader.ReadWorkflow(file) is not { } workflow)
+        if (Locate(job.WorkflowFile!, job, inputs) is not { } file
+            || context.Loader.ReadWorkflow(file) is not { } workflow)
         {
             return null;
         }
@@ -96,7 +98,8 @@ internal sealed class SubWorkflowPlanner(ImportContext context, WorkflowScope sc
     // A file for planning is an input of the job, has a replica, or is beside the enclosing workflow.
     private string? Locate(string name, Job job, Dictionary<string, FileSource> inputs)
     {
-        if (!inputs.TryGetValue(name, out FileSource? source) && job.Uses.Any(use => use.Lfn == name && !use.IsOptional))
+        if (!inputs.TryGetValue(name, out FileSource? source)
+            && job.Uses.Any(use => use.Lfn == name && !use.IsOptional))
         {
             // The input has been reported as missing.
             return null;

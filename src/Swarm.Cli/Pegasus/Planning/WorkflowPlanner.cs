@@ -17,7 +17,8 @@ internal sealed class WorkflowPlanner(ImportContext context, WorkflowScope scope
         _planned.Where((_, job) => !_graph.HasChildren(job)).OfType<PlannedJob>().Select(job => job.Name);
 
     /// <summary>The final version of a file; null if no job writes it.</summary>
-    internal FileSource? SourceOf(string lfn) => _graph.LastWriter(lfn) is { } job ? _planned[job]?.SourceOf(lfn) : null;
+    internal FileSource? SourceOf(string lfn) =>
+        _graph.LastWriter(lfn) is { } job ? _planned[job]?.SourceOf(lfn) : null;
 
     /// <summary>Adds the activities of all jobs.</summary>
     internal void Run()
@@ -122,7 +123,8 @@ internal sealed class WorkflowPlanner(ImportContext context, WorkflowScope scope
             diagnostics.Error(
                 at,
                 $"the input {Diagnostics.Quote(use.Lfn)} is missing: no job writes it, and it has no replica",
-                diagnostics.Suggest(use.Lfn, known) + "add it to the replica catalog, or name its folder with --input-dir");
+                diagnostics.Suggest(use.Lfn, known)
+                    + "add it to the replica catalog, or name its folder with --input-dir");
         }
 
         return source;

@@ -19,7 +19,8 @@ internal sealed record WorkflowScope(Workflow Workflow, string File, CatalogSet 
     internal IReadOnlyList<string> Sites { get; init; } = [];
 
     /// <summary>The files that the enclosing job reads.</summary>
-    internal IReadOnlyDictionary<string, FileSource> Inputs { get; init; } = ReadOnlyDictionary<string, FileSource>.Empty;
+    internal IReadOnlyDictionary<string, FileSource> Inputs { get; init; } =
+        ReadOnlyDictionary<string, FileSource>.Empty;
 
     /// <summary>The files that the enclosing job stages out.</summary>
     internal IReadOnlySet<string> StagedOut { get; init; } = ReadOnlySet<string>.Empty;

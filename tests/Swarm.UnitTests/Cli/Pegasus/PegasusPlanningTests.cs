@@ -31,14 +31,18 @@ public sealed class PegasusPlanningTests : IDisposable
 
         Assert.Equal(new Resources(4000, 2L << 30, 1), job.Resources);
         Assert.Equal((3, 1000), (job.Retries, job.Priority));
-        Assert.Equal([30, 60, 30], new[] { job.ExpectedTime, job.TimeLimit, job.Checkpoint!.Grace }.Select(one => one!.Value.TotalSeconds));
+        Assert.Equal(
+            (30, 60, 30),
+            (job.ExpectedTime!.Value.TotalSeconds, job.TimeLimit!.Value.TotalSeconds,
+                job.Checkpoint!.Grace!.Value.TotalSeconds));
         Assert.Equal([new("test", 9), new("test.big", 2)], job.Limits);
         Assert.Equal(["state"], job.Checkpoint.Paths);
         Assert.Equal([new DataRef.Relative("state")], job.OptionalOutputs);
         Assert.Equal([@"bad\ \(1\)"], job.FailurePatterns);
         Assert.Equal("x", job.Environment["A"]);
         _folder.AssertWarnings(
-            "workflow.yml:8: 'condor.request_cpus' is ignored: ClassAd", "workflow.yml:11: 'dagman.priority' is limited");
+            "workflow.yml:8: 'condor.request_cpus' is ignored: ClassAd",
+            "workflow.yml:11: 'dagman.priority' is limited");
     }
 
     [Fact]
@@ -47,7 +51,8 @@ public sealed class PegasusPlanningTests : IDisposable
         _folder.Write("pegasus.properties", "env.A=p\nenv.B=p\nenv.C=p\nenv.D=p");
         _folder.Write("sites.yml", "sites: [{name: hpc, profiles: {env: {A: s, B: s}}}]");
         ActivitySpec job = _folder.Import("""
-            transformationCatalog: {transformations: [{name: t, profiles: {env: {A: t}}, sites: [{name: hpc, pfn: /t}]}]}
+            transformationCatalog:
+              transformations: [{name: t, profiles: {env: {A: t}}, sites: [{name: hpc, pfn: /t}]}]
             jobs: [{id: a, name: t, profiles: {env: {A: j, B: j, C: j}}}]
             """).Activities[0];
 
@@ -60,20 +65,28 @@ public sealed class PegasusPlanningTests : IDisposable
     {
         _folder.Options = new()
         {
-            Sites = new Dictionary<string, Placement> { ["east"] = new("a"), ["west"] = new(Tag: "w"), ["wset"] = new("b") },
+            Sites = new Dictionary<string, Placement>
+            {
+                ["east"] = new("a"),
+                ["west"] = new(Tag: "w"),
+                ["wset"] = new("b"),
+            },
         };
         CampaignGraph graph = _folder.Import($$"""
             transformationCatalog:
-              transformations: [{name: t, sites: [{name: other, pfn: /o}, {name: east, pfn: /e}, {name: west, pfn: /w}]}]
+              transformations:
+              - {name: t, sites: [{name: other, pfn: /o}, {name: east, pfn: /e}, {name: west, pfn: /w}]}
             jobs:
             - {id: pinned, name: t, profiles: {selector: {execution.site: other} } }
             {{string.Join('\n', Enumerable.Range(0, 20).Select(i => $"- {{id: j{i}, name: t}}"))}}
             """);
 
         Assert.Equal(
-            ["/e a", "/o ", "/w tag:w"], graph.Activities.Select(one => $"{one.Arguments[0]} {one.Placement}").Distinct().Order());
+            ["/e a", "/o ", "/w tag:w"],
+            graph.Activities.Select(one => $"{one.Arguments[0]} {one.Placement}").Distinct().Order());
         Assert.Equal("/o", graph.Activities[0].Arguments[0]);
-        _folder.AssertWarnings("workflow.yml:6: the site 'other' has no --site", "--site: no catalog has the site 'wset'");
+        _folder.AssertWarnings(
+            "workflow.yml:7: the site 'other' has no --site", "--site: no catalog has the site 'wset'");
     }
 
     [Fact]
@@ -83,7 +96,8 @@ public sealed class PegasusPlanningTests : IDisposable
         _folder.Write("good", "good");
         const string Copies = "{pfn: 'gsiftp://host/in'}, {pfn: gone}, {pfn: old}";
         string entry = $"lfn: in, checksum: {{sha256: {Digest.Of("good"u8)}}}";
-        _folder.Write("replicas.yml", $"replicas: [{{{entry}, pfns: [{Copies}, {{pfn: 'file://{_folder.PathOf("good")}'}}]}}]");
+        _folder.Write(
+            "replicas.yml", $"replicas: [{{{entry}, pfns: [{Copies}, {{pfn: 'file://{_folder.PathOf("good")}'}}]}}]");
 
         Assert.Equal(Digest.Of("good"u8), Assert.Single(_folder.Import(ReadsIn).Files).Digest);
         _folder.AssertWarnings("replicas.yml:1: another copy is used because agents cannot fetch 'gsiftp://host/in'");
@@ -91,8 +105,8 @@ public sealed class PegasusPlanningTests : IDisposable
         _folder.Write("replicas.yml", $"replicas: [{{{entry}, pfns: [{Copies}]}}]");
         _folder.AssertErrors(
             ReadsIn,
-            "replicas.yml:1: the input 'in' is not available: agents cannot fetch 'gsiftp://host/in', and 'gone' does not "
-                + "exist, and 'old' has the checksum");
+            "replicas.yml:1: the input 'in' is not available: agents cannot fetch 'gsiftp://host/in', and 'gone' "
+                + "does not exist, and 'old' has the checksum");
     }
 
     [Fact]
@@ -106,7 +120,8 @@ public sealed class PegasusPlanningTests : IDisposable
             - {lfn: '(i)(.)', regex: true, pfns: [{site: far, pfn: 'scp://two.example/[2]/[1]/[0]'}]}
             """);
 
-        ActivityInput input = CampaignCodec.Decode(CampaignCodec.Encode(_folder.Import(ReadsIn))).Activities[0].Inputs[0];
+        ActivityInput input =
+            CampaignCodec.Decode(CampaignCodec.Encode(_folder.Import(ReadsIn))).Activities[0].Inputs[0];
 
         Assert.Equal($"https://one.example/in#sha256={Digest.Of([])}", input.Ref.ToString());
         Assert.Equal(["s3://bucket/in", "sftp://two.example/n/i/in"], input.Mirrors.Select(one => one.ToString()));
@@ -119,7 +134,8 @@ public sealed class PegasusPlanningTests : IDisposable
         _folder.Write("replicas.yml", "replicas: [{lfn: in, pfns: [{site: condorpool, pfn: /data/x}]}]");
 
         ActivitySpec job = _folder.Import(
-            "jobs: [{id: a, name: tool, uses: [{lfn: in, type: input}, {lfn: b, type: input, optional: true}]}]").Activities[0];
+            "jobs: [{id: a, name: tool, uses: [{lfn: in, type: input}, {lfn: b, type: input, optional: true}]}]")
+            .Activities[0];
 
         Assert.Equal("hpc:///data/x", Assert.Single(job.Inputs).Ref.ToString());
     }
@@ -133,11 +149,12 @@ public sealed class PegasusPlanningTests : IDisposable
               transformations:
               - {namespace: n, name: main, version: '1.0', requires: [helper, tool],
                  sites: [{name: local, type: stageable, pfn: main.sh, container: box}]}
-              - {namespace: n, name: helper, requires: ['n::main:1.0'], sites: [{name: local, type: stageable, pfn: helper.sh}]}
+              - {namespace: n, name: helper, requires: ['n::main:1.0'],
+                 sites: [{name: local, type: stageable, pfn: helper.sh}]}
               containers: [{name: box, type: docker, image: 'docker:///me/box:1', profiles: {env: {IN: box}}}]
             jobs: [{id: a, namespace: n, name: main}]
             """;
-        _folder.AssertErrors(Workflow, "workflow.yml:8: there is no archive of the image 'docker:///me/box:1'");
+        _folder.AssertErrors(Workflow, "workflow.yml:9: there is no archive of the image 'docker:///me/box:1'");
 
         _folder.Options = new()
         {
@@ -148,7 +165,8 @@ public sealed class PegasusPlanningTests : IDisposable
         ActivitySpec job = graph.Activities[0];
         Assert.Equal(["./main"], job.Arguments);
         Assert.Equal(["main", "helper"], job.Inputs.Where(input => input.Executable).Select(input => input.Name));
-        Assert.Equal(Digest.Of("image.tar"u8), graph.Files.Single(file => file.Path == job.Options["container"]).Digest);
+        Assert.Equal(
+            Digest.Of("image.tar"u8), graph.Files.Single(file => file.Path == job.Options["container"]).Digest);
         Assert.Equal("box", job.Environment["IN"]);
     }
 
@@ -183,14 +201,16 @@ public sealed class PegasusPlanningTests : IDisposable
         Assert.Equal(
             ["tool_early<tool_create", "tool_first<tool_create", "tool_second<tool_first", "tool_late<tool_second"],
             graph.Activities.Skip(1).Select(one => $"{one.Name}<{((DataRef.Output)one.Inputs.Single().Ref).Activity}"));
-        Assert.Equal("tool_second", graph.Activities.Single(one => one is { IsIntermediate: false, Outputs.Count: > 0 }).Name);
+        Assert.Equal(
+            "tool_second", graph.Activities.Single(one => one is { IsIntermediate: false, Outputs.Count: > 0 }).Name);
     }
 
     [Fact]
     public void The_order_of_uses_does_not_change_the_campaign()
     {
         byte[] Bytes(string first, string second) => CampaignCodec.Encode(_folder.Import(
-            $"jobs: [{{id: a, name: tool, uses: [{{lfn: {first}, type: output}}, {{lfn: {second}, type: output}}]}}]")).ToArray();
+            $"jobs: [{{id: a, name: tool, uses: [{{lfn: {first}, type: output}}, {{lfn: {second}, type: output}}]}}]"))
+                .ToArray();
 
         Assert.Equal(Bytes("x", "y"), Bytes("y", "x"));
     }
@@ -216,7 +236,8 @@ public sealed class PegasusPlanningTests : IDisposable
         CampaignGraph graph = _folder.Import("""
             jobs:
             - {id: a, name: tool, stdout: x}
-            - {id: s, type: pegasusWorkflow, file: sub/inner.yml, arguments: [--conf, sub/inner.properties, -v, -Denv.A=1],
+            - {id: s, type: pegasusWorkflow, file: sub/inner.yml,
+               arguments: [--conf, sub/inner.properties, -v, -Denv.A=1],
                uses: [{lfn: x, type: input}, {lfn: y, type: output}]}
             - {id: b, name: tool, stdin: y}
             jobDependencies: [{id: s, children: [b]}]

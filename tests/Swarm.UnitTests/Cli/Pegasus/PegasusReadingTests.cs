@@ -30,7 +30,8 @@ public sealed class PegasusReadingTests : IDisposable
             - {id: b, name: tool, arguments: *same, stdout: out, uses: [{lfn: out, type: output, size: 12}]}
             """);
 
-        Assert.All(graph.Activities, one => Assert.Equal(["/bin/tool", "1.10", "007", "null", "", "no"], one.Arguments));
+        Assert.All(
+            graph.Activities, one => Assert.Equal(["/bin/tool", "1.10", "007", "null", "", "no"], one.Arguments));
         Assert.Equal(("in", "out"), (graph.Activities[0].StandardInput, graph.Activities[1].StandardOutput));
         Assert.Equal(new Dictionary<string, string> { ["A"] = "b" }, graph.Activities[0].Environment);
         _folder.AssertWarnings("workflow.yml:11: 'size' in 'uses' is ignored");
@@ -106,7 +107,8 @@ public sealed class PegasusReadingTests : IDisposable
     {
         _folder.Variables["V"] = "a, b]: 'c' ${W}";
 
-        ActivitySpec job = _folder.Import("""jobs: [{id: a, name: tool, arguments: [${V}/x, $V, "\${V}"]}]""").Activities[0];
+        ActivitySpec job =
+            _folder.Import("""jobs: [{id: a, name: tool, arguments: [${V}/x, $V, "\${V}"]}]""").Activities[0];
 
         Assert.Equal(["/bin/tool", "a, b]: 'c' ${W}/x", "$V", "${V}"], job.Arguments);
         _folder.AssertErrors(
@@ -134,7 +136,8 @@ public sealed class PegasusReadingTests : IDisposable
     {
         _folder.AssertErrors("x-a: " + new string('[', 100_000), "workflow.yml:3: the file is nested more than 32");
         _folder.AssertErrors(
-            "x-0: &a0 [x, x]\n" + string.Concat(Enumerable.Range(1, 40).Select(i => $"x-{i}: &a{i} [*a{i - 1}, *a{i - 1}]\n")),
+            "x-0: &a0 [x, x]\n"
+                + string.Concat(Enumerable.Range(1, 40).Select(i => $"x-{i}: &a{i} [*a{i - 1}, *a{i - 1}]\n")),
             "workflow.yml:25: the file has more than 30000000 keys and values");
     }
 
@@ -170,10 +173,12 @@ public sealed class PegasusReadingTests : IDisposable
 
         Assert.Contains("'--sites' is not an option for a Pegasus workflow", misspelt.Error);
         Assert.Contains("Write SITE=PLACE", malformed.Error);
-        Swarm.Cli.CommandBinder binder = new(new(TextWriter.Null, TextWriter.Null, false, false), _ => null, TimeProvider.System);
+        Swarm.Cli.CommandBinder binder =
+            new(new(TextWriter.Null, TextWriter.Null, false, false), _ => null, TimeProvider.System);
         Assert.Equal(
             ["--site", "x", "--strict"],
-            Swarm.Cli.Pegasus.PegasusFlags.LeaveToProgram(Swarm.Cli.SwarmCommands.Create(binder), program).Parse(program)
+            Swarm.Cli.Pegasus.PegasusFlags.LeaveToProgram(
+                Swarm.Cli.SwarmCommands.Create(binder), program).Parse(program)
                 .GetValue<string[]>("ARGS")!);
     }
 }

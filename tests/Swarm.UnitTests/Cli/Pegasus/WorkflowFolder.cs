@@ -13,7 +13,7 @@ internal sealed class WorkflowFolder : IDisposable
     /// <summary>Starts with a catalog that has the installed program <c>tool</c>.</summary>
     internal WorkflowFolder() => Write(
         "transformations.yml",
-        "pegasus: '5.0'\ntransformations: [{name: tool, sites: [{name: condorpool, type: installed, pfn: /bin/tool}]}]");
+        "pegasus: '5.0'\ntransformations: [{name: tool, sites: [{name: condorpool, pfn: /bin/tool}]}]");
 
     internal PegasusOptions Options { get; set; } = new();
 
