@@ -18,8 +18,7 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 cd "$root"
 
 case ${1:-} in
-  "" | activities | analysis | archive | core | disasters | faults | lab | overlay | policies | prediction | selection | sites) ;;
-  "" | activities | analysis | core | disasters | faults | lab | overlay | pegasus | policies | prediction | selection | sites) ;;
+  "" | activities | analysis | archive | core | disasters | faults | lab | overlay | pegasus | policies | prediction | selection | sites) ;;
   *) sed -n '2,15s/^# \{0,1\}//p' bench.sh >&2; exit 2 ;;
 esac
 # What faults, lab, overlay, selection and sites are told, their programs check.
