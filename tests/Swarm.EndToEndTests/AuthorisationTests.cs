@@ -152,6 +152,28 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
     }
 
     [RequiresTool("nats-server")]
+    public async Task After_a_start_from_a_checkpoint_only_the_owner_frees_a_campaign()
+    {
+        TestAgent a = await FoundAsync("allow: [{ owners: ['*'] }]");
+        string id = (await DispatchAsync("ann", "echo mine")).AssertSuccess().Output.Trim();
+        (await AsAsync("ann", "campaign", "watch", id, "--agent", "a")).AssertSuccess();
+        (await AsAsync("ann", "pool", "checkpoint", "--agent", a.Endpoint)).AssertRefused(NotAllowed, "operator");
+        (await AsAsync("olga", "pool", "checkpoint", "--agent", "a")).AssertSuccess();
+        await a.KillAsync();
+        await a.StartAsync();
+        await _swarm.WaitForViewAsync("a", "a");
+
+        (await AsAsync("bob", "campaign", "delete", id, "--agent", "a"))
+            .AssertRefused(NotAllowed, "belongs to user ann");
+        (await AsAsync("ann", "campaign", "delete", id, "--agent", "a")).AssertSuccess();
+
+        Assert.Equal((0, 1), (await CollectAsync("bob"), await CollectAsync("ann")));
+
+        async Task<int> CollectAsync(string user) => (await AsAsync(user, "data", "gc", "--agent", "a", "-o", "json"))
+            .AssertSuccess().Json[0].GetProperty("files").GetInt32();
+    }
+
+    [RequiresTool("nats-server")]
     public async Task A_revoked_or_expired_user_is_refused_and_the_agent_logs_why()
     {
         TestAgent a = await FoundAsync("allow: [{ owners: ['*'] }]");

@@ -140,6 +140,48 @@ public sealed class ReplicationTests(TestPrograms programs, ITestOutputHelper ou
         await CompleteAsync(swarm, "c", "afterwards");
     }
 
+    [RequiresTool(RequiresToolAttribute.ReplicatingNats)]
+    public async Task The_archive_and_a_trimmed_log_survive_the_founder_and_a_restore()
+    {
+        await using TestSwarm swarm = TestSwarm.Empty(programs, output);
+        foreach (string name in s_replicas)
+        {
+            await swarm.AddAsync(name, Replicas.Launch, "--set", "pool.retention=00:00:00");
+        }
+
+        await swarm.WaitForCommonViewAsync(s_replicas);
+        string early = await CompleteAsync(swarm, "a", "early");
+        (await swarm.PoolAsync("a", "checkpoint")).AssertSuccess();
+        (await swarm.PoolAsync("a", ["replicate", .. s_replicas])).AssertSuccess();
+        long first = (await swarm.PoolAsync("b", "checkpoint")).AssertSuccess().Json.GetProperty("sequence").GetInt64();
+        (await swarm.PoolAsync("b", "checkpoint")).AssertSuccess();
+        await Until.HoldsAsync(
+            async () => await swarm.PoolAsync("b", "status") is { ExitCode: 0 } status
+                && status.Json.GetProperty("firstSequence").GetInt64() == first,
+            Replicas.Timeout,
+            "the log is trimmed");
+        string backup = swarm.Home.File("log.tar");
+        await Until.HoldsAsync(
+            async () => (await swarm.PoolAsync("b", "backup", backup)).ExitCode == 0,
+            Replicas.Timeout,
+            "the trim has ended and a backup is taken");
+
+        await swarm.Founder.KillHostAsync();
+        await CompleteAsync(swarm, "b", "discarded");
+        TestAgent joiner =
+            await swarm.AddWithFlagsAsync("d", ["--join", swarm["c"].Endpoint, "--secret-file", swarm.SecretFile]);
+        await joiner.WaitForLogAsync("starting from the checkpoint");
+        Assert.Equal("Completed", (await swarm.WaitForEndAsync(early, "d")).State);
+        await swarm.Founder.StartAsync();
+        await swarm.WaitForCopiesAsync("a", s_replicas);
+
+        (await swarm.PoolAsync("c", "restore", backup, "--force")).AssertSuccess();
+        await Task.WhenAll(swarm.Agents.Select(agent => agent.WaitForExitAsync(Replicas.Timeout)));
+        await Task.WhenAll(s_replicas.Select(name => swarm[name].StartAsync()));
+        Assert.Equal("Completed", (await swarm.WaitForEndAsync(early, "a")).State);
+        Assert.Single((await swarm.JsonAsync("campaign", "list")).EnumerateArray());
+    }
+
     private static async Task<string> CompleteAsync(TestSwarm swarm, string agent, string name)
     {
         string id = (await swarm.TryDispatchAsync(agent, null, Replicas.Timeout, [name, "--bash", "one", "true"]))
