@@ -33,6 +33,8 @@ nav:
       - authors/provenance.md
       - authors/local.md
       - authors/sample-sheets.md
+      - authors/dynamic.md
+      - authors/hooks.md
       - authors/resume.md
       - authors/scheduling.md
       - authors/data.md
@@ -67,6 +69,7 @@ nav:
       - reference/cli.md
       - reference/configuration.md
       - reference/sdk.md
+      - reference/sub-campaigns.md
       - reference/grpc.md
       - reference/error-codes.md
       - reference/exit-codes.md

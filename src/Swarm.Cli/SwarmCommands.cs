@@ -44,11 +44,13 @@ internal static class SwarmCommands
                 binder.WithLocal(Campaign.RetryCommand.Create(binder), LocalUse.Write),
                 binder.WithLocal(Campaign.ExportCommand.Create(binder))),
             Group(
-                "activity", "List, inspect and cancel the activities of a campaign",
+                "activity", "List, inspect, approve and cancel the activities of a campaign",
                 binder.WithLocal(Activity.ListCommand.Create(binder)),
                 binder.WithLocal(Activity.ShowCommand.Create(binder)),
                 binder.WithLocal(Activity.ExplainCommand.Create(binder)),
                 binder.WithLocal(Activity.CancelCommand.Create(binder)),
+                binder.WithLocal(Activity.ApprovalCommand.Create(binder, approves: true)),
+                binder.WithLocal(Activity.ApprovalCommand.Create(binder, approves: false)),
                 binder.WithLocal(Activity.LogsCommand.Create(binder))),
             Group(
                 "data", "Move data in and out of the swarm",

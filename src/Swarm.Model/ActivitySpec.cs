@@ -104,5 +104,27 @@ public sealed record ActivitySpec
     /// <summary>The user's metadata on its outputs, by their <see cref="OutputFile.Path"/> or a folder of it.</summary>
     public IReadOnlyList<FileMetadata> OutputMetadata { get; init; } = [];
 
+    /// <summary>The activities that it adds to its campaign when it completes; null for none.</summary>
+    public Expansion? Expansion { get; init; }
+
+    /// <summary>The generator that added it; null if its owner submitted it.</summary>
+    public string? GeneratedBy { get; init; }
+
+    /// <summary>The event on which it runs; null if it is not a hook.</summary>
+    public ActivityHook? Hook { get; init; }
+
+    /// <summary>Whether it waits for its owner's approval once its dependencies have completed.</summary>
+    public bool NeedsApproval { get; init; }
+
     private static IReadOnlyDictionary<string, string> EmptyMap { get; } = new Dictionary<string, string>();
+
+    /// <summary>The names of the activities that it comes after or reads from, possibly repeated.</summary>
+    internal IEnumerable<string> Dependencies() =>
+        After.Concat(Inputs.Select(input => input.Ref).OfType<DataRef.Output>().Select(output => output.Activity));
+
+    /// <summary>The activity, and those in the bodies that it may add, at any level.</summary>
+    internal IEnumerable<ActivitySpec> WithBodies() => Expansion is null
+        ? [this]
+        : (Expansion.Body?.Activities ?? []).Concat(Expansion.Otherwise?.Activities ?? [])
+            .SelectMany(nested => nested.WithBodies()).Prepend(this);
 }

@@ -28,6 +28,8 @@ public sealed class CampaignGraph
         _ranks = CriticalPath.Ranks(check.Resolved, _parents, _children);
         _kinds = KindsOf(check.Resolved);
         NamedKinds = new ActivityKinds(_kinds.Length, i => (check.Resolved[i].Name, check.Resolved[i].Plugin));
+        Hooks = Enumerable.Range(0, _kinds.Length).Where(i => check.Resolved[i].Hook is not null)
+            .ToLookup(i => check.Resolved[i].Hook!.Target is { } target ? _indexes[target] : -1);
     }
 
     /// <summary>The id of this dispatch.</summary>
@@ -48,6 +50,9 @@ public sealed class CampaignGraph
     /// <summary>The groups of activities by name, which unlike <see cref="Kind"/> recur in other campaigns.</summary>
     internal ActivityKinds NamedKinds { get; }
 
+    /// <summary>The indexes of the hooks, by the index of their target or -1 for the campaign.</summary>
+    internal ILookup<int, int> Hooks { get; }
+
     /// <summary>Validates a campaign with default settings and builds its DAG.</summary>
     /// <exception cref="CampaignInvalidException">
     /// The campaign is invalid. The first hundred problems are listed and the rest are counted.
@@ -65,14 +70,7 @@ public sealed class CampaignGraph
         string name,
         IReadOnlyList<ActivitySpec> activities,
         IReadOnlyList<CarriedFile> files,
-        CampaignSettings settings)
-    {
-        CampaignValidator check = new(name, activities, files, settings);
-        AdjacencyList? parents = check.Run();
-        return parents is null
-            ? throw new CampaignInvalidException(check.Problems.Kept, check.Problems.Unlisted)
-            : new CampaignGraph(id, name, check, parents);
-    }
+        CampaignSettings settings) => Create(id, name, new CampaignValidator(name, activities, files, settings));
 
     /// <summary>The activities that must succeed before this one starts.</summary>
     public ReadOnlySpan<int> Parents(int index) => _parents.Of(index);
@@ -94,6 +92,16 @@ public sealed class CampaignGraph
 
     /// <summary>Finds an activity by its name.</summary>
     public bool TryFind(string name, out int index) => _indexes.TryGetValue(name, out index);
+
+    /// <summary>The campaign with some activities replaced and others appended. Only those are validated.</summary>
+    /// <exception cref="CampaignInvalidException">The result is invalid.</exception>
+    internal CampaignGraph With(IReadOnlyList<ActivitySpec> activities) =>
+        Create(Id, Name, new CampaignValidator(Name, activities, Files, Settings, known: this));
+
+    private static CampaignGraph Create(CampaignId id, string name, CampaignValidator check) =>
+        check.Run() is { } parents
+            ? new CampaignGraph(id, name, check, parents)
+            : throw new CampaignInvalidException(check.Problems.Kept, check.Problems.Unlisted);
 
     private static int[] KindsOf(ActivitySpec[] activities)
     {

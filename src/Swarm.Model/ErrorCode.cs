@@ -39,6 +39,9 @@ public enum ErrorCode
     /// </summary>
     NotAllowed = 108,
 
+    /// <summary>Not a failure: the activity waits for its owner to approve or reject it.</summary>
+    AwaitsApproval = 109,
+
     /// <summary>The program exited with a nonzero code.</summary>
     ExitCode = 200,
 

@@ -10,6 +10,7 @@ public static class BuiltInPlugins
         new Transfer.TransferPlugin(),
         new Noop.NoopPlugin(),
         new Map.MapPlugin(),
+        new Expand.ExpandPlugin(),
         new Python.PythonPlugin(),
         new Dask.DaskPlugin(),
         new Parsl.ParslPlugin(),

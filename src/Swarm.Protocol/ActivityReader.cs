@@ -8,7 +8,8 @@ namespace Swarm.Protocol;
 /// Decodes activities from the wire format. A value that cannot be parsed is reported as a problem and omitted.
 /// </summary>
 /// <param name="problems">Receives the problems.</param>
-internal sealed class ActivityReader(List<CampaignProblem> problems)
+/// <param name="depth">The number of generators' bodies around the activities.</param>
+internal sealed class ActivityReader(List<CampaignProblem> problems, int depth = 0)
 {
     private const long MaxMicros = long.MaxValue / TimeSpan.TicksPerMicrosecond;
 
@@ -58,6 +59,10 @@ internal sealed class ActivityReader(List<CampaignProblem> problems)
         Metadata = ReadPairs(wire.Metadata),
         OutputMetadata = wire.OutputMetadata.Count == 0
             ? Array.Empty<FileMetadata>() : [.. wire.OutputMetadata.Select(Read)],
+        Expansion = wire.Expansion is null ? null : ExpansionCodec.Read(wire, problems, depth),
+        GeneratedBy = ReadOptional(wire.GeneratedBy),
+        Hook = wire.Hook is { } hook ? new ActivityHook((HookEvent)hook.On, ReadOptional(hook.Target)) : null,
+        NeedsApproval = wire.NeedsApproval,
     };
 
     internal FileMetadata Read(V1.FileMetadata wire) => new(_strings.Get(wire.Path), ReadPairs(wire.Metadata));

@@ -27,6 +27,12 @@ internal static class ActivityWriter
             StandardInput = activity.StandardInput ?? "",
             StandardOutput = activity.StandardOutput ?? "",
             StandardError = activity.StandardError ?? "",
+            Expansion = activity.Expansion is { } expansion ? ExpansionCodec.Write(expansion) : null,
+            GeneratedBy = activity.GeneratedBy ?? "",
+            Hook = activity.Hook is { } hook
+                ? new V1.Hook { On = (V1.Hook.Types.Event)hook.On, Target = hook.Target ?? "" }
+                : null,
+            NeedsApproval = activity.NeedsApproval,
         };
         wire.Arguments.AddRange(activity.Arguments);
         WritePairs(activity.Options, wire.Options);
@@ -62,9 +68,10 @@ internal static class ActivityWriter
         Digest = ModelCodec.Encode(file.Digest),
         SizeBytes = (ulong)file.SizeBytes,
         Executable = file.Executable,
+        Source = file.Source,
     };
 
-    private static V1.Input Write(ActivityInput input) => new()
+    internal static V1.Input Write(ActivityInput input) => new()
     {
         Reference = input.Ref.ToString(),
         Name = input.Name,

@@ -150,7 +150,7 @@ internal sealed class CampaignReader
     {
         try
         {
-            _files.Add(ModelCodec.Decode(file));
+            _files.Add(ModelCodec.Decode(file) with { Source = file.Source });
         }
         catch (FormatException bad)
         {

@@ -43,6 +43,23 @@ internal sealed record Feature(string Name, string Description)
         OfActivity("read-only-inputs", "read-only inputs", activity => activity.Inputs.Any(input => input.IsReadOnly)),
     ];
 
+    /// <summary>The features of a campaign that need protocol 7 to be active.</summary>
+    internal static IReadOnlyList<Feature> DynamicCampaigns { get; } =
+    [
+        OfActivity(
+            "dynamic-campaigns", "campaigns that grow while they run", activity => activity.Expansion is not null),
+        OfActivity("hooks", "hooks", activity => activity.Hook is not null),
+        new("approvals", "approvals")
+        {
+            IsUsedByCampaign = campaign => campaign.Activities.Any(activity => activity.NeedsApproval),
+            IsUsedByRequest = request => request is V1.DecideApprovalRequest,
+        },
+        new("earlier-outputs", "reading the outputs of an earlier campaign")
+        {
+            IsUsedByCampaign = campaign => campaign.Files.Any(file => file.Source.Length > 0),
+        },
+    ];
+
     /// <summary>Every feature of this version. Add one for each addition that an older agent must not ignore.</summary>
     internal static IReadOnlyList<Feature> All { get; } =
     [
@@ -83,6 +100,7 @@ internal sealed record Feature(string Name, string Description)
                 request is V1.TakeCheckpointRequest or V1.DeleteCampaignRequest or V1.CollectGarbageRequest,
         },
         .. CampaignControls,
+        .. DynamicCampaigns,
     ];
 
     /// <summary>Whether a campaign uses it; null if no campaign can.</summary>

@@ -44,7 +44,7 @@ internal static class UnknownFields
         }
     }
 
-    private static string? Find(MessageDescriptor message, CodedInputStream input, long end)
+    private static string? Find(MessageDescriptor message, CodedInputStream input, long end, int depth = 0)
     {
         while (input.Position < end)
         {
@@ -55,6 +55,20 @@ internal static class UnknownFields
                 return $"field {number} of {message.FullName}";
             }
 
+            if (message == V1.Expansion.Descriptor && field.FieldType == FieldType.Bytes
+                && WireFormat.GetTagWireType(tag) == WireFormat.WireType.LengthDelimited && depth < Expansion.MaxLevel)
+            {
+                byte[] body = input.ReadBytes().ToByteArray();
+                WireParser.RequireShape<V1.SubCampaign>(body);
+                using CodedInputStream inner = new(body);
+                if (Find(V1.SubCampaign.Descriptor, inner, body.Length, depth + 1) is { } inBody)
+                {
+                    return inBody;
+                }
+
+                continue;
+            }
+
             if (field.FieldType != FieldType.Message
                 || WireFormat.GetTagWireType(tag) != WireFormat.WireType.LengthDelimited)
             {
@@ -63,7 +77,7 @@ internal static class UnknownFields
             }
 
             int length = input.ReadLength();
-            if (Find(field.MessageType, input, input.Position + length) is { } nested)
+            if (Find(field.MessageType, input, input.Position + length, depth) is { } nested)
             {
                 return nested;
             }

@@ -156,6 +156,18 @@ public sealed class Activity
         return this;
     }
 
+    /// <summary>
+    /// Makes it a hook, which runs on an event and is otherwise skipped. Its outcome does not affect the campaign's.
+    /// </summary>
+    /// <param name="on">The event.</param>
+    /// <param name="of">The activity whose event it is; null for the campaign.</param>
+    public Activity AsHook(HookEvent on, Activity? of = null)
+    {
+        bool isStartOfBlock = on == HookEvent.Start && of?.Draft.Block is not null;
+        _draft.Hook = new ActivityHook(on, isStartOfBlock ? Expansion.GeneratorOf(of!.Name) : of?.Name);
+        return this;
+    }
+
     /// <summary>Sets the resource request.</summary>
     /// <param name="cores">Processor cores; fractions are allowed.</param>
     /// <param name="memory">

@@ -8,7 +8,7 @@ namespace Swarm.Sdk;
 /// Builds a campaign: a DAG of activities whose dependencies follow from what they read and write. A campaign is a C#
 /// program, so the compiler checks its structure. All other problems are reported together before anything is sent.
 /// </summary>
-public sealed class Campaign
+public sealed partial class Campaign
 {
     /// <summary>The plugin option that passes the whole command line to a shell.</summary>
     internal const string ShellOption = "shell";
@@ -249,7 +249,7 @@ public sealed class Campaign
     /// </exception>
     public async Task<CampaignRun> DispatchAsync(SwarmClient client, CancellationToken cancellationToken = default)
     {
-        FrozenCampaign frozen = await FreezeAsync(cancellationToken).ConfigureAwait(false);
+        FrozenCampaign frozen = await FreezeAsync(client, cancellationToken).ConfigureAwait(false);
         await CampaignNotice.PlanAndExitAsync(frozen, cancellationToken).ConfigureAwait(false);
         IReadOnlyList<string> warnings = await SendAsync(client, frozen, cancellationToken).ConfigureAwait(false);
         return new CampaignRun(client, frozen.Graph.Id, ownsClient: false) { Warnings = warnings };
@@ -257,7 +257,11 @@ public sealed class Campaign
 
     /// <summary>Checks the campaign and reads its files, without sending anything.</summary>
     internal Task<FrozenCampaign> FreezeAsync(CancellationToken cancellationToken) =>
-        new CampaignFreezer(this).FreezeAsync(cancellationToken);
+        FreezeAsync(null, cancellationToken);
+
+    /// <summary>The same with the client that finds the outputs of earlier campaigns; null for the default.</summary>
+    internal Task<FrozenCampaign> FreezeAsync(SwarmClient? client, CancellationToken cancellationToken) =>
+        new CampaignFreezer(this, client).FreezeAsync(cancellationToken);
 
     private async Task<IReadOnlyList<string>> SendAsync(
         SwarmClient client, FrozenCampaign frozen, CancellationToken cancellationToken)

@@ -25,7 +25,8 @@ public sealed record CampaignEvent(
     {
         string who = Activity is null ? "campaign" : Printable.Of(Activity);
         // An attempt that its agent released returns the activity to Created.
-        string what = State == ActivityState.Created && Agent.Length > 0 ? $"released by {Agent}"
+        string what = Code == ErrorCode.AwaitsApproval ? "waits for approval"
+            : State == ActivityState.Created && Agent.Length > 0 ? $"released by {Agent}"
             : Agent.Length > 0 ? $"{State} on {Agent}"
             : $"{State}";
         string which = Attempt > 1 ? $" (attempt {Attempt})" : "";

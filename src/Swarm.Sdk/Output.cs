@@ -10,6 +10,8 @@ public sealed class Output
 
     internal Output(string activity, string path = "") => _reference = new DataRef.Output(activity, path);
 
+    internal DataRef.Output Reference => _reference;
+
     /// <summary>Selects one file or folder.</summary>
     /// <param name="path">The base name of a declared output, optionally followed by a path below it.</param>
     public Output this[string path] => new(_reference.Activity, RefPath.Join(_reference.Path, path));

@@ -61,7 +61,7 @@ public sealed class SwarmClient : IDisposable
     /// <exception cref="CampaignInvalidException">The campaign is invalid; all problems are listed.</exception>
     public async Task<CampaignPlan> PlanAsync(Campaign campaign, CancellationToken cancellationToken = default)
     {
-        FrozenCampaign frozen = await campaign.FreezeAsync(cancellationToken).ConfigureAwait(false);
+        FrozenCampaign frozen = await campaign.FreezeAsync(this, cancellationToken).ConfigureAwait(false);
         return await PlanAsync(frozen.Bytes, cancellationToken).ConfigureAwait(false);
     }
 
@@ -265,6 +265,23 @@ public sealed class SwarmClient : IDisposable
         return (await _link.CallAsync((c, r, o) => c.CancelActivitiesAsync(r, o), request, cancellationToken)
             .ConfigureAwait(false)).Canceled;
     }
+
+    /// <summary>Lets an activity that waits for approval, and those after it, go on. Only the owner may.</summary>
+    /// <param name="campaign">An id, an id prefix, a name, or <c>last</c>.</param>
+    /// <param name="activity">The activity's name.</param>
+    /// <param name="reason">A reason for its history; may be empty.</param>
+    /// <param name="cancellationToken">Stops waiting for the response.</param>
+    /// <returns>False if it had been approved before.</returns>
+    public Task<bool> ApproveAsync(
+        string campaign, string activity, string reason = "", CancellationToken cancellationToken = default) =>
+        DecideAsync(campaign, activity, approves: true, reason, cancellationToken);
+
+    /// <summary>Cancels an activity that waits for approval, and skips those after it.</summary>
+    /// <inheritdoc cref="ApproveAsync" path="/param"/>
+    /// <returns>False if it had been rejected before.</returns>
+    public Task<bool> RejectAsync(
+        string campaign, string activity, string reason = "", CancellationToken cancellationToken = default) =>
+        DecideAsync(campaign, activity, approves: false, reason, cancellationToken);
 
     /// <summary>Retries failed, canceled or skipped activities and returns their number.</summary>
     /// <param name="campaign">An id, an id prefix, a name, or <c>last</c>.</param>
@@ -554,6 +571,26 @@ public sealed class SwarmClient : IDisposable
         Limit = page?.Limit ?? 0,
         OnlyUnfinishedOrFailed = page?.OnlyUnfinishedOrFailed ?? false,
     };
+
+    private async Task<bool> DecideAsync(
+        string campaign, string activity, bool approves, string reason, CancellationToken cancellationToken)
+    {
+        // The signature covers the activity's name, so that an agent cannot apply it to another.
+        string id = await IdOfAsync(campaign, cancellationToken).ConfigureAwait(false);
+        string name = activity.StartsWith('@')
+            ? (await ShowActivityAsync(id, activity, cancellationToken).ConfigureAwait(false)).Summary.Name
+            : activity;
+        DecideApprovalRequest request = new()
+        {
+            Campaign = id,
+            Activity = activity,
+            Approved = approves,
+            Reason = reason,
+            Order = _link.ProveOrder($"{(approves ? "approve" : "reject")} {id} {name}"),
+        };
+        return (await _link.CallAsync((c, r, o) => c.DecideApprovalAsync(r, o), request, cancellationToken)
+            .ConfigureAwait(false)).Decided;
+    }
 
     // A signed order must name the campaign by its id, not by a selector.
     private async Task<string> IdToSignAsync(string campaign, CancellationToken cancellationToken) =>

@@ -42,6 +42,7 @@ SortedDictionary<string, (string Help, Func<BenchmarkReport, CancellationToken, 
         return Task.CompletedTask;
     }
     ),
+    ["expansion"] = ("growing the graph of a dynamic campaign", ExpansionBenchmark.RunAsync),
     ["lab"] = ("30 real daemons at 17 sites on three continents: rings, gossip, crashes, traffic",
         (figures, ct) => LabBenchmark.RunAsync(
             part => only.Any(part.Contains), int.Parse(OptionOf("--agents") ?? "30"), figures, ct)),

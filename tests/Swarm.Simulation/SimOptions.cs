@@ -65,4 +65,7 @@ public sealed record SimOptions
     /// Whether agents take frequent checkpoints and restart from them, and the user deletes campaigns.
     /// </summary>
     public bool IsCheckpointing { get; init; }
+
+    /// <summary>Whether campaigns have generators, approvals and hooks. Resumed ones have none.</summary>
+    public bool IsDynamic { get; init; }
 }

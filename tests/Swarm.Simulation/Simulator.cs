@@ -28,7 +28,7 @@ public sealed class Simulator
         string signs = options.HasRealSignatures ? " --real" : "";
         string policy = options.Policy == PolicyKind.Swarm ? "" : $" --policy {options.Policy}";
         string upgrade = (options.IsUpgrading ? " --upgrade" : "") + (options.IsResuming ? " --resume" : "")
-            + (options.IsCheckpointing ? " --checkpoints" : "");
+            + (options.IsCheckpointing ? " --checkpoints" : "") + (options.IsDynamic ? " --dynamic" : "");
         _monitor = new InvariantMonitor(seed, options.Scale.Flag + policy + signs + upgrade + keeps, transcript);
         _world = new SimWorld(seed, options, _monitor);
         _monitor.Attach(_world);
@@ -78,6 +78,9 @@ public sealed class Simulator
 
     /// <summary>How many campaigns were brought back from the archive, summed over all processes.</summary>
     public int Restored => _world.Checkpoints?.Restored ?? 0;
+
+    /// <summary>How many activities were generated.</summary>
+    public int Generated => _monitor.Dynamic?.Generated ?? 0;
 
     /// <summary>The number of members removed from a view.</summary>
     public int Cuts => _monitor.Cuts;

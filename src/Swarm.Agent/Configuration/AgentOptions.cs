@@ -145,6 +145,9 @@ public sealed record AgentOptions
     /// <summary>Access to data outside the swarm.</summary>
     public MoverOptions Movers { get; init; } = new();
 
+    /// <summary>The webhooks that campaigns may call from this agent.</summary>
+    public WebhookOptions Webhooks { get; init; } = new();
+
     /// <summary>How activities are run.</summary>
     public ExecutionOptions Execution { get; init; } = new();
 
@@ -173,7 +176,9 @@ public sealed record AgentOptions
     {
         Allow = Allow.Count > 0 ? new AllowPolicy([.. Allow.Select(one => one.Rule)]) : AllowPolicy.Founders,
         EndsMicros = Shift.Lasts is { } lasts ? (now + lasts).ToUnixTimeMilliseconds() * 1000 : 0,
-        Pilots = Pilots.Offer,
+        Pilots = Pilots.Offer is { } offer && Execution.RefuseGenerated
+            ? offer with { Plugins = [.. offer.Plugins.Where(name => name != Expansion.Plugin)] }
+            : Pilots.Offer,
     };
 
     /// <summary>The configuration errors in <see cref="Allow"/>, each naming its key.</summary>

@@ -35,6 +35,7 @@ public sealed class AgentOptionsValidator : IValidateOptions<AgentOptions>
                 .Select(rule => $"The setting '{rule.Key}' is out of range; {rule.Allowed} is allowed."),
             .. options.GetAllowProblems().Concat(options.GetRelayProblems())
                 .Concat(options.Lab.GetProblems(options.Name))
+                .Concat(options.Webhooks.GetProblems())
                 .Concat(options.Pool.GetProblems()).Select(problem => $"The setting {problem}."),
         ];
         return problems.Length > 0 ? ValidateOptionsResult.Fail(problems) : ValidateOptionsResult.Success;

@@ -76,4 +76,10 @@ public sealed record ExecutionOptions
 
     /// <summary>The maximum number of kept workspaces; the oldest are deleted first. Default 20.</summary>
     public int MaxKeptWorkspaces { get; init; } = 20;
+
+    /// <summary>
+    /// Whether the agent refuses activities that a campaign generated while it ran. Default false. Their owner signed
+    /// only a template or bounds, and another agent may have chosen the rest.
+    /// </summary>
+    public bool RefuseGenerated { get; init; }
 }

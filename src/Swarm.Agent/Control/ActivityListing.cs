@@ -77,7 +77,12 @@ internal sealed class ActivityListing(ICoreReader reader, CampaignWatch watch)
         foreach (int child in graph.Children(index))
         {
             ActivitySpec reader = graph.Activities[child];
-            if (reader.After.Count == 0
+            if (reader.Hook is not null)
+            {
+                continue;
+            }
+
+            if ((reader.After.Count == 0 && reader.GeneratedBy != name)
                 || reader.Inputs.Any(input => input.Ref is DataRef.Output output && output.Activity == name))
             {
                 return true;

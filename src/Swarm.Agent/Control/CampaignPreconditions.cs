@@ -21,6 +21,12 @@ internal static class CampaignPreconditions
             RequireProtocol(reading, string.Join(", ", used.Select(one => one.Description)));
         }
 
+        if (reading.Protocol < ProtocolVersion.DynamicCampaigns
+            && Feature.DynamicCampaigns.FirstOrDefault(one => one.IsUsedByCampaign!(graph)) is { } dynamic)
+        {
+            RequireProtocol(reading, dynamic.Description, ProtocolVersion.DynamicCampaigns);
+        }
+
         if (graph.Settings.ResumeFrom is not { } id)
         {
             return;

@@ -71,8 +71,10 @@ internal sealed class CampaignRequestHandler(
                 return (found.Graph, CampaignAccess.Has(caller, found));
             },
             cancellationToken);
+        Func<CampaignGraph> latestGraph = watch.TrackGraph(graph.Id);
         await foreach (CampaignChange change in watch.ReadAsync(graph.Id, request.After, cancellationToken))
         {
+            graph = change.Activity < graph.Activities.Count ? graph : latestGraph();
             V1.CampaignChange wire = ControlMapping.Write(change, graph);
             wire.Message = isOwn ? wire.Message : "";
             yield return wire;
@@ -178,7 +180,8 @@ internal sealed class CampaignRequestHandler(
         }
 
         IEnumerable<int> last = Enumerable.Range(0, campaign.Graph.Activities.Count)
-            .Where(index => campaign.Graph.Children(index).IsEmpty);
+            .Where(index => campaign.Graph.Children(index).ToArray()
+                .All(child => campaign.Graph.Activities[child].Hook is not null));
         return (reply,
             request.SkipPublished < 0 ? null : OutputPageReader.Choose(campaign, last, request.SkipPublished));
     }

@@ -77,10 +77,22 @@ internal sealed class CampaignWatch
         }
     }
 
+    /// <summary>Registers the activities that were added to a campaign, before their changes.</summary>
+    internal void Grow(CampaignGraph graph) => _histories[graph.Id].Grow(graph);
+
     internal void Add(CampaignChange change) => _histories[change.Campaign].Add(change);
 
     /// <summary>The graph of a campaign, or null.</summary>
     internal CampaignGraph? GraphOf(CampaignId campaign) => _histories.GetValueOrDefault(campaign)?.Graph;
+
+    /// <summary>
+    /// Gives the latest graph of a campaign, which may grow, and may be archived while it is watched.
+    /// </summary>
+    internal Func<CampaignGraph> TrackGraph(CampaignId campaign)
+    {
+        ChangeHistory history = Require(campaign);
+        return () => (_histories.GetValueOrDefault(campaign) ?? history).Graph;
+    }
 
     /// <summary>The changes of one activity so far.</summary>
     internal IReadOnlyList<CampaignChange> HistoryOf(ActivityId activity) =>
@@ -135,11 +147,11 @@ internal sealed class CampaignWatch
     {
         private readonly Lock _gate = new();
         private readonly List<CampaignChange> _changes = [];
-        private readonly CampaignChange?[] _last = new CampaignChange?[graph.Activities.Count];
+        private CampaignChange?[] _last = new CampaignChange?[graph.Activities.Count];
         private TaskCompletionSource _more = new(TaskCreationOptions.RunContinuationsAsynchronously);
         private bool _isWatched;
 
-        internal CampaignGraph Graph => graph;
+        internal CampaignGraph Graph { get; private set; } = graph;
 
         internal void Add(CampaignChange change)
         {
@@ -161,6 +173,15 @@ internal sealed class CampaignWatch
             }
 
             signal?.SetResult();
+        }
+
+        internal void Grow(CampaignGraph grown)
+        {
+            lock (_gate)
+            {
+                Graph = grown;
+                Array.Resize(ref _last, grown.Activities.Count);
+            }
         }
 
         internal CampaignChange? LastOf(int activity)

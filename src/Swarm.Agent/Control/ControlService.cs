@@ -19,6 +19,7 @@ internal sealed class ControlService(
     MemberRequestHandler members,
     OverlayRequestHandler overlay,
     ActivityListing listing,
+    ApprovalRequestHandler approvals,
     HistoryRequestHandler history,
     PoolRequestHandler pool,
     DeletionRequestHandler deletions,
@@ -75,6 +76,10 @@ internal sealed class ControlService(
         HandleAsync(
             context, request.Campaign, (caller, token) =>
                 campaigns.CancelActivitiesAsync(request, caller, token));
+
+    public override Task<V1.DecideApprovalReply> DecideApproval(
+        V1.DecideApprovalRequest request, ServerCallContext context) =>
+        HandleAsync(context, request.Campaign, (caller, token) => approvals.DecideAsync(request, caller, token));
 
     public override Task<V1.RetryCampaignReply> RetryCampaign(
         V1.RetryCampaignRequest request, ServerCallContext context) =>

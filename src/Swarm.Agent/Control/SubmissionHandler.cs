@@ -61,7 +61,9 @@ internal sealed class SubmissionHandler(
         UnknownFields.RequireNone(bytes, $"agent {facts.Agent} (version {AgentRequestHandler.Version})");
         CampaignGraph graph = CampaignCodec.Decode(bytes);
         MetadataLimits.Require(graph);
-        return new CampaignDocument(bytes, Digest.Of(bytes.Span), graph);
+        CampaignDocument document = new(bytes, Digest.Of(bytes.Span), graph);
+        DynamicSubmission.Require(document);
+        return document;
     }
 
     /// <summary>Accepts a campaign.</summary>
@@ -244,12 +246,12 @@ internal sealed class SubmissionHandler(
     internal static IReadOnlyList<string> Unplaceable(CampaignGraph graph, CampaignOwner owner, CoreQueries queries)
     {
         IReadOnlyList<Member> members = queries.View.Members;
-        HashSet<(string, Placement, Resources, TimeSpan?, string, string)> seen = [];
+        HashSet<((string, bool), Placement, Resources, TimeSpan?, string, string)> seen = [];
         List<string> problems = [];
-        foreach (ActivitySpec spec in graph.Activities)
+        foreach (ActivitySpec spec in graph.Activities.Concat(graph.Activities.SelectMany(BodyOf)))
         {
             var kind = (
-                spec.Plugin, spec.Placement, spec.Resources, spec.TimeLimit,
+                (spec.Plugin, spec.GeneratedBy is null), spec.Placement, spec.Resources, spec.TimeLimit,
                 spec.Arguments.Count > 0 ? spec.Arguments[0] : "",
                 string.Join('\n', spec.Inputs.Select(input => input.Ref).Concat(spec.Outputs).OfType<DataRef.At>()));
             if (!seen.Add(kind) || problems.Count >= MaxProblems)
@@ -274,6 +276,10 @@ internal sealed class SubmissionHandler(
 
         return problems;
     }
+
+    private static IEnumerable<ActivitySpec> BodyOf(ActivitySpec activity) => activity.Expansion is null
+        ? []
+        : activity.WithBodies().Skip(1).Select(nested => nested with { GeneratedBy = activity.Name });
 
     // Detects an input at an agent or tag that is not in the swarm, which could never be staged.
     private static string? FindUnreachableInput(ActivitySpec spec, IReadOnlyList<Member> members)

@@ -73,7 +73,9 @@ internal sealed class UploadReplicator(
         return warnings;
     }
 
-    private static bool IsLarge(CarriedFile file) => file.SizeBytes > ContentNeeds.MaxInBrokerBytes;
+    // The output of an earlier campaign stays where it is until an activity needs it.
+    private static bool IsLarge(CarriedFile file) =>
+        file.SizeBytes > ContentNeeds.MaxInBrokerBytes && file.Source.Length == 0;
 
     private async Task<string> EnsureAsync(CarriedFile file, CancellationToken cancellationToken)
     {

@@ -110,7 +110,7 @@ internal static class AgentComponents
         {
             Gpus = GpuPool.OfHost(options.Gpus),
         })
-        .AddSingleton(_ => new PluginCatalog(OfferedPlugins.Of(options.Plugins)))
+        .AddSingleton(_ => CreatePlugins(options))
         .AddSingleton(provider => new DiskContentStore(
             options.Fabric,
             new LedgerContentNeeds(options.Id, provider.Get<ICoreReader>(), provider.Time())
@@ -170,6 +170,7 @@ internal static class AgentComponents
         .AddSingleton<CampaignRequestHandler>()
         .AddSingleton<ActivityRequestHandler>()
         .AddSingleton<ActivityListing>()
+        .AddSingleton<ApprovalRequestHandler>()
         .AddSingleton<DataRequestHandler>()
         .AddSingleton<AgentRequestHandler>()
         .AddSingleton<MemberRequestHandler>()
@@ -215,6 +216,11 @@ internal static class AgentComponents
         return new PeerService(provider.Get<PeerIdentity>(), handlers, provider.Logger<PeerService>(), provider.Time());
     }
 
+    private static PluginCatalog CreatePlugins(AgentOptions options) => new(
+        OfferedPlugins.Of(options.Plugins)
+            .Where(plugin => plugin.Name != Expansion.Plugin || !options.Execution.RefuseGenerated)
+            .Append(options.Webhooks.CreatePlugin(options.Movers.Http)).OfType<IActivityPlugin>());
+
     private static ActivityRunner CreateRunner(IServiceProvider provider, AgentOptions options)
     {
         ICoreReader reader = provider.Get<ICoreReader>();
@@ -231,6 +237,8 @@ internal static class AgentComponents
             GetRevocationReason = provider.Get<UserAuthenticator>().GetRevocationReason,
             GetOwnerError = (campaign, token) =>
                 reader.QueryAsync((core, _) => core.Queries.Find(campaign)?.Owner.VerificationError, token),
+            CheckGenerated = (owner, activities, token) =>
+                GeneratedWorkCheck.RunAsync(reader, owner, activities, token),
             AllocationEnding = options.Shift.For is null ? default : provider.Get<AgentLifetime>().Interrupted,
             HiddenPaths =
                 [Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), options.State, options.Socket],

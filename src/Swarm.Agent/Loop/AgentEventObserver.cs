@@ -43,6 +43,9 @@ internal sealed class AgentEventObserver(
                 Log.CampaignAccepted(
                     logger, accepted.Graph.Id, Printable.Of(accepted.Graph.Name), accepted.Graph.Activities.Count);
                 break;
+            case AgentEvent.CampaignGrown grown:
+                watch.Grow(grown.Graph);
+                break;
             case AgentEvent.CampaignChanged changed:
                 watch.Add(changed.Change);
                 OnChange(changed.Change);

@@ -120,6 +120,11 @@ internal sealed class PilotLaunchFiles(AgentOptions options, string folder, stri
             yield return new("Shift:Idle", _pilots.Idle.ToString());
         }
 
+        if (options.Execution.RefuseGenerated)
+        {
+            yield return new("Execution:RefuseGenerated", "true");
+        }
+
         // The launching agent's keys, token and campaign outputs may be on a disk that the nodes share.
         int hidden = options.Execution.SandboxHides.Count;
         yield return new($"Execution:SandboxHides:{hidden}", options.State);

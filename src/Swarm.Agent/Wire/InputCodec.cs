@@ -61,6 +61,7 @@ internal static class InputCodec
                 Outcome = OutcomeCodec.Encode(run.Result.Outcome),
                 Provenance = ResumeCodec.Write(run.Result.Provenance),
                 Checkpoint = ResumeCodec.Write(run.Result.Checkpoint),
+                Expansion = ExpansionCodec.Encode(run.Result.Expansion),
             },
         },
         _ => WriteData(input),
@@ -103,6 +104,7 @@ internal static class InputCodec
         {
             Provenance = ResumeCodec.Read(wire.Ended.Provenance),
             Checkpoint = ResumeCodec.Read(wire.Ended.Checkpoint),
+            Expansion = ExpansionCodec.Decode(wire.Ended.Expansion),
         }),
         Kind.Wanted => new InputCase.DataRequested(DataCodec.Read(wire.Wanted) with
         {

@@ -161,6 +161,7 @@ internal static class LogEntryCodec
         },
         EntryCase.TrustListUpdated trusted => new PoolEntry { Trusted = new Raw.Trusted { List = trusted.List } },
         EntryCase.ActivitiesCanceled canceled => new PoolEntry { ActivitiesCanceled = RunEntryCodec.Write(canceled) },
+        EntryCase.ApprovalDecided decided => new PoolEntry { ApprovalDecided = RunEntryCodec.Write(decided) },
         EntryCase.CampaignRetried retried => new PoolEntry { CampaignRetried = RunEntryCodec.Write(retried) },
         EntryCase.ReplicasRequested requested => new PoolEntry
         {
@@ -224,6 +225,7 @@ internal static class LogEntryCodec
             Requester = OwnerCodec.Read(entry.CampaignCanceled.Asker),
         },
         Kind.ActivitiesCanceled => RunEntryCodec.Read(entry.ActivitiesCanceled),
+        Kind.ApprovalDecided => RunEntryCodec.Read(entry.ApprovalDecided),
         Kind.CampaignRetried => RunEntryCodec.Read(entry.CampaignRetried),
         Kind.ReplicasRequested =>
             new EntryCase.ReplicasRequested([.. entry.ReplicasRequested.Agents.Select(name => AgentId.Parse(name))])

@@ -43,6 +43,21 @@ internal static class RunEntryCodec
         Requester = OwnerCodec.Read(wire.Asker),
     };
 
+    internal static Raw.ApprovalDecided Write(LogEntry.ApprovalDecided decided) => new()
+    {
+        CampaignId = decided.Campaign.Text,
+        Activity = decided.Activity,
+        Approved = decided.IsApproved,
+        Reason = decided.Reason,
+        Asker = OwnerCodec.Write(decided.Requester),
+    };
+
+    internal static LogEntry.ApprovalDecided Read(Raw.ApprovalDecided wire) =>
+        new(CampaignId.Parse(wire.CampaignId), wire.Activity, wire.Approved, wire.Reason)
+        {
+            Requester = OwnerCodec.Read(wire.Asker),
+        };
+
     internal static Raw.Assigned Write(LogEntry.Assigned assigned)
     {
         Invariant.That(assigned.Slot == assigned.Certificate.Slot, "a certificate is for the slot it decides");
@@ -119,6 +134,7 @@ internal static class RunEntryCodec
                 Outcome = OutcomeCodec.Encode(run.Outcome),
                 Provenance = ResumeCodec.Write(run.Provenance),
                 Checkpoint = ResumeCodec.Write(run.Checkpoint),
+                Expansion = ExpansionCodec.Encode(run.Expansion),
             });
         }
 
@@ -140,6 +156,7 @@ internal static class RunEntryCodec
         {
             Provenance = ResumeCodec.Read(run.Provenance),
             Checkpoint = ResumeCodec.Read(run.Checkpoint),
+            Expansion = ExpansionCodec.Decode(run.Expansion),
         };
     }
 

@@ -8,27 +8,42 @@ namespace Swarm.Analysis.Client;
 public static class HistoryClient
 {
     private const int FiguresPerChange = 10;
+    private const int MaxTries = 10;
 
     /// <summary>Reads a campaign, named by an id, an id prefix, a name or <c>last</c>.</summary>
     public static async Task<CampaignTrace> ReadTraceAsync(
         this SwarmClient client, string campaign, CancellationToken cancellationToken)
     {
-        V1.TraceReply first = await ReadPageAsync(client, campaign, 0, 0, cancellationToken);
+        for (int tries = 0; tries < MaxTries; tries++)
+        {
+            V1.TraceReply first = await ReadPageAsync(client, campaign, 0, 0, cancellationToken);
+            campaign = first.Summary.Id;
 
-        // Read side by side, so that the agent encodes one page while another is decoded.
-        Task<CampaignTrace> definitions = ReadDefinitionsAsync(client, first, cancellationToken);
-        Task<List<V1.TraceReply>> changes =
-            ReadChangesAsync(client, first.Summary.Id, first.Summary.Activities, 0, cancellationToken);
-        await Task.WhenAll(definitions, changes);
-        return Apply(await definitions, await changes);
+            // Read side by side, so that the agent encodes one page while another is decoded.
+            Task<CampaignTrace?> definitions = ReadDefinitionsAsync(client, first, cancellationToken);
+            Task<List<V1.TraceReply>> changes = ReadChangesAsync(client, campaign, 0, cancellationToken);
+            await Task.WhenAll(definitions, changes);
+            if (await definitions is { } trace)
+            {
+                // Later changes may concern activities that were generated since the first page.
+                List<V1.TraceReply> replies = await changes;
+                return Apply(trace, replies, HasGrown(trace, replies) ? (int)first.Summary.LastChange : int.MaxValue);
+            }
+        }
+
+        throw new SwarmException(
+            ErrorCode.NotReady, $"Campaign {campaign} grows faster than it can be read. Try again later.");
     }
 
-    /// <summary>Brings a trace up to date by reading only the changes that it lacks.</summary>
+    /// <summary>Brings a trace up to date by reading only the changes that it lacks, unless it has grown.</summary>
     public static async Task<CampaignTrace> RefreshAsync(
-        this SwarmClient client, CampaignTrace trace, CancellationToken cancellationToken) =>
-        Apply(
-            trace,
-            await ReadChangesAsync(client, trace.Id, trace.Activities.Count, trace.LastChange, cancellationToken));
+        this SwarmClient client, CampaignTrace trace, CancellationToken cancellationToken)
+    {
+        List<V1.TraceReply> replies = await ReadChangesAsync(client, trace.Id, trace.LastChange, cancellationToken);
+        return HasGrown(trace, replies)
+            ? await client.ReadTraceAsync(trace.Id, cancellationToken)
+            : Apply(trace, replies, int.MaxValue);
+    }
 
     public static async Task<SwarmHistory> ReadSwarmHistoryAsync(
         this SwarmClient client, CancellationToken cancellationToken)
@@ -67,7 +82,11 @@ public static class HistoryClient
             ]);
     }
 
-    private static async Task<CampaignTrace> ReadDefinitionsAsync(
+    private static bool HasGrown(CampaignTrace trace, List<V1.TraceReply> replies) =>
+        replies[^1].Summary.Activities > trace.Activities.Count;
+
+    // Null if the campaign grew between two pages, which changes the dependencies and kinds of earlier ones.
+    private static async Task<CampaignTrace?> ReadDefinitionsAsync(
         SwarmClient client, V1.TraceReply first, CancellationToken cancellationToken)
     {
         await Task.Yield();
@@ -78,6 +97,11 @@ public static class HistoryClient
         while (activities.Count < summary.Activities)
         {
             V1.TraceReply next = await ReadPageAsync(client, summary.Id, activities.Count, 0, cancellationToken);
+            if (next.Summary.Activities != summary.Activities)
+            {
+                return null;
+            }
+
             Decode(next.Activities, kinds, activities);
         }
 
@@ -90,12 +114,12 @@ public static class HistoryClient
 
     // A busy campaign always has newer changes, so this stops at those that the first reply announces.
     private static async Task<List<V1.TraceReply>> ReadChangesAsync(
-        SwarmClient client, string campaign, int activities, long after, CancellationToken cancellationToken)
+        SwarmClient client, string campaign, long after, CancellationToken cancellationToken)
     {
         List<V1.TraceReply> replies = [];
         do
         {
-            replies.Add(await ReadPageAsync(client, campaign, activities, after, cancellationToken));
+            replies.Add(await ReadPageAsync(client, campaign, int.MaxValue, after, cancellationToken));
             after += replies[^1].Changes.Activities.Count;
         }
         while (after < replies[0].Summary.LastChange && replies[^1].Changes.Activities.Count > 0);
@@ -103,12 +127,12 @@ public static class HistoryClient
         return replies;
     }
 
-    private static CampaignTrace Apply(CampaignTrace trace, List<V1.TraceReply> replies)
+    private static CampaignTrace Apply(CampaignTrace trace, List<V1.TraceReply> replies, int maxChanges)
     {
         V1.TraceReply last = replies[^1];
         trace = trace with { NowMicros = Math.Max(trace.NowMicros, last.NowMicros), HasMessages = last.HasMessages };
         return replies[0].Changes.Activities.Count == 0
-            ? trace : trace.With(replies.SelectMany(reply => Decode(reply.Changes)));
+            ? trace : trace.With(replies.SelectMany(reply => Decode(reply.Changes)).Take(maxChanges));
     }
 
     private static Task<V1.TraceReply> ReadPageAsync(

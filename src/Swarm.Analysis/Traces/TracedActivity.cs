@@ -34,6 +34,9 @@ public sealed class TracedActivity
     /// <summary>Whether it completed with an earlier result, without running.</summary>
     public bool IsReused => State == ActivityState.Completed && Latest?.Figures?.IsReused == true;
 
+    /// <summary>Whether it waits for its owner to approve or reject it.</summary>
+    public bool AwaitsApproval => Code == ErrorCode.AwaitsApproval;
+
     internal TracedActivity Copy() => (TracedActivity)MemberwiseClone();
 
     internal void Apply(in TraceChange change)

@@ -20,6 +20,8 @@ internal sealed class ActivityDisplayState(string name)
 
     internal string Message { get; private set; } = "";
 
+    internal ErrorCode Code { get; private set; }
+
     /// <summary>The resource usage of the last finished attempt.</summary>
     internal RunFigures Cost { get; private set; } = RunFigures.None;
 
@@ -46,6 +48,7 @@ internal sealed class ActivityDisplayState(string name)
         Attempt = Math.Max(Attempt, change.Attempt);
         Agent = change.Agent.Length > 0 || change.State == ActivityState.Queued ? change.Agent : Agent;
         Message = change.Message;
+        Code = change.Code;
         switch (change.State)
         {
             case ActivityState.Queued:

@@ -30,7 +30,7 @@ internal sealed class CampaignDisplayState
     internal DateTimeOffset Submitted { get; }
 
     /// <summary>How many activities the campaign has; more than are shown when there are very many.</summary>
-    internal int Total { get; }
+    internal int Total { get; private set; }
 
     /// <summary>The activities, each after those it depends on.</summary>
     internal IReadOnlyList<ActivityDisplayState> Activities => _activities;
@@ -64,6 +64,7 @@ internal sealed class CampaignDisplayState
             if (!_byName.TryGetValue(name, out ActivityDisplayState? activity))
             {
                 activity = Add(new ActivityDisplayState(name));
+                Total = Math.Max(Total, _activities.Count);
             }
 
             activity.Apply(change);

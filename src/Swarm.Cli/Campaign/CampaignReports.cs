@@ -57,9 +57,11 @@ internal static class CampaignReports
             .Lines("rootCause", "root cause", LinesOf(report.RootCause), Tone.Bad)
             .Lines("otherFailures", "other failures", OtherFailures(report), Tone.Bad);
 
-    /// <summary>Formats a state, marking an activity that reused an earlier result.</summary>
-    internal static Cell StateOf(ActivityState state, bool isReused) =>
-        isReused ? Cell.Of(state) with { Text = $"{state} (reused)" } : Cell.Of(state);
+    /// <summary>Formats a state, marking an activity that reused an earlier result or waits for approval.</summary>
+    internal static Cell StateOf(ActivityState state, bool isReused, ErrorCode code) =>
+        isReused ? Cell.Of(state) with { Text = $"{state} (reused)" }
+        : code == ErrorCode.AwaitsApproval ? Cell.Of(state) with { Text = "Needs approval" }
+        : Cell.Of(state);
 
     /// <summary>Activities in topological order.</summary>
     internal static Grid Activities(IReadOnlyList<ActivitySummary> activities) => Rows(Waves.InOrder(activities));
@@ -69,14 +71,16 @@ internal static class CampaignReports
         activities,
         new Column<ActivitySummary>("activity", "activity", a => Cell.Of(a.Name)),
         new("index", "#", a => Cell.Of(a.Index), IsNumber: true),
-        new("state", "state", a => StateOf(a.State, a.IsReused)),
+        new("state", "state", a => StateOf(a.State, a.IsReused, a.Code)),
         new("reused", "", a => Cell.Of(a.IsReused)),
         new("agent", "agent", a => Cell.Of(a.Agent)),
         new("attempts", "attempts", a => Cell.Count(a.Attempt), IsNumber: true),
         new("waitedMicros", "waited", a => Cell.Of(a.Waited), IsNumber: true),
         new("stagedBytes", "staged", a => Cell.Bytes(a.StagedBytes), IsNumber: true),
         new("ranMicros", "ran", a => Cell.Of(a.Ran), IsNumber: true),
-        new("code", "error", a => Cell.Of(a.Code == ErrorCode.None ? "" : a.Code.ToString(), Tone.Bad)),
+        new("code", "error", a => a.Code == ErrorCode.AwaitsApproval
+            ? Cell.Of(a.Code.ToString()) with { Text = "" }
+            : Cell.Of(a.Code == ErrorCode.None ? "" : a.Code.ToString(), Tone.Bad)),
         new("message", "", a => Cell.Of(a.Message)));
 
     /// <summary>Files that were published.</summary>

@@ -46,7 +46,8 @@ internal static class ProgressBoard
         activities.Count <= maxRows
             ? activities
             : [.. activities.Index()
-                .OrderBy(a => Interest(a.Item.State)).ThenBy(a => a.Item.State.IsFinal() ? -a.Index : a.Index)
+                .OrderBy(a => a.Item.Code == ErrorCode.AwaitsApproval ? 0 : Interest(a.Item.State))
+                .ThenBy(a => a.Item.State.IsFinal() ? -a.Index : a.Index)
                 .Take(maxRows).OrderBy(a => a.Index).Select(a => a.Item)];
 
     private static int Interest(ActivityState state) => state switch
@@ -82,7 +83,7 @@ internal static class ProgressBoard
         shown,
         new Column<ActivityDisplayState>("activity", "activity", a => Cell.Of(a.Name)),
         new("state", "state", a =>
-            CampaignReports.StateOf(a.State, a.State == ActivityState.Completed && a.Cost.IsReused)),
+            CampaignReports.StateOf(a.State, a.State == ActivityState.Completed && a.Cost.IsReused, a.Code)),
         new("agent", "agent", a => Cell.Of(a.Agent)),
         new("attempts", "attempts", a => Cell.Count(a.Attempt), IsNumber: true),
         new("waited", "waited", a => Cell.Of(a.Waited), IsNumber: true),

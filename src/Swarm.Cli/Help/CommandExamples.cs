@@ -38,6 +38,8 @@ internal static class CommandExamples
         "swarm activity show last align-s1",
         "swarm activity explain last align-s1",
         "swarm activity cancel last align-s1",
+        "swarm activity approve last publish",
+        "swarm activity reject last publish --reason \"the fit is poor\"",
         "swarm activity logs last align-s1 --follow",
         "swarm data get last/merge results",
         "swarm data ls last/merge",

@@ -68,6 +68,8 @@ public sealed record AllowRule(IReadOnlyList<string> Owners)
     public string? GetRefusalReason(ActivitySpec activity) =>
         !IsListed(EffectivePlugins, activity.Plugin)
             ? $"only the plugins {Quote(EffectivePlugins)}, not '{activity.Plugin}'"
+        : activity.GeneratedBy is not null && !IsListed(EffectivePlugins, Expansion.Plugin)
+            ? $"no generated work, because its plugins do not include '{Expansion.Plugin}'"
         : Executables.Count > 0 && activity.Plugin == ProgramPlugin ? CheckProgram(activity) ?? CheckLimits(activity)
         : CheckLimits(activity);
 

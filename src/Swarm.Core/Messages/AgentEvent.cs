@@ -15,6 +15,10 @@ public abstract record AgentEvent
     /// <param name="Graph">Its DAG.</param>
     public sealed record CampaignAccepted(CampaignChange Change, CampaignGraph Graph) : AgentEvent;
 
+    /// <summary>Activities were added to a campaign. Their changes follow.</summary>
+    /// <param name="Graph">Its DAG with them.</param>
+    public sealed record CampaignGrown(CampaignGraph Graph) : AgentEvent;
+
     /// <summary>A campaign or one of its activities changed.</summary>
     public sealed record CampaignChanged(CampaignChange Change) : AgentEvent;
 

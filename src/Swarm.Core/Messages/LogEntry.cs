@@ -17,6 +17,7 @@ public abstract record LogEntry
     /// </summary>
     internal bool IsKnownIn(int protocol) =>
         (this is not ActivitiesCanceled || protocol >= ProtocolVersion.CampaignControls)
+        && (this is not ApprovalDecided || protocol >= ProtocolVersion.DynamicCampaigns)
         && (this is not (CheckpointRequested or CampaignDeleted) || protocol >= ProtocolVersion.StateCheckpoints);
 
     /// <summary>Whether applying it may bring an archived campaign back into memory.</summary>
@@ -175,6 +176,18 @@ public abstract record LogEntry
     {
         /// <inheritdoc/>
         public override string SignedText => $"cancel-activities {Campaign}";
+    }
+
+    /// <summary>The owner approves or rejects an activity that waits for it.</summary>
+    /// <param name="Campaign">Its campaign.</param>
+    /// <param name="Activity">Its name.</param>
+    /// <param name="IsApproved">The decision.</param>
+    /// <param name="Reason">One line that says who decided, and why.</param>
+    public sealed record ApprovalDecided(CampaignId Campaign, string Activity, bool IsApproved, string Reason)
+        : UserRequest
+    {
+        /// <inheritdoc/>
+        public override string SignedText => $"{(IsApproved ? "approve" : "reject")} {Campaign} {Activity}";
     }
 
     /// <summary>

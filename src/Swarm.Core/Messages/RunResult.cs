@@ -8,4 +8,7 @@ public sealed record RunResult(ActivityId Activity, Attempt Attempt, ActivityOut
 
     /// <summary>The checkpoint that an unfinished run saved last, or null.</summary>
     public SavedCheckpoint? Checkpoint { get; init; }
+
+    /// <summary>What a generator that succeeded found in its input, or null.</summary>
+    public ExpansionResult? Expansion { get; init; }
 }

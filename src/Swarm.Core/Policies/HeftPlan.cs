@@ -42,6 +42,9 @@ internal sealed class HeftPlan
     /// <summary>An activity's planned start, in microseconds from the start of the campaign.</summary>
     internal long BeginMicros(int index) => _begins[index];
 
+    /// <summary>Whether an activity is in the plan. One that was generated later is not.</summary>
+    internal bool Covers(int index) => index < _begins.Length;
+
     /// <summary>An activity's planned agent; null if no agent can run it.</summary>
     internal AgentId? AgentOf(int index) => _agentIndexes[index] < 0 ? null : _agents[_agentIndexes[index]].Agent;
 

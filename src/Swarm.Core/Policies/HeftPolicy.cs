@@ -34,7 +34,7 @@ internal sealed class HeftPolicy(PlanningInputs facts) : ISchedulingPolicy
             return null;
         }
 
-        if (!_plans.TryGetValue(work.Graph.Id, out HeftPlan? plan))
+        if (!_plans.TryGetValue(work.Graph.Id, out HeftPlan? plan) || !plan.Covers(work.Index))
         {
             if (_plans.Count >= MaxPlans)
             {

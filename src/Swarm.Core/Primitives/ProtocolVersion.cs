@@ -29,6 +29,9 @@ public static class ProtocolVersion
     /// </summary>
     public const int RotatingProposer = 7;
 
+    /// <summary>Campaigns can grow while they run, and can have approvals and hooks.</summary>
+    public const int DynamicCampaigns = 7;
+
     /// <summary>The highest version that this build supports.</summary>
     public const int Latest = StateCheckpoints;
 }

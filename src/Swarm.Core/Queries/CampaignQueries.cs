@@ -60,6 +60,12 @@ public sealed class CampaignQueries
     /// <summary>The checkpoints that are no longer needed.</summary>
     public IEnumerable<OutputManifest> SupersededCheckpoints => _campaign.Checkpoints.Superseded;
 
+    /// <summary>Whether the owner can approve or reject an activity now.</summary>
+    public bool AwaitsApproval(int index) => ApprovalTransitions.IsWaiting(_campaign, index);
+
+    /// <summary>Whether the owner has approved an activity.</summary>
+    public bool IsApproved(int index) => Graph.Activities[index].NeedsApproval && _campaign.Gates.ContainsKey(index);
+
     /// <summary>The size of an activity's outputs; 0 unless it is completed.</summary>
     public long OutputBytes(int index) => _campaign.Activities[index].Outputs?.TotalBytes ?? 0;
 

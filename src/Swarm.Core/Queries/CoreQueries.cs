@@ -282,6 +282,10 @@ public sealed class CoreQueries
         string progress = note.Length > 0 ? $": {note}" : "";
         return record.State switch
         {
+            ActivityState.Created when ApprovalTransitions.IsWaiting(campaign, index) =>
+                [$"it waits for {campaign.Owner} to run 'swarm activity approve {id}/@{index}' or 'reject'"],
+            ActivityState.Created when HookTransitions.IsHeld(campaign, index) =>
+                ["it is a hook, and its event has not happened"],
             ActivityState.Created => [.. ExplainDependencies(campaign, index)],
             ActivityState.Queued => [.. ExplainQueued(campaign, index, now, draining)],
             ActivityState.Assigned =>

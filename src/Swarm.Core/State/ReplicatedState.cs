@@ -171,10 +171,12 @@ internal sealed partial class ReplicatedState
             ApplyWork(entry, result);
         }
 
+        HookTransitions.Settle(Ledger, result);
         UpdateStatistics(result);
 
         // After the statistics, because a reuse check says nothing about an agent's load or speed.
         Ledger.AssignChecks(result);
+        ApprovalTransitions.Announce(Ledger, result);
         Checkpoints.Count(entry.Event, result, Ledger);
         if (entry.Event is LogEntry.CheckpointRequested request)
         {
@@ -246,6 +248,9 @@ internal sealed partial class ReplicatedState
                 break;
             case LogEntry.ActivitiesCanceled canceled:
                 Ledger.Cancel(canceled, applied);
+                break;
+            case LogEntry.ApprovalDecided decided:
+                ApprovalTransitions.Decide(Ledger, decided, applied);
                 break;
             case LogEntry.CampaignRetried retried:
                 Ledger.Retry(retried, applied);

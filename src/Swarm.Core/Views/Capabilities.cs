@@ -53,6 +53,11 @@ public sealed record Capabilities(
             return $"the activity is placed on '{activity.Placement}'";
         }
 
+        if (activity.GeneratedBy is not null && !Plugins.Contains(Expansion.Plugin, StringComparer.Ordinal))
+        {
+            return "it refuses generated work";
+        }
+
         if (!Plugins.Contains(activity.Plugin, StringComparer.Ordinal))
         {
             return $"it has no plugin '{activity.Plugin}'";

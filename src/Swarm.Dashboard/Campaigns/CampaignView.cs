@@ -53,8 +53,10 @@ public sealed class CampaignView
     /// <summary>The analysis with its context, once it has been read.</summary>
     internal Tuple<CampaignAnalysis, AnalysisContext>? Analyzed { get; set; }
 
-    /// <summary>A later snapshot of the same campaign, which keeps the layouts.</summary>
-    public CampaignView With(CampaignTrace later) => new(later, IsLinked, _expanded, _collapsed);
+    /// <summary>A later snapshot of the same campaign, which keeps the layouts unless it has grown.</summary>
+    public CampaignView With(CampaignTrace later) => later.Activities.Count == Trace.Activities.Count
+        ? new(later, IsLinked, _expanded, _collapsed)
+        : new(later, IsLinked);
 
     /// <summary>The layout for a value of <see cref="OverviewOptions.Graph"/>.</summary>
     public DiagramLayout LayoutFor(string graph) =>

@@ -10,7 +10,7 @@ using Swarm.Sdk;
 
 namespace Swarm.Dashboard.Server;
 
-/// <summary>The routes of the pages, and of the forms that cancel and retry.</summary>
+/// <summary>The routes of the pages, and of the forms that cancel, retry, approve and reject.</summary>
 internal sealed class PageRoutes(AgentConnection agents)
 {
     private const string Campaign = "/campaigns/{campaign}";
@@ -43,6 +43,10 @@ internal sealed class PageRoutes(AgentConnection agents)
             _client.RetryCampaignAsync(view.Trace.Id, [], http.RequestAborted)));
         routes.MapPost(Activity + "/cancel", Order((http, view) => _client.CancelActivitiesAsync(
             view.Trace.Id, [$"@{Find(http, view).Index}"], CancelReason, http.RequestAborted)));
+        routes.MapPost(Activity + "/approve", Order((http, view) =>
+            _client.ApproveAsync(view.Trace.Id, $"@{Find(http, view).Index}", "", http.RequestAborted)));
+        routes.MapPost(Activity + "/reject", Order((http, view) =>
+            _client.RejectAsync(view.Trace.Id, $"@{Find(http, view).Index}", "", http.RequestAborted)));
         routes.MapPost(Activity + "/retry", Order((http, view) =>
             _client.RetryCampaignAsync(view.Trace.Id, [$"@{Find(http, view).Index}"], http.RequestAborted)));
     }

@@ -69,6 +69,16 @@ internal sealed class ActivityDraft(string name, string plugin)
 
     internal IReadOnlyList<string> FailurePatterns { get; set; } = [];
 
+    /// <summary>Its generator, if it is the join of a block.</summary>
+    internal BlockDraft? Block { get; init; }
+
+    internal ActivityHook? Hook { get; set; }
+
+    internal bool NeedsApproval { get; init; }
+
+    /// <summary>Whether <see cref="Campaign.Webhook"/> added it.</summary>
+    internal bool IsWebhook { get; init; }
+
     /// <summary>Null until some is set, because most activities have none.</summary>
     internal MetadataDraft? Metadata { get; set; }
 }

@@ -56,9 +56,18 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
             StandardOutput = _draft.StandardOutput is { } output ? NormalizePath(output) : null,
             StandardError = _draft.StandardError is { } error ? NormalizePath(error) : null,
             FailurePatterns = _draft.FailurePatterns,
+            Hook = _draft.Hook,
+            NeedsApproval = _draft.NeedsApproval,
         };
         written = _draft.Metadata?.ApplyTo(written, AddProblem) ?? written;
-        return OutputMentions.Resolve(written, activity.Campaign, AddProblem);
+        if (_draft.IsWebhook && WebhookAddress.ProblemOf(arguments[0]) is { } problem)
+        {
+            AddProblem(problem, "");
+        }
+
+        return activity.Campaign.Parent is null
+            ? OutputMentions.Resolve(written, activity.Campaign, AddProblem)
+            : ItemMentions.Resolve(written, activity.Campaign, AddProblem);
     }
 
     // "./state/" means "state". Any other fault of a path is reported by the model's check.
@@ -134,16 +143,18 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
 
     private List<string> After()
     {
-        foreach (Activity foreign in _draft.After.Where(other => other.Campaign != activity.Campaign))
+        foreach (Activity foreign in _draft.After.Where(other => !IsVisible(other)))
         {
             AddProblem(
                 $"it comes after '{Printable.Of(foreign.Name, 60)}', an activity of another campaign",
                 "an activity can only wait for others of its own campaign");
         }
 
-        return [.. _draft.After.Where(other => other.Campaign == activity.Campaign).Select(
-            other => other.Name).Distinct()];
+        return [.. _draft.After.Where(IsVisible).Select(other => other.Name).Distinct()];
     }
+
+    private bool IsVisible(Activity other) =>
+        other.Campaign == activity.Campaign || activity.Campaign.Scopes.Contains(other.Campaign);
 
     private DataRef? Folder(string? text) => text is null ? null : Reference(text);
 

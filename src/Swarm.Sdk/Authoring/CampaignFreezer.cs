@@ -6,7 +6,7 @@ namespace Swarm.Sdk.Authoring;
 /// Validates a campaign, hashes its files and encodes it for submission. Draft and graph problems are reported
 /// together.
 /// </summary>
-internal sealed class CampaignFreezer(Campaign campaign)
+internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client)
 {
     /// <summary>Sets the campaign id: <c>swarm campaign run --id</c>.</summary>
     internal const string IdVariable = "SWARM_CAMPAIGN_ID";
@@ -15,6 +15,7 @@ internal sealed class CampaignFreezer(Campaign campaign)
     internal const string FreshVariable = "SWARM_CAMPAIGN_FRESH";
 
     private readonly List<CampaignProblem> _problems = [];
+    private readonly SortedSet<string> _earlier = new(StringComparer.Ordinal);
 
     /// <summary>Whether result reuse is disabled, even for repeatable activities.</summary>
     internal static bool IsFresh => Environment.GetEnvironmentVariable(FreshVariable) is { Length: > 0 };
@@ -24,16 +25,23 @@ internal sealed class CampaignFreezer(Campaign campaign)
     internal async Task<FrozenCampaign> FreezeAsync(CancellationToken cancellationToken)
     {
         CampaignId id = ReadId();
-        ActivitySpec[] activities = [.. campaign.Activities.Select(a => new ActivityFreezer(a, _problems).Freeze())];
+        ActivitySpec[] activities = BlockFreezer.FreezeAll(campaign, _problems);
+        ActivitySpec[] withBodies = [.. activities.SelectMany(activity => activity.WithBodies())];
         _problems.AddRange(OutputClashes.In(activities));
         _problems.AddRange(OutputSpelling.In(activities));
         CampaignFolder folder = CampaignFolder.Of(campaign.File);
-        AddFiles(activities, folder);
+        AddFiles(withBodies, folder);
         IReadOnlyList<LocalFile> files = await folder.ReadAsync(cancellationToken).ConfigureAwait(false);
-        CampaignGraph graph = Check(id, activities, files);
+        CarriedFile[] carried =
+        [
+            .. files.Select(file => file.Carried),
+            .. await EarlierOutputs.ResolveAsync(_earlier, client, cancellationToken).ConfigureAwait(false),
+        ];
+        new BodyCheck(carried, _problems).Run(activities, _ => null);
+        CampaignGraph graph = Check(id, activities, files, carried);
         return new FrozenCampaign(graph, CampaignBytes.Encode(graph), files)
         {
-            Warnings = UncheckedScripts.WarningFor(activities) is { } warning ? [warning] : [],
+            Warnings = UncheckedScripts.WarningFor(withBodies) is { } warning ? [warning] : [],
         };
     }
 
@@ -55,33 +63,49 @@ internal sealed class CampaignFreezer(Campaign campaign)
     {
         foreach (ActivitySpec activity in activities)
         {
-            foreach (DataRef.Relative relative in activity.Inputs.Select(input => input.Ref).OfType<DataRef.Relative>())
+            IEnumerable<DataRef?> bounds = (activity.Expansion?.Bounds?.Data ?? []).Select(data => Campaign.Read(data));
+            foreach (DataRef.Relative relative in
+                activity.Inputs.Select(input => input.Ref).Concat(bounds).OfType<DataRef.Relative>())
             {
                 try
                 {
-                    folder.Add(relative);
+                    AddFile(BodyCheck.BundledFor(relative), folder);
                 }
                 catch (FormatException bad)
                 {
-                    _problems.Add(new CampaignProblem(activity.Name, bad.Message, "rename the file"));
+                    bool hasRemedy = Placeholders.Any.IsMatch(relative.Path);
+                    _problems.Add(new CampaignProblem(activity.Name, bad.Message, hasRemedy ? "" : "rename the file"));
                 }
             }
         }
     }
 
-    private CampaignGraph Check(CampaignId id, ActivitySpec[] activities, IReadOnlyList<LocalFile> files)
+    private void AddFile(DataRef.Relative relative, CampaignFolder folder)
+    {
+        if (EarlierOutputs.Covers(relative))
+        {
+            _earlier.Add(relative.Path);
+        }
+        else
+        {
+            folder.Add(relative);
+        }
+    }
+
+    private CampaignGraph Check(
+        CampaignId id, ActivitySpec[] activities, IReadOnlyList<LocalFile> files, CarriedFile[] carried)
     {
         CampaignSettings settings = campaign.Annotations.ApplyTo(
             new CampaignSettings { Priority = campaign.Priority },
             activities,
             files,
             (what, remedy) => _problems.Add(new CampaignProblem(null, what, remedy)));
-        ProblemList limits = MetadataLimits.Check(settings, activities);
+        ProblemList limits = MetadataLimits.Check(settings, activities.SelectMany(one => one.WithBodies()));
         _problems.AddRange(limits.Kept);
         try
         {
             CampaignGraph graph = CampaignGraph.Create(
-                id, campaign.Name, activities, [.. files.Select(file => file.Carried)], settings);
+                id, campaign.Name, activities, carried, settings);
             return _problems.Count == 0 ? graph : throw new CampaignInvalidException(_problems);
         }
         catch (CampaignInvalidException found) when (_problems.Count > 0 && found.Problems != _problems)

@@ -46,7 +46,7 @@ internal static class OutputSpelling
     private static string? RemedyFor(string path, string[] declared)
     {
         string first = path.Split('/')[0];
-        if (declared.Contains(first))
+        if (declared.Contains(first) || declared.Append(first).Any(Placeholders.Any.IsMatch))
         {
             return null;
         }

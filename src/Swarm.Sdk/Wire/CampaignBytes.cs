@@ -15,4 +15,7 @@ internal static class CampaignBytes
 
     /// <exception cref="SwarmException">The bytes are not a valid campaign.</exception>
     internal static CampaignGraph Decode(ReadOnlyMemory<byte> bytes) => CampaignCodec.Decode(bytes);
+
+    /// <summary>The text of a sub-campaign file.</summary>
+    internal static string ToJson(SubCampaign body) => SubCampaignFile.Write(body);
 }

@@ -21,6 +21,9 @@ internal sealed class LiveSwarm : IAsyncDisposable
 
     internal NatsServer Broker => _broker;
 
+    /// <summary>Adjusts the options of the agents that are started from now on.</summary>
+    internal Func<AgentOptions, AgentOptions> Configure { get; set; } = options => options;
+
     /// <summary>Starts agents and waits until they share a view.</summary>
     internal static Task<LiveSwarm> StartAsync(params string[] names) => StartAsync(new PoolOptions(), names);
 
@@ -54,7 +57,7 @@ internal sealed class LiveSwarm : IAsyncDisposable
         int port = FreePort.Find();
         string state = _folder.Below(name);
         FabricOptions fabric = new() { Root = Path.Combine(state, "data") };
-        _agents[name] = await LiveAgent.StartAsync(new AgentOptions
+        _agents[name] = await LiveAgent.StartAsync(Configure(new AgentOptions
         {
             Name = name,
             State = state,
@@ -68,7 +71,7 @@ internal sealed class LiveSwarm : IAsyncDisposable
             Pool = _pool with { Url = _broker.Url },
             Fabric = change?.Invoke(fabric) ?? fabric,
             Execution = new ExecutionOptions { KillGrace = TimeSpan.FromMilliseconds(200) },
-        });
+        }));
         foreach (LiveAgent agent in _agents.Values)
         {
             await agent.WaitForViewAsync([.. _agents.Keys]);

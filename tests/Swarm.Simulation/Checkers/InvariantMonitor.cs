@@ -54,6 +54,9 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
     /// <summary>Checks reuse, checkpoints and raised limits; null if the campaigns have none.</summary>
     internal ResumeChecker? Resume { get; private set; }
 
+    /// <summary>Checks generators, approvals and hooks; null if the campaigns have none.</summary>
+    internal DynamicChecker? Dynamic { get; private set; }
+
     /// <summary>Checks and records the overlay.</summary>
     internal OverlayChecker Overlay => _overlay;
 
@@ -65,6 +68,7 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
     {
         _world = world;
         Resume = world.Runs.Resume is null ? null : new ResumeChecker();
+        Dynamic = world.Runs.Dynamic is null ? null : new DynamicChecker();
         _log = new LogChecker(world.Signer, world.Rules, Limits);
         _votes = new VoteChecker(world.Rules.Mode);
         _agreement = new AgreementChecker(world.Rules.Mode);
@@ -92,6 +96,8 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
             ThrowIfViolated(Limits.Check(events, process.Core.Queries));
             ThrowIfViolated(_log.Check(stored, events, process.Core.Queries));
             ThrowIfViolated(Resume?.Check(stored, events, process.Core.Queries));
+            ThrowIfViolated(Dynamic?.Check(stored, events, process.Core.Queries));
+            events.ForEach(seen => _world.Runs.Dynamic?.OnEvent(seen));
             ThrowIfViolated(RemovalChecker.Check(_log.LastCut, _world));
             ThrowIfViolated(LostResultChecker.Check(events, _world));
             Times.OnApplied(SimEventLog.TimeOf(stored), events, _log.LastCut);
@@ -215,7 +221,7 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
     private static bool IsOfTheLog(AgentEvent seen) =>
         seen is AgentEvent.EntryIgnored or AgentEvent.ViewChanged or AgentEvent.MemberBanned or AgentEvent.MemberJoining
             or AgentEvent.CampaignAccepted or AgentEvent.CampaignChanged or AgentEvent.ResultRefused
-            or AgentEvent.ShareExceeded;
+            or AgentEvent.ShareExceeded or AgentEvent.CampaignGrown;
 
     private void ThrowIfViolated(string? violation)
     {

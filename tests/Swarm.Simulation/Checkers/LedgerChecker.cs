@@ -73,5 +73,10 @@ internal sealed class LedgerChecker
                 && view.Members.SequenceEqual(another.Members))
                 // Members that were loaded from a checkpoint are other objects.
                 || view.DigestIn(default) == another.DigestIn(default)
+            : one is AgentEvent.CampaignGrown { Graph: { } grown }
+                && other is AgentEvent.CampaignGrown { Graph: { } same }
+                ? grown.Activities.Select(spec => spec.Name).SequenceEqual(same.Activities.Select(spec => spec.Name))
+            : one is AgentEvent.CampaignAccepted accepted && other is AgentEvent.CampaignAccepted again
+                ? accepted.Change == again.Change && accepted.Graph.Activities.SequenceEqual(again.Graph.Activities)
             : one.Equals(other);
 }

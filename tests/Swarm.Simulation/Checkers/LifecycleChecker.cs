@@ -63,6 +63,7 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
             CampaignChange? change = seen switch
             {
                 AgentEvent.CampaignAccepted accepted => Begin(accepted),
+                AgentEvent.CampaignGrown grown => Grow(grown.Graph),
                 AgentEvent.CampaignChanged changed => changed.Change,
                 _ => null,
             };
@@ -153,6 +154,17 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
         return accepted.Change;
     }
 
+    private CampaignChange? Grow(CampaignGraph graph)
+    {
+        for (int i = _graphs[graph.Id].Activities.Count; i < graph.Activities.Count; i++)
+        {
+            _lifecycles[new ActivityId(graph.Id, i)] = new Lifecycle();
+        }
+
+        _graphs[graph.Id] = graph;
+        return null;
+    }
+
     // The activities that an entry must change: assignments of attempts that are ready, and results from their holders.
     private IEnumerable<ActivityId> Due(AgentInput.LogEntryRead entry, bool isApplied) => entry.Event switch
     {
@@ -184,6 +196,10 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
         string? wrong = change.State switch
         {
             ActivityState.Queued => OnQueued(activity, lifecycle, change),
+            ActivityState.Created when lifecycle.State == ActivityState.Created
+                && _graphs[activity.Campaign].Activities[activity.Index]
+                    is { GeneratedBy: not null } or { NeedsApproval: true }
+                => null,
             ActivityState.Assigned when IsCheck(entry, activity, lifecycle, change) =>
                 OnCheck(entry, activity, lifecycle, change),
             ActivityState.Created when lifecycle.IsCheck && lifecycle.State.IsOpen() =>
@@ -336,6 +352,12 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
         }
 
         ActivityOutcome? result = ResultOf(entry, activity, change.Attempt);
+        if (result is ActivityOutcome.Succeeded succeeded && change.Code == ErrorCode.CampaignInvalid
+            && _graphs[activity.Campaign].Activities[activity.Index].Expansion is not null)
+        {
+            result = new ActivityOutcome.Failed(change.Code, "its activities were refused", succeeded.Figures);
+        }
+
         if (result is ActivityOutcome.Failed or ActivityOutcome.Released)
         {
             lifecycle.FailedAt.Add(lifecycle.Holder.Agent);

@@ -6,7 +6,10 @@ namespace Swarm.Simulation.Runs;
 internal static class RunCommand
 {
     private static readonly string[] s_flags =
-        ["--small", "--trace", "--words", "--shrink", "--first", "--real", "--upgrade", "--resume", "--checkpoints"];
+    [
+        "--small", "--trace", "--words", "--shrink", "--first", "--real", "--upgrade", "--resume", "--checkpoints",
+        "--dynamic",
+    ];
 
     private static readonly string[] s_options =
         ["--seed", "--keep", "--from", "--count", "--minutes", "--jobs", "--state", "--policy"];
@@ -24,6 +27,7 @@ internal static class RunCommand
             IsUpgrading = arguments.Has("--upgrade"),
             IsResuming = arguments.Has("--resume"),
             IsCheckpointing = arguments.Has("--checkpoints"),
+            IsDynamic = arguments.Has("--dynamic"),
             TracesMessages = arguments.Has("--words"),
         };
         return arguments.Has("--seed")

@@ -21,6 +21,9 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
     /// <summary>Plays reuse checks and checkpoints; null if the campaigns have none.</summary>
     internal SimResume? Resume { get; set; }
 
+    /// <summary>Plays generators and approvals; null if the campaigns have none.</summary>
+    internal SimDynamic? Dynamic { get; set; }
+
     /// <summary>How many of a thousand runs fail.</summary>
     internal int FailPermille { get; set; }
 
@@ -241,6 +244,7 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
 
         Ended[(order.Activity, order.Attempt)] = (process, clock.Now);
         RunResult result = new(order.Activity, order.Attempt, outcome);
+        result = Dynamic?.Complete(order, result) ?? result;
         process.Post(new AgentInput.RunEnded(Resume is null ? result : SimResume.Complete(order, result)));
     }
 

@@ -53,7 +53,7 @@ internal sealed class SimWorld
         Agents =
         [
             .. Enumerable.Range(0, agents).Select(index => new SimAgent(index, new Capabilities(
-                ["noop"],
+                options.IsDynamic ? [Expansion.Plugin, "noop", "shell"] : ["noop"],
                 [],
                 [],
                 new Resources(1000 * (options.Bag?.Cores ?? 1 + (int)draws.Below(2)), 1L << 30, 0),
@@ -97,6 +97,7 @@ internal sealed class SimWorld
         User = new SimUser(this, Stream(seed, 6), options.IsUserSteady);
         Runs.Resume = options.IsResuming ? new SimResume(this, Stream(seed, 31)) : null;
         Checkpoints = options.IsCheckpointing ? new SimCheckpoints(Stream(seed, 40), monitor) : null;
+        Runs.Dynamic = options.IsDynamic ? new SimDynamic(this, Stream(seed, 61)) : null;
         PlanWork(Stream(seed, 7), Stream(seed, 21), options);
     }
 
@@ -261,6 +262,7 @@ internal sealed class SimWorld
             }
 
             campaign = hasControls ? QueueControls.AddTo(campaign, controls) : campaign;
+            campaign = Runs.Dynamic?.AddTo(campaign) ?? campaign;
             User.Plan(campaign, 100_000 + rng.Below(10_000_000));
         }
 

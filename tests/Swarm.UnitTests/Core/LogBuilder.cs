@@ -21,7 +21,7 @@ internal sealed class LogBuilder
     /// <summary>Starts a log whose agents all have the same capabilities.</summary>
     internal LogBuilder(int cores = 1, long memoryBytes = 0)
     {
-        _offer = new Capabilities(["noop"], [], [], new Resources(1000 * cores, memoryBytes), 1000);
+        _offer = new Capabilities([Expansion.Plugin, "noop"], [], [], new Resources(1000 * cores, memoryBytes), 1000);
         Settings = new CoreSettings { Capabilities = _offer, PublicKey = KeyOf("z"), Endpoint = "z:1" };
         State = new ReplicatedState(Settings);
     }

@@ -83,7 +83,10 @@ public sealed class ResumeTests
             "IsIntermediate" => (spec with { IsIntermediate = true }, ""),
             "Metadata" => (spec with { Metadata = pair }, ""),
             "OutputMetadata" => (spec with { OutputMetadata = [new(spec.Outputs[0].ToString(), pair)] }, ""),
-            "After" => (spec, ""),
+            "NeedsApproval" => (spec with { NeedsApproval = true }, "it was not approved"),
+
+            // These need other activities, or exclude reuse: see DynamicLedgerTests.
+            "After" or "GeneratedBy" or "Expansion" or "Hook" => (spec, ""),
             _ => throw new InvalidOperationException($"decide whether {property} belongs in the fingerprint"),
         };
         CampaignRecord first = Submit(null, spec);

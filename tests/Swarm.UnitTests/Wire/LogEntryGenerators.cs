@@ -15,7 +15,7 @@ internal static class LogEntryGenerators
         Gen.OneOf(
             Founded, Joining, Leaving, Installed, Claimed, Present, Barred, Evicted, Cleared, Trusted,
             Rings, Canceled, Retried, Assigned, Running, Finished, Activated, ActivitiesCanceled, ReplicasRequested,
-            ReplicaReported, Deleted, CheckpointRequested, CheckpointSigned);
+            ReplicaReported, Deleted, CheckpointRequested, CheckpointSigned, ApprovalDecided);
 
     private static Gen<LogEntry> Deleted =>
         ValueGenerators.Campaigns.Select(campaign => (LogEntry)new LogEntry.CampaignDeleted(campaign));
@@ -116,6 +116,13 @@ internal static class LogEntryGenerators
         from activities in ValueGenerators.Ints.ArrayOf()
         from reason in ValueGenerators.Texts
         select (LogEntry)new LogEntry.ActivitiesCanceled(campaign, activities, reason);
+
+    private static Gen<LogEntry> ApprovalDecided =>
+        from campaign in ValueGenerators.Campaigns
+        from activity in ValueGenerators.Texts
+        from isApproved in Gen.Elements(true, false)
+        from reason in ValueGenerators.Texts
+        select (LogEntry)new LogEntry.ApprovalDecided(campaign, activity, isApproved, reason);
 
     private static Gen<SavedCheckpoint?> Checkpoints =>
         from digest in ValueGenerators.Digests

@@ -97,6 +97,7 @@ internal sealed class LogSubjects
         LogEntry.ProtocolActivated => "protocol",
         LogEntry.TrustListUpdated => "trusted",
         LogEntry.CampaignCanceled or LogEntry.ActivitiesCanceled => "cancel",
+        LogEntry.ApprovalDecided => "approval",
         LogEntry.CampaignRetried => "retry",
         LogEntry.ReplicasRequested or LogEntry.ReplicaReported => "replicas",
         LogEntry.CampaignDeleted => "delete",

@@ -10,6 +10,7 @@ using Swarm.Agent.Runtime;
 using Swarm.Agent.Staging;
 using Swarm.Agent.Staging.Reuse;
 using Swarm.Agent.Storage.Workspaces;
+using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
 using Swarm.Core.Views;
 using Swarm.Plugins;
@@ -79,6 +80,13 @@ internal sealed class ActivityRunner : IAsyncDisposable
     internal Func<RunOrder, CancellationToken, Task<Member[]>> CheckpointPeers { get; init; } =
         (_, _) => Task.FromResult<Member[]>([]);
 
+    /// <summary>Finds the generated activities of an owner that no agent may run.</summary>
+    internal Func<CampaignOwner, IEnumerable<ActivitySpec>, CancellationToken, Task<CampaignProblem[]>> CheckGenerated
+    {
+        get;
+        init;
+    } = (_, _, _) => Task.FromResult<CampaignProblem[]>([]);
+
     /// <summary>Returns why an accepted campaign may no longer run, or null if it may.</summary>
     internal Func<CampaignId, string?> GetRevocationReason { get; init; } = _ => null;
 
@@ -107,7 +115,10 @@ internal sealed class ActivityRunner : IAsyncDisposable
     internal void Start(RunOrder order)
     {
         AttemptRun run = new(
-            order, _fabric, _agent, _plugins, _processes, _mounts, HiddenPaths, _time, _logger, _environment, _resume);
+            order, _fabric, _agent, _plugins, _processes, _mounts, HiddenPaths, _time, _logger, _environment, _resume)
+        {
+            CheckGenerated = (activities, token) => CheckGenerated(order.Owner, activities, token),
+        };
         RunState state = new(run, _stopToken);
         if (_runs.TryAdd((order.Activity, order.Attempt), state))
         {
@@ -277,6 +288,7 @@ internal sealed class ActivityRunner : IAsyncDisposable
             {
                 Provenance = outcome is ActivityOutcome.Succeeded ? state.Run.Provenance : null,
                 Checkpoint = outcome is ActivityOutcome.Succeeded ? null : state.Run.Checkpoint,
+                Expansion = state.Run.Generated,
             });
         }
 

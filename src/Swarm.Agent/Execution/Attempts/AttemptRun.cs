@@ -71,6 +71,16 @@ internal sealed class AttemptRun(
     /// <summary>What its result depends on outside the campaign, or null.</summary>
     internal Provenance? Provenance => _digests.Provenance;
 
+    /// <summary>What it found, if it is a generator that succeeded.</summary>
+    internal ExpansionResult? Generated { get; private set; }
+
+    /// <summary>Finds the generated activities that no agent may run.</summary>
+    internal required Func<IEnumerable<ActivitySpec>, CancellationToken, Task<CampaignProblem[]>> CheckGenerated
+    {
+        get;
+        init;
+    }
+
     /// <summary>The checkpoint that it saved last, or null.</summary>
     internal SavedCheckpoint? Checkpoint => _checkpointer?.Latest;
 
@@ -98,6 +108,13 @@ internal sealed class AttemptRun(
         _progress = new RunProgress(advance, plugin.WaitsElsewhere, time, cancellationToken);
         try
         {
+            if (order.Spec is { Expansion: not null } or { Plugin: Expansion.Plugin, Arguments: [Expansion.Gather] })
+            {
+                return plugin.Check(order.Spec) is [var problem, ..]
+                    ? Failed(ErrorCode.PluginRefused, problem)
+                    : await ExpandAsync(advance, cancellationToken);
+            }
+
             (bool isAttached, ActivityOutcome? ended) = DetachedJob is null
                 ? (false, null) : await AttachAsync(plugin, DetachedJob, interruption);
             if (!isAttached)
@@ -419,6 +436,36 @@ internal sealed class AttemptRun(
             && (DiskFailure.IsNearlyFull(Workspace.Root) || DiskFailure.IsMentionedIn(outcome.Message))
             ? ErrorCode.DiskFull
             : outcome.Code;
+
+    private async Task<ActivityOutcome> ExpandAsync(
+        Func<ActivityState, string, ValueTask> advance, CancellationToken cancellationToken)
+    {
+        long start = time.GetTimestamp();
+        TransferTracker transfers = new(() => advance(ActivityState.StagingIn, ""));
+        ExpansionRun run = new(Workspace, fabric, transfers);
+        OutputManifest outputs = OutputManifest.Empty;
+        try
+        {
+            if (order.Spec.Expansion is null)
+            {
+                outputs = await run.GatherAsync(cancellationToken);
+            }
+            else if (!order.Spec.Expansion.IsDone)
+            {
+                Generated =
+                    await run.GenerateAsync(added => CheckGenerated(added, cancellationToken), cancellationToken);
+
+                // Nothing will be published, which is where the pins of an attempt are otherwise released.
+                Workspace.Pins.Dispose();
+            }
+        }
+        catch (StagingEndedException ended)
+        {
+            return ended.Outcome;
+        }
+
+        return new ActivityOutcome.Succeeded(outputs, new RunFigures(transfers.Bytes, MicrosSince(start)));
+    }
 
     private async ValueTask<ActivityOutcome?> ReuseAsync(CancellationToken cancellationToken) =>
         await fabric.TryReuseAsync(Workspace, cancellationToken) is { } before

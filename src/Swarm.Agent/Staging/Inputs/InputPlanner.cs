@@ -86,6 +86,16 @@ internal sealed class InputPlanner(
         }
     }
 
+    /// <summary>The files of an output, by their paths in references to its activity. None is fetched.</summary>
+    internal async Task<IReadOnlyList<PlannedFile>> ListAsync(
+        DataRef.Output output, CancellationToken cancellationToken)
+    {
+        (int producer, ProducedOutput produced) = ProducerOf(output);
+        IReadOnlyList<OutputFile> all =
+            produced.Manifest.Files ?? await ReadManifestAsync(produced, producer, cancellationToken);
+        return SelectFiles(output, new ActivityInput(output, output.Path), all, _graph.Activities[producer]);
+    }
+
     private static List<PlannedFile> PlanLocal(string path, ActivityInput input)
     {
         TreeWalk walk = LocalFiles.WalkWithFolders(path);
@@ -173,16 +183,19 @@ internal sealed class InputPlanner(
         return true;
     }
 
+    private (int Index, ProducedOutput Outputs) ProducerOf(DataRef.Output output)
+    {
+        int producer = _graph.TryFind(output.Activity, out int index) ? index : -1;
+        return order.Inputs.TryGetValue(producer, out ProducedOutput? produced)
+            ? (producer, produced)
+            : throw StagingEndedException.Released(
+                ErrorCode.InputMissing, $"'{Printable.Of(output.Activity)}' produced no outputs", producer);
+    }
+
     private async Task<IReadOnlyList<PlannedFile>> PlanOutputAsync(
         DataRef.Output output, ActivityInput input, CancellationToken cancellationToken)
     {
-        int producer = _graph.TryFind(output.Activity, out int index) ? index : -1;
-        if (!order.Inputs.TryGetValue(producer, out ProducedOutput? produced))
-        {
-            throw StagingEndedException.Released(
-                ErrorCode.InputMissing, $"'{Printable.Of(output.Activity)}' produced no outputs", producer);
-        }
-
+        (int producer, ProducedOutput produced) = ProducerOf(output);
         IReadOnlyList<OutputFile> all =
             produced.Manifest.Files ?? await ReadManifestAsync(produced, producer, cancellationToken);
         bool fetched = produced.Manifest.Files is null;

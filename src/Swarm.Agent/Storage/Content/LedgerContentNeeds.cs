@@ -63,7 +63,8 @@ internal sealed class LedgerContentNeeds(AgentId self, ICoreReader reader, TimeP
             if (!isOver)
             {
                 uploads.UnionWith(campaign.Graph.Files
-                    .Where(file => file.SizeBytes > ContentNeeds.MaxInBrokerBytes).Select(file => file.Digest));
+                    .Where(file => file.SizeBytes > ContentNeeds.MaxInBrokerBytes || file.Source.Length > 0)
+                    .Select(file => file.Digest));
                 AddOutputs(campaign, core.Queries, manifests);
             }
 
@@ -108,7 +109,9 @@ internal sealed class LedgerContentNeeds(AgentId self, ICoreReader reader, TimeP
         ReadOnlySpan<int> readers = campaign.Graph.Children(activity);
         foreach (int reader in readers)
         {
-            if (campaign.Activity(reader).State != ActivityState.Completed)
+            ActivityState state = campaign.Activity(reader).State;
+            bool isUnusedHook = state == ActivityState.Skipped && campaign.State == ActivityState.Completed;
+            if (state != ActivityState.Completed && !isUnusedHook)
             {
                 return false;
             }

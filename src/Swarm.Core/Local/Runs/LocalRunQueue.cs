@@ -261,7 +261,10 @@ internal sealed class LocalRunQueue(
     {
         if (_results.Count > 0)
         {
-            List<RunResult> batch = [.. _results.Take(MaxResults)];
+            // The result of a generator can fill an entry.
+            List<RunResult> batch = _results[0].Expansion is not null
+                ? [_results[0]]
+                : [.. _results.TakeWhile(result => result.Expansion is null).Take(MaxResults)];
             long number = appends.TryAppend(
                 new AppendKey(AppendPurpose.Results), new LogEntry.Finished(self, [.. batch]), now, outbox);
             if (number > 0)

@@ -39,6 +39,12 @@ internal sealed class ApplyResult
     /// <summary>The checkpoint that was taken, or null.</summary>
     internal Effect.SaveCheckpoint? Checkpoint { get; set; }
 
+    /// <summary>The campaigns to which activities were added.</summary>
+    internal List<CampaignRecord> Grown { get; } = [];
+
+    /// <summary>The activities that began to wait for approval and are not announced yet.</summary>
+    internal List<(CampaignRecord Campaign, int Index)> AwaitingApproval { get; } = [];
+
     /// <summary>Whether a new view was installed.</summary>
     internal bool IsViewNew { get; set; }
 
@@ -110,6 +116,11 @@ internal sealed class ApplyResult
             outbox.Observe(new AgentEvent.CampaignAccepted(Changes[0], accepted.Graph));
         }
 
+        foreach (CampaignRecord grown in Grown)
+        {
+            outbox.Observe(new AgentEvent.CampaignGrown(grown.Graph));
+        }
+
         foreach (CampaignChange change in Changes.Skip(Accepted is null ? 0 : 1))
         {
             outbox.Observe(new AgentEvent.CampaignChanged(change));
@@ -141,6 +152,7 @@ internal sealed class ApplyResult
         Refused.Clear();
         Restored.Clear();
         Ended.Clear();
+        Grown.Clear();
         Decided = null;
         Accepted = null;
         Deleted = null;

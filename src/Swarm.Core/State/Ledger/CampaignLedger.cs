@@ -128,7 +128,7 @@ internal sealed partial class CampaignLedger
             return;
         }
 
-        CampaignRecord campaign = new(submitted, _sequence, _micros)
+        CampaignRecord campaign = new(ExpansionTransitions.AsKnownIn(_protocol, submitted), _sequence, _micros)
         {
             HasControls = _protocol >= ProtocolVersion.CampaignControls,
         };
@@ -247,6 +247,7 @@ internal sealed partial class CampaignLedger
         campaign.EndedMicros = 0;
         campaign.RootCause = -1;
         campaign.RootCauseMessage = "";
+        HookTransitions.Rearm(campaign, chosen);
         RecordChange(campaign, -1, ActivityState.Running, applied, ChangeReason.None);
         foreach (int index in chosen)
         {
@@ -364,6 +365,7 @@ internal sealed partial class CampaignLedger
             return;
         }
 
+        result = ExpansionTransitions.Commit(this, campaign, result, applied);
         Save(campaign, index, result.Checkpoint);
         Close(campaign, index, result.Outcome is ActivityOutcome.Succeeded, applied);
         switch (result.Outcome)
@@ -730,7 +732,7 @@ internal sealed partial class CampaignLedger
     /// <summary>Fails an activity permanently and skips its dependents.</summary>
     private void FailPermanently(CampaignRecord campaign, int index, ChangeReason reason, ApplyResult applied)
     {
-        if (campaign.RootCause < 0)
+        if (campaign.RootCause < 0 && campaign.Graph.Activities[index].Hook is null)
         {
             campaign.RootCause = index;
             campaign.RootCauseMessage = reason.Message;
@@ -797,7 +799,9 @@ internal sealed partial class CampaignLedger
     /// <summary>Adds an activity to the ready set, unless a reuse check intercepts it.</summary>
     internal void MakeReady(CampaignRecord campaign, int index, ApplyResult applied)
     {
-        if (Reuse.Intercept(campaign, index, applied))
+        if (HookTransitions.IsHeld(campaign, index)
+            || Reuse.Intercept(campaign, index, applied)
+            || ApprovalTransitions.Intercept(campaign, index, applied))
         {
             return;
         }
@@ -873,16 +877,14 @@ internal sealed partial class CampaignLedger
     }
 
     /// <summary>Ends the campaign if all its activities are final.</summary>
-    private void EndIfFinal(CampaignRecord campaign, ApplyResult applied)
+    internal void EndIfFinal(CampaignRecord campaign, ApplyResult applied)
     {
         if (campaign.IsFinal || campaign.FinalCount < campaign.Activities.Length)
         {
             return;
         }
 
-        campaign.State = campaign.Count(ActivityState.Failed) > 0 ? ActivityState.Failed
-            : campaign.Count(ActivityState.Canceled) > 0 ? ActivityState.Canceled
-            : ActivityState.Completed;
+        campaign.State = HookTransitions.OutcomeOf(campaign);
         campaign.EndedMicros = _micros;
         RecordChange(
             campaign, -1, campaign.State, applied, ChangeReason.None with { Message = campaign.RootCauseMessage });

@@ -39,6 +39,7 @@ internal sealed partial class CampaignRecord
                 .Add(index).Add(spec.Resources).Add(spec.TimeLimit?.Ticks ?? -1));
         Checkpoints.Save(to);
         Reuse.Save(to);
+        to.AddSorted(Gates, (index, gate) => to.Add(index).Add(gate.Change).Add((int)gate.Event));
         return new CampaignImage(Submission, AcceptedMicros, to.Written);
     }
 
@@ -64,5 +65,6 @@ internal sealed partial class CampaignRecord
         });
         Checkpoints.Load(from);
         Reuse.Load(from, Graph);
+        from.Each(() => Gates.Add(from.Int32(), new OpenGate(from.Int64(), (HookEvent)from.Int32())));
     }
 }

@@ -33,13 +33,17 @@ internal sealed partial class CampaignRecord
         }
     }
 
-    internal CampaignGraph Graph { get; }
+    /// <summary>Its DAG, with the activities that were generated so far.</summary>
+    internal CampaignGraph Graph { get; private set; }
+
+    /// <summary>The approvals that were given and the hooks whose event has happened, by their index.</summary>
+    internal SortedDictionary<int, OpenGate> Gates { get; } = [];
 
     /// <summary>The hash of its id, from which its activities' hashes are derived.</summary>
     internal ulong Hash { get; }
 
-    /// <summary>The signed submission, which the archive keeps.</summary>
-    internal LogEntry.CampaignSubmitted Submission { get; }
+    /// <summary>The signed submission, with the graph as it has grown. The archive keeps it.</summary>
+    internal LogEntry.CampaignSubmitted Submission { get; private set; }
 
     /// <summary>The digest of the submitted bytes.</summary>
     internal Digest Body => Submission.Body;
@@ -89,7 +93,8 @@ internal sealed partial class CampaignRecord
     /// <summary>The failure message of <see cref="RootCause"/>.</summary>
     internal string RootCauseMessage { get; set; } = "";
 
-    internal ActivityRecord[] Activities { get; }
+    /// <summary>The state of each activity. <see cref="Grow"/> replaces the array.</summary>
+    internal ActivityRecord[] Activities { get; private set; }
 
     /// <summary>Whether it has ended. Only a retry reopens it.</summary>
     internal bool IsFinal => State.IsFinal();
@@ -126,6 +131,16 @@ internal sealed partial class CampaignRecord
         group Reuse.OriginOf(index)?.Producer == holder ? 0 : Activities[index].Outputs!.TotalBytes by holder into sizes
         orderby sizes.Key
         select (sizes.Key, sizes.Aggregate(0L, (sum, bytes) => long.CreateSaturating((Int128)sum + bytes)));
+
+    /// <summary>Replaces its graph by one with further activities, which are created.</summary>
+    internal void Grow(CampaignGraph grown)
+    {
+        int added = grown.Activities.Count - Activities.Length;
+        Graph = grown;
+        Submission = Submission with { Graph = grown };
+        Activities = [.. Activities, .. Enumerable.Repeat(new ActivityRecord { Attempt = Attempt.First }, added)];
+        _counts[(int)ActivityState.Created] += added;
+    }
 
     /// <summary>Sets an activity's state and updates the counts.</summary>
     internal void Set(int index, ActivityState state)
@@ -169,7 +184,7 @@ internal sealed partial class CampaignRecord
             inputs[parent] = new ProducedOutput(producer.Holder.Agent, producer.Outputs ?? OutputManifest.Empty);
         }
 
-        ActivitySpec spec = AttemptSpec(index);
+        ActivitySpec spec = HookTransitions.WithEvent(this, index, AttemptSpec(index));
         return new RunOrder(new ActivityId(Graph.Id, index), attempt, Graph, inputs)
         {
             Adjusted = ReferenceEquals(spec, Graph.Activities[index]) ? null : spec,

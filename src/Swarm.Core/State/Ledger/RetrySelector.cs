@@ -14,7 +14,7 @@ internal static class RetrySelector
         IEnumerable<int> wanted = named.Count > 0
             ? named.Where(index => (uint)index < (uint)campaign.Activities.Length)
             : Enumerable.Range(0, campaign.Activities.Length);
-        Stack<int> open = new(wanted.Where(index => IsUnsuccessful(campaign, index)));
+        Stack<int> open = new(wanted.Where(index => IsUnsuccessful(campaign, index) && !IsUnusedHook(campaign, index)));
         SortedSet<int> chosen = [];
         while (open.TryPop(out int index))
         {
@@ -27,8 +27,12 @@ internal static class RetrySelector
             Push(campaign, campaign.Graph.Children(index), open);
         }
 
+        chosen.UnionWith(HookTransitions.RearmedBy(campaign, chosen));
         return chosen;
     }
+
+    private static bool IsUnusedHook(CampaignRecord campaign, int index) =>
+        campaign.Activities[index].State == ActivityState.Skipped && campaign.Graph.Activities[index].Hook is not null;
 
     private static void Push(CampaignRecord campaign, ReadOnlySpan<int> neighbours, Stack<int> open)
     {

@@ -40,6 +40,12 @@ internal sealed class ReuseFinder(Func<AgentId, Capabilities?> capabilitiesOf, F
     /// </summary>
     internal ReuseCheck? Find(CampaignRecord campaign, int index, MemberView view)
     {
+        // A generator has to report what it adds, and a hook belongs to an event of this campaign.
+        if (campaign.Graph.Activities[index] is not { Expansion: null, Hook: null })
+        {
+            return null;
+        }
+
         bool isRepeatable = IsRepeatable(campaign.Graph.Activities[index]);
         if (!campaign.HasControls || (campaign.Reuse.Resumes is null && !isRepeatable)
             || campaign.Reuse.RerunReason(index).Length > 0)
@@ -61,7 +67,8 @@ internal sealed class ReuseFinder(Func<AgentId, Capabilities?> capabilitiesOf, F
         return check;
     }
 
-    private static bool IsRepeatable(ActivitySpec spec) => spec.IsRepeatable
+    private static bool IsRepeatable(ActivitySpec spec) =>
+        spec is { IsRepeatable: true, NeedsApproval: false }
         && spec.Outputs.Count + spec.OutputPatterns.Count > 0 && !spec.Outputs.Any(output => output is DataRef.Uri);
 
     private static (string, Digest) KeyOf(CampaignRecord campaign, int index, Fingerprint fingerprint) =>
@@ -91,6 +98,8 @@ internal sealed class ReuseFinder(Func<AgentId, Capabilities?> capabilitiesOf, F
             if (state == ActivityState.Completed)
             {
                 ResultOrigin origin = ResultOrigin.Of(earlier, old);
+                bool lacksApproval = spec.NeedsApproval && !earlier.Graph.Activities[old].NeedsApproval;
+                obstacle ??= lacksApproval ? "it was not approved" : null;
                 if ((obstacle ??= CheckOrigin(origin, spec)) is null)
                 {
                     ActivityRecord source = earlier.Activities[old];
@@ -122,7 +131,7 @@ internal sealed class ReuseFinder(Func<AgentId, Capabilities?> capabilitiesOf, F
             bool isSameRun = campaign.Graph.TryFind(name, out int parent) && earlier.Graph.TryFind(name, out int old)
                 && earlier.Activities[old].State == ActivityState.Completed
                 && ResultOrigin.Of(campaign, parent).IsSameRun(ResultOrigin.Of(earlier, old));
-            if (!isSameRun)
+            if (!isSameRun && campaign.Graph.Activities[parent].Expansion is null)
             {
                 return $"it runs after '{Printable.Of(name)}', which ran again";
             }

@@ -1,0 +1,146 @@
+using Swarm.Agent.Staging;
+using Swarm.Agent.Staging.Inputs;
+using Swarm.Agent.Staging.Transfers;
+using Swarm.Agent.Storage.Workspaces;
+using Swarm.Agent.Wire;
+using Swarm.Core.Messages;
+
+namespace Swarm.Agent.Execution.Attempts;
+
+/// <summary>Runs the attempt of a generator or of a join. Both work on stored content and start no program.</summary>
+internal sealed class ExpansionRun(Workspace workspace, DataFabric fabric, TransferTracker transfers)
+{
+    private readonly RunOrder _order = workspace.Order;
+    private readonly InputPlanner _planner = fabric.PlannerFor(workspace, transfers);
+
+    /// <summary>Reads a generator's input, and checks the activities that every agent will derive from it.</summary>
+    /// <param name="check">Finds the new activities that no agent may run.</param>
+    /// <param name="cancellationToken">Cancels the attempt.</param>
+    /// <exception cref="SwarmException">The input is unusable, or the activities are refused.</exception>
+    /// <exception cref="StagingEndedException">The input is unavailable.</exception>
+    internal async Task<ExpansionResult> GenerateAsync(
+        Func<IEnumerable<ActivitySpec>, Task<CampaignProblem[]>> check, CancellationToken cancellationToken)
+    {
+        ExpansionResult result =
+            GeneratorInput.AsLogged(await ReadAsync(_order.Spec.Expansion!, cancellationToken))
+            ?? throw Unusable(
+                $"is too large for the log: {GeneratorInput.MaxCompressedBytes >> 10} KiB are allowed after "
+                + "compression; split it between several generators");
+        CampaignGraph grown = Expander.Grow(_order.Graph, _order.Activity.Index, result);
+        ActivitySpec[] added = [.. grown.Activities.Skip(_order.Graph.Activities.Count)];
+        CampaignProblem[] problems =
+        [
+            .. MetadataLimits.Check(CampaignSettings.Default, added).Kept,
+            .. WebhookAddress.ProblemsIn(added.SelectMany(activity => activity.WithBodies())),
+            .. await check(added),
+        ];
+        return problems.Length == 0 ? result : throw Expander.Refusal(new CampaignInvalidException(problems));
+    }
+
+    /// <summary>Makes the inputs of a join its outputs. They are fetched, so that its agent can serve them.</summary>
+    /// <exception cref="SwarmException">Two inputs have the same path, or the disk is full.</exception>
+    /// <exception cref="StagingEndedException">An input is unavailable.</exception>
+    internal async Task<OutputManifest> GatherAsync(CancellationToken cancellationToken)
+    {
+        IReadOnlyList<PlannedFile>[] plans =
+            await Task.WhenAll(_order.Spec.Inputs.Select(input => _planner.PlanAsync(input, cancellationToken)));
+        OutputFile[] files =
+        [
+            .. plans.SelectMany(plan => plan).Select(file =>
+                new OutputFile(file.Target, file.SizeBytes, file.Digest!.Value, file.Executable)
+                {
+                    IsDirectory = file.IsDirectory,
+                }).Distinct(),
+        ];
+        HashSet<string> folders = [.. files.SelectMany(file => RefPath.WithFolders(file.Path).Skip(1))];
+        HashSet<string> paths = [];
+        if (files.FirstOrDefault(file => !paths.Add(file.Path) || !RefPath.IsPlain(file.Path)
+            || (!file.IsDirectory && folders.Contains(file.Path))) is { } clash)
+        {
+            throw new SwarmException(
+                ErrorCode.BadReference,
+                $"'{Printable.Of(clash.Path)}' is among the results twice, or is too long; give each its own name");
+        }
+
+        workspace.Create();
+        fabric.CollectGarbage();
+        return await fabric.AdoptAsync(files, workspace, cancellationToken);
+    }
+
+    private async Task<ExpansionResult> ReadAsync(Expansion expansion, CancellationToken cancellationToken)
+    {
+        if (_order.Spec.Inputs is not [{ Ref: DataRef.Output source }])
+        {
+            return new ExpansionResult([""]);
+        }
+
+        if (expansion.Kind == ExpansionKind.EachFile)
+        {
+            IReadOnlyList<PlannedFile> files = await _planner.ListAsync(source, cancellationToken);
+            return Items([.. files.Where(file => !file.IsDirectory).Select(file => file.Target)], expansion, "files");
+        }
+
+        string? text = await ReadTextAsync(source, cancellationToken);
+        return expansion.Kind switch
+        {
+            ExpansionKind.EachLine =>
+                Items(
+                    [.. (text ?? "").Split('\n').Where(line => !string.IsNullOrWhiteSpace(line))], expansion, "lines"),
+            ExpansionKind.Condition => new ExpansionResult(IsTrue(text) ? [""] : []),
+            ExpansionKind.Loop => new ExpansionResult(IsTrue(text) ? [] : [""]),
+            _ => new ExpansionResult([], GeneratorInput.Parse(text ?? "{}")),
+        };
+    }
+
+    // Null for an optional output that was not written.
+    private async Task<string?> ReadTextAsync(DataRef.Output source, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<PlannedFile> files = await _planner.ListAsync(source, cancellationToken);
+        if (files.Count == 0)
+        {
+            return null;
+        }
+
+        if (files is not [{ IsDirectory: false, Digest: { } digest } file])
+        {
+            throw Unusable("is not a single file; name one, as in other.Output[\"file\"]");
+        }
+
+        if (file.SizeBytes > GeneratorInput.MaxBytes)
+        {
+            throw Unusable($"is larger than {GeneratorInput.MaxBytes >> 20} MiB; split it between several generators");
+        }
+
+        await _planner.PlanAsync(_order.Spec.Inputs[0], cancellationToken);
+        await using Stream content = fabric.Store.TryOpen(digest)
+            ?? throw new SwarmException(ErrorCode.InputMissing, $"content {digest.Short} is no longer in the store");
+        try
+        {
+            return TextDecoding.Read(content, GeneratorInput.MaxBytes);
+        }
+        catch (FormatException bad)
+        {
+            throw Unusable(bad.Message);
+        }
+    }
+
+    private ExpansionResult Items(string[] items, Expansion expansion, string noun) =>
+        items.Length <= expansion.MaxItems
+            ? new ExpansionResult(items)
+            : throw Unusable($"has {items.Length} {noun}, more than the maximum of {expansion.MaxItems}; raise 'max'");
+
+    private bool IsTrue(string? text) => text?.Trim().ToUpperInvariant() switch
+    {
+        "TRUE" or "YES" or "1" => true,
+        "FALSE" or "NO" or "0" or null => false,
+
+        // An empty file could mean either: 'touch done', or a search without a match.
+        _ => throw Unusable(
+            $"{(text.Trim().Length == 0 ? "is empty" : $"says '{Printable.Of(text.Trim(), 60)}'")}; write true, yes or "
+            + "1, or false, no or 0"),
+    };
+
+    private SwarmException Unusable(string why) => new(
+        ErrorCode.CampaignInvalid,
+        $"nothing was generated: '{Printable.Of(_order.Spec.Inputs[0].Ref.ToString()!, 200)}' {why}");
+}

@@ -1,0 +1,152 @@
+namespace Swarm.Core.State.Ledger;
+
+/// <summary>
+/// Keeps a hook out of the ready set until its event has happened, and skips it once that cannot happen any more.
+/// </summary>
+internal static class HookTransitions
+{
+    /// <summary>Whether an activity is a hook whose event has not happened.</summary>
+    internal static bool IsHeld(CampaignRecord campaign, int index) =>
+        campaign.Graph.Activities[index].Hook is not null && !campaign.Gates.ContainsKey(index);
+
+    /// <summary>The final state of a campaign, which its hooks do not affect.</summary>
+    internal static ActivityState OutcomeOf(CampaignRecord campaign) =>
+        HasWork(campaign, ActivityState.Failed) ? ActivityState.Failed
+        : HasWork(campaign, ActivityState.Canceled) ? ActivityState.Canceled
+        : ActivityState.Completed;
+
+    /// <summary>Decides the hooks that the changes of an entry concern.</summary>
+    internal static void Settle(CampaignLedger ledger, ApplyResult applied)
+    {
+        List<CampaignRecord>? changed = null;
+        CampaignRecord? campaign = null;
+        for (int i = 0; i < applied.Changes.Count; i++)
+        {
+            (CampaignId id, int index) = (applied.Changes[i].Campaign, applied.Changes[i].Activity);
+            campaign = campaign?.Graph.Id == id ? campaign : ledger.Find(id)!;
+            if (campaign.Graph.Hooks.Count == 0 || campaign.IsFinal)
+            {
+                continue;
+            }
+
+            if (!(changed ??= []).Contains(campaign))
+            {
+                changed.Add(campaign);
+            }
+
+            // A hook's own change counts too: it may have been generated or retried after its target ended.
+            if (index >= 0 && campaign.Graph.Activities[index].Hook is { Target: { } name })
+            {
+                campaign.Graph.TryFind(name, out index);
+            }
+
+            foreach (int hook in index < 0 ? [] : campaign.Graph.Hooks[index])
+            {
+                SettleForActivity(ledger, campaign, hook, index, applied);
+            }
+        }
+
+        changed?.ForEach(one => SettleForCampaign(ledger, one, applied));
+    }
+
+    /// <summary>The hooks that have ended and get another event because some activities are retried.</summary>
+    internal static int[] RearmedBy(CampaignRecord campaign, SortedSet<int> retried)
+    {
+        CampaignGraph graph = campaign.Graph;
+        int[] work = graph.Hooks.Count == 0 ? [] : [.. retried.Where(index => graph.Activities[index].Hook is null)];
+        return work.Length == 0
+            ? []
+            : [.. work.SelectMany(index => graph.Hooks[index]).Concat(ClosingHooks(campaign))
+                .Where(hook => campaign.Activities[hook].State.IsFinal())];
+    }
+
+    /// <summary>Makes those hooks wait for their next event.</summary>
+    internal static void Rearm(CampaignRecord campaign, SortedSet<int> retried)
+    {
+        foreach (int hook in RearmedBy(campaign, retried))
+        {
+            campaign.Gates.Remove(hook);
+            campaign.Activities[hook].Outputs = null;
+        }
+    }
+
+    /// <summary>An activity with the variables that describe its event, if it is a hook.</summary>
+    internal static ActivitySpec WithEvent(CampaignRecord campaign, int index, ActivitySpec spec) =>
+        spec.Hook is { } hook && campaign.Gates.TryGetValue(index, out OpenGate gate)
+            ? spec with
+            {
+                Environment = new Dictionary<string, string>(spec.Environment, StringComparer.Ordinal)
+                {
+                    [ActivityHook.EventVariable] = gate.Event.ToString().ToLowerInvariant(),
+                    [ActivityHook.IdVariable] = $"{campaign.Graph.Id}-{index}-{gate.Change}",
+                    [ActivityHook.CampaignVariable] = campaign.Graph.Name,
+                    [ActivityHook.ActivityVariable] = hook.Target
+                        ?? (gate.Event == HookEvent.Failure && campaign.RootCause >= 0
+                            ? campaign.Graph.Activities[campaign.RootCause].Name
+                            : ""),
+                },
+            }
+            : spec;
+
+    private static bool HasWork(CampaignRecord campaign, ActivityState state) =>
+        campaign.Count(state)
+        > campaign.Graph.Hooks.SelectMany(hooks => hooks).Count(hook => campaign.Activities[hook].State == state);
+
+    private static IEnumerable<int> ClosingHooks(CampaignRecord campaign) =>
+        campaign.Graph.Hooks[-1].Where(hook => campaign.Graph.Activities[hook].Hook!.IsClosing);
+
+    private static void SettleForActivity(
+        CampaignLedger ledger, CampaignRecord campaign, int hook, int target, ApplyResult applied)
+    {
+        ActivityState state = campaign.Activities[target].State;
+        bool isStart = campaign.Graph.Activities[hook].Hook!.On == HookEvent.Start;
+        if (state.IsFinal() || (isStart && state.IsOpen() && !campaign.IsReuseCheck(target)))
+        {
+            HookEvent? happened =
+                state is ActivityState.Canceled or ActivityState.Skipped || campaign.IsReused(target) ? null
+                : isStart ? HookEvent.Start
+                : state == ActivityState.Completed ? HookEvent.Success
+                : HookEvent.Failure;
+            Decide(ledger, campaign, hook, happened, applied);
+        }
+    }
+
+    private static void SettleForCampaign(CampaignLedger ledger, CampaignRecord campaign, ApplyResult applied)
+    {
+        int[] closing = [.. ClosingHooks(campaign).Where(hook => !campaign.Activities[hook].State.IsFinal())];
+        foreach (int hook in campaign.Graph.Hooks[-1].Where(hook => !campaign.Graph.Activities[hook].Hook!.IsClosing))
+        {
+            Decide(ledger, campaign, hook, HookEvent.Start, applied);
+        }
+
+        if (campaign.FinalCount + closing.Length == campaign.Activities.Length)
+        {
+            HookEvent happened = OutcomeOf(campaign) == ActivityState.Completed ? HookEvent.Success : HookEvent.Failure;
+            Array.ForEach(closing, hook => Decide(ledger, campaign, hook, happened, applied));
+        }
+
+        ledger.EndIfFinal(campaign, applied);
+    }
+
+    private static void Decide(
+        CampaignLedger ledger, CampaignRecord campaign, int hook, HookEvent? happened, ApplyResult applied)
+    {
+        if (campaign.Activities[hook].State != ActivityState.Created || campaign.Gates.ContainsKey(hook))
+        {
+            return;
+        }
+
+        HookEvent awaited = campaign.Graph.Activities[hook].Hook!.On;
+        if (happened is { } actual && (awaited == actual || awaited == HookEvent.End))
+        {
+            campaign.Gates[hook] = new OpenGate(campaign.LastChange, actual);
+            ledger.AwaitParents(campaign, hook, applied);
+        }
+        else
+        {
+            campaign.Set(hook, ActivityState.Skipped);
+            ChangeReason reason = new(ErrorCode.None, "the event of this hook did not happen");
+            ledger.RecordChange(campaign, hook, ActivityState.Skipped, applied, reason);
+        }
+    }
+}

@@ -1,0 +1,241 @@
+namespace Swarm.Model;
+
+/// <summary>
+/// Derives the grown campaign from a generator's result, within the limits that the owner signed. The new activities
+/// are appended, so every index stays valid.
+/// </summary>
+/// <remarks>Replay depends on it: a change to what it accepts or produces is a new replicated rule.</remarks>
+internal sealed class Expander
+{
+    /// <summary>The most bytes of generated activities in one campaign.</summary>
+    internal const long MaxGeneratedBytes = 64 << 20;
+
+    private const int MaxListed = 5;
+
+    private readonly CampaignGraph _graph;
+    private readonly int _index;
+    private readonly ActivitySpec _generator;
+    private readonly Expansion _expansion;
+    private readonly long _maxBytes;
+    private readonly List<ActivitySpec> _all;
+    private readonly List<ActivitySpec> _added = [];
+    private readonly List<ActivityInput> _results = [];
+    private readonly ProblemList _problems = new();
+    private long _bytes;
+
+    private Expander(CampaignGraph graph, int index)
+    {
+        (_graph, _index, _generator) = (graph, index, graph.Activities[index]);
+        _expansion = _generator.Expansion!;
+        _all = [.. graph.Activities];
+        _maxBytes = MaxGeneratedBytes - _all.Sum(activity => activity.Expansion?.SizeBytes ?? 0);
+    }
+
+    /// <summary>The campaign with the activities of a generator that has not added them yet.</summary>
+    /// <exception cref="SwarmException">They are invalid or exceed a limit; the message lists the problems.</exception>
+    internal static CampaignGraph Grow(CampaignGraph graph, int generator, ExpansionResult result)
+    {
+        try
+        {
+            return new Expander(graph, generator).Run(result);
+        }
+        catch (CampaignInvalidException invalid)
+        {
+            throw Refusal(invalid);
+        }
+        catch (FormatException bad)
+        {
+            throw new SwarmException(ErrorCode.CampaignInvalid, $"nothing was generated: {bad.Message}", bad);
+        }
+    }
+
+    /// <summary>The failure of a generator whose activities have problems.</summary>
+    internal static SwarmException Refusal(CampaignInvalidException invalid)
+    {
+        int more = invalid.Problems.Count + invalid.Unlisted - MaxListed;
+        return new SwarmException(
+            ErrorCode.CampaignInvalid,
+            $"nothing was generated: {string.Join('\n', invalid.Problems.Take(MaxListed))}"
+            + (more > 0 ? $"\nand {more} more" : ""),
+            invalid);
+    }
+
+    private CampaignGraph Run(ExpansionResult result)
+    {
+        if (!_graph.TryFind(_expansion.Join, out int join) || !_graph.Parents(join).Contains(_index))
+        {
+            throw new FormatException($"'{Printable.Of(_expansion.Join, 60)}' does not wait for its generator");
+        }
+
+        Instantiate(result);
+        CheckDependencies();
+        ApplyBounds();
+        if (!_problems.IsEmpty)
+        {
+            throw new CampaignInvalidException(_problems.Kept, _problems.Unlisted);
+        }
+
+        Expansion counted = _all[_index].Expansion!;
+        _all[_index] = _generator with
+        {
+            Expansion = counted with { IsDone = true, SizeBytes = _bytes, Body = null, Otherwise = null },
+        };
+
+        // A loop that stops keeps the results of its last round.
+        _all[join] = _all[join] with
+        {
+            After = [.. _all[join].After, .. AwaitedNames()],
+            Inputs = _added.Count + _results.Count > 0 ? _results : _all[join].Inputs,
+        };
+        _all.AddRange(_added);
+        return _graph.With(_all);
+    }
+
+    private void Instantiate(ExpansionResult result)
+    {
+        if (_expansion.Kind == ExpansionKind.SubCampaign)
+        {
+            Add(result.SubCampaign ?? throw new FormatException("its result has no sub-campaign"), null);
+            return;
+        }
+
+        int max = _expansion.Kind is ExpansionKind.EachFile or ExpansionKind.EachLine ? _expansion.MaxItems : 1;
+        if (result.Items.Count > max)
+        {
+            throw new FormatException($"there are more than {max} items; raise 'max'");
+        }
+
+        if (result.Items.Count == 0 && _expansion.Otherwise is { } otherwise)
+        {
+            Add(otherwise, null);
+        }
+
+        foreach (TemplateItem item in TemplateItem.Of(_expansion, result.Items))
+        {
+            TemplateFiller filler = Add(_expansion.Body!, item);
+            if (_expansion.Kind == ExpansionKind.Loop && _expansion.Round < _expansion.MaxItems)
+            {
+                _added.Add(NextRound((DataRef.Output)filler.Fill(_expansion.Until!)));
+            }
+        }
+    }
+
+    private TemplateFiller Add(SubCampaign body, TemplateItem? item)
+    {
+        string suffix = item is { Key.Length: > 0 } ? $".{item.Key}" : "";
+        HashSet<string> own = [.. body.Activities.Select(activity => activity.Name)];
+        string? previous = _expansion.Kind == ExpansionKind.Loop ? Placeholders.PreviousOf(_expansion.Level) : null;
+        TemplateFiller filler = new(
+            _expansion.Level,
+            item,
+            name => own.Contains(name) ? $"{_expansion.Join}.{name}{suffix}"
+                : name == previous ? _expansion.Previous
+                : name,
+            Charge);
+        _added.AddRange(body.Activities.Select(one => filler.Fill(one) with { GeneratedBy = _generator.Name }));
+        _results.AddRange(body.Results.Select(filler.Fill));
+        return filler;
+    }
+
+    // It keeps the dependencies outside the loop, which the next round may read, and drops those on the last round.
+    private ActivitySpec NextRound(DataRef.Output until) => _generator with
+    {
+        Name = $"{Expansion.GeneratorOf(_expansion.Join)}.{_expansion.Round + 1}",
+        Inputs = [new ActivityInput(until, until.BaseName)],
+        After =
+        [
+            .. _generator.After.Where(
+                name => _expansion.Round == 1 || Find(name).GeneratedBy != _generator.GeneratedBy),
+            .. AwaitedNames(),
+        ],
+        GeneratedBy = _generator.Name,
+        Expansion = _expansion with { Round = _expansion.Round + 1, Previous = until.Activity },
+    };
+
+    private IEnumerable<string> AwaitedNames() => _added.Where(one => one.Hook is null).Select(one => one.Name);
+
+    private ActivitySpec Find(string name) =>
+        _graph.TryFind(name, out int index) ? _graph.Activities[index] : throw Invariant.Unreachable(name);
+
+    private void Charge(int bytes)
+    {
+        if ((_bytes += bytes) > _maxBytes)
+        {
+            throw new FormatException(
+                $"the generated activities of the campaign would have more than {MaxGeneratedBytes >> 20} MiB; "
+                + "use fewer, or move long scripts into files");
+        }
+    }
+
+    private void CheckDependencies()
+    {
+        HashSet<string> own = [.. _added.Select(activity => activity.Name)];
+        HashSet<string> visible = [.. own, .. _graph.Parents(_index).ToArray().Select(i => _all[i].Name)];
+        ActivitySpec gather = new() { Name = _expansion.Join, Plugin = Expansion.Plugin, Inputs = _results };
+        foreach (ActivitySpec activity in _added.Append(gather))
+        {
+            foreach (string name in activity.Dependencies().Where(name => !visible.Contains(name)))
+            {
+                _problems.Add(
+                    activity.Name,
+                    $"it depends on '{Printable.Of(name, 60)}', which is not generated with it",
+                    $"correct the name, or let '{Printable.Of(_expansion.Join, 60)}' wait for it with .After(...)");
+            }
+
+            if (activity.Hook is { } hook && !own.Contains(hook.Target ?? ""))
+            {
+                _problems.Add(activity.Name, "it is not a hook of an activity that is generated with it", "name one");
+            }
+
+            bool isNextRound =
+                _expansion.Kind == ExpansionKind.Loop && ReferenceEquals(activity, _added.LastOrDefault());
+            if (activity.Expansion is { } nested && !own.Contains(nested.Join) && !isNextRound)
+            {
+                _problems.Add(activity.Name, "its join is not generated with it", "add the join to the sub-campaign");
+            }
+        }
+
+        if (_results.Any(result => result.Ref is not DataRef.Output))
+        {
+            _problems.Add(null, "a result is not an output of an activity", "write activity://NAME/PATH");
+        }
+    }
+
+    // Every generator above counts, so a sub-campaign gains nothing by stating wider bounds for its own.
+    private void ApplyBounds()
+    {
+        int depth = 0;
+        bool isBounded = false;
+        for (ActivitySpec? above = _generator; above is not null; above = above.GeneratedBy is { } by ? Find(by) : null)
+        {
+            bool isFile = above.Expansion?.Kind == ExpansionKind.SubCampaign;
+            depth += isFile ? 1 : 0;
+            isBounded = isFile ? above.Expansion!.Bounds is not null : isBounded;
+            if (above.Expansion is not { Bounds: { } bounds } expansion)
+            {
+                continue;
+            }
+
+            BoundsCheck check = new(expansion.Join, bounds, _problems);
+            check.CheckSize((long)expansion.Generated + _added.Count, depth);
+            for (int i = 0; i < _added.Count; i++)
+            {
+                if (_added[i].Placement == Placement.Anywhere && bounds.Placements.Count > 0)
+                {
+                    Placement? written = _added[i].Outputs.OfType<DataRef.At>().FirstOrDefault()?.Place;
+                    _added[i] = _added[i] with { Placement = written ?? Placement.Parse(bounds.Placements[0]) };
+                }
+
+                check.Check(_added[i]);
+            }
+
+            _graph.TryFind(above.Name, out int index);
+            _all[index] = above with { Expansion = expansion with { Generated = expansion.Generated + _added.Count } };
+        }
+
+        if (depth > 0 && !isBounded)
+        {
+            _problems.Add(null, "the owner stated no bounds for the sub-campaign", "pass ExpansionBounds to Expand");
+        }
+    }
+}

@@ -1,0 +1,71 @@
+using System.Text.RegularExpressions;
+
+namespace Swarm.Sdk.Authoring;
+
+/// <summary>Prepares an activity of a body, so that a file name or a line is never read as code.</summary>
+internal static class ItemMentions
+{
+    private const string PreviousFolder = "previous";
+
+    /// <summary>Resolves the mentioned outputs, and moves the placeholders of a script into variables.</summary>
+    /// <param name="spec">The activity as its author wrote it.</param>
+    /// <param name="body">Its body.</param>
+    /// <param name="refuse">Receives a problem and its remedy.</param>
+    internal static ActivitySpec Resolve(ActivitySpec spec, Campaign body, Action<string, string> refuse)
+    {
+        spec = OutputMentions.Resolve(WithPrevious(spec, body), body, refuse);
+        if (spec.Options.TryGetValue(Campaign.ShellOption, out string? shell))
+        {
+            return InScript(spec, shell, refuse);
+        }
+
+        if (spec.Arguments.SkipWhile(word => !ShellQuoting.IsPosix(word)).SkipWhile(word => word is not ['-', .., 'c'])
+            .ElementAtOrDefault(1) is { } script && Placeholders.Any.IsMatch(script))
+        {
+            refuse("a shell would read its item as code", "use body.Bash(name, script), which passes it as text");
+        }
+
+        return spec;
+    }
+
+    private static ActivitySpec WithPrevious(ActivitySpec spec, Campaign body)
+    {
+        if (body.Scopes.Select(scope => scope.PreviousName).OfType<string>().FirstOrDefault() is not { } previous)
+        {
+            return spec;
+        }
+
+        DataRef.Output whole = new(previous, "");
+        return spec.Arguments.Any(word => word.Contains($"/{previous}", StringComparison.Ordinal))
+            && !spec.Inputs.Any(input => input.Ref == whole)
+            ? spec with { Inputs = [.. spec.Inputs, new ActivityInput(whole, PreviousFolder)] }
+            : spec;
+    }
+
+    private static ActivitySpec InScript(ActivitySpec spec, string shell, Action<string, string> refuse)
+    {
+        Dictionary<string, string> environment = new(spec.Environment, StringComparer.Ordinal);
+        return spec with { Arguments = [.. spec.Arguments.Select(Rewrite)], Environment = environment };
+
+        string Rewrite(string script)
+        {
+            ShellQuoting quoting = new(script);
+            return Placeholders.Any.Replace(script, match => Embed(quoting, match));
+        }
+
+        string Embed(ShellQuoting quoting, Match match)
+        {
+            string variable = $"SWARM_ITEM_{match.Groups["level"]}_{match.Groups["field"].Value.ToUpperInvariant()}";
+            environment[variable] = match.Value;
+            if (ShellQuoting.IsPosix(shell) && quoting.Embed($"${{{variable}}}", match.Index) is { } embedded)
+            {
+                return embedded;
+            }
+
+            refuse(
+                "its item is in a position where it cannot be passed as text",
+                "that needs a POSIX shell and no quoted here-document; or pass it with .Env(...)");
+            return match.Value;
+        }
+    }
+}

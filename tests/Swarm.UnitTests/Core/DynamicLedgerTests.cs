@@ -1,0 +1,142 @@
+using Swarm.Core.Authorisation;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.State.Ledger;
+using Swarm.Model;
+using Xunit;
+using static Swarm.Model.ActivityState;
+
+namespace Swarm.UnitTests.Core;
+
+/// <summary>How the replicated state applies generators, approvals and hooks.</summary>
+public sealed class DynamicLedgerTests
+{
+    private static readonly CampaignOwner s_ann = new("ann", []);
+    private static readonly ActivityOutcome s_done =
+        new ActivityOutcome.Succeeded(OutputManifest.Empty, RunFigures.None);
+    private static readonly ActivityOutcome s_failed =
+        new ActivityOutcome.Failed(ErrorCode.ExitCode, "1", RunFigures.None);
+
+    private readonly LogBuilder _log = new();
+
+    [Fact]
+    public void A_repeated_or_stale_result_adds_nothing()
+    {
+        MemberKey a = _log.Found("a");
+        CampaignRecord campaign = _log.Submit(s_ann, null, Lines());
+        _log.Run(campaign.Graph, 0, s_done);
+        (ActivityId activity, Attempt attempt) = _log.Assign(campaign.Graph, 1, a);
+        RunResult result = new(activity, attempt, s_done) { Expansion = new ExpansionResult(["x", "y"]) };
+
+        _log.Read("a", new LogEntry.Finished(a, [result with { Attempt = attempt.Next }]));
+        Assert.Equal(3, campaign.Activities.Length);
+        _log.Read("a", new LogEntry.Finished(a, [result, result]));
+        _log.Read("a", new LogEntry.Finished(a, [result]));
+
+        Assert.Equal([Completed, Completed, Created, Queued, Queued], States(campaign));
+        Assert.Equal(["y"], campaign.Graph.Activities[4].Arguments);
+    }
+
+    [Fact]
+    public void A_generator_without_a_result_fails()
+    {
+        _log.Found("a");
+        CampaignRecord campaign = _log.Submit(s_ann, null, Lines());
+        _log.Run(campaign.Graph, 0, s_done);
+
+        _log.Run(campaign.Graph, 1, s_done);
+
+        Assert.Equal([Completed, Failed, Skipped], States(campaign));
+    }
+
+    [Fact]
+    public void Before_its_protocol_version_a_campaign_runs_as_older_agents_read_it()
+    {
+        _log.Found("a", ProtocolVersion.CampaignControls);
+        CampaignRecord campaign = _log.Submit(
+            s_ann, null, [.. Lines(), Step("gate") with { NeedsApproval = true }, Hook("hook", HookEvent.Failure)]);
+        long micros = _log.State.BrokerMicros;
+        _log.Read("a", new LogEntry.ApprovalDecided(campaign.Graph.Id, "gate", false, ""));
+        Assert.Equal(micros, _log.State.BrokerMicros);
+
+        _log.Run(campaign.Graph, 0, s_done);
+        _log.Run(campaign.Graph, 1, s_done);
+
+        Assert.Equal([Completed, Completed, Queued, Queued, Queued], States(campaign));
+    }
+
+    [Fact]
+    public void Only_the_owner_approves_and_a_resumed_campaign_keeps_the_approval()
+    {
+        _log.Found("a");
+        ActivitySpec[] specs = [Step("gate") with { NeedsApproval = true }, Hook("hook", HookEvent.Start)];
+        CampaignRecord campaign = _log.Submit(s_ann, null, specs);
+        LogEntry.ApprovalDecided approval = new(campaign.Graph.Id, "gate", true, "");
+
+        _log.Read(
+            "a", approval with { Requester = new Requester(new CampaignOwner("bob", [CampaignOwner.Operators]), 1) });
+        _log.Read("a", approval with { Requester = new Requester(s_ann with { VerificationError = "revoked" }, 2) });
+        Assert.Equal(Created, campaign.Activities[0].State);
+        _log.Read("a", approval with { Requester = new Requester(s_ann, 3) });
+        _log.Run(campaign.Graph, 0, s_done);
+        _log.Run(campaign.Graph, 1, s_done);
+
+        CampaignRecord resumed = _log.Submit(s_ann, campaign.Graph.Id, specs);
+        Assert.Equal((true, false), (resumed.IsReuseCheck(0), resumed.IsReuseCheck(1)));
+    }
+
+    [Fact]
+    public void The_hooks_of_an_activity_follow_its_start_failure_and_retry()
+    {
+        MemberKey a = _log.Found("a");
+        CampaignRecord campaign = _log.Submit(
+            s_ann, null, [Step("job"), .. Enum.GetValues<HookEvent>().Select(on => Hook($"{on}", on, "job"))]);
+        Assert.Equal([Queued, Created, Created, Created, Created], States(campaign));
+
+        (ActivityId, Attempt) run = _log.Assign(campaign.Graph, 0, a);
+        Assert.Equal([Assigned, Queued, Created, Created, Created], States(campaign));
+        _log.End(run, a, s_failed);
+        Assert.Equal([Failed, Queued, Skipped, Queued, Queued], States(campaign));
+        IReadOnlyDictionary<string, string> first = campaign.OrderOf(4, Attempt.First).Spec.Environment;
+        Array.ForEach([1, 3, 4], hook => _log.Run(campaign.Graph, hook, s_done));
+
+        _log.Read("a", new LogEntry.CampaignRetried(campaign.Graph.Id, []));
+        _log.Run(campaign.Graph, 0, s_done);
+        Assert.Equal([Completed, Queued, Queued, Skipped, Queued], States(campaign));
+        IReadOnlyDictionary<string, string> second = campaign.OrderOf(4, Attempt.First).Spec.Environment;
+        Assert.Equal(("failure", "success"), (first[ActivityHook.EventVariable], second[ActivityHook.EventVariable]));
+        Assert.NotEqual(first[ActivityHook.IdVariable], second[ActivityHook.IdVariable]);
+
+        Array.ForEach([1, 2, 4], hook => _log.Run(campaign.Graph, hook, s_done));
+        Assert.Equal(Completed, campaign.State);
+        Assert.Empty(RetrySelector.Of(campaign, []));
+    }
+
+    [Fact]
+    public void A_policy_that_lists_plugins_allows_generated_work_only_with_expand()
+    {
+        ActivitySpec generated = Step("x") with { GeneratedBy = "g" };
+        AllowRule rule = new(["ann"]) { Plugins = ["noop"] };
+
+        Assert.Null(rule.GetRefusalReason(Step("x")));
+        Assert.Contains("no generated work", rule.GetRefusalReason(generated));
+        Assert.Null((rule with { Plugins = ["noop", Expansion.Plugin] }).GetRefusalReason(generated));
+    }
+
+    private static ActivitySpec Step(string name) => new() { Name = name, Plugin = "noop" };
+
+    private static ActivitySpec Hook(string name, HookEvent on, string? target = null) =>
+        Step(name) with { Hook = new ActivityHook(on, target) };
+
+    private static ActivitySpec[] Lines() =>
+    [
+        Step("list") with { Outputs = [DataRef.Parse("f")] },
+        .. new Expansion(ExpansionKind.EachLine, "each")
+        {
+            Body = new SubCampaign([Step("job") with { Arguments = ["%%1.text%%"] }], []),
+        }.ToActivities(Step("each"), new DataRef.Output("list", "f")),
+    ];
+
+    private static IEnumerable<ActivityState> States(CampaignRecord campaign) =>
+        campaign.Activities.Select(record => record.State);
+}
