@@ -34,7 +34,7 @@ internal sealed partial class ReplicatedState
         ProposerShares.Load(from);
         History.Load(from);
         Kinds.Load(from);
-        Performance.Load(from, Ledger);
+        Performance.Load(from);
         Backoff.Load(from);
         from.End();
     }

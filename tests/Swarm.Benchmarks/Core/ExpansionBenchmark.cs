@@ -2,7 +2,7 @@ using Swarm.Model;
 
 namespace Swarm.Benchmarks.Core;
 
-/// <summary>How long an agent's event loop takes to grow a campaign's graph by one generator's result.</summary>
+/// <summary>The CPU time to grow a campaign's graph by one generator's result.</summary>
 internal static class ExpansionBenchmark
 {
     private const int Repeats = 9;
@@ -17,12 +17,12 @@ internal static class ExpansionBenchmark
             double[] times = new double[Repeats];
             for (int i = 0; i < Repeats; i++)
             {
-                long start = TimeProvider.System.GetTimestamp();
+                TimeSpan start = Environment.CpuUsage.TotalTime;
                 GC.KeepAlive(Expander.Grow(graph, existing, result));
-                times[i] = TimeProvider.System.GetElapsedTime(start).TotalMilliseconds;
+                times[i] = (Environment.CpuUsage.TotalTime - start).TotalMilliseconds;
             }
 
-            report.Add($"expansion.{added}_into_{existing}.median", BenchmarkReport.Median(times), "ms");
+            report.Add($"expansion.{added}_into_{existing}.cpu", BenchmarkReport.Median(times), "ms");
         }
 
         return Task.CompletedTask;

@@ -1,5 +1,4 @@
 using Swarm.Core.Primitives;
-using Swarm.Core.State.Ledger;
 
 namespace Swarm.Core.State.History;
 
@@ -12,11 +11,11 @@ internal sealed partial class AgentPerformanceTracker
         to.AddSorted(_records, (agent, record) => record.Save(to.Add(agent)));
     }
 
-    internal void Load(SnapshotReader from, CampaignLedger ledger)
+    internal void Load(SnapshotReader from)
     {
         _all.Load(from);
         _reference = LoadRecent(from);
-        from.Each(() => (_records[from.Agent()] = new AgentRecord(0)).Load(from, ledger));
+        from.Each(() => (_records[from.Agent()] = new AgentRecord(0)).Load(from));
     }
 
     private static void Save(SnapshotWriter to, RecentRuns runs) =>
@@ -34,11 +33,11 @@ internal sealed partial class AgentPerformanceTracker
             RunRatios.Save(to);
             to.AddEach(Held, run => to
                 .AddOptional(run.Start, start => to
-                    .Add(start.Graph!.Id).Add(start.SinceMicros).Add(start.ExpectedMicros).Add(start.Needs))
+                    .Add(start.Campaign!.Value).Add(start.SinceMicros).Add(start.ExpectedMicros).Add(start.Needs))
                 .Add(run.Index).Add(run.IsBlocked).Add(run.IsSpeedSample));
         }
 
-        internal void Load(SnapshotReader from, CampaignLedger ledger)
+        internal void Load(SnapshotReader from)
         {
             (_free, _open) = (from.Int32(), from.Int32());
             (HeldMilliCores, HeldMemoryBytes, HeldGpus) = (from.Int64(), from.Int64(), from.Int64());
@@ -50,7 +49,7 @@ internal sealed partial class AgentPerformanceTracker
                 IsSpeedSample = from.Flag(),
             }));
 
-            RunStart Start() => new(ledger.Find(from.Campaign())!.Graph, from.Int64(), from.Int64(), from.Resources());
+            RunStart Start() => new(from.Campaign(), from.Int64(), from.Int64(), from.Resources());
         }
     }
 }

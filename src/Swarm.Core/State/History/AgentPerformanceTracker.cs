@@ -201,7 +201,7 @@ internal sealed partial class AgentPerformanceTracker(CoreSettings settings, Run
         int speed = SpeedOf(member);
         foreach (HeldRun run in _records.GetValueOrDefault(member.Agent)?.Held ?? [])
         {
-            if (run.Graph is not null)
+            if (run.Campaign is not null)
             {
                 timeline.Add(
                     run.Needs, Scale(run.ExpectedMicros, 1000, speed), Math.Max(0, brokerMicros - run.SinceMicros));
@@ -212,12 +212,12 @@ internal sealed partial class AgentPerformanceTracker(CoreSettings settings, Run
     }
 
     /// <summary>Drops the reference to a campaign that may have left memory.</summary>
-    internal void ClearCaches() => _lastStart = _lastStart with { Graph = null };
+    internal void ClearCaches() => _lastStart = _lastStart with { Campaign = null };
 
     // Attempts opened by one entry are usually alike, so they share one object.
     private RunStart StartOf(CampaignGraph graph, int index, Resources needs, long brokerMicros)
     {
-        RunStart start = new(graph, brokerMicros, history.ExpectedMicros(graph, index, 1000), needs);
+        RunStart start = new(graph.Id, brokerMicros, history.ExpectedMicros(graph, index, 1000), needs);
         return _lastStart = start == _lastStart ? _lastStart : start;
     }
 
@@ -302,7 +302,7 @@ internal sealed partial class AgentPerformanceTracker(CoreSettings settings, Run
         internal int IndexOf(ActivityId activity)
         {
             int place = Held.Count - 1;
-            while (place >= 0 && (Held[place].Index != activity.Index || Held[place].Graph?.Id != activity.Campaign))
+            while (place >= 0 && (Held[place].Index != activity.Index || Held[place].Campaign != activity.Campaign))
             {
                 place--;
             }
@@ -315,11 +315,11 @@ internal sealed partial class AgentPerformanceTracker(CoreSettings settings, Run
     }
 
     /// <summary>The start of an attempt, shared by all attempts that started alike in order to save memory.</summary>
-    /// <param name="Graph">Its campaign; null only in the initial placeholder.</param>
+    /// <param name="Campaign">Its campaign; null only in the initial placeholder.</param>
     /// <param name="SinceMicros">When it was opened, in broker time.</param>
     /// <param name="ExpectedMicros">Its expected run time at speed 1.</param>
     /// <param name="Needs">Its resources.</param>
-    private sealed record RunStart(CampaignGraph? Graph, long SinceMicros, long ExpectedMicros, Resources Needs);
+    private sealed record RunStart(CampaignId? Campaign, long SinceMicros, long ExpectedMicros, Resources Needs);
 
     /// <summary>An open attempt, or a free slot.</summary>
     /// <param name="Start">Its start; null in a free slot.</param>
@@ -327,7 +327,7 @@ internal sealed partial class AgentPerformanceTracker(CoreSettings settings, Run
     private readonly record struct HeldRun(RunStart? Start, int Index)
     {
         /// <summary>Its campaign; null in a free slot.</summary>
-        internal CampaignGraph? Graph => Start?.Graph;
+        internal CampaignId? Campaign => Start?.Campaign;
 
         /// <summary>When it was opened, in broker time.</summary>
         internal long SinceMicros => Start?.SinceMicros ?? 0;
@@ -344,6 +344,6 @@ internal sealed partial class AgentPerformanceTracker(CoreSettings settings, Run
         internal Resources Needs => Start!.Needs;
 
         /// <summary>The millicores that it occupies.</summary>
-        internal int MilliCores => IsBlocked || Graph is null ? 0 : Needs.MilliCores;
+        internal int MilliCores => IsBlocked || Campaign is null ? 0 : Needs.MilliCores;
     }
 }
