@@ -39,6 +39,8 @@ internal static class SavedCampaignCodec
             ?? throw new FormatException("a saved campaign has no submission");
         submitted = submitted with
         {
+            Graph = wire.Graph.IsEmpty ? submitted.Graph : CampaignCodec.Decode(wire.Graph.Memory),
+            HasOtherGraph = !wire.Graph.IsEmpty,
             Body = ModelCodec.Decode(wire.Body),
             Owner = submitted.Owner with { VerificationError = wire.Doubt.Length > 0 ? wire.Doubt : null },
         };
@@ -48,6 +50,8 @@ internal static class SavedCampaignCodec
     private static V1.SavedCampaign Write(CampaignImage image) => new()
     {
         Submission = LogEntryCodec.Wrap(image.Submission),
+        Graph = image.Submission.HasOtherGraph
+            ? UnsafeByteOperations.UnsafeWrap(CampaignCodec.Encode(image.Submission.Graph)) : ByteString.Empty,
         Body = ModelCodec.Encode(image.Submission.Body),
         AcceptedMicros = image.AcceptedMicros,
         State = UnsafeByteOperations.UnsafeWrap(image.State),

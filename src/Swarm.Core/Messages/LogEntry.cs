@@ -158,6 +158,11 @@ public abstract record LogEntry
 
         /// <summary>The bytes that the owner signed, which the archive keeps. The core does not read them.</summary>
         public ReadOnlyMemory<byte> Bytes { get; init; }
+
+        /// <summary>
+        /// Whether the graph is no longer the one that the log entry gives, so that it has to be saved too.
+        /// </summary>
+        public bool HasOtherGraph { get; init; }
     }
 
     /// <summary>Cancels all activities of a campaign that are not final.</summary>

@@ -4,6 +4,8 @@ using Swarm.Analysis.Provenance;
 using Swarm.Analysis.Statistics;
 using Swarm.Analysis.Traces;
 using Swarm.Core.Queries;
+using Swarm.IntegrationTests.Broker;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Views;
@@ -30,6 +32,37 @@ public sealed class DynamicCampaignTests : IAsyncLifetime, IDisposable
     {
         _client.Dispose();
         await _swarm.DisposeAsync();
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task A_campaign_that_has_grown_goes_on_from_a_checkpoint_and_is_read_from_the_archive()
+    {
+        Campaign campaign = new("grown");
+        Activity list = campaign.Bash("list", "seq 2 > table").Writes("table");
+        Activity each = campaign.ForEachLine(
+            "each", list.Output["table"], (body, line) => body.Bash("echo", $"echo {line} > out").Writes("out"));
+        Activity gate = campaign.Approval("gate").After(each);
+        campaign.ForEachLine("late", list.Output["table"], (body, _) => body.Bash("noop", "true")).After(gate);
+        using CampaignRun run = await campaign.DispatchAsync(_client, _limit.Token);
+        CampaignId id = CampaignId.Parse(run.Id);
+        await Until.HoldsAsync(
+            () => _swarm["alpha"].QueryAsync(core => core.Queries.Find(id) is { } found
+                && found.Graph.TryFind("gate", out int index) && found.AwaitsApproval(index)),
+            ArchiveScenario.Limit,
+            "the campaign waits for approval");
+        await _swarm.CheckpointAsync();
+
+        LiveAgent beta = await _swarm.AddAsync("beta");
+        await beta.Client.DecideApprovalAsync(new() { Campaign = run.Id, Activity = "gate", Approved = true });
+        CampaignQueries ended = await beta.WaitForEndAsync(id);
+        await _swarm.CheckpointAsync();
+        LiveAgent gamma = await _swarm.AddAsync("gamma");
+
+        Assert.Equal(ActivityState.Completed, ended.State);
+        Assert.Equal(
+            ended.Graph.Activities.Select(one => one.Name),
+            (await gamma.WaitForEndAsync(id)).Graph.Activities.Select(one => one.Name));
+        Assert.Equal(4, ended.Graph.Activities.Count(one => one is { GeneratedBy: not null, Plugin: "shell" }));
     }
 
     [RequiresTool("nats-server")]

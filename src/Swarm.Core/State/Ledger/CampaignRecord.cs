@@ -137,7 +137,7 @@ internal sealed partial class CampaignRecord
     {
         int added = grown.Activities.Count - Activities.Length;
         Graph = grown;
-        Submission = Submission with { Graph = grown };
+        Submission = Submission with { Graph = grown, HasOtherGraph = true };
         Activities = [.. Activities, .. Enumerable.Repeat(new ActivityRecord { Attempt = Attempt.First }, added)];
         _counts[(int)ActivityState.Created] += added;
     }

@@ -13,7 +13,11 @@ internal static class ExpansionTransitions
     internal static LogEntry.CampaignSubmitted AsKnownIn(int protocol, LogEntry.CampaignSubmitted submitted) =>
         protocol >= ProtocolVersion.DynamicCampaigns || submitted.Graph.Activities.All(IsStatic)
             ? submitted
-            : submitted with { Graph = submitted.Graph.With([.. submitted.Graph.Activities.Select(AsStatic)]) };
+            : submitted with
+            {
+                Graph = submitted.Graph.With([.. submitted.Graph.Activities.Select(AsStatic)]),
+                HasOtherGraph = true,
+            };
 
     /// <summary>Adds the activities of a generator whose open attempt has succeeded.</summary>
     /// <returns>The result, or a failure in its place if the activities are refused.</returns>
