@@ -4,8 +4,8 @@ using Swarm.Sdk;
 namespace Swarm.Benchmarks.Archive;
 
 /// <summary>
-/// Measures an idle agent's memory and the time to restart and to join, as the archive grows, against the same swarm
-/// while it was empty.
+/// Measures an idle agent's memory and the time to restart and to join, as the archive grows, against an empty
+/// swarm.
 /// </summary>
 internal static class ArchiveBenchmark
 {
@@ -18,29 +18,29 @@ internal static class ArchiveBenchmark
 
     internal static async Task RunAsync(Func<string, bool> isWanted, BenchmarkReport report, CancellationToken ct)
     {
-        if (isWanted("million") || isWanted("ten-million"))
-        {
-            await using BenchSwarm swarm = await BenchSwarm.StartAsync(1, ct);
-            Figures empty = await MeasureAsync(swarm, "archive.empty", null, report, ct);
-            await RunLargeAsync(swarm, 1_000_000, ct);
-            await MeasureAsync(swarm, "archive.million", empty, report, ct);
-            if (isWanted("ten-million"))
-            {
-                await RunLargeAsync(swarm, 9_000_000, ct);
-                await MeasureAsync(swarm, "archive.ten_million", empty, report, ct);
-            }
-        }
-
+        await using BenchSwarm empty = await BenchSwarm.StartAsync(1, ct);
+        report.Add("archive.empty.memory", ProcessTimes.MemoryBytes(empty.FirstPid, "VmRSS") / 1e6, "MB");
         if (isWanted("small-campaigns"))
         {
             await using BenchSwarm swarm = await BenchSwarm.StartAsync(1, ct);
-            Figures empty = await MeasureAsync(swarm, "archive.no_campaigns", null, report, ct);
             await Parallel.ForAsync(
                 0,
                 100_000,
                 new ParallelOptions { MaxDegreeOfParallelism = Submitters, CancellationToken = ct },
                 async (_, token) => await (await NoOps(3).DispatchAsync(swarm.Client, token)).Completion);
-            await MeasureAsync(swarm, "archive.small_campaigns", empty, report, ct);
+            await MeasureAsync(swarm, empty, "archive.small_campaigns", report, ct);
+        }
+
+        if (isWanted("million") || isWanted("ten-million"))
+        {
+            await using BenchSwarm swarm = await BenchSwarm.StartAsync(1, ct);
+            await RunLargeAsync(swarm, 1_000_000, ct);
+            await MeasureAsync(swarm, empty, "archive.million", report, ct);
+            if (isWanted("ten-million"))
+            {
+                await RunLargeAsync(swarm, 9_000_000, ct);
+                await MeasureAsync(swarm, empty, "archive.ten_million", report, ct);
+            }
         }
     }
 
@@ -63,35 +63,38 @@ internal static class ArchiveBenchmark
         return campaign;
     }
 
-    private static async Task<Figures> MeasureAsync(
-        BenchSwarm swarm, string name, Figures? empty, BenchmarkReport report, CancellationToken ct)
+    // The two swarms take turns, so that other load on the machine affects both alike.
+    private static async Task MeasureAsync(
+        BenchSwarm swarm, BenchSwarm empty, string name, BenchmarkReport report, CancellationToken ct)
     {
-        await Task.Delay(empty is null ? TimeSpan.Zero : s_rest, ct);
+        await Task.Delay(s_rest, ct);
         report.Add($"{name}.memory", ProcessTimes.MemoryBytes(swarm.FirstPid, "VmRSS") / 1e6, "MB");
-        (List<double> joins, List<double> restarts) = ([], []);
 
         // The first start also enrols.
-        await swarm.JoinAsync(ct);
-        for (int i = 0; i < Repeats; i++)
+        await TimeStartAsync(empty, keepsState: false, ct);
+        await TimeStartAsync(swarm, keepsState: false, ct);
+        List<(double Empty, double Full)> times = [];
+        for (int i = 0; i < 2 * Repeats; i++)
         {
-            await swarm.StopLastAsync(keepsState: false, ct);
-            joins.Add((await swarm.JoinAsync(ct)).TotalSeconds);
-            await swarm.StopLastAsync(keepsState: true, ct);
-            restarts.Add((await swarm.JoinAsync(ct)).TotalSeconds);
+            times.Add((await TimeStartAsync(empty, i % 2 == 0, ct), await TimeStartAsync(swarm, i % 2 == 0, ct)));
         }
 
-        await swarm.StopLastAsync(keepsState: false, ct);
-        Figures figures = new(BenchmarkReport.Median(joins), BenchmarkReport.Median(restarts));
-        report.Add($"{name}.join", figures.JoinSeconds, "s");
-        report.Add($"{name}.restart", figures.RestartSeconds, "s");
-        if (empty is not null)
+        foreach ((string kind, int parity) in new[] { ("join", 0), ("restart", 1) })
         {
-            report.Add($"{name}.join_ratio", figures.JoinSeconds / empty.JoinSeconds, "× empty");
-            report.Add($"{name}.restart_ratio", figures.RestartSeconds / empty.RestartSeconds, "× empty");
+            (double Empty, double Full)[] pairs = [.. times.Where((_, i) => i % 2 == parity)];
+            report.Add($"{name}.{kind}", BenchmarkReport.Median([.. pairs.Select(pair => pair.Full)]), "s");
+            report.Add(
+                $"{name}.{kind}_ratio",
+                BenchmarkReport.Median([.. pairs.Select(pair => pair.Full / pair.Empty)]),
+                "× empty");
         }
-
-        return figures;
     }
 
-    private sealed record Figures(double JoinSeconds, double RestartSeconds);
+    // Starts a second agent and stops it again. If it keeps its state, its next start is a restart.
+    private static async Task<double> TimeStartAsync(BenchSwarm swarm, bool keepsState, CancellationToken ct)
+    {
+        TimeSpan time = await swarm.JoinAsync(ct);
+        await swarm.StopLastAsync(keepsState, ct);
+        return time.TotalSeconds;
+    }
 }
