@@ -33,6 +33,7 @@ internal static class SwarmCommands
             Group(
                 "campaign", "Create, run and monitor campaigns",
                 Campaign.NewCommand.Create(binder),
+                Pegasus.ConvertCommand.Create(binder),
                 binder.WithLocal(Campaign.RunCommand.Create(binder), LocalUse.Write),
                 binder.WithLocal(Campaign.PlanCommand.Create(binder)),
                 binder.WithLocal(Campaign.ListCommand.Create(binder)),

@@ -17,6 +17,7 @@ public static class BuiltInPlugins
         new Function.FunctionPlugin(),
         Engines.EnginePlugin.Snakemake(),
         Engines.EnginePlugin.CwlTool(),
+        new Pegasus.PegasusPlugin(),
         new Batch.BatchPlugin(new Batch.Slurm.SlurmSystem()),
         new Batch.BatchPlugin(new Batch.Lsf.LsfSystem()),
         new Batch.BatchPlugin(new Batch.Pbs.PbsSystem()),

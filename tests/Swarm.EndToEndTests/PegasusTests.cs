@@ -14,7 +14,7 @@ public sealed class PegasusTests(TestPrograms programs, ITestOutputHelper output
     public async Task Workflows_from_the_python_api_give_the_results_of_their_commands()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "solo");
-        foreach (string shape in new[] { "pipeline", "diamond", "split", "merge", "hierarchy" })
+        foreach (string shape in new[] { "pipeline", "diamond", "split", "merge", "hierarchy", "generated" })
         {
             string folder = await GenerateAsync(swarm, shape);
 
@@ -23,6 +23,8 @@ public sealed class PegasusTests(TestPrograms programs, ITestOutputHelper output
             Assert.Equal(FilesIn(folder, "out"), FilesIn(folder, "results"));
         }
 
+        Assert.True(File.Exists(swarm.Home.File("diamond/workflow; done")));
+        Assert.False(File.Exists(swarm.Home.File("diamond/failed")));
         (await swarm.RunAsync("data", "get", "split", swarm.Home.File("later"), "--flat")).AssertSuccess();
         Assert.Equal(FilesIn(swarm.Home.File("split"), "out"), FilesIn(swarm.Home.Folder, "later"));
     }
@@ -57,6 +59,7 @@ public sealed class PegasusTests(TestPrograms programs, ITestOutputHelper output
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "solo");
         string folder = Directory.CreateDirectory(swarm.Home.File("special")).FullName;
         swarm.Home.File("special/db", "0\n");
+        swarm.Home.File("special/notify", "#!/bin/sh\necho $PEGASUS_EVENT $PEGASUS_JOBID >>\"$1\"\n");
         swarm.Home.File("special/workflow.yml", $$"""
             pegasus: 5.0.4
             name: special
@@ -84,6 +87,7 @@ public sealed class PegasusTests(TestPrograms programs, ITestOutputHelper output
               name: sh
               arguments: [-c, 'cat b/x; cat {{swarm.Home.File("gate")}}; true']
               stdout: last
+              hooks: {shell: [{_on: end, cmd: './notify {{swarm.Home.File("events")}}'}]}
               uses: [{lfn: b/x, type: input}]
               profiles: {pegasus: {exitcode.successmsg: open} }
             """);
@@ -96,6 +100,7 @@ public sealed class PegasusTests(TestPrograms programs, ITestOutputHelper output
         Assert.Contains("did not print its success message", failed.Output);
         Assert.Contains($"--input-dir {folder} --results {folder}/results --resume", failed.Output);
         Assert.Single(swarm.Executions());
+        Assert.Equal(["error sh_gated", "success sh_gated"], File.ReadAllLines(swarm.Home.File("events")));
         Assert.Equal(
             ["a/x a\n", "db 0\n1\n2\n", "errors oops\n", "last b\nopen", "state saved\n"], FilesIn(folder, "results"));
     }

@@ -29,6 +29,7 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
         ImportContext context = new(options, files, new(environment, _diagnostics), _diagnostics, cancellationToken);
         WorkflowScope scope = Open(context, Path.GetFullPath(file)) ?? throw _diagnostics.ToException();
         new WorkflowPlanner(context, scope).Run();
+        new HookPlanner(context, scope).Add(scope.Workflow.Annotations.Hooks, null);
         ReportUnusedFlags(scope, context);
         Workflow workflow = scope.Workflow;
         CampaignSettings settings = new()
@@ -49,6 +50,49 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
 
         return (_diagnostics.HasErrors ? null : Freeze(id, workflow, context.Activities, files, settings))
             ?? throw _diagnostics.ToException();
+    }
+
+    /// <summary>Imports a sub-workflow that a job has written.</summary>
+    /// <param name="outer">What it inherits.</param>
+    /// <param name="folder">The folder that holds its files.</param>
+    /// <param name="cancellationToken">Cancels the import.</param>
+    /// <exception cref="CampaignInvalidException">All errors, each with its file and line.</exception>
+    internal SubCampaign ImportGenerated(Inheritance outer, string folder, CancellationToken cancellationToken)
+    {
+        Dictionary<DataRef, string> staged = outer.Staged.DistinctBy(lfn => outer.Inputs[lfn].Ref)
+            .ToDictionary(lfn => outer.Inputs[lfn].Ref, lfn => Path.Combine(folder, lfn));
+        InheritedFiles files = new(outer.LocalFiles, staged);
+        ImportContext context = new(options, files, new(environment, _diagnostics), _diagnostics, cancellationToken)
+        {
+            Activities = new ActivityList(outer.MaxNameLength),
+        };
+        Job job = outer.Job;
+        foreach (string name in outer.OuterActivities.Append(Expansion.Plugin))
+        {
+            context.Activities.Exclude(name, job.At);
+        }
+
+        Workflow enclosing = new(outer.RootName, job.At, [job], [], new Catalog(), Annotations.None);
+        WorkflowScope scope = new(enclosing, Path.Combine(folder, BundledFiles.PrivateFolder), outer.Catalogs)
+        {
+            Sites = outer.Sites,
+            ErrorHooks = outer.ErrorHooks,
+        };
+        JobLinks links = new(
+            job,
+            [.. job.Uses.Where(use => outer.Inputs.ContainsKey(use.Lfn)).Select(use => (use, outer.Inputs[use.Lfn]))],
+            outer.Outputs,
+            []);
+        PlannedJob planned =
+            new SubWorkflowPlanner(context, scope).Inline(links, context.Activities.Reserve("end", job.At), "");
+        if (options.IsStrict)
+        {
+            _diagnostics.Escalate();
+        }
+
+        return _diagnostics.HasErrors ? throw _diagnostics.ToException() : new SubCampaign(
+            context.Activities.Specs,
+            [.. outer.Outputs.Select(use => planned.SourceOf(use.Lfn)?.As(use.Lfn)).OfType<ActivityInput>()]);
     }
 
     private WorkflowScope? Open(ImportContext context, string file)
@@ -96,7 +140,9 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
     private FrozenCampaign? Freeze(
         CampaignId id, Workflow workflow, ActivityList activities, BundledFiles bundled, CampaignSettings settings)
     {
-        LocalFile[] files = bundled.Select(activities.Specs.SelectMany(spec => spec.Inputs).Select(input => input.Ref));
+        LocalFile[] files = bundled.Select(
+            activities.Specs.SelectMany(spec => spec.Inputs).Select(input => input.Ref).Concat(
+                activities.Specs.SelectMany(spec => spec.Expansion?.Bounds?.Data ?? []).Select(DataRef.Parse)));
         try
         {
             CampaignGraph graph = CampaignGraph.Create(

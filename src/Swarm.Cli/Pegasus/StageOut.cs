@@ -16,12 +16,7 @@ internal sealed class StageOut : IAsyncDisposable
     {
         _download = new FlatDownload(client, graph.Id.Text, folder);
         _stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-
-        // An activity that the graph lacks was generated.
-        _following = _download.FollowAsync(
-            name => !graph.TryFind(name, out int index)
-                || graph.Activities[index] is { IsIntermediate: false, Outputs.Count: > 0 },
-            _stop.Token);
+        _following = _download.FollowAsync(graph, _stop.Token);
     }
 
     /// <summary>Saves the rest, once the campaign has ended.</summary>

@@ -31,16 +31,16 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
     /// Saves outputs as soon as they exist, so that the later loss of an agent does not lose them. It ends with the
     /// campaign, or at the first failure; <see cref="FinishAsync"/> tries again and reports it.
     /// </summary>
-    /// <param name="hasResults">Whether an activity may have outputs to save.</param>
+    /// <param name="submitted">The campaign as it was submitted.</param>
     /// <param name="cancellationToken">Ends it without an exception.</param>
-    internal async Task FollowAsync(Func<string, bool> hasResults, CancellationToken cancellationToken)
+    internal async Task FollowAsync(CampaignGraph submitted, CancellationToken cancellationToken)
     {
         try
         {
             await SaveAllAsync(
                 client.WatchAsync(campaign, 0, cancellationToken)
-                    .Where(
-                        change => change is { State: ActivityState.Completed, Activity: { } name } && hasResults(name))
+                    .Where(change => change is { State: ActivityState.Completed, Activity: not null })
+                    .Where((change, token) => HasResultsAsync(change.Activity!, submitted, token))
                     .Select(change => (change.Activity!, change.Activity!)),
                 cancellationToken).ConfigureAwait(false);
         }
@@ -70,6 +70,15 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
                 + string.Join(
                     "\n  ", _missing.Take(MaxNamed).Select(one => $"'{Printable.Of(one.Key)}': {one.Value}")));
     }
+
+    // Only the agent knows a generated activity.
+    private async ValueTask<bool> HasResultsAsync(
+        string activity, CampaignGraph submitted, CancellationToken cancellationToken) =>
+        submitted.TryFind(activity, out int index)
+            ? submitted.Activities[index] is { IsIntermediate: false, Outputs.Count: > 0 }
+            : await client
+                .ListActivitiesAsync(campaign, new() { Name = activity, Outputs = OutputScope.All }, cancellationToken)
+                .AnyAsync(one => one.Name == activity, cancellationToken).ConfigureAwait(false);
 
     private bool IsSaved(string activity)
     {

@@ -5,17 +5,17 @@ namespace Swarm.Cli.Pegasus.Definitions;
 /// <summary>The replicas, transformations, containers and sites of one file.</summary>
 internal sealed class Catalog
 {
-    internal Dictionary<string, Replica> Replicas { get; } = [];
+    public Dictionary<string, Replica> Replicas { get; init; } = [];
 
     /// <summary>
     /// Replicas for all names that match; their paths can contain the groups <c>[0]</c>, <c>[1]</c>, ….
     /// </summary>
-    internal List<(Regex Pattern, Replica Replica)> Patterns { get; } = [];
+    public List<KeyValuePair<Regex, Replica>> Patterns { get; init; } = [];
 
     /// <summary>The transformations by their name without namespace and version.</summary>
-    internal Dictionary<string, List<Transformation>> Transformations { get; } = [];
+    public Dictionary<string, List<Transformation>> Transformations { get; init; } = [];
 
-    internal Dictionary<string, Container> Containers { get; } = [];
+    public Dictionary<string, Container> Containers { get; init; } = [];
 
-    internal OrderedDictionary<string, Profiles> Sites { get; } = [];
+    public OrderedDictionary<string, Profiles> Sites { get; init; } = [];
 }

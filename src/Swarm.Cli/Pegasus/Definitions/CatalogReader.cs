@@ -16,6 +16,9 @@ internal sealed class CatalogReader(Catalog catalog)
     internal static bool IsCatalog(YamlSection root) =>
         root.Has("replicas") || root.Has("transformations") || root.Has("containers") || root.Has("sites");
 
+    /// <summary>The regular expression of a replica, with a time limit.</summary>
+    internal static Regex PatternOf(string text) => new(text, RegexOptions.CultureInvariant, s_matchTimeout);
+
     /// <summary>Checks the key <c>pegasus</c>, if there is one.</summary>
     internal static void CheckVersion(YamlSection root)
     {
@@ -115,8 +118,7 @@ internal sealed class CatalogReader(Catalog catalog)
 
         try
         {
-            catalog.Patterns.Add(
-                (new Regex($@"\A(?:{lfn})\z", RegexOptions.CultureInvariant, s_matchTimeout), replica));
+            catalog.Patterns.Add(new(PatternOf($@"\A(?:{lfn})\z"), replica));
         }
         catch (RegexParseException invalid)
         {

@@ -7,12 +7,15 @@ namespace Swarm.Cli.Pegasus.Definitions;
 internal sealed record FileUse(string Lfn, LinkType Link, int Line)
 {
     /// <summary>Whether a written file is a result.</summary>
-    internal bool IsStagedOut { get; init; } = true;
+    public bool IsStagedOut { get; init; } = true;
 
     /// <summary>Whether the file may be missing.</summary>
-    internal bool IsOptional { get; init; }
+    public bool IsOptional { get; init; }
 
-    internal IReadOnlyDictionary<string, string> Metadata { get; init; } = Annotations.None.Metadata;
+    /// <summary>Whether a sub-workflow cannot be imported without it.</summary>
+    public bool IsForPlanning { get; init; }
+
+    public IReadOnlyDictionary<string, string> Metadata { get; init; } = Annotations.None.Metadata;
 
     internal bool IsRead => Link is LinkType.Input or LinkType.InOut;
 

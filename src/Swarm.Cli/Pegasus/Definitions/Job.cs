@@ -6,22 +6,22 @@ namespace Swarm.Cli.Pegasus.Definitions;
 internal sealed record Job(string Id, Position At)
 {
     /// <summary>The program; null for a sub-workflow.</summary>
-    internal TransformationName? Program { get; init; }
+    public TransformationName? Program { get; init; }
 
     /// <summary>The logical name of a sub-workflow's file; null for a program.</summary>
-    internal string? WorkflowFile { get; init; }
+    public string? WorkflowFile { get; init; }
 
     /// <summary>The program's arguments, or the planner's options for a sub-workflow.</summary>
-    internal IReadOnlyList<string> Arguments { get; init; } = [];
+    public IReadOnlyList<string> Arguments { get; init; } = [];
 
-    internal string? Stdin { get; init; }
+    public string? Stdin { get; init; }
 
-    internal string? Stdout { get; init; }
+    public string? Stdout { get; init; }
 
-    internal string? Stderr { get; init; }
+    public string? Stderr { get; init; }
 
     /// <summary>Its files, each once, including those of its streams.</summary>
-    internal IReadOnlyList<FileUse> Uses { get; init; } = [];
+    public IReadOnlyList<FileUse> Uses { get; init; } = [];
 
-    internal Annotations Annotations { get; init; } = Annotations.None;
+    public Annotations Annotations { get; init; } = Annotations.None;
 }

@@ -7,38 +7,38 @@ internal sealed record Profiles
 {
     internal static Profiles None { get; } = new();
 
-    internal IReadOnlyDictionary<string, string> Environment { get; init; } = ReadOnlyDictionary<string, string>.Empty;
+    public IReadOnlyDictionary<string, string> Environment { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
     /// <summary>The most jobs that run at a time, by category; the empty category stands for all jobs.</summary>
-    internal IReadOnlyDictionary<string, int> MaxJobs { get; init; } = ReadOnlyDictionary<string, int>.Empty;
+    public IReadOnlyDictionary<string, int> MaxJobs { get; init; } = ReadOnlyDictionary<string, int>.Empty;
 
-    internal int? MilliCores { get; init; }
+    public int? MilliCores { get; init; }
 
-    internal long? MemoryBytes { get; init; }
+    public long? MemoryBytes { get; init; }
 
-    internal int? Gpus { get; init; }
+    public int? Gpus { get; init; }
 
-    internal TimeSpan? Runtime { get; init; }
+    public TimeSpan? Runtime { get; init; }
 
-    internal TimeSpan? WallTime { get; init; }
+    public TimeSpan? WallTime { get; init; }
 
     /// <summary>When the job is told to write its checkpoint and stop.</summary>
-    internal TimeSpan? CheckpointTime { get; init; }
+    public TimeSpan? CheckpointTime { get; init; }
 
-    internal int? Retries { get; init; }
+    public int? Retries { get; init; }
 
-    internal int? Priority { get; init; }
+    public int? Priority { get; init; }
 
-    internal string? Category { get; init; }
+    public string? Category { get; init; }
 
-    internal string? Site { get; init; }
+    public string? Site { get; init; }
 
     /// <summary>An installed program that replaces the one in the catalog.</summary>
-    internal string? Pfn { get; init; }
+    public string? Pfn { get; init; }
 
-    internal string? FailureMessage { get; init; }
+    public string? FailureMessage { get; init; }
 
-    internal string? SuccessMessage { get; init; }
+    public string? SuccessMessage { get; init; }
 
     /// <summary>Both together; where they differ, this one takes precedence.</summary>
     internal Profiles Over(Profiles lower) =>

@@ -8,5 +8,5 @@ namespace Swarm.Cli.Pegasus.Definitions;
 /// </summary>
 internal sealed record Replica(IReadOnlyList<PhysicalFile> Copies, Digest? Checksum, Position At)
 {
-    internal IReadOnlyDictionary<string, string> Metadata { get; init; } = Annotations.None.Metadata;
+    public IReadOnlyDictionary<string, string> Metadata { get; init; } = Annotations.None.Metadata;
 }

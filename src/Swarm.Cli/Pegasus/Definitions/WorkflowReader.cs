@@ -127,7 +127,7 @@ internal sealed class WorkflowReader(SourceFile file)
         Job job = new(id ?? "", entry.At)
         {
             Program = type == "job" ? TransformationName.Read(entry) : null,
-            WorkflowFile = type == "pegasusWorkflow" ? entry.RequiredText("file") : null,
+            WorkflowFile = type == "pegasusWorkflow" ? ReadWorkflowFile(entry, uses) : null,
             Arguments = entry.Texts("arguments"),
             Stdin = ReadStream(entry, "stdin", LinkType.Input, uses),
             Stdout = ReadStream(entry, "stdout", LinkType.Output, uses),
@@ -144,6 +144,21 @@ internal sealed class WorkflowReader(SourceFile file)
         {
             _jobs.Add(job);
         }
+    }
+
+    // The file is an input, also if 'uses' does not list it. It may then be a path instead of a logical name.
+    private static string? ReadWorkflowFile(YamlSection job, Dictionary<string, FileUse> uses)
+    {
+        string? name = job.RequiredText("file");
+        if (name is null || Normalize(name) is not { } lfn)
+        {
+            return name;
+        }
+
+        FileUse use = uses.GetValueOrDefault(lfn)
+            ?? new FileUse(lfn, LinkType.Input, job.PositionOf("file").Line) { IsOptional = true };
+        uses[lfn] = use with { IsForPlanning = true };
+        return lfn;
     }
 
     private Annotations ReadAnnotations(YamlSection job)
@@ -208,6 +223,7 @@ internal sealed class WorkflowReader(SourceFile file)
         {
             IsStagedOut = entry.Flag("stageOut") ?? true,
             IsOptional = entry.Flag("optional") == true || link == LinkType.Checkpoint,
+            IsForPlanning = entry.Flag("forPlanning") == true,
             Metadata = MetadataReader.Read(entry),
         };
         ReportIgnored(entry, use);
@@ -226,8 +242,6 @@ internal sealed class WorkflowReader(SourceFile file)
                 entry.PositionOf("registerReplica"), "'registerReplica' is ignored: the swarm lists every result");
         }
 
-        // A sub-workflow's files are found by name, whether or not they are marked.
-        _ = entry.Flag("forPlanning");
         entry.Ignore("size", "sizes are measured");
         entry.Ignore("bypass", "agents always fetch files directly");
         entry.ReportUnread();

@@ -11,7 +11,11 @@ internal sealed class BundledFiles(CancellationToken cancellationToken) : ILocal
 
     private readonly Dictionary<string, CarriedFile> _hashed = [];
     private readonly Dictionary<string, LocalFile> _bundled = [];
+    private readonly Dictionary<string, DataRef> _added = [];
     private readonly byte[] _buffer = new byte[1 << 17];
+
+    /// <inheritdoc/>
+    public IReadOnlyDictionary<string, DataRef> Added => _added;
 
     /// <inheritdoc/>
     public DataRef? Add(string fullPath, string name, out string problem)
@@ -40,7 +44,9 @@ internal sealed class BundledFiles(CancellationToken cancellationToken) : ILocal
             && (!_bundled.TryGetValue(name, out LocalFile? other) || other.FullPath == fullPath);
         string path = isFree ? name : $"{PrivateFolder}/{file.Digest}/{name}";
         _bundled.TryAdd(path, new LocalFile(fullPath, file with { Path = path }));
-        return new DataRef.Relative(path) { Digest = file.Digest };
+        DataRef reference = new DataRef.Relative(path) { Digest = file.Digest };
+        _added.TryAdd(fullPath, reference);
+        return reference;
     }
 
     /// <inheritdoc/>

@@ -28,7 +28,8 @@ internal sealed partial record CatalogSet(
             .. InputFolders.Where(folder => File.Exists(Path.Combine(folder, lfn)))
                 .Select(
                     folder => new Replica([new(PhysicalFile.LocalSite, Path.Combine(folder, lfn), folder)], null, at)),
-            .. Catalogs.SelectMany(catalog => catalog.Patterns.Select(one => Match(one, lfn, diagnostics))
+            .. Catalogs.SelectMany(
+                catalog => catalog.Patterns.Select(one => Match(one.Key, one.Value, lfn, diagnostics))
                 .Prepend(catalog.Replicas.GetValueOrDefault(lfn))).OfType<Replica>(),
         ];
         return found.Length <= 1 ? found.FirstOrDefault() : new Replica(
@@ -60,26 +61,26 @@ internal sealed partial record CatalogSet(
     [GeneratedRegex(@"\[([0-9]{1,3})\]")]
     private static partial Regex GroupReference();
 
-    private static Replica? Match((Regex Pattern, Replica Replica) entry, string lfn, Diagnostics diagnostics)
+    private static Replica? Match(Regex pattern, Replica replica, string lfn, Diagnostics diagnostics)
     {
         // After an error, a slow expression must not be tried again for every file.
-        if (diagnostics.HasErrorAt(entry.Replica.At))
+        if (diagnostics.HasErrorAt(replica.At))
         {
             return null;
         }
 
         try
         {
-            Match match = entry.Pattern.Match(lfn);
+            Match match = pattern.Match(lfn);
             string GroupOf(Match number) =>
                 match.Groups[number.Groups[1].Value] is { Name.Length: > 0 } group ? group.Value : number.Value;
             PhysicalFile Fill(PhysicalFile copy) => copy with { Pfn = GroupReference().Replace(copy.Pfn, GroupOf) };
-            return match.Success ? entry.Replica with { Copies = [.. entry.Replica.Copies.Select(Fill)] } : null;
+            return match.Success ? replica with { Copies = [.. replica.Copies.Select(Fill)] } : null;
         }
         catch (RegexMatchTimeoutException)
         {
             diagnostics.Error(
-                entry.Replica.At, $"the regular expression takes too long for {Diagnostics.Quote(lfn)}", "simplify it");
+                replica.At, $"the regular expression takes too long for {Diagnostics.Quote(lfn)}", "simplify it");
             return null;
         }
     }

@@ -54,6 +54,13 @@ internal sealed partial class DocumentLoader(
         return catalog;
     }
 
+    /// <summary>The entries of a file if it is a catalog; otherwise null.</summary>
+    internal Catalog? TryReadCatalog(string fullPath)
+    {
+        YamlSection? root = new YamlReader(new(fullPath, new Diagnostics()), variables, cancellationToken).Read();
+        return root is not null && CatalogReader.IsCatalog(root) ? ReadCatalog(fullPath) : null;
+    }
+
     /// <summary>The properties of a file.</summary>
     internal IReadOnlyList<Property> ReadProperties(string fullPath) =>
         _properties.TryGetValue(fullPath, out Property[]? known)

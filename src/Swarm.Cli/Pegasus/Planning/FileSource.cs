@@ -7,7 +7,7 @@ namespace Swarm.Cli.Pegasus.Planning;
 internal sealed record FileSource(DataRef Ref)
 {
     /// <summary>The copies to try if it cannot be fetched.</summary>
-    internal IReadOnlyList<DataRef.Uri> Mirrors { get; init; } = [];
+    public IReadOnlyList<DataRef.Uri> Mirrors { get; init; } = [];
 
     internal ActivityInput As(string name, bool isExecutable = false) =>
         new(Ref, name, isExecutable) { Mirrors = Mirrors };

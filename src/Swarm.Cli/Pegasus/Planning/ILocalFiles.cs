@@ -5,6 +5,9 @@ namespace Swarm.Cli.Pegasus.Planning;
 /// <summary>The files of the submitting machine.</summary>
 internal interface ILocalFiles
 {
+    /// <summary>The references of the added files, with their digests, by their paths on that machine.</summary>
+    IReadOnlyDictionary<string, DataRef> Added { get; }
+
     /// <summary>Makes a file available to activities.</summary>
     /// <param name="fullPath">Its path on the submitting machine.</param>
     /// <param name="name">The name that activities will give it.</param>

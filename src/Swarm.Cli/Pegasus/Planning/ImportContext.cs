@@ -22,7 +22,10 @@ internal sealed class ImportContext(
 
     internal SourceResolver Sources { get; } = new(options, files, diagnostics);
 
-    internal ActivityList Activities { get; } = new();
+    internal ActivityList Activities { get; init; } = new();
+
+    /// <summary>Whether an agent imports a sub-workflow that a job has written.</summary>
+    internal bool IsGenerated => files is InheritedFiles;
 
     /// <summary>The metadata of the replicas that jobs read, by their reference.</summary>
     internal SortedDictionary<string, IReadOnlyDictionary<string, string>> InputMetadata { get; } =

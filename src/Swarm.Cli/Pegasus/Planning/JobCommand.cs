@@ -13,8 +13,7 @@ internal sealed class JobCommand(Job job, string program, bool usesShell)
     private const string CapturedError = BundledFiles.PrivateFolder + "/stderr";
 
     private static readonly SearchValues<char> s_shellSyntax = SearchValues.Create(" \t\n'\"\\;|&<>$`*?(){}[]");
-    private static readonly string[] s_expanded =
-        ["@agentdir", "@workingdir", "@outputdir", BundledFiles.PrivateFolder];
+    private static readonly string[] s_folders = ["@agentdir", "@workingdir", "@outputdir"];
 
     private readonly List<string> _before = [];
     private readonly List<string> _after = [];
@@ -69,8 +68,7 @@ internal sealed class JobCommand(Job job, string program, bool usesShell)
     /// <summary>The activity with this command. It must have its inputs and options.</summary>
     internal ActivitySpec ApplyTo(ActivitySpec activity)
     {
-        if (_before.Count + _after.Count == 0 && !usesShell && SuccessMessage is null
-            && !job.Arguments.Any(argument => WouldBeExpanded(argument, activity)))
+        if (_before.Count + _after.Count == 0 && !usesShell && SuccessMessage is null && !WouldBeExpanded(activity))
         {
             return activity with { Arguments = [program, .. job.Arguments] };
         }
@@ -85,12 +83,14 @@ internal sealed class JobCommand(Job job, string program, bool usesShell)
     private static string Quote(string path) => ShellWords.Quote("./" + path);
 
     // Agents replace references in arguments by paths, but not in a shell's command line.
-    private static bool WouldBeExpanded(string argument, ActivitySpec activity) =>
-        (argument.AsSpan().ContainsAny('@', '/')
-            && s_expanded.Any(one => argument.Contains(one, StringComparison.Ordinal)))
-        || (argument.Contains("://", StringComparison.Ordinal)
-            && activity.Inputs.Any(
-                input => argument.Contains(input.Ref.ToString(), StringComparison.OrdinalIgnoreCase)));
+    private bool WouldBeExpanded(ActivitySpec activity)
+    {
+        bool hasUrl = job.Arguments.Any(argument => argument.Contains("://", StringComparison.Ordinal));
+        return activity.Inputs
+            .Where(input => input.Ref is DataRef.Relative bundled ? bundled.Path != input.Name : hasUrl)
+            .Select(input => input.Ref.ToString()).Concat(s_folders)
+            .Any(reference => job.Arguments.Any(one => one.Contains(reference, StringComparison.OrdinalIgnoreCase)));
+    }
 
     private IEnumerable<string> RunLines()
     {

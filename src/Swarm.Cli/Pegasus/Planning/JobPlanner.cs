@@ -39,6 +39,11 @@ internal sealed class JobPlanner(ImportContext context, WorkflowScope scope)
             AddStageOut(planned, results, program.Placement, job.At);
         }
 
+        if (all.Hooks.Count + scope.ErrorHooks.Count > 0)
+        {
+            new HookPlanner(context, scope).Add(all.Hooks.Concat(scope.ErrorHooks), name);
+        }
+
         return planned;
     }
 

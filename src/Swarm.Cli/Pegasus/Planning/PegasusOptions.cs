@@ -16,16 +16,16 @@ internal sealed record PegasusOptions
     internal IReadOnlyList<string> InputFolders { get; init; } = [];
 
     /// <summary>The agents that stand for each site.</summary>
-    internal IReadOnlyDictionary<string, Placement> Sites { get; init; } = ReadOnlyDictionary<string, Placement>.Empty;
+    public IReadOnlyDictionary<string, Placement> Sites { get; init; } = ReadOnlyDictionary<string, Placement>.Empty;
 
     /// <summary>Local archives by the name of a container or the URL of its image.</summary>
-    internal IReadOnlyDictionary<string, string> Images { get; init; } = ReadOnlyDictionary<string, string>.Empty;
+    public IReadOnlyDictionary<string, string> Images { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
     /// <summary>Whether a shell interprets the arguments of jobs.</summary>
-    internal bool UsesShell { get; init; }
+    public bool UsesShell { get; init; }
 
     /// <summary>Whether warnings are errors.</summary>
-    internal bool IsStrict { get; init; }
+    public bool IsStrict { get; init; }
 
     /// <summary>These options as they were typed, for a suggested command.</summary>
     internal IReadOnlyList<string> Flags { get; init; } = [];

@@ -12,11 +12,21 @@ internal sealed class ProgramResolver(ImportContext context, CatalogSet catalogs
     /// <summary>The site that exists without a catalog, besides <c>local</c>.</summary>
     internal const string DefaultSite = "condorpool";
 
+    private const string ImageFolder = BundledFiles.PrivateFolder + "/images";
+
     private static readonly string[] s_registries = ["docker:", "shub:", "library:", "oras:", "shifter:"];
 
     private readonly Dictionary<(TransformationName, string? Site, string? Pfn), ResolvedProgram[]> _choices = [];
 
     private Diagnostics Diagnostics => context.Diagnostics;
+
+    /// <summary>The stageable programs and the images of a catalog, with the names that jobs give them.</summary>
+    internal static IEnumerable<(string Name, Replica Copies)> FilesOf(Catalog catalog, PegasusOptions options) =>
+        catalog.Transformations.Values.SelectMany(same => same)
+            .SelectMany(program => program.Sites.Where(entry => entry.IsStageable)
+                .Select(entry => (FileNameOf(program.Name.Name), CopiesOf(entry))))
+            .Concat(catalog.Containers.Values.Select(one => (ImageNameOf(one), ArchiveOf(one, options) ?? one.Image)))
+            .Concat(options.Images.Values.Select((path, i) => ($"{ImageFolder}/{i}", Local(path, default))));
 
     /// <summary>The program of a job; null after an error.</summary>
     /// <param name="job">The job.</param>
@@ -40,6 +50,17 @@ internal sealed class ProgramResolver(ImportContext context, CatalogSet catalogs
     private static string FileNameOf(string name) =>
         WorkflowReader.Normalize(name.Replace('/', '_')) ?? "program";
 
+    private static string ImageNameOf(Container container) => $"{ImageFolder}/{FileNameOf(container.Name)}";
+
+    private static Replica CopiesOf(TransformationSite entry) => new([entry.File], entry.Checksum, entry.At);
+
+    private static Replica Local(string path, Position at) => new([new(PhysicalFile.LocalSite, path, "/")], null, at);
+
+    private static Replica? ArchiveOf(Container container, PegasusOptions options) =>
+        (options.Images.GetValueOrDefault(container.Name)
+            ?? options.Images.GetValueOrDefault(container.Image.Copies[0].Pfn)) is { } path
+            ? Local(path, container.Image.At) : null;
+
     private ResolvedProgram[] FindChoices(TransformationName name, Profiles profiles, Position at)
     {
         Transformation? program = catalogs.FindTransformation(name);
@@ -60,8 +81,24 @@ internal sealed class ProgramResolver(ImportContext context, CatalogSet catalogs
             return [];
         }
 
+        program =
+            context.IsGenerated ? program with { Sites = [.. program.Sites.Select(InstalledUnlessSent)] } : program;
         string[] sites = SitesFor(program, program.Sites[0].Annotations.Profiles.Site ?? profiles.Site, at);
         return [.. sites.Select(site => Build(program, site)).OfType<ResolvedProgram>()];
+    }
+
+    // The submitting machine can no longer send a program that only a generated catalog names.
+    private TransformationSite InstalledUnlessSent(TransformationSite entry)
+    {
+        if (entry is not { IsStageable: true, File.Site: PhysicalFile.LocalSite }
+            || SourceResolver.PathOf(entry.File) is not { } path || context.Files.Added.ContainsKey(path))
+        {
+            return entry;
+        }
+
+        Diagnostics.Warn(
+            entry.At, $"{Diagnostics.Quote(path)} was not sent with the campaign, so it must be installed");
+        return entry with { IsStageable = false, File = entry.File with { Pfn = path } };
     }
 
     private void ReportMissing(TransformationName name, Position at)
@@ -151,7 +188,7 @@ internal sealed class ProgramResolver(ImportContext context, CatalogSet catalogs
             if (EntryAt(program, site) is { IsStageable: true } entry)
             {
                 string name = FileNameOf(program.Name.Name);
-                Replica copies = new([entry.File], entry.Checksum, entry.At);
+                Replica copies = CopiesOf(entry);
                 inputs.AddRange(Fetch(copies, name, $"the program {Diagnostics.Quote(program.Name.ToString())}")
                     is { } source ? [source.As(name, isExecutable: true)] : []);
             }
@@ -176,10 +213,9 @@ internal sealed class ProgramResolver(ImportContext context, CatalogSet catalogs
     {
         Replica image = container.Image;
         string url = image.Copies[0].Pfn;
-        IReadOnlyDictionary<string, string> mapping = context.Options.Images;
-        if ((mapping.GetValueOrDefault(container.Name) ?? mapping.GetValueOrDefault(url)) is { } archive)
+        if (ArchiveOf(container, context.Options) is { } archive)
         {
-            image = new Replica([new(PhysicalFile.LocalSite, Path.GetFullPath(archive), "/")], null, image.At);
+            image = archive;
         }
         else if (s_registries.Any(scheme => url.StartsWith(scheme, StringComparison.OrdinalIgnoreCase)))
         {
@@ -191,7 +227,7 @@ internal sealed class ProgramResolver(ImportContext context, CatalogSet catalogs
             return null;
         }
 
-        string name = $"{BundledFiles.PrivateFolder}/images/{FileNameOf(container.Name)}";
+        string name = ImageNameOf(container);
         return Fetch(image, name, $"the image of {Diagnostics.Quote(container.Name)}") is { } source
             ? source.As(name) with { IsReadOnly = true } : null;
     }

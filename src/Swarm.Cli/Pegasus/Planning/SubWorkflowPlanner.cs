@@ -13,26 +13,57 @@ internal sealed class SubWorkflowPlanner(ImportContext context, WorkflowScope sc
 
     private string Folder => Path.GetDirectoryName(scope.File)!;
 
+    /// <summary>The error hooks of a sub-workflow, which has no activity of its own that could fail.</summary>
+    internal static Hook[] ErrorHooksOf(IEnumerable<Hook> hooks, ImportContext context)
+    {
+        Hook[] selected = HookPlanner.Select(hooks, HookEvents.Error);
+        foreach (Hook hook in selected)
+        {
+            context.Diagnostics.Warn(hook.At, "the error hook of a sub-workflow runs for each of its jobs that fails");
+        }
+
+        return selected;
+    }
+
     /// <summary>Adds the activities of a sub-workflow job.</summary>
     internal PlannedJob Add(JobLinks links)
     {
         Job job = links.Job;
         string name = context.Activities.Reserve($"subworkflow_{job.Id}{scope.Suffix}", job.At);
+        if (links.Reads.Any(read => read.Use.IsForPlanning && context.Files.PathOf(read.Source.Ref) is null))
+        {
+            return new GeneratedWorkflowPlanner(context, scope).Add(links, name);
+        }
+
         if (job.Annotations.Profiles != Profiles.None)
         {
             context.Diagnostics.Warn(
                 job.At, "the profiles of a sub-workflow job are ignored: they are for its planner");
         }
 
+        return Inline(links, name, $"{scope.Suffix}.{job.Id}");
+    }
+
+    /// <summary>Adds the jobs of a sub-workflow whose files can be read now.</summary>
+    /// <param name="links">The sub-workflow job.</param>
+    /// <param name="name">The name of the activity that ends it.</param>
+    /// <param name="suffix">What follows the names of its jobs.</param>
+    internal PlannedJob Inline(JobLinks links, string name, string suffix)
+    {
+        Job job = links.Job;
         if (Enter(links) is not { } inner)
         {
             return new PlannedJob(name, _ => null);
         }
 
-        if (links.After.Count > 0)
+        Hook[] hooks = [.. job.Annotations.Hooks, .. inner.Workflow.Annotations.Hooks];
+        Hook[] atStart = HookPlanner.Select(hooks, HookEvents.Start);
+        inner = inner with { Suffix = suffix, ErrorHooks = [.. scope.ErrorHooks, .. ErrorHooksOf(hooks, context)] };
+        if (links.After.Count + atStart.Length > 0)
         {
             inner = inner with { Start = context.Activities.Reserve("start_" + name, job.At) };
             context.Activities.Specs.Add(Marker(inner.Start, links.After));
+            new HookPlanner(context, scope).Add(atStart, inner.Start);
         }
 
         WorkflowPlanner planner = new(context, inner);
@@ -42,6 +73,7 @@ internal sealed class SubWorkflowPlanner(ImportContext context, WorkflowScope sc
             Metadata = MetadataReader.Limit(
                 Maps.Merge(job.Annotations.Metadata, inner.Workflow.Annotations.Metadata), job.At, context.Diagnostics),
         });
+        new HookPlanner(context, scope).Add(HookPlanner.Select(hooks, HookEvents.Success), name);
         foreach (FileUse use in links.Writes.Where(use => !use.IsOptional && planner.SourceOf(use.Lfn) is null))
         {
             context.Diagnostics.Error(
@@ -88,7 +120,6 @@ internal sealed class SubWorkflowPlanner(ImportContext context, WorkflowScope sc
         return new WorkflowScope(workflow, file, catalogs)
         {
             Parent = scope,
-            Suffix = $"{scope.Suffix}.{job.Id}",
             Sites = arguments.Sites.Count > 0 ? arguments.Sites : scope.Sites,
             Inputs = inputs,
             StagedOut = links.Writes.Where(use => use.IsStagedOut).Select(use => use.Lfn).ToHashSet(),
@@ -112,7 +143,7 @@ internal sealed class SubWorkflowPlanner(ImportContext context, WorkflowScope sc
         {
             context.Diagnostics.Error(
                 job.At, $"the file {Diagnostics.Quote(name)} of the sub-workflow is not on this machine",
-                "give it a replica at the site local");
+                "give it a replica at the site local, and list it in the job's 'uses'");
         }
 
         return path;

@@ -28,6 +28,9 @@ internal sealed record WorkflowScope(Workflow Workflow, string File, CatalogSet 
     /// <summary>The activity that its first jobs wait for; null for none.</summary>
     internal string? Start { get; init; }
 
+    /// <summary>The error hooks of this and the enclosing sub-workflows, which run for each job that fails.</summary>
+    internal IReadOnlyList<Hook> ErrorHooks { get; init; } = [];
+
     internal string RootName => Parent?.RootName ?? Workflow.Name;
 
     /// <summary>The profiles of a job that sets none.</summary>
