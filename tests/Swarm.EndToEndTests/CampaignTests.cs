@@ -60,6 +60,27 @@ public sealed class CampaignTests(TestPrograms programs, ITestOutputHelper outpu
             File.ReadAllBytes(Path.Combine(archive.Files, "published", "lambda.vcf")));
     }
 
+    [RequiresTool("nats-server", "mProjectPP")]
+    public async Task The_mosaic_equals_the_one_from_the_loops_of_montage()
+    {
+        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "instrument", "hpc");
+        await using ChildProgram byHand = ChildProgram.Start(
+            [Path.Combine(SwarmBinary.Repository, "campaigns", "montage", "by-hand.sh"), swarm.Home.File("by-hand")],
+            AmbientEnvironment.Variables);
+        (await byHand.WaitAsync(s_limit)).AssertSuccess();
+
+        await RunAsync(swarm, "montage");
+
+        (await swarm.RunAsync("data", "get", "last", swarm.Home.File("results"))).AssertSuccess();
+        Assert.All(["mosaic.fits", "mosaic.png"], (string name) => Assert.Equal(
+            File.ReadAllBytes(swarm.Home.File($"by-hand/{name}")),
+            File.ReadAllBytes(swarm.Home.File($"results/mosaic/{name}"))));
+        Assert.Equal(
+            File.ReadLines(swarm.Home.File("by-hand/overlaps.tbl")).Count(line => line[0] == ' '),
+            (await swarm.WaitForEndAsync("last", "instrument")).Activities
+                .Count(name => name.StartsWith("fit.pair.", StringComparison.Ordinal)));
+    }
+
     private static async Task RunAsync(TestSwarm swarm, string campaign, params string[] arguments)
     {
         string program = Path.Combine(SwarmBinary.Repository, "campaigns", campaign, "campaign.cs");
