@@ -12,7 +12,7 @@ internal sealed class YamlReader(SourceFile file, Variables variables, Cancellat
 
     private const int MaxSharedTexts = 4096;
     private const int MaxSharedLength = 32;
-    private const int MaxKeys = 10_000;
+    private const int MaxKeys = 1000;
 
     private readonly Dictionary<AnchorName, (YamlValue Value, long Values, long Characters)> _anchors = [];
     private readonly HashSet<string> _shared = [];

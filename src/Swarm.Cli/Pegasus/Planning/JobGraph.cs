@@ -155,7 +155,7 @@ internal sealed class JobGraph
 
         foreach ((int job, FileUse use) in Uses(use => use.Link == LinkType.Input && changed.Contains(use.Lfn)))
         {
-            HashSet<int> later = Descendants(job);
+            HashSet<int> later = rank[job] > rank[_writers[use.Lfn][^1]] ? [] : Descendants(job);
             AddVersion(job, use.Lfn, _writers[use.Lfn].LastOrDefault(writer => !later.Contains(writer), -1));
         }
     }

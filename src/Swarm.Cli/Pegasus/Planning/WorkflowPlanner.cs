@@ -59,6 +59,14 @@ internal sealed class WorkflowPlanner(ImportContext context, WorkflowScope scope
                 reads.Add((use, source));
             }
 
+            if (use.Link == LinkType.Output && scope.Catalogs.Catalogs.Any(one => one.Replicas.ContainsKey(use.Lfn)))
+            {
+                context.Diagnostics.Warn(
+                    job.At with { Line = use.Line },
+                    $"the replica of {Diagnostics.Quote(use.Lfn)} is ignored, because a job writes it",
+                    "replica of an output");
+            }
+
             if (use.IsWritten)
             {
                 bool isResult = (use.IsStagedOut || scope.StagedOut.Contains(use.Lfn))
