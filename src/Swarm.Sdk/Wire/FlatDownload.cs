@@ -23,7 +23,7 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
     /// <summary>A warning if outputs were put into folders of their own; otherwise none.</summary>
     internal IEnumerable<string> Warnings => _moved.Count == 0 ? [] :
     [
-        $"{_moved.Count} activities wrote a file whose name another one has too, so their outputs are in folders of "
+        $"activities wrote different files of one name, so the outputs of {_moved.Count} of them are in a folder of "
             + $"their own, such as '{Path.Combine(folder, _moved.Min!)}'",
     ];
 

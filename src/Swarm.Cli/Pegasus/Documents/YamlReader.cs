@@ -82,17 +82,19 @@ internal sealed class YamlReader(SourceFile file, Variables variables, Cancellat
 
     private void ReportSyntax(string text, Exception malformed)
     {
-        // For a tab, the parser gives the position of the enclosing section.
         int line = malformed is YamlException known ? (int)known.End.Line : LineOf(_parser.Current);
-        int tab = malformed.Message.Contains(" tab ", StringComparison.Ordinal)
-            ? Array.FindIndex(text.Split('\n'), one => one.TrimStart(' ').StartsWith('\t')) : -1;
-        file.Diagnostics.Error(
-            file.At(tab < 0 ? line : tab + 1),
-            tab >= 0 ? "the line is indented with a tab"
-            : malformed is YamlException
-                ? $"this is not valid YAML: {Printable.Of(malformed.Message.TrimEnd('.'), 300)}"
-            : "this is not valid YAML",
-            tab < 0 ? "correct it" : "YAML allows only spaces");
+
+        // For a tab, the parser gives the position of the enclosing section.
+        bool isTab = malformed.Message.Contains(" tab ", StringComparison.Ordinal);
+        string[] lines = text.Split('\n');
+        int tab = isTab ? Array.FindIndex(lines, one => one.TrimStart(' ').StartsWith('\t')) : -1;
+        int space = Array.FindIndex(lines, 0, Math.Min(line, lines.Length), one => one.Contains('\u00A0'));
+        string why = malformed is YamlException ? ": " + Printable.Of(malformed.Message.TrimEnd('.'), 300) : "";
+        (int at, string what, string remedy) =
+            tab >= 0 ? (tab + 1, "the line is indented with a tab", "YAML allows only spaces")
+            : space >= 0 ? (space + 1, "the line has a non-breaking space (U+00A0)", "retype its spaces")
+            : (line, "this is not valid YAML" + why, "correct it");
+        file.Diagnostics.Error(file.At(at), what, remedy);
     }
 
     private YamlValue ReadValue(int depth, Action<YamlValue>? receive)

@@ -126,6 +126,7 @@ public sealed class PegasusReadingTests : IDisposable
     [InlineData("pegasus: '5.0'\nname: n\njobs: []", ":3: the workflow has no jobs")]
     [InlineData("pegasus: '5.0'\nname: n\nname: m\n" + OneJob, ":3: the key 'name' is also on line 2")]
     [InlineData("pegasus: '5.0'\njobs:\n\t- id: a", ":3: the line is indented with a tab")]
+    [InlineData("pegasus: '5.0'\nname:\u00A0n\njobs: []", ":2: the line has a non-breaking space")]
     [InlineData("pegasus: '5.0'\nname: 'open", ":2: this is not valid YAML")]
     [InlineData("pegasus: '5.0'\n---\nname: n", ":3: the file has more than one YAML document")]
     public void A_file_that_is_no_workflow_is_refused(string text, string error) =>
