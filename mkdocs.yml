@@ -36,6 +36,7 @@ nav:
       - authors/dynamic.md
       - authors/hooks.md
       - authors/resume.md
+      - authors/triggers.md
       - authors/scheduling.md
       - authors/data.md
       - authors/external-data.md

@@ -62,6 +62,11 @@ internal static class SwarmCommands
                 binder.WithLocal(Data.LocateCommand.Create(binder)),
                 binder.WithLocal(Data.TransfersCommand.Create(binder))),
             Group(
+                "trigger", "Start campaigns for new files or on a schedule",
+                Trigger.AddCommand.Create(binder), Trigger.ListCommand.Create(binder),
+                Trigger.OrderCommand.CreatePause(binder), Trigger.OrderCommand.CreateResume(binder),
+                Trigger.OrderCommand.CreateRemove(binder)),
+            Group(
                 "pool", "Replicate, inspect, back up and restore the swarm's log",
                 Pool.StatusCommand.Create(binder), Pool.ReplicateCommand.CreateReplicate(binder),
                 Pool.ReplicateCommand.CreateReplace(binder), Pool.BackupCommand.CreateBackup(binder),

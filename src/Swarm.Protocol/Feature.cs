@@ -99,6 +99,11 @@ internal sealed record Feature(string Name, string Description)
             IsUsedByRequest = request =>
                 request is V1.TakeCheckpointRequest or V1.DeleteCampaignRequest or V1.CollectGarbageRequest,
         },
+        new("triggers", "triggers")
+        {
+            IsUsedByRequest =
+                request => request is V1.AddTriggerRequest or V1.ListTriggersRequest or V1.OrderTriggerRequest,
+        },
         .. CampaignControls,
         .. DynamicCampaigns,
     ];

@@ -38,6 +38,9 @@ public sealed class SwarmClient : IDisposable
     /// <summary>The calls about the log's replicas and backups.</summary>
     internal PoolClient Pool => new(_link);
 
+    /// <summary>The calls about triggers.</summary>
+    internal TriggerClient Triggers => new(_link, PutFilesAsync);
+
     /// <summary>Creates a client without connecting yet.</summary>
     /// <param name="agents">
     /// Comma-separated names, sockets or <c>host:port</c> of agents of one swarm; the client fails over between them.
@@ -469,6 +472,14 @@ public sealed class SwarmClient : IDisposable
     /// <summary>Uploads the campaign's files, then submits it; returns once it is durable.</summary>
     internal async Task<IReadOnlyList<string>> SubmitAsync(FrozenCampaign frozen, CancellationToken cancellationToken)
     {
+        if (TriggerInputs.In(frozen.Graph).Any())
+        {
+            throw new SwarmException(
+                Model.ErrorCode.CampaignInvalid,
+                "The campaign reads Trigger.File or Trigger.Files, so only a trigger can start it: run 'swarm trigger "
+                + "add NAME FILE --watch AGENT://FOLDER'.");
+        }
+
         await _link.SelectReachableAsync(cancellationToken).ConfigureAwait(false);
         Feature[] needed = _link.Features.UsedBy(frozen.Graph);
         await _link.RequireAsync(needed, cancellationToken).ConfigureAwait(false);

@@ -219,6 +219,28 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
     }
 
     // Olga is the founder and operator, Ann is in the group lab, and Bob has no group.
+    [RequiresTool("nats-server")]
+    public async Task A_trigger_needs_access_to_its_folder_and_stops_when_its_owner_is_revoked()
+    {
+        TestAgent a = await FoundAsync("allow: [{ owners: ['*'], data: [in] }]");
+        string folder = Directory.CreateDirectory(Path.Combine(a.StateFolder, "data", "in")).FullName;
+        string[] add = ["trigger", "add", "frames", TriggerTests.Template(_swarm), "--settle", "100ms", "--watch"];
+        (await AsAsync("ann", [.. add, "a://private"])).AssertRefused(NotAllowed, "in none of the folders");
+        (await AsAsync("ann", [.. add, "a://in"])).AssertSuccess();
+        (await AsAsync("bob", "trigger", "remove", "frames")).AssertRefused(NotAllowed, "belongs to user ann");
+        File.WriteAllText(Path.Combine(folder, "before"), "before");
+        await Until.HoldsAsync(() => _swarm.Executions().Count > 0, s_limit, "the first file is processed");
+
+        (await AsAsync("olga", "ca", "revoke", "ann", "--user", "--why", "left the lab")).AssertSuccess();
+        await a.WaitForLogAsync("trust list 2 is active");
+        File.WriteAllText(Path.Combine(folder, "after"), "after");
+
+        await a.WaitForLogAsync("trigger frames cannot fire: its owner is not trusted");
+        JsonElement listed = (await AsAsync("olga", "trigger", "list", "-o", "json")).AssertSuccess().Json[0];
+        Assert.Equal(
+            ("revoked", 1), (listed.GetProperty("state").GetString(), listed.GetProperty("started").GetInt32()));
+    }
+
     private async Task<TestAgent> FoundAsync(string allow = "{}")
     {
         (await AsAsync("olga", "ca", "init", "--title", "lab", "--owner", "olga")).AssertSuccess();

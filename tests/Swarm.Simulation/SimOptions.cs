@@ -55,6 +55,9 @@ public sealed record SimOptions
     /// <summary>The protocol version that all agents start with.</summary>
     public int Protocol { get; init; } = Core.Primitives.ProtocolVersion.Latest;
 
+    /// <summary>Whether triggers start further campaigns.</summary>
+    public bool IsTriggering { get; init; }
+
     /// <summary>Whether a rolling upgrade to the next protocol version runs beside the faults.</summary>
     public bool IsUpgrading { get; init; }
 

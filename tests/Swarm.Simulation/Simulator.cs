@@ -28,7 +28,8 @@ public sealed class Simulator
         string signs = options.HasRealSignatures ? " --real" : "";
         string policy = options.Policy == PolicyKind.Swarm ? "" : $" --policy {options.Policy}";
         string upgrade = (options.IsUpgrading ? " --upgrade" : "") + (options.IsResuming ? " --resume" : "")
-            + (options.IsCheckpointing ? " --checkpoints" : "") + (options.IsDynamic ? " --dynamic" : "");
+            + (options.IsCheckpointing ? " --checkpoints" : "") + (options.IsDynamic ? " --dynamic" : "")
+            + (options.IsTriggering ? " --triggers" : "");
         _monitor = new InvariantMonitor(seed, options.Scale.Flag + policy + signs + upgrade + keeps, transcript);
         _world = new SimWorld(seed, options, _monitor);
         _monitor.Attach(_world);
@@ -65,7 +66,10 @@ public sealed class Simulator
     public int Entries => _world.EventLog.Entries.Count;
 
     /// <summary>How many campaigns there are.</summary>
-    public int Campaigns => _world.Campaigns;
+    public int Campaigns => _world.Campaigns + Fired;
+
+    /// <summary>How many of them triggers started.</summary>
+    public int Fired => _monitor.Triggers.Fired;
 
     /// <summary>How many campaigns ended with everything done.</summary>
     public int Completed => _world.User.Completed;
@@ -116,9 +120,9 @@ public sealed class Simulator
             if (_world.Clock.Now > Plan.EndMicros + GraceMicros)
             {
                 _monitor.TraceUnfinished();
-                throw _monitor.Violation(_world.User.Ended == _world.Campaigns && _world.User.IsDone
+                throw _monitor.Violation(_world.User.Ended == Campaigns && _world.User.IsDone
                     ? $"all agents were upgraded, and protocol {Protocol} is still active" :
-                    $"{_world.Campaigns - _world.User.Ended} of {_world.Campaigns} campaigns had not ended "
+                    $"{Campaigns - _world.User.Ended} of {Campaigns} campaigns had not ended "
                     + $"{GraceMicros / 1_000_000} s after the faults");
             }
 
@@ -156,7 +160,8 @@ public sealed class Simulator
     internal SimWorld World => _world;
 
     private bool IsOver =>
-        _world.Clock.Now >= Plan.EndMicros && _world.User.IsDone && _world.User.Ended == _world.Campaigns
+        _world.Clock.Now >= Plan.EndMicros && _world.User.IsDone && _world.User.Ended == Campaigns
+        && _world.Triggers?.IsDone != false
         && Protocol >= _world.Agents.Min(agent => agent.Protocol);
 
     private static string FirstFrame(Exception bug) =>

@@ -17,6 +17,7 @@ internal sealed class ControlService(
     DataRequestHandler data,
     AgentRequestHandler agents,
     MemberRequestHandler members,
+    TriggerRequestHandler triggers,
     OverlayRequestHandler overlay,
     ActivityListing listing,
     ApprovalRequestHandler approvals,
@@ -193,6 +194,16 @@ internal sealed class ControlService(
 
     public override Task<V1.PardonReply> Pardon(V1.PardonRequest request, ServerCallContext context) =>
         OperateAsync(context, affectsSwarm: true, token => members.PardonAsync(request, token));
+
+    public override Task<V1.AddTriggerReply> AddTrigger(V1.AddTriggerRequest request, ServerCallContext context) =>
+        HandleAsync(context, "", (caller, token) => triggers.AddAsync(request, caller, token));
+
+    public override Task<V1.ListTriggersReply> ListTriggers(
+        V1.ListTriggersRequest request, ServerCallContext context) =>
+        HandleAsync(context, "", triggers.ListAsync);
+
+    public override Task<V1.TriggerEntry> OrderTrigger(V1.OrderTriggerRequest request, ServerCallContext context) =>
+        HandleAsync(context, "", (caller, token) => triggers.OrderAsync(request, caller, token));
 
     public override Task<V1.ListPluginsReply> ListPlugins(V1.ListPluginsRequest request, ServerCallContext context) =>
         HandleAsync(context, (_, token) => agents.PluginsAsync(request, token));

@@ -72,7 +72,7 @@ internal sealed class SubmissionHandler(
     {
         using CancellationTokenSource limit = new(s_timeout, time);
         CampaignDocument document = await ReadAsync(request, cancellationToken);
-        document = document with { Owner = OwnerOf(request, caller, document.Digest) };
+        document = document with { Owner = OwnerOf(request.Proof, caller, document.Digest) };
         CampaignId id = document.Graph.Id;
         using SwarmTelemetry.Span span = SwarmTelemetry.Dispatch(id);
         (Digest Body, string Owner)? known = await KnownBodyAsync(id, cancellationToken);
@@ -192,9 +192,11 @@ internal sealed class SubmissionHandler(
         }
     }
 
-    private CampaignOwner OwnerOf(V1.SubmitRequest request, CampaignOwner caller, Digest campaign)
+    /// <summary>The verified signer of a campaign's or trigger's digest.</summary>
+    /// <exception cref="SwarmException">The signature is missing or invalid.</exception>
+    internal CampaignOwner OwnerOf(V1.OwnerProof? signed, CampaignOwner caller, Digest campaign)
     {
-        CampaignOwner owner = request.Proof is { } proof
+        CampaignOwner owner = signed is { } proof
             ? users.Authenticate(OwnerCodec.Read(proof), campaign)
             : CampaignOwner.Anonymous with
             {
@@ -217,7 +219,9 @@ internal sealed class SubmissionHandler(
             },
             cancellationToken);
 
-    private Task<bool> RequireReadyAsync(
+    /// <summary>Checks that the swarm can run a campaign.</summary>
+    /// <exception cref="SwarmException">It cannot; the message names the remedy.</exception>
+    internal Task<bool> RequireReadyAsync(
         CampaignDocument document, bool allowUnplaceable, CancellationToken cancellationToken) =>
         reader.QueryAsync(
             (core, _) =>

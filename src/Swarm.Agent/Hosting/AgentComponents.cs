@@ -25,6 +25,7 @@ using Swarm.Agent.Staging.Outputs;
 using Swarm.Agent.Staging.Reuse;
 using Swarm.Agent.Storage.Content;
 using Swarm.Agent.Telemetry;
+using Swarm.Agent.Triggers;
 using Swarm.Agent.Wire;
 using Swarm.Core;
 using Swarm.Core.Messages;
@@ -174,6 +175,8 @@ internal static class AgentComponents
         .AddSingleton<DataRequestHandler>()
         .AddSingleton<AgentRequestHandler>()
         .AddSingleton<MemberRequestHandler>()
+        .AddSingleton<TriggerRunner>()
+        .AddSingleton<TriggerRequestHandler>()
         .AddSingleton<OverlayRequestHandler>()
         .AddSingleton(provider => new ReadBarrier(
             provider.Get<ICoreReader>(),

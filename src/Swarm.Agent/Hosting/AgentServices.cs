@@ -52,6 +52,7 @@ public static class AgentServices
         services.AddDeferred<CertificateService>();
         services.AddDeferred<RelayService>();
         services.AddDeferred<DepartureService>();
+        services.AddDeferred<TriggerService>();
         services.AddDeferred<ReadinessService>();
 
         // The caller reports a failed start with its remedy; the host would add a stack trace.

@@ -85,7 +85,7 @@ internal static class LogEntryCodec
         new(CampaignCodec.Decode(bytes), Model.Digest.Of(bytes.Span)) { Owner = owner, Bytes = bytes };
 
     /// <summary>Converts an entry of any kind to protobuf. A submission without its bytes is re-encoded.</summary>
-    internal static PoolEntry Wrap(LogEntry entry) => entry is EntryCase.CampaignSubmitted submitted
+    internal static PoolEntry Wrap(LogEntry entry) => entry is EntryCase.CampaignSubmitted { Firing: null } submitted
         ? new PoolEntry
         {
             CampaignSubmitted = new Raw.CampaignSubmitted
@@ -192,6 +192,10 @@ internal static class LogEntryCodec
                 Proof = OwnerCodec.Write(signed.Proof),
             },
         },
+        EntryCase.TriggerAdded added => new PoolEntry { TriggerAdded = TriggerCodec.Write(added) },
+        EntryCase.TriggerOrdered ordered => new PoolEntry { TriggerOrdered = TriggerCodec.Write(ordered) },
+        EntryCase.CampaignSubmitted { Firing: not null } fired =>
+            new PoolEntry { TriggerFired = TriggerCodec.Write(fired) },
         EntryCase.Assigned assigned => new PoolEntry { Assigned = RunEntryCodec.Write(assigned) },
         EntryCase.Running running => new PoolEntry { Running = RunEntryCodec.Write(running) },
         EntryCase.Finished finished => new PoolEntry { Finished = RunEntryCodec.Write(finished) },
@@ -242,6 +246,9 @@ internal static class LogEntryCodec
             entry.CheckpointSigned.Checkpoint,
             ModelCodec.Decode(entry.CheckpointSigned.Digest),
             OwnerCodec.Read(WireCheck.Required(entry.CheckpointSigned.Proof, "a signature"))),
+        Kind.TriggerAdded => TriggerCodec.Read(entry.TriggerAdded),
+        Kind.TriggerOrdered => TriggerCodec.Read(entry.TriggerOrdered),
+        Kind.TriggerFired => TriggerCodec.Read(entry.TriggerFired),
         Kind.Assigned => RunEntryCodec.Read(entry.Assigned),
         Kind.Running => RunEntryCodec.Read(entry.Running),
         Kind.Finished => RunEntryCodec.Read(entry.Finished),

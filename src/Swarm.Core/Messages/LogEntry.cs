@@ -18,13 +18,16 @@ public abstract record LogEntry
     internal bool IsKnownIn(int protocol) =>
         (this is not ActivitiesCanceled || protocol >= ProtocolVersion.CampaignControls)
         && (this is not ApprovalDecided || protocol >= ProtocolVersion.DynamicCampaigns)
-        && (this is not (CheckpointRequested or CampaignDeleted) || protocol >= ProtocolVersion.StateCheckpoints);
+        && (this is not (CheckpointRequested or CampaignDeleted) || protocol >= ProtocolVersion.StateCheckpoints)
+        && (!IsAboutTrigger || protocol >= ProtocolVersion.Triggers);
 
     /// <summary>Whether applying it may bring an archived campaign back into memory.</summary>
     public bool MayNeedArchive => this is CampaignRetried or CampaignSubmitted { Graph.Settings.ResumeFrom: not null };
 
     /// <summary>Whether the host handles the entry. It changes neither the state nor the log's time.</summary>
     internal bool IsForHost => this is ReplicasRequested or ReplicaReported or CheckpointSigned;
+
+    private bool IsAboutTrigger => this is TriggerAdded or TriggerOrdered or CampaignSubmitted { Firing: not null };
 
     /// <summary>
     /// The first entry, which founds the swarm. Its digest, together with its author, is the swarm's id.
@@ -163,6 +166,12 @@ public abstract record LogEntry
         /// Whether the graph is no longer the one that the log entry gives, so that it has to be saved too.
         /// </summary>
         public bool HasOtherGraph { get; init; }
+
+        /// <summary>
+        /// The firing that the graph was derived from; null if a user submitted it. The body is then the trigger's
+        /// digest, since that is what the owner signed.
+        /// </summary>
+        public TriggerFiring? Firing { get; init; }
     }
 
     /// <summary>Cancels all activities of a campaign that are not final.</summary>
@@ -224,6 +233,22 @@ public abstract record LogEntry
     /// <param name="Digest">Its digest.</param>
     /// <param name="Proof">The author's certificates and signature.</param>
     public sealed record CheckpointSigned(ulong Checkpoint, Digest Digest, OwnerProof Proof) : LogEntry;
+
+    /// <summary>Adds a trigger.</summary>
+    /// <param name="Trigger">Its definition.</param>
+    /// <param name="Owner">Its owner, with the signature that every firing repeats.</param>
+    public sealed record TriggerAdded(TriggerDefinition Trigger, CampaignOwner Owner) : UserRequest
+    {
+        /// <inheritdoc/>
+        public override string SignedText => $"add-trigger {Trigger.Digest}";
+    }
+
+    /// <summary>Pauses, resumes or removes a trigger.</summary>
+    public sealed record TriggerOrdered(string Name, TriggerOrder Order) : UserRequest
+    {
+        /// <inheritdoc/>
+        public override string SignedText => $"{Order.ToString().ToLowerInvariant()}-trigger {Name}";
+    }
 
     /// <summary>A committee's decision: a batch of assignments for a slot, with its certificate.</summary>
     public sealed record Assigned(Slot Slot, Batch Batch, Certificate Certificate) : LogEntry;

@@ -32,6 +32,9 @@ public static class ProtocolVersion
     /// <summary>Campaigns can grow while they run, and can have approvals and hooks.</summary>
     public const int DynamicCampaigns = 7;
 
+    /// <summary>Triggers start campaigns for new files and on a schedule.</summary>
+    public const int Triggers = 7;
+
     /// <summary>The highest version that this build supports.</summary>
     public const int Latest = StateCheckpoints;
 }

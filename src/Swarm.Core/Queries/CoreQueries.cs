@@ -48,6 +48,9 @@ public sealed class CoreQueries
     /// <summary>The current view.</summary>
     public MemberView View => _state.View;
 
+    /// <summary>The triggers.</summary>
+    public TriggerQueries Triggers => new(_state);
+
     /// <summary>The overlay rings of the current view.</summary>
     public RingMap Rings => _state.Rings.In(_state.View);
 

@@ -36,6 +36,7 @@ internal sealed partial class ReplicatedState
         Kinds.Load(from);
         Performance.Load(from);
         Backoff.Load(from);
+        Triggers.Load(from);
         from.End();
     }
 
@@ -67,6 +68,7 @@ internal sealed partial class ReplicatedState
         Kinds.Save(to);
         Performance.Save(to);
         Backoff.Save(to);
+        Triggers.Save(to);
         return new StateImage(
             AppliedSequence,
             to.Written,

@@ -8,6 +8,7 @@ using Swarm.Core.State.Ledger;
 using Swarm.Core.State.Membership;
 using Swarm.Core.State.Overlay;
 using Swarm.Core.State.Snapshots;
+using Swarm.Core.State.Triggers;
 using Swarm.Core.Views;
 
 namespace Swarm.Core.State;
@@ -30,6 +31,7 @@ internal sealed partial class ReplicatedState
             settings.UnknownOutputBytes,
             (graph, index) => Ledger.Find(graph.Id) is { } campaign ? LearnedOf(campaign, index)?.Micros.Median : null);
         Performance = new AgentPerformanceTracker(settings, History);
+        Triggers = new TriggerTable(Ledger);
     }
 
     internal MembershipState Views { get; } = new();
@@ -39,6 +41,9 @@ internal sealed partial class ReplicatedState
 
     /// <summary>The campaigns and their activities.</summary>
     internal CampaignLedger Ledger { get; }
+
+    /// <summary>The triggers, which start campaigns.</summary>
+    internal TriggerTable Triggers { get; }
 
     /// <summary>Run time and output size estimates.</summary>
     internal RunHistory History { get; }
@@ -237,6 +242,15 @@ internal sealed partial class ReplicatedState
     {
         switch (entry.Event)
         {
+            case LogEntry.CampaignSubmitted { Firing: not null } fired:
+                Triggers.Fire(fired, entry.Author, View, BrokerMicros, applied);
+                break;
+            case LogEntry.TriggerAdded added:
+                applied.IgnoreReason = Triggers.Add(added, BrokerMicros);
+                break;
+            case LogEntry.TriggerOrdered ordered:
+                applied.IgnoreReason = Triggers.Order(ordered, BrokerMicros);
+                break;
             case LogEntry.CampaignSubmitted submitted:
                 Ledger.Submit(submitted, applied);
                 break;

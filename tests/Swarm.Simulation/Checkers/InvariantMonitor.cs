@@ -57,6 +57,9 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
     /// <summary>Checks generators, approvals and hooks; null if the campaigns have none.</summary>
     internal DynamicChecker? Dynamic { get; private set; }
 
+    /// <summary>Checks and counts the firings of triggers.</summary>
+    internal TriggerChecker Triggers { get; } = new();
+
     /// <summary>Checks and records the overlay.</summary>
     internal OverlayChecker Overlay => _overlay;
 
@@ -98,6 +101,8 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
             ThrowIfViolated(Resume?.Check(stored, events, process.Core.Queries));
             ThrowIfViolated(Dynamic?.Check(stored, events, process.Core.Queries));
             events.ForEach(seen => _world.Runs.Dynamic?.OnEvent(seen));
+            ThrowIfViolated(
+                Triggers.Check(stored, events, process.Core.Queries.View, process.Core.Queries.BrokerMicros));
             ThrowIfViolated(RemovalChecker.Check(_log.LastCut, _world));
             ThrowIfViolated(LostResultChecker.Check(events, _world));
             Times.OnApplied(SimEventLog.TimeOf(stored), events, _log.LastCut);

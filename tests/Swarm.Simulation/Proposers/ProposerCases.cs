@@ -29,6 +29,16 @@ internal static class ProposerCases
         yield return Greedy("greedy_stream", s_stream, 0) with { Check = AtMostTwice };
         yield return Greedy("greedy_slow_stream", s_stream, 100_000);
         yield return Greedy("greedy_short_runs", s_queue with { Millis = 5 }, 0);
+
+        // It behaves correctly for two rounds of terms, and so has earned credit that it did not use.
+        yield return Greedy("greedy_late", s_queue, 0) with
+        {
+            Disaster = new("greedy_late", 4, 800, (_, seed) =>
+                [new ByzantineFaults.Greed(32_000_000, Disaster.Forever, (int)(seed % 4), 0)])
+            {
+                Bag = s_queue,
+            },
+        };
         Fault unnamed = new ByzantineFaults.UnnamedFirstProposer(FaultMicros, Disaster.Forever);
         yield return new(new Disaster("greedy_unnamed", 4, 200, (_, _) => [unnamed]) { Bag = s_queue }, AtMostTwice);
 

@@ -3,7 +3,7 @@ using Swarm.Simulation.Runs;
 
 namespace Swarm.Simulation.Proposers;
 
-/// <summary>Runs the proposer cases with and without rotation on the same seeds, and prints a table.</summary>
+/// <summary>Runs the proposer cases with and without rotation on the same seeds, until one fails.</summary>
 internal static class ProposerCommand
 {
     private static readonly string[] s_options = ["--only", "--seeds"];
@@ -13,36 +13,33 @@ internal static class ProposerCommand
         Arguments arguments = Arguments.Parse(args, [], s_options);
         (string only, int seeds) = (arguments.Text("--only", ""), (int)arguments.Number("--seeds", 5));
         write("| case | protocol | largest share | reported | mean wait | p95 | max | messages | timeouts |");
-        int failures = 0;
-        foreach (ProposerCase one in ProposerCases.All.Where(
-            one => one.Disaster.Name.StartsWith(only, StringComparison.Ordinal)))
+        try
         {
-            failures += Measure(one, ProtocolVersion.CampaignControls, seeds, write);
-            failures += Measure(one, ProtocolVersion.RotatingProposer, seeds, write);
-        }
+            foreach (ProposerCase one in ProposerCases.All.Where(
+                one => one.Disaster.Name.StartsWith(only, StringComparison.Ordinal)))
+            {
+                Measure(one, ProtocolVersion.RotatingProposer, seeds, write);
+                Measure(one, ProtocolVersion.CampaignControls, seeds, write);
+            }
 
-        return failures == 0 ? 0 : 1;
+            return 0;
+        }
+        catch (SimulationException violation)
+        {
+            write(violation.Message);
+            return 1;
+        }
     }
 
-    private static int Measure(ProposerCase one, int protocol, int seeds, Action<string> write)
+    private static void Measure(ProposerCase one, int protocol, int seeds, Action<string> write)
     {
         List<ProposerFigures> runs = [];
-        int failures = 0;
         for (ulong seed = 1; seed <= (ulong)seeds; seed++)
         {
-            try
+            runs.Add(one.Run(seed, protocol));
+            if (protocol >= ProtocolVersion.RotatingProposer && one.Check(runs[^1]) is { } wrong)
             {
-                runs.Add(one.Run(seed, protocol));
-                if (protocol >= ProtocolVersion.RotatingProposer && one.Check(runs[^1]) is { } wrong)
-                {
-                    failures++;
-                    write($"seed {seed}: {one.Disaster.Name}: {wrong}");
-                }
-            }
-            catch (SimulationException violation)
-            {
-                failures++;
-                write(violation.Message);
+                throw new SimulationException(seed, "", $"{one.Disaster.Name}: {wrong}");
             }
         }
 
@@ -54,7 +51,5 @@ internal static class ProposerCommand
                 + $"| {waits[(waits.Length - 1) * 95 / 100]:F2} ms | {waits[^1]:F0} ms "
                 + $"| {runs.Average(run => run.MessagesPerActivity):F1} | {runs.Sum(run => run.Timeouts)} |");
         }
-
-        return failures;
     }
 }

@@ -8,7 +8,7 @@ internal static class RunCommand
     private static readonly string[] s_flags =
     [
         "--small", "--trace", "--words", "--shrink", "--first", "--real", "--upgrade", "--resume", "--checkpoints",
-        "--dynamic",
+        "--dynamic", "--triggers",
     ];
 
     private static readonly string[] s_options =
@@ -25,6 +25,7 @@ internal static class RunCommand
             Trace = arguments.Has("--trace") || arguments.Has("--words") ? write : null,
             HasRealSignatures = arguments.Has("--real"),
             IsUpgrading = arguments.Has("--upgrade"),
+            IsTriggering = arguments.Has("--triggers"),
             IsResuming = arguments.Has("--resume"),
             IsCheckpointing = arguments.Has("--checkpoints"),
             IsDynamic = arguments.Has("--dynamic"),

@@ -98,6 +98,7 @@ internal sealed class SimWorld
         Runs.Resume = options.IsResuming ? new SimResume(this, Stream(seed, 31)) : null;
         Checkpoints = options.IsCheckpointing ? new SimCheckpoints(Stream(seed, 40), monitor) : null;
         Runs.Dynamic = options.IsDynamic ? new SimDynamic(this, Stream(seed, 61)) : null;
+        Triggers = options.IsTriggering ? new SimTriggers(this, Stream(seed, 51)) : null;
         PlanWork(Stream(seed, 7), Stream(seed, 21), options);
     }
 
@@ -114,6 +115,9 @@ internal sealed class SimWorld
     internal SimRuns Runs { get; }
 
     internal SimUser User { get; }
+
+    /// <summary>Adds and fires triggers; null in a run without them.</summary>
+    internal SimTriggers? Triggers { get; }
 
     internal InvariantMonitor Monitor { get; }
 
@@ -143,6 +147,7 @@ internal sealed class SimWorld
     /// <summary>Starts every agent within the first two seconds.</summary>
     internal void Begin()
     {
+        Triggers?.Step();
         foreach (SimAgent agent in Agents)
         {
             Clock.After(_rng.Below(2_000_000), () => StartIfDown(agent));

@@ -15,7 +15,8 @@ internal static class LogEntryGenerators
         Gen.OneOf(
             Founded, Joining, Leaving, Installed, Claimed, Present, Barred, Evicted, Cleared, Trusted,
             Rings, Canceled, Retried, Assigned, Running, Finished, Activated, ActivitiesCanceled, ReplicasRequested,
-            ReplicaReported, Deleted, CheckpointRequested, CheckpointSigned, ApprovalDecided);
+            ReplicaReported, Deleted, CheckpointRequested, CheckpointSigned, ApprovalDecided,
+            TriggerAdded, TriggerOrdered);
 
     private static Gen<LogEntry> Deleted =>
         ValueGenerators.Campaigns.Select(campaign => (LogEntry)new LogEntry.CampaignDeleted(campaign));
@@ -31,6 +32,14 @@ internal static class LogEntryGenerators
 
     private static Gen<LogEntry> ReplicasRequested =>
         ValueGenerators.Agents.ArrayOf(3).Select(agents => (LogEntry)new LogEntry.ReplicasRequested(agents));
+
+    private static Gen<LogEntry> TriggerAdded => Gen.Choose(1, 1000).Select(
+        size => (LogEntry)Triggers.TriggerSamples.Add(Triggers.TriggerSamples.Folder with { BatchSize = size }));
+
+    private static Gen<LogEntry> TriggerOrdered =>
+        from name in ValueGenerators.Texts
+        from order in Gen.Elements(Enum.GetValues<TriggerOrder>())
+        select (LogEntry)new LogEntry.TriggerOrdered(name, order);
 
     private static Gen<LogEntry> ReplicaReported =>
         Gen.Choose(0, 255).Select(number => (LogEntry)new LogEntry.ReplicaReported(new[] { (byte)number }));

@@ -103,6 +103,7 @@ internal sealed class LogSubjects
         LogEntry.CampaignDeleted => "delete",
         LogEntry.CheckpointRequested => CheckpointKind,
         LogEntry.CheckpointSigned => SignatureKind,
+        LogEntry.TriggerAdded or LogEntry.TriggerOrdered => "trigger",
         LogEntry.Assigned => "assigned",
         LogEntry.Running => "running",
         LogEntry.Finished => "finished",

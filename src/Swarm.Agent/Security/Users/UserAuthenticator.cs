@@ -4,6 +4,7 @@ using Swarm.Agent.Security.Certificates;
 using Swarm.Agent.Security.Identity;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
+using Swarm.Core.State.Triggers;
 
 namespace Swarm.Agent.Security.Users;
 
@@ -35,6 +36,8 @@ internal sealed class UserAuthenticator(AgentIdentity identity, ILogger log, Tim
     internal LogEntry.CampaignSubmitted Check(
         LogEntry.CampaignSubmitted submitted, long brokerMicros, bool mayRun = true)
     {
+        // The owner of a trigger signed once, when it was added.
+        brokerMicros = submitted.Firing?.AddedMicros ?? brokerMicros;
         CampaignOwner claimed = submitted.Owner;
         CampaignOwner found = claimed.Proof is { } proof
             ? Authenticate(
@@ -73,6 +76,12 @@ internal sealed class UserAuthenticator(AgentIdentity identity, ILogger log, Tim
     /// <summary>Authenticates the owner of a campaign being submitted.</summary>
     internal CampaignOwner Authenticate(OwnerProof proof, Digest campaign) =>
         Authenticate(proof, campaign, time.GetUtcNow(), out _) with { Proof = proof };
+
+    /// <summary>Why a trigger's signature is not or no longer valid, as after a revocation; null if it is.</summary>
+    internal string? GetDoubt(TriggerRecord trigger) => trigger.Owner.Proof is not { } proof ? "it is unsigned"
+        : Authenticate(
+            proof, trigger.Definition.Digest, DateTimeOffset.UnixEpoch.AddMicroseconds(trigger.AddedMicros), out _)
+            .VerificationError;
 
     /// <summary>Authenticates a signed API call.</summary>
     /// <param name="certificates">The caller's chain, each certificate in DER.</param>

@@ -55,7 +55,11 @@ internal sealed class LedgerContentNeeds(AgentId self, ICoreReader reader, TimeP
         List<OutputManifest> finalOutputs = [];
         List<OutputManifest> checkpoints = [];
         bool hasIntermediates = false;
-        HashSet<Digest> uploads = [];
+        HashSet<Digest> uploads =
+        [
+            .. core.Queries.Triggers.All.SelectMany(trigger => trigger.Definition.Files)
+                .Where(file => file.SizeBytes > ContentNeeds.MaxInBrokerBytes).Select(file => file.Digest),
+        ];
         foreach (CampaignQueries campaign in
             core.Queries.Campaigns.Select(id => core.Queries.Find(id)!).Concat(RecentlyArchived()))
         {

@@ -28,6 +28,7 @@ internal static class LogRules
         [Agent + "Rpc/"] = 3100,
         [Agent + "Replication/"] = 3200,
         [Agent + "Checkpoints/"] = 3300,
+        [Agent + "Triggers/"] = 3500,
     };
 
     public static IReadOnlyList<ArchitectureRule> All { get; } =

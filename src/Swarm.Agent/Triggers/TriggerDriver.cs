@@ -1,0 +1,148 @@
+using Microsoft.Extensions.Logging;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Runtime;
+using Swarm.Agent.Security.Users;
+using Swarm.Agent.Wire;
+using Swarm.Core;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.State.Triggers;
+using Swarm.Core.Views;
+
+namespace Swarm.Agent.Triggers;
+
+/// <summary>
+/// Appends the firings of one trigger at this agent. It keeps no count of its own: each firing is derived from the
+/// replicated state, which ignores a number that is taken, so an append may be lost, late or repeated.
+/// </summary>
+/// <param name="first">The trigger, when this agent began to follow it.</param>
+/// <param name="watcher">The watcher of its folder; null for a schedule.</param>
+/// <param name="reader">Reads the replicated state.</param>
+/// <param name="eventLog">Takes the firings.</param>
+/// <param name="users">Checks that the owner is not revoked.</param>
+/// <param name="time">The clock.</param>
+/// <param name="logger">The log.</param>
+internal sealed class TriggerDriver(
+    TriggerRecord first,
+    FolderWatcher? watcher,
+    ICoreReader reader,
+    IEventLog eventLog,
+    UserAuthenticator users,
+    TimeProvider time,
+    ILogger logger)
+{
+    // Any member fires a schedule. Each waits this long for every member before it, so usually only one appends.
+    private const long RankMicros = 2_000_000;
+    private const int MaxRank = 15;
+
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan s_readBackPoll = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan s_readBackLimit = TimeSpan.FromSeconds(3);
+
+    private CampaignGraph? _template;
+    private CronSchedule? _schedule;
+    private volatile string? _problem;
+
+    /// <summary>What keeps the trigger from firing at this agent, apart from its terms; null if nothing does.</summary>
+    internal string? Problem => _problem;
+
+    /// <summary>Fires until the trigger is removed.</summary>
+    internal async Task RunAsync(CancellationToken cancellationToken)
+    {
+        while (await reader.QueryAsync(Read, cancellationToken) is { } turn)
+        {
+            (bool hasFired, string? problem) = (false, null);
+            try
+            {
+                (hasFired, problem) = turn.MayFire ? await TryFireAsync(turn, cancellationToken) : (false, null);
+            }
+            catch (Exception failure) when (
+                failure is IOException or UnauthorizedAccessException or SwarmException or FormatException)
+            {
+                problem = Printable.Of(failure.Message, 500);
+            }
+
+            if (problem is not null && problem != _problem)
+            {
+                Log.CannotFire(logger, first.Terms.Name, problem);
+            }
+
+            _problem = problem;
+            await Task.Delay(hasFired ? TimeSpan.Zero : s_pause, time, cancellationToken);
+        }
+    }
+
+    private Turn? Read(AgentCore core, Instant now)
+    {
+        if (core.Queries.Triggers.Find(first.Terms.Name) is not { } trigger
+            || (trigger.Definition.Digest, trigger.AddedMicros) != (first.Definition.Digest, first.AddedMicros))
+        {
+            return null;
+        }
+
+        MemberView view = core.Queries.View;
+        bool mayFire = view.Has(core.Self) && core.Queries.Triggers.GetObstacle(trigger, now) is null;
+        int rank = Math.Clamp(view.IndexOf(core.Self.Agent), 0, MaxRank);
+        return new Turn(trigger, mayFire, core.Queries.EstimateBrokerMicros(now) - (rank * RankMicros));
+    }
+
+    private async Task<(bool HasFired, string? Problem)> TryFireAsync(Turn turn, CancellationToken cancellationToken)
+    {
+        TriggerRecord trigger = turn.Trigger;
+        uint nonce = BitConverter.ToUInt32(RandomBytes.New(sizeof(uint)));
+        TriggerFiring firing = new(trigger.Definition, trigger.AddedMicros, trigger.Fired + 1, nonce);
+        if (watcher is null)
+        {
+            _schedule ??= new CronSchedule(trigger.Terms.Cron, trigger.Terms.TimeZone);
+            firing = firing with { DueMicros = _schedule.LatestIn(trigger.DueMicros, turn.DueMicros) ?? 0 };
+        }
+        else
+        {
+            // A file system that hangs must not keep the agent from stopping.
+            Task<IReadOnlyList<TriggerFile>> next =
+                Task.Run(() => watcher.Next(trigger, cancellationToken), cancellationToken);
+            firing = firing with { Files = await next.WaitAsync(cancellationToken) };
+        }
+
+        return firing is { DueMicros: 0, Files.Count: 0 } ? (false, watcher?.Problem)
+            : users.GetDoubt(trigger) is { } doubt ? (false, $"its owner is not trusted: {doubt}")
+            : await AppendAsync(trigger, firing, cancellationToken);
+    }
+
+    private async Task<(bool HasFired, string? Problem)> AppendAsync(
+        TriggerRecord trigger, TriggerFiring firing, CancellationToken cancellationToken)
+    {
+        _template ??= TriggerCodec.Decode(trigger.Definition.Bytes).Template;
+        LogEntry.CampaignSubmitted entry =
+            new(TriggerTemplate.Instantiate(_template, firing), trigger.Definition.Digest)
+            {
+                Owner = trigger.Owner,
+                Firing = firing,
+            };
+        if (await eventLog.AppendAsync(entry, cancellationToken) is AppendOutcome.Refused refused)
+        {
+            return (false, refused.Message);
+        }
+
+        for (long began = time.GetTimestamp(); time.GetElapsedTime(began) < s_readBackLimit;)
+        {
+            TriggerRecord? after = (await reader.QueryAsync(Read, cancellationToken))?.Trigger;
+            if (after?.Fired != trigger.Fired)
+            {
+                if (after?.Campaigns.Contains(entry.Graph.Id) == true)
+                {
+                    Log.Fired(logger, trigger.Terms.Name, entry.Graph.Id, firing.Files.Count);
+                }
+
+                return (true, null);
+            }
+
+            await Task.Delay(s_readBackPoll, time, cancellationToken);
+        }
+
+        return (false, null);
+    }
+
+    /// <summary>The trigger now, whether this agent may fire it, and up to which time of a schedule.</summary>
+    private sealed record Turn(TriggerRecord Trigger, bool MayFire, long DueMicros);
+}

@@ -1,0 +1,126 @@
+using System.CommandLine;
+using System.Globalization;
+using Swarm.Cli.Ca;
+using Swarm.Cli.Configuration;
+using Swarm.Model;
+using Swarm.Sdk.Views;
+
+namespace Swarm.Cli.Trigger;
+
+/// <summary>The options of <c>swarm trigger add</c> that say when the trigger fires.</summary>
+internal sealed class TriggerOptions
+{
+    private const int MaxName = 32;
+    private const int MaxCount = 1_000;
+    private const int FolderConcurrency = 4;
+
+    private readonly Option<string?> _watch = new("--watch")
+    {
+        Description = "Start a campaign for each new, completely written file in this folder",
+        HelpName = "AGENT://FOLDER",
+    };
+
+    private readonly Option<string> _pattern = new("--pattern")
+    {
+        Description = "Take only files that match; '**/' also looks in subfolders",
+        HelpName = "GLOB",
+        DefaultValueFactory = _ => "*",
+    };
+
+    private readonly Option<int> _batch = new("--batch")
+    {
+        Description = "Files for each campaign",
+        HelpName = "N",
+        DefaultValueFactory = _ => 1,
+    };
+
+    private readonly Option<TimeSpan> _batchWait = CaOptions.Span(
+        "--batch-wait", "Start a smaller batch once a file has waited this long", TimeSpan.FromMinutes(1));
+
+    private readonly Option<TimeSpan> _settle = CaOptions.Span(
+        "--settle", "How long a file must be unchanged to count as complete", TimeSpan.FromSeconds(5));
+
+    private readonly Option<bool> _existing = new("--existing")
+    {
+        Description = "Also take the files that are in the folder now",
+    };
+
+    private readonly Option<string?> _cron = new("--cron")
+    {
+        Description = "Start a campaign on this schedule, such as '30 2 * * *' or @hourly",
+        HelpName = "SCHEDULE",
+    };
+
+    private readonly Option<string?> _timeZone = new("--time-zone")
+    {
+        Description = "Time zone of the schedule, such as Europe/Zurich (default: UTC)",
+        HelpName = "ZONE",
+    };
+
+    private readonly Option<int?> _concurrency = new("--concurrency")
+    {
+        Description = $"Most unfinished campaigns at a time (default: {FolderConcurrency}, or 1 with --cron)",
+        HelpName = "N",
+    };
+
+    private readonly Option<string> _rate = new("--rate")
+    {
+        Description = "Most campaigns in a period, such as 60/h or 10/5m",
+        HelpName = "N/PERIOD",
+        DefaultValueFactory = _ => "1000/h",
+    };
+
+    private readonly Option<TimeSpan> _expires =
+        CaOptions.Span("--expires", "Stop starting campaigns after this time", TimeSpan.FromDays(30));
+
+    internal IEnumerable<Option> All => [_watch, .. OfFolder, _cron, _timeZone, _concurrency, _rate, _expires];
+
+    private Option[] OfFolder => [_pattern, _batch, _batchWait, _settle, _existing];
+
+    /// <summary>Reads the settings, before anything is compiled. The agent checks them again.</summary>
+    /// <returns>The settings for a given start of the trigger's lifetime.</returns>
+    /// <exception cref="FormatException">They are invalid.</exception>
+    internal Func<DateTimeOffset, TriggerSettings> Read(ParseResult parsed, string name)
+    {
+        (string folder, string cron) = (parsed.GetValue(_watch) ?? "", parsed.GetValue(_cron) ?? "");
+        bool isFolder = folder.Length > 0;
+        int concurrency = parsed.GetValue(_concurrency) ?? (isFolder ? FolderConcurrency : 1);
+        Option? misplaced = (isFolder ? [_timeZone] : OfFolder)
+            .FirstOrDefault(option => parsed.GetResult(option) is { Implicit: false });
+        string? problem =
+            !Names.IsToken(name, MaxName)
+                ? $"'{Printable.Of(name, 60)}' is not a trigger name: use 1 to {MaxName} of a-z, 0-9, '-' and '_'."
+            : isFolder == (cron.Length > 0) ? "Give either --watch AGENT://FOLDER or --cron SCHEDULE."
+            : misplaced is not null ? $"{misplaced.Name} needs {(isFolder ? "--cron" : "--watch")}. Leave it out."
+            : isFolder && (!folder.Contains("://", StringComparison.Ordinal) || DataRef.Parse(folder) is not DataRef.At)
+                ? $"'{Printable.Of(DataRef.Redact(folder))}' is not a folder at an agent. Write AGENT://path for a "
+                    + "folder below that agent's root."
+            : concurrency is < 1 or > MaxCount ? $"--concurrency is {concurrency}. Use 1 to {MaxCount}."
+            : parsed.GetValue(_batch) is < 1 or > MaxCount
+                ? $"--batch is {parsed.GetValue(_batch)}. Use 1 to {MaxCount}."
+            : null;
+        (int count, TimeSpan period) =
+            problem is null ? ReadRate(parsed.GetRequiredValue(_rate)) : throw new FormatException(problem);
+        TriggerSettings settings = new(name, default, concurrency, count, period);
+        settings = isFolder
+            ? settings with
+            {
+                Folder = folder,
+                Pattern = parsed.GetRequiredValue(_pattern),
+                BatchSize = parsed.GetValue(_batch),
+                BatchWait = parsed.GetValue(_batchWait),
+                Settle = parsed.GetValue(_settle),
+                TakesExisting = parsed.GetValue(_existing),
+            }
+            : settings with { Cron = cron, TimeZone = parsed.GetValue(_timeZone) ?? "" };
+        TimeSpan lifetime = parsed.GetValue(_expires);
+        return now => settings with { Expires = now + lifetime };
+    }
+
+    private static (int Count, TimeSpan Period) ReadRate(string text) =>
+        text.Split('/') is [var number, { Length: > 0 } unit]
+        && int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out int count) && count > 0
+        && DurationParser.Read(char.IsAsciiDigit(unit[0]) ? unit : "1" + unit) is { Ticks: > 0 } period
+            ? (count, period)
+            : throw new FormatException($"'{Printable.Of(text, 60)}' is not a rate. Write it as in 60/h or 10/5m.");
+}

@@ -1,0 +1,61 @@
+using Swarm.Cli.Output;
+using Swarm.Sdk.Views;
+
+namespace Swarm.Cli.Trigger;
+
+/// <summary>The output of the <c>swarm trigger</c> commands.</summary>
+internal static class TriggerReports
+{
+    // A list shows only some fields; a single trigger and JSON show all.
+    private static readonly (string Key, string Title, bool IsListed, Func<TriggerStatus, Cell> Cell)[] s_fields =
+    [
+        ("name", "trigger", true, one => Cell.Of(one.Settings.Name)),
+        ("state", "state", true, one => Cell.Of(one.State, ToneOf(one.State))),
+        ("owner", "owner", true, one => Cell.Of(one.Owner)),
+        ("campaign", "campaign", false, one => Cell.Of(one.Campaign)),
+        ("source", "source", true, one => Cell.Of(one.Settings.Folder + one.Settings.Cron)),
+        ("timeZone", "time zone", false, one => one.Settings.Cron.Length == 0 ? None
+            : Cell.Of(one.Settings.TimeZone.Length == 0 ? "UTC" : one.Settings.TimeZone)),
+        ("pattern", "pattern", false, one => OfFolder(one, Cell.Of(one.Settings.Pattern))),
+        ("batch", "batch", false, one => OfFolder(one, Cell.Of(one.Settings.BatchSize))),
+        ("batchWaitMicros", "batch wait", false,
+            one => one.Settings.BatchSize > 1 ? Cell.Of(one.Settings.BatchWait) : None),
+        ("settleMicros", "settle", false, one => OfFolder(one, Cell.Of(one.Settings.Settle))),
+        ("concurrency", "concurrency", false, one => Cell.Of(one.Settings.Concurrency)),
+        ("rateCount", "rate", false, one => new Cell(
+            (long)one.Settings.RateCount, $"{one.Settings.RateCount} in {Units.Span(one.Settings.RatePeriod)}")),
+        ("ratePeriodMicros", "", false, one => Cell.Of(one.Settings.RatePeriod) with { Text = "" }),
+        ("started", "started", true, one => Cell.Count(one.Fired)),
+        ("running", "running", true, one => Cell.Count(one.Running)),
+        ("lastCampaign", "last campaign", true, one => Cell.Of(one.LastCampaign)),
+        ("lastMicros", "last start", false, one => Cell.Of(one.Last)),
+        ("nextMicros", "next start", true, one => one.Settings.Cron.Length == 0 ? None : Cell.Of(one.Next)),
+        ("expiresMicros", "expires", true, one => Cell.Of(one.Settings.Expires)),
+        ("why", "reason", true, one => Cell.Of(one.Why)),
+    ];
+
+    private static Cell None => new(null, "");
+
+    internal static Report Of(TriggerStatus trigger) => s_fields
+        .Aggregate(new Report(), (report, field) => report.Field(field.Key, field.Title, field.Cell(trigger)))
+        .WithQuiet(trigger.Settings.Name);
+
+    internal static Report Of(IReadOnlyList<TriggerStatus> triggers) => Report.OfList(Grid.Of(
+        triggers,
+        [
+            .. s_fields.Select(field => new Column<TriggerStatus>(
+                field.Key,
+                field.IsListed && triggers.Any(one => field.Cell(one).Text.Length > 0) ? field.Title : "",
+                field.Cell)),
+        ]));
+
+    private static Cell OfFolder(TriggerStatus trigger, Cell cell) => trigger.Settings.Folder.Length > 0 ? cell : None;
+
+    private static Tone ToneOf(string state) => state switch
+    {
+        "active" => Tone.Good,
+        "waiting" => Tone.Busy,
+        "revoked" => Tone.Bad,
+        _ => Tone.Strong,
+    };
+}

@@ -1,0 +1,36 @@
+using Swarm.Core.Authorisation;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.State;
+using Swarm.Core.State.Triggers;
+
+namespace Swarm.Core.Queries;
+
+/// <summary>Read-only queries on the triggers.</summary>
+public sealed class TriggerQueries
+{
+    private readonly ReplicatedState _state;
+
+    internal TriggerQueries(ReplicatedState state) => _state = state;
+
+    /// <summary>All triggers, in order of their names.</summary>
+    public IEnumerable<TriggerRecord> All => _state.Triggers.All;
+
+    /// <summary>The trigger of this name, or null.</summary>
+    public TriggerRecord? Find(string name) => _state.Triggers.Find(name);
+
+    /// <summary>How many of a trigger's campaigns count against its concurrency limit.</summary>
+    public int Running(TriggerRecord trigger) => _state.Triggers.Unfinished(trigger).Count();
+
+    /// <summary>Why a trigger may not fire now; null if it may.</summary>
+    public string? GetObstacle(TriggerRecord trigger, Instant now) =>
+        _state.Triggers.GetObstacle(trigger, _state.View, _state.Clock.EstimateMicros(now));
+
+    /// <summary>Why a trigger cannot be added; null if it can.</summary>
+    public string? GetAddRefusalReason(TriggerDefinition definition, CampaignOwner owner, Instant now) =>
+        _state.Triggers.GetAddRefusalReason(definition, owner.Name, _state.Clock.EstimateMicros(now));
+
+    /// <summary>Why a user may not control a trigger; null if allowed.</summary>
+    public static string? GetRefusalReason(CampaignOwner user, TriggerRecord trigger) =>
+        TriggerTable.GetRefusalReason(user, trigger);
+}

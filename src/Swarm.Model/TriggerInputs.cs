@@ -1,0 +1,20 @@
+namespace Swarm.Model;
+
+/// <summary>
+/// The references by which a trigger's template reads the files of a firing. They lead into an agent's own folder,
+/// which no campaign may read, so they mean nothing else.
+/// </summary>
+internal static class TriggerInputs
+{
+    /// <summary>The firing's only file.</summary>
+    internal static DataRef One { get; } = new DataRef.Uri("local", "/.swarm/trigger/input");
+
+    /// <summary>A folder with all files of the firing.</summary>
+    internal static DataRef All { get; } = new DataRef.Uri("local", "/.swarm/trigger/incoming");
+
+    internal static bool IsPlaceholder(ActivityInput input) => input.Ref == One || input.Ref == All;
+
+    /// <summary>The inputs of a campaign that a firing replaces.</summary>
+    internal static IEnumerable<ActivityInput> In(CampaignGraph campaign) =>
+        campaign.Activities.SelectMany(activity => activity.Inputs).Where(IsPlaceholder);
+}

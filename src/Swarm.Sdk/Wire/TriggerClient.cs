@@ -1,0 +1,101 @@
+using Google.Protobuf;
+using Swarm.Protocol;
+using Swarm.Sdk.Authoring;
+using Swarm.Sdk.Views;
+using V1 = Swarm.Protocol.V1;
+
+namespace Swarm.Sdk.Wire;
+
+/// <summary>The calls behind <c>swarm trigger</c>.</summary>
+/// <param name="connection">The connection.</param>
+/// <param name="upload">Uploads the files of a campaign.</param>
+internal sealed class TriggerClient(FailoverConnection connection, Func<FrozenCampaign, CancellationToken, Task> upload)
+{
+    /// <summary>Uploads the template's files, signs it together with the settings, and adds the trigger.</summary>
+    internal async Task<(TriggerStatus Trigger, IReadOnlyList<string> Warnings)> AddAsync(
+        TriggerSettings settings, FrozenCampaign template, CancellationToken cancellationToken)
+    {
+        V1.AddTriggerRequest request = new()
+        {
+            Definition = new V1.TriggerDefinition
+            {
+                Campaign = UnsafeByteOperations.UnsafeWrap(template.Bytes),
+                Terms = TermsOf(settings),
+            }.ToByteString(),
+        };
+        Digest digest = TriggerBytes.DigestOf(request.Definition.Span);
+        Feature[] needed =
+            [.. connection.Features.UsedBy(template.Graph), .. connection.Features.UsedByRequest(request)];
+        await connection.SelectReachableAsync(cancellationToken).ConfigureAwait(false);
+        await connection.RequireAsync(needed, cancellationToken).ConfigureAwait(false);
+        await upload(template, cancellationToken).ConfigureAwait(false);
+        (request.Proof, request.Order) = (connection.Prove(digest), connection.ProveOrder($"add-trigger {digest}"));
+        V1.AddTriggerReply reply = await connection
+            .CallAsync((c, r, o) => c.AddTriggerAsync(r, o), request, needed, cancellationToken).ConfigureAwait(false);
+        return (StatusOf(reply.Trigger), reply.Warnings);
+    }
+
+    internal async Task<IReadOnlyList<TriggerStatus>> ListAsync(CancellationToken cancellationToken)
+    {
+        V1.ListTriggersReply reply = await connection.CallAsync(
+            (c, r, o) => c.ListTriggersAsync(r, o), new V1.ListTriggersRequest(), cancellationToken)
+            .ConfigureAwait(false);
+        return [.. reply.Triggers.Select(StatusOf)];
+    }
+
+    /// <summary>Gives the order <c>pause</c>, <c>resume</c> or <c>remove</c>.</summary>
+    internal async Task<TriggerStatus> OrderAsync(string name, string verb, CancellationToken cancellationToken)
+    {
+        V1.OrderTriggerRequest request = new()
+        {
+            Name = name,
+            Action = Enum.Parse<V1.TriggerOrder>(verb, ignoreCase: true),
+            Order = connection.ProveOrder($"{verb}-trigger {name}"),
+        };
+        return StatusOf(await connection.CallAsync((c, r, o) => c.OrderTriggerAsync(r, o), request, cancellationToken)
+            .ConfigureAwait(false));
+    }
+
+    private static V1.TriggerTerms TermsOf(TriggerSettings settings) => new()
+    {
+        Name = settings.Name,
+        ExpiresMicros = MicrosOf(settings.Expires - DateTimeOffset.UnixEpoch),
+        Concurrency = settings.Concurrency,
+        RateCount = settings.RateCount,
+        RateMicros = MicrosOf(settings.RatePeriod),
+        Folder = settings.Folder,
+        Pattern = settings.Pattern,
+        BatchSize = settings.BatchSize,
+        BatchWaitMicros = MicrosOf(settings.BatchWait),
+        SettleMicros = MicrosOf(settings.Settle),
+        TakesExisting = settings.TakesExisting,
+        Cron = settings.Cron,
+        TimeZone = settings.TimeZone,
+    };
+
+    private static TriggerStatus StatusOf(V1.TriggerEntry wire)
+    {
+        V1.TriggerTerms terms = wire.Terms;
+        TriggerSettings settings = new(
+            terms.Name, TimeOf(terms.ExpiresMicros), terms.Concurrency, terms.RateCount, SpanOf(terms.RateMicros))
+        {
+            Folder = terms.Folder,
+            Pattern = terms.Pattern,
+            BatchSize = terms.BatchSize,
+            BatchWait = SpanOf(terms.BatchWaitMicros),
+            Settle = SpanOf(terms.SettleMicros),
+            TakesExisting = terms.TakesExisting,
+            Cron = terms.Cron,
+            TimeZone = terms.TimeZone,
+        };
+        return new TriggerStatus(
+            settings, wire.Owner, wire.CampaignName, wire.State, wire.Why, wire.Fired, wire.Running, wire.LastCampaign,
+            TimeOf(wire.LastMicros), TimeOf(wire.NextMicros));
+    }
+
+    private static long MicrosOf(TimeSpan span) => span.Ticks / TimeSpan.TicksPerMicrosecond;
+
+    private static TimeSpan SpanOf(long micros) => TimeSpan.FromMicroseconds(micros);
+
+    private static DateTimeOffset TimeOf(long micros) => DateTimeOffset.UnixEpoch + SpanOf(micros);
+}

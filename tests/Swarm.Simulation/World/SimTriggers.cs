@@ -1,0 +1,96 @@
+using Swarm.Core.Authorisation;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Queries;
+using Swarm.Core.State.Triggers;
+
+namespace Swarm.Simulation.World;
+
+/// <summary>
+/// Adds a trigger on a folder and one on a schedule, and pauses, resumes and removes them. Every process fires them
+/// from its own, possibly stale state without regard to any limit, so only the replicated rules keep firings valid.
+/// </summary>
+internal sealed class SimTriggers(SimWorld world, Rng rng)
+{
+    private const long StepMicros = 150_000;
+    private const long LifetimeMicros = 18_000_000;
+    private const long EndMicros = 25_000_000;
+    private const long ScheduleMicros = 1_000_000;
+
+    private static readonly CampaignOwner s_owner = CampaignOwner.Local with { Proof = new([], new byte[] { 1 }) };
+
+    private TriggerDefinition[] _definitions = [];
+
+    /// <summary>Whether nothing more is appended.</summary>
+    internal bool IsDone => world.Clock.Now > EndMicros;
+
+    /// <summary>Acts now, and again after a while.</summary>
+    internal void Step()
+    {
+        foreach (SimProcess process in world.Agents.SelectMany(agent => agent.Processes)
+            .Where(process => process.IsUp && process.Self != default))
+        {
+            CoreQueries queries = process.Core.Queries;
+            _definitions = _definitions.Length > 0 ? _definitions : Define(queries.BrokerMicros + LifetimeMicros);
+            TriggerDefinition definition = _definitions[rng.Below(_definitions.Length)];
+            LogEntry? entry = queries.Triggers.Find(definition.Terms.Name) is not { } trigger
+                ? new LogEntry.TriggerAdded(definition, s_owner)
+                : Order(trigger) ?? Fire(trigger, queries.EstimateBrokerMicros(process.LocalNow));
+            world.EventLog.Append(process.Agent, entry, _ => { });
+        }
+
+        if (!IsDone)
+        {
+            world.Clock.After(StepMicros * Math.Max(1, world.Agents.Count / 3), Step);
+        }
+    }
+
+    private TriggerDefinition[] Define(long expiresMicros)
+    {
+        TriggerTerms files = new("files", expiresMicros, 1 + (int)rng.Below(3), 3, 3_000_000)
+        {
+            Folder = (DataRef.At)DataRef.Parse($"agent-{rng.Below(world.Agents.Count)}://in"),
+            Pattern = "*",
+            BatchSize = 1 + (int)rng.Below(3),
+        };
+        TriggerTerms schedule = new("schedule", expiresMicros, 2, 100, 60_000_000) { Cron = "* * * * * *" };
+        return [new(files, Digest.Of([1]), default), new(schedule, Digest.Of([2]), default)];
+    }
+
+    private LogEntry? Order(TriggerRecord trigger) => rng.Below(400) switch
+    {
+        0 => new LogEntry.TriggerOrdered(trigger.Terms.Name, TriggerOrder.Remove),
+        < 12 => new LogEntry.TriggerOrdered(trigger.Terms.Name, TriggerOrder.Pause),
+        < 100 when trigger.IsPaused => new LogEntry.TriggerOrdered(trigger.Terms.Name, TriggerOrder.Resume),
+        _ => null,
+    };
+
+    private LogEntry.CampaignSubmitted Fire(TriggerRecord trigger, long brokerMicros)
+    {
+        // The folder has an endless supply of files, whose change times count up from the cursor.
+        TriggerFiring firing = new(trigger.Definition, trigger.AddedMicros, trigger.Fired + 1, (uint)rng.Next())
+        {
+            Files =
+            [
+                .. Enumerable.Range(1, trigger.Terms.BatchSize).Select(i => trigger.Cursor.ChangedNanos + i)
+                    .Select(nanos => new TriggerFile($"f{nanos}", nanos, 0)),
+            ],
+            DueMicros = trigger.Terms.Folder is null
+                ? ((brokerMicros / ScheduleMicros) + (rng.Below(10) == 0 ? 1 : 0)) * ScheduleMicros : 0,
+        };
+        ActivitySpec work = new()
+        {
+            Name = "work",
+            Plugin = "noop",
+            Retries = 1000,
+            ExpectedTime = TimeSpan.FromMilliseconds(100 + rng.Below(2000)),
+            TimeLimit = TimeSpan.FromSeconds(5),
+        };
+        CampaignGraph template = CampaignGraph.Create(CampaignId.Parse("template"), "template", [work], []);
+        return new(TriggerTemplate.Instantiate(template, firing), trigger.Definition.Digest)
+        {
+            Owner = rng.Below(20) == 0 ? s_owner with { Proof = new([], new byte[] { 2 }) } : s_owner,
+            Firing = firing,
+        };
+    }
+}

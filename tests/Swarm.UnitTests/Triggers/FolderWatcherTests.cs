@@ -1,0 +1,174 @@
+using Swarm.Agent.Triggers;
+using Swarm.Core.Authorisation;
+using Swarm.Core.Messages;
+using Swarm.Core.State.Triggers;
+using Xunit;
+
+namespace Swarm.UnitTests.Triggers;
+
+/// <summary>Which files a watcher fires, on a real folder and in fake time.</summary>
+public sealed class FolderWatcherTests : IDisposable
+{
+    private readonly string _root = Directory.CreateTempSubdirectory("swarm-watch-").FullName;
+    private readonly ManualClock _time = new();
+    private readonly List<string> _skipped = [];
+    private TriggerRecord _trigger = null!;
+    private FolderWatcher _watcher = null!;
+
+    private string Folder => Path.Combine(_root, "in");
+
+    private string Journal => Path.Combine(_root, "journal");
+
+    public void Dispose() => Directory.Delete(_root, recursive: true);
+
+    [Fact]
+    public void A_file_fires_once_it_is_closed_and_unchanged_and_never_again()
+    {
+        Begin(TriggerSamples.Folder);
+        Write("a");
+        Assert.Empty(Look(0));
+        File.AppendAllText(Path.Combine(Folder, "a"), "more");
+        Assert.Empty(Look(5));
+        using (File.Open(Path.Combine(Folder, "a"), FileMode.Append))
+        {
+            Assert.Empty(Look(60));
+        }
+
+        Assert.Equal(["a"], Fire());
+        File.SetUnixFileMode(Path.Combine(Folder, "a"), UnixFileMode.UserRead);
+        Assert.Empty(Fire());
+    }
+
+    [Fact]
+    public void A_firing_that_is_not_in_the_log_is_offered_again()
+    {
+        Begin(TriggerSamples.Folder);
+        Write("a");
+        Look(0);
+        Assert.Single(Look(5));
+
+        Restart();
+
+        Assert.Equal(["a"], Fire());
+    }
+
+    [Fact]
+    public void A_crash_before_the_journal_is_written_fires_nothing_twice()
+    {
+        Begin(TriggerSamples.Folder);
+        Write("a", "b");
+        Assert.Equal(["a"], Fire());
+        File.SetUnixFileMode(Path.Combine(Folder, "a"), UnixFileMode.UserRead);
+        File.AppendAllText(Journal, "torn record");
+
+        Restart();
+        Assert.Equal(["b"], Fire());
+        Restart();
+        Assert.Empty(Fire());
+    }
+
+    [Fact]
+    public void A_new_host_without_the_journal_continues_from_the_cursor_in_the_log()
+    {
+        Begin(TriggerSamples.Folder);
+        Write("a", "b", "c");
+        Assert.Equal(["a", "b"], Fire().Concat(Fire()));
+        File.Delete(Journal);
+
+        Restart();
+
+        Assert.Equal(["c"], Fire().Concat(Fire()));
+    }
+
+    [Fact]
+    public void Files_whose_firings_a_restored_log_has_lost_fire_again()
+    {
+        Begin(TriggerSamples.Folder);
+        Write("a", "b");
+        Fire();
+        TriggerRecord backup = _trigger;
+        Assert.Equal(["b"], Fire().Concat(Fire()));
+        _trigger = backup;
+
+        Restart();
+
+        Assert.Equal(["b"], Fire().Concat(Fire()));
+    }
+
+    [Fact]
+    public void A_batch_waits_to_fill_but_not_forever()
+    {
+        Begin(TriggerSamples.Folder with { BatchSize = 2, BatchWaitMicros = 60_000_000 });
+        Write("a", "b", "c");
+
+        Assert.Equal(["a", "b"], Fire());
+        Assert.Empty(Fire());
+        Assert.Equal(["c"], Look(60).Select(file => file.Path));
+    }
+
+    [Fact]
+    public void Only_regular_files_that_match_and_have_a_usable_name_fire()
+    {
+        Begin(TriggerSamples.Folder with { Pattern = "**/a*", BatchSize = 10 });
+        Directory.CreateDirectory(Path.Combine(Folder, "sub", "a-folder"));
+        Write("a 1.tif", "b", ".a", "a.part", "a\n", "sub/ä", "sub/a");
+        File.CreateSymbolicLink(Path.Combine(Folder, "a-link"), Path.Combine(Folder, "b"));
+
+        Assert.Equal(["a 1.tif", "sub/a"], Fire());
+        Assert.Equal(["a\n"], _skipped);
+    }
+
+    [Fact]
+    public void Files_from_before_the_trigger_do_not_fire()
+    {
+        Begin(TriggerSamples.Folder);
+        Write("old");
+        _trigger = _trigger with { Cursor = new TriggerFile("", long.MaxValue, 0) };
+        Assert.Empty(Fire());
+
+        Write("new");
+
+        Assert.Equal(["new"], Fire());
+    }
+
+    private void Begin(TriggerTerms terms)
+    {
+        Directory.CreateDirectory(Folder);
+        _trigger = new(TriggerSamples.Define(terms with { SettleMicros = 5_000_000 }), CampaignOwner.Local, 0);
+        Restart();
+    }
+
+    private void Restart() => _watcher = new FolderWatcher(Journal, () => Folder, _time, _skipped.Add);
+
+    private void Write(params string[] paths) =>
+        Array.ForEach(paths, path => File.WriteAllText(Path.Combine(Folder, path), path));
+
+    private IReadOnlyList<TriggerFile> Look(int afterSeconds)
+    {
+        _time.Seconds += afterSeconds;
+        return _watcher.Next(_trigger, CancellationToken.None);
+    }
+
+    // Lets the files settle, and applies the firing as the log would.
+    private string[] Fire()
+    {
+        Look(1);
+        IReadOnlyList<TriggerFile> files = Look(5);
+        _trigger = files.Count == 0 ? _trigger : _trigger with
+        {
+            Fired = _trigger.Fired + 1,
+            Cursor = files[^1],
+            LastMarks = [.. files.Select(file => file.Mark)],
+        };
+        return [.. files.Select(file => file.Path)];
+    }
+
+    private sealed class ManualClock : TimeProvider
+    {
+        internal long Seconds { get; set; }
+
+        public override long TimestampFrequency => 1;
+
+        public override long GetTimestamp() => Seconds;
+    }
+}
