@@ -7,7 +7,7 @@ using Swarm.Core.Queries;
 
 namespace Swarm.Agent.Control;
 
-/// <summary>Removes the content that no campaign refers to from this agent's store.</summary>
+/// <summary>Removes the content that no campaign or trigger refers to from this agent's store.</summary>
 internal sealed class GarbageCollector(
     ICoreReader reader, CampaignArchive archive, DeletedCampaigns deleted, DiskContentStore store, TimeProvider time)
 {
@@ -31,6 +31,10 @@ internal sealed class GarbageCollector(
         }
 
         await RemoveReferencedAsync(garbage, cancellationToken);
+        garbage.ExceptWith(await reader.QueryAsync(
+            (core, _) => core.Queries.Triggers.All.SelectMany(trigger => trigger.Definition.Files)
+                .Select(file => file.Digest).ToArray(),
+            cancellationToken));
         (long files, long bytes) = await store.RemoveAsync(garbage, isDryRun, cancellationToken);
         foreach ((string path, _) in isDryRun ? [] : lists)
         {

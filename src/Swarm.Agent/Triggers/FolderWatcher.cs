@@ -87,7 +87,7 @@ internal sealed class FolderWatcher(
     private static IEnumerable<TriggerFile> List(TriggerTerms terms, string folder, CancellationToken cancellationToken)
     {
         string[] skipped = [.. s_temporary.Where(end => !terms.Pattern.EndsWith(end, StringComparison.Ordinal))];
-        foreach (string path in new OutputGlob(terms.Pattern).Find(folder))
+        foreach (string path in new OutputGlob(terms.Pattern).Find(folder, skipsUnreadable: true))
         {
             cancellationToken.ThrowIfCancellationRequested();
             if (!Array.Exists(skipped, end => path.EndsWith(end, StringComparison.Ordinal))

@@ -34,7 +34,9 @@ internal sealed partial class OutputGlob(string glob)
     }
 
     /// <summary>The files and folders that match, by their paths from a folder. Links are not entered.</summary>
-    internal IEnumerable<string> Find(string folder)
+    /// <param name="folder">The folder.</param>
+    /// <param name="skipsUnreadable">Whether a subfolder that may not be listed counts as empty.</param>
+    internal IEnumerable<string> Find(string folder, bool skipsUnreadable = false)
     {
         Stack<(string Path, HashSet<int> States)> open = new([("", Start())]);
         while (open.TryPop(out (string Path, HashSet<int> States) next))
@@ -45,7 +47,10 @@ internal sealed partial class OutputGlob(string glob)
                 continue;
             }
 
-            foreach (string name in Directory.EnumerateFileSystemEntries(full).Select(entry => Path.GetFileName(entry)))
+            EnumerationOptions options =
+                new() { AttributesToSkip = 0, IgnoreInaccessible = skipsUnreadable && next.Path.Length > 0 };
+            foreach (string name in Directory.EnumerateFileSystemEntries(full, "*", options)
+                .Select(entry => Path.GetFileName(entry)))
             {
                 HashSet<int> states = Next(next.States, name);
                 if (states.Contains(_segments.Length))
