@@ -16,5 +16,6 @@ internal static class TriggerInputs
 
     /// <summary>The inputs of a campaign that a firing replaces.</summary>
     internal static IEnumerable<ActivityInput> In(CampaignGraph campaign) =>
-        campaign.Activities.SelectMany(activity => activity.Inputs).Where(IsPlaceholder);
+        campaign.Activities.SelectMany(activity => activity.WithBodies())
+            .SelectMany(activity => activity.Inputs).Where(IsPlaceholder);
 }

@@ -102,6 +102,7 @@ internal sealed class TriggerRequestHandler(
                 V1.TriggerDefinition.Parser.ParseFrom(bytes.Span).Campaign.Memory,
                 $"agent {facts.Agent} (version {AgentRequestHandler.Version})");
             MetadataLimits.Require(template);
+            DynamicSubmission.Require(new CampaignDocument(bytes, definition.Digest, template));
             long now = time.GetUtcNow().ToUnixTimeSeconds() * 1_000_000;
             if (terms.Folder is null
                 && !(new CronSchedule(terms.Cron, terms.TimeZone).NextAfter(now) < terms.ExpiresMicros))

@@ -12,6 +12,7 @@ internal static partial class Log
     internal static partial void CannotFire(ILogger logger, string trigger, string why);
 
     [LoggerMessage(3502, LogLevel.Warning,
-        "trigger {Trigger} skips '{Path}': its path is too long or has a control character or '#sha256='; rename it")]
+        "trigger {Trigger} skips '{Path}': its path is too long, or has a control character, '#sha256=' or a "
+            + "placeholder such as '%%1.name%%'; rename it")]
     internal static partial void FileSkipped(ILogger logger, string trigger, string path);
 }

@@ -67,7 +67,10 @@ internal static class AddCommand
 
         CampaignGraph graph = CampaignBytes.Decode(bytes);
         LocalFile[] files =
-            [.. graph.Files.Select(file => new LocalFile(Path.Combine(options.File.DirectoryName!, file.Path), file))];
+        [
+            .. graph.Files.Where(file => file.Source.Length == 0)
+                .Select(file => new LocalFile(Path.Combine(options.File.DirectoryName!, file.Path), file)),
+        ];
         using SwarmClient client = SwarmClient.Connect(agents);
         (TriggerStatus trigger, IReadOnlyList<string> warnings) = await client.Triggers.AddAsync(
             options.Settings(context.Time.GetUtcNow()), new FrozenCampaign(graph, bytes, files), cancellationToken);

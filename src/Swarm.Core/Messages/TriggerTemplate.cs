@@ -35,7 +35,7 @@ public static class TriggerTemplate
     public static DataRef.At? ReferenceTo(DataRef.At folder, string path)
     {
         DataRef.At file = folder with { Path = RefPath.Join(folder.Path, path) };
-        return RefPath.IsPlain(path) && RefPath.IsPlain(file.Path)
+        return RefPath.IsPlain(path) && RefPath.IsPlain(file.Path) && !Placeholders.Any.IsMatch(path)
             && !file.Path.Contains("#sha256=", StringComparison.Ordinal) ? file : null;
     }
 
@@ -63,19 +63,23 @@ public static class TriggerTemplate
             template.Settings with { Metadata = MetadataOf(template, firing) });
     }
 
-    private static ActivitySpec Fill(ActivitySpec activity, (string Path, DataRef Ref)[] files) =>
-        !activity.Inputs.Any(TriggerInputs.IsPlaceholder) ? activity : activity with
-        {
-            Inputs =
-            [
-                .. activity.Inputs.SelectMany(input => !TriggerInputs.IsPlaceholder(input) ? [input]
-                    : files.Select(file => input with
-                    {
-                        Ref = file.Ref,
-                        Name = input.Ref == TriggerInputs.One ? input.Name : RefPath.Join(input.Name, file.Path),
-                    })),
-            ],
-        };
+    private static ActivitySpec Fill(ActivitySpec activity, (string Path, DataRef Ref)[] files) => activity with
+    {
+        Inputs =
+        [
+            .. activity.Inputs.SelectMany(input => !TriggerInputs.IsPlaceholder(input) ? [input]
+                : files.Select(file => input with
+                {
+                    Ref = file.Ref,
+                    Name = input.Ref == TriggerInputs.One ? input.Name : RefPath.Join(input.Name, file.Path),
+                })),
+        ],
+        Expansion = activity.Expansion is { } nested
+            ? nested with { Body = Fill(nested.Body, files), Otherwise = Fill(nested.Otherwise, files) } : null,
+    };
+
+    private static SubCampaign? Fill(SubCampaign? body, (string Path, DataRef Ref)[] files) =>
+        body is null ? null : body with { Activities = [.. body.Activities.Select(nested => Fill(nested, files))] };
 
     private static SortedDictionary<string, string> MetadataOf(CampaignGraph template, TriggerFiring firing)
     {

@@ -58,6 +58,7 @@ public sealed class TriggerRuleTests
     [InlineData("/etc/passwd")]
     [InlineData("a/../../b")]
     [InlineData("line\nbreak")]
+    [InlineData("%%1.name%%")]
     [InlineData("")]
     public void A_firing_that_names_a_file_outside_the_folder_cannot_be_read(string path)
     {
@@ -159,6 +160,24 @@ public sealed class TriggerRuleTests
 
         Assert.Equal(["wc", "frame.tif", "ls", "incoming"], graph.Activities.SelectMany(one => one.Arguments));
         Assert.Equal([TriggerInputs.One, TriggerInputs.All], TriggerInputs.In(graph).Select(input => input.Ref));
+    }
+
+    [Fact]
+    public async Task The_body_of_a_dynamic_campaign_can_read_the_new_file()
+    {
+        Campaign campaign = new("template");
+        Activity split = campaign.Shell("split", "split").Writes("parts");
+        campaign.ForEachFile("each", split.Output["parts"], (body, _) => body.Shell("use", $"use {Trigger.File}"));
+        CampaignGraph template = (await campaign.FreezeAsync(CancellationToken.None)).Graph;
+        TriggerFiring firing = new(TriggerSamples.Define(TriggerSamples.Folder), 0, 1, 0) { Files = [s_file] };
+
+        CampaignGraph graph = TriggerTemplate.Instantiate(template, firing);
+
+        Assert.Null(TriggerTemplate.Validate(template, TriggerSamples.Folder));
+        Assert.Empty(TriggerInputs.In(graph));
+        Assert.Contains(
+            graph.Activities.SelectMany(one => one.WithBodies()).SelectMany(one => one.Inputs),
+            input => input.Ref.ToString() == "a://in/x.tif");
     }
 
     [Theory]

@@ -58,7 +58,8 @@ internal sealed class LedgerContentNeeds(AgentId self, ICoreReader reader, TimeP
         HashSet<Digest> uploads =
         [
             .. core.Queries.Triggers.All.SelectMany(trigger => trigger.Definition.Files)
-                .Where(file => file.SizeBytes > ContentNeeds.MaxInBrokerBytes).Select(file => file.Digest),
+                .Where(file => file.SizeBytes > ContentNeeds.MaxInBrokerBytes || file.Source.Length > 0)
+                .Select(file => file.Digest),
         ];
         foreach (CampaignQueries campaign in
             core.Queries.Campaigns.Select(id => core.Queries.Find(id)!).Concat(RecentlyArchived()))

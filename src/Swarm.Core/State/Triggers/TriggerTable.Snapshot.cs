@@ -28,7 +28,8 @@ internal sealed partial class TriggerTable
             .Add(terms.BatchWaitMicros).Add(terms.SettleMicros).Add(terms.TakesExisting).Add(terms.Cron)
             .Add(terms.TimeZone);
         to.Add(definition.Digest).Add(definition.Bytes.Span).Add(definition.CampaignName).AddEach(
-            definition.Files, file => to.Add(file.Path).Add(file.SizeBytes).Add(file.Digest).Add(file.Executable));
+            definition.Files,
+            file => to.Add(file.Path).Add(file.SizeBytes).Add(file.Digest).Add(file.Executable).Add(file.Source));
         to.Add(trigger.Owner.Name).Add(trigger.Owner.Groups).AddOptional(
             trigger.Owner.Proof,
             proof => to.AddEach(proof.Certificates, one => to.Add(one.Span)).Add(proof.Signature.Span));
@@ -56,7 +57,8 @@ internal sealed partial class TriggerTable
         TriggerDefinition definition = new(terms, from.Digest(), Copy())
         {
             CampaignName = from.Text(),
-            Files = from.List(() => new CarriedFile(from.Text(), from.Int64(), from.Digest(), from.Flag())),
+            Files = from.List(
+                () => new CarriedFile(from.Text(), from.Int64(), from.Digest(), from.Flag()) { Source = from.Text() }),
         };
         CampaignOwner owner =
             new(from.Text(), from.Texts()) { Proof = from.Optional(() => new OwnerProof(from.List(Copy), Copy())) };

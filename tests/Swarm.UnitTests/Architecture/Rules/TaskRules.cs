@@ -11,6 +11,8 @@ internal static class TaskRules
         ["src/Swarm.Agent/Loop/AgentLoop.cs"] = "the one deciding thread; the host awaits it",
         ["src/Swarm.Agent/Checkpoints/CheckpointWriter.cs"] =
             "encodes a checkpoint off the event loop; a task that DisposeAsync waits for awaits it",
+        ["src/Swarm.Agent/Triggers/TriggerDriver.cs"] =
+            "lists a folder; awaited, except that a stopping agent does not wait for a file system that hangs",
         ["src/Swarm.Agent/Execution/Spawning/ChildWatcher.cs"] =
             "waits in epoll for programs; Dispose ends and joins it",
         ["src/Swarm.Agent/Execution/Cgroups/MemoryCgroupV1.cs"] =
