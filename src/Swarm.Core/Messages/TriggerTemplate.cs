@@ -94,8 +94,7 @@ public static class TriggerTemplate
         }
         else if (firing.Files.Count == 0)
         {
-            metadata["trigger-time"] = DateTimeOffset.FromUnixTimeSeconds(firing.DueMicros / 1_000_000)
-                .ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+            metadata["trigger-time"] = (firing.DueMicros / 1_000_000).ToString(CultureInfo.InvariantCulture);
         }
 
         return metadata;
