@@ -35,7 +35,7 @@ internal sealed class SimTriggers(SimWorld world, Rng rng)
             TriggerDefinition definition = _definitions[rng.Below(_definitions.Length)];
             LogEntry? entry = queries.Triggers.Find(definition.Terms.Name) is not { } trigger
                 ? new LogEntry.TriggerAdded(definition, s_owner)
-                : Order(trigger) ?? Fire(trigger, queries.EstimateBrokerMicros(process.LocalNow));
+                : (LogEntry?)Order(trigger) ?? Fire(trigger, queries.EstimateBrokerMicros(process.LocalNow));
             world.EventLog.Append(process.Agent, entry, _ => { });
         }
 
@@ -57,7 +57,7 @@ internal sealed class SimTriggers(SimWorld world, Rng rng)
         return [new(files, Digest.Of([1]), default), new(schedule, Digest.Of([2]), default)];
     }
 
-    private LogEntry? Order(TriggerRecord trigger) => rng.Below(400) switch
+    private LogEntry.TriggerOrdered? Order(TriggerRecord trigger) => rng.Below(400) switch
     {
         0 => new LogEntry.TriggerOrdered(trigger.Terms.Name, TriggerOrder.Remove),
         < 12 => new LogEntry.TriggerOrdered(trigger.Terms.Name, TriggerOrder.Pause),
