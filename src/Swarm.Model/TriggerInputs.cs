@@ -14,6 +14,9 @@ internal static class TriggerInputs
 
     internal static bool IsPlaceholder(ActivityInput input) => input.Ref == One || input.Ref == All;
 
+    /// <summary>Whether a generator would replace part of a file's path by its item.</summary>
+    internal static bool LooksLikeItem(string path) => Placeholders.Any.IsMatch(path);
+
     /// <summary>The inputs of a campaign that a firing replaces.</summary>
     internal static IEnumerable<ActivityInput> In(CampaignGraph campaign) =>
         campaign.Activities.SelectMany(activity => activity.WithBodies())

@@ -35,7 +35,7 @@ public static class TriggerTemplate
     public static DataRef.At? ReferenceTo(DataRef.At folder, string path)
     {
         DataRef.At file = folder with { Path = RefPath.Join(folder.Path, path) };
-        return RefPath.IsPlain(path) && RefPath.IsPlain(file.Path) && !Placeholders.Any.IsMatch(path)
+        return RefPath.IsPlain(path) && RefPath.IsPlain(file.Path) && !TriggerInputs.LooksLikeItem(path)
             && !file.Path.Contains("#sha256=", StringComparison.Ordinal) ? file : null;
     }
 
