@@ -128,6 +128,31 @@ public sealed class PageTests(DashboardFixture fixture)
     }
 
     [RequiresTool("nats-server", "chromium")]
+    public async Task An_approval_is_decided_on_the_page_and_generated_activities_appear()
+    {
+        await using Tab tab = await OpenAsync();
+        string id = await fixture.Swarm.DispatchAsync(
+            "solo", "gated",
+            "--approval", "review",
+            "--bash", "say", "echo yes > f", "--writes", "f", "--after", "review",
+            "--if", "then", "true");
+        await tab.GoAsync($"/campaigns/{id}");
+        await tab.Expect(".dag .node").ToHaveCountAsync(4);
+
+        await tab.Page.ClickAsync("#reject-0 summary");
+        await tab.Page.ClickAsync("#reject-0 button");
+        await tab.Expect("#message").ToContainTextAsync("rejected by");
+        await tab.Page.ClickAsync("#retry button");
+        await tab.Page.ClickAsync("#approve-0 summary");
+        await tab.Page.ClickAsync("#approve-0 button");
+        await tab.Expect(".title .badge").ToContainTextAsync("Completed");
+
+        await tab.GoAsync($"/campaigns/{id}");
+        await tab.Expect(".dag .node.completed").ToHaveCountAsync(6);
+        Assert.Empty(tab.Faults);
+    }
+
+    [RequiresTool("nats-server", "chromium")]
     public async Task The_report_is_one_styled_file_without_scripts()
     {
         string file = fixture.Swarm.Home.File("report.html");

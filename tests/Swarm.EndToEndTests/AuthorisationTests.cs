@@ -199,6 +199,36 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
     }
 
     [RequiresTool("nats-server")]
+    public async Task Only_the_owner_approves_and_revoking_her_stops_generated_work()
+    {
+        TestAgent a = await FoundAsync("allow: [{ owners: ['*'] }]");
+        string gate = Home.File("gate");
+        string id = (await DispatchAsync(
+            "ann", "echo yes", "--if", "then", $"while [ ! -e {gate} ]; do sleep 0.1; done", "--approval", "review"))
+            .AssertSuccess().Output.Trim();
+
+        (await AsAsync("bob", "activity", "reject", id, "review", "--agent", "a"))
+            .AssertRefused(NotAllowed, "belongs to user ann");
+        (await AsAsync("olga", "activity", "approve", id, "review", "--agent", "a"))
+            .AssertRefused(NotAllowed, "only user ann");
+        (await AsAsync("ann", "activity", "approve", id, "review", "--agent", "a")).AssertSuccess();
+        await Until.HoldsAsync(
+            async () => (await ShownAsync(id)).GetProperty("activities").EnumerateArray()
+                .Select(one => $"{one.GetProperty("activity")} {one.GetProperty("state")}")
+                .Count(one => one is "review Completed" or "then.first Running") == 2,
+            s_limit,
+            "the approval is applied and the generated activity runs");
+
+        (await AsAsync("olga", "ca", "revoke", "ann", "--user", "--why", "left the lab")).AssertSuccess();
+        await a.WaitForLogAsync("trust list 2 is active");
+        await File.WriteAllTextAsync(gate, "");
+
+        CommandResult watched = await AsAsync("olga", "campaign", "watch", id, "--agent", "a");
+        Assert.Contains("'then.second' failed", watched.Output, StringComparison.Ordinal);
+        Assert.Contains("left the lab", watched.Output, StringComparison.Ordinal);
+    }
+
+    [RequiresTool("nats-server")]
     public async Task All_errors_in_allow_rules_are_reported_together()
     {
         string config = Home.File("wrong.yaml", """

@@ -16,6 +16,8 @@ while (arguments.TryDequeue(out string? verb))
         case "--line": Keep(campaign.Shell(value, arguments.Dequeue())); break;
         case "--noop": Keep(campaign.Noop(Unescape(value))); break;
         case "--big": Keep(campaign.Run(value, "/bin/echo", new string('x', int.Parse(arguments.Dequeue())))); break;
+        case "--approval": Keep(campaign.Approval(value)); break;
+        case "--if": Keep(If(value, arguments.Dequeue())); break;
         case "--many": Many(int.Parse(value)); break;
         case "--heavy": Heavy(int.Parse(value)); break;
         case "--reads": activity!.Reads(activities.TryGetValue(value, out Activity? by) ? by.Output : value); break;
@@ -40,6 +42,10 @@ void Keep(Activity made) => activities[made.Name] = activity = made;
 
 // Arguments cannot hold a NUL: it is written as \0.
 static string Unescape(string text) => text.Replace("\\0", "\0");
+
+// If the last activity's output says so, runs the script as NAME.first, and then NAME.second.
+Activity If(string name, string script) =>
+    campaign.If(name, activity!.Output, body => body.Noop("second").After(body.Bash("first", script)));
 
 void Many(int count)
 {
