@@ -33,6 +33,7 @@ internal static partial class FailureClassifier
             ErrorCode.TimedOut => FailureRule.TimedOut,
             ErrorCode.DiskFull => FailureRule.DiskFull,
             ErrorCode.OutputMissing => FailureRule.MissingOutput,
+            ErrorCode.CampaignInvalid => FailureRule.NotGenerated,
             ErrorCode.OutputRejected => FailureRule.RejectedOutput,
             ErrorCode.InputMissing => FailureRule.MissingInput,
             ErrorCode.BadReference => head.Contains("' did not produce '", StringComparison.Ordinal)

@@ -113,6 +113,10 @@ internal sealed record FailureRule(
         "Make the name in .Writes(…) match the file that the program creates, or use .MayWrite(…)",
         FaultOrigin.Activity, true);
 
+    internal static readonly FailureRule NotGenerated = new(
+        "not-generated", "the activities that it was to add were refused",
+        "Correct the program that writes its input, or the limit that the message names", FaultOrigin.Activity, true);
+
     internal static readonly FailureRule RejectedOutput = new(
         "rejected-output", "an output cannot be stored", "Follow the remedy in the message", FaultOrigin.Activity,
         true);

@@ -289,6 +289,39 @@ public sealed class DynamicCampaignTests : IAsyncLifetime, IDisposable
             string.Join('|', File.ReadLines(journal).Order(StringComparer.Ordinal)));
     }
 
+    [RequiresTool("nats-server")]
+    public async Task A_grown_campaign_goes_on_from_a_checkpoint_and_is_read_from_the_archive()
+    {
+        Campaign campaign = new("saved");
+        Activity start = campaign.Bash("start", "echo x > n").Writes("n").On("alpha");
+        campaign.Repeat("loop", start, max: 2, (body, round) => body
+            .Bash("step", $"echo x$(cat {round.Previous["n"]}) > n; echo no > stop").Writes("n", "stop").On("alpha")
+            .After(body.Approval("go")).Output["stop"]).On("alpha");
+        string id = await DispatchAsync(campaign);
+        await WhenAsync(id, one => one is { Activity: "loop.go.1", Code: ErrorCode.AwaitsApproval });
+        await _swarm.AddAsync("beta");
+        await _swarm.CheckpointAsync();
+        await _swarm.CrashAsync("beta");
+        LiveAgent beta = await _swarm.AddAsync("beta");
+        Assert.NotEmpty(beta.Logged(ArchiveScenario.CheckpointLoaded));
+
+        using SwarmClient restarted = SwarmClient.Connect(beta.Options.Socket);
+        await restarted.ApproveAsync(id, "loop.go.1", "", _limit.Token);
+        await WhenAsync(id, one => one is { Activity: "loop.go.2", Code: ErrorCode.AwaitsApproval });
+        await _client.ApproveAsync(id, "loop.go.2", "", _limit.Token);
+        await EndAsync(id, ActivityState.Completed);
+        await _swarm.CheckpointAsync();
+        Assert.Empty(await beta.InMemoryAsync());
+
+        Assert.Contains(
+            (await restarted.ReadTraceAsync(id, _limit.Token)).Activities, one => one.Name == "loop.step.2");
+        Campaign later = new("later");
+        later.Bash("use", "cp n m").Reads(Campaign.OutputOf("saved", "loop", "n")).Writes("m").On("alpha");
+        string reader = await DispatchAsync(later);
+        await EndAsync(reader, ActivityState.Completed);
+        Assert.Equal("xxx\n", Read(reader, "use/m"));
+    }
+
     private static Campaign Planned(string file, ExpansionBounds? bounds)
     {
         Campaign campaign = new("planned");

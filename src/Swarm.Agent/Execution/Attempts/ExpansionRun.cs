@@ -88,6 +88,7 @@ internal sealed class ExpansionRun(Workspace workspace, DataFabric fabric, Trans
                     [.. (text ?? "").Split('\n').Where(line => !string.IsNullOrWhiteSpace(line))], expansion, "lines"),
             ExpansionKind.Condition => new ExpansionResult(IsTrue(text) ? [""] : []),
             ExpansionKind.Loop => new ExpansionResult(IsTrue(text) ? [] : [""]),
+            _ when text?.Trim() is "" => throw Unusable("is empty; write {} for a sub-campaign without activities"),
             _ => new ExpansionResult([], GeneratorInput.Parse(text ?? "{}")),
         };
     }
