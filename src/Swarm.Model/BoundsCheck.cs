@@ -6,7 +6,9 @@ namespace Swarm.Model;
 /// <param name="problems">Receives what exceeds them.</param>
 internal sealed class BoundsCheck(string join, ExpansionBounds bounds, ProblemList problems)
 {
-    private readonly DataRef[] _data = [.. bounds.Data.Select(DataRef.Parse)];
+    private readonly HashSet<string> _plugins = [.. bounds.Plugins];
+    private readonly HashSet<string> _placements = [.. bounds.Placements];
+    private readonly HashSet<(string, string)> _roots = [.. bounds.Data.Select(DataRef.Parse).Select(LocationOf)];
 
     /// <summary>Checks the number of activities below the generator, and the depth of the last sub-campaign.</summary>
     internal void CheckSize(long activities, int depth)
@@ -28,12 +30,12 @@ internal sealed class BoundsCheck(string join, ExpansionBounds bounds, ProblemLi
     internal void Check(ActivitySpec activity)
     {
         // Generators and joins start no program.
-        if (activity.Plugin != Expansion.Plugin && !bounds.Plugins.Contains(activity.Plugin))
+        if (activity.Plugin != Expansion.Plugin && !_plugins.Contains(activity.Plugin))
         {
             Add(activity.Name, $"it uses the plugin '{Printable.Of(activity.Plugin, 60)}'", "add it to Plugins");
         }
 
-        if (bounds.Placements.Count > 0 && !bounds.Placements.Contains(activity.Placement.ToString()))
+        if (_placements.Count > 0 && !_placements.Contains(activity.Placement.ToString()))
         {
             Add(activity.Name, $"it is placed on '{activity.Placement}'", "add that to Placements");
         }
@@ -42,24 +44,26 @@ internal sealed class BoundsCheck(string join, ExpansionBounds bounds, ProblemLi
             .Where(data => data is not (DataRef.Output or DataRef.Folder));
         foreach (DataRef data in read.Concat(activity.Outputs.Where(data => data is DataRef.At or DataRef.Uri)))
         {
-            if (!_data.Any(root => IsWithin(data, root)))
+            if (!Allows(data))
             {
                 Add(activity.Name, $"it uses '{Printable.Of(data.Redacted, 200)}'", "add it or its folder to Data");
             }
         }
     }
 
-    private static bool IsWithin(DataRef data, DataRef root) => (data, root) switch
+    private static (string Store, string Path) LocationOf(DataRef data) => data switch
     {
-        (DataRef.Relative file, DataRef.Relative folder) => RefPath.IsWithin(file.Path, folder.Path),
-        (DataRef.At file, DataRef.At folder) =>
-            file.Place == folder.Place && file.IsAbsolute == folder.IsAbsolute
-            && RefPath.IsWithin(file.Path, folder.Path),
-        (DataRef.Uri file, DataRef.Uri folder) =>
-            file.Scheme == folder.Scheme && RefPath.IsWithin(file.Rest, folder.Rest.TrimEnd('/'))
-            && !Uri.UnescapeDataString(file.Rest).Split('/', '\\', '?', '#', ';').Contains(".."),
-        _ => false,
+        DataRef.At at => ($"{at.Place}://{(at.IsAbsolute ? "/" : "")}", at.Path),
+        DataRef.Uri uri => ($"{uri.Scheme}:", uri.Rest.TrimEnd('/')),
+        DataRef.Relative relative => ("", relative.Path),
+        _ => throw Invariant.Unreachable(data),
     };
+
+    // Unlike other paths, that of a URI is not normalized.
+    private bool Allows(DataRef data) =>
+        LocationOf(data) is var (store, path)
+        && RefPath.WithFolders(path).Append("").Any(folder => _roots.Contains((store, folder)))
+        && (data is not DataRef.Uri || !Uri.UnescapeDataString(path).Split('/', '\\', '?', '#', ';').Contains(".."));
 
     private void Add(string? activity, string what, string remedy) =>
         problems.Add(activity, what, $"{remedy} in the bounds of '{Printable.Of(join, 60)}'");

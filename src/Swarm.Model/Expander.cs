@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Swarm.Model;
 
 /// <summary>
@@ -68,6 +70,9 @@ internal sealed class Expander
         }
 
         Instantiate(result);
+
+        // Each new activity names its generator and is named by the join.
+        _added.ForEach(activity => Charge(_generator.Name, activity.Name));
         CheckDependencies();
         ApplyBounds();
         if (!_problems.IsEmpty)
@@ -105,6 +110,13 @@ internal sealed class Expander
             throw new FormatException($"there are more than {max} items; raise 'max'");
         }
 
+        if (result.Items.FirstOrDefault(item => item.Length > TemplateItem.MaxLength) is { } line)
+        {
+            throw new FormatException(
+                $"the line '{Printable.Of(line, 40)}' has more than {TemplateItem.MaxLength} characters; put the data "
+                + "into a file, and its name into the line");
+        }
+
         if (result.Items.Count == 0 && _expansion.Otherwise is { } otherwise)
         {
             Add(otherwise, null);
@@ -116,6 +128,7 @@ internal sealed class Expander
             if (_expansion.Kind == ExpansionKind.Loop && _expansion.Round < _expansion.MaxItems)
             {
                 _added.Add(NextRound((DataRef.Output)filler.Fill(_expansion.Until!)));
+                Charge([.. _added[^1].After]);
             }
         }
     }
@@ -156,6 +169,8 @@ internal sealed class Expander
 
     private ActivitySpec Find(string name) =>
         _graph.TryFind(name, out int index) ? _graph.Activities[index] : throw Invariant.Unreachable(name);
+
+    private void Charge(params string[] names) => Charge(names.Sum(name => Encoding.UTF8.GetByteCount(name) + 3));
 
     private void Charge(int bytes)
     {

@@ -10,7 +10,12 @@ namespace Swarm.Model;
 /// <param name="Separator">What separates the columns of a line; empty for blanks.</param>
 internal sealed record TemplateItem(string Key, string Text = "", int Number = 1, string Separator = "")
 {
+    /// <summary>The most characters of a path or a line.</summary>
+    internal const int MaxLength = 32_768;
+
     private const int MaxKeyLength = 40;
+
+    private string[]? _columns;
 
     /// <summary>The items of a generator's result.</summary>
     internal static IEnumerable<TemplateItem> Of(Expansion expansion, IReadOnlyList<string> texts)
@@ -55,7 +60,7 @@ internal sealed record TemplateItem(string Key, string Text = "", int Number = 1
 
     private string Column(int index)
     {
-        string[] columns = Separator.Length > 0
+        string[] columns = _columns ??= Separator.Length > 0
             ? Text.Split(Separator)
             : Text.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
         return index < columns.Length

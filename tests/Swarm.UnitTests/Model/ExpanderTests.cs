@@ -102,6 +102,8 @@ public sealed class ExpanderTests
             job => Assert.Equal("each.job.a", job.Name),
             job => Assert.Matches("^each.job.b-[0-9a-f]{8}$", job.Name),
             job => Assert.Matches("^each.job.b-[0-9a-f]{8}$", job.Name));
+        ExpansionResult tooLong = new([new string('x', TemplateItem.MaxLength + 1)]);
+        Assert.Contains("characters", Assert.Throws<SwarmException>(() => Expander.Grow(graph, 1, tooLong)).Message);
         ExpansionResult many = new([.. Enumerable.Range(0, 1000).Select(i => $"f{i}")]);
         Assert.Contains("more than 64 MiB", Assert.Throws<SwarmException>(() => Expander.Grow(graph, 1, many)).Message);
     }
