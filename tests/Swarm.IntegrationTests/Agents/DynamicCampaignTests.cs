@@ -5,7 +5,6 @@ using Swarm.Analysis.Statistics;
 using Swarm.Analysis.Traces;
 using Swarm.Core.Queries;
 using Swarm.IntegrationTests.Broker;
-using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Views;
