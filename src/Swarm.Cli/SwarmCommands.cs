@@ -33,6 +33,7 @@ internal static class SwarmCommands
             Group(
                 "campaign", "Create, run and monitor campaigns",
                 Campaign.NewCommand.Create(binder),
+                Pegasus.ConvertCommand.Create(binder),
                 binder.WithLocal(Campaign.RunCommand.Create(binder), LocalUse.Write),
                 binder.WithLocal(Campaign.PlanCommand.Create(binder)),
                 binder.WithLocal(Campaign.ListCommand.Create(binder)),
@@ -60,6 +61,11 @@ internal static class SwarmCommands
                 binder.WithLocal(Data.GcCommand.Create(binder)),
                 binder.WithLocal(Data.LocateCommand.Create(binder)),
                 binder.WithLocal(Data.TransfersCommand.Create(binder))),
+            Group(
+                "trigger", "Start campaigns for new files or on a schedule",
+                Trigger.AddCommand.Create(binder), Trigger.ListCommand.Create(binder),
+                Trigger.OrderCommand.CreatePause(binder), Trigger.OrderCommand.CreateResume(binder),
+                Trigger.OrderCommand.CreateRemove(binder)),
             Group(
                 "pool", "Replicate, inspect, back up and restore the swarm's log",
                 Pool.StatusCommand.Create(binder), Pool.ReplicateCommand.CreateReplicate(binder),

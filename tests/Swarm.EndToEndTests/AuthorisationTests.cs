@@ -199,6 +199,36 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
     }
 
     [RequiresTool("nats-server")]
+    public async Task Only_the_owner_approves_and_revoking_her_stops_generated_work()
+    {
+        TestAgent a = await FoundAsync("allow: [{ owners: ['*'] }]");
+        string gate = Home.File("gate");
+        string id = (await DispatchAsync(
+            "ann", "echo yes", "--if", "then", $"while [ ! -e {gate} ]; do sleep 0.1; done", "--approval", "review"))
+            .AssertSuccess().Output.Trim();
+
+        (await AsAsync("bob", "activity", "reject", id, "review", "--agent", "a"))
+            .AssertRefused(NotAllowed, "belongs to user ann");
+        (await AsAsync("olga", "activity", "approve", id, "review", "--agent", "a"))
+            .AssertRefused(NotAllowed, "only user ann");
+        (await AsAsync("ann", "activity", "approve", id, "review", "--agent", "a")).AssertSuccess();
+        await Until.HoldsAsync(
+            async () => (await ShownAsync(id)).GetProperty("activities").EnumerateArray()
+                .Select(one => $"{one.GetProperty("activity")} {one.GetProperty("state")}")
+                .Count(one => one is "review Completed" or "then.first Running") == 2,
+            s_limit,
+            "the approval is applied and the generated activity runs");
+
+        (await AsAsync("olga", "ca", "revoke", "ann", "--user", "--why", "left the lab")).AssertSuccess();
+        await a.WaitForLogAsync("trust list 2 is active");
+        await File.WriteAllTextAsync(gate, "");
+
+        CommandResult watched = await AsAsync("olga", "campaign", "watch", id, "--agent", "a");
+        Assert.Contains("'then.second' failed", watched.Output, StringComparison.Ordinal);
+        Assert.Contains("left the lab", watched.Output, StringComparison.Ordinal);
+    }
+
+    [RequiresTool("nats-server")]
     public async Task All_errors_in_allow_rules_are_reported_together()
     {
         string config = Home.File("wrong.yaml", """
@@ -219,6 +249,28 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
     }
 
     // Olga is the founder and operator, Ann is in the group lab, and Bob has no group.
+    [RequiresTool("nats-server")]
+    public async Task A_trigger_needs_access_to_its_folder_and_stops_when_its_owner_is_revoked()
+    {
+        TestAgent a = await FoundAsync("allow: [{ owners: ['*'], data: [in] }]");
+        string folder = Directory.CreateDirectory(Path.Combine(a.StateFolder, "data", "in")).FullName;
+        string[] add = ["trigger", "add", "frames", TriggerTests.Template(_swarm), "--settle", "100ms", "--watch"];
+        (await AsAsync("ann", [.. add, "a://private"])).AssertRefused(NotAllowed, "in none of the folders");
+        (await AsAsync("ann", [.. add, "a://in"])).AssertSuccess();
+        (await AsAsync("bob", "trigger", "remove", "frames")).AssertRefused(NotAllowed, "belongs to user ann");
+        File.WriteAllText(Path.Combine(folder, "before"), "before");
+        await Until.HoldsAsync(() => _swarm.Executions().Count > 0, s_limit, "the first file is processed");
+
+        (await AsAsync("olga", "ca", "revoke", "ann", "--user", "--why", "left the lab")).AssertSuccess();
+        await a.WaitForLogAsync("trust list 2 is active");
+        File.WriteAllText(Path.Combine(folder, "after"), "after");
+
+        await a.WaitForLogAsync("trigger frames cannot fire: its owner is not trusted");
+        JsonElement listed = (await AsAsync("olga", "trigger", "list", "-o", "json")).AssertSuccess().Json[0];
+        Assert.Equal(
+            ("revoked", 1), (listed.GetProperty("state").GetString(), listed.GetProperty("started").GetInt32()));
+    }
+
     private async Task<TestAgent> FoundAsync(string allow = "{}")
     {
         (await AsAsync("olga", "ca", "init", "--title", "lab", "--owner", "olga")).AssertSuccess();
