@@ -14,6 +14,9 @@ public sealed record SimBag(int Millis, long AtMicros, int Cores, long EveryMicr
     /// <summary>The placement of the activities.</summary>
     public Placement Placement { get; init; } = Placement.Anywhere;
 
+    /// <summary>The time limit of each activity.</summary>
+    public int LimitMillis { get; init; } = 5_000;
+
     /// <summary>The most activities in a batch.</summary>
     public int MaxBatch { get; init; } = Batch.MaxItems;
 }

@@ -36,7 +36,7 @@ internal static class Workload
                 Placement = bag.Placement,
                 Retries = 1000,
                 ExpectedTime = TimeSpan.FromMilliseconds(bag.Millis),
-                TimeLimit = TimeSpan.FromMilliseconds(LimitMillis),
+                TimeLimit = TimeSpan.FromMilliseconds(bag.LimitMillis),
             }),
         ];
         CampaignGraph graph = CampaignGraph.Create(CampaignId.Parse($"bag{number}"), "a bag", specs, []);

@@ -14,7 +14,7 @@ internal static class DisasterList
     [
         .. ByzantineMembers(), .. Kills(), .. Losses(), .. Sizes(), .. Distances(), .. Depths(), .. Stalls(),
         .. FastFailing(),
-        .. FalseBids(), .. Silence(),
+        .. FalseBids(), .. Silence(), .. NarrowRaces(),
     ];
 
     /// <summary>Adds latency between the agents and to the log.</summary>
@@ -103,6 +103,23 @@ internal static class DisasterList
             Bag = Wide(10) with { EveryMicros = 2_000_000, Placement = new Placement("agent-3") },
             Rules = new SwarmRules(AgreementMode.AllToAll, Seats),
         }, 20);
+    }
+
+    // Situations that random schedules reach only rarely.
+    private static IEnumerable<(Disaster, int)> NarrowRaces()
+    {
+        // An agent cannot append until about its deadline, so its report and the revocation are in flight together.
+        yield return (new("late_report", 4, 8, (n, seed) =>
+        [
+            .. FarApart(n, 200_000),
+            new BrokerFaults.Mute(9_000_000, 9_000_000 + ((long)(seed % 20) * 200_000), 1),
+        ])
+        { Bag = new SimBag(20_000, 10_000_000, 2) { LimitMillis = 60_000 } }, 20);
+
+        // The collector deceives so few members that its true batch is prepared too, and forges their prepares.
+        Disaster forged = new("forged_prepares", 4, 200, (_, seed) =>
+            [new ByzantineFaults.Equivocation(9_000_000, Disaster.Forever, (int)(seed % 4), 1, false)]);
+        yield return (forged.By(AgreementMode.Collector, Seats), 8);
     }
 
     private static IEnumerable<(Disaster, int)> Losses()
