@@ -18,7 +18,7 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 cd "$root"
 
 case ${1:-} in
-  "" | activities | analysis | archive | core | disasters | faults | lab | overlay | pegasus | policies | prediction | selection | sites) ;;
+  "" | activities | analysis | archive | core | disasters | expansion | faults | lab | overlay | pegasus | policies | prediction | selection | sites) ;;
   *) sed -n '2,15s/^# \{0,1\}//p' bench.sh >&2; exit 2 ;;
 esac
 # What faults, lab, overlay, selection and sites are told, their programs check.
@@ -29,7 +29,6 @@ fi
 command -v dotnet >/dev/null || { echo "bench.sh: the .NET SDK is missing; global.json names the version" >&2; exit 2; }
 case ${1:-} in
   activities | archive | lab | selection | sites) scripts/install.sh bench || exit 2 ;;
-  activities | lab | selection | sites) scripts/install.sh bench || exit 2 ;;
   pegasus) scripts/install.sh run time || exit 2 ;;
   prediction) scripts/install.sh run campaigns || exit 2 ;;
   # A test whose tool cannot be had says that it did not run, and why.
