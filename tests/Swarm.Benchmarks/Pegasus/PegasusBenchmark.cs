@@ -28,7 +28,10 @@ internal static class PegasusBenchmark
             }
 
             (string Name, string Unit)[] columns =
-                [("accepted", "s"), ("command.cpu", "s"), ("command.memory", "MiB"), ("agent.memory", "MiB")];
+            [
+                ("accepted", "s"), ("command.cpu", "s"), ("agent.cpu", "s"),
+                ("command.memory", "MiB"), ("agent.memory", "MiB"),
+            ];
             foreach ((int column, (string name, string unit)) in columns.Index())
             {
                 figures.Add($"pegasus.{name}", BenchmarkReport.Median([.. trials.Select(one => one[column])]), unit);
@@ -44,6 +47,7 @@ internal static class PegasusBenchmark
     {
         await using BenchSwarm swarm = await BenchSwarm.StartAsync(1, ct);
         string usage = file + ".time";
+        double idleSeconds = swarm.CpuSeconds();
         using Process command = Process.Start(
             "/usr/bin/time",
             [
@@ -51,6 +55,7 @@ internal static class PegasusBenchmark
                 "campaign", "run", file, "--detach", "--strict", "--agent", swarm.SocketOf("a0"),
             ]);
         await command.WaitForExitAsync(ct);
+        double agentSeconds = swarm.CpuSeconds() - idleSeconds;
         double agentBytes = ProcessTimes.MemoryBytes(swarm.FirstPid, "VmHWM");
         if (command.ExitCode != 0 || (await swarm.Client.ListCampaignsAsync(1, ct)) is not [{ Activities: Jobs }])
         {
@@ -59,7 +64,7 @@ internal static class PegasusBenchmark
 
         string[] fields = (await File.ReadAllTextAsync(usage, ct)).Split(' ');
         double[] used = [.. fields.Select(one => double.Parse(one, CultureInfo.InvariantCulture))];
-        return [used[0], used[1] + used[2], used[3] / 1024, agentBytes / MiB];
+        return [used[0], used[1] + used[2], agentSeconds, used[3] / 1024, agentBytes / MiB];
     }
 
     // Chains of ten jobs, each with an input, an output and an explicit parent, as the Python API lays them out.
