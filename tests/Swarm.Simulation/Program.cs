@@ -23,6 +23,7 @@ using Swarm.Simulation.Scenarios;
 //   scheduling [--only NAME] [--seeds N] [--trace]                             idle cores, reservations, fair share
 //   proposers [--only NAME] [--seeds N]                                        shares and latency, protocol 6 and 7
 //   overlay [--agents N] [--seed S]                                            ring agreement
+//   healing [--seeds N]                                                        the end of a total partition
 //   membership [--agents N] [--seed S] [--only HARM] [--trace]                 joins and removals
 //   rival [--from N] [--schedules M] [--calm]                                  live-majority baseline, same networks
 //   --replay FILE [--quiet]                                                    replay an agent's recording
@@ -37,6 +38,7 @@ try
         ["scheduling", .. string[] rest] => ScenarioCommand.Run(rest, Console.WriteLine),
         ["proposers", .. string[] rest] => ProposerCommand.Run(rest, Console.WriteLine),
         ["overlay", .. string[] rest] => OverlayCommand.Run(rest, Console.WriteLine),
+        ["healing", .. string[] rest] => HealingCommand.Run(rest, Console.WriteLine),
         ["membership", .. string[] rest] => MembershipCommand.Run(rest, Console.WriteLine),
         ["rival", .. string[] rest] => BaselineCommand.Run(rest, Console.WriteLine),
         ["long", .. string[] rest] => LongCommand.Run(rest, Console.WriteLine),

@@ -114,8 +114,22 @@ internal sealed class FailureDetector(CoreSettings settings)
     {
         if (_peers.TryGetValue(from.Agent, out Peer? peer) && peer.Key == from)
         {
+            if (IsIsolated(now))
+            {
+                ForgetLostHeartbeats();
+            }
+
             _lastReceivedAt = peer.LastSeen = now;
             peer.IsKnownAlive = true;
+        }
+    }
+
+    // The heartbeats that were lost during an isolation say nothing about the links after it.
+    private void ForgetLostHeartbeats()
+    {
+        foreach (Peer peer in _peers.Values)
+        {
+            peer.Window = new HeartbeatWindow();
         }
     }
 
@@ -233,7 +247,7 @@ internal sealed class FailureDetector(CoreSettings settings)
 
         internal bool IsKnownAlive { get; set; }
 
-        internal HeartbeatWindow Window { get; private set; } = new();
+        internal HeartbeatWindow Window { get; set; } = new();
 
         internal void ResetTimers(Instant now)
         {

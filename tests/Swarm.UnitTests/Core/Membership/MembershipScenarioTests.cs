@@ -139,15 +139,14 @@ public sealed class MembershipScenarioTests
     }
 
     // Killing one member shows that they have reconnected: the others detect it and agree on a view.
-    // With 20 agents, about half of the seeds take two to four views for that.
     [Theory]
-    [InlineData(4, 1, 1)]
-    [InlineData(4, 3, 1)]
-    [InlineData(4, 4, 1)]
-    [InlineData(20, 20, 6)]
-    public void Temporarily_isolated_members_reconnect(int agents, int alone, ulong seed)
+    [InlineData(4, 1)]
+    [InlineData(4, 3)]
+    [InlineData(4, 4)]
+    [InlineData(20, 20)]
+    public void Temporarily_isolated_members_reconnect(int agents, int alone)
     {
-        MembershipScenario scenario = Gathered(agents, agents, seed);
+        MembershipScenario scenario = Gathered(agents, agents);
         scenario.Isolate(..alone);
         scenario.Rest(100 * HeartbeatMicros);
 
@@ -159,6 +158,9 @@ public sealed class MembershipScenarioTests
         Assert.Equal(1, scenario.Settle());
         Assert.InRange(scenario.TookMicros, 1, SoonMicros);
     }
+
+    [Fact]
+    public void The_end_of_a_total_partition_removes_no_member() => Assert.Equal(0, HealingCommand.CountViews(2));
 
     [Fact]
     public void Members_recover_after_losing_a_hundred_heartbeats()
@@ -260,9 +262,9 @@ public sealed class MembershipScenarioTests
         Assert.InRange(scenario.TookMicros, 1, 2 * HeartbeatMicros);
     }
 
-    private static MembershipScenario Gathered(int members, int agents, ulong seed = 1)
+    private static MembershipScenario Gathered(int members, int agents)
     {
-        MembershipScenario scenario = new(seed, agents);
+        MembershipScenario scenario = new(1, agents);
         scenario.Start(..members);
         scenario.Settle();
         return scenario;
