@@ -61,7 +61,7 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
     {
         Dictionary<DataRef, string> staged = outer.Staged.DistinctBy(lfn => outer.Inputs[lfn].Ref)
             .ToDictionary(lfn => outer.Inputs[lfn].Ref, lfn => Path.Combine(folder, lfn));
-        InheritedFiles files = new(outer.LocalFiles, staged);
+        InheritedFiles files = new(folder, outer.LocalFiles, staged);
         ImportContext context = new(options, files, new(environment, _diagnostics), _diagnostics, cancellationToken)
         {
             Activities = new ActivityList(outer.MaxNameLength),

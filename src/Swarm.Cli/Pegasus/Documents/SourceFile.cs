@@ -3,7 +3,10 @@ using Swarm.Model;
 namespace Swarm.Cli.Pegasus.Documents;
 
 /// <summary>A workflow, catalog or properties file that is being read.</summary>
-internal sealed class SourceFile(string fullPath, Diagnostics diagnostics)
+/// <param name="fullPath">Its path.</param>
+/// <param name="root">The folder that it must be in; empty for any.</param>
+/// <param name="diagnostics">Receives its errors and warnings.</param>
+internal sealed class SourceFile(string fullPath, string root, Diagnostics diagnostics)
 {
     /// <summary>The maximum size of a file.</summary>
     internal const int MaxBytes = 256 << 20;
@@ -26,6 +29,15 @@ internal sealed class SourceFile(string fullPath, Diagnostics diagnostics)
     /// <summary>Its text; null after an error.</summary>
     internal string? ReadText()
     {
+        if (!RefPath.IsWithin(Path.GetFullPath(fullPath), root))
+        {
+            diagnostics.Error(
+                At(0),
+                "an agent imports this sub-workflow, and reads only the inputs of its job",
+                "list the file in the job's 'uses' with 'forPlanning: true'");
+            return null;
+        }
+
         try
         {
             using FileStream bytes = File.OpenRead(fullPath);

@@ -6,7 +6,7 @@ namespace Swarm.Cli.Pegasus.Planning;
 
 /// <summary>Finds and reads workflows, catalogs and properties. Each file is read once.</summary>
 internal sealed partial class DocumentLoader(
-    Variables variables, Diagnostics diagnostics, CancellationToken cancellationToken)
+    string rootFolder, Variables variables, Diagnostics diagnostics, CancellationToken cancellationToken)
 {
     private const string DefaultProperties = "pegasus.properties";
 
@@ -29,7 +29,7 @@ internal sealed partial class DocumentLoader(
     /// <summary>The workflow in a file; null after an error.</summary>
     internal Workflow? ReadWorkflow(string fullPath) => _workflows.TryGetValue(fullPath, out Workflow? known)
         ? known
-        : _workflows[fullPath] = new WorkflowReader(new(fullPath, diagnostics)).Read(variables, cancellationToken);
+        : _workflows[fullPath] = new WorkflowReader(Open(fullPath)).Read(variables, cancellationToken);
 
     /// <summary>The entries of a catalog file; none after an error.</summary>
     internal Catalog ReadCatalog(string fullPath)
@@ -40,7 +40,7 @@ internal sealed partial class DocumentLoader(
         }
 
         Catalog catalog = _catalogs[fullPath] = new Catalog();
-        YamlSection? root = new YamlReader(new(fullPath, diagnostics), variables, cancellationToken).Read();
+        YamlSection? root = new YamlReader(Open(fullPath), variables, cancellationToken).Read();
         HasFailed |= root is null;
         if (root is not null && CatalogReader.IsCatalog(root))
         {
@@ -57,14 +57,15 @@ internal sealed partial class DocumentLoader(
     /// <summary>The entries of a file if it is a catalog; otherwise null.</summary>
     internal Catalog? TryReadCatalog(string fullPath)
     {
-        YamlSection? root = new YamlReader(new(fullPath, new Diagnostics()), variables, cancellationToken).Read();
+        SourceFile file = new(fullPath, rootFolder, new Diagnostics());
+        YamlSection? root = new YamlReader(file, variables, cancellationToken).Read();
         return root is not null && CatalogReader.IsCatalog(root) ? ReadCatalog(fullPath) : null;
     }
 
     /// <summary>The properties of a file.</summary>
     internal IReadOnlyList<Property> ReadProperties(string fullPath) =>
         _properties.TryGetValue(fullPath, out Property[]? known)
-            ? known : _properties[fullPath] = [.. PropertiesReader.Read(new(fullPath, diagnostics), variables)];
+            ? known : _properties[fullPath] = [.. PropertiesReader.Read(Open(fullPath), variables)];
 
     /// <summary>The properties of a named file, or else of the default file in a folder.</summary>
     internal IReadOnlyList<Property> ReadProperties(string? named, string folder) =>
@@ -112,6 +113,8 @@ internal sealed partial class DocumentLoader(
             defaults.Result.Over(outer.Defaults),
             Maps.Merge(sites.ToDictionary(site => site.Key, site => site.Value.Result), outer.SiteOverrides));
     }
+
+    private SourceFile Open(string fullPath) => new(fullPath, rootFolder, diagnostics);
 
     private static IEnumerable<string> DefaultCatalogs(string folder)
     {

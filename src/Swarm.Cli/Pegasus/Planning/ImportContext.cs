@@ -18,7 +18,8 @@ internal sealed class ImportContext(
 
     internal CancellationToken Cancellation => cancellationToken;
 
-    internal DocumentLoader Loader { get; } = new(variables, diagnostics, cancellationToken);
+    internal DocumentLoader Loader { get; } =
+        new((files as InheritedFiles)?.Folder ?? "", variables, diagnostics, cancellationToken);
 
     internal SourceResolver Sources { get; } = new(options, files, diagnostics);
 

@@ -99,6 +99,26 @@ public sealed class PegasusDynamicTests : IDisposable
             "'https://three.example/t'", Refusal("{pfn: 'https://one.example/t'}, {pfn: 'https://three.example/t'}"));
     }
 
+    [Theory]
+    [InlineData("file: OTHER")]
+    [InlineData("file: ../other.yml")]
+    [InlineData("file: empty.yml, arguments: [--conf, OTHER]")]
+    [InlineData("file: empty.yml, arguments: [-Dpegasus.catalog.replica.file=OTHER]")]
+    public void A_generated_sub_workflow_cannot_read_the_agents_other_files(string keys)
+    {
+        CampaignGraph graph = _folder.Import(Outer);
+        _folder.WriteWorkflow("jobs: [{id: z, name: private-word}]", "other.yml");
+        _folder.WriteWorkflow("jobs: [{id: z, name: tool, stdout: y}]", "agent/empty.yml");
+        string job = keys.Replace("OTHER", _folder.PathOf("other.yml"), StringComparison.Ordinal);
+
+        string message = Assert.ThrowsAny<SwarmException>(
+            () => Grow(graph, "subworkflow_s", "inner.yml", $"jobs: [{{id: d, type: pegasusWorkflow, {job}}}]"))
+            .Message;
+
+        Assert.Contains("reads only the inputs of its job", message);
+        Assert.DoesNotContain("private-word", message);
+    }
+
     // Does what the converting activity and the generator do.
     private CampaignGraph Grow(CampaignGraph graph, string join, string file, string workflow)
     {
