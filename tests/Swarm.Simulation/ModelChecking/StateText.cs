@@ -40,6 +40,7 @@ internal sealed class StateText(Func<AgentId, string> name)
         switch (value)
         {
             case null:
+            case AgentId none when none == default:
                 text.Append('-');
                 break;
             case AgentId agent:
