@@ -348,7 +348,7 @@ public sealed class JetStreamEventLogTests : EventLogContract
     }
 
     [SkippableFact]
-    public async Task The_founder_disables_purging_on_existing_streams_and_keeps_their_data()
+    public async Task The_founder_disables_purging_on_an_external_brokers_streams_and_keeps_their_data()
     {
         JetStreamEventLog before = await OpenAsync(Alice, new PoolOptions());
         await using NatsConnection connection = await ConnectAsync("alice");
@@ -367,7 +367,7 @@ public sealed class JetStreamEventLogTests : EventLogContract
         await before.AppendAsync(TestEntries.Numbered(1), Ct);
         await before.PutAsync(Digest.Of(contents[0]), new MemoryStream(contents[0]), Ct);
 
-        JetStreamEventLog pool = await OpenAsync(Alice, new PoolOptions());
+        JetStreamEventLog pool = await OpenRemoteAsync(new PoolOptions());
         await pool.PutAsync(Digest.Of(contents[1]), new MemoryStream(contents[1]), Ct);
 
         foreach (string name in streams)
