@@ -32,9 +32,14 @@ rm -rf "$results"; mkdir -p "$results"
 declare -A running=()   # name -> process id, which is also the id of its process group
 broken=0                # failures that no failed test accounts for
 
+# A job writes its exit code to a file. Its id alone says nothing once it has ended, because a long run reuses ids.
+is_running() { [ ! -e "$results/$1.code" ] && kill -0 "${running[$1]}" 2>/dev/null; }
+
 cleanup() {
-  local pid
-  for pid in "${running[@]}"; do kill -TERM -- "-$pid"; done
+  local name
+  for name in "${!running[@]}"; do
+    if is_running "$name"; then kill -TERM -- "-${running[$name]}"; fi
+  done
   dotnet build-server shutdown
 }
 trap 'cleanup >/dev/null 2>&1' EXIT
@@ -45,7 +50,10 @@ say() { printf '%2d:%02d  %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$*"; }
 # start NAME NICENESS COMMAND...: in the background, with Ctrl-C enabled for the programs that tests interrupt.
 start() {
   set -m
-  nice -n "$2" env --default-signal=INT "${@:3}" >"$results/$1.log" 2>&1 </dev/null &
+  (
+    nice -n "$2" env --default-signal=INT "${@:3}"
+    echo $? >"$results/$1.part" && mv "$results/$1.part" "$results/$1.code"
+  ) >"$results/$1.log" 2>&1 </dev/null &
   running[$1]=$!
   set +m
 }
@@ -60,7 +68,7 @@ start_tests() {
 progress() {
   local name line="" passed failed
   for name in "${!running[@]}"; do
-    kill -0 "${running[$name]}" 2>/dev/null || continue
+    is_running "$name" || continue
     passed=$(grep -c '^  Passed ' "$results/$name.log")
     failed=$(grep -c '^  Failed ' "$results/$name.log")
     line+="$name"
@@ -75,14 +83,14 @@ progress() {
 finish() {
   local name code reported=$SECONDS
   for name in "$@"; do
-    while kill -0 "${running[$name]}" 2>/dev/null; do
+    while is_running "$name"; do
       sleep 1
       if ((SECONDS - reported >= 30)); then progress; reported=$SECONDS; fi
     done
-    wait "${running[$name]}"; code=$?
+    code=$(cat "$results/$name.code" 2>/dev/null || echo 137)   # without the file, it was killed
     unset "running[$name]"
-    say "$name: $([ $code -eq 0 ] && echo passed || echo FAILED)"
-    if [ $code -ne 0 ] && ! grep -qs 'outcome="Failed" testListId' "$results/$name.trx"; then
+    say "$name: $([ "$code" -eq 0 ] && echo passed || echo FAILED)"
+    if [ "$code" -ne 0 ] && ! grep -qs 'outcome="Failed" testListId' "$results/$name.trx"; then
       tail -n 30 "$results/$name.log"
       echo "$name ended with code $code: see artifacts/test-results/$name.log"
       broken=$((broken + 1))
