@@ -27,7 +27,7 @@ public sealed class DialOutTests(TestPrograms programs, ITestOutputHelper output
     public async ValueTask DisposeAsync()
     {
         await _swarm.DisposeAsync();
-        await LoopDisk.RunAsync("ip", "netns", "del", s_namespace);
+        await SystemTool.RunAsync("ip", "netns", "del", s_namespace);
     }
 
     [RequiresTool("nats-server", "ip", "iptables", AsRoot = true)]
@@ -68,15 +68,15 @@ public sealed class DialOutTests(TestPrograms programs, ITestOutputHelper output
     private static async Task MakeHostAsync()
     {
         string link = $"{s_namespace}v";
-        await LoopDisk.RunAsync("ip", "netns", "add", s_namespace);
-        await LoopDisk.RunAsync(
+        await SystemTool.RunAsync("ip", "netns", "add", s_namespace);
+        await SystemTool.RunAsync(
             "ip", "link", "add", link, "type", "veth", "peer", "name", "eth0", "netns", s_namespace);
-        await LoopDisk.RunAsync("ip", "addr", "add", $"{Outside}/30", "dev", link);
-        await LoopDisk.RunAsync("ip", "link", "set", link, "up");
-        await LoopDisk.RunAsync("ip", "-n", s_namespace, "addr", "add", $"{Inside}/30", "dev", "eth0");
-        await LoopDisk.RunAsync("ip", "-n", s_namespace, "link", "set", "eth0", "up");
-        await LoopDisk.RunAsync("ip", "-n", s_namespace, "link", "set", "lo", "up");
-        await LoopDisk.RunAsync(
+        await SystemTool.RunAsync("ip", "addr", "add", $"{Outside}/30", "dev", link);
+        await SystemTool.RunAsync("ip", "link", "set", link, "up");
+        await SystemTool.RunAsync("ip", "-n", s_namespace, "addr", "add", $"{Inside}/30", "dev", "eth0");
+        await SystemTool.RunAsync("ip", "-n", s_namespace, "link", "set", "eth0", "up");
+        await SystemTool.RunAsync("ip", "-n", s_namespace, "link", "set", "lo", "up");
+        await SystemTool.RunAsync(
             "ip", [.. Within[1..], "iptables", "-A", "INPUT", "-i", "eth0", "-p", "tcp", "--syn", "-j", "REJECT"]);
     }
 

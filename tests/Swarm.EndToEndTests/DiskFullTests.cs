@@ -67,7 +67,7 @@ public sealed class DiskFullTests(TestPrograms programs, ITestOutputHelper outpu
     [SkippableFact]
     public async Task Fault_7_a_full_log_refuses_submissions_and_recovers_when_space_is_freed()
     {
-        Skip.If(LoopDisk.GetSkipReason() is not null, LoopDisk.GetSkipReason());
+        Skip.If(LoopDiskRequirements.GetSkipReason() is not null, LoopDiskRequirements.GetSkipReason());
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
         await using LoopDisk disk = await LoopDisk.CreateAsync(sizeMiB: 64, swarm.Home.Folder);
         await swarm.AddAsync("a", "--state", Path.Combine(disk.Path, "a"));

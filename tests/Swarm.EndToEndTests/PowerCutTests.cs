@@ -13,7 +13,7 @@ public sealed class PowerCutTests(TestPrograms programs, ITestOutputHelper outpu
     [SkippableFact]
     public async Task Fault_7_acknowledged_work_survives_a_power_cut_and_the_campaigns_complete()
     {
-        Skip.If(LoopDisk.GetSkipReason() is not null, LoopDisk.GetSkipReason());
+        Skip.If(LoopDiskRequirements.GetSkipReason() is not null, LoopDiskRequirements.GetSkipReason());
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
         await using LoopDisk disk = await LoopDisk.CreateAsync(sizeMiB: 200, swarm.Home.Folder);
         string[] place = ["--state", Path.Combine(disk.Path, "a")];

@@ -25,7 +25,7 @@ internal sealed class StoredLog
     internal static async Task<StoredLog> ReadAsync(string store, string folder)
     {
         string copy = Path.Combine(folder, $"log-of-{Path.GetFileName(store)}");
-        await LoopDisk.RunAsync("cp", "-r", "--sparse=always", store, copy);
+        await SystemTool.RunAsync("cp", "-r", "--sparse=always", store, copy);
         return await ServeAsync(copy, "nats-server", Accounts(copy), _ => Task.CompletedTask);
     }
 

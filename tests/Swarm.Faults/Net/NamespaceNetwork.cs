@@ -12,30 +12,23 @@ internal sealed class NamespaceNetwork : IAsyncDisposable
 
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(30);
 
-    private static int s_networks;
-
-    // A unique part of the namespace and device names, which may have at most 15 characters.
-    private readonly string _mark = $"{Environment.ProcessId:x}w{Interlocked.Increment(ref s_networks):x}";
     private readonly FaultRun _run;
     private readonly SiteMatrix? _sites;
-    private readonly List<string> _hosts = [];
-    private readonly List<Tap> _taps = [];
+    private readonly NamespaceHosts _hosts;
 
-    private NetSwitch? _switch;
     private ChildProgram? _broker;
 
-    private NamespaceNetwork(FaultRun run, SiteMatrix? sites) => (_run, _sites) = (run, sites);
+    private NamespaceNetwork(FaultRun run, SiteMatrix? sites, NamespaceHosts hosts) =>
+        (_run, _sites, _hosts) = (run, sites, hosts);
 
     private string Store => Path.Combine(_run.Swarm.Home.Folder, "pool", "js");
 
     /// <summary>The numbers of frames forwarded and dropped so far.</summary>
-    internal (long Carried, long Lost) Frames => _switch!.Frames;
+    internal (long Carried, long Lost) Frames => _hosts.Switch.Frames;
 
     /// <summary>Why this machine cannot create the network, or null if it can.</summary>
     internal static string? GetSkipReason() => RequiresToolAttribute.GetSkipReason("nats-server", "ip")
-        ?? (!Environment.IsPrivilegedProcess ? "network namespaces need root"
-            : !File.Exists("/dev/net/tun") ? "there are no TAP devices here"
-            : null);
+        ?? NamespaceHosts.GetObstacle();
 
     /// <summary>Creates the hosts and starts the broker and the agents.</summary>
     /// <param name="run">The test run.</param>
@@ -47,15 +40,9 @@ internal sealed class NamespaceNetwork : IAsyncDisposable
     internal static async Task<NamespaceNetwork> StartAsync(
         FaultRun run, string[] names, SiteMatrix? sites = null, bool hasOwnBroker = false)
     {
-        NamespaceNetwork network = new(run, sites);
+        NamespaceNetwork network = new(run, sites, await NamespaceHosts.CreateAsync([Pool, .. names], run.Seed));
         try
         {
-            foreach (string host in (string[])[Pool, .. names])
-            {
-                await network.AddHostAsync(host);
-            }
-
-            network._switch = new NetSwitch(network._taps, run.Seed);
             network.SetAll(LinkQuality.Clean);
             await (hasOwnBroker ? Task.CompletedTask : network.StartBrokerAsync());
             await Swarm(run, "ca", "init", "--folder", network.Authority);
@@ -79,15 +66,15 @@ internal sealed class NamespaceNetwork : IAsyncDisposable
     internal void Set(string from, string to, LinkQuality quality)
     {
         TimeSpan latency = _sites?.Between(SiteOf(from), SiteOf(to)) ?? TimeSpan.Zero;
-        _switch!.Set(_hosts.IndexOf(from), _hosts.IndexOf(to), quality with { Delay = quality.Delay + latency });
+        _hosts.Set(from, to, quality with { Delay = quality.Delay + latency });
     }
 
     /// <summary>Sets the quality of every link.</summary>
     internal void SetAll(LinkQuality quality)
     {
-        foreach (string from in _hosts)
+        foreach (string from in _hosts.Names)
         {
-            foreach (string to in _hosts.Where(to => to != from))
+            foreach (string to in _hosts.Names.Where(to => to != from))
             {
                 Set(from, to, quality);
             }
@@ -99,7 +86,7 @@ internal sealed class NamespaceNetwork : IAsyncDisposable
     {
         foreach (string inside in group)
         {
-            foreach (string outside in _hosts.Except(group))
+            foreach (string outside in _hosts.Names.Except(group))
             {
                 Set(inside, outside, LinkQuality.Cut);
                 Set(outside, inside, LinkQuality.Cut);
@@ -124,42 +111,21 @@ internal sealed class NamespaceNetwork : IAsyncDisposable
         }
 
         await Processes.EndAsync(_run.Swarm.Home.Folder);
-        _switch?.Dispose();
-        foreach (string host in _hosts)
-        {
-            await LoopDisk.RunAsync("ip", "netns", "del", Namespace(host));
-        }
+        await _hosts.DisposeAsync();
     }
 
     private string Authority => Path.Combine(_run.Swarm.Home.Folder, "authority");
 
-    private string SiteOf(string host) => host == Pool ? _hosts[1] : host;
+    private string SiteOf(string host) => host == Pool ? _hosts.Names[1] : host;
 
-    private string Namespace(string host) => $"swf{_mark}-{host}";
+    private string Address(string host) => _hosts.Address(host);
 
-    private string Address(string host) => $"10.98.0.{_hosts.IndexOf(host) + 1}";
-
-    private AgentLaunchOptions Place(string host) => new(["ip", "netns", "exec", Namespace(host)], [], []);
-
-    private async Task AddHostAsync(string host)
-    {
-        string space = Namespace(host);
-        await LoopDisk.RunAsync("ip", "netns", "add", space);
-        _hosts.Add(host);
-        string device = $"t{_mark}x{_hosts.Count:x}";
-        _taps.Add(Tap.Create(device));
-        await LoopDisk.RunAsync("ip", "link", "set", device, "netns", space);
-        await LoopDisk.RunAsync(
-            "ip", "-n", space, "link", "set", device, "name", "eth0", "address", $"02:00:00:00:00:{_hosts.Count:x2}");
-        await LoopDisk.RunAsync("ip", "-n", space, "addr", "add", $"{Address(host)}/24", "dev", "eth0");
-        await LoopDisk.RunAsync("ip", "-n", space, "link", "set", "eth0", "up");
-        await LoopDisk.RunAsync("ip", "-n", space, "link", "set", "lo", "up");
-    }
+    private AgentLaunchOptions Place(string host) => new(_hosts.Prefix(host), [], []);
 
     private async Task StartBrokerAsync()
     {
         Directory.CreateDirectory(Store);
-        await LoopDisk.RunAsync("chattr", "+S", Store);
+        await SystemTool.RunAsync("chattr", "+S", Store);
         string config = _run.Swarm.Home.File(
             "pool.conf",
             $$"""

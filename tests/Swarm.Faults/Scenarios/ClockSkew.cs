@@ -11,10 +11,6 @@ internal sealed class ClockSkew : IFaultTest
 
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(60);
 
-    private static readonly string? s_library = Directory.EnumerateFiles("/usr/lib", "libfaketime.so.1",
-        new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 2, IgnoreInaccessible = true })
-        .FirstOrDefault();
-
     public int Number => 10;
 
     public string Name => "clock-skew";
@@ -23,7 +19,7 @@ internal sealed class ClockSkew : IFaultTest
         "one agent's clock is an hour ahead or behind, steps back 30 s in the middle, or runs at 1.5";
 
     public string? GetSkipReason() => RequiresToolAttribute.GetSkipReason("nats-server")
-        ?? (s_library is null ? "not installed: faketime (scripts/install.sh faults)" : null);
+        ?? (FakeClock.Library is null ? "not installed: faketime (scripts/install.sh faults)" : null);
 
     public async Task RunAsync(FaultRun run)
     {
@@ -33,7 +29,7 @@ internal sealed class ClockSkew : IFaultTest
         await run.StartAsync("a", "b", "c");
         await RefuseAsync(run);
         string clock = run.Swarm.Home.File("clock", before);
-        await run.Swarm.AddAsync(Skewed, new AgentLaunchOptions([], Faked(clock), []));
+        await run.Swarm.AddAsync(Skewed, new AgentLaunchOptions([], FakeClock.Variables(clock), []));
         await run.Swarm.WaitForCommonViewAsync("a", "b", "c", Skewed);
         long epoch = await run.EpochAsync("a");
         string id = await run.SubmitLoadAsync(run.OneOf<string>(["a", Skewed]));
@@ -64,7 +60,7 @@ internal sealed class ClockSkew : IFaultTest
     {
         string clock = run.Swarm.Home.File("late-clock", "-3600");
         await using ChildProgram late = run.Swarm.Home.Start(
-            ["agent", "start", "--name", "late", "--port", "0", .. run.Swarm.JoinFlags], Faked(clock));
+            ["agent", "start", "--name", "late", "--port", "0", .. run.Swarm.JoinFlags], FakeClock.Variables(clock));
         (await late.WaitAsync(s_limit)).AssertRefused(HostConfiguration, "synchronize the clocks");
     }
 
@@ -82,12 +78,4 @@ internal sealed class ClockSkew : IFaultTest
             Assert.Contains("time service", shown.Output, StringComparison.Ordinal);
         }
     }
-
-    private static KeyValuePair<string, string?>[] Faked(string clock) =>
-    [
-        new("LD_PRELOAD", s_library),
-        new("FAKETIME_TIMESTAMP_FILE", clock),
-        new("FAKETIME_CACHE_DURATION", "1"),
-        new("FAKETIME_DONT_FAKE_MONOTONIC", "1"),
-    ];
 }

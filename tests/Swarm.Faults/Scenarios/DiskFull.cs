@@ -18,7 +18,7 @@ internal sealed class DiskFull : IFaultTest
 
     public string Description => "two agents have 16 MiB for outputs of 4 MiB each; then the broker's disk is filled";
 
-    public string? GetSkipReason() => LoopDisk.GetSkipReason();
+    public string? GetSkipReason() => LoopDiskRequirements.GetSkipReason();
 
     public async Task RunAsync(FaultRun run)
     {

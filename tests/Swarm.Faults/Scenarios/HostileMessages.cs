@@ -72,7 +72,7 @@ internal sealed class HostileMessages : IFaultTest
     {
         Signals.Stop(run.Swarm.Founder.BrokerProcessId);
         string copy = run.Swarm.Home.File("recorded");
-        await LoopDisk.RunAsync("cp", "-r", Path.Combine(run.Swarm.Founder.StateFolder, "broker", "js"), copy);
+        await SystemTool.RunAsync("cp", "-r", Path.Combine(run.Swarm.Founder.StateFolder, "broker", "js"), copy);
         Signals.Continue(run.Swarm.Founder.BrokerProcessId);
         StoredLog log = await StoredLog.ReadAsync(copy, run.Swarm.Home.Folder);
         return

@@ -14,7 +14,7 @@ internal sealed class PowerCut : IFaultTest
     public string Description =>
         "the disk of the founder with its broker, of an agent, or of both stops as at a power cut";
 
-    public string? GetSkipReason() => LoopDisk.GetSkipReason();
+    public string? GetSkipReason() => LoopDiskRequirements.GetSkipReason();
 
     public async Task RunAsync(FaultRun run)
     {

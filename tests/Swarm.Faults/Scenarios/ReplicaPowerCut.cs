@@ -12,7 +12,8 @@ internal sealed class ReplicaPowerCut : IFaultTest
     public string Description => "the disk of all three replicas stops as at a power cut";
 
     public string? GetSkipReason() =>
-        LoopDisk.GetSkipReason() ?? RequiresToolAttribute.GetSkipReason(RequiresToolAttribute.ReplicatingNats);
+        LoopDiskRequirements.GetSkipReason()
+        ?? RequiresToolAttribute.GetSkipReason(RequiresToolAttribute.ReplicatingNats);
 
     public async Task RunAsync(FaultRun run)
     {

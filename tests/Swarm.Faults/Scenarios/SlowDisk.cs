@@ -20,7 +20,7 @@ internal sealed class SlowDisk : IFaultTest
     public async Task RunAsync(FaultRun run)
     {
         bool isSlow = run.OneOf<bool>([true, false]);
-        List<string> prefix = isSlow ? [.. Injecting("delay_enter=300000")] : [];
+        List<string> prefix = isSlow ? [.. FsyncFault.Prefix(FsyncFault.Delay(TimeSpan.FromMilliseconds(300)))] : [];
         await run.StartAsync("a", "b", "c");
         TestAgent struck = await run.Swarm.AddAsync(Struck, new AgentLaunchOptions(prefix, [], []));
         await run.Swarm.WaitForCommonViewAsync("a", "b", "c", Struck);
@@ -31,7 +31,7 @@ internal sealed class SlowDisk : IFaultTest
             await run.DoneAsync(run.Random.Next(2, 20), s_limit);
             await struck.KillAsync();
             run.Dead.Add(Struck);
-            prefix.AddRange(Injecting("error=EIO"));
+            prefix.AddRange(FsyncFault.Prefix(FsyncFault.Failure));
             // I6: it names the file.
             await struck.AssertJoinRefusedAsync(s_limit, "cannot be written (fsync: Input/output error");
         }
@@ -48,10 +48,4 @@ internal sealed class SlowDisk : IFaultTest
             await struck.WaitForLogAsync("is slow: it took");
         }
     }
-
-    private static string[] Injecting(string fault) =>
-    [
-        RequiresToolAttribute.Find("strace")!, "-D", "-f", "--seccomp-bpf", "-qq", "-o", "/dev/null",
-        "-e", "trace=fsync,fdatasync", "-e", $"inject=fsync,fdatasync:{fault}", "--",
-    ];
 }

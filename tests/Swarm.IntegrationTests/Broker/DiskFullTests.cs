@@ -121,7 +121,7 @@ public sealed class DiskFullTests
 
     private static async Task<LoopDisk> NewDiskAsync()
     {
-        Skip.If(LoopDisk.GetSkipReason() is not null, LoopDisk.GetSkipReason());
+        Skip.If(LoopDiskRequirements.GetSkipReason() is not null, LoopDiskRequirements.GetSkipReason());
         return await LoopDisk.CreateAsync(sizeMiB: 64);
     }
 

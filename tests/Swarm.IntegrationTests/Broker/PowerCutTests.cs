@@ -24,7 +24,7 @@ public sealed class PowerCutTests
     [SkippableFact]
     public async Task No_acknowledged_entry_is_lost()
     {
-        Skip.If(LoopDisk.GetSkipReason() is not null, LoopDisk.GetSkipReason());
+        Skip.If(LoopDiskRequirements.GetSkipReason() is not null, LoopDiskRequirements.GetSkipReason());
         await using LoopDisk disk = await LoopDisk.CreateAsync(sizeMiB: 200);
         await using StateFolder state = new(disk.Path);
         List<ulong> acknowledged = [];
@@ -46,7 +46,7 @@ public sealed class PowerCutTests
     [SkippableFact]
     public async Task Nothing_is_lost_while_the_limits_of_its_streams_change()
     {
-        Skip.If(LoopDisk.GetSkipReason() is not null, LoopDisk.GetSkipReason());
+        Skip.If(LoopDiskRequirements.GetSkipReason() is not null, LoopDiskRequirements.GetSkipReason());
         Skip.If(RequiresToolAttribute.Find("nats-server") is null, "nats-server is not installed");
         await using LoopDisk disk = await LoopDisk.CreateAsync(sizeMiB: 200);
         await using StateFolder state = new(disk.Path);
@@ -66,7 +66,7 @@ public sealed class PowerCutTests
     [SkippableFact]
     public async Task The_harness_detects_loss_without_the_synchronous_attribute()
     {
-        Skip.If(LoopDisk.GetSkipReason() is not null, LoopDisk.GetSkipReason());
+        Skip.If(LoopDiskRequirements.GetSkipReason() is not null, LoopDiskRequirements.GetSkipReason());
         await using LoopDisk disk = await LoopDisk.CreateAsync(sizeMiB: 200);
         await using StateFolder state = new(disk.Path);
         await using (BrokerProcess probe = await state.BrokerAsync())
@@ -89,11 +89,11 @@ public sealed class PowerCutTests
     [SkippableFact]
     public async Task The_harness_remounts_a_disk_that_a_sandbox_still_holds()
     {
-        Skip.If(LoopDisk.GetSkipReason() is not null, LoopDisk.GetSkipReason());
+        Skip.If(LoopDiskRequirements.GetSkipReason() is not null, LoopDiskRequirements.GetSkipReason());
         await using LoopDisk disk = await LoopDisk.CreateAsync(sizeMiB: 16);
         string file = Path.Combine(disk.Path, "kept");
         await File.WriteAllTextAsync(file, "synced");
-        await LoopDisk.RunAsync("sync", "--file-system", file);
+        await SystemTool.RunAsync("sync", "--file-system", file);
         await using ChildProgram sandbox =
             ChildProgram.Start(["unshare", "--mount", "sh", "-c", "echo inside; exec tail -f /dev/null"], []);
         await Until.HoldsAsync(() => sandbox.Output.Count > 0, TimeSpan.FromSeconds(30), "the sandbox is made");
@@ -113,7 +113,7 @@ public sealed class PowerCutTests
         await broker.DisposeAsync();
         if (weaken)
         {
-            await LoopDisk.RunAsync("chattr", "-R", "-S", access.StoreFolder!);
+            await SystemTool.RunAsync("chattr", "-R", "-S", access.StoreFolder!);
         }
 
         await using JetStreamEventLog pool = NewPool(access, appendSeconds: 2);

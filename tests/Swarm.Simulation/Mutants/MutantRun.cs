@@ -25,6 +25,7 @@ internal sealed class MutantRun(string root, Mutant mutant, TimeSpan limit)
           <ItemGroup>
             <InternalsVisibleTo Include="Swarm.Overlay" />
             <InternalsVisibleTo Include="Swarm.Simulation" />
+            <InternalsVisibleTo Include="Swarm.Simulator" />
             <Reference Include="Swarm.Model" HintPath="MODEL" />
             <Using Include="Swarm.Model" />
           </ItemGroup>

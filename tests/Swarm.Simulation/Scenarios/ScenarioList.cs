@@ -1,7 +1,7 @@
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
 using Swarm.Core.Views;
-using RunTimes = System.Collections.Generic.IReadOnlyDictionary<string, Swarm.Simulation.Scenarios.ScenarioRun.Times>;
+using RunTimes = System.Collections.Generic.IReadOnlyDictionary<string, Swarm.Simulation.Scenarios.ScenarioTimes>;
 
 namespace Swarm.Simulation.Scenarios;
 

@@ -44,14 +44,14 @@ public static class ScenarioRun
         }
 
         simulator.Rest(SampleMicros);
-        Dictionary<string, Times> runs = RunsOf(queries, world);
+        Dictionary<string, ScenarioTimes> runs = RunsOf(queries, world);
         if (scenario.Expects.FirstOrDefault(expected => !expected.Holds(runs)).What is { } unmet)
         {
             throw world.Monitor.Violation($"{name}: expected that {unmet}");
         }
     }
 
-    private static Dictionary<string, Times> RunsOf(CoreQueries queries, SimWorld world)
+    private static Dictionary<string, ScenarioTimes> RunsOf(CoreQueries queries, SimWorld world)
     {
         long epoch = world.EventLog.Entries[0].BrokerMicros - SimEventLog.TimeOf(world.EventLog.Entries[0]);
         static double Seconds(long micros) => (micros - Scenario.StartMicros) / 1e6;
@@ -59,16 +59,9 @@ public static class ScenarioRun
             campaign.Graph.Activities.Select((spec, i) => (spec.Name, Run: campaign.Activity(i))))
             .ToDictionary(
                 one => one.Name,
-                one => new Times(
+                one => new ScenarioTimes(
                     one.Run.Agent!.Value.Text,
                     Seconds(one.Run.ReadyMicros - epoch),
                     Seconds(one.Run.BeganMicros - epoch)));
-    }
-
-    /// <summary>Where an activity ran, and when it became ready and started, in seconds.</summary>
-    internal sealed record Times(string Agent, double Ready, double Start)
-    {
-        /// <summary>How long it waited.</summary>
-        internal double Wait => Start - Ready;
     }
 }

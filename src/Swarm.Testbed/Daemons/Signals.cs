@@ -1,9 +1,9 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
 
-namespace Swarm.Tests;
+namespace Swarm.Testbed;
 
-/// <summary>Sends signals, by PID, to processes that a test started.</summary>
+/// <summary>Sends signals, by PID, to processes that a run started.</summary>
 internal static partial class Signals
 {
     private const int NoSuchProcess = 3;
@@ -25,7 +25,7 @@ internal static partial class Signals
 
     private static void Send(int processId, int signal, bool toGroup = false)
     {
-        // A PID of 0 or less addresses process groups, including the test runner's.
+        // A PID of 0 or less addresses process groups, including this process's own.
         ArgumentOutOfRangeException.ThrowIfLessThan(processId, 2);
         if (SendSignal(toGroup ? -processId : processId, signal) != 0
             && Marshal.GetLastPInvokeError() is not NoSuchProcess and int error)

@@ -1,4 +1,4 @@
-namespace Swarm.Faults.Net;
+namespace Swarm.Testbed;
 
 /// <summary>The impairment of one direction of a link.</summary>
 /// <param name="Delay">The latency.</param>

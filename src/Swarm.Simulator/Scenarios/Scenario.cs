@@ -23,7 +23,7 @@ internal sealed record Scenario(
     internal Func<ActivitySpec, (long Micros, long PeakMemoryBytes)> Undeclared { get; init; } = _ => default;
 
     /// <summary>What must hold at the end, given the runs by activity name.</summary>
-    internal IReadOnlyList<(string What, Func<IReadOnlyDictionary<string, ScenarioRun.Times>, bool> Holds)> Expects
+    internal IReadOnlyList<(string What, Func<IReadOnlyDictionary<string, ScenarioTimes>, bool> Holds)> Expects
     {
         get;
         init;

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 
-namespace Swarm.Faults.Net;
+namespace Swarm.Testbed;
 
 /// <summary>
 /// An in-process Ethernet switch with seeded delay and loss for each direction of each link. It replaces netem, which

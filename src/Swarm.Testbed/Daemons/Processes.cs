@@ -1,8 +1,8 @@
 using System.Text;
 
-namespace Swarm.Tests;
+namespace Swarm.Testbed;
 
-/// <summary>Finds and kills the processes that refer to a test's own folder.</summary>
+/// <summary>Finds and kills the processes that refer to a run's own folder.</summary>
 internal static class Processes
 {
     private static readonly TimeSpan s_endLimit = TimeSpan.FromSeconds(10);

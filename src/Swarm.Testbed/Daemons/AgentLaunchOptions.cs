@@ -1,4 +1,4 @@
-namespace Swarm.Tests;
+namespace Swarm.Testbed;
 
 /// <summary>How an agent process is launched.</summary>
 /// <param name="Prefix">A wrapper command that execs the agent, such as <c>ip netns exec NAME</c>.</param>

@@ -1,4 +1,4 @@
-namespace Swarm.Faults;
+namespace Swarm.Testbed;
 
 /// <summary>A line of the execution log, written by an activity itself.</summary>
 /// <param name="Campaign">The campaign id.</param>

@@ -1,11 +1,13 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 
-namespace Swarm.Tests;
+namespace Swarm.Testbed;
 
-/// <summary>A child process of a test, with its output captured line by line.</summary>
+/// <summary>A child process, with its output captured line by line.</summary>
 internal sealed class ChildProgram : IAsyncDisposable
 {
+    private const int MaxLines = 1_000_000;
+
     private readonly Process _process;
     private readonly ConcurrentQueue<string> _output = new();
     private readonly ConcurrentQueue<string> _error = new();
@@ -94,6 +96,11 @@ internal sealed class ChildProgram : IAsyncDisposable
         if (line is not null)
         {
             lines.Enqueue(line);
+        }
+
+        if (lines.Count > MaxLines)
+        {
+            lines.TryDequeue(out _);
         }
     }
 }

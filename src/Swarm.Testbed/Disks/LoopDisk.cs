@@ -1,8 +1,7 @@
-using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
-namespace Swarm.Tests;
+namespace Swarm.Testbed;
 
 /// <summary>
 /// A loop-mounted file system, ext4 by default, for simulating power cuts. The image holds only what was synced or
@@ -17,7 +16,6 @@ internal sealed partial class LoopDisk : IAsyncDisposable
     private const uint ShutDown = 0x8004587D;
     private const uint WithoutWritingTheJournal = 2;
     private const int FolderForReading = 0x90000;
-    private static readonly string[] s_tools = ["nats-server", "mkfs.ext4", "mount", "umount", "truncate", "chattr"];
 
     private readonly string _folder;
 
@@ -26,13 +24,6 @@ internal sealed partial class LoopDisk : IAsyncDisposable
     /// <summary>The mount point, before and after a cut.</summary>
     public string Path => System.IO.Path.Combine(_folder, "m");
 
-    /// <summary>Why this machine cannot run a broker on a loop disk, or null if it can.</summary>
-    public static string? GetSkipReason() =>
-        RequiresToolAttribute.GetSkipReason(s_tools)
-        ?? (!Environment.IsPrivilegedProcess ? "mounting a disk needs root"
-            : !File.Exists("/dev/loop-control") ? "there are no loop devices here"
-            : null);
-
     /// <summary>Creates and mounts a disk below an existing folder or a new temporary one.</summary>
     public static async Task<LoopDisk> CreateAsync(int sizeMiB, string? under = null, string kind = "ext4")
     {
@@ -40,8 +31,8 @@ internal sealed partial class LoopDisk : IAsyncDisposable
             ? Directory.CreateTempSubdirectory("swarm-disk-").FullName
             : Directory.CreateDirectory(System.IO.Path.Combine(under, "disk")).FullName);
         Directory.CreateDirectory(disk.Path);
-        await RunAsync("truncate", "-s", $"{sizeMiB}M", disk.Image());
-        await RunAsync($"mkfs.{kind}", "-q", kind == "ext4" ? "-F" : "-f", disk.Image());
+        await SystemTool.RunAsync("truncate", "-s", $"{sizeMiB}M", disk.Image());
+        await SystemTool.RunAsync($"mkfs.{kind}", "-q", kind == "ext4" ? "-F" : "-f", disk.Image());
         await disk.MountAsync();
         return disk;
     }
@@ -63,34 +54,22 @@ internal sealed partial class LoopDisk : IAsyncDisposable
     {
         // A mount namespace created meanwhile keeps the old file system alive, and mounting the same file would return
         // it. Nothing writes to the image any more, so a copy is equivalent.
-        await RunAsync("umount", "-l", Path);
-        await RunAsync("cp", "--sparse=always", Image(), $"{Image()}.next");
+        await SystemTool.RunAsync("umount", "-l", Path);
+        await SystemTool.RunAsync("cp", "--sparse=always", Image(), $"{Image()}.next");
         File.Move($"{Image()}.next", Image(), overwrite: true);
         await MountAsync();
     }
 
-    public static async Task RunAsync(string tool, params string[] arguments)
-    {
-        using Process process = Process.Start(
-            new ProcessStartInfo(RequiresToolAttribute.Find(tool)!, arguments) { RedirectStandardError = true })!;
-        string complaint = await process.StandardError.ReadToEndAsync();
-        await process.WaitForExitAsync();
-        if (process.ExitCode != 0)
-        {
-            throw new InvalidOperationException($"{tool} failed: {complaint}");
-        }
-    }
-
-    // Unmounts lazily, so that a test that failed with a server still running reports its own error.
+    // Unmounts lazily, so that a run that failed with a server still running reports its own error.
     public async ValueTask DisposeAsync()
     {
-        await RunAsync("umount", "-l", Path);
+        await SystemTool.RunAsync("umount", "-l", Path);
         Directory.Delete(_folder, recursive: true);
     }
 
     private string Image() => System.IO.Path.Combine(_folder, "image");
 
-    private Task MountAsync() => RunAsync("mount", "-o", "loop", Image(), Path);
+    private Task MountAsync() => SystemTool.RunAsync("mount", "-o", "loop", Image(), Path);
 
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial SafeFileHandle Open(string path, int flags);

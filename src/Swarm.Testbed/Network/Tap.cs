@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 using System.Text;
 using Microsoft.Win32.SafeHandles;
 
-namespace Swarm.Faults.Net;
+namespace Swarm.Testbed;
 
 /// <summary>A TAP device, through which the Ethernet frames of a namespace are read and written.</summary>
 internal sealed partial class Tap : IDisposable

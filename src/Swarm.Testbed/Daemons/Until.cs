@@ -1,4 +1,4 @@
-namespace Swarm.Tests;
+namespace Swarm.Testbed;
 
 /// <summary>Polls for a condition, with a timeout.</summary>
 internal static class Until
