@@ -67,6 +67,10 @@ internal static class SwarmCommands
                 Trigger.OrderCommand.CreatePause(binder), Trigger.OrderCommand.CreateResume(binder),
                 Trigger.OrderCommand.CreateRemove(binder)),
             Group(
+                "site", "Link this swarm to others, so that they delegate activities to each other",
+                Site.InviteCommand.Create(binder), Site.LinkCommand.Create(binder), Site.ListCommand.Create(binder),
+                Site.SetCommand.Create(binder), Site.UnlinkCommand.Create(binder)),
+            Group(
                 "pool", "Replicate, inspect, back up and restore the swarm's log",
                 Pool.StatusCommand.Create(binder), Pool.ReplicateCommand.CreateReplicate(binder),
                 Pool.ReplicateCommand.CreateReplace(binder), Pool.BackupCommand.CreateBackup(binder),

@@ -6,6 +6,7 @@ using Swarm.Core.Local.Membership;
 using Swarm.Core.Local.Overlay;
 using Swarm.Core.Local.Runs;
 using Swarm.Core.Local.Scheduling;
+using Swarm.Core.Local.Sites;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.Queries;
@@ -46,6 +47,8 @@ public sealed class AgentCore
     private readonly NoOpEntryWriter _noOps;
     private readonly ProtocolUpgrader _upgrader;
     private readonly CheckpointRequester _checkpoints;
+    private readonly DelegationPlanner _delegations;
+    private readonly InputSizeTable _sizes;
     private readonly Preemption _preemption = new();
 
     private Instant _now;
@@ -80,6 +83,8 @@ public sealed class AgentCore
         _noOps = new NoOpEntryWriter(settings, _state, _appends);
         _upgrader = new ProtocolUpgrader(settings, _state, _appends);
         _checkpoints = new CheckpointRequester(settings, _state, _appends);
+        _sizes = costs.Sizes;
+        _delegations = new DelegationPlanner(settings, _state, costs.Sites, permit, _appends, _sizes.Want);
         Queries = new CoreQueries(_state, _detector, _runs, _consensus, costs, _scheduler, permit);
     }
 
@@ -170,6 +175,9 @@ public sealed class AgentCore
             case AgentInput.DataRequested want:
                 _dataRequests.Start(want.Need, _agent, _now, outbox);
                 break;
+            case AgentInput.DataLookupCompleted { Number: >= InputSizeTable.FirstNumber } own when own.Asker == Self:
+                _sizes.OnReply(_agent, new PeerMessage.DataReply(own.Number, own.Offer), _now);
+                break;
             case AgentInput.DataLookupCompleted looked:
                 _dataRequests.Reply(looked, outbox);
                 break;
@@ -239,6 +247,8 @@ public sealed class AgentCore
 
         _runs.Report(_membership.Key, _now, outbox);
         _scheduler.Work(_membership.Key, AcceptsWork, agent => _detector.IsLost(agent, _now), _now, outbox);
+        _delegations.Work(_membership.Key, _now, outbox);
+        _sizes.Send(_membership.Key, outbox);
     }
 
     private void OnPeer(AgentInput.Peer peer, Outbox outbox)

@@ -116,6 +116,12 @@ public sealed record ActivitySpec
     /// <summary>Whether it waits for its owner's approval once its dependencies have completed.</summary>
     public bool NeedsApproval { get; init; }
 
+    /// <summary>Whether it is never delegated to another site.</summary>
+    public bool StaysAtSite { get; init; }
+
+    /// <summary>The files that it stands for in a delegated campaign; null for an activity that runs.</summary>
+    public ProvidedOutputs? Provided { get; init; }
+
     private static IReadOnlyDictionary<string, string> EmptyMap { get; } = new Dictionary<string, string>();
 
     /// <summary>The names of the activities that it comes after or reads from, possibly repeated.</summary>

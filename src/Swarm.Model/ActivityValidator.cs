@@ -125,9 +125,10 @@ internal sealed class ActivityValidator(ActivitySpec activity, ProblemList probl
 
     private void CheckPlace(DataRef reference, string verb)
     {
-        if (reference is DataRef.At at && at.Place == Placement.Anywhere)
+        if (reference is DataRef.At at && at.Place.WithoutSite == Placement.Anywhere)
         {
-            Add($"it {verb} '{Printable.Of(at.ToString())}', which names no agent", "write AGENT://path");
+            Add($"it {verb} '{Printable.Of(at.ToString())}', which names no agent",
+                at.Place.Site is null ? "write AGENT://path" : $"write {at.Place}/AGENT://path");
         }
     }
 
@@ -208,7 +209,13 @@ internal sealed class ActivityValidator(ActivitySpec activity, ProblemList probl
                 return activity with { Placement = output.Place };
             }
 
-            if (activity.Placement != output.Place)
+            if ((activity.Placement.Site ?? output.Place.Site) is { } site && (output.Place.Site ?? site) == site
+                && (activity.Placement is { Agent: null, Tag: null }
+                    || activity.Placement.WithoutSite == output.Place.WithoutSite))
+            {
+                activity = activity with { Placement = output.Place with { Site = site } };
+            }
+            else if (activity.Placement != output.Place)
             {
                 Add(
                     $"it runs on '{activity.Placement}' but writes at '{output.Place}'",

@@ -15,6 +15,15 @@ public readonly record struct AgentId : IComparable<AgentId>
     /// <summary>The name as a string.</summary>
     public string Text => _text ?? "";
 
+    /// <summary>The site that holds a delegated attempt in the place of an agent; null for an agent.</summary>
+    internal string? Site => IsSite ? Text[SiteNames.Prefix.Length..] : null;
+
+    /// <summary>Whether it stands for a linked site. No agent can have such a name.</summary>
+    internal bool IsSite => Text.StartsWith(SiteNames.Prefix, StringComparison.Ordinal);
+
+    /// <summary>The holder of the attempts that are delegated to a site.</summary>
+    internal static AgentId OfSite(string site) => new(SiteNames.Prefix + site);
+
     /// <summary>
     /// Parses a name: 1 to 48 of the characters a–z, 0–9, '-' and '_', beginning with a letter or digit.
     /// </summary>

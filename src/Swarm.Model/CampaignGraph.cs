@@ -98,6 +98,30 @@ public sealed class CampaignGraph
     internal CampaignGraph With(IReadOnlyList<ActivitySpec> activities) =>
         Create(Id, Name, new CampaignValidator(Name, activities, Files, Settings, known: this));
 
+    /// <summary>The bundled file at a path, or those below it.</summary>
+    // The files are in ordinal order, so those of a folder are contiguous, starting at its name plus '/'.
+    internal IEnumerable<CarriedFile> FilesAt(string path)
+    {
+        int exact = LowerBound(path);
+        return exact < Files.Count && Files[exact].Path == path
+            ? [Files[exact]]
+            : Files.Skip(LowerBound(path + "/")).TakeWhile(file => RefPath.IsWithin(file.Path, path));
+    }
+
+    private int LowerBound(string path)
+    {
+        int low = 0;
+        int high = Files.Count;
+        while (low < high)
+        {
+            int middle = (low + high) / 2;
+            bool isBefore = string.CompareOrdinal(Files[middle].Path, path) < 0;
+            (low, high) = isBefore ? (middle + 1, high) : (low, middle);
+        }
+
+        return low;
+    }
+
     private static CampaignGraph Create(CampaignId id, string name, CampaignValidator check) =>
         check.Run() is { } parents
             ? new CampaignGraph(id, name, check, parents)

@@ -22,4 +22,12 @@ public sealed record CampaignSettings
 
     /// <summary>The user's metadata on bundled and outside inputs, by their reference or a folder of it.</summary>
     public IReadOnlyList<FileMetadata> InputMetadata { get; init; } = [];
+
+    /// <summary>Whether none of its activities is delegated to another site.</summary>
+    public bool StaysAtSite { get; init; }
+
+    /// <summary>
+    /// The data that never leaves the site: an activity that reads or produces any of it is not delegated.
+    /// </summary>
+    public IReadOnlyList<DataRef> KeptAtSite { get; init; } = [];
 }

@@ -108,4 +108,13 @@ public sealed record OutputManifest(Digest Digest, int Count, long TotalBytes, I
 
         return files;
     }
+
+    /// <summary>
+    /// An estimate of the size of the files at a path, which may leave out the name of the declared output.
+    /// </summary>
+    internal long BytesAt(string path) => path.Length == 0 || Files is null
+        ? TotalBytes
+        : Files.Where(file => RefPath.IsWithin(file.Path, path)
+                || file.Path.EndsWith("/" + path, StringComparison.Ordinal))
+            .Sum(file => file.SizeBytes);
 }

@@ -63,9 +63,25 @@ internal sealed class ActivityReader(List<CampaignProblem> problems, int depth =
         GeneratedBy = ReadOptional(wire.GeneratedBy),
         Hook = wire.Hook is { } hook ? new ActivityHook((HookEvent)hook.On, ReadOptional(hook.Target)) : null,
         NeedsApproval = wire.NeedsApproval,
+        StaysAtSite = wire.StaysAtSite,
+        Provided = wire.Provided is null ? null : Read(wire.Provided),
     };
 
     internal FileMetadata Read(V1.FileMetadata wire) => new(_strings.Get(wire.Path), ReadPairs(wire.Metadata));
+
+    // An older agent skips the field, so a bad value must not make the campaign invalid.
+    private static ProvidedOutputs? Read(V1.ProvidedOutputs wire)
+    {
+        try
+        {
+            return new ProvidedOutputs(
+                OutcomeCodec.Decode(wire.Manifest), wire.Source.Length > 0 ? CampaignId.Parse(wire.Source) : null);
+        }
+        catch (FormatException)
+        {
+            return null;
+        }
+    }
 
     private string? ReadOptional(string text) => text.Length == 0 ? null : _strings.Get(text);
 

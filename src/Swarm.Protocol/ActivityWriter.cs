@@ -33,6 +33,10 @@ internal static class ActivityWriter
                 ? new V1.Hook { On = (V1.Hook.Types.Event)hook.On, Target = hook.Target ?? "" }
                 : null,
             NeedsApproval = activity.NeedsApproval,
+            StaysAtSite = activity.StaysAtSite,
+            Provided = activity.Provided is { } files
+                ? new() { Manifest = OutcomeCodec.Encode(files.Manifest), Source = files.Source?.Text ?? "" }
+                : null,
         };
         wire.Arguments.AddRange(activity.Arguments);
         WritePairs(activity.Options, wire.Options);

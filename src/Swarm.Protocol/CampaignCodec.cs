@@ -64,6 +64,8 @@ public static class CampaignCodec
         piece.ResumeFrom = graph.Settings.ResumeFrom?.Text ?? "";
         ActivityWriter.WritePairs(graph.Settings.Metadata, piece.Metadata);
         piece.InputMetadata.AddRange(graph.Settings.InputMetadata.Select(ActivityWriter.Write));
+        piece.StaysAtSite = graph.Settings.StaysAtSite;
+        piece.KeptAtSite.AddRange(graph.Settings.KeptAtSite.Select(data => data.ToString()));
         piece.WriteTo(bytes);
         CampaignLimits.RequireEncodedSize(bytes.WrittenCount);
         return bytes.WrittenMemory;

@@ -18,6 +18,9 @@ internal sealed class CampaignReader
     private static readonly uint s_activity = Tag(V1.Campaign.ActivitiesFieldNumber);
     private static readonly uint s_file = Tag(V1.Campaign.FilesFieldNumber);
     private static readonly uint s_resume = Tag(V1.Campaign.ResumeFromFieldNumber);
+    private static readonly uint s_kept = Tag(V1.Campaign.KeptAtSiteFieldNumber);
+    private static readonly uint s_stays =
+        WireFormat.MakeTag(V1.Campaign.StaysAtSiteFieldNumber, WireFormat.WireType.Varint);
     private static readonly uint s_metadata = Tag(V1.Campaign.MetadataFieldNumber);
     private static readonly uint s_inputMetadata = Tag(V1.Campaign.InputMetadataFieldNumber);
     private static readonly MapField<string, string>.Codec s_pairs =
@@ -31,6 +34,7 @@ internal sealed class CampaignReader
     private readonly List<CarriedFile> _files = [];
     private readonly MapField<string, string> _metadata = [];
     private readonly List<FileMetadata> _inputMetadata = [];
+    private readonly List<DataRef> _kept = [];
     private readonly ActivityReader _reader;
     private string _id = "";
     private string _name = "";
@@ -123,6 +127,14 @@ internal sealed class CampaignReader
         {
             _settings = _settings with { Priority = input.ReadSInt32() };
         }
+        else if (tag == s_stays)
+        {
+            _settings = _settings with { StaysAtSite = input.ReadBool() || _settings.StaysAtSite };
+        }
+        else if (tag == s_kept)
+        {
+            ReadKept(input.ReadString());
+        }
         else if (tag == s_resume)
         {
             ReadResumeFrom(input.ReadString());
@@ -130,6 +142,20 @@ internal sealed class CampaignReader
         else
         {
             input.SkipLastField();
+        }
+    }
+
+    // An older agent skips the field, so a bad value must not make the campaign invalid. It keeps everything instead.
+    private void ReadKept(string text)
+    {
+        try
+        {
+            _kept.Add(DataRef.Parse(text));
+            _settings = _settings with { KeptAtSite = _kept };
+        }
+        catch (FormatException)
+        {
+            _settings = _settings with { StaysAtSite = true };
         }
     }
 

@@ -60,6 +60,16 @@ internal sealed record Feature(string Name, string Description)
         },
     ];
 
+    /// <summary>
+    /// Placements and references that name a site, and restrictions on delegation. It needs protocol 8.
+    /// </summary>
+    internal static Feature Sites { get; } = new("sites", "linked sites")
+    {
+        IsUsedByCampaign = campaign =>
+            campaign.Settings is not { StaysAtSite: false, KeptAtSite.Count: 0 } || campaign.Activities.Any(UsesSites),
+        IsUsedByRequest = request => request is V1.OrderSiteRequest or V1.ListSitesRequest,
+    };
+
     /// <summary>Every feature of this version. Add one for each addition that an older agent must not ignore.</summary>
     internal static IReadOnlyList<Feature> All { get; } =
     [
@@ -104,6 +114,7 @@ internal sealed record Feature(string Name, string Description)
             IsUsedByRequest =
                 request => request is V1.AddTriggerRequest or V1.ListTriggersRequest or V1.OrderTriggerRequest,
         },
+        Sites,
         .. CampaignControls,
         .. DynamicCampaigns,
     ];
@@ -113,6 +124,12 @@ internal sealed record Feature(string Name, string Description)
 
     /// <summary>Whether a request message of a unary or server-streaming method uses it; null if none can.</summary>
     internal Func<object, bool>? IsUsedByRequest { get; init; }
+
+    private static bool UsesSites(ActivitySpec activity) =>
+        activity.StaysAtSite || activity.Placement.Site is not null
+        || (activity.Inputs.Count > 0 && activity.Inputs.Any(input => input.Ref is DataRef.At { Place.Site: not null }))
+        || (activity.Expansion is { } generator
+            && (generator.Body?.Activities ?? []).Concat(generator.Otherwise?.Activities ?? []).Any(UsesSites));
 
     private static Feature OfActivity(string name, string description, Func<ActivitySpec, bool> isUsed) =>
         new(name, description) { IsUsedByCampaign = campaign => campaign.Activities.Any(isUsed) };

@@ -181,10 +181,22 @@ public sealed class Activity
     }
 
     /// <summary>Restricts where the activity runs.</summary>
-    /// <param name="place">The name or an alias of an agent, or <c>tag:NAME</c>.</param>
+    /// <param name="place">
+    /// The name or an alias of an agent, or <c>tag:NAME</c>. For a linked site, <c>site:SITE</c>, which
+    /// <c>/AGENT</c> or <c>/tag:NAME</c> may follow.
+    /// </param>
     public Activity On(string place)
     {
         _draft.Place = place;
+        return this;
+    }
+
+    /// <summary>
+    /// Keeps the activity at the site where the campaign is submitted: it is never delegated to a linked one.
+    /// </summary>
+    public Activity StayAtSite()
+    {
+        _draft.StaysAtSite = true;
         return this;
     }
 

@@ -57,6 +57,30 @@ public sealed partial class Campaign
 
     internal MetadataDraft Annotations { get; } = new();
 
+    internal bool StaysAtSite { get; private set; }
+
+    internal List<Input> KeptAtSite { get; } = [];
+
+    /// <summary>
+    /// Keeps all activities at the site where the campaign is submitted: none is delegated to a linked one.
+    /// </summary>
+    public Campaign StayAtSite()
+    {
+        Root.StaysAtSite = true;
+        return this;
+    }
+
+    /// <summary>
+    /// Keeps data at the site where the campaign is submitted. An activity that reads or produces any of it is never
+    /// delegated; what is computed from it may leave.
+    /// </summary>
+    /// <param name="data">Files or folders, such as <c>instrument://raw</c>, or the outputs of activities.</param>
+    public Campaign KeepAtSite(params Input[] data)
+    {
+        Root.KeptAtSite.AddRange(data);
+        return this;
+    }
+
     /// <summary>
     /// Reuses the results of an earlier campaign where nothing has changed, as <c>swarm campaign run --resume</c> does.
     /// </summary>

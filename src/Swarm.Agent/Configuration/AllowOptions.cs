@@ -12,7 +12,10 @@ public sealed record AllowOptions
     private const double MaxCores = 100_000;
     private const double MicrosPerHour = 3.6e9;
 
-    /// <summary>Names of users, <c>@GROUP</c>, or <c>*</c> for every user that the swarm's authority knows.</summary>
+    /// <summary>
+    /// Names of users, <c>@GROUP</c>, or <c>*</c> for every user that the swarm's authority knows. Users of a linked
+    /// site match only <c>user@SITE</c> and <c>*@SITE</c>.
+    /// </summary>
     public IReadOnlyList<string> Owners { get; init; } = [];
 
     /// <summary>The plugins that may be used. Default: all that the agent offers.</summary>
@@ -70,7 +73,8 @@ public sealed record AllowOptions
         foreach (string owner in Owners.Where(owner => !IsOwner(owner)))
         {
             yield return $"'{key}.owners' has '{Printable.Of(owner, 60)}'; a user or '@GROUP' is written in a-z, 0-9, "
-                + "'-' and '_', and '*' matches every user";
+                + "'-' and '_', '*' matches every user of this swarm, "
+                + "and 'user@SITE' or '*@SITE' those of a linked site";
         }
 
         foreach (string root in Data.Where(root => NormalizeFolder(root) is null))
@@ -102,6 +106,8 @@ public sealed record AllowOptions
 
     private static bool IsOwner(string owner) =>
         owner == AllowRule.AnyUser
+        || SiteNames.IsOwner(owner)
+        || (owner.StartsWith("*@", StringComparison.Ordinal) && SiteNames.IsValid(owner[2..]))
         || AgentId.TryParse(owner.StartsWith(AllowRule.GroupPrefix) ? owner[1..] : owner, out _);
 
     private static bool IsBlank(string text) => string.IsNullOrWhiteSpace(text);

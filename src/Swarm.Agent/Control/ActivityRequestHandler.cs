@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Runtime;
+using Swarm.Agent.Sites;
 using Swarm.Agent.Storage.Content;
 using Swarm.Agent.Wire;
 using Swarm.Core.Authorisation;
@@ -19,7 +20,8 @@ internal sealed class ActivityRequestHandler(
     ActivityLogReader logs,
     OutputPageReader outputPages,
     TimeProvider time,
-    RemoteLogReader remote)
+    RemoteLogReader remote,
+    SiteContent sites)
 {
     private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(200);
 
@@ -120,6 +122,11 @@ internal sealed class ActivityRequestHandler(
 
         AgentId? holder = watch.HolderOf(id, attempt) ?? await reader.QueryAsync(
             (core, _) => core.Queries.Find(id.Campaign)?.Activity(id.Index).Agent, cancellationToken);
+        if (holder?.Site is { } site)
+        {
+            holder = (await sites.GatewayOfAsync(site, cancellationToken)).Agent;
+        }
+
         bool here = holder is null || holder == facts.Agent || request.LocalOnly || logs.Has(id, attempt);
         IAsyncEnumerable<V1.LogChunk> chunks = here
             ? LocalAsync(id, attempt, request.Follow, request.TailLines, cancellationToken)
@@ -130,10 +137,12 @@ internal sealed class ActivityRequestHandler(
         }
     }
 
-    /// <summary>Reads an attempt's log from this agent's disk, for clients and peers.</summary>
+    /// <summary>Reads an attempt's log from this agent's disk, or as a gateway, for clients and peers.</summary>
     internal IAsyncEnumerable<V1.LogChunk> LocalAsync(
         ActivityId id, Attempt attempt, bool follow, int tailLines, CancellationToken cancellationToken) =>
-        logs.ReadAsync(
+        watch.HolderOf(id, attempt)?.Site is { } site
+        ? sites.ReadLogsAsync(site, id, attempt, new() { Follow = follow, TailLines = tailLines }, cancellationToken)
+        : logs.ReadAsync(
             id,
             attempt,
             tailLines,

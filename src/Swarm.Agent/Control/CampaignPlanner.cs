@@ -24,7 +24,7 @@ internal static class CampaignPlanner
         int members = await reader.QueryAsync(
             (core, _) =>
             {
-                reply.Problems.AddRange(SubmissionHandler.Unplaceable(graph, owner, core.Queries));
+                reply.Problems.AddRange(Unplaceable.In(graph, owner, core.Queries));
                 return core.Queries.View.Members.Count;
             },
             cancellationToken);

@@ -27,6 +27,11 @@ internal static class CampaignPreconditions
             RequireProtocol(reading, dynamic.Description, ProtocolVersion.DynamicCampaigns);
         }
 
+        if (reading.Protocol < ProtocolVersion.Federation && Feature.Sites.IsUsedByCampaign!(graph))
+        {
+            RequireProtocol(reading, Feature.Sites.Description, ProtocolVersion.Federation);
+        }
+
         if (graph.Settings.ResumeFrom is not { } id)
         {
             return;

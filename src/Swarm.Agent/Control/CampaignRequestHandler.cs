@@ -3,6 +3,7 @@ using Swarm.Agent.Runtime;
 using Swarm.Agent.Wire;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 using Swarm.Core.Queries;
 using V1 = Swarm.Protocol.V1;
 
@@ -48,7 +49,7 @@ internal sealed class CampaignRequestHandler(
         V1.ShowCampaignRequest request, CampaignOwner caller, CancellationToken cancellationToken)
     {
         (V1.ShowCampaignReply reply, OutputPage? page) = await reader.QueryAsync(
-            (core, _) => Show(core.Queries, request, caller), cancellationToken);
+            (core, now) => Show(core.Queries, now, request, caller), cancellationToken);
         if (page is not null)
         {
             (IReadOnlyList<V1.PublishedOutput> files, reply.NextPublished) =
@@ -152,10 +153,10 @@ internal sealed class CampaignRequestHandler(
     }
 
     private (V1.ShowCampaignReply Reply, OutputPage? Published) Show(
-        CoreQueries queries, V1.ShowCampaignRequest request, CampaignOwner caller)
+        CoreQueries queries, Instant now, V1.ShowCampaignRequest request, CampaignOwner caller)
     {
         CampaignQueries campaign = CampaignSelector.Campaign(queries, request.Campaign);
-        V1.ShowCampaignReply reply = new() { Summary = SummaryMapper.Of(campaign.Header) };
+        V1.ShowCampaignReply reply = new() { Summary = SummaryMapper.Of(campaign.Header, queries, now) };
         int limit = request.Limit > 0 ? request.Limit : DefaultPage;
         reply.Activities.AddRange(Enumerable.Range(0, campaign.Graph.Activities.Count)
             .Where(

@@ -18,6 +18,7 @@ internal sealed class ControlService(
     AgentRequestHandler agents,
     MemberRequestHandler members,
     TriggerRequestHandler triggers,
+    SiteRequestHandler sites,
     OverlayRequestHandler overlay,
     ActivityListing listing,
     ApprovalRequestHandler approvals,
@@ -204,6 +205,12 @@ internal sealed class ControlService(
 
     public override Task<V1.TriggerEntry> OrderTrigger(V1.OrderTriggerRequest request, ServerCallContext context) =>
         HandleAsync(context, "", (caller, token) => triggers.OrderAsync(request, caller, token));
+
+    public override Task<V1.OrderSiteReply> OrderSite(V1.OrderSiteRequest request, ServerCallContext context) =>
+        OperateAsync(context, affectsSwarm: true, token => sites.OrderAsync(request, token));
+
+    public override Task<V1.ListSitesReply> ListSites(V1.ListSitesRequest request, ServerCallContext context) =>
+        HandleAsync(context, "", (_, token) => sites.ListAsync(token));
 
     public override Task<V1.ListPluginsReply> ListPlugins(V1.ListPluginsRequest request, ServerCallContext context) =>
         HandleAsync(context, (_, token) => agents.PluginsAsync(request, token));

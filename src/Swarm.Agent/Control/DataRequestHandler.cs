@@ -209,6 +209,16 @@ internal sealed class DataRequestHandler(
         if (reference.Contains("://", StringComparison.Ordinal))
         {
             DataRef.At at = Parse(reference);
+            if (at.Place.Site is { } site)
+            {
+                at = site == await reader.QueryAsync((core, _) => core.Queries.Sites.Name, cancellationToken)
+                    ? at with { Place = at.Place.WithoutSite } : at;
+            }
+
+            if (at.Place.Site is not null)
+            {
+                return await ImportAsync(at, caller, cancellationToken);
+            }
             await RequireReadableAsync(at, caller, cancellationToken);
             FetchOutcome found = await fabric.FetchAsync(at, cancellationToken);
             if (!found.Succeeded)
@@ -230,6 +240,18 @@ internal sealed class DataRequestHandler(
                 files.Count == 0 ? $"'{Printable.Of(reference)}' is an empty folder; fetch it with 'swarm data get'"
                 : $"'{Printable.Of(reference)}' names {files.Count} files; name one of them: "
                     + string.Join(", ", files.Take(10).Select(file => file.Path)));
+    }
+
+    // A folder becomes the list of its files, as at an agent of this site.
+    private async Task<OutputFile> ImportAsync(DataRef.At at, CampaignOwner caller, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<OutputFile> files = caller is { IsNamed: true, VerificationError: null }
+            ? await fabric.Sites!.ImportAsync(at, caller, "", cancellationToken)
+            : throw new SwarmException(ErrorCode.NotAllowed, "reading at another site needs a user's certificate");
+        Digest digest = files is [{ Path: "" } single]
+            ? single.Digest : await store.ImportAsync(FolderList.Encode(files), cancellationToken);
+        return at.WhyNot(digest) is { } why ? throw new SwarmException(ErrorCode.ChecksumMismatch, why)
+            : await EnsureLocalAsync(new OutputFile(at.BaseName, 0, digest, false), $"{at}", cancellationToken);
     }
 
     private async Task RequireReadableAsync(
@@ -264,6 +286,12 @@ internal sealed class DataRequestHandler(
         if (LocalSizeOf(file.Digest) is null)
         {
             FetchOutcome fetched = await fabric.FetchAsync(file.Digest, file.SizeBytes, cancellationToken);
+            if (!fetched.Succeeded && await outputPages.TryImportAsync(file.Digest, cancellationToken))
+            {
+                fetched = LocalSizeOf(file.Digest) is null
+                    ? await fabric.FetchAsync(file.Digest, file.SizeBytes, cancellationToken)
+                    : new FetchOutcome(ErrorCode.None, file.Digest, 0, "");
+            }
             if (!fetched.Succeeded)
             {
                 throw new SwarmException(fetched.Code, $"'{Printable.Of(reference)}': {fetched.Reason}");
@@ -295,7 +323,7 @@ internal sealed class DataRequestHandler(
             },
             cancellationToken);
         string path = segments.Length > 2 ? segments[2].TrimEnd('/') : "";
-        IReadOnlyList<OutputFile> all = await outputPages.FilesAsync(activity.Outputs, cancellationToken);
+        IReadOnlyList<OutputFile> all = await outputPages.FilesAsync(activity, cancellationToken);
         IReadOnlyList<OutputFile> files = RefPath.Meant(all, file => file.Path, path);
         return files.Count > 0
             ? (activity.Agent, files)

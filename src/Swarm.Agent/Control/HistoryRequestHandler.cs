@@ -24,7 +24,7 @@ internal sealed class HistoryRequestHandler(
                 CampaignQueries campaign = CampaignSelector.Campaign(core.Queries, request.Campaign);
                 return (campaign.Graph, new V1.TraceReply
                 {
-                    Summary = SummaryMapper.Of(campaign.Header),
+                    Summary = SummaryMapper.Of(campaign.Header, core.Queries, now),
                     NowMicros = core.Queries.EstimateBrokerMicros(now),
                     HasMessages = CampaignAccess.Has(caller, campaign),
                 });

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Staging;
@@ -17,9 +18,13 @@ internal sealed class OutputPageReader(
 {
     private const int PageSize = 1000;
     private const int MaxListBytes = 256 << 20;
+    private const int MaxRemembered = 1_000_000;
 
     // A status request must still be answered if the agent that holds a manifest is gone.
     private static readonly TimeSpan s_manifestTimeout = TimeSpan.FromSeconds(5);
+
+    // Clients list files and then fetch them by digest, which does not tell at which site they are.
+    private readonly ConcurrentDictionary<Digest, (ActivityId Producer, long SizeBytes)> _atSites = [];
 
     /// <summary>Selects the files of a page. Runs on the event loop.</summary>
     /// <param name="campaign">The campaign.</param>
@@ -75,9 +80,11 @@ internal sealed class OutputPageReader(
         {
             try
             {
+                await ImportManifestAsync(slice.Activity, either.Token);
                 await FetchManifestAsync(slice.Activity.Outputs!, either.Token);
                 IReadOnlyList<OutputFile> files = await FilesAsync(
                     slice.Activity.Outputs, cancellationToken, slice.Skip, slice.Take);
+                Remember(slice.Activity, files);
                 shown.AddRange(files.Where(file => !file.IsDirectory).Select(file => Show(page.Campaign, slice, file)));
             }
             catch (Exception missing) when (missing is SwarmException or OperationCanceledException)
@@ -120,6 +127,31 @@ internal sealed class OutputPageReader(
         }
     }
 
+    /// <summary>Reads all output files of an activity.</summary>
+    /// <exception cref="SwarmException">The manifest is unavailable or invalid.</exception>
+    internal async Task<IReadOnlyList<OutputFile>> FilesAsync(
+        ActivitySnapshot activity, CancellationToken cancellationToken)
+    {
+        await ImportManifestAsync(activity, cancellationToken);
+        IReadOnlyList<OutputFile> files = await FilesAsync(activity.Outputs, cancellationToken);
+        Remember(activity, files);
+        return files;
+    }
+
+    /// <summary>Brings a listed file to this site if another site produced it.</summary>
+    /// <returns>Whether one did.</returns>
+    /// <exception cref="SwarmException">That site does not deliver it.</exception>
+    internal async Task<bool> TryImportAsync(Digest digest, CancellationToken cancellationToken)
+    {
+        if (!_atSites.TryGetValue(digest, out (ActivityId Producer, long SizeBytes) file))
+        {
+            return false;
+        }
+
+        await fabric.Sites!.ImportAsync(file.Producer, [(digest, file.SizeBytes)], cancellationToken);
+        return true;
+    }
+
     /// <summary>Copies a long manifest to this agent, unless it is here.</summary>
     /// <exception cref="SwarmException">No agent provides it.</exception>
     internal async Task FetchManifestAsync(OutputManifest outputs, CancellationToken cancellationToken)
@@ -128,6 +160,34 @@ internal sealed class OutputPageReader(
             && await fabric.FetchAsync(outputs.Digest, 0, cancellationToken) is { Succeeded: false } missing)
         {
             throw new SwarmException(missing.Code, $"the list of its files: {missing.Reason}");
+        }
+    }
+
+    private async Task ImportManifestAsync(ActivitySnapshot activity, CancellationToken cancellationToken)
+    {
+        if (activity is { Agent.IsSite: true, Outputs: { Files: null } outputs } && store.SizeOf(outputs.Digest) is null
+            && await fabric.FetchAsync(outputs.Digest, 0, cancellationToken) is { Succeeded: false })
+        {
+            await fabric.Sites!.ImportAsync(
+                activity.Id, [(outputs.Digest, BlobReceiver.UnknownSize)], cancellationToken);
+        }
+    }
+
+    private void Remember(ActivitySnapshot activity, IReadOnlyList<OutputFile> files)
+    {
+        if (activity.Agent is not { IsSite: true })
+        {
+            return;
+        }
+
+        if (_atSites.Count > MaxRemembered)
+        {
+            _atSites.Clear();
+        }
+
+        foreach (OutputFile file in files)
+        {
+            _atSites[file.Digest] = (activity.Id, file.SizeBytes);
         }
     }
 

@@ -235,7 +235,7 @@ internal sealed class SubmissionHandler(
 
                 CampaignPreconditions.Require(document.Graph, document.Owner, core.Queries);
                 IReadOnlyList<string> problems = allowUnplaceable
-                    ? [] : Unplaceable(document.Graph, document.Owner, core.Queries);
+                    ? [] : Unplaceable.In(document.Graph, document.Owner, core.Queries);
                 return problems.Count == 0
                     ? true
                     : throw new SwarmException(
@@ -245,62 +245,4 @@ internal sealed class SubmissionHandler(
                         + "start a suitable agent ('swarm agent list' shows the current ones), or change the campaign");
             },
             cancellationToken);
-
-    /// <summary>One sentence for each kind of activity that no member can run.</summary>
-    internal static IReadOnlyList<string> Unplaceable(CampaignGraph graph, CampaignOwner owner, CoreQueries queries)
-    {
-        IReadOnlyList<Member> members = queries.View.Members;
-        HashSet<((string, bool), Placement, Resources, TimeSpan?, string, string)> seen = [];
-        List<string> problems = [];
-        foreach (ActivitySpec spec in graph.Activities.Concat(graph.Activities.SelectMany(BodyOf)))
-        {
-            var kind = (
-                (spec.Plugin, spec.GeneratedBy is null), spec.Placement, spec.Resources, spec.TimeLimit,
-                spec.Arguments.Count > 0 ? spec.Arguments[0] : "",
-                string.Join('\n', spec.Inputs.Select(input => input.Ref).Concat(spec.Outputs).OfType<DataRef.At>()));
-            if (!seen.Add(kind) || problems.Count >= MaxProblems)
-            {
-                continue;
-            }
-
-            if (FindUnreachableInput(spec, members) is { } absent)
-            {
-                problems.Add($"'{Printable.Of(spec.Name, 60)}': {absent}");
-            }
-            else if (!members.Any(member => queries.GetRefusalReason(member, owner, spec) is null))
-            {
-                IEnumerable<string> reasons =
-                    from member in members
-                    group member.Agent by queries.GetRefusalReason(member, owner, spec) into same
-                    select $"{string.Join(", ", same.Take(MaxProblems))}: {same.Key}";
-                problems.Add(
-                    $"'{Printable.Of(spec.Name, 60)}': {string.Join("; ", reasons.Take(MaxProblems))}");
-            }
-        }
-
-        return problems;
-    }
-
-    private static IEnumerable<ActivitySpec> BodyOf(ActivitySpec activity) => activity.Expansion is null
-        ? []
-        : activity.WithBodies().Skip(1).Select(nested => nested with { GeneratedBy = activity.Name });
-
-    // Detects an input at an agent or tag that is not in the swarm, which could never be staged.
-    private static string? FindUnreachableInput(ActivitySpec spec, IReadOnlyList<Member> members)
-    {
-        DataRef.At? lost = spec.Inputs.Select(input => input.Ref).OfType<DataRef.At>()
-            .FirstOrDefault(at => !members.Any(member => member.Capabilities.MatchesPlacement(member.Agent, at.Place)));
-        if (lost is null)
-        {
-            return null;
-        }
-
-        string? meant = EditDistance.Nearest(
-            lost.Place.Agent ?? lost.Place.Tag ?? "",
-            members.SelectMany(member => lost.Place.Tag is null
-                ? member.Capabilities.Aliases.Prepend(member.Agent.Text) : member.Capabilities.Tags));
-        string hint = meant is null ? "" : $"; did you mean '{meant}'?";
-        return $"it reads '{Printable.Of(lost.ToString(), 100)}', but no agent in the swarm matches "
-            + $"'{lost.Place}'{hint}";
-    }
 }

@@ -1,4 +1,5 @@
 using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 using Swarm.Core.Queries;
 using Swarm.Protocol;
 using V1 = Swarm.Protocol.V1;
@@ -26,6 +27,14 @@ internal static class SummaryMapper
         Reused = campaign.Reused,
         ResumedFrom = campaign.ResumeFrom.Text,
     };
+
+    /// <summary>The same with what other sites hold of it.</summary>
+    internal static V1.CampaignSummary Of(CampaignHeader campaign, CoreQueries queries, Instant now)
+    {
+        V1.CampaignSummary summary = Of(campaign);
+        summary.Remote = queries.Sites.DescribeHolders(campaign.Id, queries.EstimateBrokerMicros(now));
+        return summary;
+    }
 
     internal static V1.ActivitySummary Of(CampaignQueries campaign, int index, CampaignWatch watch)
     {

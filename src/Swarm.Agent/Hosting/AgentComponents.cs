@@ -18,8 +18,10 @@ using Swarm.Agent.Replication;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Security.Identity;
 using Swarm.Agent.Security.Signing;
+using Swarm.Agent.Security.Sites;
 using Swarm.Agent.Security.Tls;
 using Swarm.Agent.Security.Users;
+using Swarm.Agent.Sites;
 using Swarm.Agent.Staging;
 using Swarm.Agent.Staging.Outputs;
 using Swarm.Agent.Staging.Reuse;
@@ -47,6 +49,7 @@ internal static class AgentComponents
         AddExecution(services, options);
         AddCore(services, options);
         AddArchive(services);
+        AddSites(services);
         AddControl(services, options);
     }
 
@@ -138,6 +141,7 @@ internal static class AgentComponents
             RosterChanged = provider.Get<MembershipObserver>().OnMembershipChanged,
             RoundDecided = provider.Get<MembershipObserver>().OnRoundDecided,
             MemberBanned = provider.Get<MembershipObserver>().OnMemberBanned,
+            SitesChanged = provider.Get<SiteLog>().Changed.Raise,
             ActivityChanged = provider.Get<ActivityRunner>().OnChange,
         })
         .AddSingleton<EffectRunner>()
@@ -157,6 +161,19 @@ internal static class AgentComponents
         .AddSingleton<DeletionRequestHandler>()
         .AddSingleton<LeftoverAttempts>()
         .AddSingleton<CheckpointFeed>();
+
+    private static void AddSites(IServiceCollection services) => services
+        .AddSingleton<SiteLog>()
+        .AddSingleton<SiteAuthority>()
+        .AddSingleton<SiteSessions>()
+        .AddSingleton<SiteImporter>()
+        .AddSingleton<SiteContent>()
+        .AddSingleton<IHostedRuns, HostedRuns>()
+        .AddSingleton<SiteContext>()
+        .AddSingleton<SiteDialer>()
+        .AddSingleton<SiteRunner>()
+        .AddSingleton<SiteService>()
+        .AddSingleton<SiteRequestHandler>();
 
     private static void AddControl(IServiceCollection services, AgentOptions options) => services
         .AddSingleton<CampaignWatch>()
@@ -214,6 +231,7 @@ internal static class AgentComponents
             StoreReplica = (digest, sizeBytes, token) => fabric.StoreReplicaAsync(digest, sizeBytes, token),
             ReadBids = provider.Get<HistoryRequestHandler>().ReadBidsAsync,
             Collect = provider.Get<DeletionRequestHandler>().CollectHereAsync,
+            Import = provider.Get<SiteContent>().ServeAsync,
             OpenLogs = provider.Get<ActivityRequestHandler>().Pieces,
         };
         return new PeerService(provider.Get<PeerIdentity>(), handlers, provider.Logger<PeerService>(), provider.Time());

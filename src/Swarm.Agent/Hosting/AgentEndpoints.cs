@@ -12,6 +12,7 @@ using Swarm.Agent.Lab;
 using Swarm.Agent.Peers;
 using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Security.Tls;
+using Swarm.Agent.Sites;
 
 namespace Swarm.Agent.Hosting;
 
@@ -52,6 +53,7 @@ internal sealed class AgentEndpoints(
         {
             provider.GetRequiredService<ControlService>().Map(endpoints);
             provider.GetRequiredService<PeerService>().Map(endpoints);
+            SiteService.Map(endpoints);
         });
         next(app);
     };

@@ -48,6 +48,7 @@ public static class AgentServices
         services.AddDeferred<PluginService>();
         services.AddDeferred<PilotService>();
         services.AddDeferred<ArchiveService>();
+        services.AddDeferred<GatewayService>();
         services.AddDeferred<CoreService>();
         services.AddDeferred<CertificateService>();
         services.AddDeferred<RelayService>();

@@ -3,6 +3,7 @@ using Swarm.Agent.EventLog;
 using Swarm.Agent.Peers;
 using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Security.Signing;
+using Swarm.Agent.Security.Sites;
 using Swarm.Agent.Security.Users;
 using Swarm.Core.Messages;
 using Swarm.Core.Verification;
@@ -56,8 +57,8 @@ internal sealed class LogFeed(
     private AgentInput.LogEntryRead Verify(AgentInput.LogEntryRead entry)
     {
         KeyTable before = _entries.Keys;
-        AgentInput.LogEntryRead verified =
-            _entries.Check(entry with { Event = logTrust.Check(entry.Event, entry.BrokerMicros) });
+        LogEntry signed = logTrust.Check(SiteAuthority.Check(entry.Event), entry.BrokerMicros);
+        AgentInput.LogEntryRead verified = _entries.Check(entry with { Event = signed });
         if (_entries.Keys != before)
         {
             peerMessages.SetKeys(_entries.Keys);

@@ -28,6 +28,9 @@ internal sealed class AgentEventObserver(
 
     internal Action? MemberBanned { get; set; }
 
+    /// <summary>Called when a link to a site, or the work on one, has changed.</summary>
+    internal Action? SitesChanged { get; set; }
+
     /// <summary>Called when an archived campaign is back in memory, before its next change.</summary>
     internal Action<CampaignId>? CampaignRestored { get; set; }
 
@@ -49,6 +52,9 @@ internal sealed class AgentEventObserver(
             case AgentEvent.CampaignChanged changed:
                 watch.Add(changed.Change);
                 OnChange(changed.Change);
+                break;
+            case AgentEvent.SitesChanged:
+                SitesChanged?.Invoke();
                 break;
             case AgentEvent.CampaignRestored restored:
                 CampaignRestored?.Invoke(restored.Campaign);

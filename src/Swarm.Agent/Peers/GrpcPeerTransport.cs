@@ -198,6 +198,17 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
             cancellationToken);
     }
 
+    /// <summary>Asks a gateway to bring content from its site.</summary>
+    /// <exception cref="SwarmException">The gateway or the site is unreachable, or the content is lost.</exception>
+    internal async Task<SiteImportReply> ImportAsync(
+        AgentId gateway, string endpoint, SiteImportRequest request, CancellationToken cancellationToken)
+    {
+        using PeerConnectionPool.Lease lease = _connectionPool.Acquire(gateway, endpoint);
+        return await PeerCalls.CallAsync(
+            lease.Connection, client => client.ImportAsync(request, cancellationToken: cancellationToken),
+            cancellationToken);
+    }
+
     /// <summary>Exchanges trust lists with a peer, so that both have the newer one.</summary>
     /// <exception cref="SwarmException">The agent is unreachable or refuses.</exception>
     internal async Task ShareTrustAsync(KnownPeer peer, CancellationToken cancellationToken)

@@ -98,6 +98,22 @@ internal sealed class PeerService : Peer.PeerBase
         CollectGarbageRequest request, ServerCallContext context) =>
         _handlers.Collect(request, context.CancellationToken);
 
+    public override async Task<SiteImportReply> Import(SiteImportRequest request, ServerCallContext context)
+    {
+        try
+        {
+            return await _handlers.Import(request, context.CancellationToken);
+        }
+        catch (SwarmException refusal)
+        {
+            throw PeerErrors.Refusal(StatusCode.Aborted, refusal.Code, refusal.Message);
+        }
+        catch (FormatException bad)
+        {
+            throw PeerErrors.Refusal(StatusCode.InvalidArgument, ErrorCode.BadReference, bad.Message);
+        }
+    }
+
     private Status? Authorize(HttpContext call)
     {
         ConnectionAuthState.In(call.ConnectionItems())?.HasRequests = true;

@@ -22,6 +22,9 @@ namespace Swarm.Agent.Staging;
 /// </summary>
 internal sealed class DataFabric : IAsyncDisposable
 {
+    /// <summary>The size limit of an encoded list of files.</summary>
+    internal const int MaxListBytes = 256 << 20;
+
     /// <summary>Smaller transfers fit into network buffers and do not measure bandwidth.</summary>
     private const long MinServedBytes = 8L << 20;
 
@@ -93,6 +96,9 @@ internal sealed class DataFabric : IAsyncDisposable
     /// <summary>The movers for external locations.</summary>
     internal IReadOnlyList<IDataMover> Movers => _movers.Movers;
 
+    /// <summary>Imports content from linked sites. It is set before the loop starts.</summary>
+    internal ISiteContent? Sites { get; set; }
+
     /// <summary>Starts the pin scope of an attempt.</summary>
     internal ContentPins.Scope BeginPinScope() => _store.BeginPinScope();
 
@@ -111,9 +117,15 @@ internal sealed class DataFabric : IAsyncDisposable
         RunOrder order = workspace.Order;
         RemoteInputs remote = new(
             _self, _store, _fetcher, _remote, _movers, transfers, workspace.Pins, order.Activity.Campaign.Text,
-            MoverCatalog.OwnerOf(order));
+            MoverCatalog.OwnerOf(order))
+        {
+            MayFindByDigest = order.Owner.Site is null,
+        };
         return new InputPlanner(
-            order, _self, _local, _store, _fetcher, _small, remote, _mailbox, transfers, workspace.Pins);
+            order, _self, _local, _store, _fetcher, _small, remote, _mailbox, transfers, workspace.Pins)
+        {
+            Sites = Sites,
+        };
     }
 
     /// <summary>Creates the fetcher of a manifest and its files for an attempt.</summary>
@@ -279,7 +291,45 @@ internal sealed class DataFabric : IAsyncDisposable
 
         return own is null
             ? await _fetcher.FetchAsync(need, "", cancellationToken)
-            : new FetchOutcome(ErrorCode.None, own.Digest, own.SizeBytes, "");
+            : new FetchOutcome(ErrorCode.None, own.Digest, own.SizeBytes, "") { Executable = own.Executable };
+    }
+
+    /// <summary>
+    /// The files of a path at an agent of this swarm, by their paths below it. Each can then be fetched by its digest.
+    /// </summary>
+    /// <exception cref="SwarmException">The path does not exist or cannot be read.</exception>
+    internal async Task<IReadOnlyList<OutputFile>> ListAsync(DataRef.At at, CancellationToken cancellationToken)
+    {
+        FetchOutcome found = await FetchAsync(at with { Digest = null }, cancellationToken);
+        if (!found.Succeeded)
+        {
+            string why = found.IsDenied ? "it does not exist, or may not be read" : found.Reason;
+            throw new SwarmException(
+                found.IsDenied ? ErrorCode.BadReference : found.Code, $"'{Printable.Of(at.ToString())}': {why}");
+        }
+
+        await using Stream? content = _store.TryOpen(found.Digest);
+        return (content is null ? null : await FolderList.ReadAsync(content, cancellationToken))
+            ?? [new OutputFile("", found.Bytes, found.Digest, found.Executable)];
+    }
+
+    /// <summary>Reads a list in the encoding of a manifest, fetching it from a peer if necessary.</summary>
+    /// <exception cref="SwarmException">No agent has it, or it is malformed.</exception>
+    internal async Task<IReadOnlyList<OutputFile>> ReadListAsync(Digest digest, CancellationToken cancellationToken)
+    {
+        FetchOutcome? fetched = _store.SizeOf(digest) is null ? await FetchAsync(digest, 0, cancellationToken) : null;
+        await using Stream? content = _store.TryOpen(digest);
+        byte[] bytes = content is { Length: <= MaxListBytes } ? new byte[content.Length] : throw new SwarmException(
+            ErrorCode.InputMissing, $"the list of its files: {fetched?.Reason ?? "it is gone or unusable"}");
+        await content.ReadExactlyAsync(bytes, cancellationToken);
+        try
+        {
+            return OutputManifest.Decode(bytes);
+        }
+        catch (FormatException bad)
+        {
+            throw new SwarmException(ErrorCode.InputMissing, $"the list of its files is unusable: {bad.Message}", bad);
+        }
     }
 
     /// <summary>
@@ -398,6 +448,13 @@ internal sealed class DataFabric : IAsyncDisposable
         }
 
         (Digest found, long sizeBytes) = await _outside.DescribeAsync(path, _stopping.Token);
+        await using Stream? start = _outside.TryOpen(found);
+        if (start is not null && await FolderList.IsAsync(start, _stopping.Token))
+        {
+            // A reader would take it for a folder, and fetch whatever digests it names.
+            throw new SwarmException(ErrorCode.BadReference, $"'{Printable.Of(at.ToString())}' imitates a folder");
+        }
+
         return Offer(found, sizeBytes) with { Executable = facts is { IsExecutable: true } };
     }
 

@@ -18,9 +18,7 @@ internal static class FolderList
     internal static async ValueTask<IReadOnlyList<OutputFile>?> ReadAsync(
         Stream content, CancellationToken cancellationToken)
     {
-        byte[] head = new byte[s_mark.Length];
-        int length = await content.ReadAtLeastAsync(head, head.Length, throwOnEndOfStream: false, cancellationToken);
-        if (length < head.Length || !head.AsSpan().SequenceEqual(s_mark))
+        if (!await IsAsync(content, cancellationToken))
         {
             return null;
         }
@@ -28,5 +26,13 @@ internal static class FolderList
         byte[] list = new byte[content.Length - s_mark.Length];
         await content.ReadExactlyAsync(list, cancellationToken);
         return OutputManifest.Decode(list);
+    }
+
+    /// <summary>Reads the start of some content, and tells whether it is that of a listing.</summary>
+    internal static async ValueTask<bool> IsAsync(Stream content, CancellationToken cancellationToken)
+    {
+        byte[] head = new byte[s_mark.Length];
+        int length = await content.ReadAtLeastAsync(head, head.Length, throwOnEndOfStream: false, cancellationToken);
+        return length == head.Length && head.AsSpan().SequenceEqual(s_mark);
     }
 }

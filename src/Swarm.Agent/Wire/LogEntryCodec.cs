@@ -106,8 +106,9 @@ internal static class LogEntryCodec
 
     private static DecodedEntry ReadSubmission(Raw.CampaignSubmitted wire) => wire.BodyCase switch
     {
-        Body.Campaign => new DecodedEntry.Complete(DecodeCampaign(wire.Campaign.Memory, OwnerCodec.Read(wire.Owner))),
-        Body.Parts => ReadParts(wire.Parts, OwnerCodec.Read(wire.Owner)),
+        Body.Campaign =>
+            new DecodedEntry.Complete(DecodeCampaign(wire.Campaign.Memory, OwnerCodec.ReadSubmitter(wire.Owner))),
+        Body.Parts => ReadParts(wire.Parts, OwnerCodec.ReadSubmitter(wire.Owner)),
         _ => throw new FormatException("a submission has no campaign"),
     };
 
@@ -196,6 +197,7 @@ internal static class LogEntryCodec
         EntryCase.TriggerOrdered ordered => new PoolEntry { TriggerOrdered = TriggerCodec.Write(ordered) },
         EntryCase.CampaignSubmitted { Firing: not null } fired =>
             new PoolEntry { TriggerFired = TriggerCodec.Write(fired) },
+        EntryCase.SiteOrdered or EntryCase.SiteEntry => SiteEntryCodec.Write(entry),
         EntryCase.Assigned assigned => new PoolEntry { Assigned = RunEntryCodec.Write(assigned) },
         EntryCase.Running running => new PoolEntry { Running = RunEntryCodec.Write(running) },
         EntryCase.Finished finished => new PoolEntry { Finished = RunEntryCodec.Write(finished) },
@@ -249,6 +251,7 @@ internal static class LogEntryCodec
         Kind.TriggerAdded => TriggerCodec.Read(entry.TriggerAdded),
         Kind.TriggerOrdered => TriggerCodec.Read(entry.TriggerOrdered),
         Kind.TriggerFired => TriggerCodec.Read(entry.TriggerFired),
+        >= Kind.SiteOrdered and <= Kind.HostingCanceled => SiteEntryCodec.Read(entry),
         Kind.Assigned => RunEntryCodec.Read(entry.Assigned),
         Kind.Running => RunEntryCodec.Read(entry.Running),
         Kind.Finished => RunEntryCodec.Read(entry.Finished),

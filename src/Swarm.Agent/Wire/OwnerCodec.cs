@@ -31,6 +31,12 @@ internal static class OwnerCodec
             ? new CampaignOwner(wire.Name, [.. wire.Groups]) { Proof = wire.Proof is { } proof ? Read(proof) : null }
             : throw new FormatException("the owner of a campaign has no name, or too many groups");
 
+    /// <summary>Decodes the owner of a campaign, who may be a user of another site.</summary>
+    /// <exception cref="FormatException">The message is invalid.</exception>
+    internal static CampaignOwner ReadSubmitter(V1.CampaignOwner? wire) =>
+        wire is { Groups.Count: 0, Proof: { } proof } && SiteNames.IsOwner(wire.Name)
+            ? new CampaignOwner(wire.Name, []) { Proof = Read(proof) } : Read(wire);
+
     internal static V1.PoolEntry.Types.Asker? Write(Requester asker) => asker == Requester.Local ? null
         : new V1.PoolEntry.Types.Asker { Who = Write(asker.User), AtMicros = asker.AtMicros };
 

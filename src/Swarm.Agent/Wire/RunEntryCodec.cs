@@ -74,19 +74,22 @@ internal static class RunEntryCodec
         return new LogEntry.Assigned(certificate.Slot, BatchCodec.Read(wire.Batch), certificate);
     }
 
-    internal static Raw.Running Write(LogEntry.Running running)
+    internal static Raw.Running Write(LogEntry.Running running) =>
+        Write(running.Runs, MembershipCodec.Write(running.Author));
+
+    internal static Raw.Running Write(IReadOnlyList<RunReport> runs, Protocol.V1.MemberKey? author)
     {
-        Raw.Running wire = new() { Author = MembershipCodec.Write(running.Author) };
-        ColumnsOf(wire).Write(running.Runs, run => (run.Activity, run.Attempt));
-        wire.State.AddRange(running.Runs.Select(run => ModelCodec.Encode(run.State)));
-        if (running.Runs.Any(run => run.Note.Length > 0))
+        Raw.Running wire = new() { Author = author };
+        ColumnsOf(wire).Write(runs, run => (run.Activity, run.Attempt));
+        wire.State.AddRange(runs.Select(run => ModelCodec.Encode(run.State)));
+        if (runs.Any(run => run.Note.Length > 0))
         {
-            wire.Note.AddRange(running.Runs.Select(run => run.Note));
+            wire.Note.AddRange(runs.Select(run => run.Note));
         }
 
-        for (int i = 0; i < running.Runs.Count; i++)
+        for (int i = 0; i < runs.Count; i++)
         {
-            if (ResumeCodec.Write(running.Runs[i].Checkpoint) is { } checkpoint)
+            if (ResumeCodec.Write(runs[i].Checkpoint) is { } checkpoint)
             {
                 wire.Checkpoints[i] = checkpoint;
             }
@@ -95,7 +98,9 @@ internal static class RunEntryCodec
         return wire;
     }
 
-    internal static LogEntry.Running Read(Raw.Running wire)
+    internal static LogEntry.Running Read(Raw.Running wire) => new(MembershipCodec.Read(wire.Author), ReadRuns(wire));
+
+    internal static RunReport[] ReadRuns(Raw.Running wire)
     {
         (ActivityId Activity, Attempt Attempt)[] rows = ColumnsOf(wire).Read();
         WireCheck.Columns(rows.Length, wire.State.Count);
@@ -117,14 +122,17 @@ internal static class RunEntryCodec
                 : throw new FormatException($"a run does not report {state}");
         }
 
-        return new LogEntry.Running(MembershipCodec.Read(wire.Author), runs);
+        return runs;
     }
 
-    internal static Raw.Finished Write(LogEntry.Finished finished)
+    internal static Raw.Finished Write(LogEntry.Finished finished) =>
+        Write(finished.Runs, MembershipCodec.Write(finished.Author));
+
+    internal static Raw.Finished Write(IReadOnlyList<RunResult> runs, Protocol.V1.MemberKey? author)
     {
-        Raw.Finished wire = new() { Author = MembershipCodec.Write(finished.Author) };
+        Raw.Finished wire = new() { Author = author };
         Dictionary<CampaignId, int> indexes = [];
-        foreach (RunResult run in finished.Runs)
+        foreach (RunResult run in runs)
         {
             wire.Runs.Add(new Raw.Run
             {
@@ -141,11 +149,12 @@ internal static class RunEntryCodec
         return wire;
     }
 
-    internal static LogEntry.Finished Read(Raw.Finished wire)
+    internal static LogEntry.Finished Read(Raw.Finished wire) => new(MembershipCodec.Read(wire.Author), ReadRuns(wire));
+
+    internal static RunResult[] ReadRuns(Raw.Finished wire)
     {
         CampaignId[] campaigns = ActivityColumns.ReadTable(wire.Campaigns);
-        RunResult[] runs = [.. wire.Runs.Select(run => Read(run, campaigns))];
-        return new LogEntry.Finished(MembershipCodec.Read(wire.Author), runs);
+        return [.. wire.Runs.Select(run => Read(run, campaigns))];
     }
 
     private static RunResult Read(Raw.Run run, CampaignId[] campaigns)

@@ -109,6 +109,7 @@ public static class HistoryClient
         {
             Owner = summary.Owner,
             ResumedFrom = summary.ResumedFrom,
+            Remote = summary.Remote,
         };
     }
 

@@ -26,6 +26,9 @@ public sealed record CampaignTrace
     /// <summary>The id of the campaign that it resumes; empty for none.</summary>
     public string ResumedFrom { get; init; } = "";
 
+    /// <summary>Which linked sites hold its activities, and when each was last heard; empty if none does.</summary>
+    public string Remote { get; init; } = "";
+
     /// <summary>Whether the reader may see failure messages, which quote program output.</summary>
     public bool HasMessages { get; init; } = true;
 

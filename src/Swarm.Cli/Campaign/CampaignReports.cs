@@ -43,6 +43,7 @@ internal static class CampaignReports
         .Field("resumedFrom", "resumes", summary.ResumedFrom)
         .Field("state", "state", Cell.Of(summary.State))
         .Field("counts", "activities", Counts(summary))
+        .Field("remote", "other sites", summary.Remote)
         .Field("reused", "", new Cell((long)summary.Reused, ""))
         .Field("submittedMicros", "submitted", Cell.Of((DateTimeOffset?)summary.Submitted))
         .Field("tookMicros", "took", Cell.Of(Took(summary, time)))

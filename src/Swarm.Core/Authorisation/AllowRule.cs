@@ -4,7 +4,9 @@ namespace Swarm.Core.Authorisation;
 /// One rule of an agent's <c>allow</c> policy. An empty list or a limit of 0 means no restriction; only the owners are
 /// required.
 /// </summary>
-/// <param name="Owners">User names, <c>@GROUP</c>, or <c>*</c> for every user of the swarm.</param>
+/// <param name="Owners">
+/// User names, <c>@GROUP</c>, <c>*</c> for every user of the swarm, <c>user@SITE</c>, or <c>*@SITE</c>.
+/// </param>
 public sealed record AllowRule(IReadOnlyList<string> Owners)
 {
     /// <summary>Matches every user.</summary>
@@ -52,6 +54,11 @@ public sealed record AllowRule(IReadOnlyList<string> Owners)
 
     public bool AppliesTo(CampaignOwner owner)
     {
+        if (owner.Site is { } site)
+        {
+            return Owners.Contains(owner.Name) || Owners.Contains(SiteNames.Owner(AnyUser, site));
+        }
+
         foreach (string one in Owners)
         {
             if (one == AnyUser

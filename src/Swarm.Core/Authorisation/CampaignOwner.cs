@@ -31,6 +31,12 @@ public sealed record CampaignOwner(string Name, IReadOnlyList<string> Groups)
     /// <summary>Whether the request was signed by a user.</summary>
     public bool IsNamed => Name.Length > 0;
 
+    /// <summary>The site of a remote owner, whose name is <c>user@site</c>; null for a user of this swarm.</summary>
+    public string? Site => Name.IndexOf(SiteNames.OwnerSeparator) is >= 0 and var at ? Name[(at + 1)..] : null;
+
+    /// <summary>A user of a site as other sites know them. Groups do not cross sites.</summary>
+    public static CampaignOwner Remote(string user, string site) => new(SiteNames.Owner(user, site), []);
+
     public bool IsInGroup(string group) => Groups.Contains(group, StringComparer.Ordinal);
 
     public override string ToString() => IsNamed ? $"user {Name}" : "an anonymous user";

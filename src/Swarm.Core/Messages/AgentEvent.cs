@@ -30,6 +30,9 @@ public abstract record AgentEvent
     /// <param name="Image">Its state if it was in memory; otherwise it is in the archive.</param>
     public sealed record CampaignDeleted(CampaignHeader Header, CampaignImage? Image) : AgentEvent;
 
+    /// <summary>A link, a delegated attempt or a campaign of another site changed.</summary>
+    public sealed record SitesChanged : AgentEvent;
+
     /// <summary>A new view was installed.</summary>
     public sealed record ViewChanged(MemberView View) : AgentEvent;
 

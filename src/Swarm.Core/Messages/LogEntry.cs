@@ -5,7 +5,7 @@ using Swarm.Core.Views;
 namespace Swarm.Core.Messages;
 
 /// <summary>The content of a log entry. Only log entries change the replicated state.</summary>
-public abstract record LogEntry
+public abstract partial record LogEntry
 {
     private LogEntry()
     {
@@ -19,6 +19,7 @@ public abstract record LogEntry
         (this is not ActivitiesCanceled || protocol >= ProtocolVersion.CampaignControls)
         && (this is not ApprovalDecided || protocol >= ProtocolVersion.DynamicCampaigns)
         && (this is not (CheckpointRequested or CampaignDeleted) || protocol >= ProtocolVersion.StateCheckpoints)
+        && (protocol >= ProtocolVersion.Federation || !ConcernsSites)
         && (!IsAboutTrigger || protocol >= ProtocolVersion.Triggers);
 
     /// <summary>Whether applying it may bring an archived campaign back into memory.</summary>
@@ -26,6 +27,11 @@ public abstract record LogEntry
 
     /// <summary>Whether the host handles the entry. It changes neither the state nor the log's time.</summary>
     internal bool IsForHost => this is ReplicasRequested or ReplicaReported or CheckpointSigned;
+
+    // An older agent cannot decode a campaign that names a site or has a remote owner.
+    private bool ConcernsSites => this is SiteOrdered or SiteEntry
+        || (this is CampaignSubmitted submitted
+            && (submitted.Owner.Site is not null || submitted.Graph.Activities.Any(SiteReferences.AreIn)));
 
     private bool IsAboutTrigger => this is TriggerAdded or TriggerOrdered or CampaignSubmitted { Firing: not null };
 

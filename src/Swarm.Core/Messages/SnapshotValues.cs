@@ -40,26 +40,25 @@ internal static class SnapshotValues
         from.Key(),
         from.Bytes().ToArray());
 
-    internal static SnapshotWriter AddMember(this SnapshotWriter to, Member member)
-    {
-        Capabilities own = member.Capabilities;
-        return to.Add(member.Key).Add(member.PublicKey.Bytes).Add(member.Endpoint)
-            .Add(own.Plugins).Add(own.Tags).Add(own.Aliases).Add(own.Resources).Add(own.SpeedPermille)
-            .AddEach(own.Allow.Rules, rule => to.AddRule(rule)).Add(own.EndsMicros).Add(own.IgnoresAnyPlace)
-            .AddOptional(own.Pilots, pilots => to.Add(pilots.Plugins).Add(pilots.Resources).Add(pilots.LifetimeMicros));
-    }
+    internal static SnapshotWriter AddMember(this SnapshotWriter to, Member member) =>
+        to.Add(member.Key).Add(member.PublicKey.Bytes).Add(member.Endpoint).AddCapabilities(member.Capabilities);
 
-    internal static Member Member(this SnapshotReader from) => new(
-        from.Key(),
-        new PublicKey(from.Bytes().Span),
-        from.Text(),
-        new Capabilities(from.Texts(), from.Texts(), from.Texts(), from.Resources(), from.Int32())
+    internal static Member Member(this SnapshotReader from) =>
+        new(from.Key(), new PublicKey(from.Bytes().Span), from.Text(), from.Capabilities());
+
+    internal static SnapshotWriter AddCapabilities(this SnapshotWriter to, Capabilities own) => to
+        .Add(own.Plugins).Add(own.Tags).Add(own.Aliases).Add(own.Resources).Add(own.SpeedPermille)
+        .AddEach(own.Allow.Rules, rule => to.AddRule(rule)).Add(own.EndsMicros).Add(own.IgnoresAnyPlace)
+        .AddOptional(own.Pilots, pilots => to.Add(pilots.Plugins).Add(pilots.Resources).Add(pilots.LifetimeMicros));
+
+    internal static Capabilities Capabilities(this SnapshotReader from) =>
+        new(from.Texts(), from.Texts(), from.Texts(), from.Resources(), from.Int32())
         {
             Allow = new AllowPolicy(from.List(from.Rule)),
             EndsMicros = from.Int64(),
             IgnoresAnyPlace = from.Flag(),
             Pilots = from.Optional(() => new PilotOffer(from.Texts(), from.Resources(), from.Int64())),
-        });
+        };
 
     /// <summary>Writes a view. The members that are in <paramref name="written"/> are only named.</summary>
     internal static SnapshotWriter AddView(this SnapshotWriter to, MemberView view, HashSet<MemberKey> written) =>

@@ -35,6 +35,9 @@ public static class ProtocolVersion
     /// <summary>Triggers start campaigns for new files and on a schedule.</summary>
     public const int Triggers = 7;
 
+    /// <summary>Linked sites delegate activities to each other.</summary>
+    public const int Federation = 8;
+
     /// <summary>The highest version that this build supports.</summary>
-    public const int Latest = StateCheckpoints;
+    public const int Latest = Federation;
 }

@@ -49,7 +49,13 @@ internal sealed class SnapshotReader(ReadOnlyMemory<byte> bytes)
 
     internal Digest Digest() => new(Take(Model.Digest.SizeBytes).Span);
 
-    internal AgentId Agent() => Text() is { Length: > 0 } name ? AgentId.Parse(name) : default;
+    internal AgentId Agent() => Text() switch
+    {
+        "" => default,
+        var name when name.StartsWith(SiteNames.Prefix, StringComparison.Ordinal) =>
+            AgentId.OfSite(name[SiteNames.Prefix.Length..]),
+        var name => AgentId.Parse(name),
+    };
 
     internal CampaignId Campaign() => Text() is { Length: > 0 } id ? CampaignId.Parse(id) : default;
 

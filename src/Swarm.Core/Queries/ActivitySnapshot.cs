@@ -12,6 +12,9 @@ namespace Swarm.Core.Queries;
 public sealed record ActivitySnapshot(
     ActivityState State, Attempt Attempt, AgentId? Agent, OutputManifest? Outputs, long ReadyMicros, long BeganMicros)
 {
+    /// <summary>The activity.</summary>
+    public ActivityId Id { get; init; }
+
     /// <summary>A one-line progress note for the open attempt; may be empty.</summary>
     public string Note { get; init; } = "";
 

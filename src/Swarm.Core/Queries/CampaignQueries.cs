@@ -90,6 +90,7 @@ public sealed class CampaignQueries
             record.ReadyMicros,
             record.BeganMicros)
         {
+            Id = new ActivityId(Graph.Id, index),
             Note = _campaign.NoteOf(index),
             IsReused = _campaign.IsReused(index),
             RerunReason = _campaign.RerunReason(index),

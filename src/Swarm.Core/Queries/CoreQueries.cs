@@ -51,6 +51,9 @@ public sealed class CoreQueries
     /// <summary>The triggers.</summary>
     public TriggerQueries Triggers => new(_state);
 
+    /// <summary>The linked sites.</summary>
+    public SiteQueries Sites => new(_state, _costs.Sites, this);
+
     /// <summary>The overlay rings of the current view.</summary>
     public RingMap Rings => _state.Rings.In(_state.View);
 
@@ -230,7 +233,7 @@ public sealed class CoreQueries
 
         return
         [
-            .. candidates
+            .. candidates.Concat(Sites.Candidates(graph, index, owner))
                 .OrderBy(candidate => candidate.Refusal.Length > 0)
                 .ThenBy(candidate => candidate.TotalMicros),
         ];
@@ -283,8 +286,11 @@ public sealed class CoreQueries
         ActivityRecord record = campaign.Activities[index];
         string note = campaign.NoteOf(index);
         string progress = note.Length > 0 ? $": {note}" : "";
-        return record.State switch
+        string[] sites = [.. Sites.Explain(campaign, index, EstimateBrokerMicros(now))];
+        string[] reasons = record.State switch
         {
+            ActivityState.Queued when sites.Length > 0 && (campaign.Spec(index).Placement.Site is not null
+                || _costs.Sites.AwaitedBy(campaign, index) is not null) => [],
             ActivityState.Created when ApprovalTransitions.IsWaiting(campaign, index) =>
                 [$"it waits for {campaign.Owner} to run 'swarm activity approve {id}/@{index}' or 'reject'"],
             ActivityState.Created when HookTransitions.IsHeld(campaign, index) =>
@@ -300,6 +306,7 @@ public sealed class CoreQueries
             ActivityState.Completed => [$"it was completed by {record.Holder.Agent} in attempt {record.Attempt}"],
             _ => [$"it is {record.State.ToString().ToLowerInvariant()}"],
         };
+        return [.. reasons, .. sites];
     }
 
     private bool CanPilotsRun(Member member, CampaignOwner owner, ActivitySpec activity) =>

@@ -37,6 +37,10 @@ internal sealed partial class ReplicatedState
         Performance.Load(from);
         Backoff.Load(from);
         Triggers.Load(from);
+        if (Views.Protocol >= ProtocolVersion.Federation)
+        {
+            Sites.Load(from);
+        }
         from.End();
     }
 
@@ -69,6 +73,10 @@ internal sealed partial class ReplicatedState
         Performance.Save(to);
         Backoff.Save(to);
         Triggers.Save(to);
+        if (Views.Protocol >= ProtocolVersion.Federation)
+        {
+            Sites.Save(to);
+        }
         return new StateImage(
             AppliedSequence,
             to.Written,

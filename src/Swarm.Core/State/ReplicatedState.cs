@@ -7,6 +7,7 @@ using Swarm.Core.State.History;
 using Swarm.Core.State.Ledger;
 using Swarm.Core.State.Membership;
 using Swarm.Core.State.Overlay;
+using Swarm.Core.State.Sites;
 using Swarm.Core.State.Snapshots;
 using Swarm.Core.State.Triggers;
 using Swarm.Core.Views;
@@ -32,6 +33,7 @@ internal sealed partial class ReplicatedState
             (graph, index) => Ledger.Find(graph.Id) is { } campaign ? LearnedOf(campaign, index)?.Micros.Median : null);
         Performance = new AgentPerformanceTracker(settings, History);
         Triggers = new TriggerTable(Ledger);
+        Sites = new SiteTable(Ledger);
     }
 
     internal MembershipState Views { get; } = new();
@@ -44,6 +46,9 @@ internal sealed partial class ReplicatedState
 
     /// <summary>The triggers, which start campaigns.</summary>
     internal TriggerTable Triggers { get; }
+
+    /// <summary>The links to other sites.</summary>
+    internal SiteTable Sites { get; }
 
     /// <summary>Run time and output size estimates.</summary>
     internal RunHistory History { get; }
@@ -178,6 +183,7 @@ internal sealed partial class ReplicatedState
 
         HookTransitions.Settle(Ledger, result);
         UpdateStatistics(result);
+        Sites.Track(result);
 
         // After the statistics, because a reuse check says nothing about an agent's load or speed.
         Ledger.AssignChecks(result);
@@ -210,8 +216,10 @@ internal sealed partial class ReplicatedState
 
         foreach ((ActivityId activity, _, MemberKey winner) in result.Opened)
         {
-            Performance.OnOpened(
-                Ledger.Find(activity.Campaign)!, activity.Index, View.Find(winner.Agent)!, BrokerMicros);
+            if (View.Find(winner.Agent) is { } member)
+            {
+                Performance.OnOpened(Ledger.Find(activity.Campaign)!, activity.Index, member, BrokerMicros);
+            }
         }
     }
 
@@ -232,6 +240,7 @@ internal sealed partial class ReplicatedState
         {
             _decisions.Reset(Views);
             ProposerShares.OnViewChanged(View, BrokerMicros);
+            Sites.OnViewChanged(View, BrokerMicros);
             Ledger.OnViewChanged(
                 View, agent => Views.Roster.IsLeaving(agent) || Views.Bans.GetEvictionReason(agent) is not null,
                 result);
@@ -243,7 +252,7 @@ internal sealed partial class ReplicatedState
         switch (entry.Event)
         {
             case LogEntry.CampaignSubmitted { Firing: not null } fired:
-                Triggers.Fire(fired, entry.Author, View, BrokerMicros, applied);
+                Triggers.Fire(HostingRules.Localise(Sites, fired), entry.Author, View, BrokerMicros, applied);
                 break;
             case LogEntry.TriggerAdded added:
                 applied.IgnoreReason = Triggers.Add(added, BrokerMicros);
@@ -252,7 +261,15 @@ internal sealed partial class ReplicatedState
                 applied.IgnoreReason = Triggers.Order(ordered, BrokerMicros);
                 break;
             case LogEntry.CampaignSubmitted submitted:
-                Ledger.Submit(submitted, applied);
+                HostingRules.Submit(Sites, Ledger, submitted, BrokerMicros, applied);
+                break;
+            case LogEntry.SiteOrdered ordered:
+                applied.IgnoreReason = Sites.Order(ordered, entry.Sequence, BrokerMicros, applied);
+                applied.AffectsSites = true;
+                break;
+            case LogEntry.SiteEntry:
+                applied.IgnoreReason = DelegationTransitions.Apply(Sites, Ledger, entry, BrokerMicros, applied);
+                applied.AffectsSites = true;
                 break;
             case LogEntry.TrustListUpdated trusted:
                 applied.IgnoreReason = trusted.Problem;

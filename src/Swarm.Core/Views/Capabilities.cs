@@ -78,11 +78,12 @@ public sealed record Capabilities(
 
     /// <summary>Whether a placement selects the agent.</summary>
     public bool MatchesPlacement(AgentId self, Placement placement) =>
-        (placement.Tag is { } tag
-            ? Tags.Contains(tag, StringComparer.Ordinal)
-            : placement.Agent is not { } name
-                || name == self.Text
-                || Aliases.Contains(name, StringComparer.Ordinal))
+        (placement.Site is null
+            && (placement.Tag is { } tag
+                ? Tags.Contains(tag, StringComparer.Ordinal)
+                : placement.Agent is not { } name
+                    || name == self.Text
+                    || Aliases.Contains(name, StringComparer.Ordinal)))
         || MatchesEveryPlacement;
 
     private static string Describe(Resources resources) =>

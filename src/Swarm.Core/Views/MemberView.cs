@@ -49,7 +49,7 @@ public sealed record MemberView(
     /// another with an alias.
     /// </summary>
     internal IReadOnlyList<Member> MembersAt(Placement place) =>
-        AgentId.TryParse(place.Agent, out AgentId named) && Find(named) is { } own ? [own]
+        place.Site is null && AgentId.TryParse(place.Agent, out AgentId named) && Find(named) is { } own ? [own]
             : [.. Members.Where(member => member.Capabilities.MatchesPlacement(member.Agent, place))];
 
     /// <summary>The index of the member with this name, or -1.</summary>

@@ -51,6 +51,8 @@ internal sealed class ActivityDraft(string name, string plugin)
 
     internal int Priority { get; set; }
 
+    internal bool StaysAtSite { get; set; }
+
     internal IReadOnlyList<ConcurrencyLimit> Limits { get; set; } = [];
 
     internal RetryPolicy? RetryPolicy { get; set; }

@@ -45,6 +45,7 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
             IsRepeatable = _draft.IsRepeatable && !CampaignFreezer.IsFresh,
             IsIntermediate = _draft.IsIntermediate,
             Priority = _draft.Priority,
+            StaysAtSite = _draft.StaysAtSite,
             Limits = _draft.Limits,
             RetryPolicy = _draft.RetryPolicy,
             Checkpoint = _draft.Checkpoint is { } saved

@@ -92,11 +92,33 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client)
         }
     }
 
+    // The activities of a body get their names at run time, so a reference to their outputs would match nothing.
+    private DataRef? ReadKept(Input data, ActivitySpec[] activities)
+    {
+        DataRef? kept = Campaign.Read(data);
+        if (kept is DataRef.Output output ? activities.Any(one => one.Name == output.Activity)
+            : kept is not (null or DataRef.Folder))
+        {
+            return kept;
+        }
+
+        _problems.Add(new CampaignProblem(
+            null,
+            $"'{Printable.Of(DataRef.Redact(data.Reference ?? ""))}' cannot be kept at the site",
+            "name AGENT://path, a bundled file, or the output of an activity outside all loops and conditions"));
+        return null;
+    }
+
     private CampaignGraph Check(
         CampaignId id, ActivitySpec[] activities, IReadOnlyList<LocalFile> files, CarriedFile[] carried)
     {
         CampaignSettings settings = campaign.Annotations.ApplyTo(
-            new CampaignSettings { Priority = campaign.Priority },
+            new CampaignSettings
+            {
+                Priority = campaign.Priority,
+                StaysAtSite = campaign.StaysAtSite,
+                KeptAtSite = [.. campaign.KeptAtSite.Select(data => ReadKept(data, activities)).OfType<DataRef>()],
+            },
             activities,
             files,
             (what, remedy) => _problems.Add(new CampaignProblem(null, what, remedy)));

@@ -25,4 +25,10 @@ public sealed record CampaignSummary(
 
     /// <summary>The id of the campaign that it resumes; empty for none.</summary>
     public string ResumedFrom { get; init; } = "";
+
+    /// <summary>
+    /// Which linked sites hold its activities, and when each was last heard. It is empty if none does, and in a list of
+    /// campaigns.
+    /// </summary>
+    public string Remote { get; init; } = "";
 }

@@ -14,6 +14,7 @@ internal static class CampaignMapper
         Owner = wire.Owner,
         Reused = wire.Reused,
         ResumedFrom = wire.ResumedFrom,
+        Remote = wire.Remote,
     };
 
     internal static CampaignReport Of(ShowCampaignReply wire) => new(

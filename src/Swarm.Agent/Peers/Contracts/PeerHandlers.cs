@@ -35,6 +35,10 @@ internal sealed record PeerHandlers
     internal Func<V1.BidsRequest, CancellationToken, Task<V1.BidsReply>> ReadBids { get; init; } =
         (_, _) => Task.FromResult(new V1.BidsReply());
 
+    /// <summary>Brings content from a linked site to this agent, as its gateway.</summary>
+    internal Func<V1.SiteImportRequest, CancellationToken, Task<V1.SiteImportReply>> Import { get; init; } =
+        (_, _) => throw new SwarmException(ErrorCode.PeerUnreachable, "this agent is no gateway");
+
     /// <summary>Collects garbage here for the user who signed the request.</summary>
     internal Func<V1.CollectGarbageRequest, CancellationToken, Task<V1.CollectGarbageReply.Types.Agent>> Collect
     { get; init; } = (_, _) => Task.FromResult(new V1.CollectGarbageReply.Types.Agent());

@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using Swarm.Agent.Security.Certificates;
 
 namespace Swarm.Agent.Security.Tls;
@@ -14,6 +15,11 @@ internal sealed class ConnectionAuthState
 
     /// <summary>The validation result of the client certificate; null until the handshake completes.</summary>
     internal CertificateVerdict? Verdict { get => _verdict; set => _verdict = value; }
+
+    /// <summary>
+    /// The client's chain, which a linked site's trust list may accept although this swarm's does not.
+    /// </summary>
+    internal IReadOnlyList<X509Certificate2> Presented { get; set; } = [];
 
     /// <summary>Whether the caller has made a request.</summary>
     internal bool HasRequests { get => _hasRequests; set => _hasRequests = value; }

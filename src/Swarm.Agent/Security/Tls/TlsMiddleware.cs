@@ -75,6 +75,7 @@ internal static class TlsMiddleware
     {
         X509Certificate2[] all = [.. presented];
         ConnectionAuthState? state = connection.Items[typeof(ConnectionAuthState)] as ConnectionAuthState;
+        state?.Presented = all;
         state?.Verdict = trust.Validate(all.FirstOrDefault(), [.. all.Skip(1)]);
         return state is not null;
     }

@@ -25,6 +25,9 @@ internal sealed class UserAuthenticator(AgentIdentity identity, ILogger log, Tim
     private readonly Dictionary<(Digest Certificates, long Trust), CertificateVerdict> _cache = [];
     private readonly Dictionary<CampaignId, CertificateVerdict> _campaigns = [];
 
+    /// <summary>Signs and verifies the campaigns that cross sites.</summary>
+    internal DelegationSignatures Delegations { get; } = new(identity, time);
+
     /// <summary>Whether the swarm has a throwaway CA, and thus a single user.</summary>
     internal bool IsLocal => identity.Trust.Bundle.IsThrowaway;
 
@@ -36,6 +39,12 @@ internal sealed class UserAuthenticator(AgentIdentity identity, ILogger log, Tim
     internal LogEntry.CampaignSubmitted Check(
         LogEntry.CampaignSubmitted submitted, long brokerMicros, bool mayRun = true)
     {
+        if (submitted.Owner.Site is not null)
+        {
+            string? doubt = Delegations.GetDoubt(submitted, brokerMicros);
+            return submitted with { Owner = submitted.Owner with { VerificationError = doubt } };
+        }
+
         // The owner of a trigger signed once, when it was added.
         brokerMicros = submitted.Firing?.AddedMicros ?? brokerMicros;
         CampaignOwner claimed = submitted.Owner;

@@ -31,6 +31,9 @@ internal sealed class InputPlanner(
     private readonly string _campaign = order.Activity.Campaign.Text;
     private readonly TransferTracker _transfers = travel;
 
+    /// <summary>Imports inputs from linked sites.</summary>
+    internal ISiteContent? Sites { get; init; }
+
     /// <summary>The files of an input; those named by a digest are in the store.</summary>
     internal Task<IReadOnlyList<PlannedFile>> PlanAsync(ActivityInput input, CancellationToken cancellationToken) =>
         input.Mirrors.Count == 0
@@ -72,6 +75,8 @@ internal sealed class InputPlanner(
                 return await PlanOutputAsync(output, input, cancellationToken);
             case DataRef.At at when self.Matches(at.Place) && local.Find(at) is { } path:
                 return PlanLocal(path, input);
+            case DataRef.At { Place.Site: not null } at:
+                return await PlanAtSiteAsync(at with { Digest = null }, input, cancellationToken);
             case DataRef.At at:
                 return await PlanAtPeerAsync(at with { Digest = null }, input, cancellationToken);
             case DataRef.Uri { Scheme: "file" or "local" } uri:
@@ -128,7 +133,7 @@ internal sealed class InputPlanner(
     private async Task<IReadOnlyList<PlannedFile>> PlanBundledAsync(
         DataRef.Relative relative, ActivityInput input, CancellationToken cancellationToken)
     {
-        CarriedFile[] files = [.. FilesAt(relative.Path)];
+        CarriedFile[] files = [.. _graph.FilesAt(relative.Path)];
         await Task.WhenAll(files.Select(file => EnsureBundledAsync(file, cancellationToken)));
         return
         [
@@ -138,29 +143,6 @@ internal sealed class InputPlanner(
                 file.SizeBytes,
                 input.Executable || file.Executable)),
         ];
-    }
-
-    // The files are in ordinal order, so those of a folder are contiguous, starting at its name plus '/'.
-    private IEnumerable<CarriedFile> FilesAt(string path)
-    {
-        int exact = LowerBound(path);
-        return exact < _graph.Files.Count && _graph.Files[exact].Path == path
-            ? [_graph.Files[exact]]
-            : _graph.Files.Skip(LowerBound(path + "/")).TakeWhile(file => RefPath.IsWithin(file.Path, path));
-    }
-
-    private int LowerBound(string path)
-    {
-        int low = 0;
-        int high = _graph.Files.Count;
-        while (low < high)
-        {
-            int middle = (low + high) / 2;
-            bool isBefore = string.CompareOrdinal(_graph.Files[middle].Path, path) < 0;
-            (low, high) = isBefore ? (middle + 1, high) : (low, middle);
-        }
-
-        return low;
     }
 
     private Task<bool> EnsureBundledAsync(CarriedFile file, CancellationToken cancellationToken) => EnsureAsync(
@@ -201,6 +183,7 @@ internal sealed class InputPlanner(
         bool fetched = produced.Manifest.Files is null;
         List<PlannedFile> planned = SelectFiles(output, input, all, _graph.Activities[producer]);
         await store.EnsureEmptyBlobAsync(all, pins, cancellationToken);
+        await ImportAsync(producer, planned.Select(file => (file.Digest!.Value, file.SizeBytes)), cancellationToken);
         await FetchSmallAsync(
             planned.Select(file => (file.Digest!.Value, file.SizeBytes)),
             order.Activity with { Index = producer },
@@ -221,6 +204,7 @@ internal sealed class InputPlanner(
         ProducedOutput produced, int producer, CancellationToken cancellationToken)
     {
         PlannedFile list = new("", produced.Manifest.Digest, 0, false);
+        await ImportAsync(producer, [(produced.Manifest.Digest, BlobReceiver.UnknownSize)], cancellationToken);
         await EnsureOutputAsync(list, produced, producer, cancellationToken);
         using Stream content = store.TryOpen(produced.Manifest.Digest)
             ?? throw new SwarmException(ErrorCode.InputMissing, "a manifest is no longer in the store");
@@ -245,7 +229,9 @@ internal sealed class InputPlanner(
         ErrorCode.InputMissing,
         $"the output manifest of '{Printable.Of(_graph.Activities[producer].Name)}' is unusable: {why}");
 
-    private static List<PlannedFile> SelectFiles(
+    /// <summary>The files of a producer that an input reads.</summary>
+    /// <exception cref="StagingEndedException">It did not produce them.</exception>
+    internal static List<PlannedFile> SelectFiles(
         DataRef.Output output, ActivityInput input, IReadOnlyList<OutputFile> all, ActivitySpec producer)
     {
         // A path may begin with the declared output's name or leave it out, as in results/loss.csv or loss.csv.
@@ -320,6 +306,43 @@ internal sealed class InputPlanner(
             return [new PlannedFile(input.Name, outcome.Digest, outcome.Bytes, executable)];
         }
 
+        return await PlanListedAsync(folder, at, input, cancellationToken);
+    }
+
+    // The inputs of a delegated campaign were imported before it was admitted.
+    private async Task ImportAsync(
+        int producer, IEnumerable<(Digest Digest, long SizeBytes)> files, CancellationToken cancellationToken)
+    {
+        if (!order.Inputs[producer].Holder.IsSite || order.Owner.Site is not null)
+        {
+            return;
+        }
+
+        await _transfers.BeginAsync();
+        try
+        {
+            _transfers.Add(await Sites!.ImportAsync(order.Activity with { Index = producer }, files, cancellationToken));
+        }
+        catch (SwarmException failure)
+        {
+            throw StagingEndedException.Released(
+                failure.Code,
+                $"the outputs of '{Printable.Of(_graph.Activities[producer].Name)}': {failure.Message}",
+                failure.Code == ErrorCode.InputMissing ? producer : -1);
+        }
+    }
+
+    private async Task<IReadOnlyList<PlannedFile>> PlanAtSiteAsync(
+        DataRef.At at, ActivityInput input, CancellationToken cancellationToken)
+    {
+        await _transfers.BeginAsync();
+        IReadOnlyList<OutputFile> files = await Sites!.ImportAsync(at, order.Owner, _campaign, cancellationToken);
+        return await PlanListedAsync(files, at, input, cancellationToken);
+    }
+
+    private async Task<IReadOnlyList<PlannedFile>> PlanListedAsync(
+        IReadOnlyList<OutputFile> folder, DataRef.At at, ActivityInput input, CancellationToken cancellationToken)
+    {
         await store.EnsureEmptyBlobAsync(folder, pins, cancellationToken);
         await FetchSmallAsync(folder.Select(file => (file.Digest, file.SizeBytes)), null, cancellationToken);
         await Task.WhenAll(folder.Select(file => EnsureFromPeerAsync(file, at, cancellationToken)));

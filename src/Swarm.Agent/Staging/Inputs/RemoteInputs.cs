@@ -21,13 +21,17 @@ internal sealed class RemoteInputs(
     string campaign,
     DataOwner owner)
 {
+    /// <summary>Whether a digest is enough to get stored content. For a user of another site it is not.</summary>
+    internal bool MayFindByDigest { get; init; } = true;
+
     /// <summary>The files of an input, all in the store.</summary>
     /// <exception cref="StagingEndedException">They are unavailable.</exception>
     internal async Task<IReadOnlyList<PlannedFile>> PlanAsync(
         DataRef.Uri reference, ActivityInput input, CancellationToken cancellationToken)
     {
         RequireMover(reference);
-        if (reference.Digest is { } digest && remote.Protected.Allows(digest, ProtectedContent.ScopeOf(owner))
+        if (MayFindByDigest && reference.Digest is { } digest
+            && remote.Protected.Allows(digest, ProtectedContent.ScopeOf(owner))
             && await FindAsync(digest, input, cancellationToken) is { } found)
         {
             return [found];

@@ -28,10 +28,13 @@ internal sealed class InputDigests(FileDigestCache shared)
 
     /// <summary>The digests of an activity's outside inputs in the form of <see cref="Provenance.Inputs"/>.</summary>
     internal async ValueTask<IReadOnlyList<Digest>> OfOutsideAsync(
-        ActivitySpec spec, IEnumerable<IReadOnlyList<PlannedFile>> plans, CancellationToken cancellationToken)
+        ActivitySpec spec, IEnumerable<IReadOnlyList<PlannedFile>> plans, CancellationToken cancellationToken) =>
+        Shorten(await OfEachAsync(spec, plans, cancellationToken));
+
+    /// <summary>Combines the digests beyond those that a result holds singly.</summary>
+    internal static IReadOnlyList<Digest> Shorten(List<Digest> digests)
     {
         const int Single = Provenance.MaxInputs - 1;
-        List<Digest> digests = await OfEachAsync(spec, plans, cancellationToken);
         return digests.Count <= Single ? digests : [.. digests[..Single], Combine(digests[Single..])];
     }
 

@@ -38,4 +38,7 @@ internal enum AppendPurpose
 
     /// <summary>Request a checkpoint.</summary>
     Checkpoint = 40,
+
+    /// <summary>Delegate attempts to a site, or take them back.</summary>
+    Delegation = 70,
 }

@@ -131,7 +131,7 @@ internal sealed class AuctionScheduler(
                 }
             }
 
-            bids.Costs.Sizes.Send(outbox);
+            bids.Costs.Sizes.Send(self, outbox);
         }
 
         SlotPipeline.BatchFactory make = (bucket, open) => CollectorOf(bucket).BuildBatch(bucket, open, isLost, now);

@@ -279,6 +279,7 @@ internal sealed class BidBuilder(
     // would reject the assignment now.
     private bool IsLeftToOthers(CampaignRecord campaign, int index, AgentId self, BidContext context) =>
         state.Ledger.IsLeftToOthers(campaign, index, self, context.BrokerMicros)
+        || costs.Sites.IsLeftToSite(campaign, index, context.BrokerMicros)
         || state.IsLeftToLarger(campaign, index, settings.Capabilities, context.BrokerMicros)
         || state.Ledger.GetQuarantineReason(new ActivityId(campaign.Graph.Id, index), self) is not null;
 

@@ -1,4 +1,5 @@
 using Swarm.Core.Local.DataLocation;
+using Swarm.Core.Local.Sites;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.Settings;
@@ -22,6 +23,9 @@ internal sealed class CostModel(CoreSettings settings, ReplicatedState state, Li
 
     /// <summary>The sizes of inputs at other agents.</summary>
     internal InputSizeTable Sizes { get; } = new(state);
+
+    /// <summary>The estimates for linked sites.</summary>
+    internal SiteCosts Sites => field ??= new SiteCosts(settings, state, Sizes.SizeOf);
 
     /// <summary>Forgets old measurements.</summary>
     internal void Expire(Instant now) => links.Expire(now);
@@ -125,7 +129,7 @@ internal sealed class CostModel(CoreSettings settings, ReplicatedState state, Li
             if (input.Ref is DataRef.Output output && campaign.Graph.TryFind(output.Activity, out int producer)
                 && campaign.Activities[producer].Outputs is { } manifest && IsHere(campaign, producer, output, self))
             {
-                bytes = long.CreateSaturating((Int128)bytes + BytesOf(manifest, output.Path));
+                bytes = long.CreateSaturating((Int128)bytes + manifest.BytesAt(output.Path));
             }
             else if (input.Ref is DataRef.At at && IsCached(at))
             {
@@ -170,7 +174,7 @@ internal sealed class CostModel(CoreSettings settings, ReplicatedState state, Li
                 ActivityRecord produced = campaign.Activities[producer];
                 if (produced.Outputs is { } manifest && !IsHere(campaign, producer, output, self))
                 {
-                    yield return (produced.Holder.Agent, BytesOf(manifest, output.Path));
+                    yield return (produced.Holder.Agent, manifest.BytesAt(output.Path));
                 }
             }
             else if (input.Ref is DataRef.At at && !settings.Capabilities.MatchesPlacement(self.Agent, at.Place)
@@ -181,12 +185,4 @@ internal sealed class CostModel(CoreSettings settings, ReplicatedState state, Li
             }
         }
     }
-
-    private static long BytesOf(OutputManifest manifest, string path) =>
-        path.Length == 0 || manifest.Files is null
-            ? manifest.TotalBytes
-            : manifest.Files
-                .Where(file => RefPath.IsWithin(file.Path, path)
-                    || file.Path.EndsWith("/" + path, StringComparison.Ordinal))
-                .Sum(file => file.SizeBytes);
 }

@@ -56,13 +56,20 @@ internal sealed class InputSizeTable(ReplicatedState state)
         return entry.SizeBytes is null && now.Since(entry.FirstAskedAt) < AnswerMicros;
     }
 
-    /// <summary>Sends the scheduled queries.</summary>
-    internal void Send(Outbox outbox)
+    /// <summary>Sends the scheduled queries. Only a gateway asks for the size of its own paths.</summary>
+    internal void Send(MemberKey self, Outbox outbox)
     {
         foreach (Entry entry in _due)
         {
             DataRequest request = new(entry.Number, null, entry.Input with { Digest = null }, 0) { IsSizeOnly = true };
-            outbox.Send(entry.Asked, new PeerMessage.DataQuery(request));
+            if (entry.Asked == self.Agent)
+            {
+                outbox.Add(new Effect.LookUpData(self, request));
+            }
+            else
+            {
+                outbox.Send(entry.Asked, new PeerMessage.DataQuery(request));
+            }
         }
 
         _due.Clear();

@@ -45,6 +45,9 @@ internal sealed class ApplyResult
     /// <summary>The activities that began to wait for approval and are not announced yet.</summary>
     internal List<(CampaignRecord Campaign, int Index)> AwaitingApproval { get; } = [];
 
+    /// <summary>Whether a link, a delegated attempt or a campaign of another site changed.</summary>
+    internal bool AffectsSites { get; set; }
+
     /// <summary>Whether a new view was installed.</summary>
     internal bool IsViewNew { get; set; }
 
@@ -70,7 +73,7 @@ internal sealed class ApplyResult
     /// <param name="process">The process.</param>
     /// <param name="bidsForAll">Whether it bids for all work, so that assignments to others change its bids.</param>
     internal bool AffectsBidsOf(MemberKey process, bool bidsForAll) =>
-        IsViewNew
+        IsViewNew || AffectsSites
         || (bidsForAll ? Decided is not null : Opened.Exists(opened => opened.Winner == process))
         || Closed.Exists(closed => closed.Holder == process);
 
@@ -131,6 +134,11 @@ internal sealed class ApplyResult
             outbox.Observe(new AgentEvent.ResultRefused(activity, attempt));
         }
 
+        if (AffectsSites)
+        {
+            outbox.Observe(new AgentEvent.SitesChanged());
+        }
+
         ClearChanges();
     }
 
@@ -158,6 +166,7 @@ internal sealed class ApplyResult
         Deleted = null;
         Checkpoint = null;
         IsViewNew = false;
+        AffectsSites = false;
         Joining = null;
         Banned = null;
         ShareExceeded = null;

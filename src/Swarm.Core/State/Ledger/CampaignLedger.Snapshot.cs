@@ -53,7 +53,10 @@ internal sealed partial class CampaignLedger
         }
         else if (record.State.IsOpen())
         {
-            Deadlines.Add(campaign, index);
+            if (!record.Holder.Agent.IsSite)
+            {
+                Deadlines.Add(campaign, index);
+            }
             if (!campaign.IsReuseCheck(index))
             {
                 Ready.OnAssigned(campaign, index);

@@ -144,7 +144,11 @@ internal sealed partial class CampaignLedger
         RecordChange(campaign, -1, ActivityState.Created, applied, ChangeReason.None);
         for (int i = 0; i < campaign.Activities.Length; i++)
         {
-            if (campaign.Activities[i].OpenParents == 0)
+            if (campaign.Owner.Site is { } site && campaign.Graph.Activities[i].Provided is { } provided)
+            {
+                Provide(campaign, i, site, provided.Manifest, applied);
+            }
+            else if (campaign.Activities[i].OpenParents == 0)
             {
                 MakeReady(campaign, i, applied);
             }
@@ -408,7 +412,8 @@ internal sealed partial class CampaignLedger
         {
             for (int i = 0; i < campaign.Activities.Length; i++)
             {
-                if (campaign.Activities[i].State.IsOpen() && !view.Has(campaign.Activities[i].Holder))
+                if (campaign.Activities[i].State.IsOpen() && !view.Has(campaign.Activities[i].Holder)
+                    && !campaign.Activities[i].Holder.Agent.IsSite)
                 {
                     AgentId holder = campaign.Activities[i].Holder.Agent;
                     string reason = view.Find(holder) is null
@@ -497,6 +502,13 @@ internal sealed partial class CampaignLedger
     internal void SetDeadline(CampaignRecord campaign, int index, long waitMicros)
     {
         ref ActivityRecord record = ref campaign.Activities[index];
+        if (record.Holder.Agent.IsSite)
+        {
+            // A site's attempts are taken back together, when its link has been down for too long.
+            record.DeadlineMicros = long.MaxValue;
+            return;
+        }
+
         record.DeadlineMicros = _workMicros + waitMicros;
         if (record.State == ActivityState.Running && campaign.AttemptSpec(index) is { TimeLimit: { } limit } spec)
         {
@@ -512,7 +524,10 @@ internal sealed partial class CampaignLedger
     private void ClearDeadline(CampaignRecord campaign, int index)
     {
         ref ActivityRecord record = ref campaign.Activities[index];
-        Deadlines.Remove(campaign, index);
+        if (!record.Holder.Agent.IsSite)
+        {
+            Deadlines.Remove(campaign, index);
+        }
         record.WasLate |= record.DeadlineMicros < _workMicros;
     }
 
@@ -594,6 +609,13 @@ internal sealed partial class CampaignLedger
     /// <summary>Handles an attempt that its holder released.</summary>
     private void Release(CampaignRecord campaign, int index, ActivityOutcome.Released released, ApplyResult applied)
     {
+        if (released.Code == ErrorCode.InputMissing && campaign.Owner.Site is not null)
+        {
+            // Only the delegating site can send the input again.
+            FailPermanently(campaign, index, new ChangeReason(released.Code, released.Message), applied);
+            return;
+        }
+
         ActivityId producer = new(campaign.Graph.Id, released.MissingProducer);
         bool missing = released.Code == ErrorCode.InputMissing && producer.Index >= 0
             && campaign.Graph.Parents(index).Contains(producer.Index);
@@ -613,7 +635,11 @@ internal sealed partial class CampaignLedger
             return;
         }
 
-        if (gone)
+        if (gone && campaign.Activities[producer.Index].Holder is { Agent.IsSite: true } site)
+        {
+            RecomputeInputs(campaign, index, site, released.Message, applied);
+        }
+        else if (gone)
         {
             if (campaign.IsReused(producer.Index) || campaign.Graph.Activities[producer.Index].IsRepeatable)
             {

@@ -205,19 +205,20 @@ internal sealed partial class CampaignRecord
     internal ReadyWork Work(int index) =>
         new(Graph, index, Activities[index].ReadySequence) { Holders = () => HoldersOf(index), Spec = Spec(index) };
 
-    private List<AgentId> HoldersOf(int index)
+    /// <summary>The activities whose outputs one reads, once for each input.</summary>
+    internal IEnumerable<int> ProducersOf(int index)
     {
-        List<AgentId> holders = [];
         foreach (ActivityInput input in Graph.Activities[index].Inputs)
         {
             if (input.Ref is DataRef.Output output && Graph.TryFind(output.Activity, out int producer))
             {
-                holders.Add(Activities[producer].Holder.Agent);
+                yield return producer;
             }
         }
-
-        return holders;
     }
+
+    private List<AgentId> HoldersOf(int index) =>
+        [.. ProducersOf(index).Select(producer => Activities[producer].Holder.Agent)];
 
     /// <summary>The progress note of an activity's open attempt; may be empty.</summary>
     internal string NoteOf(int index) => _notes.GetValueOrDefault(index, "");

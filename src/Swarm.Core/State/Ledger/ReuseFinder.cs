@@ -144,7 +144,8 @@ internal sealed class ReuseFinder(Func<AgentId, Capabilities?> capabilitiesOf, F
     {
         bool isPlaced = spec.Placement == origin.Placement
             || capabilitiesOf(origin.Producer)?.MatchesPlacement(origin.Producer, spec.Placement) == true;
-        return !isPlaced ? $"it ran on {origin.Producer}, and is now placed on '{spec.Placement}'"
+        return origin.Producer.IsSite ? $"it ran at {origin.Producer}"
+            : !isPlaced ? $"it ran on {origin.Producer}, and is now placed on '{spec.Placement}'"
             : origin.Provenance.Inputs.Count == 0 && spec.Inputs.Any(Provenance.IsOutside)
                 ? $"{origin.Producer} did not record the digests of its outside inputs"
             : null;

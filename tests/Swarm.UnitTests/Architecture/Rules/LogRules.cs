@@ -29,6 +29,7 @@ internal static class LogRules
         [Agent + "Replication/"] = 3200,
         [Agent + "Checkpoints/"] = 3300,
         [Agent + "Triggers/"] = 3500,
+        [Agent + "Sites/"] = 3700,
     };
 
     public static IReadOnlyList<ArchitectureRule> All { get; } =

@@ -1,0 +1,168 @@
+using Swarm.Agent.Runtime;
+using Swarm.Agent.Storage.Content;
+using Swarm.Agent.Wire;
+using Swarm.Core;
+using Swarm.Core.Authorisation;
+using Swarm.Core.Messages;
+using Swarm.Core.Queries;
+using Swarm.Core.State.Sites;
+using Swarm.Core.Views;
+using Swarm.Model;
+using Swarm.Protocol;
+using V1 = Swarm.Protocol.V1;
+
+namespace Swarm.Agent.Sites;
+
+/// <summary>
+/// Admits one delegation of another site: reads and checks it, fetches its inputs, and appends it within the quota.
+/// This is the trust boundary between two sites.
+/// </summary>
+/// <param name="context">The agent.</param>
+/// <param name="reader">The connection.</param>
+/// <param name="id">The delegation.</param>
+/// <param name="reserve">Reserves bytes of the quota for inputs, unless the given limit would be exceeded.</param>
+/// <param name="note">Receives what it is doing or waiting for.</param>
+internal sealed class Admission(
+    SiteContext context, SiteReader reader, CampaignId id, Func<long, long, bool> reserve, Action<string> note)
+{
+    private static readonly TimeSpan s_recheck = TimeSpan.FromSeconds(1);
+
+    /// <summary>Returns when the campaign is in the log.</summary>
+    /// <exception cref="SwarmException">It is refused, or an input is unavailable.</exception>
+    internal async Task RunAsync(CancellationToken cancellationToken)
+    {
+        CampaignDocument document = Decode(await reader.ReadAllAsync(
+            new V1.SiteRead { Delegation = id.Text, Campaign = true }, DelegationBuilder.MaxBytes, cancellationToken));
+        LogEntry.CampaignSubmitted submitted = new(document.Graph, document.Digest) { Owner = document.Owner };
+        long now = await context.Log.QueryAsync(
+            reader.Link, (core, link, micros) => RequireRunnable(core, link, submitted) ? micros : 0, cancellationToken);
+        if (context.Users.Delegations.GetDoubt(submitted, now) is { } doubt)
+        {
+            throw Refusal(doubt);
+        }
+
+        await ImportInputsAsync(document.Graph, cancellationToken);
+        while (true)
+        {
+            Task changed = context.Log.Changed.Next;
+            (bool isKnown, string? delay) = await context.Log.QueryAsync(
+                reader.Link,
+                (core, link, micros) => core.Queries.Sites.StatusOf(link, id) is not null ? (true, null)
+                    : (!RequireRunnable(core, link, submitted), core.Queries.Sites.GetDelay(link, document.Graph, micros)),
+                cancellationToken);
+            if (isKnown)
+            {
+                return;
+            }
+
+            if (delay is null)
+            {
+                await context.Log.SubmitAsync(document, cancellationToken);
+            }
+            else
+            {
+                note(delay);
+                await Signal.WaitAsync([changed], s_recheck, context.Time, cancellationToken);
+            }
+        }
+    }
+
+    // The delegating site may still run a refused activity itself.
+    private static SwarmException Refusal(string why) => new(ErrorCode.PluginRefused, $"it is refused: {why}");
+
+    private CampaignDocument Decode(byte[] bytes)
+    {
+        try
+        {
+            V1.SignedDelegation wire = WireParser.Parse(V1.SignedDelegation.Parser, bytes);
+            UnknownFields.RequireNone(wire.Campaign.Memory, $"agent {context.Self.Agent}");
+            CampaignGraph graph = CampaignCodec.Decode(wire.Campaign.Memory);
+            MetadataLimits.Require(graph);
+            CampaignOwner owner = OwnerCodec.ReadSubmitter(wire.Owner);
+            return graph.Id == id && owner.Site == reader.Link.Site
+                ? new CampaignDocument(wire.Campaign.Memory, Digest.Of(wire.Campaign.Span), graph) { Owner = owner }
+                : throw new FormatException("it has another id, or its owner is not a user of that site");
+        }
+        catch (Exception bad) when (bad is FormatException or SwarmException)
+        {
+            throw Refusal(bad.Message);
+        }
+    }
+
+    private bool RequireRunnable(AgentCore core, SiteLink link, LogEntry.CampaignSubmitted submitted)
+    {
+        if (SiteQueries.GetRefusalReason(link, submitted) is { } why)
+        {
+            throw Refusal(why);
+        }
+
+        if (core.Queries.HeaderOf(id) is not null && core.Queries.Sites.StatusOf(link, id) is null)
+        {
+            throw new SwarmException(ErrorCode.JobLost, "its campaign was deleted, or its id is taken");
+        }
+
+        ActivitySpec activity = submitted.Graph.Activities[^1];
+        IReadOnlyList<Member> members = core.Queries.View.Members;
+        if (!members.Any(member => core.Queries.GetRefusalReason(member, submitted.Owner, activity) is null))
+        {
+            throw members.FirstOrDefault(one => one.Capabilities.CanRun(one.Agent, submitted.Owner, activity)) is { } able
+                ? Refusal(core.Queries.GetRefusalReason(able, submitted.Owner, activity)!)
+                : new SwarmException(ErrorCode.JobLost, "no agent would run it now");
+        }
+
+        return activity.Inputs.Select(input => input.Ref).OfType<DataRef.At>()
+            .FirstOrDefault(at => !members.Any(one => one.Capabilities.MatchesPlacement(one.Agent, at.Place)))
+            is { } lost ? throw new SwarmException(ErrorCode.JobLost, $"no agent matches '{lost.Place}'") : true;
+    }
+
+    private async Task ImportInputsAsync(CampaignGraph graph, CancellationToken cancellationToken)
+    {
+        List<(Digest Digest, long SizeBytes)> sent = [.. graph.Files.Select(file => (file.Digest, file.SizeBytes))];
+        foreach (ProvidedOutputs provided in graph.Activities.SkipLast(1).Select(one => one.Provided!))
+        {
+            IReadOnlyList<OutputFile> files = provided.Manifest.Files ?? await ListAsync(provided, cancellationToken);
+            if (provided.Source is not { } source)
+            {
+                sent.AddRange(files.Select(file => (file.Digest, file.SizeBytes)));
+            }
+            else if (!(await HostedOutputs.ReadAsync(context, reader.Link, source, cancellationToken))
+                .IsSupersetOf(files.Select(file => file.Digest)))
+            {
+                throw new SwarmException(ErrorCode.InputMissing, $"delegation {source} did not produce its input");
+            }
+        }
+
+        long bytes = long.CreateSaturating(sent.DistinctBy(file => file.Digest).Sum(file => (double)file.SizeBytes));
+        while (true)
+        {
+            Task changed = context.Log.Changed.Next;
+            long limit = await context.Log.QueryAsync(reader.Link, (_, link, _) => link.Terms.InputBytes, cancellationToken);
+            if (bytes > limit || sent.Any(file => file.SizeBytes < 0))
+            {
+                throw Refusal($"its inputs have {bytes >> 20} MiB, and the quota is {limit >> 20} MiB");
+            }
+
+            if (reserve(bytes, limit))
+            {
+                break;
+            }
+
+            note($"the quota of {limit >> 20} MiB for inputs is in use");
+            await Signal.WaitAsync([changed], s_recheck, context.Time, cancellationToken);
+        }
+
+        if (sent.Any(file => !context.Importer.Has(reader.Link, file.Digest)))
+        {
+            note("its inputs are being transferred");
+            await context.Importer.ImportAsync(reader, id.Text, sent, id.Text, cancellationToken);
+        }
+    }
+
+    private async Task<IReadOnlyList<OutputFile>> ListAsync(ProvidedOutputs provided, CancellationToken cancellationToken)
+    {
+        Digest list = provided.Manifest.Digest;
+        await context.Importer.ImportAsync(
+            reader, id.Text, [(list, BlobReceiver.UnknownSize)], id.Text, cancellationToken);
+        return await context.Fabric.ReadListAsync(list, cancellationToken);
+    }
+}

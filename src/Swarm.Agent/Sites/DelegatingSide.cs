@@ -1,0 +1,198 @@
+using System.Collections.Concurrent;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Staging.Inputs;
+using Swarm.Agent.Storage.Content;
+using Swarm.Core.Messages;
+using Swarm.Core.State.Sites;
+using Swarm.Model;
+using Swarm.Protocol;
+using V1 = Swarm.Protocol.V1;
+
+namespace Swarm.Agent.Sites;
+
+/// <summary>
+/// The half of a connection that follows the attempts which the other site holds. All of its state can be rebuilt from
+/// the log and the other site, so any agent can continue it.
+/// </summary>
+/// <param name="context">The agent.</param>
+/// <param name="reader">The connection.</param>
+/// <param name="tasks">The background tasks of the connection.</param>
+/// <param name="changed">Raised when there is something to append.</param>
+/// <param name="closed">Canceled when the connection ends.</param>
+internal sealed class DelegatingSide(
+    SiteContext context, SiteReader reader, TaskSet tasks, Signal changed, CancellationToken closed)
+{
+    private const int MaxResults = 64;
+    private const int MaxReports = 512;
+    private const int MaxNoteLength = 200;
+    private static readonly TimeSpan s_noteInterval = TimeSpan.FromSeconds(2);
+
+    private readonly ConcurrentDictionary<CampaignId, Open> _open = [];
+    private bool _hasSent;
+
+    /// <summary>Takes a status from the other site. One for an attempt that it does not hold is ignored.</summary>
+    /// <exception cref="FormatException">It is malformed.</exception>
+    internal void OnStatus(V1.DelegationStatus status)
+    {
+        if (!_open.TryGetValue(CampaignId.Parse(status.Id), out Open? open) || open.HasEnded)
+        {
+            return;
+        }
+
+        if (status.Outcome is null)
+        {
+            open.Progress = new RunReport(
+                open.Order.Activity,
+                open.Order.Attempt,
+                status.IsRunning ? ActivityState.Running : ActivityState.StagingIn,
+                Printable.Of(status.Note, MaxNoteLength));
+            return;
+        }
+
+        ActivityOutcome outcome = RemoteOutcomes.Accept(reader.Link.Site, OutcomeCodec.Decode(status.Outcome));
+        Digest[] outside = [.. status.Outside.Take(Provenance.MaxInputs).Select(ModelCodec.Decode)];
+        open.HasEnded = true;
+        tasks.Start(() => AcceptAsync(open, outcome, outside));
+    }
+
+    /// <summary>Appends what the other site has reported, and finds the attempts that it holds now.</summary>
+    /// <returns>Their ids if they have changed; otherwise null.</returns>
+    internal async Task<V1.SiteMessage.Types.Wanted?> WorkAsync(CancellationToken cancellationToken)
+    {
+        await ReportAsync(cancellationToken);
+        Dictionary<ActivityId, Open> known = _open.Values.ToDictionary(open => open.Order.Activity);
+        Delegation[] held = await context.Log.QueryAsync(
+            reader.Link,
+            (core, link, _) => core.Queries.Sites.DelegatedTo(link).Select(activity =>
+                known.GetValueOrDefault(activity) is { } open
+                && core.Queries.Find(activity.Campaign)!.Activity(activity.Index).Attempt == open.Order.Attempt
+                    ? open.Delegation : core.Queries.Sites.DelegationOf(link, activity)).ToArray(),
+            cancellationToken);
+        bool hasChanged = !_hasSent;
+        foreach (CampaignId closedId in _open.Keys.Except(held.Select(one => one.Id)))
+        {
+            hasChanged |= _open.TryRemove(closedId, out _);
+        }
+
+        foreach (Delegation added in held.Where(one => !_open.ContainsKey(one.Id)))
+        {
+            hasChanged |= _open.TryAdd(added.Id, new Open(added, () => BuildAsync(added)));
+        }
+
+        _hasSent = true;
+        return hasChanged ? new() { Ids = { held.Select(one => one.Id.Text) } } : null;
+    }
+
+    /// <summary>A delegation as the other site reads it; null if it does not hold that one.</summary>
+    /// <exception cref="SwarmException">It cannot be offered, and its attempt ends.</exception>
+    internal async Task<OfferedDelegation?> OfferAsync(CampaignId id, CancellationToken cancellationToken) =>
+        _open.TryGetValue(id, out Open? open) ? await open.Offer.Value.WaitAsync(cancellationToken) : null;
+
+    /// <summary>Ends an attempt because no agent of this site has one of its inputs.</summary>
+    internal void OnInputMissing(CampaignId id, int producer, string why) =>
+        End(id, new ActivityOutcome.Released(ErrorCode.InputMissing, why, producer), null);
+
+    private async Task<OfferedDelegation> BuildAsync(Delegation delegation)
+    {
+        try
+        {
+            return await new DelegationBuilder(context, reader.Link, delegation).BuildAsync(closed);
+        }
+        catch (StagingEndedException ended)
+        {
+            End(delegation.Id, ended.Outcome, null);
+        }
+        catch (SwarmException failure)
+        {
+            End(delegation.Id, RemoteOutcomes.Of(failure), null);
+        }
+
+        throw new SwarmException(ErrorCode.InputMissing, "the attempt has ended");
+    }
+
+    // A long manifest comes home before the result counts, so that its files can be listed here.
+    private async Task AcceptAsync(Open open, ActivityOutcome outcome, Digest[] outside)
+    {
+        Provenance? provenance = null;
+        if (outcome is ActivityOutcome.Succeeded { Outputs: var outputs })
+        {
+            // If the two sites each found some of the outside inputs, neither has the whole list.
+            bool areAllThere = !open.Order.Spec.Inputs.Any(
+                input => Provenance.IsOutside(input) && open.Delegation.Provides(input));
+            provenance = areAllThere ? (outside.Length > 0 ? new Provenance(outside, null) : null)
+                : open.Offer is { IsValueCreated: true, Value: { IsCompletedSuccessfully: true } offered }
+                    ? (await offered).Provenance : null;
+            try
+            {
+                await context.Importer.ImportAsync(
+                    reader,
+                    open.Delegation.Id.Text,
+                    outputs.Files is null ? [(outputs.Digest, BlobReceiver.UnknownSize)] : [],
+                    open.Order.Activity.Campaign.Text,
+                    closed);
+            }
+            catch (SwarmException failure)
+            {
+                closed.ThrowIfCancellationRequested();
+                outcome = new ActivityOutcome.Released(ErrorCode.JobLost, $"its manifest: {failure.Message}");
+            }
+        }
+
+        End(open.Delegation.Id, outcome, provenance);
+    }
+
+    private void End(CampaignId id, ActivityOutcome outcome, Provenance? provenance)
+    {
+        if (_open.TryGetValue(id, out Open? open))
+        {
+            open.Result ??= new RunResult(open.Order.Activity, open.Order.Attempt, outcome) { Provenance = provenance };
+            changed.Raise();
+        }
+    }
+
+    // A result is appended again until its attempt is closed, and only the first counts.
+    private async Task ReportAsync(CancellationToken cancellationToken)
+    {
+        RunResult[] results = [.. _open.Values.Select(open => open.Result).OfType<RunResult>().Take(MaxResults)];
+        List<RunReport> reports = [];
+        foreach (Open open in _open.Values.Where(open => !open.HasEnded).TakeWhile(_ => reports.Count < MaxReports))
+        {
+            if (open.Progress is RunReport report
+                && (report.State > open.Reported.State || report.Note != open.Reported.Note)
+                && (report.State > open.Reported.State || context.Time.GetElapsedTime(open.ReportedAt) > s_noteInterval))
+            {
+                reports.Add(report);
+                ActivityState furthest = (ActivityState)Math.Max((int)report.State, (int)open.Reported.State);
+                open.Reported = report with { State = furthest };
+                open.ReportedAt = context.Time.GetTimestamp();
+            }
+        }
+
+        if (results.Length + reports.Count > 0)
+        {
+            await context.Log.AppendAsync(
+                new LogEntry.DelegationsReported(reader.Link.Site, reports, results), cancellationToken);
+        }
+    }
+
+    /// <summary>An attempt that the other site holds.</summary>
+    private sealed class Open(Delegation delegation, Func<Task<OfferedDelegation>> build)
+    {
+        internal Delegation Delegation => delegation;
+
+        internal RunOrder Order => delegation.Order;
+
+        internal Lazy<Task<OfferedDelegation>> Offer { get; } = new(build);
+
+        /// <summary>Its latest <see cref="RunReport"/>, boxed so that it is replaced atomically.</summary>
+        internal object? Progress { get; set; }
+
+        internal RunReport Reported { get; set; }
+
+        internal long ReportedAt { get; set; }
+
+        internal bool HasEnded { get; set; }
+
+        internal RunResult? Result { get; set; }
+    }
+}

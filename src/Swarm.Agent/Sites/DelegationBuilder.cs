@@ -1,0 +1,164 @@
+using Google.Protobuf;
+using Swarm.Agent.Staging.Inputs;
+using Swarm.Agent.Staging.Reuse;
+using Swarm.Agent.Storage.Content;
+using Swarm.Agent.Wire;
+using Swarm.Core.Authorisation;
+using Swarm.Core.Messages;
+using Swarm.Core.State.Sites;
+using Swarm.Model;
+using Swarm.Protocol;
+using V1 = Swarm.Protocol.V1;
+
+namespace Swarm.Agent.Sites;
+
+/// <summary>
+/// Resolves the inputs of one delegated attempt to digests, and signs the campaign that the other site runs. Only the
+/// files that the activity reads are offered.
+/// </summary>
+internal sealed class DelegationBuilder(SiteContext context, SiteLink link, Delegation delegation)
+{
+    /// <summary>The size limit of a signed delegation.</summary>
+    internal const int MaxBytes = 16 << 20;
+
+    private readonly RunOrder _order = delegation.Order;
+    private readonly Dictionary<Digest, (long SizeBytes, int Producer)> _content = [];
+    private readonly List<Digest> _outside = [];
+
+    /// <exception cref="StagingEndedException">The attempt ends, because an input is unavailable.</exception>
+    /// <exception cref="SwarmException">The same, or its owner may not run it.</exception>
+    internal async Task<OfferedDelegation> BuildAsync(CancellationToken cancellationToken)
+    {
+        if ((_order.Owner.VerificationError ?? context.Users.GetRevocationReason(_order.Activity.Campaign)) is { } doubt)
+        {
+            throw new SwarmException(ErrorCode.NotAllowed, doubt);
+        }
+
+        Dictionary<int, ProvidedOutputs> provided = [];
+        foreach ((int index, ActivityInput input) in _order.Spec.Inputs.Index())
+        {
+            if (delegation.Provides(input))
+            {
+                provided[index] = input.Ref is DataRef.At at
+                    ? await ProvideAsync(at, input, cancellationToken)
+                    : await ProvideAsync((DataRef.Output)input.Ref, cancellationToken);
+            }
+        }
+
+        CampaignGraph graph = delegation.ToCampaign(provided);
+        foreach (CarriedFile file in graph.Files)
+        {
+            _content[file.Digest] = (file.SizeBytes, -1);
+        }
+
+        string own = await context.Log.QueryAsync(core => core.Queries.Sites.Name, cancellationToken);
+        ReadOnlyMemory<byte> campaign = CampaignCodec.Encode(graph);
+        CampaignOwner owner =
+            context.Users.Delegations.Sign(Digest.Of(campaign.Span), CampaignOwner.Remote(_order.Owner.Name, own));
+        byte[] bytes = new V1.SignedDelegation
+        {
+            Campaign = UnsafeByteOperations.UnsafeWrap(campaign),
+            Owner = OwnerCodec.Write(owner),
+        }.ToByteArray();
+        bool hasAll = _outside.Count > 0 && _outside.Count == _order.Spec.Inputs.Count(Provenance.IsOutside);
+        return bytes.Length <= MaxBytes
+            ? new OfferedDelegation(bytes, _content, hasAll ? new(InputDigests.Shorten(_outside), null) : null)
+            : throw new SwarmException(
+                ErrorCode.PluginRefused, $"its description is above {MaxBytes >> 20} MiB; give it fewer inputs");
+    }
+
+    private async Task<ProvidedOutputs> ProvideAsync(DataRef.Output output, CancellationToken cancellationToken)
+    {
+        _order.Graph.TryFind(output.Activity, out int index);
+        ActivityId producer = _order.Activity with { Index = index };
+        (AgentId holder, OutputManifest manifest) = _order.Inputs[index];
+        try
+        {
+            if (holder.IsSite && manifest.Files is null)
+            {
+                await context.Fabric.Sites!.ImportAsync(
+                    producer, [(manifest.Digest, BlobReceiver.UnknownSize)], cancellationToken);
+            }
+
+            IReadOnlyList<OutputFile> all =
+                manifest.Files ?? await context.Fabric.ReadListAsync(manifest.Digest, cancellationToken);
+            ActivityInput input = new(output, output.Path.Length == 0 ? "" : Delegation.InputPath);
+            OutputFile[] files =
+            [
+                .. InputPlanner.SelectFiles(output, input, all, _order.Graph.Activities[index]).Select(
+                    file => new OutputFile(file.Target, file.SizeBytes, file.Digest!.Value, file.Executable)
+                    {
+                        IsDirectory = file.IsDirectory,
+                        WriteOrder = file.WriteOrder,
+                    }),
+            ];
+            if (await context.Log.QueryAsync(core => core.Queries.Sites.SourceOf(producer), cancellationToken)
+                is var (source, id) && source.Since == link.Since)
+            {
+                // The site has these files, so none of them is offered.
+                return new ProvidedOutputs(await ManifestOfAsync(files, cancellationToken), id);
+            }
+
+            if (holder.IsSite)
+            {
+                await context.Fabric.Sites!.ImportAsync(
+                    producer, files.Select(file => (file.Digest, file.SizeBytes)), cancellationToken);
+            }
+
+            return await OfferAsync(files, index, cancellationToken);
+        }
+        catch (SwarmException missing) when (missing.Code == ErrorCode.InputMissing)
+        {
+            throw StagingEndedException.Released(
+                missing.Code, $"the outputs of '{Printable.Of(output.Activity)}': {missing.Message}", index);
+        }
+    }
+
+    private async Task<ProvidedOutputs> ProvideAsync(
+        DataRef.At at, ActivityInput input, CancellationToken cancellationToken)
+    {
+        string? refusal = at.Place.Site is not null ? null : await context.Log.QueryAsync(
+            core => core.Queries.GetReadRefusalReason(context.Self.Agent, context.Self.Capabilities, at, _order.Owner),
+            cancellationToken);
+        IReadOnlyList<OutputFile> files = refusal is not null ? throw new SwarmException(ErrorCode.NotAllowed, refusal)
+            : at.Place.Site is null ? await context.Fabric.ListAsync(at, cancellationToken)
+            : await context.Fabric.Sites!.ImportAsync(at, _order.Owner, _order.Activity.Campaign.Text, cancellationToken);
+        if (files is [{ Path: "" } single] && at.WhyNot(single.Digest) is { } why)
+        {
+            throw new SwarmException(ErrorCode.BadReference, why);
+        }
+
+        if (at.Digest is null)
+        {
+            _outside.Add(InputDigests.OfStored(
+                files.Select(file => PlannedFile.Of(file, RefPath.Join(input.Name, file.Path), input))));
+        }
+
+        return await OfferAsync(
+            [.. files.Select(file => file with { Path = RefPath.Join(Delegation.InputPath, file.Path) })],
+            -1,
+            cancellationToken);
+    }
+
+    private async Task<ProvidedOutputs> OfferAsync(OutputFile[] files, int producer, CancellationToken cancellationToken)
+    {
+        foreach (OutputFile file in files)
+        {
+            _content[file.Digest] = (file.SizeBytes, producer);
+        }
+
+        return new ProvidedOutputs(await ManifestOfAsync(files, cancellationToken), null);
+    }
+
+    private async Task<OutputManifest> ManifestOfAsync(OutputFile[] files, CancellationToken cancellationToken)
+    {
+        OutputManifest manifest = OutputManifest.Of(files);
+        if (manifest.Files is null)
+        {
+            byte[] list = OutputManifest.Encode([.. files.OrderBy(file => file.Path, StringComparer.Ordinal)]);
+            _content[await context.Fabric.Store.ImportAsync(list, cancellationToken)] = (list.Length, -1);
+        }
+
+        return manifest;
+    }
+}

@@ -1,0 +1,22 @@
+using Microsoft.Extensions.Logging;
+
+namespace Swarm.Agent.Sites;
+
+/// <summary>The log messages about linked sites.</summary>
+internal static partial class Log
+{
+    [LoggerMessage(3700, LogLevel.Information, "this agent is the gateway to site {Site}, connected to {Peer}")]
+    internal static partial void Connected(ILogger logger, string site, string peer);
+
+    [LoggerMessage(3701, LogLevel.Warning, "the connection to site {Site} has ended: {Why}")]
+    internal static partial void Disconnected(ILogger logger, string site, string why);
+
+    [LoggerMessage(3702, LogLevel.Warning, "site {Site} cannot be reached: {Why}")]
+    internal static partial void Unreachable(ILogger logger, string site, string why);
+
+    [LoggerMessage(3703, LogLevel.Warning, "site {Site} does not follow the protocol: {Why}")]
+    internal static partial void Misbehaved(ILogger logger, string site, string why);
+
+    [LoggerMessage(3704, LogLevel.Information, "a request of site {Site} was refused: {Why}")]
+    internal static partial void Refused(ILogger logger, string site, string why);
+}

@@ -1,0 +1,68 @@
+using Swarm.Core.Messages;
+using Swarm.Core.Queries;
+using Swarm.Model;
+
+namespace Swarm.Agent.Sites;
+
+/// <summary>
+/// Translates the end of a delegated activity: for the delegating site, and there into a result that its log can take.
+/// </summary>
+internal static class RemoteOutcomes
+{
+    private const int MaxLines = 30;
+    private const int MaxLineLength = 400;
+
+    // A year, which keeps sums of times far from overflowing.
+    private const long MaxMicros = 365 * 86_400_000_000;
+
+    /// <summary>The outcome of a hosted activity; null while it has none.</summary>
+    internal static ActivityOutcome? OfHosted(HostedStatus status, CampaignChange? last)
+    {
+        RunFigures figures = last?.Figures ?? RunFigures.None;
+        return status.Snapshot.State switch
+        {
+            ActivityState.Completed => new ActivityOutcome.Succeeded(status.Snapshot.Outputs!, figures),
+            ActivityState.Failed => new ActivityOutcome.Failed(
+                last?.Code ?? ErrorCode.JobLost, $"on {status.Snapshot.Agent}: {last?.Message}", figures),
+            ActivityState.Canceled or ActivityState.Skipped =>
+                new ActivityOutcome.Failed(ErrorCode.PluginRefused, $"it was canceled: {last?.Message}", figures),
+            _ when status.IsStranded => new ActivityOutcome.Released(ErrorCode.JobLost, "no agent can run it any more"),
+            _ => null,
+        };
+    }
+
+    /// <summary>The outcome of a delegation that failed before it ran.</summary>
+    internal static ActivityOutcome Of(SwarmException failure) =>
+        new ActivityOutcome.Failed(failure.Code, failure.Message, RunFigures.None);
+
+    /// <summary>
+    /// What this site makes of an outcome that another reports. Only a fault of the activity uses up a retry, and the
+    /// site cannot have other results withdrawn.
+    /// </summary>
+    internal static ActivityOutcome Accept(string site, ActivityOutcome outcome) => outcome switch
+    {
+        ActivityOutcome.Succeeded succeeded => succeeded with { Figures = Bounded(succeeded.Figures) },
+        ActivityOutcome.Failed failed when IsOfActivity(failed.Code) =>
+            new ActivityOutcome.Failed(failed.Code, Quote(site, failed.Message), Bounded(failed.Figures)),
+        ActivityOutcome.Failed failed => new ActivityOutcome.Released(ErrorCode.JobLost, Quote(site, failed.Message)),
+        ActivityOutcome.Released released => new ActivityOutcome.Released(
+            ErrorCode.JobLost, Quote(site, released.Message)),
+        _ => throw Invariant.Unreachable(outcome),
+    };
+
+    private static bool IsOfActivity(ErrorCode code) =>
+        code is ErrorCode.BadReference or ErrorCode.NotAllowed or ErrorCode.OutputRejected or ErrorCode.OutOfMemory
+            or (>= ErrorCode.ExitCode and <= ErrorCode.PluginRefused);
+
+    private static string Quote(string site, string message) => $"at site {site}, "
+        + string.Join('\n', message.Split('\n').Take(MaxLines).Select(line => Printable.Of(line, MaxLineLength)));
+
+    private static RunFigures Bounded(RunFigures figures) => new(
+        Math.Max(0, figures.StagedBytes),
+        Math.Clamp(figures.StagingMicros, 0, MaxMicros),
+        Math.Clamp(figures.RunMicros, 0, MaxMicros),
+        Math.Clamp(figures.KeepMicros, 0, MaxMicros))
+    {
+        Usage = figures.Usage,
+    };
+}

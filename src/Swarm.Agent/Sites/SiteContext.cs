@@ -1,0 +1,21 @@
+using Microsoft.Extensions.Logging;
+using Swarm.Agent.Peers.Contracts;
+using Swarm.Agent.Runtime;
+using Swarm.Agent.Security.Sites;
+using Swarm.Agent.Security.Users;
+using Swarm.Agent.Staging;
+
+namespace Swarm.Agent.Sites;
+
+/// <summary>The parts of the agent that a connection to another site uses.</summary>
+internal sealed record SiteContext(
+    LocalAgentInfo Self,
+    PeerIdentity Identity,
+    SiteLog Log,
+    SiteAuthority Authority,
+    UserAuthenticator Users,
+    DataFabric Fabric,
+    SiteImporter Importer,
+    IHostedRuns Runs,
+    TimeProvider Time,
+    ILogger<SiteContext> Logger);

@@ -1,0 +1,103 @@
+using Grpc.Core;
+using Swarm.Agent.Peers.Contracts;
+using Swarm.Agent.Security.Sites;
+using Swarm.Agent.Security.Tls;
+using Swarm.Core.Messages;
+using Swarm.Core.State.Sites;
+using Swarm.Model;
+using Swarm.Protocol;
+using Swarm.Protocol.Rpc;
+using V1 = Swarm.Protocol.V1;
+
+namespace Swarm.Agent.Sites;
+
+/// <summary>Opens connections to the sites whose invitation this one used.</summary>
+internal sealed class SiteDialer(SiteContext context, SiteSessions sessions)
+{
+    /// <summary>The metadata in which a caller names its site.</summary>
+    internal const string SiteHeader = "swarm-site";
+
+    private static readonly TimeSpan s_connectTimeout = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan s_joinTimeout = TimeSpan.FromSeconds(20);
+
+    /// <summary>Uses an invitation at the first of its addresses that answers.</summary>
+    /// <returns>The inviting site's trust list.</returns>
+    /// <exception cref="SwarmException">No address answers as that site, or it refuses.</exception>
+    internal async Task<SiteTrust> JoinAsync(SiteOrder order, Digest secret, CancellationToken cancellationToken)
+    {
+        SwarmException? first = null;
+        foreach (string address in order.Addresses)
+        {
+            try
+            {
+                return await JoinAsync(address, order, secret, cancellationToken);
+            }
+            catch (SwarmException failure) when (failure.Code is ErrorCode.PeerUnreachable or ErrorCode.NotReady)
+            {
+                first ??= failure;
+            }
+        }
+
+        throw new SwarmException(
+            ErrorCode.PeerUnreachable,
+            $"site {order.Site} cannot be reached: {first?.Message}. Give another address with --address, or let that "
+            + "site use an invitation of this one if only it can open connections");
+    }
+
+    /// <summary>Runs one connection until it ends.</summary>
+    /// <returns>Whether this agent became the gateway.</returns>
+    internal async Task<bool> ConnectAsync(SiteLink link, string own, string address, CancellationToken stopping)
+    {
+        ServerCertificateValidator validator =
+            ServerCertificateValidator.OfMember(context.Authority.StoreOf(link.Trust), null);
+
+        // Data has its own TCP connection, so that it cannot hold up the heartbeats.
+        using AgentChannel messages = Open(address, validator);
+        using AgentChannel data = Open(address, validator);
+        Metadata headers = new() { { SiteHeader, own } };
+        using AsyncDuplexStreamingCall<V1.SiteMessage, V1.SiteMessage> call =
+            new V1.Site.SiteClient(messages.Invoker).Exchange(headers, cancellationToken: stopping);
+        using SiteChannel channel = new(call.ResponseStream, call.RequestStream, context.Time);
+        CallingTransport transport = new(new V1.Site.SiteClient(data.Invoker), headers);
+        using SiteSession session = new(context, link, channel, transport, () => validator.Result, stopping);
+        Exception cause = await sessions.RunAsync(session);
+        sessions.SetProblem(link.Site, $"{address}: {validator.Refusal ?? SiteSession.Describe(cause)}");
+        return session.HasConnected;
+    }
+
+    private async Task<SiteTrust> JoinAsync(
+        string address, SiteOrder order, Digest secret, CancellationToken cancellationToken)
+    {
+        CallOptions options = new(
+            new Metadata { { SiteHeader, order.OwnName } }, AgentChannel.DeadlineIn(s_joinTimeout), cancellationToken);
+        try
+        {
+            // The secret is only sent to an agent of the authority that the token names.
+            using AgentChannel unverified = Open(address, ServerCertificateValidator.PinFirst());
+            V1.SiteIdentity identity = await new V1.Site.SiteClient(unverified.Invoker)
+                .IdentifyAsync(new() { Pin = ModelCodec.Encode(Digest.Of(secret.ToArray())) }, options);
+            SiteTrust trust = SiteAuthority.Describe(identity.Trust) is { } given && given.Authority == order.Pin
+                ? given : throw new SwarmException(
+                    ErrorCode.PeerRefused,
+                    $"the agent at {address} does not belong to the authority in the token: ask for a new token");
+            using AgentChannel verified =
+                Open(address, ServerCertificateValidator.OfMember(context.Authority.StoreOf(trust), null));
+            await new V1.Site.SiteClient(verified.Invoker).JoinAsync(
+                new() { Secret = ModelCodec.Encode(secret), Trust = context.Identity.Credentials.Trust.Text }, options);
+            return trust;
+        }
+        catch (RpcException failure)
+        {
+            throw PeerErrors.Explain(address, failure);
+        }
+    }
+
+    private AgentChannel Open(string address, ServerCertificateValidator validator) => new(
+        PeerAddress.Of(address),
+        new AgentChannelOptions
+        {
+            ConnectTimeout = s_connectTimeout,
+            Certificate = context.Identity.Credentials.Context,
+            ValidateServer = validator.Accepts,
+        });
+}

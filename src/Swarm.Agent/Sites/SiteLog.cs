@@ -1,0 +1,63 @@
+using Swarm.Agent.Runtime;
+using Swarm.Core;
+using Swarm.Core.Messages;
+using Swarm.Core.State.Sites;
+using Swarm.Model;
+
+namespace Swarm.Agent.Sites;
+
+/// <summary>This site's log, as its gateways use it.</summary>
+internal sealed class SiteLog(ICoreReader reader, IEventLog eventLog, TimeProvider time)
+{
+    private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan s_retryDelay = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>Raised when an entry changes a link or the work on one, and when a connection ends.</summary>
+    internal Signal Changed { get; } = new();
+
+    /// <summary>Whether this process is a member. Before that it may not have read the whole log.</summary>
+    internal static bool IsMember(AgentCore core) => core.Self != default && core.Queries.View.Has(core.Self);
+
+    internal Task<T> QueryAsync<T>(Func<AgentCore, T> query, CancellationToken cancellationToken) =>
+        reader.QueryAsync((core, _) => query(core), cancellationToken);
+
+    /// <summary>Runs a query with the current state of a link, and the broker's time.</summary>
+    /// <exception cref="SwarmException">The link was removed.</exception>
+    internal Task<T> QueryAsync<T>(
+        SiteLink link, Func<AgentCore, SiteLink, long, T> query, CancellationToken cancellationToken) =>
+        reader.QueryAsync(
+            (core, now) => core.Queries.Sites.Find(link.Site) is { } current && current.Since == link.Since
+                ? query(core, current, core.Queries.EstimateBrokerMicros(now))
+                : throw new SwarmException(ErrorCode.PeerRefused, $"site {link.Site} was unlinked"),
+            cancellationToken);
+
+    /// <summary>
+    /// Appends an entry, and waits until it is applied. Callers compare the state afterwards and append again, so a
+    /// failure only delays them.
+    /// </summary>
+    internal async Task AppendAsync(LogEntry entry, CancellationToken cancellationToken) =>
+        await WhenAppliedAsync(await eventLog.AppendAsync(entry, cancellationToken), cancellationToken);
+
+    /// <summary>The same for a campaign.</summary>
+    /// <exception cref="SwarmException">The broker refuses it.</exception>
+    internal async Task SubmitAsync(CampaignDocument campaign, CancellationToken cancellationToken)
+    {
+        AppendOutcome outcome = await eventLog.SubmitAsync(campaign, cancellationToken);
+        await (outcome is AppendOutcome.Refused refused
+            ? throw new SwarmException(refused.Code, refused.Message) : WhenAppliedAsync(outcome, cancellationToken));
+    }
+
+    private async Task WhenAppliedAsync(AppendOutcome outcome, CancellationToken cancellationToken)
+    {
+        if (outcome is not AppendOutcome.Stored stored)
+        {
+            await Task.Delay(s_retryDelay, time, cancellationToken);
+            return;
+        }
+
+        while (await QueryAsync(core => core.Queries.AppliedSequence, cancellationToken) < stored.Sequence)
+        {
+            await Task.Delay(s_pollInterval, time, cancellationToken);
+        }
+    }
+}

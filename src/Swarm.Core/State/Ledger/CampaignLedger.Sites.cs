@@ -1,0 +1,68 @@
+using Swarm.Core.Primitives;
+using Swarm.Model;
+
+namespace Swarm.Core.State.Ledger;
+
+// The transitions in which a linked site takes the place of a member.
+internal sealed partial class CampaignLedger
+{
+    /// <summary>Opens a ready attempt at a site, unless a concurrency limit forbids it.</summary>
+    internal void Delegate(CampaignRecord campaign, int index, MemberKey site, ApplyResult applied)
+    {
+        if (Ready.Limits.Admits(campaign, index))
+        {
+            OpenAttempt(campaign, index, site);
+            applied.Opened.Add((new ActivityId(campaign.Graph.Id, index), campaign.Activities[index].Attempt, site));
+            RecordChange(campaign, index, ActivityState.Assigned, applied, ChangeReason.None);
+            StartCampaign(campaign, applied);
+        }
+    }
+
+    /// <summary>
+    /// Withdraws the results at a site that a waiting activity reads, and those that are needed to compute them again.
+    /// </summary>
+    internal void RecomputeAll(MemberKey site, string why, ApplyResult applied)
+    {
+        foreach (CampaignRecord campaign in _campaigns.Values.Where(campaign => !campaign.IsFinal))
+        {
+            for (int i = 0; i < campaign.Activities.Length; i++)
+            {
+                if (campaign.Activities[i].State is ActivityState.Created or ActivityState.Queued)
+                {
+                    RecomputeInputs(campaign, i, site, why, applied);
+                }
+            }
+        }
+    }
+
+    private void RecomputeInputs(CampaignRecord campaign, int reader, MemberKey site, string why, ApplyResult applied)
+    {
+        Stack<int> readers = new([reader]);
+        while (readers.TryPop(out int index))
+        {
+            foreach (int producer in campaign.ProducersOf(index))
+            {
+                if (campaign.Activities[producer] is { State: ActivityState.Completed } done && done.Holder == site)
+                {
+                    campaign.MarkFailedAt(producer, site.Agent);
+                    Reopen(campaign, producer, applied);
+                    Requeue(campaign, producer, new ChangeReason(ErrorCode.InputMissing, why), applied);
+                    readers.Push(producer);
+                }
+            }
+        }
+    }
+
+    // Its reader comes later in the campaign, so that one is not made ready here.
+    private void Provide(CampaignRecord campaign, int index, string site, OutputManifest files, ApplyResult applied)
+    {
+        campaign.Activities[index].Holder = new MemberKey(AgentId.OfSite(site), default);
+        campaign.Activities[index].Outputs = files;
+        campaign.Set(index, ActivityState.Completed);
+        RecordChange(campaign, index, ActivityState.Completed, applied, ChangeReason.None);
+        foreach (int reader in campaign.Graph.Children(index))
+        {
+            campaign.Activities[reader].OpenParents--;
+        }
+    }
+}

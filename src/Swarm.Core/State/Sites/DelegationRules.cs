@@ -1,0 +1,40 @@
+using Swarm.Core.Authorisation;
+using Swarm.Model;
+
+namespace Swarm.Core.State.Sites;
+
+/// <summary>Which activities may go to another site. Replay depends on these rules.</summary>
+internal static class DelegationRules
+{
+    /// <summary>Why an activity may not go to a site, whatever that site offers; null if it may.</summary>
+    internal static string? GetObstacle(CampaignGraph graph, CampaignOwner owner, ActivitySpec activity, string site) =>
+        owner.Site is not null ? "work that another site delegated is not passed on"
+        : graph.Settings.StaysAtSite ? "its campaign stays at this site"
+        : activity.StaysAtSite ? "it stays at this site"
+        : activity.Placement.Site is { } other && other != site ? $"it is placed on '{activity.Placement}'"
+        : activity is not { Plugin: not Expansion.Plugin, Hook: null, NeedsApproval: false }
+            ? "generators, joins, hooks and approvals run at their campaign's site"
+        : activity.Inputs.FirstOrDefault(input => input.Ref is DataRef.Folder) is { } folder
+            ? $"it reads '{Printable.Of($"{folder.Ref}", 100)}', a folder of the agent that runs it"
+        : graph.Settings.KeptAtSite.FirstOrDefault(data => Touches(activity, data)) is { } kept
+            ? $"'{Printable.Of(kept.Redacted, 100)}' is kept at this site"
+        : null;
+
+    private static bool Touches(ActivitySpec activity, DataRef kept) =>
+        (kept is DataRef.Output output && output.Activity == activity.Name)
+        || activity.Inputs.Select(input => input.Ref).Concat(activity.Outputs).Any(data => Overlap(data, kept));
+
+    // Agents have aliases and tags, so equal paths count as the same data at any agent. An absolute path may be
+    // another name for any path below a root.
+    private static bool Overlap(DataRef one, DataRef other) => (one, other) switch
+    {
+        (DataRef.Output left, DataRef.Output right) => left.Activity == right.Activity,
+        (DataRef.At left, DataRef.At right) => left.IsAbsolute != right.IsAbsolute || Overlap(left.Path, right.Path),
+        (DataRef.Relative left, DataRef.Relative right) => Overlap(left.Path, right.Path),
+        (DataRef.Uri left, DataRef.Uri right) => Overlap(left.Rest.TrimEnd('/'), right.Rest.TrimEnd('/')),
+        _ => false,
+    };
+
+    private static bool Overlap(string one, string other) =>
+        RefPath.IsWithin(one, other) || RefPath.IsWithin(other, one);
+}

@@ -1,0 +1,59 @@
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+
+namespace Swarm.Core.State.Sites;
+
+internal sealed partial class SiteTable
+{
+    internal void Save(SnapshotWriter to) => to.Add(Name).Add(_lastOrderMicros)
+        .AddEach(Invitations, one => Add(to.Add(one.Site).Add(one.Pin).Add(one.ExpiresMicros), one.Terms)
+            .Add(one.Addresses))
+        .AddEach(Links, link => Add(to, link)
+            .AddEach(_work[link.Site].Delegated, activity => to.Add(activity))
+            .AddEach(_work[link.Site].Hosted, campaign => to.Add(campaign)));
+
+    internal void Load(SnapshotReader from)
+    {
+        (Name, _lastOrderMicros) = (from.Text(), from.Int64());
+        from.Each(() =>
+        {
+            SiteInvitation one = new(from.Text(), from.Digest(), from.Int64(), Terms(from), from.Texts());
+            _invitations.Add(one.Site, one);
+        });
+        from.Each(() =>
+        {
+            SiteLink link = Link(from);
+            Set(link);
+            SiteWork work = _work[link.Site] = new SiteWork();
+            work.Delegated.UnionWith(from.List(from.Activity));
+            work.Hosted.UnionWith(from.List(from.Campaign));
+        });
+    }
+
+    private static SnapshotWriter Add(SnapshotWriter to, SiteTerms terms) =>
+        to.Add(terms.MilliCores).Add(terms.PerHour).Add(terms.InputBytes).Add(terms.ReclaimMicros);
+
+    private static SiteTerms Terms(SnapshotReader from) => new(from.Int32(), from.Int32(), from.Int64(), from.Int64());
+
+    private static SnapshotWriter Add(SnapshotWriter to, SiteLink link) =>
+        Add(to.Add(link.Site).Add(link.Since).Add(link.Dials).Add(link.Addresses), link.Terms)
+            .Add(link.Trust.List).Add(link.Trust.Version).AddEach(link.Trust.Roots, root => to.Add(root))
+            .Add((int)link.State).Add(link.Gateway).Add(link.HeardMicros).Add(link.LostMicros)
+            .AddEach(link.Offer.Agents, one => to.Add(one.Agent).AddCapabilities(one.Capabilities))
+            .Add(link.Offer.QuotaMilliCores).Add(link.Offer.Addresses)
+            .Add(link.Load.FreeMilliCores).Add(link.Load.RoundTripMicros).Add(link.Load.BytesPerSecond)
+            .Add(link.Accepted.Hour).Add(link.Accepted.Count);
+
+    private static SiteLink Link(SnapshotReader from) => new(
+        from.Text(), from.UInt64(), from.Flag(), from.Texts(), Terms(from),
+        new SiteTrust(from.Text(), from.Int64(), from.List(from.Digest)))
+    {
+        State = (LinkState)from.Int32(),
+        Gateway = from.Key(),
+        HeardMicros = from.Int64(),
+        LostMicros = from.Int64(),
+        Offer = new SiteOffer(from.List(() => (from.Agent(), from.Capabilities())), from.Int32(), from.Texts()),
+        Load = new SiteLoad(from.Int32(), from.Int64(), from.Int64()),
+        Accepted = (from.Int64(), from.Int32()),
+    };
+}

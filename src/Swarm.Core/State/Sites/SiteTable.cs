@@ -1,0 +1,246 @@
+using Swarm.Core.Authorisation;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.State.Ledger;
+using Swarm.Core.Views;
+using Swarm.Model;
+
+namespace Swarm.Core.State.Sites;
+
+/// <summary>The links to other sites, and the unfinished work in both directions of each.</summary>
+internal sealed partial class SiteTable(CampaignLedger ledger)
+{
+    private const int MaxSites = 64;
+
+    private readonly SortedDictionary<string, SiteLink> _links = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, SiteInvitation> _invitations = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, SiteWork> _work = new(StringComparer.Ordinal);
+    private long _lastOrderMicros;
+
+    /// <summary>This site's name; empty until its first invitation or link.</summary>
+    internal string Name { get; private set; } = "";
+
+    /// <summary>Whether there is no link.</summary>
+    internal bool IsEmpty => _links.Count == 0;
+
+    /// <summary>The links, in order of their names.</summary>
+    internal IReadOnlyCollection<SiteLink> Links => _links.Values;
+
+    internal IReadOnlyCollection<SiteInvitation> Invitations => _invitations.Values;
+
+    internal SiteLink? Find(string site) => _links.GetValueOrDefault(site);
+
+    /// <summary>
+    /// The link whose site holds an attempt or its outputs; null for a member, and if the link was removed.
+    /// </summary>
+    internal SiteLink? Find(MemberKey holder) =>
+        holder.Agent.Site is { } site && Find(site) is { } link && link.Holder == holder ? link : null;
+
+    /// <summary>The unfinished work of a linked site.</summary>
+    internal SiteWork WorkOf(string site) => _work[site];
+
+    internal void Set(SiteLink link) => _links[link.Site] = link;
+
+    /// <summary>Why an order would be ignored; null if it would not.</summary>
+    internal string? GetRefusalReason(SiteOrder order, long brokerMicros)
+    {
+        bool isLinked = _links.ContainsKey(order.Site);
+        if (order.Verb is SiteVerb.Set or SiteVerb.Unlink)
+        {
+            return isLinked || (order.Verb == SiteVerb.Unlink && _invitations.ContainsKey(order.Site))
+                ? null : $"no site '{order.Site}' is linked; 'swarm site list' shows the names";
+        }
+
+        int others = _links.Count + Invitations.Count(
+            one => one.ExpiresMicros > brokerMicros && one.Site != order.Site);
+        return isLinked ? $"site '{order.Site}' is linked already; run 'swarm site unlink {order.Site}' first"
+            : Name.Length > 0 && Name != order.OwnName
+                ? $"this site is called '{Name}', not '{order.OwnName}'; use that name in the invitation"
+            : order.OwnName == order.Site ? $"both sites would be called '{order.Site}'; give each its own name"
+            : others >= MaxSites ? $"a site can have {MaxSites} links and invitations; unlink one"
+            : null;
+    }
+
+    /// <summary>Applies an operator's order.</summary>
+    /// <returns>Why it is ignored, or null.</returns>
+    internal string? Order(LogEntry.SiteOrdered ordered, ulong sequence, long brokerMicros, ApplyResult applied)
+    {
+        (SiteOrder order, Requester requester) = (ordered.Order, ordered.Requester);
+        string? refusal =
+            requester.User.VerificationError is not null || !requester.User.IsInGroup(CampaignOwner.Operators)
+                ? "only an operator may link sites"
+            : !requester.IsAfter(_lastOrderMicros) ? "a newer request was already applied"
+            : order.Verb == SiteVerb.Link && ordered.Trust?.Authority != order.Pin
+                ? "its trust list is not that of the inviting site"
+            : GetRefusalReason(order, brokerMicros);
+        if (refusal is not null)
+        {
+            return refusal;
+        }
+
+        _lastOrderMicros = Math.Max(_lastOrderMicros, requester.AtMicros);
+        _invitations.RemoveWhere((site, one) => site == order.Site || one.ExpiresMicros <= brokerMicros);
+        Name = order.Verb is SiteVerb.Invite or SiteVerb.Link ? order.OwnName : Name;
+        switch (order.Verb)
+        {
+            case SiteVerb.Invite:
+                _invitations[order.Site] =
+                    new SiteInvitation(order.Site, order.Pin, order.ExpiresMicros, order.Terms!, order.Addresses);
+                break;
+            case SiteVerb.Link:
+                Add(new(order.Site, sequence, true, order.Addresses, order.Terms!, ordered.Trust!), brokerMicros);
+                break;
+            case SiteVerb.Set:
+                Set(_links[order.Site] with { Terms = order.Terms!, Addresses = order.Addresses });
+                break;
+            case SiteVerb.Unlink when Find(order.Site) is { } link:
+                EndAllWork(link, $"site {link.Site} was unlinked", applied);
+                _links.Remove(link.Site);
+                _work.Remove(link.Site);
+                break;
+        }
+
+        return null;
+    }
+
+    /// <summary>Applies the use of an invitation.</summary>
+    internal string? Join(LogEntry.SiteJoined joined, ulong sequence, long brokerMicros)
+    {
+        if (joined.Trust is null || !_invitations.TryGetValue(joined.Site, out SiteInvitation? invitation)
+            || invitation.Pin != Digest.Of(joined.Secret.ToArray()) || invitation.ExpiresMicros <= brokerMicros)
+        {
+            return "no such invitation is open";
+        }
+
+        _invitations.Remove(joined.Site);
+        Add(new(joined.Site, sequence, false, invitation.Addresses, invitation.Terms, joined.Trust), brokerMicros);
+        return null;
+    }
+
+    /// <summary>Applies a newer trust list.</summary>
+    internal string? Update(SiteLink link, LogEntry.SiteTrustUpdated updated)
+    {
+        if (!(updated.Trust?.Version > link.Trust.Version)
+            || !link.Trust.Roots.Contains(Digest.Of(updated.Signer.Span)))
+        {
+            return "it is not newer than the site's trust list, or its authority did not sign it";
+        }
+
+        Set(link with { Trust = updated.Trust! });
+        return null;
+    }
+
+    /// <summary>Applies a member's report about a link.</summary>
+    internal string? Report(
+        SiteLink link, LogEntry.SiteReported report, MemberKey author, long brokerMicros, ApplyResult applied)
+    {
+        switch (report.Event)
+        {
+            case SiteEvent.Connected:
+            case SiteEvent.Heard when link.IsServedBy(author):
+                Set(link with
+                {
+                    State = LinkState.Connected,
+                    Gateway = author,
+                    HeardMicros = brokerMicros,
+                    Load = report.Load,
+                    Offer = report.Offer ?? link.Offer,
+                });
+                return null;
+            case SiteEvent.Lost when link.IsServedBy(author):
+                Lose(link, brokerMicros);
+                return null;
+            case SiteEvent.Reclaimed when link.State == LinkState.Unreachable && brokerMicros >= link.ReclaimAtMicros:
+                Set(link with { State = LinkState.Reclaimed });
+                TakeBack(link, $"site {link.Site} was unreachable for too long", applied);
+                return null;
+            case SiteEvent.Unlinked:
+                Set(link with { State = LinkState.Unlinked, LostMicros = brokerMicros, Offer = SiteOffer.None });
+                EndAllWork(link, $"site {link.Site} has removed the link", applied);
+                return null;
+            default:
+                return "the link has changed since";
+        }
+    }
+
+    /// <summary>A link whose gateway has left the view has no connection.</summary>
+    internal void OnViewChanged(MemberView view, long brokerMicros)
+    {
+        foreach (SiteLink link in _links.Values.ToArray())
+        {
+            if (link.State == LinkState.Connected && !view.Has(link.Gateway))
+            {
+                Lose(link, brokerMicros);
+            }
+        }
+    }
+
+    /// <summary>Follows the attempts and campaigns that an entry opened and closed.</summary>
+    internal void Track(ApplyResult applied)
+    {
+        if (IsEmpty)
+        {
+            return;
+        }
+
+        applied.AffectsSites |= applied.IsViewNew;
+        foreach ((ActivityId activity, _, MemberKey holder, _) in applied.Closed)
+        {
+            applied.AffectsSites |= Find(holder) is { } link && _work[link.Site].Delegated.Remove(activity);
+        }
+
+        foreach ((ActivityId activity, _, MemberKey holder) in applied.Opened)
+        {
+            applied.AffectsSites |= Find(holder) is { } link && _work[link.Site].Delegated.Add(activity);
+        }
+
+        foreach (CampaignChange change in applied.Changes)
+        {
+            if (ledger.Find(change.Campaign)?.Owner.Site is { } site && _work.TryGetValue(site, out SiteWork? work))
+            {
+                applied.AffectsSites = true;
+                _ = change.Activity < 0 && change.State.IsFinal() && work.Hosted.Remove(change.Campaign);
+            }
+        }
+    }
+
+    /// <summary>Cancels a campaign that a site delegated, unless it has ended.</summary>
+    internal void CancelHosted(SiteLink link, CampaignId campaign, string why, ApplyResult applied)
+    {
+        if (_work[link.Site].Hosted.Remove(campaign))
+        {
+            ledger.Cancel(new LogEntry.CampaignCanceled(campaign, why), applied);
+        }
+    }
+
+    private void Add(SiteLink link, long brokerMicros)
+    {
+        Set(link with { LostMicros = brokerMicros });
+        _work[link.Site] = new SiteWork();
+    }
+
+    private void Lose(SiteLink link, long brokerMicros) =>
+        Set(link with { State = LinkState.Unreachable, LostMicros = brokerMicros });
+
+    private void EndAllWork(SiteLink link, string why, ApplyResult applied)
+    {
+        TakeBack(link, why, applied);
+        foreach (CampaignId campaign in _work[link.Site].Hosted.ToArray())
+        {
+            CancelHosted(link, campaign, why, applied);
+        }
+    }
+
+    // The attempts are closed, which fences off their results.
+    private void TakeBack(SiteLink link, string why, ApplyResult applied)
+    {
+        foreach (ActivityId activity in _work[link.Site].Delegated)
+        {
+            Attempt attempt = ledger.Find(activity.Campaign)!.Activities[activity.Index].Attempt;
+            ActivityOutcome outcome = new ActivityOutcome.Released(ErrorCode.JobLost, why);
+            ledger.End(link.Holder, new RunResult(activity, attempt, outcome), applied);
+        }
+
+        ledger.RecomputeAll(link.Holder, why, applied);
+    }
+}
