@@ -7,8 +7,8 @@ using Swarm.Core.State.Triggers;
 namespace Swarm.Agent.Triggers;
 
 /// <summary>
-/// Finds the files of a trigger's next firing. It lists the folder instead of subscribing to changes, because network
-/// file systems report none and changes during a restart would be lost.
+/// Finds the files of a trigger's next firing. It relies on listing the folder and not on notifications,
+/// because network file systems send none and changes during a restart would be lost.
 /// </summary>
 /// <param name="journal">The path of the trigger's <see cref="FiredFiles"/>.</param>
 /// <param name="findFolder">Gives the folder's real path; null while it does not exist.</param>
@@ -36,9 +36,24 @@ internal sealed class FolderWatcher(
     private List<Pending> _pending = [];
     private FiredFiles? _fired;
     private (long At, TimeSpan Pause)? _listed;
+    private bool _hasChanged;
 
     /// <summary>Why the folder cannot be watched; null if it can.</summary>
     internal string? Problem { get; private set; }
+
+    /// <summary>The folder's real path at the last call of <see cref="Next"/>; null if there was none.</summary>
+    internal string? Folder { get; private set; }
+
+    /// <summary>The time until a file has settled or an announced change may be listed; null for neither.</summary>
+    internal TimeSpan? UntilDue(TriggerTerms terms)
+    {
+        TimeSpan? listing = _hasChanged && _listed is { } listed ? listed.Pause - time.GetElapsedTime(listed.At) : null;
+        return _pending.Select(one => TimeSpan.FromMicroseconds(terms.SettleMicros) - time.GetElapsedTime(one.Since))
+            .Where(left => left > TimeSpan.Zero).Select(left => (TimeSpan?)left).Append(listing).Min();
+    }
+
+    /// <summary>Announces a change, so that the next listing comes as soon as its cost allows.</summary>
+    internal void OnChange() => _hasChanged = true;
 
     /// <summary>The files to fire now, oldest first; empty if there are none or their batch is not full yet.</summary>
     /// <exception cref="IOException">The folder or the journal cannot be used.</exception>
@@ -47,23 +62,26 @@ internal sealed class FolderWatcher(
     {
         string? folder = findFolder();
         Problem = folder is null || !Directory.Exists(folder) ? $"'{trigger.Terms.Folder}' is not a folder yet" : null;
+        Folder = Problem is null ? folder : null;
         if (Problem is not null)
         {
             return [];
         }
 
         FiredFiles fired = CatchUp(trigger, folder!, cancellationToken);
-        if (_listed is not { } listed || time.GetElapsedTime(listed.At) >= listed.Pause)
+        if (_listed is not { } listed || IsListingDue(time.GetElapsedTime(listed.At), listed.Pause))
         {
+            _hasChanged = false;
             long began = time.GetTimestamp();
             Refresh(List(trigger.Terms, folder!, cancellationToken).Where(file => !fired.Contains(file.Mark)), trigger);
-            TimeSpan pause = time.GetElapsedTime(began) * PauseFactor;
-            _listed = (time.GetTimestamp(), pause > s_minPause ? pause : s_minPause);
+            _listed = (time.GetTimestamp(), time.GetElapsedTime(began) * PauseFactor);
         }
 
         _pending.RemoveAll(one => fired.Contains(one.File.Mark));
         return Batch(trigger.Terms, folder!);
     }
+
+    private bool IsListingDue(TimeSpan since, TimeSpan pause) => since >= pause && (_hasChanged || since >= s_minPause);
 
     // The log says which files fired. If the journal misses more than the last firing, as on a new host, the files up
     // to the log's cursor count as done. For a new trigger those are the files from before it was added.

@@ -36,6 +36,9 @@ internal sealed class TriggerDriver(
     private const int MaxRank = 15;
 
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(500);
+
+    // A folder that changes all the time is not examined more often than this.
+    private static readonly TimeSpan s_minPause = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan s_readBackPoll = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan s_readBackLimit = TimeSpan.FromSeconds(3);
 
@@ -49,6 +52,7 @@ internal sealed class TriggerDriver(
     /// <summary>Fires until the trigger is removed.</summary>
     internal async Task RunAsync(CancellationToken cancellationToken)
     {
+        using FolderSignal signal = new(time);
         while (await reader.QueryAsync(Read, cancellationToken) is { } turn)
         {
             (bool hasFired, string? problem) = (false, null);
@@ -68,7 +72,20 @@ internal sealed class TriggerDriver(
             }
 
             _problem = problem;
-            await Task.Delay(hasFired ? TimeSpan.Zero : s_pause, time, cancellationToken);
+            await (hasFired ? Task.CompletedTask
+                : watcher is null || !turn.MayFire || problem is not null ? Task.Delay(s_pause, time, cancellationToken)
+                : WaitForFilesAsync(watcher, signal, cancellationToken));
+        }
+    }
+
+    private async Task WaitForFilesAsync(FolderWatcher files, FolderSignal signal, CancellationToken cancellationToken)
+    {
+        signal.Follow(files.Folder);
+        TimeSpan pause = files.UntilDue(first.Terms) is { } due && due < s_pause ? due : s_pause;
+        await Task.Delay(s_minPause, time, cancellationToken);
+        if (await signal.WaitAsync(pause > s_minPause ? pause - s_minPause : TimeSpan.Zero, cancellationToken))
+        {
+            files.OnChange();
         }
     }
 

@@ -40,6 +40,36 @@ public sealed class FolderWatcherTests : IDisposable
     }
 
     [Fact]
+    public void An_announced_file_is_listed_before_the_pause_ends_and_still_has_to_settle()
+    {
+        Begin(TriggerSamples.Folder);
+        Assert.Empty(Look(0));
+        Write("a");
+        Assert.Empty(Look(0));
+        Assert.Null(_watcher.UntilDue(_trigger.Terms));
+
+        _watcher.OnChange();
+
+        Assert.Empty(Look(0));
+        Assert.Equal(TimeSpan.FromMicroseconds(_trigger.Terms.SettleMicros), _watcher.UntilDue(_trigger.Terms));
+        Assert.Single(Look(5));
+    }
+
+    [Fact]
+    public async Task A_new_file_ends_the_wait_and_a_missing_folder_does_not()
+    {
+        Begin(TriggerSamples.Folder);
+        using FolderSignal signal = new(TimeProvider.System);
+        signal.Follow(Path.Combine(_root, "missing"));
+        Assert.False(await signal.WaitAsync(TimeSpan.Zero, CancellationToken.None));
+
+        signal.Follow(Folder);
+        Write("a");
+
+        Assert.True(await signal.WaitAsync(TimeSpan.FromMinutes(1), CancellationToken.None));
+    }
+
+    [Fact]
     public void A_firing_that_is_not_in_the_log_is_offered_again()
     {
         Begin(TriggerSamples.Folder);

@@ -1,0 +1,64 @@
+namespace Swarm.Agent.Triggers;
+
+/// <summary>
+/// Ends a wait early when the kernel reports a new name directly in a folder. It is only a hint: where inotify is
+/// silent or exhausted, the wait runs its full time.
+/// </summary>
+internal sealed class FolderSignal(TimeProvider time) : IDisposable
+{
+    private string? _folder;
+    private FileSystemWatcher? _watcher;
+    private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Follows this folder from now on; null for none.</summary>
+    internal void Follow(string? folder)
+    {
+        if (folder == _folder)
+        {
+            return;
+        }
+
+        Dispose();
+        _folder = folder;
+        if (folder is null)
+        {
+            return;
+        }
+
+        try
+        {
+            _watcher = new FileSystemWatcher(folder) { NotifyFilter = NotifyFilters.FileName };
+            _watcher.Created += OnChange;
+            _watcher.Renamed += OnChange;
+            _watcher.EnableRaisingEvents = true;
+        }
+        catch (Exception refused) when (refused is IOException or ArgumentException or UnauthorizedAccessException)
+        {
+            Dispose();
+        }
+    }
+
+    /// <summary>Waits for a change since the last one that it returned; false if the limit passed first.</summary>
+    internal async Task<bool> WaitAsync(TimeSpan limit, CancellationToken cancellationToken)
+    {
+        Task changed = _changed.Task;
+        await changed.WaitAsync(limit, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellationToken.ThrowIfCancellationRequested();
+        if (!changed.IsCompleted)
+        {
+            return false;
+        }
+
+        Volatile.Write(ref _changed, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        return true;
+    }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        _watcher?.Dispose();
+        _watcher = null;
+    }
+
+    private void OnChange(object sender, FileSystemEventArgs change) => Volatile.Read(ref _changed).TrySetResult();
+}
