@@ -66,7 +66,7 @@ public sealed partial class Campaign
     /// </summary>
     public Campaign StayAtSite()
     {
-        Root.StaysAtSite = true;
+        Scopes.Last().StaysAtSite = true;
         return this;
     }
 
@@ -77,7 +77,7 @@ public sealed partial class Campaign
     /// <param name="data">Files or folders, such as <c>instrument://raw</c>, or the outputs of activities.</param>
     public Campaign KeepAtSite(params Input[] data)
     {
-        Root.KeptAtSite.AddRange(data);
+        Scopes.Last().KeptAtSite.AddRange(data);
         return this;
     }
 

@@ -7,6 +7,7 @@ using Swarm.Simulation.Overlays;
 using Swarm.Simulation.Proposers;
 using Swarm.Simulation.Runs;
 using Swarm.Simulation.Scenarios;
+using Swarm.Simulation.Sites;
 
 // Simulates whole swarms in one thread from a seed. A failure prints the command line that replays it.
 //
@@ -23,6 +24,7 @@ using Swarm.Simulation.Scenarios;
 //   scheduling [--only NAME] [--seeds N] [--trace]                             idle cores, reservations, fair share
 //   proposers [--only NAME] [--seeds N]                                        shares and latency, protocol 6 and 7
 //   overlay [--agents N] [--seed S]                                            ring agreement
+//   sites [--from N] [--count M]                                               linked sites, and cuts between them
 //   healing [--seeds N]                                                        the end of a total partition
 //   membership [--agents N] [--seed S] [--only HARM] [--trace]                 joins and removals
 //   rival [--from N] [--schedules M] [--calm]                                  live-majority baseline, same networks
@@ -38,6 +40,7 @@ try
         ["scheduling", .. string[] rest] => ScenarioCommand.Run(rest, Console.WriteLine),
         ["proposers", .. string[] rest] => ProposerCommand.Run(rest, Console.WriteLine),
         ["overlay", .. string[] rest] => OverlayCommand.Run(rest, Console.WriteLine),
+        ["sites", .. string[] rest] => FederationCommand.Run(rest, Console.WriteLine),
         ["healing", .. string[] rest] => HealingCommand.Run(rest, Console.WriteLine),
         ["membership", .. string[] rest] => MembershipCommand.Run(rest, Console.WriteLine),
         ["rival", .. string[] rest] => BaselineCommand.Run(rest, Console.WriteLine),

@@ -109,7 +109,6 @@ public static class HistoryClient
         {
             Owner = summary.Owner,
             ResumedFrom = summary.ResumedFrom,
-            Remote = summary.Remote,
         };
     }
 
@@ -131,7 +130,12 @@ public static class HistoryClient
     private static CampaignTrace Apply(CampaignTrace trace, List<V1.TraceReply> replies, int maxChanges)
     {
         V1.TraceReply last = replies[^1];
-        trace = trace with { NowMicros = Math.Max(trace.NowMicros, last.NowMicros), HasMessages = last.HasMessages };
+        trace = trace with
+        {
+            NowMicros = Math.Max(trace.NowMicros, last.NowMicros),
+            HasMessages = last.HasMessages,
+            Remote = last.Summary.Remote,
+        };
         return replies[0].Changes.Activities.Count == 0
             ? trace : trace.With(replies.SelectMany(reply => Decode(reply.Changes)).Take(maxChanges));
     }

@@ -51,7 +51,7 @@ internal static class InviteCommand
             cancellationToken);
 
         // Standard output has only the token, so that it can be piped.
-        (context.Form == OutputForm.Json ? context.Output : new QuietOutput(context.Terminal.Out)).Write(new Report()
+        (context.Form == OutputForm.Json ? context.Output : new QuietOutput(context.Terminal.Output)).Write(new Report()
             .Field("token", "", token)
             .Field("site", "", options.Site.Name)
             .Field("expiresMicros", "", Cell.Of(expires))

@@ -60,6 +60,9 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
     /// <summary>Checks and counts the firings of triggers.</summary>
     internal TriggerChecker Triggers { get; } = new();
 
+    /// <summary>Checks and counts the work that crosses links to other sites.</summary>
+    internal SiteChecker Sites { get; } = new();
+
     /// <summary>Checks and records the overlay.</summary>
     internal OverlayChecker Overlay => _overlay;
 
@@ -98,6 +101,7 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
             ThrowIfViolated(_archive.Check(stored, events, process.Core.Queries));
             ThrowIfViolated(Limits.Check(events, process.Core.Queries));
             ThrowIfViolated(_log.Check(stored, events, process.Core.Queries));
+            ThrowIfViolated(Sites.Check(stored, events, process.Core.Queries.View));
             ThrowIfViolated(Resume?.Check(stored, events, process.Core.Queries));
             ThrowIfViolated(Dynamic?.Check(stored, events, process.Core.Queries));
             events.ForEach(seen => _world.Runs.Dynamic?.OnEvent(seen));
@@ -186,7 +190,7 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
         };
         Revocations += change is { Code: ErrorCode.NoProgress } ? 1 : 0;
         RoundTimeouts += seen is AgentEvent.RoundTimedOut ? 1 : 0;
-        if (change is { Activity: < 0 } && _ledger.IsNewChange(change))
+        if (change is { Activity: < 0 } && !Sites.IsHosted(change.Campaign) && _ledger.IsNewChange(change))
         {
             _world.User.OnChanged(change.Campaign, change.State);
         }

@@ -90,7 +90,7 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
     {
         foreach ((ActivityId activity, Lifecycle lifecycle) in _lifecycles)
         {
-            if (lifecycle.State.IsOpen() && !view.Has(lifecycle.Holder))
+            if (lifecycle.State.IsOpen() && !lifecycle.Holder.Agent.IsSite && !view.Has(lifecycle.Holder))
             {
                 return $"entry {sequence}: {activity} stays with {lifecycle.Holder}, which the new view removes";
             }
@@ -193,8 +193,18 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
             lifecycle.LostWith.Clear();
         }
 
+        if (SiteChecker.Judges(entry.Event, change) && change.State == ActivityState.Assigned)
+        {
+            (lifecycle.Holder, lifecycle.Opened) = (new MemberKey(change.Agent!.Value, default), change.Attempt);
+            if (!_winners.TryAdd((activity, change.Attempt), lifecycle.Holder))
+            {
+                return "an attempt is assigned twice";
+            }
+        }
+
         string? wrong = change.State switch
         {
+            _ when SiteChecker.Judges(entry.Event, change) => null,
             ActivityState.Queued => OnQueued(activity, lifecycle, change),
             ActivityState.Created when lifecycle.State == ActivityState.Created
                 && _graphs[activity.Campaign].Activities[activity.Index]

@@ -8,6 +8,7 @@ namespace Swarm.Simulation.World;
 /// </summary>
 internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<SimAgent> agents, Rng rng)
 {
+    private const long ImportMicros = 100_000;
     private const long OutputBytes = 1_000_000;
 
     private readonly Dictionary<Digest, ActivityId> _outputs = [];
@@ -23,6 +24,9 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
 
     /// <summary>Plays generators and approvals; null if the campaigns have none.</summary>
     internal SimDynamic? Dynamic { get; set; }
+
+    /// <summary>Fetches an output that another site produced; null in a swarm without links.</summary>
+    internal Func<SimProcess, RunOrder, int, ErrorCode>? Import { get; set; }
 
     /// <summary>How many of a thousand runs fail.</summary>
     internal int FailPermille { get; set; }
@@ -135,8 +139,16 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
             }
         }
 
-        End(process, need.Staging.Order, new ActivityOutcome.Released(
-            ErrorCode.InputMissing, "nobody holds it", need.Producer));
+        ErrorCode code = need.Staging.Order.Inputs[need.Producer].Holder.IsSite
+            ? Import!(process, need.Staging.Order, need.Producer) : ErrorCode.InputMissing;
+        if (code == ErrorCode.None)
+        {
+            clock.After(ImportMicros, () => Arrive(process, need.Staging, need.Producer, process.Agent.Id, ImportMicros));
+        }
+        else
+        {
+            End(process, need.Staging.Order, new ActivityOutcome.Released(code, "nobody holds it", need.Producer));
+        }
     }
 
     /// <summary>Interrupts a run, which is released.</summary>

@@ -115,6 +115,7 @@ public sealed class HostileControlTests
             ("Evict", new V1.EvictRequest { Agent = "nobody", Reason = "so", Order = order }),
             ("Pardon", new V1.PardonRequest { Agent = "nobody", Order = order }),
             ("AddTrigger", new V1.AddTriggerRequest { Definition = Noise(40), Order = order }),
+            ("OrderSite", new V1.OrderSiteRequest { SiteOrder = Noise(40), Order = order }),
             ("OrderTrigger", new V1.OrderTriggerRequest { Name = "none", Action = V1.TriggerOrder.Pause }),
             ("ListPlugins", new V1.ListPluginsRequest { Name = "noop" }),
         ];

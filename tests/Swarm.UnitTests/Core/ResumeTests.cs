@@ -81,6 +81,8 @@ public sealed class ResumeTests
             "Checkpoint" => (spec with { Checkpoint = new(["state"]) }, ""),
             "IsRepeatable" => (spec with { IsRepeatable = true }, ""),
             "IsIntermediate" => (spec with { IsIntermediate = true }, ""),
+            "StaysAtSite" => (spec with { StaysAtSite = true }, ""),
+            "Provided" => (spec with { Provided = new(OutputManifest.Empty, null) }, ""),
             "Metadata" => (spec with { Metadata = pair }, ""),
             "OutputMetadata" => (spec with { OutputMetadata = [new(spec.Outputs[0].ToString(), pair)] }, ""),
             "NeedsApproval" => (spec with { NeedsApproval = true }, "it was not approved"),

@@ -16,7 +16,7 @@ internal static class LogEntryGenerators
             Founded, Joining, Leaving, Installed, Claimed, Present, Barred, Evicted, Cleared, Trusted,
             Rings, Canceled, Retried, Assigned, Running, Finished, Activated, ActivitiesCanceled, ReplicasRequested,
             ReplicaReported, Deleted, CheckpointRequested, CheckpointSigned, ApprovalDecided,
-            TriggerAdded, TriggerOrdered);
+            TriggerAdded, TriggerOrdered, SiteEntryGenerators.All);
 
     private static Gen<LogEntry> Deleted =>
         ValueGenerators.Campaigns.Select(campaign => (LogEntry)new LogEntry.CampaignDeleted(campaign));

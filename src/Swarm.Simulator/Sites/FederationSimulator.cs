@@ -1,0 +1,146 @@
+using Swarm.Core.Authorisation;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Views;
+using Swarm.Model;
+using Swarm.Simulator.Faults;
+using Swarm.Simulator.Scenarios;
+using Swarm.Simulator.World;
+
+namespace Swarm.Simulator.Sites;
+
+/// <summary>
+/// Simulates two or three linked sites in step. Each is a whole simulated swarm with its own log, faults and checkers,
+/// and the links between them fail too.
+/// </summary>
+public sealed class FederationSimulator
+{
+    private const long StepMicros = 100_000;
+    private const long GraceMicros = 240_000_000;
+
+    private readonly ulong _seed;
+    private readonly Simulator[] _sites;
+    private readonly List<SimSiteLink> _links = [];
+
+    /// <summary>Draws the sites, their work and their faults.</summary>
+    public FederationSimulator(ulong seed)
+    {
+        _seed = seed;
+        Rng rng = SimWorld.Stream(seed, 70);
+        string[] names = [.. Enumerable.Range(0, 2 + (int)rng.Below(2)).Select(index => $"site-{index}")];
+
+        // Work that is placed on a site would wait for ever if its link ended.
+        bool isMortal = rng.Below(3) == 0;
+        _sites =
+        [
+            .. names.Select((name, index) => new Simulator(Rng.Mix(seed) + (ulong)index, new SimOptions
+            {
+                Scenario = Draw(rng, index, isMortal ? [] : [.. names.Except([name])], names),
+                IsCheckpointing = seed % 2 == 0,
+            })),
+        ];
+        for (int one = 0; one < names.Length; one++)
+        {
+            for (int other = one + 1; other < names.Length; other++)
+            {
+                _links.Add(new SimSiteLink(
+                    new SimGateway(_sites[one].World, names[one], names[other], rng),
+                    new SimGateway(_sites[other].World, names[other], names[one], rng),
+                    rng,
+                    isMortal));
+            }
+        }
+
+        foreach ((Simulator site, string name) in _sites.Zip(names))
+        {
+            site.World.Runs.Import = (process, order, producer) => order.Owner.Site is not null ? ErrorCode.None
+                : EndOf(name, order.Inputs[producer].Holder.Site!).Import(process);
+        }
+    }
+
+    /// <summary>How many results of other sites were accepted.</summary>
+    public int Results => _sites.Sum(site => site.World.Monitor.Sites.Results);
+
+    /// <summary>How many were refused because their attempt was closed.</summary>
+    public int Fenced => _sites.Sum(site => site.World.Monitor.Sites.Fenced);
+
+    /// <summary>How many attempts were taken back.</summary>
+    public int Reclaimed => _sites.Sum(site => site.World.Monitor.Sites.Reclaimed);
+
+    /// <summary>Runs until all campaigns of all sites have ended.</summary>
+    /// <exception cref="SimulationException">A safety or liveness check failed.</exception>
+    public void Run()
+    {
+        foreach (Simulator site in _sites)
+        {
+            site.World.Begin();
+            foreach (Fault fault in site.Plan.Faults)
+            {
+                fault.Plan(site.World);
+            }
+        }
+
+        long limit = _sites.Max(site => site.Plan.EndMicros) + GraceMicros;
+        for (long now = StepMicros; _sites.Any(site => !site.World.User.IsDone || site.World.User.Ended < 2); now += StepMicros)
+        {
+            if (now > limit)
+            {
+                Simulator late = _sites.First(site => !site.World.User.IsDone || site.World.User.Ended < 2);
+                throw late.World.Monitor.Violation($"federation {_seed} has campaigns that do not end: {Stuck(late)}");
+            }
+
+            Array.ForEach(_sites, site => site.Rest(now - site.ElapsedMicros));
+            _links.ForEach(link => link.Step(now));
+        }
+    }
+
+    private static string Stuck(Simulator site)
+    {
+        SimProcess process = site.World.Agents.Select(agent => agent.Process!).First(one => one.IsUp);
+        return string.Join("; ", (
+            from id in process.Core.Queries.Campaigns
+            let campaign = process.Core.Queries.Find(id)!
+            from index in Enumerable.Range(0, campaign.Graph.Activities.Count)
+            where campaign.Activity(index).State is var state && !state.IsFinal() && state != ActivityState.Created
+            select $"{id}/{index}: {string.Join(", ", process.Core.Queries.Explain(id, index, process.LocalNow))}").Take(3));
+    }
+
+    private static Scenario Draw(Rng rng, int site, string[] places, string[] names)
+    {
+        AllowPolicy allow = new([new([AllowRule.AnyUser, .. names.Select(name => $"*@{name}")])]);
+        Capabilities[] agents =
+        [
+            .. Enumerable.Range(0, 1 + (int)rng.Below(4)).Select(_ =>
+                new Capabilities(["noop"], [], [], new Resources(1000 * (1 + (int)rng.Below(2)), 1L << 30), 1000)
+                {
+                    Allow = allow,
+                }),
+        ];
+        return new Scenario(
+            names[site], agents, [.. Enumerable.Range(0, 2).Select(i => ((double)rng.Below(15), DrawCampaign(i)))]);
+
+        LogEntry.CampaignSubmitted DrawCampaign(int number)
+        {
+            LogEntry.CampaignSubmitted plain = Workload.Draw(rng, (10 * site) + number, 10 + (int)rng.Below(25));
+            ActivitySpec[] activities =
+            [
+                .. plain.Graph.Activities.Select(spec => spec with { ExpectedTime = 3 * spec.ExpectedTime })
+                    .Select(spec => rng.Below(6) switch
+                    {
+                        0 => spec with { StaysAtSite = true },
+                        1 when places.Length > 0 =>
+                            spec with { Placement = new() { Site = places[rng.Below(places.Length)] } },
+                        _ => spec,
+                    }),
+            ];
+            return plain with
+            {
+                Graph = CampaignGraph.Create(plain.Graph.Id, plain.Graph.Name, activities, []),
+                Owner = CampaignOwner.Local,
+            };
+        }
+    }
+
+    private SimGateway EndOf(string own, string other) =>
+        _links.First(link => link.Ends.All(end => end.Name == own || end.Name == other)).Ends.First(end => end.Name == own);
+}

@@ -1,0 +1,179 @@
+using Swarm.Core.Authorisation;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Queries;
+using Swarm.Core.State.Sites;
+using Swarm.Model;
+using Swarm.Simulator.World;
+
+namespace Swarm.Simulator.Sites;
+
+/// <summary>
+/// One end of a simulated link. It stands for the agent's adapter, and is careless on purpose: it keeps reporting
+/// results that are no longer wanted, ignores the quota, and lets any member append what only the gateway may. Only the
+/// replicated rules keep the two logs right.
+/// </summary>
+/// <param name="world">Its site.</param>
+/// <param name="name">That site's name.</param>
+/// <param name="peer">The other site's name.</param>
+/// <param name="rng">The random stream.</param>
+internal sealed class SimGateway(SimWorld world, string name, string peer, Rng rng)
+{
+    private const long ReportMicros = 500_000;
+
+    private readonly Dictionary<CampaignId, Delegation> _known = [];
+    private long _reportedAt;
+
+    internal SimWorld World => world;
+
+    internal string Name => name;
+
+    /// <summary>The process that has this end of the connection; null while there is none.</summary>
+    internal SimProcess? Process { get; set; }
+
+    /// <summary>The link as that process sees it, if it is the gateway.</summary>
+    private SiteLink? Served =>
+        Process?.Core.Queries.Sites.Find(peer) is { } link && link.IsServedBy(Process.Self) ? link : null;
+
+    /// <summary>The stand-in for a site's root certificate.</summary>
+    internal static byte[] RootOf(string site) => System.Text.Encoding.UTF8.GetBytes(site);
+
+    /// <summary>Whether a process is a running member that knows the link.</summary>
+    internal bool IsUsable(SimProcess? process) => process is { IsUp: true } && process.PausedUntil <= world.Clock.Now
+        && process.Core.Queries.View.Has(process.Self) && process.Core.Queries.Sites.Find(peer) is not null;
+
+    /// <summary>Any process that could open a connection; null if the one drawn cannot.</summary>
+    internal SimProcess? Draw() =>
+        world.Agents[(int)rng.Below(world.Agents.Count)].Process is var process && IsUsable(process) ? process : null;
+
+    /// <summary>What the members do with or without a connection.</summary>
+    internal void Idle()
+    {
+        if (Draw() is not { } any)
+        {
+            return;
+        }
+
+        SiteLink link = any.Core.Queries.Sites.Find(peer)!;
+        LogEntry? entry = any != Process && link.IsServedBy(any.Self) ? new LogEntry.SiteReported(peer, SiteEvent.Lost)
+            : rng.Below(40) switch
+            {
+                0 => new LogEntry.SiteReported(peer, SiteEvent.Reclaimed),
+                1 when any != Process => new LogEntry.DelegationsReported(peer, [], []),
+                2 => DelegateAny(any.Core.Queries),
+                _ => null,
+            };
+        Append(any, entry);
+    }
+
+    /// <summary>One exchange over the connection, in the direction in which this end delegates.</summary>
+    internal void Exchange(SimGateway host)
+    {
+        SiteQueries there = host.Process!.Core.Queries.Sites;
+        SiteLink back = there.Find(name)!;
+        if (world.Clock.Now - _reportedAt >= ReportMicros)
+        {
+            _reportedAt = world.Clock.Now;
+            Append(Process!, new LogEntry.SiteReported(peer, Served is null ? SiteEvent.Connected : SiteEvent.Heard)
+            {
+                Load = new SiteLoad(there.FreeMilliCoresFor(back), 20_000, 0),
+                Offer = there.OfferFor(back),
+            });
+        }
+
+        if (Served is not { } link || host.Served is null)
+        {
+            return;
+        }
+
+        SiteQueries here = Process!.Core.Queries.Sites;
+        Dictionary<CampaignId, Delegation> wanted =
+            here.DelegatedTo(link).Select(activity => here.DelegationOf(link, activity)).ToDictionary(one => one.Id);
+        foreach (Delegation delegation in wanted.Values)
+        {
+            _known[delegation.Id] = delegation;
+            if (host.Process.Core.Queries.HeaderOf(delegation.Id) is null)
+            {
+                host.Append(host.Process, Submission(delegation));
+            }
+        }
+
+        if (there.HostedFor(back).Where(id => !wanted.ContainsKey(id)).ToArray() is [_, ..] unwanted)
+        {
+            host.Append(host.Process, new LogEntry.HostingCanceled(name, unwanted));
+        }
+
+        Report(_known.Values.Select(one => (one, there.StatusOf(back, one.Id))).ToArray(), wanted);
+    }
+
+    /// <summary>What fetching an output of the other site gives a process now.</summary>
+    internal ErrorCode Import(SimProcess process) => process.Core.Queries.Sites.Find(peer)?.State switch
+    {
+        LinkState.Connected when Process is not null => ErrorCode.None,
+        LinkState.Connected or LinkState.Unreachable => ErrorCode.PeerUnreachable,
+        _ => ErrorCode.InputMissing,
+    };
+
+    internal void Append(SimProcess process, LogEntry? entry)
+    {
+        if (entry is not null)
+        {
+            world.EventLog.Append(process.Agent, entry, _ => { });
+        }
+    }
+
+    private LogEntry.Delegated? DelegateAny(CoreQueries queries)
+    {
+        (ActivityId, Attempt)[] ready =
+        [
+            .. from id in queries.Campaigns
+               let campaign = queries.Find(id)!
+               from index in Enumerable.Range(0, campaign.Graph.Activities.Count)
+               where campaign.Activity(index).State == ActivityState.Queued
+               select (new ActivityId(id, index), campaign.Activity(index).Attempt),
+        ];
+        return ready.Length == 0 ? null : new LogEntry.Delegated(peer, [ready[rng.Below(ready.Length)]]);
+    }
+
+    private LogEntry.CampaignSubmitted Submission(Delegation delegation)
+    {
+        RunOrder order = delegation.Order;
+        Dictionary<int, ProvidedOutputs> provided = [];
+        foreach ((int index, ActivityInput input) in order.Spec.Inputs.Index())
+        {
+            order.Graph.TryFind(((DataRef.Output)input.Ref).Activity, out int producer);
+            provided[index] = new ProvidedOutputs(order.Inputs[producer].Manifest, null);
+        }
+
+        return new(delegation.ToCampaign(provided), Digest.Of(RootOf(delegation.Id.Text)))
+        {
+            Owner = CampaignOwner.Remote(order.Owner.Name, name) with { Proof = new([RootOf(name)], default) },
+        };
+    }
+
+    private void Report((Delegation Delegation, HostedStatus? Status)[] all, Dictionary<CampaignId, Delegation> wanted)
+    {
+        (List<RunReport> progress, List<RunResult> results) = ([], []);
+        foreach (((CampaignId id, _, RunOrder order), HostedStatus? status) in all)
+        {
+            ActivityState state = status?.Snapshot.State ?? ActivityState.Created;
+            if (state.IsFinal())
+            {
+                results.Add(new RunResult(order.Activity, order.Attempt, state == ActivityState.Completed
+                    ? new ActivityOutcome.Succeeded(status!.Snapshot.Outputs!, new RunFigures(RunMicros: 1_000_000))
+                    : new ActivityOutcome.Released(ErrorCode.JobLost, "it did not complete there")));
+            }
+            else if (state == ActivityState.Running && rng.Below(4) == 0)
+            {
+                progress.Add(new RunReport(order.Activity, order.Attempt, state));
+            }
+
+            if (!wanted.ContainsKey(id) && (status is null || state.IsFinal()))
+            {
+                _known.Remove(id);
+            }
+        }
+
+        Append(Process!, progress.Count + results.Count > 0 ? new LogEntry.DelegationsReported(peer, progress, results) : null);
+    }
+}

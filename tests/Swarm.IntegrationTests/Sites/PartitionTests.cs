@@ -1,0 +1,137 @@
+using Swarm.Core.State.Sites;
+using Swarm.IntegrationTests.Staging;
+using Swarm.Model;
+using Swarm.Sdk;
+using Swarm.Testbed;
+using Xunit;
+
+namespace Swarm.IntegrationTests.Sites;
+
+/// <summary>What happens to delegated work when a link, a gateway or a site goes away.</summary>
+public sealed class PartitionTests : IAsyncLifetime
+{
+    private LiveSite _lab = null!;
+    private LiveSite _hpc = null!;
+    private WideAreaLink _path = null!;
+
+    private string Gate => Path.Combine(_hpc.Agent.Options.Fabric.Root, "..", "..", "gate");
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
+    {
+        await (_lab?.DisposeAsync() ?? ValueTask.CompletedTask);
+        await (_hpc?.DisposeAsync() ?? ValueTask.CompletedTask);
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task Both_sites_work_during_a_cut_and_the_result_arrives_after_it()
+    {
+        CampaignGraph graph = await DelegateAsync(["scope"], ["node"]);
+
+        await CutAsync();
+        await _lab.RunAsync(Orders.Graph([], Orders.Sh("local", "true")));
+        await _hpc.RunAsync(Orders.Graph([], Orders.Sh("own", "true")));
+        await File.WriteAllTextAsync(Gate, "");
+        await WhenHostedAsync(ActivityState.Completed);
+        using SwarmClient client = _lab.Connect();
+        string remote = (await client.ShowCampaignAsync(graph.Id.Text)).Summary.Remote;
+        _path.Mend();
+
+        Assert.Matches(@"^1 activity is delegated; site hpc was last heard \d+ s ago and is unreachable", remote);
+        await AssertOnceAsync(graph);
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task A_cancellation_reaches_the_other_site_when_the_link_heals()
+    {
+        CampaignGraph graph = await DelegateAsync(["scope"], ["node"]);
+        using SwarmClient client = _lab.Connect();
+
+        await CutAsync();
+        await client.CancelCampaignAsync(graph.Id.Text);
+        Assert.Equal(ActivityState.Canceled, (await _lab.Agent.WaitForEndAsync(graph.Id)).State);
+        Assert.Equal([ActivityState.Running], await _hpc.HostedAsync());
+        _path.Mend();
+
+        await WhenHostedAsync(ActivityState.Canceled);
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task Work_that_was_taken_back_runs_again_and_its_late_result_is_not_used()
+    {
+        CampaignGraph graph = await DelegateAsync(["scope"], ["node"]);
+        await _lab.SetAsync(_hpc, quota => quota with { ReclaimAfter = TimeSpan.FromSeconds(1) });
+
+        await _path.CutAsync();
+        await _lab.WhenAsync(_hpc, LinkState.Reclaimed);
+        await File.WriteAllTextAsync(Gate, "");
+        await WhenHostedAsync(ActivityState.Completed);
+        await _lab.SetAsync(_hpc, quota => quota with { ReclaimAfter = TimeSpan.FromHours(1) });
+        _path.Mend();
+        await _lab.CompleteAsync(graph);
+
+        Assert.Equal(2, (await _lab.ActivityAsync(graph, "far")).Attempt.Number);
+        Assert.Equal([ActivityState.Completed, ActivityState.Completed], await _hpc.HostedAsync());
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task Another_agent_takes_over_as_gateway_and_nothing_runs_twice()
+    {
+        CampaignGraph graph = await DelegateAsync(["a", "b", "c"], ["node"]);
+        string gateway = (await _lab.LinkToAsync(_hpc))!.Gateway.Agent.Text;
+
+        await _lab.Swarm.CrashAsync(gateway);
+        await _lab.Swarm.WaitForViewAsync();
+        await File.WriteAllTextAsync(Gate, "");
+
+        await AssertOnceAsync(graph);
+        Assert.NotEqual(gateway, (await _lab.LinkToAsync(_hpc))!.Gateway.Agent.Text);
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task A_site_that_unlinks_cancels_what_it_holds_and_the_origin_takes_it_back_at_once()
+    {
+        CampaignGraph graph = await DelegateAsync(["scope"], ["node"]);
+        using SwarmClient client = _hpc.Connect();
+
+        await client.Sites.UnlinkAsync("lab", default);
+
+        await _lab.WhenAsync(_hpc, LinkState.Unlinked);
+        Assert.Equal(ActivityState.Queued, (await _lab.ActivityAsync(graph, "far")).State);
+        Assert.Equal([ActivityState.Canceled], await _hpc.HostedAsync());
+        Assert.Contains(
+            "it cannot go to site hpc: it has removed the link", await _lab.Agent.ExplainAsync(graph.Id, "far"));
+    }
+
+    private async Task<CampaignGraph> DelegateAsync(string[] here, string[] there)
+    {
+        _lab = await LiveSite.StartAsync("lab", here);
+        _hpc = await LiveSite.StartAsync("hpc", there, LiveSite.Everyone("lab"));
+        _path = await _lab.LinkAsync(_hpc);
+        CampaignGraph graph = Orders.Graph(
+            [],
+            Placed.Gated("far", Path.GetFullPath(Gate)).On("site:hpc"),
+            Orders.Sh("near", "cp out copy", "copy").Reads("activity://far") with { StaysAtSite = true });
+        await _lab.Agent.SubmitAsync(graph);
+        await _lab.WhenAsync(graph, "far", activity => activity.State == ActivityState.Running);
+        return graph;
+    }
+
+    private async Task CutAsync()
+    {
+        await _path.CutAsync();
+        await _lab.WhenAsync(_hpc, LinkState.Unreachable);
+    }
+
+    private Task WhenHostedAsync(ActivityState state) => Until.HoldsAsync(
+        async () => (await _hpc.HostedAsync()).SequenceEqual([state]), LiveSite.Timeout, $"the hosted campaign is {state}");
+
+    private async Task AssertOnceAsync(CampaignGraph graph)
+    {
+        await _lab.CompleteAsync(graph);
+        Assert.Equal("far\n", await _lab.GetAsync($"{graph.Id}/near/copy"));
+        Assert.Equal(1, (await _lab.ActivityAsync(graph, "far")).Attempt.Number);
+        Assert.Equal([ActivityState.Completed], await _hpc.HostedAsync());
+    }
+}

@@ -1,0 +1,61 @@
+using System.Net;
+using System.Net.Sockets;
+using Swarm.Agent.Peers.Relay;
+using Swarm.Agent.Platform;
+
+namespace Swarm.IntegrationTests.Sites;
+
+/// <summary>The only path between two sites: a TCP forwarder that can be cut and mended.</summary>
+internal sealed class WideAreaLink : IAsyncDisposable
+{
+    private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
+    private readonly CancellationTokenSource _stop = new();
+    private readonly TaskSet _tasks = new();
+    private volatile CancellationTokenSource _open = new();
+
+    internal WideAreaLink(int port)
+    {
+        Port = port;
+        _listener.Start();
+        _tasks.Start(AcceptAsync);
+    }
+
+    /// <summary>The port that it leads to.</summary>
+    internal int Port { get; set; }
+
+    internal string Address => $"{_listener.LocalEndpoint}";
+
+    internal Task CutAsync() => _open.CancelAsync();
+
+    internal void Mend() => Interlocked.Exchange(ref _open, new CancellationTokenSource()).Dispose();
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        await CutAsync();
+        await _tasks.WhenAllAsync();
+        _listener.Dispose();
+        _open.Dispose();
+        _stop.Dispose();
+    }
+
+    private async Task AcceptAsync()
+    {
+        while (true)
+        {
+            Socket caller = await _listener.AcceptSocketAsync(_stop.Token);
+            _tasks.Start(() => ForwardAsync(caller));
+        }
+    }
+
+    private async Task ForwardAsync(Socket caller)
+    {
+        caller.NoDelay = true;
+        await using NetworkStream near = new(caller, ownsSocket: true);
+        using Socket callee = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        CancellationToken open = _open.Token;
+        await callee.ConnectAsync(IPAddress.Loopback, Port, open);
+        await using NetworkStream far = new(callee);
+        await RelayClient.SpliceAsync(token => near.CopyToAsync(far, token), token => far.CopyToAsync(near, token), open);
+    }
+}

@@ -1,0 +1,36 @@
+using Swarm.Simulation.Runs;
+using Swarm.Simulator;
+using Swarm.Simulator.Sites;
+
+namespace Swarm.Simulation.Sites;
+
+/// <summary>Runs random schedules of linked sites.</summary>
+internal static class FederationCommand
+{
+    internal static int Run(IReadOnlyList<string> args, Action<string> write)
+    {
+        Arguments arguments = Arguments.Parse(args, [], ["--from", "--count"]);
+        (ulong from, ulong count) = ((ulong)arguments.Number("--from", 1), (ulong)arguments.Number("--count", 20));
+        (int results, int reclaimed, int fenced) = (0, 0, 0);
+        for (ulong seed = from; seed < from + count; seed++)
+        {
+            FederationSimulator federation = new(seed);
+            try
+            {
+                federation.Run();
+            }
+            catch (SimulationException violation)
+            {
+                write($"{violation.Message}\nreplay the whole federation with: sites --from {seed} --count 1");
+                return 1;
+            }
+
+            results += federation.Results;
+            reclaimed += federation.Reclaimed;
+            fenced += federation.Fenced;
+        }
+
+        write($"{count} seeds: {results} remote results, {reclaimed} attempts taken back, {fenced} results refused");
+        return 0;
+    }
+}
