@@ -37,6 +37,7 @@ public sealed class AgentCore
     private readonly HeldOutputs _held = new();
     private readonly LocalRunQueue _runs;
     private readonly OrphanedRuns _orphans = new();
+    private readonly QueuePlanner _planner;
     private readonly AuctionScheduler _scheduler;
     private readonly DataRequestTracker _dataRequests;
     private readonly HeartbeatSender _heartbeats;
@@ -71,7 +72,8 @@ public sealed class AgentCore
         WorkAuthorizer permit = new(settings, _state);
         _runs = new LocalRunQueue(settings, _state, _appends, permit);
         CostModel costs = new(settings, _state, _links, _held);
-        BidBuilder bids = new(settings, permit, _state, costs, _runs);
+        _planner = new QueuePlanner(_state, self);
+        BidBuilder bids = new(settings, permit, _state, costs, _runs, _planner);
         _scheduler = new AuctionScheduler(settings, _state, bids, _consensus, _appends);
         _runUpdater = new RunUpdater(_runs, _orphans, _held, _scheduler);
         _overlay = new OverlayManager(settings, _state, _appends, new Rng(~seed));
@@ -80,7 +82,10 @@ public sealed class AgentCore
         _noOps = new NoOpEntryWriter(settings, _state, _appends);
         _upgrader = new ProtocolUpgrader(settings, _state, _appends);
         _checkpoints = new CheckpointRequester(settings, _state, _appends);
-        Queries = new CoreQueries(_state, _detector, _runs, _consensus, costs, _scheduler, permit);
+        Queries = new CoreQueries(_state, _detector, _runs, _consensus, costs, _scheduler, permit)
+        {
+            Policy = new PolicyQueries(_state, _planner, settings.Policy),
+        };
     }
 
     /// <summary>Read-only queries on the core's state. Use them only between two steps.</summary>
@@ -138,6 +143,7 @@ public sealed class AgentCore
                 break;
             case AgentInput.CaughtUp:
                 _isCaughtUp = true;
+                _planner.OnApplied(_applied);
                 _orphans.OnCaughtUp(outbox);
                 break;
             case AgentInput.AppendCompleted answer:
@@ -238,6 +244,7 @@ public sealed class AgentCore
         }
 
         _runs.Report(_membership.Key, _now, outbox);
+        _planner.FollowAdvice(_state.Clock.EstimateMicros(_now));
         _scheduler.Work(_membership.Key, AcceptsWork, agent => _detector.IsLost(agent, _now), _now, outbox);
     }
 
@@ -345,6 +352,11 @@ public sealed class AgentCore
 
         OnApplied(outbox);
         _applied.EmitEvents(outbox);
+        if (_isCaughtUp)
+        {
+            _planner.OnApplied(_applied);
+        }
+
         _scheduler.OnApplied(_applied, _membership.Key);
     }
 

@@ -19,6 +19,7 @@ public abstract record LogEntry
         (this is not ActivitiesCanceled || protocol >= ProtocolVersion.CampaignControls)
         && (this is not ApprovalDecided || protocol >= ProtocolVersion.DynamicCampaigns)
         && (this is not (CheckpointRequested or CampaignDeleted) || protocol >= ProtocolVersion.StateCheckpoints)
+        && (this is not (PolicyChanged or QueueAdvised) || protocol >= ProtocolVersion.SchedulingObjectives)
         && (!IsAboutTrigger || protocol >= ProtocolVersion.Triggers);
 
     /// <summary>Whether applying it may bring an archived campaign back into memory.</summary>
@@ -249,6 +250,20 @@ public abstract record LogEntry
         /// <inheritdoc/>
         public override string SignedText => $"{Order.ToString().ToLowerInvariant()}-trigger {Name}";
     }
+
+    /// <summary>An operator sets the scheduling policy of all agents.</summary>
+    public sealed record PolicyChanged(PolicySettings Settings) : UserRequest
+    {
+        /// <inheritdoc/>
+        public override string SignedText => $"set-policy {Settings.Name} {string.Join(',', Settings.Weights.All)} "
+            + $"{Settings.CallsPerHour} {Settings.Adviser.Text} {Settings.Objectives}";
+    }
+
+    /// <summary>The adviser of the <c>llm</c> policy reports one call to its model.</summary>
+    /// <param name="Revision">The sequence number of the <see cref="PolicyChanged"/> that the call was for.</param>
+    /// <param name="Decisions">The model's decisions, in its order; empty if the call failed.</param>
+    /// <param name="Problem">Why the call failed; empty if it did not.</param>
+    public sealed record QueueAdvised(ulong Revision, IReadOnlyList<Advice> Decisions, string Problem) : LogEntry;
 
     /// <summary>A committee's decision: a batch of assignments for a slot, with its certificate.</summary>
     public sealed record Assigned(Slot Slot, Batch Batch, Certificate Certificate) : LogEntry;

@@ -14,6 +14,9 @@ internal readonly record struct Candidate(
     /// <summary>Whether <see cref="RunMicros"/> is more than the default for unknown activities.</summary>
     internal bool IsRunKnown { get; init; }
 
+    /// <summary>The learned chance that the run fails there, in thousandths.</summary>
+    internal int FailurePermille { get; init; }
+
     /// <summary>How long it would hold its resources, in microseconds; null if that is unknown.</summary>
     internal long? KnownMicros => IsRunKnown ? MoveMicros + RunMicros : null;
 

@@ -18,6 +18,12 @@ internal interface ISchedulingPolicy
     bool SharesFairly => false;
 
     /// <summary>
+    /// The step in which owners' shares are compared. Among owners on one step, urgency decides. With 0, the smaller
+    /// share always goes first.
+    /// </summary>
+    double ShareStep => 0;
+
+    /// <summary>
     /// An activity's urgency; higher goes first. It is computed once, when the activity becomes ready.
     /// </summary>
     long Urgency(ReadyWork work);

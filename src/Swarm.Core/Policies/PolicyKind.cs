@@ -41,4 +41,13 @@ public enum PolicyKind
 
     /// <summary>The SWARM+ cost, compared by repeatedly sampling a few agents until they agree.</summary>
     Snow,
+
+    /// <summary>The order that is best by weighted objectives, with backfilling.</summary>
+    Weighted,
+
+    /// <summary>Swarm's policy, with the queue reordered as a language model advises.</summary>
+    Llm,
+
+    /// <summary>Swarm's policy, avoiding the agents at which a kind of work fails (a contextual bandit).</summary>
+    Bandit,
 }

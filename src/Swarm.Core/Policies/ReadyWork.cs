@@ -10,6 +10,9 @@ internal sealed record ReadyWork(CampaignGraph Graph, int Index, ulong ReadySequ
 
     internal ActivitySpec Spec { get; init; } = Graph.Activities[Index];
 
+    /// <summary>When it became ready, in broker time.</summary>
+    internal long ReadyMicros { get; init; }
+
     /// <summary>The holder of each input, computed on demand.</summary>
     internal Func<IReadOnlyList<AgentId>> Holders { get; init; } = () => [];
 

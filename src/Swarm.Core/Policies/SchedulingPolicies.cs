@@ -1,3 +1,4 @@
+using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 
 namespace Swarm.Core.Policies;
@@ -7,7 +8,9 @@ internal static class SchedulingPolicies
 {
     internal static ISchedulingPolicy Of(PolicyKind kind, Rng rng, PlanningInputs facts) => kind switch
     {
-        PolicyKind.Swarm => new SwarmPolicy(),
+        PolicyKind.Swarm or PolicyKind.Llm => new SwarmPolicy(),
+        PolicyKind.Weighted => new WeightedPolicy(ObjectiveWeights.Equal),
+        PolicyKind.Bandit => new BanditPolicy(new OutcomeTable()),
         PolicyKind.GreedyCentral => new GreedyPolicy(),
         PolicyKind.RoundRobin => new RoundRobinPolicy(),
         PolicyKind.Random => new RandomPolicy(rng),

@@ -35,6 +35,9 @@ public static class ProtocolVersion
     /// <summary>Triggers start campaigns for new files and on a schedule.</summary>
     public const int Triggers = 7;
 
+    /// <summary>An operator sets the scheduling policy through the log, and an adviser can reorder the queue.</summary>
+    public const int SchedulingObjectives = 8;
+
     /// <summary>The highest version that this build supports.</summary>
-    public const int Latest = StateCheckpoints;
+    public const int Latest = 8;
 }

@@ -51,6 +51,9 @@ public sealed class CoreQueries
     /// <summary>The triggers.</summary>
     public TriggerQueries Triggers => new(_state);
 
+    /// <summary>The scheduling policy.</summary>
+    public required PolicyQueries Policy { get; init; }
+
     /// <summary>The overlay rings of the current view.</summary>
     public RingMap Rings => _state.Rings.In(_state.View);
 

@@ -37,6 +37,12 @@ internal sealed partial class ReplicatedState
         Performance.Load(from);
         Backoff.Load(from);
         Triggers.Load(from);
+        if (Views.Protocol >= ProtocolVersion.SchedulingObjectives)
+        {
+            SharedPolicy.Load(from);
+            AdoptSharedPolicy();
+        }
+
         from.End();
     }
 
@@ -69,6 +75,11 @@ internal sealed partial class ReplicatedState
         Performance.Save(to);
         Backoff.Save(to);
         Triggers.Save(to);
+        if (Views.Protocol >= ProtocolVersion.SchedulingObjectives)
+        {
+            SharedPolicy.Save(to);
+        }
+
         return new StateImage(
             AppliedSequence,
             to.Written,

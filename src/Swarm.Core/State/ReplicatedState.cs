@@ -7,6 +7,7 @@ using Swarm.Core.State.History;
 using Swarm.Core.State.Ledger;
 using Swarm.Core.State.Membership;
 using Swarm.Core.State.Overlay;
+using Swarm.Core.State.Policy;
 using Swarm.Core.State.Snapshots;
 using Swarm.Core.State.Triggers;
 using Swarm.Core.Views;
@@ -20,11 +21,13 @@ namespace Swarm.Core.State;
 internal sealed partial class ReplicatedState
 {
     private readonly DecisionState _decisions = new();
+    private readonly Func<PolicyKind, ISchedulingPolicy> _createPolicy;
 
     internal ReplicatedState(CoreSettings settings)
     {
         PlanningInputs facts = new(() => View.Members, (_, _, _) => 0, (_, _) => settings.UnknownBytesPerSecond);
-        Policy = SchedulingPolicies.Of(settings.Policy, new Rng(RendezvousHash.Hash(settings.Endpoint)), facts);
+        _createPolicy = kind => SchedulingPolicies.Of(kind, new Rng(RendezvousHash.Hash(settings.Endpoint)), facts);
+        Policy = _createPolicy(settings.Policy);
         Ledger = new CampaignLedger(() => Limits, Policy, agent => Views.Roster.Find(agent)?.Capabilities);
         History = new RunHistory(
             settings.UnknownRunMicros,
@@ -63,8 +66,11 @@ internal sealed partial class ReplicatedState
     /// <summary>How much work each proposer may still assign to itself, and which ones exceeded that.</summary>
     internal ProposerShares ProposerShares { get; } = new();
 
-    /// <summary>The scheduling policy.</summary>
-    internal ISchedulingPolicy Policy { get; }
+    /// <summary>The scheduling policy: the one that an operator has set, or else this agent's own.</summary>
+    internal ISchedulingPolicy Policy { get; private set; }
+
+    /// <summary>What an operator has set with <c>swarm policy set</c>.</summary>
+    internal PolicyState SharedPolicy { get; } = new();
 
     /// <summary>The sequence number of the last applied entry.</summary>
     internal ulong AppliedSequence { get; private set; }
@@ -178,6 +184,10 @@ internal sealed partial class ReplicatedState
 
         HookTransitions.Settle(Ledger, result);
         UpdateStatistics(result);
+        if (Policy is BanditPolicy bandit)
+        {
+            Learn(bandit.Outcomes, result);
+        }
 
         // After the statistics, because a reuse check says nothing about an agent's load or speed.
         Ledger.AssignChecks(result);
@@ -212,6 +222,30 @@ internal sealed partial class ReplicatedState
         {
             Performance.OnOpened(
                 Ledger.Find(activity.Campaign)!, activity.Index, View.Find(winner.Agent)!, BrokerMicros);
+        }
+    }
+
+    private void Learn(OutcomeTable outcomes, ApplyResult result)
+    {
+        foreach (EndedRun run in result.Ended)
+        {
+            outcomes.OnEnded(run.Agent, Ledger.Find(run.Graph.Id)!.KindOf(run.Index), run.IsSuccess, BrokerMicros);
+        }
+
+        foreach ((ActivityId activity, _, MemberKey winner) in result.Opened)
+        {
+            outcomes.OnOpened(winner.Agent, Ledger.Find(activity.Campaign)!.KindOf(activity.Index), BrokerMicros);
+        }
+    }
+
+    private void AdoptSharedPolicy()
+    {
+        if (SharedPolicy.Kind is { } kind)
+        {
+            Policy = kind == PolicyKind.Weighted ? new WeightedPolicy(SharedPolicy.Settings!.Weights)
+                : kind == PolicyKind.Bandit ? new BanditPolicy(SharedPolicy.Outcomes)
+                : _createPolicy(kind);
+            Ledger.SetPolicy(Policy);
         }
     }
 
@@ -271,6 +305,17 @@ internal sealed partial class ReplicatedState
                 break;
             case LogEntry.CampaignDeleted deleted:
                 Ledger.Archive.Delete(deleted, applied);
+                break;
+            case LogEntry.PolicyChanged changed:
+                applied.IgnoreReason = SharedPolicy.Change(entry, changed, Views, BrokerMicros);
+                if (applied.IgnoreReason is null)
+                {
+                    AdoptSharedPolicy();
+                }
+
+                break;
+            case LogEntry.QueueAdvised advised:
+                applied.IgnoreReason = SharedPolicy.Advise(entry.Author, advised, Views, BrokerMicros);
                 break;
             case LogEntry.CheckpointRequested:
                 break;

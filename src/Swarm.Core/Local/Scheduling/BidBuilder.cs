@@ -10,7 +10,12 @@ namespace Swarm.Core.Local.Scheduling;
 
 /// <summary>Builds this agent's bids: its budget, and the local cost of each ready activity.</summary>
 internal sealed class BidBuilder(
-    CoreSettings settings, WorkAuthorizer authorizer, ReplicatedState state, CostModel costs, LocalRunQueue runs)
+    CoreSettings settings,
+    WorkAuthorizer authorizer,
+    ReplicatedState state,
+    CostModel costs,
+    LocalRunQueue runs,
+    QueuePlanner planner)
 {
     /// <summary>
     /// The maximum number of ready activities evaluated per bucket, which bounds the cost of a long queue.
@@ -41,9 +46,10 @@ internal sealed class BidBuilder(
     // The move time while a holder's first answer is on its way: the input may be huge, so the holder is preferred.
     private const long PendingSizeMicros = 3_600_000_000;
 
-    private readonly ReservationPlanner _reservations = new(settings, authorizer, state, runs);
+    private readonly ReservationPlanner _reservations = new(settings, authorizer, state, runs, planner);
     private readonly BiddableWork _biddable = new(settings, state, costs);
     private readonly List<BidItem> _items = [];
+    private readonly HashSet<WorkKind> _onTrial = [];
     private long _number;
     private Instant? _freeSince;
     private Instant? _idleSince;
@@ -88,7 +94,10 @@ internal sealed class BidBuilder(
         long idleMicros = _freeSince is { } since ? now.Since(since) : 0;
         long turns = _idleSince is { } given ? now.Since(given) / (TurnRepeats * settings.RepeatMicros) : 0;
         _reservations.Plan(self.Agent, acceptsWork, now);
-        Func<CampaignRecord, int, bool> canBegin = (campaign, index) => CanBegin(campaign, index, self);
+        long brokerMicros = state.Clock.EstimateMicros(now);
+        Func<CampaignRecord, int, bool> canBegin = (campaign, index) => CanBegin(campaign, index, self)
+            && !planner.IsHeld(campaign, index, brokerMicros)
+            && BanditRules.StandingOf(state, campaign, index, self.Agent, brokerMicros) != AgentStanding.Avoided;
         BudgetSplit split =
             BudgetSplit.Of(state, self.Agent, new BudgetSplit.Budget(budget, canBegin, promised, turns));
         for (int bucket = 0; bucket < state.View.Buckets; bucket++)
@@ -97,7 +106,7 @@ internal sealed class BidBuilder(
             {
                 LaneSchedule seen = split.LanesFor(bucket, lanes, settings.Capabilities.SpeedPermille);
                 int? share = acceptsWork ? split.ShareOf(bucket) : null;
-                BidContext context = new(seen, idleMicros, state.Clock.EstimateMicros(now), now);
+                BidContext context = new(seen, idleMicros, brokerMicros, now);
                 yield return Build(bucket, self, share, context);
             }
         }
@@ -163,6 +172,7 @@ internal sealed class BidBuilder(
         BackfillWindow backfill = Reservation?.WindowFor(free with { MilliCores = room }) ?? default;
         Listing listing = default;
         Evaluation? last = null;
+        _onTrial.Clear();
         foreach ((CampaignRecord campaign, int index) in RunnableIn(scan, self).Take(MaxEvaluated))
         {
             listing.HasWork = true;
@@ -177,6 +187,12 @@ internal sealed class BidBuilder(
             if (!last.HasRoom || campaign.Activities[index].RemainingBackoffMicros(context.BrokerMicros) > 0
                 || IsLeftToOthers(campaign, index, self.Agent, context))
             {
+                continue;
+            }
+
+            if (IsWithheldByPolicy(campaign, index, self.Agent, context.BrokerMicros))
+            {
+                listing.IsPartial = true;
                 continue;
             }
 
@@ -281,6 +297,16 @@ internal sealed class BidBuilder(
         state.Ledger.IsLeftToOthers(campaign, index, self, context.BrokerMicros)
         || state.IsLeftToLarger(campaign, index, settings.Capabilities, context.BrokerMicros)
         || state.Ledger.GetQuarantineReason(new ActivityId(campaign.Graph.Id, index), self) is not null;
+
+    // An agent on trial bids for one activity of each plugin and owner: its kinds may all be new and all fail.
+    private bool IsWithheldByPolicy(CampaignRecord campaign, int index, AgentId self, long brokerMicros) =>
+        planner.IsHeld(campaign, index, brokerMicros)
+        || BanditRules.StandingOf(state, campaign, index, self, brokerMicros) switch
+        {
+            AgentStanding.Trusted => false,
+            AgentStanding.OnTrial => !_onTrial.Add(campaign.KindOf(index).AnyNew),
+            _ => true,
+        };
 
     // Whether waiting here could beat a free agent that is the slowest or has to fetch data stored here.
     private bool IsWorthWaitingFor(CampaignRecord campaign, BidItem item, LaneSchedule lanes, MemberKey self)

@@ -18,9 +18,9 @@ internal sealed class BidCollector(CoreSettings settings, ReplicatedState state)
     private readonly Dictionary<ActivityId, Instant> _waiting = [];
     private readonly Dictionary<ActivityId, ulong> _collected = [];
     private readonly BidderSampler _sampler = new(settings, state);
-    private readonly Assigner _assigner = new(state.Policy);
     private readonly List<Candidate> _candidates = [];
     private readonly HashSet<MemberKey> _falseBidders = [];
+    private Assigner _assigner = new(state.Policy);
     private long _brokerMicros;
     private ulong _openedAt;
 
@@ -133,6 +133,7 @@ internal sealed class BidCollector(CoreSettings settings, ReplicatedState state)
         int bucket, IReadOnlyDictionary<ActivityId, BatchItem> open, Func<AgentId, bool> isLost, Instant now)
     {
         _brokerMicros = state.Clock.EstimateMicros(now);
+        _assigner = new Assigner(state.Policy);
         if (_collected.Count > 2 * BidBuilder.MaxEvaluated)
         {
             _collected.Clear();
@@ -279,6 +280,7 @@ internal sealed class BidCollector(CoreSettings settings, ReplicatedState state)
             if (offer.Contains(work.Id, attempt) && state.View.Has(offer.Member) && !state.Ledger.IsSilent(agent)
                 && state.Ledger.GetQuarantineReason(work.Id, agent) is null
                 && !state.Ledger.IsLeftToOthers(campaign, work.Index, agent, _brokerMicros)
+                && BanditRules.StandingOf(state, campaign, work.Index, agent, _brokerMicros) != AgentStanding.Avoided
                 && (_assigner.BindsEarly || offer.Worker.HasMemoryAndGpusFor(work.Spec.Resources))
                 && offer.Find(work.Id, attempt, work.Spec.Resources.MilliCores, runMicros) is { } item)
             {
@@ -290,6 +292,7 @@ internal sealed class BidCollector(CoreSettings settings, ReplicatedState state)
                 {
                     ShipMicros = item.ShipMicros,
                     IsRunKnown = isRunKnown,
+                    FailurePermille = BanditRules.FailurePermille(state, campaign, work.Index, agent, _brokerMicros),
                 });
             }
         }

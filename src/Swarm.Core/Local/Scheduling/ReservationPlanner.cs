@@ -16,7 +16,7 @@ namespace Swarm.Core.Local.Scheduling;
 /// first waiting activity, the next agent for the second, and so on. A reservation stays until its activity starts.
 /// </remarks>
 internal sealed class ReservationPlanner(
-    CoreSettings settings, WorkAuthorizer authorizer, ReplicatedState state, LocalRunQueue runs)
+    CoreSettings settings, WorkAuthorizer authorizer, ReplicatedState state, LocalRunQueue runs, QueuePlanner planner)
 {
     // A better placed agent may refuse the activity for a reason that the log does not show.
     private const long OneMoreAgentMicros = 300_000_000;
@@ -95,11 +95,13 @@ internal sealed class ReservationPlanner(
         settings.Capabilities.CanRun(self, campaign.Owner, campaign.Spec(index))
         && campaign.Activities[index].RemainingBackoffMicros(brokerMicros) == 0
         && IsEligible(campaign, index, self, brokerMicros)
+        && !planner.IsHeld(campaign, index, brokerMicros)
         && !state.IsLeftToLarger(campaign, index, settings.Capabilities, brokerMicros)
         && authorizer.GetRefusalReason(campaign, index, self, brokerMicros) is null;
 
     private bool IsEligible(CampaignRecord campaign, int index, AgentId agent, long brokerMicros) =>
         !state.Ledger.IsLeftToOthers(campaign, index, agent, brokerMicros)
+        && BanditRules.StandingOf(state, campaign, index, agent, brokerMicros) != AgentStanding.Avoided
         && state.Ledger.GetQuarantineReason(new ActivityId(campaign.Graph.Id, index), agent) is null;
 
     // An agent that has room now is not counted: if it were willing, the activity would not be waiting.

@@ -211,6 +211,16 @@ internal sealed partial class AgentPerformanceTracker(CoreSettings settings, Run
         return timeline;
     }
 
+    /// <summary>A member's open attempts, with their expected run times there and how long they have been open.</summary>
+    internal IEnumerable<(Resources Needs, long ExpectedMicros, long RanMicros)> RunsOf(
+        Member member, long brokerMicros)
+    {
+        int speed = SpeedOf(member);
+        return from run in _records.GetValueOrDefault(member.Agent)?.Held ?? []
+               where run.Campaign is not null
+               select (run.Needs, Scale(run.ExpectedMicros, 1000, speed), Math.Max(0, brokerMicros - run.SinceMicros));
+    }
+
     /// <summary>Drops the reference to a campaign that may have left memory.</summary>
     internal void ClearCaches() => _lastStart = _lastStart with { Campaign = null };
 

@@ -20,9 +20,9 @@ internal sealed partial class CampaignLedger
     private readonly Dictionary<CampaignId, CampaignRecord> _byId = [];
     private readonly SortedDictionary<ActivityId, SortedSet<AgentId>> _missing = [];
     private readonly Dictionary<AgentId, (long MilliCores, long MovedMicros)> _held = [];
-    private readonly ISchedulingPolicy _policy;
     private readonly ReuseFinder _finder;
     private readonly PoisonTaskTracker _losses;
+    private ISchedulingPolicy _policy;
     private ulong _sequence;
     private long _micros;
     private long _workMicros;
@@ -35,7 +35,7 @@ internal sealed partial class CampaignLedger
         _policy = policy;
         _finder = new ReuseFinder(capabilitiesOf, Find);
         Archive = new ArchiveTransitions(this, _finder);
-        Ready = new ReadySet { SharesFairly = policy.SharesFairly };
+        Ready = new ReadySet(policy);
         Reuse = new ReuseTransitions(this, _finder, limits);
         _losses = new PoisonTaskTracker(limits, this);
     }
@@ -97,9 +97,19 @@ internal sealed partial class CampaignLedger
     /// Whether a member with at least this much memory could run an activity and is not declining it.
     /// </summary>
     internal bool HasTakerWith(long memoryBytes, CampaignRecord campaign, int index, long brokerMicros) =>
-        EligibleMembers.Others(campaign, index, View, Silent).Any(other =>
-            other.Capabilities.Resources.MemoryBytes >= memoryBytes
-            && !IsIdleButNotBidding(other, campaign, index, brokerMicros));
+        Takers(campaign, index, brokerMicros).Any(other => other.Capabilities.Resources.MemoryBytes >= memoryBytes);
+
+    /// <summary>The members that could run an activity next, and are busy or about to bid for it.</summary>
+    internal IEnumerable<Member> Takers(CampaignRecord campaign, int index, long brokerMicros) =>
+        EligibleMembers.Others(campaign, index, View, Silent)
+            .Where(other => !IsIdleButNotBidding(other, campaign, index, brokerMicros));
+
+    /// <summary>Changes the policy, and orders the ready activities by it.</summary>
+    internal void SetPolicy(ISchedulingPolicy policy)
+    {
+        _policy = policy;
+        Ready.Reorder(policy);
+    }
 
     private bool IsIdleButNotBidding(Member other, CampaignRecord campaign, int index, long brokerMicros)
     {

@@ -202,8 +202,15 @@ internal sealed partial class CampaignRecord
         };
 
     /// <summary>An activity as policies see it.</summary>
-    internal ReadyWork Work(int index) =>
-        new(Graph, index, Activities[index].ReadySequence) { Holders = () => HoldersOf(index), Spec = Spec(index) };
+    internal ReadyWork Work(int index) => new(Graph, index, Activities[index].ReadySequence)
+    {
+        Holders = () => HoldersOf(index),
+        Spec = Spec(index),
+        ReadyMicros = Activities[index].ReadyMicros,
+    };
+
+    /// <summary>An activity as the bandit sees it.</summary>
+    internal WorkKind KindOf(int index) => WorkKind.Of(Owner.Name, Graph, index);
 
     private List<AgentId> HoldersOf(int index)
     {

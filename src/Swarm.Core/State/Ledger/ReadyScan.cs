@@ -15,6 +15,7 @@ internal sealed class ReadyScan
 {
     private readonly ReadySet _set;
     private readonly List<ReadyQueue.Group> _groups = [];
+    private readonly ReadyQueue[] _queues;
     private Dictionary<FairShareTable.Account, ResourceSum>? _charged;
     private Dictionary<(string Owner, string Name), int>? _placesTaken;
 
@@ -22,6 +23,7 @@ internal sealed class ReadyScan
     internal ReadyScan(ReadySet set, params ReadOnlySpan<ReadyQueue> queues)
     {
         _set = set;
+        _queues = set.Override is null ? [] : [.. queues];
         foreach (ReadyQueue queue in queues)
         {
             foreach (ReadyQueue.Group group in queue.Groups)
@@ -35,7 +37,11 @@ internal sealed class ReadyScan
     }
 
     /// <summary>The activities, in order. The queues must not change meanwhile.</summary>
-    internal IEnumerable<ReadyActivity> Activities => _groups.Count switch
+    internal IEnumerable<ReadyActivity> Activities => _set.Override is not { } moved ? ByPolicy
+        : Named(moved.First).Concat(ByPolicy.Where(ready => !moved.Moves(ready.Activity))).Concat(Named(moved.Last));
+
+    /// <summary>The same without the <see cref="ReadySet.Override"/>.</summary>
+    internal IEnumerable<ReadyActivity> ByPolicy => _groups.Count switch
     {
         0 => [],
         1 => _groups[0].Rows.All.TakeWhile(_ => _placesTaken is null || HasRoom(_groups[0])),
@@ -66,10 +72,27 @@ internal sealed class ReadyScan
         }
     }
 
-    private bool HasRoom(ReadyQueue.Group group)
+    // Those of some activities that are in this pass and not behind a full limit.
+    private IEnumerable<ReadyActivity> Named(IReadOnlyList<ActivityId> activities)
     {
-        CampaignRecord campaign = group.Campaign;
-        IReadOnlyList<ConcurrencyLimit> limits = campaign.Graph.Activities[group.Sample].Limits;
+        foreach (ActivityId id in activities)
+        {
+            if (_set.Shares.Find(id.Campaign)?.Record is { } campaign
+                && (uint)id.Index < (uint)campaign.Activities.Length
+                && campaign.Activities[id.Index].State == ActivityState.Queued
+                && Array.Exists(_queues, queue => queue.Contains(campaign, campaign.Ready(id.Index)))
+                && HasRoom(campaign, id.Index))
+            {
+                yield return campaign.Ready(id.Index);
+            }
+        }
+    }
+
+    private bool HasRoom(ReadyQueue.Group group) => HasRoom(group.Campaign, group.Sample);
+
+    private bool HasRoom(CampaignRecord campaign, int index)
+    {
+        IReadOnlyList<ConcurrencyLimit> limits = campaign.Graph.Activities[index].Limits;
         for (int i = 0; i < limits.Count; i++)
         {
             int taken = _placesTaken?.GetValueOrDefault((campaign.Owner.Name, limits[i].Name)) ?? 0;
@@ -105,7 +128,7 @@ internal sealed class ReadyScan
 
             if (owner.Campaigns.Count > 0)
             {
-                owners.Enqueue(owner, PlaceOf(owner.Account));
+                owners.Enqueue(owner, PlaceOf(owner));
             }
         }
     }
@@ -131,7 +154,7 @@ internal sealed class ReadyScan
         {
             OwnerNode owner = new(own.Key);
             owner.Campaigns.EnqueueRange(own.Select(campaign => (campaign, PlaceOf(campaign))));
-            owners.Enqueue(owner, PlaceOf(own.Key));
+            owners.Enqueue(owner, PlaceOf(owner));
         }
 
         return owners;
@@ -139,6 +162,13 @@ internal sealed class ReadyScan
 
     private (double Share, long Turn) PlaceOf(FairShareTable.Account account) =>
         (HeldBy(account).ShareOf(_set.Shares.Total), account.Turn);
+
+    private (double Share, long Turn) PlaceOf(OwnerNode owner)
+    {
+        (double share, long turn) = PlaceOf(owner.Account);
+        owner.Campaigns.TryPeek(out _, out Place next);
+        return _set.ShareStep > 0 ? (Math.Floor(share / _set.ShareStep), ~next.First.Urgency) : (share, turn);
+    }
 
     private Place PlaceOf(CampaignNode campaign)
     {

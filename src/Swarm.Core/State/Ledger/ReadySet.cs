@@ -1,3 +1,4 @@
+using Swarm.Core.Policies;
 using Swarm.Core.Views;
 
 namespace Swarm.Core.State.Ledger;
@@ -5,7 +6,7 @@ namespace Swarm.Core.State.Ledger;
 /// <summary>
 /// The ready activities by bucket, with the fair shares and concurrency limits that determine their order.
 /// </summary>
-internal sealed class ReadySet
+internal sealed class ReadySet(ISchedulingPolicy policy)
 {
     private const int MaxFresh = 4096;
 
@@ -27,7 +28,36 @@ internal sealed class ReadySet
     internal FairShareTable Shares { get; } = new();
 
     /// <summary>Whether an owner's campaigns get equal shares.</summary>
-    internal bool SharesFairly { get; init; }
+    internal bool SharesFairly { get; private set; } = policy.SharesFairly;
+
+    /// <summary>The step in which owners' shares are compared; see <see cref="ISchedulingPolicy.ShareStep"/>.</summary>
+    internal double ShareStep { get; private set; } = policy.ShareStep;
+
+    /// <summary>The activities that this agent takes out of order; null if there are none.</summary>
+    internal QueueOverride? Override { get; set; }
+
+    /// <summary>Orders the activities by another policy. The shares and their turns stay as they are.</summary>
+    internal void Reorder(ISchedulingPolicy other)
+    {
+        (SharesFairly, ShareStep) = (other.SharesFairly, other.ShareStep);
+        for (int bucket = 0; bucket < _buckets.Length; bucket++)
+        {
+            ReadyQueue reordered = new();
+            foreach (ReadyQueue.Group group in _buckets[bucket].Groups)
+            {
+                foreach (int index in group.Rows.All.Select(ready => ready.Index))
+                {
+                    group.Campaign.Activities[index].Urgency = other.Urgency(group.Campaign.Work(index));
+                    reordered.Add(group.Campaign, group.Campaign.Ready(index));
+                }
+            }
+
+            _buckets[bucket] = reordered;
+        }
+
+        _isFreshComplete = false;
+        _added++;
+    }
 
     /// <summary>Sets the position and time of the next entry, and the protocol version that applies to it.</summary>
     internal void BeginEntry(ulong sequence, long brokerMicros, int protocol)
