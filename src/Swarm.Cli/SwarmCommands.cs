@@ -72,6 +72,10 @@ internal static class SwarmCommands
                 Pool.ReplicateCommand.CreateReplace(binder), Pool.BackupCommand.CreateBackup(binder),
                 Pool.BackupCommand.CreateRestore(binder), Pool.CheckpointCommand.Create(binder)),
             Group(
+                "policy", "Show and set the scheduling policy",
+                binder.WithLocal(Policy.ShowCommand.Create(binder)),
+                binder.WithLocal(Policy.SetCommand.Create(binder), LocalUse.Write)),
+            Group(
                 "overlay", "Inspect and benchmark the ring overlay",
                 Overlay.ShowCommand.Create(binder), Overlay.BenchCommand.Create(binder)),
             Group(

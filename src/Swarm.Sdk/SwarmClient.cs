@@ -38,6 +38,9 @@ public sealed class SwarmClient : IDisposable
     /// <summary>The calls about the log's replicas and backups.</summary>
     internal PoolClient Pool => new(_link);
 
+    /// <summary>The calls that show and set the scheduling policy.</summary>
+    internal PolicyClient Policy => new(_link);
+
     /// <summary>The calls about triggers.</summary>
     internal TriggerClient Triggers => new(_link, PutFilesAsync);
 

@@ -109,6 +109,9 @@ public sealed record AgentOptions
     /// <summary>Consensus and failure detection.</summary>
     public AgreementOptions Agreement { get; init; } = new();
 
+    /// <summary>The language model of the llm scheduling policy. Default: none.</summary>
+    public AdviserOptions Adviser { get; init; } = new();
+
     /// <summary>
     /// The minimum log level: <c>Trace</c>, <c>Debug</c>, <c>Information</c>, <c>Warning</c>, <c>Error</c>,
     /// <c>Critical</c> or <c>None</c>. Default <c>Information</c>. <c>Debug</c> logs a line for every decision and

@@ -20,6 +20,8 @@ public sealed class AgentOptionsValidator : IValidateOptions<AgentOptions>
             ("gpus", "0 or more", options.Gpus < 0),
             ("speed", "more than 0, up to 1000", options.Speed is not (> 0 and <= 1000)),
             ("grace", "0 or more", options.Grace < TimeSpan.Zero),
+            ("agreement.policy", "any policy but llm, which only 'swarm policy set' selects,",
+                options.Agreement.Policy == Core.Policies.PolicyKind.Llm),
             ("fabric.transferSlots", "1 or more", options.Fabric.TransferSlots < 1),
             ("fabric.linkTransfers", "1 or more", options.Fabric.LinkTransfers < 1),
             ("fabric.linkBytesPerSecond", "65536 or more", options.Fabric.LinkBytesPerSecond < 65_536),
@@ -36,6 +38,7 @@ public sealed class AgentOptionsValidator : IValidateOptions<AgentOptions>
             .. options.GetAllowProblems().Concat(options.GetRelayProblems())
                 .Concat(options.Lab.GetProblems(options.Name))
                 .Concat(options.Webhooks.GetProblems())
+                .Concat(options.Adviser.GetProblems())
                 .Concat(options.Pool.GetProblems()).Select(problem => $"The setting {problem}."),
         ];
         return problems.Length > 0 ? ValidateOptionsResult.Fail(problems) : ValidateOptionsResult.Success;

@@ -29,8 +29,8 @@ public sealed record AgreementOptions
     public int Depth { get; init; } = SwarmRules.Default.Depth;
 
     /// <summary>
-    /// The scheduling policy that this agent uses as proposer. Default Swarm; the others are baselines that place work
-    /// worse. Use the same on all agents.
+    /// The scheduling policy that this agent uses until an operator sets one for all with 'swarm policy set'. Use the
+    /// same on all agents. Default Swarm.
     /// </summary>
     public PolicyKind Policy { get; init; } = PolicyKind.Swarm;
 

@@ -17,6 +17,7 @@ internal sealed class ControlService(
     DataRequestHandler data,
     AgentRequestHandler agents,
     MemberRequestHandler members,
+    PolicyRequestHandler policy,
     TriggerRequestHandler triggers,
     OverlayRequestHandler overlay,
     ActivityListing listing,
@@ -194,6 +195,12 @@ internal sealed class ControlService(
 
     public override Task<V1.PardonReply> Pardon(V1.PardonRequest request, ServerCallContext context) =>
         OperateAsync(context, affectsSwarm: true, token => members.PardonAsync(request, token));
+
+    public override Task<V1.PolicyStatus> ShowPolicy(V1.ShowPolicyRequest request, ServerCallContext context) =>
+        HandleAsync(context, "", (_, token) => policy.ShowAsync(token));
+
+    public override Task<V1.PolicyStatus> SetPolicy(V1.SetPolicyRequest request, ServerCallContext context) =>
+        OperateAsync(context, affectsSwarm: true, token => policy.SetAsync(request, token));
 
     public override Task<V1.AddTriggerReply> AddTrigger(V1.AddTriggerRequest request, ServerCallContext context) =>
         HandleAsync(context, "", (caller, token) => triggers.AddAsync(request, caller, token));

@@ -175,6 +175,7 @@ internal static class AgentComponents
         .AddSingleton<DataRequestHandler>()
         .AddSingleton<AgentRequestHandler>()
         .AddSingleton<MemberRequestHandler>()
+        .AddSingleton<PolicyRequestHandler>()
         .AddSingleton<TriggerRunner>()
         .AddSingleton<TriggerRequestHandler>()
         .AddSingleton<OverlayRequestHandler>()
@@ -244,7 +245,10 @@ internal static class AgentComponents
                 GeneratedWorkCheck.RunAsync(reader, owner, activities, token),
             AllocationEnding = options.Shift.For is null ? default : provider.Get<AgentLifetime>().Interrupted,
             HiddenPaths =
-                [Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), options.State, options.Socket],
+            [
+                Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), options.State, options.Socket,
+                .. options.Adviser.KeyFile is { } key ? (string[])[key] : [],
+            ],
             CheckpointPeers = (order, token) =>
                 reader.QueryAsync((core, now) => CheckpointReplicator.PeersFor(core, now, order), token),
         };

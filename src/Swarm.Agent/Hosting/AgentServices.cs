@@ -7,6 +7,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Hosting.Systemd;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Swarm.Agent.Advising;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Control;
 using Swarm.Agent.Pilots;
@@ -53,6 +54,11 @@ public static class AgentServices
         services.AddDeferred<RelayService>();
         services.AddDeferred<DepartureService>();
         services.AddDeferred<TriggerService>();
+        if (options.Adviser.Endpoint is not null)
+        {
+            services.AddSingleton<AdviserRunner>().AddDeferred<AdviserService>();
+        }
+
         services.AddDeferred<ReadinessService>();
 
         // The caller reports a failed start with its remedy; the host would add a stack trace.

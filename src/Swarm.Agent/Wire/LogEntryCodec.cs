@@ -162,6 +162,8 @@ internal static class LogEntryCodec
         EntryCase.TrustListUpdated trusted => new PoolEntry { Trusted = new Raw.Trusted { List = trusted.List } },
         EntryCase.ActivitiesCanceled canceled => new PoolEntry { ActivitiesCanceled = RunEntryCodec.Write(canceled) },
         EntryCase.ApprovalDecided decided => new PoolEntry { ApprovalDecided = RunEntryCodec.Write(decided) },
+        EntryCase.PolicyChanged changed => new PoolEntry { PolicyChanged = PolicyCodec.Write(changed) },
+        EntryCase.QueueAdvised advised => new PoolEntry { QueueAdvised = PolicyCodec.Write(advised) },
         EntryCase.CampaignRetried retried => new PoolEntry { CampaignRetried = RunEntryCodec.Write(retried) },
         EntryCase.ReplicasRequested requested => new PoolEntry
         {
@@ -230,6 +232,8 @@ internal static class LogEntryCodec
         },
         Kind.ActivitiesCanceled => RunEntryCodec.Read(entry.ActivitiesCanceled),
         Kind.ApprovalDecided => RunEntryCodec.Read(entry.ApprovalDecided),
+        Kind.PolicyChanged => PolicyCodec.Read(entry.PolicyChanged),
+        Kind.QueueAdvised => PolicyCodec.Read(entry.QueueAdvised),
         Kind.CampaignRetried => RunEntryCodec.Read(entry.CampaignRetried),
         Kind.ReplicasRequested =>
             new EntryCase.ReplicasRequested([.. entry.ReplicasRequested.Agents.Select(name => AgentId.Parse(name))])

@@ -17,6 +17,7 @@ internal sealed class PilotScriptWriter(IConfiguration settings) : IPilotProgram
     [
         "Name", "State", "Socket", "Listen", "Port", "Advertise", "Join", "SecretFile", "AcceptDataLoss", "Aliases",
         "Cores", "MemoryMib", "Gpus", "Plugins", "Grace", "Record", "Broker", "Pilots", "Shift", "Metrics",
+        "Adviser",
     ];
 
     /// <inheritdoc/>

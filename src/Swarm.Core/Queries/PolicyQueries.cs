@@ -66,6 +66,7 @@ public sealed class PolicyQueries
     {
         long brokerMicros = _state.Clock.EstimateMicros(now);
         if (_state.SharedPolicy is not { Kind: PolicyKind.Llm, Settings: { } settings } || settings.Adviser != adviser
+            || !PolicyState.IsTrusted(adviser, _state.Views)
             || brokerMicros < Calls.NextCallMicros(settings.CallsPerHour) || _state.Ledger.Ready.Count < 2)
         {
             return null;

@@ -108,6 +108,7 @@ internal sealed class PolicyState
         Outcomes.Load(from);
     }
 
-    private static bool IsTrusted(AgentId author, MembershipState views) =>
+    /// <summary>Whether an agent's entries about the policy count.</summary>
+    internal static bool IsTrusted(AgentId author, MembershipState views) =>
         views.IsVoter(author) && !views.Bans.Has(author) && views.Bans.GetEvictionReason(author) is null;
 }

@@ -23,6 +23,7 @@ internal static class LogRules
         [Agent + "Security/"] = 1700,
         [Agent + "Pilots/"] = 1800,
         [Agent + "Lab/"] = 1900,
+        [Agent + "Advising/"] = 3800,
         ["src/Swarm.Plugins/"] = 2000,
         [Agent + "EventLog/Connection/"] = 3000,
         [Agent + "Rpc/"] = 3100,

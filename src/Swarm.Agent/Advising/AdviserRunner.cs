@@ -1,0 +1,64 @@
+using Microsoft.Extensions.Logging;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Runtime;
+using Swarm.Core.Messages;
+using Swarm.Core.Queries;
+
+namespace Swarm.Agent.Advising;
+
+/// <summary>
+/// Calls the model while this agent is the adviser, one call at a time and beside the event loop. Each call is in the
+/// log before the next begins, because the log keeps the budget.
+/// </summary>
+internal sealed class AdviserRunner(
+    AgentOptions options, ICoreReader reader, IEventLog eventLog, TimeProvider time, ILogger<AdviserRunner> logger)
+{
+    private static readonly TimeSpan s_period = TimeSpan.FromSeconds(1);
+
+    /// <summary>Advises until it is canceled.</summary>
+    internal async Task RunAsync(CancellationToken cancellationToken)
+    {
+        QueueAdviser adviser = new(options.Adviser, time);
+        using PeriodicTimer timer = new(s_period, time);
+        ulong reported = 0;
+        while (await timer.WaitForNextTickAsync(cancellationToken))
+        {
+            (QueueSnapshot? queue, long micros) = await reader.QueryAsync(
+                (core, now) => (
+                    core.Queries.View.Has(core.Self) && core.Queries.AppliedSequence >= reported
+                        ? core.Queries.Policy.DescribeQueue(options.Id, now) : null,
+                    core.Queries.EstimateBrokerMicros(now)),
+                cancellationToken);
+            if (queue is not null && adviser.IsDue(queue, micros))
+            {
+                (LogEntry.QueueAdvised entry, string detail) = await adviser.AskAsync(queue, micros, cancellationToken);
+                if (entry.Problem.Length > 0)
+                {
+                    Log.NoAdvice(logger, detail);
+                }
+                else
+                {
+                    Log.Advised(logger, entry.Decisions.Count, queue.WaitingCount);
+                }
+
+                reported = await AppendAsync(entry, timer, cancellationToken);
+            }
+        }
+    }
+
+    private async Task<ulong> AppendAsync(
+        LogEntry.QueueAdvised entry, PeriodicTimer timer, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            if (await eventLog.AppendAsync(entry, cancellationToken) is AppendOutcome.Stored stored)
+            {
+                return stored.Sequence;
+            }
+
+            // By the time that the log is back the advice may be stale, but the call still counts.
+            entry = entry with { Decisions = [], Problem = "the log did not accept the answer in time" };
+            await timer.WaitForNextTickAsync(cancellationToken);
+        }
+    }
+}

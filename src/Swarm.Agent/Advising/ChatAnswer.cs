@@ -1,0 +1,7 @@
+namespace Swarm.Agent.Advising;
+
+/// <summary>The result of one call to a language model.</summary>
+/// <param name="Text">The answer as it came; null if there is none.</param>
+/// <param name="Problem">Why there is none, in words that reveal nothing about the endpoint.</param>
+/// <param name="Detail">The same as the client or server put it, on one line and without the key.</param>
+public sealed record ChatAnswer(string? Text, string Problem = "", string Detail = "");
