@@ -3,7 +3,7 @@
 #
 #   ./bench.sh                      lists the groups
 #   ./bench.sh NAME [--json FILE]   runs one, in less than 25 minutes
-#   ./bench.sh archive|selection|sites --only PART,... [--json FILE]
+#   ./bench.sh archive|objectives|selection|sites --only PART,... [--json FILE]
 #                                   only the parts with such names, such as all4.batch1, references or daemons10
 #   ./bench.sh lab [--agents N] [--only join|sites] [--json FILE]
 #                                   with others than 30; only those that join at once, or only the rest (docs/operators/lab.md)
@@ -18,11 +18,11 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 cd "$root"
 
 case ${1:-} in
-  "" | activities | analysis | archive | core | disasters | expansion | faults | lab | overlay | pegasus | policies | prediction | selection | sites) ;;
+  "" | activities | analysis | archive | core | disasters | expansion | faults | lab | objectives | overlay | pegasus | policies | prediction | selection | sites) ;;
   *) sed -n '2,15s/^# \{0,1\}//p' bench.sh >&2; exit 2 ;;
 esac
 # What faults, lab, overlay, selection and sites are told, their programs check.
-if ! [[ ${1:-} =~ ^(archive|faults|lab|overlay|selection|sites)$ ]] && [ -n "${2:-}" ] && { [ "$2" != --json ] || [ $# -ne 3 ]; }; then
+if ! [[ ${1:-} =~ ^(archive|faults|lab|objectives|overlay|selection|sites)$ ]] && [ -n "${2:-}" ] && { [ "$2" != --json ] || [ $# -ne 3 ]; }; then
   sed -n '2,15s/^# \{0,1\}//p' bench.sh >&2; exit 2
 fi
 
@@ -45,6 +45,9 @@ for order in "publish src/Swarm.Cli -o artifacts/swarm" "build tests/$program -c
   read -ra words <<<"$order"
   dotnet "${words[@]}" -nologo -v quiet -clp:NoSummary >&2 || { echo "bench.sh: dotnet $order failed" >&2; exit 1; }
 done
+if [ "${1:-}" = objectives ]; then
+  dotnet build tests/Swarm.Optimum -c Release -nologo -v quiet -clp:NoSummary >&2 || { echo "bench.sh: building OR-Tools' solver failed" >&2; exit 1; }
+fi
 echo "$(nproc) cores, $(awk '/MemTotal/ {printf "%.0f GiB", $2 / 1048576}' /proc/meminfo), $(uname -sr), .NET $(dotnet --version)" >&2
 [ -n "${1:-}" ] || [ $program = Swarm.Faults ] || echo "faults       real daemons under kills, partitions, disk and clock faults, with the invariants checked"
 exec dotnet exec "artifacts/bin/$program/release/$program.dll" "$@"

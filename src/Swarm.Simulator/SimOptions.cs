@@ -55,6 +55,9 @@ public sealed record SimOptions
     /// <summary>The protocol version that all agents start with.</summary>
     public int Protocol { get; init; } = Core.Primitives.ProtocolVersion.Latest;
 
+    /// <summary>Whether an operator changes the policy while work runs, and agents advise at random.</summary>
+    public bool IsChangingPolicy { get; init; }
+
     /// <summary>Whether triggers start further campaigns.</summary>
     public bool IsTriggering { get; init; }
 

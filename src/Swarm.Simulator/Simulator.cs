@@ -27,6 +27,7 @@ public sealed class Simulator
         string keeps = options.Keep is { } kept ? $" --keep {string.Join(',', kept)}" : "";
         string signs = options.HasRealSignatures ? " --real" : "";
         string policy = options.Policy == PolicyKind.Swarm ? "" : $" --policy {options.Policy}";
+        policy += options.IsChangingPolicy ? " --policies" : "";
         string upgrade = (options.IsUpgrading ? " --upgrade" : "") + (options.IsResuming ? " --resume" : "")
             + (options.IsCheckpointing ? " --checkpoints" : "") + (options.IsDynamic ? " --dynamic" : "")
             + (options.IsTriggering ? " --triggers" : "");
@@ -70,6 +71,9 @@ public sealed class Simulator
 
     /// <summary>How many of them triggers started.</summary>
     public int Fired => _monitor.Triggers.Fired;
+
+    /// <summary>How often the policy changed, and how many calls to a model counted.</summary>
+    public (int Changes, int Calls) Policy => (_monitor.Policy.Changes, _monitor.Policy.Calls);
 
     /// <summary>How many campaigns ended with everything done.</summary>
     public int Completed => _world.User.Completed;

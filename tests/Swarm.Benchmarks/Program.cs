@@ -6,6 +6,7 @@ using Swarm.Benchmarks.Archive;
 using Swarm.Benchmarks.Core;
 using Swarm.Benchmarks.Lab;
 using Swarm.Benchmarks.Learning;
+using Swarm.Benchmarks.Objectives;
 using Swarm.Benchmarks.Overlay;
 using Swarm.Benchmarks.Pegasus;
 using Swarm.Benchmarks.Policies;
@@ -15,7 +16,7 @@ using Swarm.Benchmarks.Sites;
 using Swarm.Simulation.Disasters;
 
 // NAME [--json FILE]: runs a group of benchmarks, prints its table and writes every metric as flat JSON.
-// archive, lab, selection and sites --only PART,...: only the parts whose names contain one of these.
+// archive, lab, objectives, selection and sites --only PART,...: only the parts whose names contain one of these.
 // lab --agents N: the number of agents (default 30).
 // overlay --data FOLDER: also use the measured latencies in a folder.
 // learn UPDATES: trains the overlay builder dgro-dqn (docs/design/overlay.md).
@@ -46,6 +47,8 @@ SortedDictionary<string, (string Help, Func<BenchmarkReport, CancellationToken, 
     ["lab"] = ("30 real daemons at 17 sites on three continents: rings, gossip, crashes, traffic",
         (figures, ct) => LabBenchmark.RunAsync(
             part => only.Any(part.Contains), int.Parse(OptionOf("--agents") ?? "30"), figures, ct)),
+    ["objectives"] = ("virtual time: the weighted policy against FCFS, SJF and OR-Tools on 256 nodes, and the bandit",
+        (figures, ct) => ObjectivesBenchmark.RunAsync(part => only.Any(part.Contains), figures, ct)),
     ["overlay"] = ("how near the rings come to the lower bound, against published ones; --data FOLDER for measured",
         (figures, ct) =>
         {
@@ -83,7 +86,7 @@ if (args.Length == 0)
 
 bool AreKnown() => options.All(
     option => option is ["--json", _]
-        || (option is ["--only", _] && args[0] is "archive" or "lab" or "selection" or "sites")
+        || (option is ["--only", _] && args[0] is "archive" or "lab" or "objectives" or "selection" or "sites")
         || (option is ["--data", _] && args[0] == "overlay")
         || (option is ["--agents", var count] && args[0] == "lab" && int.TryParse(count, out int wanted)
             && wanted > 3));
@@ -92,7 +95,8 @@ if (!groups.TryGetValue(args[0], out (string Help, Func<BenchmarkReport, Cancell
 {
     Console.Error.WriteLine(
         $"usage: bench.sh {string.Join('|', groups.Keys)} [--json FILE]; "
-        + "archive, lab, selection and sites have --only PART,..., overlay --data FOLDER and lab --agents N too");
+        + "archive, lab, objectives, selection and sites have --only PART,..., overlay --data FOLDER and lab "
+        + "--agents N too");
     return 2;
 }
 

@@ -16,6 +16,7 @@ using Swarm.Simulation.Scenarios;
 //   --checkpoints                                                              checkpoints of the state, and restarts
 //   --resume                                                                   resumed campaigns, checkpoints, retries
 //   --dynamic                                                                  generators, approvals, hooks
+//   --policies                                                                 changes of the policy, and random advice
 //   --triggers                                                                 triggers, fired carelessly by all agents
 //   --policy NAME                                                              use another scheduling policy
 //   long --file FILE [--schedules 100000] [--jobs 2] [--minutes T]             a resumable run of many schedules

@@ -31,8 +31,8 @@ internal static class ShowCommand
             .WithQuiet(settings.Name);
         if (Shows("weighted"))
         {
-            report.Field("weights", "weights", new Cell(
-                WeightList.Names.Zip(settings.Weights).ToDictionary(one => one.First, one => one.Second / 1e3),
+            report.Field("weightsPermille", "weights", new Cell(
+                WeightList.Names.Zip(settings.Weights).ToDictionary(one => one.First, one => (long)one.Second),
                 WeightList.Format(settings.Weights)));
         }
 

@@ -60,6 +60,9 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
     /// <summary>Checks and counts the firings of triggers.</summary>
     internal TriggerChecker Triggers { get; } = new();
 
+    /// <summary>Checks and counts the changes of the policy.</summary>
+    internal PolicyChecker Policy { get; } = new();
+
     /// <summary>Checks and records the overlay.</summary>
     internal OverlayChecker Overlay => _overlay;
 
@@ -103,6 +106,7 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
             events.ForEach(seen => _world.Runs.Dynamic?.OnEvent(seen));
             ThrowIfViolated(
                 Triggers.Check(stored, events, process.Core.Queries.View, process.Core.Queries.BrokerMicros));
+            ThrowIfViolated(Policy.Check(stored, events, process.Core.Queries));
             ThrowIfViolated(RemovalChecker.Check(_log.LastCut, _world));
             ThrowIfViolated(LostResultChecker.Check(events, _world));
             Times.OnApplied(SimEventLog.TimeOf(stored), events, _log.LastCut);

@@ -27,6 +27,7 @@ internal sealed class StateComparer
         "RingState.Previous", "RingMap._parents", "Roster._candidates", "CommitteeCache._committees",
         "KindHistory._added", "KindHistory._found", "KindHistory._tables", "AgentPerformanceTracker._lastStart",
         "AgentPerformanceTracker.settings", "ReadySet._fresh", "ReadySet._isFreshComplete", "ReadySet._added",
+        "ReadySet.Override",
         "Group.Sample", "ReuseRecord.BundledDigests", "ArchiveCatalog._pages", "DeadlineGroup._expected",
 
         // The keys of the ready set and of the deadline table have it, where it is in use.

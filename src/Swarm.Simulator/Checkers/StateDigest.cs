@@ -10,6 +10,7 @@ internal static class StateDigest
     internal static ulong Of(CoreQueries queries)
     {
         ulong digest = Mix(queries.AppliedSequence, (ulong)queries.View.Epoch);
+        digest = Mix(digest, queries.Policy.LastChange.Revision + (ulong)queries.Policy.Calls.LastCallMicros);
         foreach (Member member in queries.Candidates)
         {
             digest = Mix(digest, member.Key.Incarnation.Sequence);

@@ -36,6 +36,7 @@ internal sealed class SimWorld
     private readonly int _maxBatch;
     private readonly int _ringSteps;
     private readonly PolicyKind _policy;
+    private readonly SimPolicies? _policies;
     private readonly Dictionary<AgentId, SimAgent> _byName;
 
     // Shared, since processes step one at a time and separate outboxes would each keep their peak capacity.
@@ -98,6 +99,7 @@ internal sealed class SimWorld
         Runs.Resume = options.IsResuming ? new SimResume(this, Stream(seed, 31)) : null;
         Checkpoints = options.IsCheckpointing ? new SimCheckpoints(Stream(seed, 40), monitor) : null;
         Runs.Dynamic = options.IsDynamic ? new SimDynamic(this, Stream(seed, 61)) : null;
+        _policies = options.IsChangingPolicy ? new SimPolicies(this, Stream(seed, 80)) : null;
         Triggers = options.IsTriggering ? new SimTriggers(this, Stream(seed, 51)) : null;
         PlanWork(Stream(seed, 7), Stream(seed, 21), options);
     }
@@ -147,6 +149,7 @@ internal sealed class SimWorld
     /// <summary>Starts every agent within the first two seconds.</summary>
     internal void Begin()
     {
+        _policies?.Step();
         Triggers?.Step();
         foreach (SimAgent agent in Agents)
         {

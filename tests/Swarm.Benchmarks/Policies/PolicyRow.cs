@@ -45,7 +45,9 @@ internal sealed class PolicyRow(string name)
         FleetWork work = await one.WorkAsync(seed);
         _ours.Add(one.BySwarm(work, knowsLinks: false, seed));
         _known.Add(one.BySwarm(work, knowsLinks: true, seed));
-        foreach (PolicyKind baseline in Enum.GetValues<PolicyKind>())
+
+        // The later policies need a whole agent; ./bench.sh objectives measures them.
+        foreach (PolicyKind baseline in Enum.GetValues<PolicyKind>().Where(kind => kind < PolicyKind.Weighted))
         {
             if (!_baselines.TryGetValue(baseline, out List<FleetResult>? results))
             {

@@ -8,7 +8,7 @@ internal static class RunCommand
     private static readonly string[] s_flags =
     [
         "--small", "--trace", "--words", "--shrink", "--first", "--real", "--upgrade", "--resume", "--checkpoints",
-        "--dynamic", "--triggers",
+        "--policies", "--dynamic", "--triggers",
     ];
 
     private static readonly string[] s_options =
@@ -28,6 +28,7 @@ internal static class RunCommand
             IsTriggering = arguments.Has("--triggers"),
             IsResuming = arguments.Has("--resume"),
             IsCheckpointing = arguments.Has("--checkpoints"),
+            IsChangingPolicy = arguments.Has("--policies"),
             IsDynamic = arguments.Has("--dynamic"),
             TracesMessages = arguments.Has("--words"),
         };

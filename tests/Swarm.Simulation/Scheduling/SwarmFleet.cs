@@ -1,8 +1,7 @@
-using Swarm.Core;
 using Swarm.Core.Messages;
 using Swarm.Core.Policies;
-using Swarm.Core.Primitives;
 using Swarm.Core.Settings;
+using Node = Swarm.Simulation.Scheduling.IdealSwarm.Node;
 
 namespace Swarm.Simulation.Scheduling;
 
@@ -11,22 +10,13 @@ namespace Swarm.Simulation.Scheduling;
 /// </summary>
 public sealed class SwarmFleet
 {
-    private const long Epoch = 1_700_000_000_000_000;
     private const long TickMicros = 50_000;
-    private const long SignMicros = 200;
-    private const long AppendMicros = 2_000;
-    private const long DeliveryMicros = 500;
-    private const long LimitMicros = 100_000_000_000;
 
     private readonly Fleet _fleet;
     private readonly FleetWork _work;
     private readonly FleetExecutor _executor;
-    private readonly Node[] _nodes;
-    private readonly List<AgentInput.LogEntryRead> _log = [];
-    private readonly PriorityQueue<Action, (long Micros, long Number)> _queue = new();
+    private readonly IdealSwarm _swarm;
     private readonly long[] _readyMicros;
-    private long _now;
-    private long _number;
 
     /// <summary>Creates the fleet.</summary>
     /// <param name="fleet">The agents.</param>
@@ -39,17 +29,19 @@ public sealed class SwarmFleet
         _work = work;
         _executor = new FleetExecutor(fleet, work);
         _readyMicros = new long[work.Graph.Activities.Count];
-        _nodes = [.. fleet.Agents.Select((agent, i) => new Node(i, agent.Id, new AgentCore(
-            new CoreSettings
-            {
-                Capabilities = CentralFleet.Offer(agent),
-                PublicKey = FakeSignatures.KeyOf(agent.Id),
-                Endpoint = $"{agent.Id}:1",
-                MayFound = i == 0,
-                Policy = policy,
-            },
-            agent.Id,
-            seed + (ulong)i)))];
+        IEnumerable<(AgentId, CoreSettings)> agents = fleet.Agents.Select(agent => (agent.Id, new CoreSettings
+        {
+            Capabilities = CentralFleet.Offer(agent),
+            PublicKey = FakeSignatures.KeyOf(agent.Id),
+            Endpoint = $"{agent.Id}:1",
+            Policy = policy,
+        }));
+        _swarm = new IdealSwarm(agents, seed)
+        {
+            LatencyMicros = fleet.LatencyMicros,
+            TickMicros = TickMicros,
+            OnEffect = Do,
+        };
     }
 
     /// <summary>How many messages went between agents while the work was done.</summary>
@@ -72,68 +64,30 @@ public sealed class SwarmFleet
             MeasureLinks();
         }
 
-        foreach (Node node in _nodes)
-        {
-            Step(node, new AgentInput.CaughtUp());
-            Tick(node);
-        }
-
-        Until(() => Array.TrueForAll(_nodes, node => node.Core.Queries.View.Members.Count == _nodes.Length));
+        _swarm.Form();
         Messages = 0;
         RoundTimeouts = 0;
-        int before = _log.Count;
-        long begin = _now;
-        Append(_nodes[0].Id, new LogEntry.CampaignSubmitted(_work.Graph, Digest.Of([1])));
-        Until(() => _nodes[0].Core.Queries.Find(_work.Graph.Id)?.State.IsFinal() ?? false);
-        Entries = _log.Count - before;
-        ActivityState end = _nodes[0].Core.Queries.Find(_work.Graph.Id)!.State;
+        int before = _swarm.Entries;
+        long begin = _swarm.Now;
+        _swarm.Append(_swarm.Nodes[0].Id, new LogEntry.CampaignSubmitted(_work.Graph, Digest.Of([1])));
+        _swarm.Until(() => _swarm.Nodes[0].Core.Queries.Find(_work.Graph.Id)?.State.IsFinal() ?? false);
+        Entries = _swarm.Entries - before;
+        ActivityState end = _swarm.Nodes[0].Core.Queries.Find(_work.Graph.Id)!.State;
         return end == ActivityState.Completed
-            ? _executor.Result((_now - begin) / 1e6) : throw new InvalidOperationException($"the work ended {end}");
+            ? _executor.Result((_swarm.Now - begin) / 1e6) : throw new InvalidOperationException($"the work ended {end}");
     }
 
     private void MeasureLinks()
     {
-        foreach ((Node from, Node to) in _nodes.SelectMany(from => _nodes.Select(to => (from, to))))
+        foreach ((Node from, Node to) in _swarm.Nodes.SelectMany(from => _swarm.Nodes.Select(to => (from, to))))
         {
             if (from != to)
             {
                 AgentInput measured = new AgentInput.TransferMeasured(
                     from.Id, _fleet.BytesPerSecond(from.Index, to.Index), 1_000_000);
-                Step(to, measured);
-                Step(from, measured);
+                _swarm.Step(to, measured);
+                _swarm.Step(from, measured);
             }
-        }
-    }
-
-    private void Until(Func<bool> isDone)
-    {
-        while (!isDone())
-        {
-            _queue.TryDequeue(out Action? action, out (long Micros, long Number) at);
-            _now = at.Micros;
-            if (_now > LimitMicros)
-            {
-                throw new InvalidOperationException($"timed out after {LimitMicros / 1_000_000} s of virtual time");
-            }
-
-            action!();
-        }
-    }
-
-    private void Tick(Node node)
-    {
-        Step(node, AgentInput.Tick.Instance);
-        At(TickMicros, () => Tick(node));
-    }
-
-    private void Step(Node node, AgentInput input)
-    {
-        node.Outbox.Clear();
-        node.Core.Step(input, new Instant(_now), node.Outbox);
-        node.Core.Step(AgentInput.Idle.Instance, new Instant(_now), node.Outbox);
-        foreach (Effect effect in node.Outbox.Effects.ToArray())
-        {
-            Do(node, effect);
         }
     }
 
@@ -141,24 +95,8 @@ public sealed class SwarmFleet
     {
         switch (effect)
         {
-            case Effect.Send send:
+            case Effect.Send:
                 Messages++;
-                Node to = _nodes[_fleet.IndexOf(send.To)];
-                AgentInput.Peer received = new(node.Core.Self, send.Message);
-                At(_fleet.LatencyMicros, () => Step(to, received));
-                break;
-            case Effect.Sign sign:
-                AgentInput signed = new AgentInput.Signed(sign.Draft, FakeSignatures.Sign(node.Id, sign.Statement));
-                At(SignMicros, () => Step(node, signed));
-                break;
-            case Effect.Append append:
-                At(AppendMicros, () =>
-                {
-                    ulong sequence = Append(node.Id, append.Event);
-                    AgentInput answer = new AgentInput.AppendCompleted(
-                        append.Number, new AppendOutcome.Stored(sequence));
-                    At(DeliveryMicros, () => Step(node, answer));
-                });
                 break;
             case Effect.Run run:
                 Begin(node, run.Order);
@@ -168,47 +106,35 @@ public sealed class SwarmFleet
                 break;
             case Effect.Observe { Event: AgentEvent.CampaignChanged { Change: { Activity: >= 0 } change } }
                 when node.Index == 0 && change.State == ActivityState.Queued:
-                _readyMicros[change.Activity] = change.BrokerMicros - Epoch;
+                _readyMicros[change.Activity] = change.BrokerMicros - IdealSwarm.Epoch;
                 break;
             case Effect.Observe { Event: AgentEvent.CampaignAccepted } when node.Index == 0:
-                Array.Fill(_readyMicros, _now);
+                Array.Fill(_readyMicros, _swarm.Now);
                 break;
             default:
                 break;
         }
     }
 
-    private ulong Append(AgentId author, LogEntry entry)
-    {
-        AgentInput.LogEntryRead stored = new((ulong)_log.Count + 1, author, Epoch + _now, entry);
-        _log.Add(stored);
-        foreach (Node node in _nodes)
-        {
-            At(DeliveryMicros, () => Step(node, stored));
-        }
-
-        return stored.Sequence;
-    }
-
     private void Begin(Node node, RunOrder order)
     {
         int index = order.Activity.Index;
         (int Activity, int From, long Bytes, long Micros)[] moves = [.. _executor.Moves(index, node.Index)];
-        double waited = Math.Max(0, _now - _readyMicros[index]) / 1e6;
+        double waited = Math.Max(0, _swarm.Now - _readyMicros[index]) / 1e6;
         (long move, long run) = _executor.Begin(index, node.Index, waited);
-        At(move, () =>
+        _swarm.At(move, () =>
         {
             foreach ((int activity, int from, long bytes, long micros) in moves)
             {
-                AgentInput measured = new AgentInput.TransferMeasured(_nodes[from].Id, bytes, micros);
-                Step(node, measured);
-                Step(_nodes[from], measured);
-                Step(node, new AgentInput.OutputsHeld(new ActivityId(order.Activity.Campaign, activity)));
+                AgentInput measured = new AgentInput.TransferMeasured(_swarm.Nodes[from].Id, bytes, micros);
+                _swarm.Step(node, measured);
+                _swarm.Step(_swarm.Nodes[from], measured);
+                _swarm.Step(node, new AgentInput.OutputsHeld(new ActivityId(order.Activity.Campaign, activity)));
             }
 
             RunReport begun = new(order.Activity, order.Attempt, ActivityState.Running);
-            Step(node, new AgentInput.RunAdvanced(begun));
-            At(run, () => Step(node, new AgentInput.RunEnded(new RunResult(
+            _swarm.Step(node, new AgentInput.RunAdvanced(begun));
+            _swarm.At(run, () => _swarm.Step(node, new AgentInput.RunEnded(new RunResult(
                 order.Activity, order.Attempt, OutcomeOf(node, index, new RunFigures(
                     moves.Sum(one => one.Bytes), move, run))))));
         });
@@ -217,12 +143,4 @@ public sealed class SwarmFleet
     private ActivityOutcome OutcomeOf(Node node, int index, RunFigures figures) => _executor.End(index, node.Index)
         ? new ActivityOutcome.Succeeded(_work.OutputsOf(index), figures)
         : new ActivityOutcome.Failed(ErrorCode.ExitCode, "exit code 1", figures);
-
-    private void At(long delay, Action action) => _queue.Enqueue(action, (_now + delay, _number++));
-
-    /// <summary>One agent.</summary>
-    private sealed record Node(int Index, AgentId Id, AgentCore Core)
-    {
-        internal Outbox Outbox { get; } = new();
-    }
 }

@@ -1,0 +1,25 @@
+using Swarm.Simulation.Scheduling;
+
+namespace Swarm.Benchmarks.Objectives;
+
+/// <summary>How a schedule does on each objective. Times are in seconds.</summary>
+internal sealed record BatchFigures(IReadOnlyList<BatchRun> Runs)
+{
+    internal double Makespan => Runs.Max(run => run.EndSeconds);
+
+    internal double MeanWait => Runs.Average(run => run.WaitSeconds);
+
+    internal double LongestWait => Runs.Max(run => run.WaitSeconds);
+
+    /// <summary>The share of the nodes' time that was used, up to the makespan.</summary>
+    internal double Utilisation =>
+        Runs.Sum(run => (double)run.Job.Seconds * run.Job.Cores) / (BatchWorkloads.Nodes * Makespan);
+
+    /// <summary>The jobs per hour until half of them had ended. Over all jobs it would only restate the makespan.</summary>
+    internal double Throughput =>
+        Runs.Count / 2 * 3600.0 / Runs.Select(run => run.EndSeconds).Order().ElementAt((Runs.Count / 2) - 1);
+
+    /// <summary>Jain's index of the users' slowdowns: their jobs' total time in the system over their run time.</summary>
+    internal double Fairness => FleetResult.Jain(Runs.GroupBy(run => run.Job.User)
+        .Select(own => own.Sum(run => run.WaitSeconds + run.Job.Seconds) / own.Sum(run => run.Job.Seconds)));
+}
