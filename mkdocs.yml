@@ -55,6 +55,7 @@ nav:
       - operators/broker.md
       - operators/replication.md
       - operators/checkpoints.md
+      - operators/policy.md
       - operators/external-broker.md
       - operators/storage.md
       - operators/movers.md

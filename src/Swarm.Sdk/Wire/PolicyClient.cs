@@ -22,13 +22,16 @@ internal sealed class PolicyClient(FailoverConnection connection)
                 Adviser = settings.Adviser,
                 CallsPerHour = settings.CallsPerHour,
             },
-            Order = connection.ProveOrder(
-                $"set-policy {settings.Name} {string.Join(',', settings.Weights)} {settings.CallsPerHour} "
-                + $"{settings.Adviser} {settings.Objectives}"),
+            Order = connection.ProveOrder(OrderOf(settings)),
         };
         return Read(await connection.CallAsync((c, r, o) => c.SetPolicyAsync(r, o), request, cancellationToken)
             .ConfigureAwait(false));
     }
+
+    /// <summary>The text that the operator signs.</summary>
+    internal static string OrderOf(PolicyReport.Settings settings) =>
+        $"set-policy {settings.Name} {string.Join(',', settings.Weights)} {settings.CallsPerHour} {settings.Adviser} "
+        + settings.Objectives;
 
     private static PolicyReport Read(PolicyStatus wire) => new(
         new PolicyReport.Settings(

@@ -19,7 +19,16 @@ internal sealed record BatchFigures(IReadOnlyList<BatchRun> Runs)
     internal double Throughput =>
         Runs.Count / 2 * 3600.0 / Runs.Select(run => run.EndSeconds).Order().ElementAt((Runs.Count / 2) - 1);
 
-    /// <summary>Jain's index of the users' slowdowns: their jobs' total time in the system over their run time.</summary>
-    internal double Fairness => FleetResult.Jain(Runs.GroupBy(run => run.Job.User)
-        .Select(own => own.Sum(run => run.WaitSeconds + run.Job.Seconds) / own.Sum(run => run.Job.Seconds)));
+    /// <summary>The same jobs, with each user having the cluster alone.</summary>
+    internal IReadOnlyList<BatchRun> Alone { get; init; } = [];
+
+    /// <summary>
+    /// The largest factor by which sharing the cluster lengthens a user's mean time from arrival to end (finish-time
+    /// fairness; Mahajan and others, NSDI 2020).
+    /// </summary>
+    internal double WorstSlowdown => Runs.GroupBy(run => run.Job.User)
+        .Max(own => TimeInSystem(own) / TimeInSystem(Alone.Where(run => run.Job.User == own.Key)));
+
+    private static double TimeInSystem(IEnumerable<BatchRun> runs) =>
+        runs.Sum(run => run.EndSeconds - run.Job.ArrivalSeconds);
 }

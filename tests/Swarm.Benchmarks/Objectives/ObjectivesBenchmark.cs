@@ -10,7 +10,7 @@ namespace Swarm.Benchmarks.Objectives;
 internal static class ObjectivesBenchmark
 {
     private const int Seeds = 3;
-    private const int SolverSeconds = 4;
+    private const int SolverSeconds = 3;
 
     private static readonly int[] s_sizes = [10, 25, 50, 100];
 
@@ -40,13 +40,7 @@ internal static class ObjectivesBenchmark
                 for (int seed = 1; seed <= Seeds; seed++)
                 {
                     BatchJob[] jobs = [.. draw(new Random((1000 * seed) + size), size)];
-                    List<BatchFigures> figures = [];
-                    foreach ((_, PolicySettings settings) in policies)
-                    {
-                        ct.ThrowIfCancellationRequested();
-                        figures.Add(await ScheduleAsync(jobs, settings, model, ct));
-                    }
-
+                    List<BatchFigures> figures = await CompareAsync(jobs, policies, model, ct);
                     Optimum optimum = await Optimum.FindAsync(figures.MinBy(one => one.Makespan)!, SolverSeconds, ct);
                     table.Add($"{workload}.{size}", figures, optimum);
                 }
@@ -62,6 +56,25 @@ internal static class ObjectivesBenchmark
         {
             BanditBenchmark.Run(report);
         }
+    }
+
+    private static async Task<List<BatchFigures>> CompareAsync(
+        BatchJob[] jobs, (string Name, PolicySettings Settings)[] policies, ModelDriver? model, CancellationToken ct)
+    {
+        List<BatchRun> alone = [];
+        foreach (IGrouping<string, BatchJob> own in jobs.GroupBy(job => job.User))
+        {
+            alone.AddRange((await ScheduleAsync([.. own], new PolicySettings("sjf"), model, ct)).Runs);
+        }
+
+        List<BatchFigures> figures = [];
+        foreach ((_, PolicySettings settings) in policies)
+        {
+            ct.ThrowIfCancellationRequested();
+            figures.Add(await ScheduleAsync(jobs, settings, model, ct) with { Alone = alone });
+        }
+
+        return figures;
     }
 
     private static async Task<BatchFigures> ScheduleAsync(

@@ -11,7 +11,7 @@ internal sealed class ObjectivesTable(string[] policies, BenchmarkReport report)
         ("jobsPerHour", (one, _) => one.Throughput),
         ("meanWaitS", (one, _) => one.MeanWait),
         ("longestWaitS", (one, _) => one.LongestWait),
-        ("fairnessPct", (one, _) => 100 * one.Fairness),
+        ("worstUserPct", (one, _) => 100 * one.WorstSlowdown),
     ];
 
     private readonly List<(string Row, IReadOnlyList<BatchFigures> Figures, Optimum Optimum)> _instances = [];

@@ -116,6 +116,11 @@ public sealed class HostileControlTests
             ("Pardon", new V1.PardonRequest { Agent = "nobody", Order = order }),
             ("AddTrigger", new V1.AddTriggerRequest { Definition = Noise(40), Order = order }),
             ("OrderTrigger", new V1.OrderTriggerRequest { Name = "none", Action = V1.TriggerOrder.Pause }),
+            ("SetPolicy", new V1.SetPolicyRequest
+            {
+                Settings = new V1.PolicySettings { Name = "llm", Weights = { 1, 2, 3, 4, 5 }, Adviser = "nobody" },
+                Order = order,
+            }),
             ("ListPlugins", new V1.ListPluginsRequest { Name = "noop" }),
         ];
 

@@ -56,8 +56,9 @@ public sealed class SimulationTests
         Assert.NotEqual(0, simulator.Decisions);
     }
 
+    // Without advice or failures, llm and bandit decide as the default does. PolicySimulationTests covers them.
     public static TheoryData<PolicyKind> OtherPolicies =>
-        [.. Enum.GetValues<PolicyKind>().Where(policy => policy != PolicyKind.Swarm)];
+        [.. Enum.GetValues<PolicyKind>().Except([PolicyKind.Swarm, PolicyKind.Llm, PolicyKind.Bandit])];
 
     [Theory]
     [MemberData(nameof(OtherPolicies))]

@@ -14,9 +14,30 @@ internal static class LogEntryGenerators
     internal static Gen<LogEntry> All { get; } =
         Gen.OneOf(
             Founded, Joining, Leaving, Installed, Claimed, Present, Barred, Evicted, Cleared, Trusted,
+            PolicyChanged, QueueAdvised,
             Rings, Canceled, Retried, Assigned, Running, Finished, Activated, ActivitiesCanceled, ReplicasRequested,
             ReplicaReported, Deleted, CheckpointRequested, CheckpointSigned, ApprovalDecided,
             TriggerAdded, TriggerOrdered);
+
+    private static Gen<LogEntry> PolicyChanged =>
+        from objectives in ValueGenerators.Texts
+        from adviser in ValueGenerators.Agents
+        from number in Gen.Choose(0, 5000)
+        select (LogEntry)new LogEntry.PolicyChanged(new PolicySettings("llm")
+        {
+            Weights = new ObjectiveWeights(number, 1, 2, 3, 4),
+            Objectives = objectives,
+            Adviser = number % 2 == 0 ? adviser : default,
+            CallsPerHour = number,
+        });
+
+    private static Gen<LogEntry> QueueAdvised =>
+        from revision in ValueGenerators.Sequences
+        from campaign in ValueGenerators.Campaigns
+        from actions in Gen.Elements(Enum.GetValues<AdviceAction>()).ArrayOf(3)
+        from hasFailed in Gen.Elements(true, false)
+        select (LogEntry)(hasFailed ? new LogEntry.QueueAdvised(revision, [], "late") : new LogEntry.QueueAdvised(
+            revision, [.. actions.Select((action, i) => new Advice(new ActivityId(campaign, i), action, "why"))], ""));
 
     private static Gen<LogEntry> Deleted =>
         ValueGenerators.Campaigns.Select(campaign => (LogEntry)new LogEntry.CampaignDeleted(campaign));

@@ -137,16 +137,17 @@ internal sealed class QueuePlanner(ReplicatedState state, AgentId self)
     {
         ReadyScan scan = state.Ledger.Ready.ScanAll();
         List<(ActivityId Id, PlanJob Job)> jobs = [];
-        Dictionary<string, int> owners = [];
+        Dictionary<string, (int Number, int TopPriority)> owners = [];
         foreach (ReadyActivity ready in scan.ByPolicy)
         {
             CampaignRecord campaign = state.Ledger.Find(ready.Campaign)!;
-            owners.TryAdd(campaign.Owner.Name, owners.Count);
+            (int owner, int top) = owners.GetValueOrDefault(campaign.Owner.Name, (owners.Count, int.MinValue));
+            owners[campaign.Owner.Name] = (owner, Math.Max(top, campaign.Graph.Settings.Priority));
             if (JobOf(campaign, ready.Index, members) is { Agents.Length: > 0 } job)
             {
                 scan.Charge(campaign, ready.Index);
                 scan.TakePlaces(campaign, ready.Index);
-                jobs.Add((ready.Activity, job with { Owner = owners[campaign.Owner.Name] }));
+                jobs.Add((ready.Activity, job with { Owner = owner }));
             }
         }
 
@@ -156,9 +157,18 @@ internal sealed class QueuePlanner(ReplicatedState state, AgentId self)
             return [];
         }
 
-        // An unknown run time must not be trusted to fit into a gap.
+        // An unknown run time must not be trusted to fit into a gap. Ageing lets a campaign catch up with its owner's
+        // highest priority but not pass it, or waiting would outrank every objective.
         long longest = known.Max();
-        return [.. jobs.Select(one => one.Job.Micros > 0 ? one : (one.Id, one.Job with { Micros = longest }))];
+        Dictionary<int, int> tops = owners.Values.ToDictionary();
+        return
+        [
+            .. jobs.Select(one => (one.Id, one.Job with
+            {
+                Micros = one.Job.Micros > 0 ? one.Job.Micros : longest,
+                Priority = (Math.Min(one.Job.Priority.Campaign, tops[one.Job.Owner]), one.Job.Priority.Activity),
+            })),
+        ];
     }
 
     private PlanJob JobOf(CampaignRecord campaign, int index, Member[] members)
