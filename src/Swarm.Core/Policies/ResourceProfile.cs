@@ -30,7 +30,7 @@ internal sealed class ResourceProfile
         _count = _initial.Length;
     }
 
-    /// <summary>The start of the first gap that is large and long enough. The idle agent must be large enough.</summary>
+    /// <summary>The start of the first gap that is large and long enough. The job must fit the idle agent.</summary>
     internal long EarliestStart(Resources needs, long micros)
     {
         (long cores, long memory, long gpus) = (needs.MilliCores, needs.MemoryBytes, needs.Gpus);

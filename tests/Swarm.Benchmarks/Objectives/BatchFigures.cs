@@ -15,7 +15,7 @@ internal sealed record BatchFigures(IReadOnlyList<BatchRun> Runs)
     internal double Utilisation =>
         Runs.Sum(run => (double)run.Job.Seconds * run.Job.Cores) / (BatchWorkloads.Nodes * Makespan);
 
-    /// <summary>The jobs per hour until half of them had ended. Over all jobs it would only restate the makespan.</summary>
+    /// <summary>The jobs per hour until half of them had ended. Over all, it would restate the makespan.</summary>
     internal double Throughput =>
         Runs.Count / 2 * 3600.0 / Runs.Select(run => run.EndSeconds).Order().ElementAt((Runs.Count / 2) - 1);
 

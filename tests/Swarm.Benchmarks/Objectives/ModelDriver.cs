@@ -7,7 +7,7 @@ using Swarm.Simulation.Scheduling;
 
 namespace Swarm.Benchmarks.Objectives;
 
-/// <summary>Runs a cluster under the llm policy with the agent's own adviser. A call takes its real time in virtual time.</summary>
+/// <summary>Runs a cluster with the agent's own adviser. A call takes its real time in virtual time.</summary>
 internal sealed class ModelDriver(AdviserOptions options)
 {
     private static readonly AgentId s_adviser = AgentId.Parse("agent-0");

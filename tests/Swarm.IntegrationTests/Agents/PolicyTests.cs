@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Swarm.Agent.Configuration;
 using Swarm.Core.Queries;
+using Swarm.IntegrationTests.Broker;
 using Swarm.Model;
 using Swarm.Tests.Models;
 using Xunit;

@@ -7,7 +7,7 @@ using Swarm.Core.Views;
 
 namespace Swarm.Simulation.Scheduling;
 
-/// <summary>Runs independent jobs that arrive over time on production cores, under a policy set through the log.</summary>
+/// <summary>Runs independent jobs that arrive over time on production cores, in virtual time.</summary>
 public sealed class BatchCluster
 {
     private const long Gb = 1_000_000_000;
@@ -77,7 +77,7 @@ public sealed class BatchCluster
         _swarm.Until(() => _swarm.Nodes.All(node => node.Core.Queries.AppliedSequence >= sequence));
     }
 
-    /// <summary>Plans the submission of jobs. Jobs that arrive together reach the log one by one, in this order.</summary>
+    /// <summary>Plans the submission of jobs. Those that arrive together reach the log in this order.</summary>
     public void Submit(params IEnumerable<BatchJob> jobs)
     {
         foreach (BatchJob job in jobs)

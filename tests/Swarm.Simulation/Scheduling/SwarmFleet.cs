@@ -74,7 +74,8 @@ public sealed class SwarmFleet
         Entries = _swarm.Entries - before;
         ActivityState end = _swarm.Nodes[0].Core.Queries.Find(_work.Graph.Id)!.State;
         return end == ActivityState.Completed
-            ? _executor.Result((_swarm.Now - begin) / 1e6) : throw new InvalidOperationException($"the work ended {end}");
+            ? _executor.Result((_swarm.Now - begin) / 1e6)
+            : throw new InvalidOperationException($"the work ended {end}");
     }
 
     private void MeasureLinks()

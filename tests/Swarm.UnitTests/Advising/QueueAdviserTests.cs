@@ -92,7 +92,8 @@ public sealed class QueueAdviserTests : IAsyncLifetime
     [Fact]
     public async Task A_reason_is_one_plain_line_without_the_key_that_fits_into_the_log()
     {
-        string reason = $"a\n\u001b[2Jb\u202e {Key.Insert(4, "\u200b")} {string.Concat(Enumerable.Repeat("😀", 400))}";
+        string reason =
+            $"a\n\u001b[2Jb\u202e {Key.Insert(4, "\u200b")} {string.Concat(Enumerable.Repeat("😀", 400))}";
 
         LogEntry.QueueAdvised entry = await AskAsync(ScriptedModel.Decide((1, "start", reason)));
 

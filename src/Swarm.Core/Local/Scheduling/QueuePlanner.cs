@@ -19,7 +19,7 @@ namespace Swarm.Core.Local.Scheduling;
 /// </remarks>
 internal sealed class QueuePlanner(ReplicatedState state, AgentId self)
 {
-    /// <summary>The longest queue that is planned. In a longer one, the order hardly changes how the work packs.</summary>
+    /// <summary>The longest queue that is planned. A longer one packs well in almost any order.</summary>
     internal const int MaxJobs = 128;
 
     // The search earns one step for each microsecond of the log's time, which is under one percent of a core.

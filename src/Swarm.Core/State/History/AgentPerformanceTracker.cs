@@ -211,7 +211,7 @@ internal sealed partial class AgentPerformanceTracker(CoreSettings settings, Run
         return timeline;
     }
 
-    /// <summary>A member's open attempts, with their expected run times there and how long they have been open.</summary>
+    /// <summary>A member's open attempts, with their expected run times there and their ages.</summary>
     internal IEnumerable<(Resources Needs, long ExpectedMicros, long RanMicros)> RunsOf(
         Member member, long brokerMicros)
     {

@@ -49,7 +49,8 @@ public sealed class WeightedPolicyTests
     public void Fairness_lets_a_small_user_pass_a_large_one(int fairness, int position)
     {
         BatchCluster cluster = Busy(1, new(0, 0, 1 - fairness, 0, fairness));
-        cluster.Submit([.. Enumerable.Range(0, 5).Select(i => Job($"j{i}", 10)), Job("small", 11) with { User = "bo" }]);
+        cluster.Submit(
+            [.. Enumerable.Range(0, 5).Select(i => Job($"j{i}", 10)), Job("small", 11) with { User = "bo" }]);
 
         cluster.Run();
 
