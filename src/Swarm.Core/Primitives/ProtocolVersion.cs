@@ -38,6 +38,9 @@ public static class ProtocolVersion
     /// <summary>Linked sites delegate activities to each other.</summary>
     public const int Federation = 8;
 
+    /// <summary>An operator sets the scheduling policy through the log, and an adviser can reorder the queue.</summary>
+    public const int SchedulingObjectives = 8;
+
     /// <summary>The highest version that this build supports.</summary>
-    public const int Latest = Federation;
+    public const int Latest = 8;
 }

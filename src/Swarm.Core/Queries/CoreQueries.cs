@@ -54,6 +54,9 @@ public sealed class CoreQueries
     /// <summary>The linked sites.</summary>
     public SiteQueries Sites => new(_state, _costs.Sites, this);
 
+    /// <summary>The scheduling policy.</summary>
+    public required PolicyQueries Policy { get; init; }
+
     /// <summary>The overlay rings of the current view.</summary>
     public RingMap Rings => _state.Rings.In(_state.View);
 

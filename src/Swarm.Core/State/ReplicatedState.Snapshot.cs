@@ -37,10 +37,17 @@ internal sealed partial class ReplicatedState
         Performance.Load(from);
         Backoff.Load(from);
         Triggers.Load(from);
+        if (Views.Protocol >= ProtocolVersion.SchedulingObjectives)
+        {
+            SharedPolicy.Load(from);
+            AdoptSharedPolicy();
+        }
+
         if (Views.Protocol >= ProtocolVersion.Federation)
         {
             Sites.Load(from);
         }
+
         from.End();
     }
 
@@ -73,10 +80,16 @@ internal sealed partial class ReplicatedState
         Performance.Save(to);
         Backoff.Save(to);
         Triggers.Save(to);
+        if (Views.Protocol >= ProtocolVersion.SchedulingObjectives)
+        {
+            SharedPolicy.Save(to);
+        }
+
         if (Views.Protocol >= ProtocolVersion.Federation)
         {
             Sites.Save(to);
         }
+
         return new StateImage(
             AppliedSequence,
             to.Written,

@@ -117,6 +117,11 @@ public sealed class HostileControlTests
             ("AddTrigger", new V1.AddTriggerRequest { Definition = Noise(40), Order = order }),
             ("OrderSite", new V1.OrderSiteRequest { SiteOrder = Noise(40), Order = order }),
             ("OrderTrigger", new V1.OrderTriggerRequest { Name = "none", Action = V1.TriggerOrder.Pause }),
+            ("SetPolicy", new V1.SetPolicyRequest
+            {
+                Settings = new V1.PolicySettings { Name = "llm", Weights = { 1, 2, 3, 4, 5 }, Adviser = "nobody" },
+                Order = order,
+            }),
             ("ListPlugins", new V1.ListPluginsRequest { Name = "noop" }),
         ];
 
