@@ -3,7 +3,7 @@ using Swarm.Core.Primitives;
 using Swarm.Core.Views;
 using Swarm.Model;
 
-namespace Swarm.Simulator.Checkers;
+namespace Swarm.Simulation.Checkers;
 
 /// <summary>
 /// An independent model of the rules for linked sites: who may speak for a site, when its work may be taken back, which
@@ -88,7 +88,7 @@ internal sealed class SiteChecker
                 return null;
             case var other:
                 bool isGateway = link.Gateway == author;
-                (link.Gateway, link.LostMicros) = other == SiteEvent.Lost ? (null, _micros) : (link.Gateway, 0);
+                (link.Gateway, link.LostMicros) = other == SiteEvent.Lost ? ((MemberKey?)null, _micros) : (link.Gateway, 0);
                 return isGateway ? null : $"{entry.Author} speaks for {about.Site}, but is not its gateway";
         }
     }

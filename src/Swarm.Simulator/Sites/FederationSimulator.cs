@@ -3,11 +3,11 @@ using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.Views;
 using Swarm.Model;
-using Swarm.Simulator.Faults;
-using Swarm.Simulator.Scenarios;
-using Swarm.Simulator.World;
+using Swarm.Simulation.Faults;
+using Swarm.Simulation.Scenarios;
+using Swarm.Simulation.World;
 
-namespace Swarm.Simulator.Sites;
+namespace Swarm.Simulation.Sites;
 
 /// <summary>
 /// Simulates two or three linked sites in step. Each is a whole simulated swarm with its own log, faults and checkers,

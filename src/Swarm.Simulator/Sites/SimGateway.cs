@@ -4,9 +4,9 @@ using Swarm.Core.Primitives;
 using Swarm.Core.Queries;
 using Swarm.Core.State.Sites;
 using Swarm.Model;
-using Swarm.Simulator.World;
+using Swarm.Simulation.World;
 
-namespace Swarm.Simulator.Sites;
+namespace Swarm.Simulation.Sites;
 
 /// <summary>
 /// One end of a simulated link. It stands for the agent's adapter, and is careless on purpose: it keeps reporting

@@ -1,9 +1,9 @@
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Model;
-using Swarm.Simulator.World;
+using Swarm.Simulation.World;
 
-namespace Swarm.Simulator.Sites;
+namespace Swarm.Simulation.Sites;
 
 /// <summary>A simulated link between two sites, which is cut at random times and may be removed.</summary>
 internal sealed class SimSiteLink

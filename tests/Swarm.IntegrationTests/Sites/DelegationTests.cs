@@ -57,7 +57,7 @@ public sealed class DelegationTests
             [],
             Orders.Sh("fit", "head -c 20000000 /dev/zero > model; cat gain >> model", "model")
                 .Reads("site:store/tape://open/gain").On("site:hpc"),
-            Orders.Spec("transfer", [], "tape://kept/model").Reads("activity://fit") with { Name = "keep" },
+            Orders.Spec("transfer", [], "tape://kept").Reads("activity://fit") with { Name = "keep" },
             Orders.Sh("look", "cp gain seen", "seen").Reads("site:store/tape://open/gain").On("scope"));
 
         await lab.RunAsync(graph);

@@ -31,7 +31,12 @@ public sealed class PartitionTests : IAsyncLifetime
 
         await CutAsync();
         await _lab.RunAsync(Orders.Graph([], Orders.Sh("local", "true")));
-        await _hpc.RunAsync(Orders.Graph([], Orders.Sh("own", "true")));
+        CampaignGraph own = Orders.Graph([], Orders.Sh("own", "true"));
+        await _hpc.Agent.SubmitAsync(own);
+        await Until.HoldsAsync(
+            () => _hpc.Agent.QueryAsync(core => core.Queries.Find(own.Id)?.State == ActivityState.Completed),
+            LiveSite.Timeout,
+            "hpc's own campaign completes");
         await File.WriteAllTextAsync(Gate, "");
         await WhenHostedAsync(ActivityState.Completed);
         using SwarmClient client = _lab.Connect();

@@ -1,6 +1,6 @@
 using Swarm.Simulation.Runs;
 using Swarm.Simulator;
-using Swarm.Simulator.Sites;
+using Swarm.Simulation.Sites;
 
 namespace Swarm.Simulation.Sites;
 

@@ -2,6 +2,7 @@ using System.Text;
 using FsCheck;
 using FsCheck.Fluent;
 using Google.Protobuf;
+using Swarm.Agent.EventLog.Connection;
 using Swarm.Agent.Wire;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
@@ -31,6 +32,16 @@ public sealed class LogEntryCodecTests
     public void Every_entry_round_trips() => Check.QuickThrowOnFailure(Prop.ForAll(
         LogEntryGenerators.All.ToArbitrary(),
         entry => Assert.Equal(Shape.Of(entry), Shape.Of(Complete(LogEntryCodec.Encode(entry))))));
+
+    [Fact]
+    public void Every_entry_has_a_subject_that_names_its_author()
+    {
+        LogSubjects subjects = new("test");
+        AgentId author = AgentId.Parse("ann");
+
+        Assert.All(LogEntryGenerators.All.Sample(2000), entry => Assert.True(
+            subjects.TryAuthor(subjects.Of(author, entry), out AgentId found) && found == author));
+    }
 
     [Fact]
     public void The_generator_covers_every_entry_type()

@@ -105,6 +105,7 @@ internal sealed class LogSubjects
         LogEntry.CheckpointRequested => CheckpointKind,
         LogEntry.CheckpointSigned => SignatureKind,
         LogEntry.TriggerAdded or LogEntry.TriggerOrdered => "trigger",
+        LogEntry.SiteOrdered or LogEntry.SiteEntry => "site",
         LogEntry.Assigned => "assigned",
         LogEntry.Running => "running",
         LogEntry.Finished => "finished",

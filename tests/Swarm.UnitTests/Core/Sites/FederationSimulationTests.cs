@@ -1,4 +1,4 @@
-using Swarm.Simulator.Sites;
+using Swarm.Simulation.Sites;
 using Xunit;
 
 namespace Swarm.UnitTests.Core.Sites;
