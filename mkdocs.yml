@@ -23,6 +23,7 @@ nav:
       - tutorials/first-campaign.md
       - tutorials/sample-sheet.md
       - tutorials/three-hosts.md
+      - tutorials/two-sites.md
       - tutorials/slurm.md
   - Authors:
       - authors/concepts.md
@@ -40,6 +41,7 @@ nav:
       - authors/scheduling.md
       - authors/data.md
       - authors/external-data.md
+      - authors/sites.md
       - authors/limits.md
       - authors/batch.md
       - authors/engines.md
@@ -52,6 +54,7 @@ nav:
       - operators/security.md
       - operators/certificates.md
       - operators/authorisation.md
+      - operators/sites.md
       - operators/broker.md
       - operators/replication.md
       - operators/checkpoints.md

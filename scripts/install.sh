@@ -20,7 +20,7 @@ declare -A PROOF=(
   [environment-modules]=/etc/profile.d/modules.sh [shellcheck]=shellcheck [git]=git [debootstrap]=debootstrap
   [slurmctld]=slurmctld [slurmd]=slurmd [slurm-client]=sbatch [munge]=munged
   [slurm-wlm-basic-plugins]=/usr/share/doc/slurm-wlm-basic-plugins
-  [chromium]=chromium [prometheus]=promtool [slurmdbd]=slurmdbd [mariadb-server-core]=mariadbd
+  [socat]=socat [chromium]=chromium [prometheus]=promtool [slurmdbd]=slurmdbd [mariadb-server-core]=mariadbd
 )
 RUN="nats-server rsync openssh-client e2fsprogs"
 SLURM="slurmctld slurmd slurm-client slurm-wlm-basic-plugins munge"
@@ -28,7 +28,7 @@ ACCOUNTS="slurmdbd mariadb-server-core"
 CAMPAIGNS="bowtie2 bowtie2-examples samtools bcftools imagemagick montage"
 FLOWS="podman runc bubblewrap python3-distributed snakemake cwltool environment-modules"
 TEST="$RUN openssh-server $CAMPAIGNS $SLURM $ACCOUNTS $FLOWS strace iptables iproute2 gcc time xfsprogs"
-TEST="$TEST python3-grpcio python3-grpc-tools shellcheck git debootstrap chromium prometheus"
+TEST="$TEST python3-grpcio python3-grpc-tools shellcheck git debootstrap chromium prometheus socat"
 FAULTS="$RUN strace iptables iproute2 faketime"
 BENCH="$RUN $SLURM bubblewrap time iproute2 openssh-server gcc parallel snakemake python3-distributed etcd-server"
 

@@ -27,6 +27,9 @@ public sealed partial class TutorialTests
             $"{SwarmBinary.Folder}:{Path.GetDirectoryName(Replicas.Server)}:"
             + Environment.GetEnvironmentVariable("PATH")));
 
+    [RequiresTool("nats-server", "socat")]
+    public Task Two_sites() => FollowAsync("two-sites");
+
     [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
     public async Task Slurm_site()
     {
