@@ -46,7 +46,8 @@ internal sealed class SiteRequestHandler(
             cancellationToken);
         if (order.Verb == SiteVerb.Link)
         {
-            entry = entry with { Trust = await dialer.JoinAsync(order, ModelCodec.Decode(request.Secret), cancellationToken) };
+            Digest secret = ModelCodec.Decode(request.Secret);
+            entry = entry with { Trust = await dialer.JoinAsync(order, secret, cancellationToken) };
         }
 
         await submissions.AppendAsync(entry, request.Order, cancellationToken);

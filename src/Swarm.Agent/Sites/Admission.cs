@@ -35,7 +35,9 @@ internal sealed class Admission(
             new V1.SiteRead { Delegation = id.Text, Campaign = true }, DelegationBuilder.MaxBytes, cancellationToken));
         LogEntry.CampaignSubmitted submitted = new(document.Graph, document.Digest) { Owner = document.Owner };
         long now = await context.Log.QueryAsync(
-            reader.Link, (core, link, micros) => RequireRunnable(core, link, submitted) ? micros : 0, cancellationToken);
+            reader.Link,
+            (core, link, micros) => RequireRunnable(core, link, submitted) ? micros : 0,
+            cancellationToken);
         if (context.Users.Delegations.GetDoubt(submitted, now) is { } doubt)
         {
             throw Refusal(doubt);
@@ -48,7 +50,8 @@ internal sealed class Admission(
             (bool isKnown, string? delay) = await context.Log.QueryAsync(
                 reader.Link,
                 (core, link, micros) => core.Queries.Sites.StatusOf(link, id) is not null ? (true, null)
-                    : (!RequireRunnable(core, link, submitted), core.Queries.Sites.GetDelay(link, document.Graph, micros)),
+                    : (!RequireRunnable(core, link, submitted),
+                        core.Queries.Sites.GetDelay(link, document.Graph, micros)),
                 cancellationToken);
             if (isKnown)
             {
@@ -105,7 +108,8 @@ internal sealed class Admission(
         IReadOnlyList<Member> members = core.Queries.View.Members;
         if (!members.Any(member => core.Queries.GetRefusalReason(member, submitted.Owner, activity) is null))
         {
-            throw members.FirstOrDefault(one => one.Capabilities.CanRun(one.Agent, submitted.Owner, activity)) is { } able
+            throw members.FirstOrDefault(one => one.Capabilities.CanRun(one.Agent, submitted.Owner, activity))
+                is { } able
                 ? Refusal(core.Queries.GetRefusalReason(able, submitted.Owner, activity)!)
                 : new SwarmException(ErrorCode.JobLost, "no agent would run it now");
         }
@@ -136,7 +140,8 @@ internal sealed class Admission(
         while (true)
         {
             Task changed = context.Log.Changed.Next;
-            long limit = await context.Log.QueryAsync(reader.Link, (_, link, _) => link.Terms.InputBytes, cancellationToken);
+            long limit =
+                await context.Log.QueryAsync(reader.Link, (_, link, _) => link.Terms.InputBytes, cancellationToken);
             if (bytes > limit || sent.Any(file => file.SizeBytes < 0))
             {
                 throw Refusal($"its inputs have {bytes >> 20} MiB, and the quota is {limit >> 20} MiB");
@@ -158,7 +163,8 @@ internal sealed class Admission(
         }
     }
 
-    private async Task<IReadOnlyList<OutputFile>> ListAsync(ProvidedOutputs provided, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<OutputFile>> ListAsync(
+        ProvidedOutputs provided, CancellationToken cancellationToken)
     {
         Digest list = provided.Manifest.Digest;
         await context.Importer.ImportAsync(

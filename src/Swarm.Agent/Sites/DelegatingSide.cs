@@ -159,7 +159,8 @@ internal sealed class DelegatingSide(
         {
             if (open.Progress is RunReport report
                 && (report.State > open.Reported.State || report.Note != open.Reported.Note)
-                && (report.State > open.Reported.State || context.Time.GetElapsedTime(open.ReportedAt) > s_noteInterval))
+                && (report.State > open.Reported.State
+                    || context.Time.GetElapsedTime(open.ReportedAt) > s_noteInterval))
             {
                 reports.Add(report);
                 ActivityState furthest = (ActivityState)Math.Max((int)report.State, (int)open.Reported.State);

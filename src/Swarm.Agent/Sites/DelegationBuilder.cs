@@ -29,7 +29,8 @@ internal sealed class DelegationBuilder(SiteContext context, SiteLink link, Dele
     /// <exception cref="SwarmException">The same, or its owner may not run it.</exception>
     internal async Task<OfferedDelegation> BuildAsync(CancellationToken cancellationToken)
     {
-        if ((_order.Owner.VerificationError ?? context.Users.GetRevocationReason(_order.Activity.Campaign)) is { } doubt)
+        if ((_order.Owner.VerificationError ?? context.Users.GetRevocationReason(_order.Activity.Campaign))
+            is { } doubt)
         {
             throw new SwarmException(ErrorCode.NotAllowed, doubt);
         }
@@ -122,7 +123,8 @@ internal sealed class DelegationBuilder(SiteContext context, SiteLink link, Dele
             cancellationToken);
         IReadOnlyList<OutputFile> files = refusal is not null ? throw new SwarmException(ErrorCode.NotAllowed, refusal)
             : at.Place.Site is null ? await context.Fabric.ListAsync(at, cancellationToken)
-            : await context.Fabric.Sites!.ImportAsync(at, _order.Owner, _order.Activity.Campaign.Text, cancellationToken);
+            : await context.Fabric.Sites!.ImportAsync(
+                at, _order.Owner, _order.Activity.Campaign.Text, cancellationToken);
         if (files is [{ Path: "" } single] && at.WhyNot(single.Digest) is { } why)
         {
             throw new SwarmException(ErrorCode.BadReference, why);
@@ -140,7 +142,8 @@ internal sealed class DelegationBuilder(SiteContext context, SiteLink link, Dele
             cancellationToken);
     }
 
-    private async Task<ProvidedOutputs> OfferAsync(OutputFile[] files, int producer, CancellationToken cancellationToken)
+    private async Task<ProvidedOutputs> OfferAsync(
+        OutputFile[] files, int producer, CancellationToken cancellationToken)
     {
         foreach (OutputFile file in files)
         {

@@ -30,7 +30,8 @@ internal sealed class ReadServer(SiteContext context, SiteLink link, DelegatingS
     private int _refusals;
 
     /// <summary>Writes the chunks of one read, and then its end or failure.</summary>
-    internal async Task ServeAsync(V1.SiteRead read, Func<V1.SiteChunk, Task> write, CancellationToken cancellationToken)
+    internal async Task ServeAsync(
+        V1.SiteRead read, Func<V1.SiteChunk, Task> write, CancellationToken cancellationToken)
     {
         V1.SiteChunk end = new() { IsEnd = true };
         try

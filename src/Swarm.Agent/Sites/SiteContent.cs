@@ -73,16 +73,19 @@ internal sealed class SiteContent(
 
     /// <summary>Serves a request as the gateway.</summary>
     /// <exception cref="SwarmException">This agent has no connection, or the content is unavailable.</exception>
-    internal async Task<V1.SiteImportReply> ServeAsync(V1.SiteImportRequest request, CancellationToken cancellationToken)
+    internal async Task<V1.SiteImportReply> ServeAsync(
+        V1.SiteImportRequest request, CancellationToken cancellationToken)
     {
         SiteReader reader = ReaderOf(request.Site);
-        IEnumerable<(Digest, long)> files = request.Files.Select(file => (ModelCodec.Decode(file.Digest), file.SizeBytes));
+        IEnumerable<(Digest, long)> files =
+            request.Files.Select(file => (ModelCodec.Decode(file.Digest), file.SizeBytes));
         V1.SiteImportReply reply = new();
         if (request.Path is { } path)
         {
             byte[] list = await reader.ReadAllAsync(new() { Path = path }, DataFabric.MaxListBytes, cancellationToken);
             Digest digest = await fabric.Store.ImportAsync(list, cancellationToken);
-            files = (await fabric.ReadListAsync(digest, cancellationToken)).Select(file => (file.Digest, file.SizeBytes));
+            files =
+                (await fabric.ReadListAsync(digest, cancellationToken)).Select(file => (file.Digest, file.SizeBytes));
             reply.List = ModelCodec.Encode(digest);
         }
 
@@ -128,7 +131,8 @@ internal sealed class SiteContent(
 
     private SiteReader ReaderOf(string site) => sessions.Find(site)?.Reader ?? throw Unreachable(site);
 
-    private async Task<V1.SiteImportReply> RequestAsync(V1.SiteImportRequest request, CancellationToken cancellationToken)
+    private async Task<V1.SiteImportReply> RequestAsync(
+        V1.SiteImportRequest request, CancellationToken cancellationToken)
     {
         for (long? failedAt = null; ; await Task.Delay(s_retryDelay, time, cancellationToken))
         {

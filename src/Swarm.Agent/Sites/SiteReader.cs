@@ -35,7 +35,8 @@ internal sealed class SiteReader(
         await _slots[read.WhatCase].WaitAsync(cancellationToken);
         try
         {
-            await using IAsyncEnumerator<V1.SiteChunk> chunks = open(read, either.Token).GetAsyncEnumerator(either.Token);
+            await using IAsyncEnumerator<V1.SiteChunk> chunks =
+                open(read, either.Token).GetAsyncEnumerator(either.Token);
             while (await NextAsync(chunks, cancellationToken) is { IsEnd: false } chunk)
             {
                 yield return chunk;

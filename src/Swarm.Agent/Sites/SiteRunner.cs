@@ -37,7 +37,8 @@ internal sealed class SiteRunner(SiteContext context, SiteSessions sessions, Sit
                 {
                     if (isGateway && sessions.Find(link.Site) is null)
                     {
-                        await context.Log.AppendAsync(new LogEntry.SiteReported(link.Site, SiteEvent.Lost), cancellationToken);
+                        await context.Log.AppendAsync(
+                            new LogEntry.SiteReported(link.Site, SiteEvent.Lost), cancellationToken);
                     }
                     else if (isTurn && sessions.Admits(link.Site))
                     {

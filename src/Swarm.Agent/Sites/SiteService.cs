@@ -90,7 +90,8 @@ internal sealed class SiteService(SiteContext agent, SiteSessions sessions) : V1
             return true;
         });
 
-    public override Task<V1.SiteChunk> Deliver(IAsyncStreamReader<V1.SiteChunk> requestStream, ServerCallContext context) =>
+    public override Task<V1.SiteChunk> Deliver(
+        IAsyncStreamReader<V1.SiteChunk> requestStream, ServerCallContext context) =>
         HandleAsync(async () =>
         {
             await ((CalledTransport)(await SessionOfAsync(context)).Transport)
@@ -104,11 +105,13 @@ internal sealed class SiteService(SiteContext agent, SiteSessions sessions) : V1
     {
         ConnectionAuthState? connection = ConnectionAuthState.In(context.ConnectionItems());
         connection?.HasRequests = true;
-        return connection is { Presented.Count: > 0 } && SiteNames.IsValid(context.Request.Headers[SiteDialer.SiteHeader])
+        return connection is { Presented.Count: > 0 }
+            && SiteNames.IsValid(context.Request.Headers[SiteDialer.SiteHeader])
             ? null : CallerAuthenticator.Refuse("the caller presented no certificate, or named no site");
     }
 
-    private static string SiteOf(ServerCallContext context) => context.GetHttpContext().Request.Headers[SiteDialer.SiteHeader]!;
+    private static string SiteOf(ServerCallContext context) =>
+        context.GetHttpContext().Request.Headers[SiteDialer.SiteHeader]!;
 
     private static ConnectionAuthState? ConnectionOf(ServerCallContext context) =>
         ConnectionAuthState.In(context.GetHttpContext().ConnectionItems());
@@ -141,7 +144,8 @@ internal sealed class SiteService(SiteContext agent, SiteSessions sessions) : V1
         string site = SiteOf(context);
         return agent.Log.QueryAsync(
             core => SiteLog.IsMember(core)
-                ? (core.Queries.Sites.Find(site), core.Queries.Sites.Invitations.FirstOrDefault(one => one.Site == site),
+                ? (core.Queries.Sites.Find(site),
+                    core.Queries.Sites.Invitations.FirstOrDefault(one => one.Site == site),
                     Math.Max(core.Queries.BrokerMicros, agent.Time.GetUtcNow().ToUnixTimeMilliseconds() * 1000))
                 : throw new SwarmException(ErrorCode.NotReady, "the agent is still starting"),
             context.CancellationToken);

@@ -87,7 +87,8 @@ internal sealed class SummaryExchange(SiteContext context, SiteReader reader)
         if (isClaim || isNew || quiet >= (isBusy ? BusyReportMicros : IdleReportMicros)
             || (isBusy && _free != link.Load.FreeMilliCores && quiet >= SecondMicros / 2))
         {
-            _nextMicros.Offer = isNew ? now + SecondMicros + (offer.CalculateSize() * MicrosPerByte) : _nextMicros.Offer;
+            _nextMicros.Offer =
+                isNew ? now + SecondMicros + (offer.CalculateSize() * MicrosPerByte) : _nextMicros.Offer;
             long bandwidth = reader.BytesPerSecond > 0 ? reader.BytesPerSecond : link.Load.BytesPerSecond;
             await context.Log.AppendAsync(
                 new LogEntry.SiteReported(link.Site, isClaim ? SiteEvent.Connected : SiteEvent.Heard)

@@ -20,11 +20,12 @@ internal static class InviteCommand
             HelpName = "NAME",
         };
         Option<TimeSpan> valid = CaOptions.Span("--valid", "How long the token can be used", TimeSpan.FromDays(1));
-        QuotaOptions quota = new("Where the other site reaches an agent of this one (repeatable; default: every agent)");
+        QuotaOptions quota =
+            new("Where the other site reaches an agent of this one (repeatable; default: every agent)");
         Command command = new(
             "invite",
-            "Print a single-use token for the operator of another site. That site opens the connections, so invite from "
-            + "the site that can be reached")
+            "Print a single-use token for the operator of another site. That site opens the connections, so invite "
+            + "from the site that can be reached")
         {
             name,
             own,
@@ -39,7 +40,8 @@ internal static class InviteCommand
             RunAsync);
     }
 
-    private static async Task<int> RunAsync(Options options, CommandContext context, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(
+        Options options, CommandContext context, CancellationToken cancellationToken)
     {
         using SwarmClient client = context.Connect();
         string own = options.OwnName ?? (await client.Sites.ListAsync(cancellationToken)).Name;
@@ -57,7 +59,7 @@ internal static class InviteCommand
             .Field("expiresMicros", "", Cell.Of(expires))
             .WithQuiet(token));
         context.Terminal.WriteMessage(
-            $"The operator of {options.Site.Name} runs 'swarm site link -' with this token. Keep it secret until then.");
+            $"The operator of {options.Site.Name} runs 'swarm site link -' with this token. Keep it secret.");
         return ExitCode.Done;
     }
 }

@@ -27,7 +27,8 @@ internal static class LinkCommand
             RunAsync);
     }
 
-    private static async Task<int> RunAsync(Options options, CommandContext context, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(
+        Options options, CommandContext context, CancellationToken cancellationToken)
     {
         string token = options.Token;
         if (token == FromInput)

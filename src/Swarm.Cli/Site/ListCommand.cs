@@ -14,7 +14,8 @@ internal static class ListCommand
         _ => new Options(),
         RunAsync);
 
-    private static async Task<int> RunAsync(Options options, CommandContext context, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(
+        Options options, CommandContext context, CancellationToken cancellationToken)
     {
         using SwarmClient client = context.Connect();
         (string name, IReadOnlyList<SiteStatus> sites) = await client.Sites.ListAsync(cancellationToken);

@@ -20,7 +20,8 @@ internal static class SetCommand
             RunAsync);
     }
 
-    private static async Task<int> RunAsync(Options options, CommandContext context, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(
+        Options options, CommandContext context, CancellationToken cancellationToken)
     {
         using SwarmClient client = context.Connect();
         SiteStatus old = (await client.Sites.ListAsync(cancellationToken)).Sites

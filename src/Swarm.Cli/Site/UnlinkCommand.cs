@@ -22,7 +22,8 @@ internal static class UnlinkCommand
         return binder.Bind(command, parsed => new Options(parsed.GetRequiredValue(name)), RunAsync);
     }
 
-    private static async Task<int> RunAsync(Options options, CommandContext context, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(
+        Options options, CommandContext context, CancellationToken cancellationToken)
     {
         using SwarmClient client = context.Connect();
         await client.Sites.UnlinkAsync(options.Name, cancellationToken);

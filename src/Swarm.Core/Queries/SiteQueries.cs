@@ -92,7 +92,8 @@ public sealed class SiteQueries
             activity,
             campaign.OutsideDigests(index),
             activity.State == ActivityState.Queued && _core.View.Members.All(
-                member => _core.GetRefusalReason(member, campaign.Owner, campaign.Graph.Activities[index]) is not null));
+                member =>
+                    _core.GetRefusalReason(member, campaign.Owner, campaign.Graph.Activities[index]) is not null));
     }
 
     /// <summary>The summary of this site's capabilities for a linked one.</summary>

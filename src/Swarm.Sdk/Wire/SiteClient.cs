@@ -51,7 +51,8 @@ internal sealed class SiteClient(FailoverConnection connection)
     {
         V1.SiteToken token = Parse(text);
         V1.SiteOrder order =
-            OrderOf(Verb.Link, new SiteStatus(token.Site, "", quota, addresses.Count > 0 ? addresses : token.Addresses));
+            OrderOf(
+                Verb.Link, new SiteStatus(token.Site, "", quota, addresses.Count > 0 ? addresses : token.Addresses));
         (order.OwnName, order.Pin) = (token.Invited, token.Authority);
         return StatusOf((await SendAsync(order, token.Secret, cancellationToken).ConfigureAwait(false)).Site);
     }
@@ -119,7 +120,8 @@ internal sealed class SiteClient(FailoverConnection connection)
         };
     }
 
-    private Task<V1.OrderSiteReply> SendAsync(V1.SiteOrder order, V1.Digest? secret, CancellationToken cancellationToken)
+    private Task<V1.OrderSiteReply> SendAsync(
+        V1.SiteOrder order, V1.Digest? secret, CancellationToken cancellationToken)
     {
         V1.OrderSiteRequest request = new() { SiteOrder = order.ToByteString(), Secret = secret };
         request.Order = connection.ProveOrder($"site {Digest.Of(request.SiteOrder.Span)}");

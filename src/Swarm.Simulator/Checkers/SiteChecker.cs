@@ -88,7 +88,8 @@ internal sealed class SiteChecker
                 return null;
             case var other:
                 bool isGateway = link.Gateway == author;
-                (link.Gateway, link.LostMicros) = other == SiteEvent.Lost ? ((MemberKey?)null, _micros) : (link.Gateway, 0);
+                (link.Gateway, link.LostMicros) =
+                    other == SiteEvent.Lost ? ((MemberKey?)null, _micros) : (link.Gateway, 0);
                 return isGateway ? null : $"{entry.Author} speaks for {about.Site}, but is not its gateway";
         }
     }

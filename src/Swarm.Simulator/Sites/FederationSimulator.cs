@@ -81,7 +81,8 @@ public sealed class FederationSimulator
         }
 
         long limit = _sites.Max(site => site.Plan.EndMicros) + GraceMicros;
-        for (long now = StepMicros; _sites.Any(site => !site.World.User.IsDone || site.World.User.Ended < 2); now += StepMicros)
+        for (long now = StepMicros; _sites.Any(site => !site.World.User.IsDone || site.World.User.Ended < 2);
+            now += StepMicros)
         {
             if (now > limit)
             {
@@ -102,7 +103,8 @@ public sealed class FederationSimulator
             let campaign = process.Core.Queries.Find(id)!
             from index in Enumerable.Range(0, campaign.Graph.Activities.Count)
             where campaign.Activity(index).State is var state && !state.IsFinal() && state != ActivityState.Created
-            select $"{id}/{index}: {string.Join(", ", process.Core.Queries.Explain(id, index, process.LocalNow))}").Take(3));
+            select $"{id}/{index}: {string.Join(", ", process.Core.Queries.Explain(id, index, process.LocalNow))}")
+            .Take(3));
     }
 
     private static Scenario Draw(Rng rng, int site, string[] places, string[] names)
@@ -142,5 +144,6 @@ public sealed class FederationSimulator
     }
 
     private SimGateway EndOf(string own, string other) =>
-        _links.First(link => link.Ends.All(end => end.Name == own || end.Name == other)).Ends.First(end => end.Name == own);
+        _links.First(
+            link => link.Ends.All(end => end.Name == own || end.Name == other)).Ends.First(end => end.Name == own);
 }

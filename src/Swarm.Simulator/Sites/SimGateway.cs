@@ -174,6 +174,7 @@ internal sealed class SimGateway(SimWorld world, string name, string peer, Rng r
             }
         }
 
-        Append(Process!, progress.Count + results.Count > 0 ? new LogEntry.DelegationsReported(peer, progress, results) : null);
+        Append(Process!, progress.Count + results.Count > 0
+            ? new LogEntry.DelegationsReported(peer, progress, results) : null);
     }
 }

@@ -22,7 +22,8 @@ internal sealed class SimSiteLink
     internal SimSiteLink(SimGateway inviting, SimGateway dialling, Rng rng, bool isMortal)
     {
         (Ends, _rng) = ([inviting, dialling], rng);
-        _terms = new SiteTerms(1000 * (2 + (int)rng.Below(6)), 100_000, long.MaxValue, 2_000_000 + rng.Below(8_000_000));
+        _terms =
+            new SiteTerms(1000 * (2 + (int)rng.Below(6)), 100_000, long.MaxValue, 2_000_000 + rng.Below(8_000_000));
         for (long at = 8_000_000 + rng.Below(6_000_000); at < FaultsEndMicros; at += rng.Below(12_000_000))
         {
             _cuts.Add((at, at += rng.Below(15_000_000)));

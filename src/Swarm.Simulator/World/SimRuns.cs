@@ -143,7 +143,8 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
             ? Import!(process, need.Staging.Order, need.Producer) : ErrorCode.InputMissing;
         if (code == ErrorCode.None)
         {
-            clock.After(ImportMicros, () => Arrive(process, need.Staging, need.Producer, process.Agent.Id, ImportMicros));
+            clock.After(
+                ImportMicros, () => Arrive(process, need.Staging, need.Producer, process.Agent.Id, ImportMicros));
         }
         else
         {

@@ -75,7 +75,8 @@ internal sealed class RogueGateway : IAsyncDisposable
             new V1.DelegationStatus
             {
                 Id = delegation,
-                Outcome = OutcomeCodec.Encode(new ActivityOutcome.Succeeded(OutputManifest.Of([file]), RunFigures.None)),
+                Outcome =
+                    OutcomeCodec.Encode(new ActivityOutcome.Succeeded(OutputManifest.Of([file]), RunFigures.None)),
             },
         },
     });
@@ -84,7 +85,8 @@ internal sealed class RogueGateway : IAsyncDisposable
     /// <returns>The bytes, and the code of its refusal.</returns>
     internal async Task<(byte[] Content, ErrorCode Code)> ReadAsync(V1.SiteRead read)
     {
-        using AsyncServerStreamingCall<V1.SiteChunk> call = _client.Read(read, _headers, cancellationToken: _stop.Token);
+        using AsyncServerStreamingCall<V1.SiteChunk> call =
+            _client.Read(read, _headers, cancellationToken: _stop.Token);
         V1.SiteChunk[] chunks = await call.ResponseStream.ReadAllAsync().ToArrayAsync();
         return ([.. chunks.SelectMany(chunk => chunk.Content)], (ErrorCode)(chunks[^1].Failure?.Code ?? 0));
     }

@@ -63,7 +63,8 @@ public sealed class DelegationTests
         await lab.RunAsync(graph);
 
         Assert.Equal("site:store", $"{(await lab.ActivityAsync(graph, "keep")).Agent}");
-        await Until.HoldsAsync(() => store.Agent.Read("kept/model")?[^2..] == "7\n", LiveSite.Timeout, "it is published");
+        await Until.HoldsAsync(
+            () => store.Agent.Read("kept/model")?[^2..] == "7\n", LiveSite.Timeout, "it is published");
         Assert.Equal("7\n", await lab.GetAsync("site:store/tape://open/gain"));
         SwarmException denied =
             await Assert.ThrowsAsync<SwarmException>(() => lab.GetAsync("site:store/tape://closed/key"));
@@ -126,7 +127,8 @@ public sealed class DelegationTests
 
         Assert.Contains("only the plugins 'noop', not 'shell'", await RefusalAsync(lab, "site:hpc"));
         await lab.RunAsync(Orders.Graph(
-            [], [.. Enumerable.Range(0, 3).Select(i => new ActivitySpec { Name = $"n{i}", Plugin = "noop" }.On("site:hpc"))]));
+            [],
+            [.. Enumerable.Range(0, 3).Select(i => new ActivitySpec { Name = $"n{i}", Plugin = "noop" }.On("site:hpc"))]));
     }
 
     [RequiresTool("nats-server")]
@@ -159,11 +161,13 @@ public sealed class DelegationTests
             first.Sites.LinkAsync(token, SiteQuota.Default, [$"127.0.0.1:{other.Agent.Options.Port}"], default));
         await first.Sites.LinkAsync($" {token[..40]}\r\n{token[40..]}\n", SiteQuota.Default, [], default);
         SwarmException again =
-            await Assert.ThrowsAsync<SwarmException>(() => second.Sites.LinkAsync(token, SiteQuota.Default, [], default));
+            await Assert.ThrowsAsync<SwarmException>(
+                () => second.Sites.LinkAsync(token, SiteQuota.Default, [], default));
 
         Assert.Equal((ErrorCode.PeerRefused, ErrorCode.PeerRefused), (elsewhere.Code, again.Code));
         Assert.Equal(["hpc"], (await first.Sites.ListAsync(default)).Sites.Select(site => site.Name));
         Assert.Empty((await second.Sites.ListAsync(default)).Sites);
-        await Assert.ThrowsAsync<FormatException>(() => second.Sites.LinkAsync(token[..60], SiteQuota.Default, [], default));
+        await Assert.ThrowsAsync<FormatException>(
+            () => second.Sites.LinkAsync(token[..60], SiteQuota.Default, [], default));
     }
 }

@@ -68,12 +68,14 @@ internal sealed class LiveSite(string name, LiveSwarm swarm) : IAsyncDisposable
         await client.Sites.SetAsync(old with { Quota = change(old.Quota) }, default);
     }
 
-    internal Task<SiteLink?> LinkToAsync(LiveSite other) => Agent.QueryAsync(core => core.Queries.Sites.Find(other.Name));
+    internal Task<SiteLink?> LinkToAsync(LiveSite other) =>
+        Agent.QueryAsync(core => core.Queries.Sites.Find(other.Name));
 
     internal Task WhenAsync(LiveSite other, LinkState state) => Until.HoldsAsync(
         async () => (await LinkToAsync(other))?.State == state, Timeout, $"{name} sees {other.Name} as {state}");
 
-    internal Task WhenAsync(CampaignGraph graph, string activity, Func<ActivitySnapshot, bool> condition) => Until.HoldsAsync(
+    internal Task WhenAsync(CampaignGraph graph, string activity, Func<ActivitySnapshot, bool> condition) =>
+        Until.HoldsAsync(
         async () => condition(await ActivityAsync(graph, activity)), Timeout, $"a state of '{activity}' at {name}");
 
     internal Task<ActivitySnapshot> ActivityAsync(CampaignGraph graph, string activity) => Agent.QueryAsync(core =>

@@ -130,7 +130,8 @@ public sealed class PartitionTests : IAsyncLifetime
     }
 
     private Task WhenHostedAsync(ActivityState state) => Until.HoldsAsync(
-        async () => (await _hpc.HostedAsync()).SequenceEqual([state]), LiveSite.Timeout, $"the hosted campaign is {state}");
+        async () =>
+            (await _hpc.HostedAsync()).SequenceEqual([state]), LiveSite.Timeout, $"the hosted campaign is {state}");
 
     private async Task AssertOnceAsync(CampaignGraph graph)
     {

@@ -79,8 +79,10 @@ public sealed class RogueSiteTests : IAsyncLifetime
             Provided = new(secret, source),
         };
 
-        Assert.Contains("wrong content", await RefusalAsync(1, "ann@rogue", [], Input(null), steal.Reads("activity://in")));
-        Assert.Contains("did not produce", await RefusalAsync(2, "ann@rogue", [], Input(own.Id), steal.Reads("activity://in")));
+        Assert.Contains(
+            "wrong content", await RefusalAsync(1, "ann@rogue", [], Input(null), steal.Reads("activity://in")));
+        Assert.Contains(
+            "did not produce", await RefusalAsync(2, "ann@rogue", [], Input(own.Id), steal.Reads("activity://in")));
         Assert.Contains(
             "wrong content",
             await RefusalAsync(3, "ann@rogue", [new("data", Secret.Length, s_secret, false)], steal.Reads("data")));
@@ -101,7 +103,8 @@ public sealed class RogueSiteTests : IAsyncLifetime
         await _gateway.Ended.WaitAsync(LiveSite.Timeout);
 
         await _lab.WhenAsync(_rogue, LinkState.Unreachable);
-        Assert.InRange(await _lab.Agent.QueryAsync(core => core.Queries.AppliedSequence) - before, 1UL, (ulong)sent / 20);
+        Assert.InRange(
+            await _lab.Agent.QueryAsync(core => core.Queries.AppliedSequence) - before, 1UL, (ulong)sent / 20);
         Assert.False(_lab.Agent.Get<SiteSessions>().Admits("rogue"));
         await _lab.RunAsync(Orders.Graph([], Orders.Sh("local", "true")));
     }
@@ -132,7 +135,8 @@ public sealed class RogueSiteTests : IAsyncLifetime
         await _lab.RunAsync(Orders.Graph([], Orders.Sh("hide", $"echo {Secret.Trim()} > data", "data")));
         await (await _rogue.LinkAsync(_lab, coresThere: 1)).CutAsync();
         await _lab.WhenAsync(_rogue, LinkState.Unreachable);
-        await Until.HoldsAsync(() => _lab.Agent.Get<SiteSessions>().Admits("rogue"), LiveSite.Timeout, "it may connect");
+        await Until.HoldsAsync(
+            () => _lab.Agent.Get<SiteSessions>().Admits("rogue"), LiveSite.Timeout, "it may connect");
         _gateway = new RogueGateway(Address, _rogue.Agent.Get<PeerIdentity>().Credentials.Context, "rogue", "lab");
         await _lab.WhenAsync(_rogue, LinkState.Connected);
     }
@@ -149,7 +153,8 @@ public sealed class RogueSiteTests : IAsyncLifetime
             "the new offer");
     }
 
-    private async Task<string> RefusalAsync(int number, string owner, CarriedFile[] files, params ActivitySpec[] activities)
+    private async Task<string> RefusalAsync(
+        int number, string owner, CarriedFile[] files, params ActivitySpec[] activities)
     {
         CampaignId id = CampaignId.Parse($"rogue-{number:x32}");
         ReadOnlyMemory<byte> campaign = CampaignCodec.Encode(CampaignGraph.Create(id, "rogue", activities, files));

@@ -56,6 +56,7 @@ internal sealed class WideAreaLink : IAsyncDisposable
         CancellationToken open = _open.Token;
         await callee.ConnectAsync(IPAddress.Loopback, Port, open);
         await using NetworkStream far = new(callee);
-        await RelayClient.SpliceAsync(token => near.CopyToAsync(far, token), token => far.CopyToAsync(near, token), open);
+        await RelayClient.SpliceAsync(
+            token => near.CopyToAsync(far, token), token => far.CopyToAsync(near, token), open);
     }
 }

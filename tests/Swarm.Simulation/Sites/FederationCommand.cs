@@ -1,6 +1,4 @@
 using Swarm.Simulation.Runs;
-using Swarm.Simulator;
-using Swarm.Simulation.Sites;
 
 namespace Swarm.Simulation.Sites;
 

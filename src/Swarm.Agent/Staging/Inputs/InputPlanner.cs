@@ -321,7 +321,8 @@ internal sealed class InputPlanner(
         await _transfers.BeginAsync();
         try
         {
-            _transfers.Add(await Sites!.ImportAsync(order.Activity with { Index = producer }, files, cancellationToken));
+            _transfers.Add(
+                await Sites!.ImportAsync(order.Activity with { Index = producer }, files, cancellationToken));
         }
         catch (SwarmException failure)
         {

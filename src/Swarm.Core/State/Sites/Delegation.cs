@@ -5,7 +5,7 @@ using Swarm.Model;
 namespace Swarm.Core.State.Sites;
 
 /// <summary>An attempt that another site holds. That site runs it as a campaign of one activity.</summary>
-/// <param name="Id">The id of that campaign. Every gateway derives the same one, so a repeated offer is harmless.</param>
+/// <param name="Id">The id of that campaign. Every gateway derives it, so a repeated offer is harmless.</param>
 /// <param name="Site">The site that holds it.</param>
 /// <param name="Order">The attempt.</param>
 public sealed record Delegation(CampaignId Id, string Site, RunOrder Order)
