@@ -168,6 +168,7 @@ public sealed class Simulator
         && _world.Triggers?.IsDone != false
         && Protocol >= _world.Agents.Min(agent => agent.Protocol);
 
-    private static string FirstFrame(Exception bug) =>
-        (bug.StackTrace ?? "").Split('\n').Skip(1).FirstOrDefault("").Trim();
+    private static string? FirstFrame(Exception bug) =>
+        bug.StackTrace?.Split('\n').FirstOrDefault(frame => frame.Contains("at Swarm.", StringComparison.Ordinal)
+            && !frame.Contains(".Invariant.", StringComparison.Ordinal))?.Trim();
 }

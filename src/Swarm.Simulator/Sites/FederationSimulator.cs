@@ -33,11 +33,13 @@ public sealed class FederationSimulator
         bool isMortal = rng.Below(3) == 0;
         _sites =
         [
-            .. names.Select((name, index) => new Simulator(Rng.Mix(seed) + (ulong)index, new SimOptions
-            {
-                Scenario = Draw(rng, index, isMortal ? [] : [.. names.Except([name])], names),
-                IsCheckpointing = seed % 2 == 0,
-            })),
+            .. names.Select((name, index) => Draw(rng, index, isMortal ? [] : [.. names.Except([name])], names))
+                .Select((scenario, index) => new Simulator(Rng.Mix(seed) + (ulong)index, new SimOptions
+                {
+                    Scenario = scenario,
+                    Scale = new SimScale(scenario.Agents.Count, scenario.Agents.Count, 1, 1, MinFaultKinds: 0),
+                    IsCheckpointing = seed % 2 == 0,
+                })),
         ];
         for (int one = 0; one < names.Length; one++)
         {

@@ -27,7 +27,7 @@ public sealed class SubmissionHandlerTests
         };
         CampaignGraph graph = CampaignGraph.Create(CampaignId.Parse("c"), "campaign", [spec], []);
 
-        string[] problems = [.. SubmissionHandler.Unplaceable(graph, CampaignOwner.Local, agent.Core.Queries)];
+        string[] problems = [.. Unplaceable.In(graph, CampaignOwner.Local, agent.Core.Queries)];
 
         Assert.Equal(
             problem is null ? [] : [$"'use': it reads '{reference}', but {problem}"],

@@ -93,7 +93,7 @@ public sealed class InputPriceTests
     {
         Outbox outbox = new();
         sizes.Want(s_file, new Instant(second * 1_000_000L));
-        sizes.Send(outbox);
+        sizes.Send(default, outbox);
         return [.. outbox.Effects.OfType<Effect.Send>().Select(send => ((PeerMessage.DataQuery)send.Message).Request)];
     }
 }
