@@ -2,7 +2,7 @@ using System.Globalization;
 using Google.OrTools.Sat;
 
 // Finds the shortest makespan of jobs on one cluster with CP-SAT, knowing all arrivals in advance.
-// Arguments: CORES MEMORY SECONDS, the last being the solver's time limit.
+// Arguments: CORES MEMORY SECONDS, the last being the solver's limit of processor time.
 // Standard input has one job on each line: ARRIVAL DURATION CORES MEMORY START, with the start in a valid schedule.
 // Standard output is the best makespan found and the proven lower bound.
 (long cores, long memory) = (Number(args[0]), Number(args[1]));
@@ -35,8 +35,21 @@ foreach ((long arrival, long duration, long jobCores, long jobMemory, long hint)
 
 model.AddHint(makespan, known);
 model.Minimize(makespan);
-using CpSolver solver = new() { StringParameters = $"num_workers:4 max_time_in_seconds:{Number(args[2])}" };
-CpSolverStatus status = solver.Solve(model);
+
+// A limit on the elapsed time alone would give a weaker result on a busy machine, and flatter the policies.
+using CpSolver solver = new() { StringParameters = "num_workers:8 max_time_in_seconds:120" };
+TimeSpan limit = Environment.CpuUsage.TotalTime + TimeSpan.FromSeconds(Number(args[2]));
+Task<CpSolverStatus> solving = Task.Run(() => solver.Solve(model));
+using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(50));
+while (!solving.IsCompleted && await timer.WaitForNextTickAsync())
+{
+    if (Environment.CpuUsage.TotalTime >= limit)
+    {
+        solver.StopSearch();
+    }
+}
+
+CpSolverStatus status = await solving;
 if (status is not (CpSolverStatus.Optimal or CpSolverStatus.Feasible))
 {
     Console.Error.WriteLine($"CP-SAT ended with {status}: the given schedule is invalid, or the time too short");

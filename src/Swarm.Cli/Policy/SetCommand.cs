@@ -55,8 +55,8 @@ internal static class SetCommand
             && (before.Current.Name, before.Current.Adviser) != ("llm", adviser))
         {
             context.Terminal.WriteMessage(
-                $"Agent {adviser} needs the setting 'adviser.endpoint'. Without it the queue keeps the default order, "
-                + "and 'swarm policy show' counts no calls.");
+                $"Agent {adviser} calls the model once work waits. If 'swarm policy show' then counts no calls, check "
+                + "its setting 'adviser.endpoint'.");
         }
 
         return ExitCode.Done;

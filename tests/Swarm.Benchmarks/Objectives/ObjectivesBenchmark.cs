@@ -10,7 +10,7 @@ namespace Swarm.Benchmarks.Objectives;
 internal static class ObjectivesBenchmark
 {
     private const int Seeds = 3;
-    private const int SolverSeconds = 3;
+    private const int SolverSeconds = 8;
 
     private static readonly int[] s_sizes = [10, 25, 50, 100];
 
