@@ -32,6 +32,8 @@ internal static class BoundaryRules
             "keys and signatures", "src/Swarm.Agent/Platform/RandomBytes", "src/Swarm.Agent/Security/",
             "src/Swarm.Dashboard/Server/AccessGuard", "src/Swarm.Sdk/Wire/",
             "src/Swarm.Simulator/World/EcdsaSimSigner"),
+        Only("OpenAI", @"\b(OpenAI\w*|Microsoft\.Extensions\.AI|System\.ClientModel)\b", "language model clients",
+            "src/Swarm.Agent/Advising/ChatModel"),
         Only("X509Certificate2", @"\bX509\w+", "certificates",
             "src/Swarm.Agent/Security/", "src/Swarm.Sdk/Wire/"),
         Only("SHA256", @"\b(SHA\d\w*|HMAC\w*|MD5|IncrementalHash)\b", "hashing",
