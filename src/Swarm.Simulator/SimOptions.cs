@@ -40,6 +40,12 @@ public sealed record SimOptions
     /// <summary>The tick interval during consensus, in microseconds; null to draw it.</summary>
     public long? BusyTickMicros { get; init; }
 
+    /// <summary>
+    /// Whether an agent's appends arrive in order, as on an unbroken connection. Otherwise jitter reorders them, which
+    /// tests more but slows a deep pipeline down.
+    /// </summary>
+    public bool AreAppendsOrdered { get; init; }
+
     /// <summary>Whether to use real signatures, which dominate the run time.</summary>
     public bool HasRealSignatures { get; init; }
 

@@ -10,6 +10,7 @@ internal sealed class SimEventLog(SimClock clock, SimMap map, Rng rng)
     private const long AppendTimeoutMicros = 2_000_000;
 
     private readonly List<AgentInput.LogEntryRead> _entries = [];
+    private readonly Dictionary<int, long> _lastArrivals = [];
 
     /// <summary>When an entry was stored, in microseconds since the run began, if the broker's clock was right.
     /// </summary>
@@ -33,6 +34,9 @@ internal sealed class SimEventLog(SimClock clock, SimMap map, Rng rng)
     /// <summary>The maximum lag of its timestamps, as after a change of leader.</summary>
     internal long ClockLagMicros { get; set; }
 
+    /// <summary>Whether an agent's appends never overtake each other.</summary>
+    internal bool KeepsOrder { get; init; }
+
     /// <summary>Called for each stored entry.</summary>
     internal Action<AgentInput.LogEntryRead> OnStored { get; set; } = _ => { };
 
@@ -40,7 +44,13 @@ internal sealed class SimEventLog(SimClock clock, SimMap map, Rng rng)
     internal void Append(SimAgent agent, LogEntry entry, Action<AppendOutcome> complete)
     {
         long latency = map.BrokerMicros(agent.Index, rng);
-        clock.After(latency + SlowMicros, () => Arrive(agent, entry, complete));
+        long arrival = clock.Now + latency + SlowMicros;
+        if (KeepsOrder)
+        {
+            _lastArrivals[agent.Index] = arrival = Math.Max(arrival, _lastArrivals.GetValueOrDefault(agent.Index) + 1);
+        }
+
+        clock.After(arrival - clock.Now, () => Arrive(agent, entry, complete));
     }
 
     /// <summary>Delivers the remaining entries to a process.</summary>

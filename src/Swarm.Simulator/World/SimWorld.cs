@@ -93,7 +93,11 @@ internal sealed class SimWorld
             },
         };
         Network = new SimNetwork(Clock, Map, Stream(seed, 3));
-        EventLog = new SimEventLog(Clock, Map, Stream(seed, 4)) { OnStored = OnStored };
+        EventLog = new SimEventLog(Clock, Map, Stream(seed, 4))
+        {
+            OnStored = OnStored,
+            KeepsOrder = options.AreAppendsOrdered,
+        };
         Runs = new SimRuns(Clock, Network, Agents, Stream(seed, 5));
         User = new SimUser(this, Stream(seed, 6), options.IsUserSteady);
         Runs.Resume = options.IsResuming ? new SimResume(this, Stream(seed, 31)) : null;

@@ -36,6 +36,9 @@ internal sealed record Disaster(
         Rules = new SwarmRules(mode, seats),
     };
 
+    /// <summary>Whether each agent's appends arrive in order, as a real agent's do without faults.</summary>
+    internal bool AreAppendsOrdered { get; init; }
+
     /// <summary>The simulation options for a seed.</summary>
     internal SimOptions OptionsFor(ulong seed) => new()
     {
@@ -43,6 +46,7 @@ internal sealed record Disaster(
         Bag = Bag,
         Rules = Rules,
         BusyTickMicros = BusyTickMicros,
+        AreAppendsOrdered = AreAppendsOrdered,
         IsUserSteady = true,
         Plan = new FaultPlan(Faults(Agents, seed), LastsMicros),
     };

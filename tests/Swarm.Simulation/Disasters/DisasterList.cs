@@ -185,6 +185,7 @@ internal static class DisasterList
             {
                 Bag = Wide(7) with { MaxBatch = 4 },
                 Rules = SwarmRules.Default with { Depth = depth },
+                AreAppendsOrdered = true,
             }, 5);
         }
     }
