@@ -29,7 +29,7 @@ CAMPAIGNS="bowtie2 bowtie2-examples samtools bcftools imagemagick montage"
 FLOWS="podman runc bubblewrap python3-distributed snakemake cwltool environment-modules"
 TEST="$RUN openssh-server $CAMPAIGNS $SLURM $ACCOUNTS $FLOWS strace iptables iproute2 gcc time xfsprogs"
 TEST="$TEST python3-grpcio python3-grpc-tools shellcheck git debootstrap chromium prometheus socat"
-FAULTS="$RUN strace iptables iproute2 faketime"
+FAULTS="$RUN strace iptables iproute2 faketime socat"
 BENCH="$RUN $SLURM bubblewrap time iproute2 openssh-server gcc parallel snakemake python3-distributed etcd-server"
 
 has() {  # has PACKAGE: whether its proof is found

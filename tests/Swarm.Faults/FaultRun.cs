@@ -13,12 +13,13 @@ internal sealed class FaultRun : IAsyncDisposable
 
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(60);
 
+    private readonly TestPrograms _programs;
     private readonly List<string> _accepted = [];
     private readonly SortedDictionary<string, double> _figures = new(StringComparer.Ordinal);
 
     internal FaultRun(TestPrograms programs, int seed)
     {
-        Seed = seed;
+        (_programs, Seed) = (programs, seed);
         Random = new Random(seed);
         Swarm = TestSwarm.Empty(programs, Log);
         Observer = new Observer(Swarm.Home, Artifacts);
@@ -51,6 +52,9 @@ internal sealed class FaultRun : IAsyncDisposable
     internal HashSet<string> Dead { get; } = [];
 
     private bool IsVerified { get; set; }
+
+    /// <summary>A second swarm, with a home of its own. The caller disposes of it.</summary>
+    internal FaultRun CreateSite() => new(_programs, Seed);
 
     /// <summary>Records a measurement, keeping the maximum for each name.</summary>
     internal void Measure(string figure, double value)

@@ -134,6 +134,17 @@ internal sealed class Invariants(FaultRun run)
     {
         foreach (ChangeJson commit in committed)
         {
+            if (commit.Agent.StartsWith("site:", StringComparison.Ordinal))
+            {
+                // There it ran in a campaign of another id. A result that nothing produced must have been discarded.
+                Assert.True(
+                    commit != committed[^1] || run.Executions.Any(
+                        line =>
+                            line.IsEnd && line.Activity == commit.Activity && !run.Accepted.Contains(line.Campaign)),
+                    $"I1: {id}/{commit.Activity} is committed for {commit.Agent}, but did not end there");
+                continue;
+            }
+
             ExecutionRecord[] ends =
             [
                 .. run.Executions.Where(line => line.Campaign == id && line.Activity == commit.Activity

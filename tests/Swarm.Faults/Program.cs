@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Swarm.Faults;
 using Swarm.Faults.Scenarios;
+using Swarm.Faults.Sites;
 
 // --seeds N [--only NAME] ...: injects faults into real daemons and checks the invariants. See
 // docs/design/fault-testing.md.
@@ -42,6 +43,11 @@ IFaultTest[] all =
     new ReplicationInterrupted("replicate-2-backup", "pausing the log"),
     new ReplicationInterrupted("replicate-3-copying", "copying the log"),
     new ReplicationInterrupted("replicate-4-switching", "switching to the cluster"),
+    new LinkCut(),
+    new GatewayKilled(),
+    new SiteGone(),
+    new SiteUnlinked(),
+    new RogueSite(),
 ];
 
 IFaultTest[] chosen = [.. all.Where(options.Selects)];

@@ -85,11 +85,13 @@ internal sealed class StoredLog
     internal IReadOnlyList<string> FinishersOf(string campaign, int index, long attempt) =>
     [
         .. from logged in _entries
-           where logged.Entry.KindCase == PoolEntry.KindOneofCase.Finished
-           from run in logged.Entry.Finished.Runs
-           where logged.Entry.Finished.Campaigns[run.Campaign] == campaign && run.Index == index
+           let remote = logged.Entry.DelegationsReported
+           let finished = remote?.Results ?? logged.Entry.Finished
+           where finished is not null
+           from run in finished.Runs
+           where finished.Campaigns[run.Campaign] == campaign && run.Index == index
                && run.Attempt == attempt && run.Outcome.KindCase == ActivityOutcome.KindOneofCase.Succeeded
-           select logged.Author,
+           select remote is null ? logged.Author : $"site:{remote.Site}",
     ];
 
     private async Task FillAsync(string url)

@@ -29,6 +29,7 @@ while (arguments.TryDequeue(out string? verb))
         case "--repeatable" when bool.Parse(value): activity!.Repeatable(); break;
         case "--cores": activity!.Needs(double.Parse(value)); break;
         case "--memory": activity!.Needs(memory: value); break;
+        case "--takes": activity!.Takes(TimeSpan.FromSeconds(double.Parse(value))); break;
         case "--within": activity!.Within(TimeSpan.FromSeconds(double.Parse(value))); break;
         case "--with": activity!.With(value[..value.IndexOf('=')], value[(value.IndexOf('=') + 1)..]); break;
         default: throw new FormatException($"there is no verb '{verb}'");

@@ -1,5 +1,3 @@
-using Swarm.Model;
-
 namespace Swarm.Core.Messages;
 
 public abstract partial record LogEntry

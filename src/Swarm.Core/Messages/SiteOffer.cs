@@ -1,5 +1,4 @@
 using Swarm.Core.Views;
-using Swarm.Model;
 
 namespace Swarm.Core.Messages;
 

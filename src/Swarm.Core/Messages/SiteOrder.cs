@@ -1,5 +1,3 @@
-using Swarm.Model;
-
 namespace Swarm.Core.Messages;
 
 /// <summary>An operator's order about another site.</summary>

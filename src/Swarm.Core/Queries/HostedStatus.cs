@@ -1,5 +1,3 @@
-using Swarm.Model;
-
 namespace Swarm.Core.Queries;
 
 /// <summary>The state of a campaign that another site delegated.</summary>

@@ -1,7 +1,6 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
 using Google.Protobuf;
-using Swarm.Model;
 using Swarm.Protocol;
 using Swarm.Sdk.Views;
 using V1 = Swarm.Protocol.V1;

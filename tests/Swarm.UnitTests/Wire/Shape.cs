@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Globalization;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using Swarm.Model;
 
 namespace Swarm.UnitTests.Wire;
@@ -16,6 +17,7 @@ internal static class Shape
         CampaignGraph graph => $"{graph.Id} {Of(graph.Name)} {Of(graph.Activities)} {Of(graph.Files)} {EdgesOf(graph)}",
         IReadOnlyDictionary<string, string> pairs => Of(pairs.Select(pair => $"{pair.Key}={pair.Value}").Order()),
         IEnumerable many => $"[{string.Join(", ", many.Cast<object?>().Select(Of))}]",
+        ITuple tuple => Of(Enumerable.Range(0, tuple.Length).Select(index => tuple[index])),
         _ => OfParts(value),
     };
 

@@ -4,7 +4,6 @@ using Swarm.Core.State;
 using Swarm.Core.State.Ledger;
 using Swarm.Core.State.Sites;
 using Swarm.Core.Views;
-using Swarm.Model;
 
 namespace Swarm.Core.Local.Sites;
 

@@ -1,5 +1,4 @@
 using Swarm.Core.Primitives;
-using Swarm.Model;
 
 namespace Swarm.Core.State.Ledger;
 

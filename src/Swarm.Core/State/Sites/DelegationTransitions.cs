@@ -1,7 +1,6 @@
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.State.Ledger;
-using Swarm.Model;
 
 namespace Swarm.Core.State.Sites;
 

@@ -1,6 +1,5 @@
 using Swarm.Core.Messages;
 using Swarm.Core.State.Ledger;
-using Swarm.Model;
 
 namespace Swarm.Core.State.Sites;
 

@@ -3,7 +3,6 @@ using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.State.Ledger;
 using Swarm.Core.Views;
-using Swarm.Model;
 
 namespace Swarm.Core.State.Sites;
 

@@ -1,5 +1,3 @@
-using Swarm.Model;
-
 namespace Swarm.Core.State.Sites;
 
 /// <summary>The unfinished work of one link.</summary>
