@@ -79,7 +79,8 @@ internal static class SwarmCommands
                 "overlay", "Inspect and benchmark the ring overlay",
                 Overlay.ShowCommand.Create(binder), Overlay.BenchCommand.Create(binder)),
             Group(
-                "lab", "Run a test swarm on this machine with simulated network latency",
+                "lab", "Run failure-injection experiments, or a test swarm with simulated network latency",
+                Lab.RunCommand.Create(binder), Lab.CompareCommand.Create(binder), Lab.NodeCommand.Create(binder),
                 Lab.StartCommand.Create(binder), Lab.StopCommand.Create(binder)),
             Group(
                 "plugin", "List and check an agent's plugins",

@@ -58,6 +58,9 @@ public sealed record SimOptions
     /// <summary>Fixed agents and campaigns instead of drawn ones; null to draw them.</summary>
     internal Scenarios.Scenario? Scenario { get; init; }
 
+    /// <summary>The sites of the agents; null to draw them.</summary>
+    internal World.SimMap? Map { get; init; }
+
     /// <summary>The protocol version that all agents start with.</summary>
     public int Protocol { get; init; } = Core.Primitives.ProtocolVersion.Latest;
 

@@ -19,6 +19,9 @@ public sealed partial class TutorialTests
     [RequiresTool("nats-server")]
     public Task Sample_sheet() => FollowAsync("sample-sheet");
 
+    [Fact]
+    public Task Experiment() => FollowAsync("experiment");
+
     [RequiresTool(RequiresToolAttribute.ReplicatingNats)]
     public Task Three_hosts() => FollowAsync(
         "three-hosts",

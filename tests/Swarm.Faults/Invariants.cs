@@ -11,7 +11,6 @@ namespace Swarm.Faults;
 /// </summary>
 internal sealed class Invariants(FaultRun run)
 {
-    private const int InputMissing = 300;
     private const int AgentLost = 600;
     private const string OnDisk = "the log on the broker's disk";
 
@@ -74,24 +73,21 @@ internal sealed class Invariants(FaultRun run)
 
     private void CheckCommits(string id)
     {
-        foreach (IGrouping<string, ChangeJson> activity in _histories[id].Where(change => change.Activity is not null)
-            .GroupBy(change => change.Activity!))
+        ChangeJson[] changes = [.. _histories[id].Where(change => change.Activity is not null)];
+        HistoryEntry[] history =
+        [
+            .. changes.Select(one => new HistoryEntry(id, one.Activity!, one.State, one.Attempt, one.Agent, one.Code)),
+        ];
+        IReadOnlyList<ExecutionRecord> executions = run.Executions;
+        Assert.Empty(CommitAudit.Check(
+            history, executions, (_, name) => executions.Any(line => line.Campaign == id && line.Activity == name)));
+        foreach (IGrouping<string, HistoryEntry> activity in history.GroupBy(change => change.Activity))
         {
-            ChangeJson[] committed = [.. activity.Where(change => change.State == "Completed")];
-            CheckSingleResult(id, activity.Key, [.. activity]);
+            string shown = _facts[id].StateOf(activity.Key);
             Assert.True(
-                activity.Zip(activity.Skip(1)).All(pair => pair.First.Attempt <= pair.Second.Attempt),
-                $"I3: the attempts of {id}/{activity.Key} do not only grow");
-            foreach (IGrouping<long, ChangeJson> attempt in activity.GroupBy(change => change.Attempt))
-            {
-                string[] owners = [.. attempt.Select(change => change.Agent).Where(name => name.Length > 0).Distinct()];
-                Assert.True(
-                    owners.Length <= 1,
-                    $"I3: {id}/{activity.Key}.{attempt.Key} has the owners {string.Join(", ", owners)}");
-            }
-
-            CheckExecutions(id, committed);
-            CheckReasons(id, [.. activity]);
+                CommitAudit.HasResult(activity) == (shown == "Completed"),
+                $"I1: {id}/{activity.Key} is shown as {shown}, and its history says otherwise");
+            CheckReasons(id, [.. changes.Where(change => change.Activity == activity.Key)]);
         }
     }
 
@@ -110,42 +106,6 @@ internal sealed class Invariants(FaultRun run)
     private static bool IsExplained(ChangeJson change, string agent) => change.State is "Completed" or "Canceled"
         || (change.Message.Length > 0
             && (change.Code != AgentLost || change.Message.Contains(agent, StringComparison.Ordinal)));
-
-    // A second result is allowed only after the log records that the first one's outputs are lost.
-    private void CheckSingleResult(string id, string activity, IReadOnlyList<ChangeJson> changes)
-    {
-        bool hasResult = false;
-        foreach (ChangeJson change in changes)
-        {
-            Assert.False(
-                hasResult && change.State == "Completed",
-                $"I1: {id}/{activity} is committed again in attempt {change.Attempt} although an earlier result is "
-                + "valid");
-            hasResult = change.State == "Completed" || (hasResult && change.Code != InputMissing);
-        }
-
-        Assert.True(
-            hasResult == (_facts[id].StateOf(activity) == "Completed"),
-            $"I1: {id}/{activity} is shown as {_facts[id].StateOf(activity)}, and its history says otherwise");
-    }
-
-    // Each committed result was produced exactly once, by that agent and in that attempt.
-    private void CheckExecutions(string id, ChangeJson[] committed)
-    {
-        foreach (ChangeJson commit in committed)
-        {
-            ExecutionRecord[] ends =
-            [
-                .. run.Executions.Where(line => line.Campaign == id && line.Activity == commit.Activity
-                    && line.Attempt == commit.Attempt && line.IsEnd),
-            ];
-            bool isRecorded = run.Executions.Any(line => line.Campaign == id && line.Activity == commit.Activity);
-            Assert.True(
-                !isRecorded || (ends.Length == 1 && ends[0].Agent == commit.Agent),
-                $"I1: {id}/{commit.Activity}.{commit.Attempt} is committed for {commit.Agent}, and its end was "
-                + $"recorded by: {string.Join(", ", ends.Select(end => end.Agent))}");
-        }
-    }
 
     private IEnumerable<ChangeJson> Commits(string id) =>
         _histories[id].Where(change => change.Activity is not null && change.State == "Completed");

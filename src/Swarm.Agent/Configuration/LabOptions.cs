@@ -14,7 +14,8 @@ public sealed record LabOptions
 
     /// <summary>
     /// A file of packet loss rules, reloaded when it changes. Each line is <c>FROM TO PERCENT</c>, with agents, sites
-    /// or <c>*</c>; the last match applies. Default: none, no loss.
+    /// or <c>*</c>, and optionally a delay and a jitter in milliseconds; <c>cut</c> for PERCENT is a partition. The
+    /// last match applies. Default: none, no loss.
     /// </summary>
     public string? Losses { get; init; }
 

@@ -68,6 +68,10 @@ internal sealed class AgentRequestHandler(
         reply.LogCopies = state.LogCopies();
         reply.Durability = state.Durability;
         reply.Lab = state.Lab;
+        reply.LabImpaired.AddRange(
+            state.LabImpaired()
+                .Select(one => new V1.DroppedMessages { Reason = one.Reason, Count = (ulong)one.Count }));
+        reply.PeerMessagesSent = (ulong)state.PeerMessagesSent();
         reply.Quarantined = store.Quarantined.Count;
         reply.BrokerConnected = eventLog.IsConnected;
         long early = await reader.QueryAsync((core, _) => core.EarlyMessagesDropped, cancellationToken);

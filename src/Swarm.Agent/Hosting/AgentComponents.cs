@@ -305,6 +305,8 @@ internal static class AgentComponents
             DelayExit = lifetime.DelayExit,
             Durability = log.Location.Broker.Durability.Text,
             Lab = provider.GetService<LabNetwork>()?.Text ?? "",
+            LabImpaired = () => provider.GetService<LabNetwork>()?.Counters.All ?? [],
+            PeerMessagesSent = () => provider.Get<EffectRunner>().PeerMessagesSent,
             ClockAhead = log.EventLog.ClockAheadAsync,
             Mailbox = provider.Get<AgentMailbox>(),
             PeerMessagesDropped = earlyInCore =>

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
+using Swarm.Agent.Configuration;
 
 namespace Swarm.Agent.Lab;
 
@@ -29,6 +30,11 @@ internal sealed class EmulatedPath(TimeSpan latency, double jitter, Func<double>
 
     private readonly long _began = time.GetTimestamp();
     private TimeSpan _last;
+
+    /// <summary>Returns the current rule, for its cut, delay and jitter.</summary>
+    internal Func<LabRule> Rule { get; init; } = () => default;
+
+    internal LabCounters Counters { get; init; } = new();
 
     /// <summary>
     /// Forwards a stream until either end closes, then completes both pipes. Canceling discards the data in flight.
@@ -78,7 +84,7 @@ internal sealed class EmulatedPath(TimeSpan latency, double jitter, Func<double>
         {
             await foreach (ReadOnlyMemory<byte> datagram in sent.WithCancellation(stop))
             {
-                if (Random.Shared.NextDouble() >= loss())
+                if (!IsCut() && !IsLost(loss()))
                 {
                     // Datagrams that overflow the queue are dropped too.
                     inFlight.TryWrite((ArrivalNow(), datagram.ToArray()));
@@ -130,6 +136,11 @@ internal sealed class EmulatedPath(TimeSpan latency, double jitter, Func<double>
             await foreach ((TimeSpan due, byte[] bytes) in _inFlight.Reader.ReadAllAsync(stop))
             {
                 await WaitAsync(due, stop);
+                while (IsCut())
+                {
+                    await Task.Delay(s_minRetransmit, time, stop);
+                }
+
                 if ((await to.WriteAsync(bytes, stop)).IsCompleted)
                 {
                     break;
@@ -155,14 +166,45 @@ internal sealed class EmulatedPath(TimeSpan latency, double jitter, Func<double>
         }
     }
 
-    private TimeSpan ArrivalNow() =>
-        time.GetElapsedTime(_began) + latency + (latency * jitter * Random.Shared.NextDouble());
+    private bool IsCut()
+    {
+        bool isCut = Rule().IsCut;
+        if (isCut)
+        {
+            Counters.OnCut();
+        }
+
+        return isCut;
+    }
+
+    private bool IsLost(double share)
+    {
+        bool isLost = Random.Shared.NextDouble() < share;
+        if (isLost)
+        {
+            Counters.OnLost();
+        }
+
+        return isLost;
+    }
+
+    private TimeSpan ArrivalNow()
+    {
+        LabRule rule = Rule();
+        if (rule.Delay + rule.Jitter > TimeSpan.Zero)
+        {
+            Counters.OnDelayed();
+        }
+
+        return time.GetElapsedTime(_began) + latency + rule.Delay
+            + (((latency * jitter) + rule.Jitter) * Random.Shared.NextDouble());
+    }
 
     private TimeSpan DueNow()
     {
         TimeSpan due = ArrivalNow();
         TimeSpan repeat = s_minRetransmit + (2 * latency);
-        for (double share = loss(); repeat < s_maxRetransmit && Random.Shared.NextDouble() < share; repeat *= 2)
+        for (double share = loss(); repeat < s_maxRetransmit && IsLost(share); repeat *= 2)
         {
             due += repeat;
         }

@@ -38,6 +38,8 @@ internal sealed class LabNetwork
     /// <summary>This agent's emulated site, for display.</summary>
     internal string Text { get; }
 
+    internal LabCounters Counters { get; } = new();
+
     /// <summary>The inbound and outbound paths to another agent; null if it has no site.</summary>
     internal (EmulatedPath Here, EmulatedPath Back)? PathsTo(string other)
     {
@@ -52,7 +54,11 @@ internal sealed class LabNetwork
         (string, string) sender = (from, _sites.NameOf(start));
         (string, string) receiver = (to, _sites.NameOf(end));
         return new EmulatedPath(
-            _sites.Between(start, end), _options.Jitter, () => LossesNow().Of(sender, receiver), _time);
+            _sites.Between(start, end), _options.Jitter, () => LossesNow().Of(sender, receiver), _time)
+        {
+            Rule = () => LossesNow().RuleFor(sender, receiver),
+            Counters = Counters,
+        };
     }
 
     private LabLosses LossesNow()

@@ -21,6 +21,10 @@ internal sealed class EffectRunner(
     private readonly TaskSet _tasks = new();
     private readonly CancellationTokenSource _ending = new();
     private readonly TaskCompletionSource<string> _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private long _sent;
+
+    /// <summary>The number of messages that the core has sent to peers.</summary>
+    internal long PeerMessagesSent => Interlocked.Read(ref _sent);
 
     /// <summary>Completes with the reason when the core requests shutdown.</summary>
     internal Task<string> Stopped => _stopped.Task;
@@ -36,6 +40,7 @@ internal sealed class EffectRunner(
         switch (effect)
         {
             case Effect.Send send:
+                Interlocked.Increment(ref _sent);
                 peers.Send(send.To, send.Message);
                 break;
             case Effect.Sign sign:

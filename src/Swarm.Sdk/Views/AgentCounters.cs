@@ -12,6 +12,12 @@ public sealed record AgentCounters(
     /// <summary>Corrupt blobs found on its disk and quarantined.</summary>
     public int Quarantined { get; init; }
 
+    /// <summary>Messages sent to peers, with heartbeats; 0 if the agent is too old to report them.</summary>
+    public long PeerMessagesSent { get; init; }
+
+    /// <summary>How often the rules of a lab took effect: <c>lost</c>, <c>cut</c> and <c>delayed</c>.</summary>
+    internal IReadOnlyList<KeyValuePair<string, long>> LabImpaired { get; init; } = [];
+
     /// <summary>Client requests answered with an error.</summary>
     public long RequestsRefused { get; init; }
 

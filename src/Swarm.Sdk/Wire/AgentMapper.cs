@@ -39,6 +39,8 @@ internal static class AgentMapper
         {
             Quarantined = wire.Quarantined,
             RequestsRefused = (long)wire.RequestsRefused,
+            PeerMessagesSent = (long)wire.PeerMessagesSent,
+            LabImpaired = [.. wire.LabImpaired.Select(one => KeyValuePair.Create(one.Reason, (long)one.Count))],
             Dropped = [.. wire.Dropped.Select(one => KeyValuePair.Create(one.Reason, (long)one.Count))],
         })
     {

@@ -39,6 +39,9 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
 
     internal TimingRecorder Times { get; } = new();
 
+    /// <summary>Called once for each entry, with the time at which it was stored and its events.</summary>
+    internal Action<long, IReadOnlyList<AgentEvent>>? OnEntry { get; set; }
+
     /// <summary>The number of revocations, summed over all processes.</summary>
     internal int Revocations { get; private set; }
 
@@ -109,6 +112,7 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
             ThrowIfViolated(Policy.Check(stored, events, process.Core.Queries));
             ThrowIfViolated(RemovalChecker.Check(_log.LastCut, _world));
             ThrowIfViolated(LostResultChecker.Check(events, _world));
+            OnEntry?.Invoke(SimEventLog.TimeOf(stored), events);
             Times.OnApplied(SimEventLog.TimeOf(stored), events, _log.LastCut);
             if (!events.Any(seen => seen is AgentEvent.EntryIgnored))
             {

@@ -64,6 +64,9 @@ internal sealed class SimAgent(int index, Capabilities capabilities)
     /// <summary>Outcomes that end its runs at once; empty for normal runs.</summary>
     internal List<ActivityOutcome> ForcedOutcomes { get; } = [];
 
+    /// <summary>How many of a thousand of its runs fail at once.</summary>
+    internal int FailPermille { get; set; }
+
     /// <summary>Whether it ever had a forced outcome.</summary>
     internal bool HadForcedOutcomes { get; set; }
 

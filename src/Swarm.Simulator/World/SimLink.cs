@@ -12,6 +12,15 @@ internal sealed class SimLink
     /// <summary>Its extra latency.</summary>
     internal long ExtraMicros { get; set; }
 
+    /// <summary>Its maximum random extra delay, on top of the network's.</summary>
+    internal long JitterMicros { get; set; }
+
+    /// <summary>How many messages were sent on it.</summary>
+    internal long Sent { get; set; }
+
+    /// <summary>How many of them were dropped.</summary>
+    internal long Dropped { get; set; }
+
     /// <summary>Messages are held until this time, then delivered at once.</summary>
     internal long HeldUntil { get; set; }
 

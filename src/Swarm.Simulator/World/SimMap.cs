@@ -6,7 +6,6 @@ namespace Swarm.Simulation.World;
 internal sealed class SimMap
 {
     private const int LocalRacks = 3;
-    private const int BrokerSite = 0;
 
     private readonly int[] _sites;
 
@@ -14,7 +13,15 @@ internal sealed class SimMap
     {
         IsWide = isWide;
         _sites = sites;
+        ExtraBrokerMicros = new long[sites.Length];
     }
+
+    /// <summary>The delay that faults add between each agent and the broker, in each direction.</summary>
+    internal long[] ExtraBrokerMicros { get; }
+
+    private Func<int, int, long> SiteMicros { get; init; } = FabricSites.LatencyMicros;
+
+    private int BrokerSite { get; init; }
 
     /// <summary>Whether the agents are spread over distant sites.</summary>
     internal bool IsWide { get; }
@@ -39,6 +46,10 @@ internal sealed class SimMap
     internal static SimMap AtAllSites(int agents) =>
         new(true, [.. Enumerable.Range(0, agents).Select(agent => agent % FabricSites.Names.Count)]);
 
+    /// <summary>Places agents at given sites, and the broker with the first agent.</summary>
+    internal static SimMap Of(int[] sites, Func<int, int, long> latencyMicros) =>
+        new(true, sites) { SiteMicros = latencyMicros, BrokerSite = sites[0] };
+
     /// <summary>The site of an agent.</summary>
     internal int SiteOf(int agent) => _sites[agent];
 
@@ -49,11 +60,12 @@ internal sealed class SimMap
     internal long LatencyMicros(int from, int to, Rng rng) => Between(_sites[from], _sites[to], rng);
 
     /// <summary>How long one message takes from an agent to the broker, or back.</summary>
-    internal long BrokerMicros(int agent, Rng rng) => Between(_sites[agent], BrokerSite, rng);
+    internal long BrokerMicros(int agent, Rng rng) =>
+        Between(_sites[agent], BrokerSite, rng) + ExtraBrokerMicros[agent];
 
     private long Between(int from, int to, Rng rng)
     {
-        long latency = IsWide ? FabricSites.LatencyMicros(from, to) : 0;
+        long latency = IsWide ? SiteMicros(from, to) : 0;
         return latency + 50 + rng.Below(450 + latency / 20);
     }
 }

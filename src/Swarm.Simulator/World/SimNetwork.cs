@@ -57,9 +57,11 @@ internal sealed class SimNetwork
         AgreementMessages += message is PeerMessage.BidSubmitted or PeerMessage.Proposal or PeerMessage.VoteCast
             or PeerMessage.PreparesCollected or PeerMessage.BallotChanged ? 1 : 0;
         SimLink link = _links[from, to];
+        link.Sent++;
         int loss = Math.Min(MostLossPermille, LossPermille + link.LossPermille);
         if (link.Cuts > 0 || _rng.Below(1000) < loss)
         {
+            link.Dropped++;
             return;
         }
 
@@ -74,5 +76,5 @@ internal sealed class SimNetwork
 
     private long LatencyMicros(int from, int to, SimLink link) =>
         _map.LatencyMicros(from, to, _rng) + ExtraMicros + link.ExtraMicros
-        + (JitterMicros > 0 ? _rng.Below(JitterMicros) : 0);
+        + (JitterMicros + link.JitterMicros is > 0 and long jitter ? _rng.Below(jitter) : 0);
 }

@@ -24,6 +24,9 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
     /// <summary>Plays generators and approvals; null if the campaigns have none.</summary>
     internal SimDynamic? Dynamic { get; set; }
 
+    /// <summary>Called when a run begins, without an outcome, and when it ends.</summary>
+    internal Action<SimAgent, RunOrder, ActivityOutcome?>? Witness { get; set; }
+
     /// <summary>How many of a thousand runs fail.</summary>
     internal int FailPermille { get; set; }
 
@@ -55,6 +58,7 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
         Started++;
         process.Agent.Runs++;
         process.Runs.Add((order.Activity, order.Attempt));
+        Witness?.Invoke(process.Agent, order, null);
         if (order.Reuse is { } candidate)
         {
             clock.After(1_000 + rng.Below(300_000), () => End(process, order, Resume!.Check(candidate)));
@@ -76,6 +80,13 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
         {
             ActivityOutcome outcome = process.Agent.ForcedOutcomes[^1];
             clock.After(1_000, () => End(process, order, outcome));
+            return;
+        }
+
+        if (process.Agent.FailPermille > 0 && rng.Below(1000) < process.Agent.FailPermille)
+        {
+            ActivityOutcome failed = new ActivityOutcome.Failed(ErrorCode.ExitCode, "exit code 1", RunFigures.None);
+            clock.After(1_000, () => End(process, order, failed));
             return;
         }
 
@@ -242,6 +253,7 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
             process.Agent.Holds.Add(order.Activity);
         }
 
+        Witness?.Invoke(process.Agent, order, outcome);
         Ended[(order.Activity, order.Attempt)] = (process, clock.Now);
         RunResult result = new(order.Activity, order.Attempt, outcome);
         result = Dynamic?.Complete(order, result) ?? result;

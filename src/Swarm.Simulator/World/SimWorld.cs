@@ -49,7 +49,7 @@ internal sealed class SimWorld
         SimScale scale = options.Scale;
         Rng draws = Stream(seed, 1);
         int agents = scale.MinAgents + (int)draws.Below(scale.MaxAgents - scale.MinAgents + 1);
-        Map = options.IsAtAllSites ? SimMap.AtAllSites(agents)
+        Map = options.Map is { } given ? given : options.IsAtAllSites ? SimMap.AtAllSites(agents)
             : SimMap.Draw(draws, agents, draws.Below(3) == 0 && options.Bag is null && options.Scenario is null);
         Agents =
         [

@@ -38,13 +38,27 @@ internal static class Processes
     }
 
     /// <summary>Whether any thread of the process is running. A zombie does not count.</summary>
-    private static bool IsAlive(int processId)
+    internal static bool IsAlive(int processId)
     {
         try
         {
             string stat = File.ReadAllText($"/proc/{processId}/stat");
             string[] fields = stat[(stat.LastIndexOf(')') + 2)..].Split(' ');
             return fields[0] != "Z" || int.Parse(fields[17]) > 1;
+        }
+        catch (IOException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Whether a signal or a tracer has stopped the process.</summary>
+    internal static bool IsStopped(int processId)
+    {
+        try
+        {
+            string stat = File.ReadAllText($"/proc/{processId}/stat");
+            return stat[stat.LastIndexOf(')') + 2] is 'T' or 't';
         }
         catch (IOException)
         {

@@ -16,6 +16,7 @@ internal sealed partial class NetSwitch : IDisposable
 
     private readonly Tap[] _ports;
     private readonly LinkQuality[,] _links;
+    private readonly LinkTotals[,] _totals;
     private readonly Random _random;
     private readonly PriorityQueue<(int Port, byte[] Frame), (long Due, long Number)> _waiting = new();
     private readonly Thread _thread;
@@ -29,6 +30,7 @@ internal sealed partial class NetSwitch : IDisposable
         _ports = [.. ports];
         _random = new Random(seed);
         _links = new LinkQuality[ports.Count, ports.Count];
+        _totals = new LinkTotals[ports.Count, ports.Count];
         _thread = new Thread(Forward) { IsBackground = true, Name = "network" };
         _thread.Start();
     }
@@ -42,6 +44,15 @@ internal sealed partial class NetSwitch : IDisposable
         lock (_gate)
         {
             _links[from, to] = quality;
+        }
+    }
+
+    /// <summary>The traffic of one direction so far.</summary>
+    internal LinkTotals TotalsOf(int from, int to)
+    {
+        lock (_gate)
+        {
+            return _totals[from, to];
         }
     }
 
@@ -97,12 +108,16 @@ internal sealed partial class NetSwitch : IDisposable
     private void Send(int from, int to, ReadOnlySpan<byte> frame)
     {
         LinkQuality link;
+        bool isLost;
         lock (_gate)
         {
             link = _links[from, to];
+            isLost = _random.NextDouble() < link.Loss || _waiting.Count >= MaxWaiting;
+            (long carried, long bytes, long lost) = _totals[from, to];
+            _totals[from, to] = isLost ? new(carried, bytes, lost + 1) : new(carried + 1, bytes + frame.Length, lost);
         }
 
-        if (_random.NextDouble() < link.Loss || _waiting.Count >= MaxWaiting)
+        if (isLost)
         {
             Frames = (Frames.Carried, Frames.Lost + 1);
             return;

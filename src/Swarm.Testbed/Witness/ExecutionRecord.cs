@@ -12,12 +12,15 @@ internal sealed record ExecutionRecord(
 {
     /// <summary>A shell command that appends such a line to a file.</summary>
     internal static string Shell(string file, string what) =>
-        $"echo \"$SWARM_CAMPAIGN $SWARM_ACTIVITY $SWARM_ATTEMPT $SWARM_AGENT $$ {what}\" >> {file}";
+        $"printf '%s\\n' \"$SWARM_CAMPAIGN $SWARM_ACTIVITY $SWARM_ATTEMPT $SWARM_AGENT $$ {what}\" >> {file}";
 
     internal static ExecutionRecord Read(string line)
     {
+        // Only the activity's name may contain spaces.
         string[] fields = line.Split(' ');
-        return new(fields[0], fields[1], long.Parse(fields[2]), fields[3], int.Parse(fields[4]), fields[5] == "end");
+        return new(
+            fields[0], string.Join(' ', fields[1..^4]), long.Parse(fields[^4]), fields[^3], int.Parse(fields[^2]),
+            fields[^1] == "end");
     }
 
     /// <summary>Whether two lines belong to the same run.</summary>

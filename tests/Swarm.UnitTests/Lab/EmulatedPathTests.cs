@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Text;
+using Swarm.Agent.Configuration;
 using Swarm.Agent.Lab;
 using Swarm.UnitTests.Support;
 using Xunit;
@@ -20,6 +21,7 @@ public sealed class EmulatedPathTests : IAsyncDisposable
     private readonly Pipe _end = new();
     private Task _forwarding = Task.CompletedTask;
     private double _loss;
+    private LabRule _rule;
 
     [Fact]
     public async Task Data_arrives_in_order_after_the_latency()
@@ -54,6 +56,25 @@ public sealed class EmulatedPathTests : IAsyncDisposable
         _time.Advance(TimeSpan.FromMinutes(3));
         string received = await ReceiveAsync();
         Assert.Equal("lostfine", received.Length > 4 ? received : received + await ReceiveAsync());
+    }
+
+    [Fact]
+    public async Task A_rule_adds_its_delay_and_a_cut_holds_data_until_it_is_removed()
+    {
+        _rule = default(LabRule) with { Delay = s_latency };
+        Begin();
+        await SendAsync("one");
+        _time.Advance((2 * s_latency) - TimeSpan.FromMilliseconds(1));
+        Assert.False(_end.Reader.TryRead(out _));
+
+        _rule = default(LabRule) with { IsCut = true };
+        _time.Advance(TimeSpan.FromMilliseconds(1));
+        await _time.WaitForTimerAsync(_limit.Token);
+        Assert.False(_end.Reader.TryRead(out _));
+
+        _rule = default;
+        _time.Advance(TimeSpan.FromMilliseconds(200));
+        Assert.Equal("one", await ReceiveAsync());
     }
 
     [Fact]
@@ -112,7 +133,8 @@ public sealed class EmulatedPathTests : IAsyncDisposable
 
     private void Begin() =>
         _forwarding =
-            new EmulatedPath(s_latency, 0, () => _loss, _time).ForwardAsync(_start.Reader, _end.Writer, _stop.Token);
+            new EmulatedPath(s_latency, 0, () => _loss, _time) { Rule = () => _rule }
+                .ForwardAsync(_start.Reader, _end.Writer, _stop.Token);
 
     // Returns once the data is in flight; the clock must not advance before that.
     private async Task SendAsync(string text)

@@ -33,6 +33,17 @@ public sealed class LabOptionsTests : IDisposable
     }
 
     [Fact]
+    public void A_rule_can_delay_or_cut()
+    {
+        LabLosses losses = LabLosses.Read(Write("losses", "a b 0 25 5\nb a cut\n"));
+        Assert.Equal(
+            new LabRule(0, IsCut: false, TimeSpan.FromMilliseconds(25), TimeSpan.FromMilliseconds(5)),
+            losses.RuleFor(("a", "a"), ("b", "b")));
+        Assert.True(losses.RuleFor(("b", "b"), ("a", "a")).IsCut);
+        Assert.Throws<FormatException>(() => LabLosses.Read(Write("losses", "a b 0,5")));
+    }
+
+    [Fact]
     public void The_default_options_are_valid() => Assert.Empty(new LabOptions().GetProblems("anybody"));
 
     [Theory]

@@ -19,6 +19,9 @@ internal sealed class SourceFile(string fullPath, string root, Diagnostics diagn
 
     internal Diagnostics Diagnostics => diagnostics;
 
+    /// <summary>The maximum size of this file.</summary>
+    internal int Limit { get; init; } = MaxBytes;
+
     /// <summary>A full path as messages show it.</summary>
     internal static string Shown(string fullPath) =>
         Path.GetRelativePath(".", fullPath) is var near && near.StartsWith("..", StringComparison.Ordinal)
@@ -41,11 +44,11 @@ internal sealed class SourceFile(string fullPath, string root, Diagnostics diagn
         try
         {
             using FileStream bytes = File.OpenRead(fullPath);
-            return TextDecoding.Read(bytes, MaxBytes);
+            return TextDecoding.Read(bytes, Limit);
         }
         catch (FormatException unusable)
         {
-            diagnostics.Error(At(0), $"the file {unusable.Message}", $"name a text file of up to {MaxBytes >> 20} MiB");
+            diagnostics.Error(At(0), $"the file {unusable.Message}", $"name a text file of up to {Limit >> 20} MiB");
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
         {

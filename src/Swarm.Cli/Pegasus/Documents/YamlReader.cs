@@ -25,14 +25,15 @@ internal sealed class YamlReader(SourceFile file, Variables variables, Cancellat
     /// </summary>
     internal (string Key, Action<YamlValue> Receive)? Streamed { get; init; }
 
-    /// <summary>The file's top-level mapping; null after an error.</summary>
-    internal YamlSection? Read()
-    {
-        if (file.ReadText() is not { } text)
-        {
-            return null;
-        }
+    /// <summary>The remedy for a file that is no mapping; null if it should be a Pegasus file.</summary>
+    internal string? Expected { get; init; }
 
+    /// <summary>The file's top-level mapping; null after an error.</summary>
+    internal YamlSection? Read() => file.ReadText() is { } text ? Read(text) : null;
+
+    /// <summary>The same from the file's text.</summary>
+    internal YamlSection? Read(string text)
+    {
         using StringReader reader = new(Variables.Mask(text));
         _parser = new Parser(reader);
         try
@@ -46,9 +47,9 @@ internal sealed class YamlReader(SourceFile file, Variables variables, Cancellat
                 file.Diagnostics.Error(
                     file.At(root.Line),
                     root.IsNull ? "the file is empty" : "the file is not a YAML mapping",
-                    text.AsSpan().TrimStart().StartsWith('<')
+                    Expected ?? (text.AsSpan().TrimStart().StartsWith('<')
                         ? "the XML formats of Pegasus 4 are not supported: generate it with the API of Pegasus 5"
-                        : "name a file in the YAML format of Pegasus 5");
+                        : "name a file in the YAML format of Pegasus 5"));
             }
 
             return root.Entries is null ? null : YamlSection.Of(root, "", file);

@@ -1,0 +1,84 @@
+using Swarm.Cli.Pegasus.Documents;
+using Swarm.Lab.Experiments;
+using Swarm.Model;
+
+namespace Swarm.Cli.Lab.Files;
+
+/// <summary>Reads the sites of an experiment and their latencies.</summary>
+internal static class SitesReader
+{
+    private const int MaxSites = 1000;
+
+    private static readonly TimeSpan s_maxLatency = TimeSpan.FromSeconds(10);
+    private static readonly SiteMap s_single = SiteMap.Of(["agent"], (_, _) => 0);
+
+    internal static SiteMap Read(YamlSection root)
+    {
+        if (root.Section("sites") is not { } section)
+        {
+            return s_single;
+        }
+
+        SiteMap? matrix = MatrixOf(section);
+        section.Allow(section.Has("matrix") ? ["matrix", "names", "count", "links"] : ["names", "count", "latency", "links"]);
+        string[] names = [.. section.Texts("names").Select(SiteMap.AsName)];
+        names = matrix is null ? names
+            : names.Length == 0 ? [.. matrix.Names]
+            : [.. names.Select(name => section.OneOf("names", name, matrix.Names)).OfType<string>()];
+        if (names.Length is 0 or > MaxSites || names.Distinct().Count() < names.Length
+            || !names.All(name => AgentId.TryParse($"{name}-{MaxSites}", out _)))
+        {
+            if (matrix is not null || !section.Has("matrix"))
+            {
+                section.Error(
+                    "names", "the sites need different, valid names",
+                    $"list 1 to {MaxSites} in 'names', with a-z, 0-9, '-' and '_', or give a 'matrix'");
+            }
+
+            return s_single;
+        }
+
+        List<string> all = [.. names];
+        int[] rows = [.. names.Select(name => matrix?.Names.ToList().IndexOf(name) ?? 0)];
+        long micros = MicrosOf(section);
+        SiteMap sites = SiteMap.Of(all, (from, to) => matrix?.Micros[rows[from]][rows[to]] ?? micros);
+        foreach (YamlSection link in section.Sections("links"))
+        {
+            link.Allow("between", "latency");
+            link.Require("latency", "20ms");
+            int[] ends = [.. link.Texts("between").Select(name => all.IndexOf(link.OneOf("between", name, all) ?? ""))];
+            if (ends is [>= 0 and int one, >= 0 and int other] && one != other)
+            {
+                sites.Micros[one][other] = sites.Micros[other][one] = MicrosOf(link);
+            }
+            else if (!ends.Contains(-1))
+            {
+                link.Error("between", "a link needs two sites", "write 'between: [SITE, SITE]'");
+            }
+        }
+
+        return SiteMap.Of(names[..(section.Whole("count", 1, names.Length) ?? names.Length)], (from, to) => sites.Micros[from][to]);
+    }
+
+    private static long MicrosOf(YamlSection section) => (long)(section.Parse(
+        "latency",
+        "a one-way latency of up to 10s with its unit, such as 20ms",
+        text => Fields.DurationOf(text) is { } span && span <= s_maxLatency ? span : (TimeSpan?)null)?.TotalMicroseconds ?? 0);
+
+    private static SiteMap? MatrixOf(YamlSection section)
+    {
+        try
+        {
+            return section.Text("matrix") is not { } name ? null
+                : name.Equals("fabric", StringComparison.OrdinalIgnoreCase) ? SiteMap.Fabric
+                : SiteMap.Read(section.FilePath("matrix")!);
+        }
+        catch (Exception unread) when (unread is FormatException or IOException or UnauthorizedAccessException)
+        {
+            section.Error(
+                "matrix", $"the matrix cannot be read ({unread.Message})",
+                "write 'fabric', or name a CSV file of one-way latencies in ms");
+            return null;
+        }
+    }
+}

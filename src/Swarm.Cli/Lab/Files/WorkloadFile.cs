@@ -1,0 +1,7 @@
+using Swarm.Sdk.Formats;
+
+namespace Swarm.Cli.Lab.Files;
+
+/// <summary>A campaign program, Pegasus workflow or WfFormat instance that an experiment names.</summary>
+/// <param name="Arguments">The arguments of a program.</param>
+internal sealed record WorkloadFile(string Path, string[] Arguments, WfFormatOptions Replay);

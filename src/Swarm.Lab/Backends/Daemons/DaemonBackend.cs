@@ -1,0 +1,117 @@
+using Swarm.Lab.Nodes;
+
+namespace Swarm.Lab.Backends.Daemons;
+
+/// <summary>Runs real agents, a real broker and real programs on some hosts.</summary>
+internal sealed class DaemonBackend(IHosts hosts) : IBackend
+{
+    private const int MaxBundledMib = 64;
+
+    public string Name => hosts.Name;
+
+    public string Environment => hosts.Environment;
+
+    public async Task<IReadOnlyList<string>> GetObstaclesAsync(
+        IReadOnlyList<RunPlan> plans, CancellationToken cancellationToken)
+    {
+        Setup[] setups = [.. plans.Select(plan => plan.Setup).Distinct()];
+        List<string> obstacles =
+            [.. plans.SelectMany(ObstaclesOf).Concat(setups.SelectMany(hosts.GetObstacles)).Distinct()];
+        if (obstacles.Count > 0)
+        {
+            return obstacles;
+        }
+
+        await hosts.ConnectAsync(setups, cancellationToken);
+
+        // The first agent needs a broker in any case.
+        foreach (((INode node, string host), FaultKind kind) in plans.SelectMany(plan => plan.Faults
+            .SelectMany(fault => fault.Targets.Select(agent => (hosts.Find(plan.Setup, agent), fault.Setup.Kind)))
+            .Append((hosts.Find(plan.Setup, 0), FaultKind.KillBroker))).Distinct())
+        {
+            if (await node.GetObstacleAsync(kind).WaitAsync(cancellationToken) is { } obstacle)
+            {
+                obstacles.Add($"on {host}, {obstacle}");
+            }
+        }
+
+        return obstacles;
+    }
+
+    public async Task<RunRecord> RunAsync(RunPlan plan, Action<string> progress, CancellationToken cancellationToken)
+    {
+        await using INetwork network = await hosts.CreateNetworkAsync(plan);
+        DeployedAgent[] agents =
+            [.. plan.Setup.Agents.Select((agent, i) => new DeployedAgent(i, agent.Name, hosts.Find(plan.Setup, i).Node))];
+        try
+        {
+            await Task.WhenAll(agents.Select(agent => agent.Node.PrepareAsync(LaunchOf(plan, network, agent.Index))));
+            await network.SetAsync(Impairment.Of([]));
+            await SwarmFounder.FoundAsync(agents, progress, cancellationToken);
+            progress("warming up");
+            await WarmUp.RunAsync(agents, cancellationToken);
+            return await new DaemonRun(plan, agents, network, progress).RunAsync(cancellationToken);
+        }
+        finally
+        {
+            // A node that fails here cleans up when its input closes.
+            await ((Task)Task.WhenAll(agents.Select(agent => agent.Node).Distinct().Select(node => node.ResetAsync())))
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    public ValueTask DisposeAsync() => hosts.DisposeAsync();
+
+    private static AgentLaunch LaunchOf(RunPlan plan, INetwork network, int index)
+    {
+        Setup setup = plan.Setup;
+        AgentSetup agent = setup.Agents[index];
+        return new AgentLaunch(
+            agent.Name,
+            agent.Speed,
+            [
+                $"listen={network.AddressOf(index)}", $"cores={agent.Cores}", $"memoryMib={agent.MemoryMib}",
+                FormattableString.Invariant($"speed={agent.Speed}"), $"agreement.policy={setup.Agreement.PolicyKind}",
+                $"agreement.mode={setup.Agreement.Rules.Mode}", $"agreement.seats={setup.Agreement.Seats}",
+                $"agreement.depth={setup.Agreement.Depth}", .. agent.Tags.Select((tag, i) => $"tags.{i}={tag}"),
+
+                // Probing the other plugins would take most of an agent's start.
+                .. setup.Workload.Campaign?.Graph.Activities.All(WitnessedJob.CanWrap) == false
+                    ? (string[])[] : ["plugins.0=shell"],
+                .. setup.Settings,
+            ],
+            network.PrefixOf(index),
+            [.. plan.Faults.Where(fault => fault.Targets.Contains(index)).Select(fault => fault.Setup.Kind)],
+            network.EmulatedLatencies);
+    }
+
+    private static IEnumerable<string> ObstaclesOf(RunPlan plan)
+    {
+        CampaignGraph? graph = plan.Setup.Workload.Campaign?.Graph;
+        if (plan.Setup.Overlay is not null)
+        {
+            yield return "an overlay is built from a matrix, without agents; use the backend sim";
+        }
+
+        if (graph?.Files.Sum(file => file.SizeBytes) > MaxBundledMib << 20)
+        {
+            yield return $"the workload bundles more than {MaxBundledMib} MiB of files; let a job create or fetch them";
+        }
+
+        foreach (PlannedFault fault in plan.Faults)
+        {
+            string? obstacle = fault.Setup.Kind switch
+            {
+                FaultKind.Byzantine => "byzantine needs the backend sim, because the real agent has no dishonest mode",
+                FaultKind.ClockDrift => "clock-drift needs the backend sim; real agents have clock-skew",
+                FaultKind.FailingJobs when graph?.Activities.Any(WitnessedJob.CanWrap) == false =>
+                    "failing-jobs needs shell commands or replayed jobs in the workload; use the backend sim",
+                _ => null,
+            };
+            if (obstacle is not null)
+            {
+                yield return obstacle;
+            }
+        }
+    }
+}

@@ -1,0 +1,43 @@
+namespace Swarm.Lab.Backends.Sim;
+
+/// <summary>Runs the shipped core in virtual time.</summary>
+internal sealed class SimBackend : IBackend
+{
+    public string Name => "sim";
+
+    public Task<IReadOnlyList<string>> GetObstaclesAsync(
+        IReadOnlyList<RunPlan> plans, CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<string>>([.. plans.SelectMany(ObstaclesOf).Distinct()]);
+
+    public Task<RunRecord> RunAsync(RunPlan plan, Action<string> progress, CancellationToken cancellationToken)
+    {
+        return Task.Run(
+            () => plan.Setup.Overlay is { } overlay
+                ? OverlayRun.Measure(overlay, plan.Setup.Sites, plan.Seed)
+                : new SimRun(plan, progress, cancellationToken).Run(),
+            cancellationToken);
+    }
+
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+
+    private static IEnumerable<string> ObstaclesOf(RunPlan plan)
+    {
+        if (plan.Faults.Any(fault => fault.Setup.Kind == FaultKind.ClockSkew))
+        {
+            yield return "clock-skew needs real agents, because the core has no wall clock; use clock-drift, or "
+                + "another backend";
+        }
+
+        if (plan.Setup.Settings.Count > 0)
+        {
+            yield return "'settings' apply to real agents; remove them, or use another backend";
+        }
+
+        if (plan.Setup.Workload.Campaign?.Graph.Activities
+                .FirstOrDefault(job => job.Expansion is not null || job.Hook is not null) is { } dynamic)
+        {
+            yield return $"'{Printable.Of(dynamic.Name)}' is a generator or a hook, whose effect is known only when "
+                + "programs run; use another backend";
+        }
+    }
+}

@@ -1,0 +1,96 @@
+using System.Reflection;
+using Swarm.Lab.Backends;
+
+namespace Swarm.Lab;
+
+/// <summary>Runs each case of an experiment with each seed, and skips the runs that a folder already has.</summary>
+internal sealed class ExperimentRunner(Experiment experiment, IBackend backend, ResultFolder folder)
+{
+    private static readonly string s_version =
+        typeof(ExperimentRunner).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!
+            .InformationalVersion;
+
+    /// <summary>Whether saved runs are repeated.</summary>
+    internal bool Repeats { get; init; }
+
+    /// <summary>How many runs are executed at a time.</summary>
+    internal int Jobs { get; init; } = 1;
+
+    /// <summary>Receives a line for each run that ends.</summary>
+    internal Action<string> OnMessage { get; init; } = _ => { };
+
+    /// <summary>Receives the state of a run in progress, often.</summary>
+    internal Action<string> OnProgress { get; init; } = _ => { };
+
+    /// <summary>Draws all plans, and asks the backend whether it can run them.</summary>
+    /// <exception cref="FormatException">It cannot; the message lists the reasons.</exception>
+    internal async Task<IReadOnlyList<(ExperimentCase Case, RunPlan Plan)>> CheckAsync(CancellationToken cancellationToken)
+    {
+        // Seeds are the outer loop, so that a slow change of the machine affects all cases alike.
+        (ExperimentCase Case, RunPlan Plan)[] runs =
+            [.. from seed in experiment.Seeds from one in experiment.Cases select (one, RunPlan.Draw(one.Setup, seed))];
+        IReadOnlyList<string> obstacles =
+            await backend.GetObstaclesAsync([.. runs.Select(run => run.Plan)], cancellationToken);
+        return obstacles.Count == 0 ? runs : throw new FormatException(
+            $"The backend '{backend.Name}' cannot run this experiment:"
+            + string.Concat(obstacles.Select(obstacle => $"\n  - {obstacle}")));
+    }
+
+    internal async Task<ExperimentResult> RunAsync(CancellationToken cancellationToken)
+    {
+        IReadOnlyList<(ExperimentCase Case, RunPlan Plan)> runs = await CheckAsync(cancellationToken);
+        Directory.CreateDirectory(folder.Path);
+        (ExperimentCase Case, RunPlan Plan)[] open =
+            [.. runs.Where(run => Repeats || folder.FindRun(FileOf(run.Case, run.Plan.Seed)) is null)];
+        int done = runs.Count - open.Length;
+        if (done > 0)
+        {
+            OnMessage($"{done} of {runs.Count} runs are already in '{folder.Path}'; --again repeats them.");
+        }
+
+        await Parallel.ForEachAsync(
+            open,
+            new ParallelOptions { MaxDegreeOfParallelism = Jobs, CancellationToken = cancellationToken },
+            async (run, token) =>
+            {
+                string name = (run.Case.Parameters.Count == 0 ? "" : $"{Parameter.Describe(run.Case.Parameters)}, ")
+                    + $"seed {run.Plan.Seed}";
+                RunRecord record = await backend.RunAsync(
+                    run.Plan, state => OnProgress($"[{done + 1}/{runs.Count}] {name}: {state}"), token);
+                folder.SaveRun(FileOf(run.Case, run.Plan.Seed), record);
+                OnMessage($"[{Interlocked.Increment(ref done)}/{runs.Count}] {name}: {Describe(record)}");
+            });
+        ExperimentResult result = Collect();
+        folder.SaveIndex(result);
+        return result;
+    }
+
+    private static string Describe(RunRecord run) => run.Verdict switch
+    {
+        Verdict.Violated => $"VIOLATED: {run.Violations[0]}",
+        Verdict.Unverified => "not counted: "
+            + run.Faults.Where(fault => !fault.IsVerified).Select(fault => $"{fault.Description}: {fault.Evidence}").First(),
+        _ when run.Jobs == 0 => $"diameter {Estimate.Format(run.Metrics[Metric.Diameter.Key])} ms",
+        _ => $"{JobHistory.CompletionSeconds(run).Length} of {run.Jobs} jobs completed "
+            + (run.IsTimedOut ? "at the timeout" : $"in {Estimate.Format(run.Metrics[Metric.Makespan.Key])} s"),
+    };
+
+    private string FileOf(ExperimentCase one, int seed) =>
+        ResultFolder.FileOf(one.Setup, seed, $"{backend.Name} {backend.Environment} {s_version}");
+
+    private ExperimentResult Collect() => new(
+        experiment.Name,
+        backend.Name,
+        s_version,
+        [
+            .. from one in experiment.Cases
+               let files = experiment.Seeds.Select(seed => FileOf(one, seed)).ToArray()
+               select new CaseResult(one.Parameters, files) { Runs = [.. files.Select(folder.FindRun).OfType<RunRecord>()] },
+        ])
+    {
+        Description = experiment.Description,
+        Published = experiment.Published,
+        Differences = experiment.Differences,
+        Source = experiment.Source,
+    };
+}

@@ -1,0 +1,15 @@
+namespace Swarm.Lab.Nodes;
+
+/// <summary>The running <c>swarm</c> program.</summary>
+internal static class ThisProgram
+{
+    /// <summary>The command line that runs it.</summary>
+    internal static IReadOnlyList<string> Command { get; } =
+        Path.GetFileName(Environment.ProcessPath) == "dotnet"
+            ? [Environment.ProcessPath!, Path.Combine(AppContext.BaseDirectory, "swarm.dll")]
+            : [Environment.ProcessPath!];
+
+    /// <summary>The host's broker, or else the one that was deployed with the program; null if there is none.</summary>
+    internal static string? Broker => SystemTool.Find("nats-server")
+        ?? (Path.Combine(AppContext.BaseDirectory, "nats-server") is var deployed && File.Exists(deployed) ? deployed : null);
+}

@@ -1,0 +1,154 @@
+using System.Globalization;
+using System.Net;
+using System.Text;
+
+namespace Swarm.Lab.Reports;
+
+/// <summary>Renders the results as one page without scripts or external files.</summary>
+internal sealed class HtmlReport(ExperimentResult result, IReadOnlyList<Figure> figures)
+{
+    private readonly StringBuilder _html = new();
+
+    internal string Render()
+    {
+        using StreamReader style = new(typeof(HtmlReport).Assembly.GetManifestResourceStream("report.css")!);
+        _html.Append($"""
+            <!doctype html>
+            <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width">
+            <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
+            <title>{Encode(result.Name)}</title><style>{style.ReadToEnd()}</style></head><body><main>
+
+            """);
+        Add("h1", result.Name);
+        Add(
+            "p",
+            $"Backend {result.Backend}; {result.Cases.Count} cases, {result.Runs.Count()} runs; "
+            + $"Swarm {result.Version}.",
+            "note");
+        Add("p", result.Description);
+        AddVerdict();
+        AddPublished();
+        Add("h2", "Plots");
+        _html.Append("<div class=\"plots\">").AppendJoin('\n', figures.Select(
+            figure => $"<figure>{figure.Svg}<figcaption>{Encode(figure.Caption)}</figcaption></figure>")).Append("</div>");
+        AddMetrics();
+        AddFaults();
+        Add("h2", "Definitions");
+        _html.Append("<dl>").AppendJoin('\n', result.Metrics.Select(
+            metric => $"<dt>{Encode(metric.Label)}</dt><dd>{Encode(metric.Definition)}</dd>")).Append("</dl>");
+        if (result.Source.Length > 0)
+        {
+            Add("h2", "Experiment file");
+            Add("pre", result.Source);
+        }
+
+        return _html.Append("</main></body></html>\n").ToString();
+    }
+
+    private static string Encode(string text) => WebUtility.HtmlEncode(text);
+
+    private static string Seconds(double? seconds) => seconds?.ToString("0.0", CultureInfo.InvariantCulture) ?? "";
+
+    private void Add(string tag, string text, string? style = null) => _html.Append(
+        text.Length == 0 ? "" : $"<{tag}{(style is null ? "" : $" class=\"{style}\"")}>{Encode(text)}</{tag}>\n");
+
+    private void AddList(IEnumerable<string> items) =>
+        _html.Append("<ul>").AppendJoin("", items.Select(item => $"<li>{Encode(item)}</li>")).Append("</ul>\n");
+
+    private void AddTable(IEnumerable<string> heads, IEnumerable<string[]> rows) => _html
+        .Append("<div class=\"table\" tabindex=\"0\"><table><thead><tr>")
+        .AppendJoin("", heads.Select(head => $"<th>{Encode(head)}</th>")).Append("</tr></thead><tbody>\n")
+        .AppendJoin('\n', rows.Select(row => "<tr>" + string.Concat(row.Select(
+            cell => $"<td{(cell.Contains('±') ? " class=\"number\"" : "")}>{Encode(cell)}</td>")) + "</tr>"))
+        .Append("</tbody></table></div>\n");
+
+    private void AddVerdict()
+    {
+        RunRecord[] runs = [.. result.Runs.Where(run => run.Jobs > 0)];
+        string[] problems =
+        [
+            .. from one in result.Cases
+               from run in one.Runs
+               from problem in run.Violations
+                   .Concat(run.Faults.Where(fault => !fault.IsVerified).Select(fault => $"{fault.Description}: {fault.Evidence}"))
+                   .Concat(run.IsTimedOut ? ["jobs were unfinished at the timeout"] : [])
+               select $"{one.Label}, seed {run.Seed}: {problem}",
+        ];
+        if (problems.Length > 0)
+        {
+            Add(
+                "p",
+                $"{runs.Count(run => run.Verdict != Verdict.Ok)} of {runs.Length} runs have problems. Those with a "
+                + "violated invariant or an unverified fault are left out of all means and plots.",
+                "bad");
+            AddList(problems);
+        }
+        else if (runs.Length > 0)
+        {
+            Add(
+                "p",
+                $"In all {runs.Length} runs, no job was lost or committed twice, and every fault took effect. The "
+                + $"witness covers {runs.Sum(run => run.WitnessedJobs)} of {runs.Sum(run => run.Jobs)} jobs.",
+                "good");
+        }
+    }
+
+    private void AddPublished()
+    {
+        if (result.Published.Count > 0)
+        {
+            Add("h2", "Published figures");
+            AddTable(
+                ["Metric", "Case", "This run", "Published", "What was published", "Source"],
+                result.Comparisons.Select(one => (string[])
+                [
+                    one.Figure.Against.Count == 0 ? one.Metric.Label
+                        : $"{one.Metric.Title}, change from {Parameter.Describe(one.Figure.Against)} (%)",
+                    one.Case.Label, one.Ours?.ToString() ?? "-", one.Figure.Value.ToString(CultureInfo.InvariantCulture),
+                    one.Figure.Label, one.Figure.Source,
+                ]));
+        }
+
+        if (result.Differences.Count > 0)
+        {
+            Add("h2", "What differs in the set-up");
+            AddList(result.Differences);
+        }
+    }
+
+    private void AddMetrics()
+    {
+        Add("h2", "Metrics");
+        Add("p", "The mean over seeds ± half the width of its 95 % confidence interval (Student's t).", "note");
+        AddTable(
+            ["Metric", .. result.Cases.Select(one => one.Label)],
+            result.Metrics.Select(metric => (string[])[metric.Label, .. result.Cases.Select(one => Cell(one, metric))])
+                .Prepend(["Runs counted", .. result.Cases.Select(one => $"{one.ValidRuns.Count()} of {one.Runs.Count}")]));
+
+        static string Cell(CaseResult one, Metric metric) => one.Of(metric) is not { } mean ? "-"
+            : mean.Runs < one.ValidRuns.Count() ? $"{mean} (n = {mean.Runs})" : $"{mean}";
+    }
+
+    private void AddFaults()
+    {
+        if (!result.Runs.Any(run => run.Faults.Count > 0))
+        {
+            return;
+        }
+
+        Add("h2", "Faults");
+        _html.Append("<details><summary>Each fault of each run, with the evidence that it took effect</summary>");
+        AddTable(
+            ["Case", "Seed", "Fault", "From (s)", "To (s)", "Agents", "Evidence", "Detection (s)", "Recovery (s)"],
+            from one in result.Cases
+            from run in one.Runs
+            from fault in run.Faults
+            select new[]
+            {
+                one.Label, $"{run.Seed}", fault.Description, Seconds(fault.BeginSeconds), Seconds(fault.EndSeconds),
+                fault.Agents.Count == run.Agents ? "all" : Printable.Of(string.Join(", ", fault.Agents), 120),
+                fault.Evidence, Seconds(fault.DetectionSeconds), Seconds(fault.RecoverySeconds),
+            });
+        _html.Append("</details>");
+    }
+}

@@ -1,0 +1,76 @@
+namespace Swarm.Lab.Reports;
+
+/// <summary>One plot for each metric. The first swept parameter is its x axis, and the others are series.</summary>
+internal static class MetricPlots
+{
+    // Values that differ by more than this factor get a logarithmic axis.
+    private const double MaxLinearRatio = 40;
+
+    internal static IEnumerable<Figure> Of(ExperimentResult result) => result.Metrics.Select(metric => Figure.Of(
+        metric.Key, $"{metric.Title}. Markers are means with 95 % confidence intervals; dots are seeds.", Draw(result, metric)));
+
+    private static Plot Draw(ExperimentResult result, Metric metric)
+    {
+        // Parameters that vary together with the first, such as the jobs of each size, are not series.
+        IReadOnlyList<CaseResult> cases = result.Cases;
+        Parameter? first = cases.SelectMany(one => one.Parameters).FirstOrDefault();
+        string[] categories = [.. cases.Select(CategoryOf).Distinct()];
+        string[] series = [.. cases.Select(SeriesOf).Distinct()];
+        (CaseResult Case, double Value)[] published =
+        [
+            .. result.Comparisons.Where(one => one.Metric == metric && one.Figure.Against.Count == 0)
+                .Select(one => (one.Case, one.Figure.Value)),
+        ];
+        string title = first is { Key: not ("case" or "run"), Title: [char initial, .. string rest] }
+            ? char.ToUpperInvariant(initial) + rest : "";
+        Plot plot = new(Axis.Categories(title, categories), AxisOf(cases, metric, published.Select(one => one.Value)));
+        double spacing = Math.Min(0.7 / series.Length, 0.05 * categories.Length);
+        foreach (CaseResult one in cases.Where(one => one.Of(metric) is not null))
+        {
+            int index = Array.IndexOf(series, SeriesOf(one));
+            plot.AddEstimate(
+                Array.IndexOf(categories, CategoryOf(one)) + ((index - ((series.Length - 1) / 2.0)) * spacing),
+                one.Of(metric)!, one.ValuesOf(metric), index);
+        }
+
+        foreach ((int index, string label) in series.Index().Where(_ => series.Length > 1 || published.Length > 0))
+        {
+            plot.AddLegend(label.Length == 0 ? "this run" : label, index, isLine: false);
+        }
+
+        foreach ((CaseResult one, double value) in published)
+        {
+            plot.AddPublished(Array.IndexOf(categories, CategoryOf(one)) - (spacing * (series.Length + 1) / 2), value);
+        }
+
+        if (published.Length > 0)
+        {
+            plot.AddPublishedLegend("published (other set-up)");
+        }
+
+        return plot;
+
+        string ValueOf(CaseResult one, string? key) => one.Parameters.FirstOrDefault(own => own.Key == key)?.Value ?? "";
+
+        string CategoryOf(CaseResult one) => ValueOf(one, first?.Key);
+
+        string SeriesOf(CaseResult one) => string.Join(", ", one.Parameters
+            .Where(parameter => cases.GroupBy(CategoryOf)
+                .Any(same => same.DistinctBy(other => ValueOf(other, parameter.Key)).Count() > 1))
+            .Select(parameter => parameter.Text));
+    }
+
+    private static Axis AxisOf(IReadOnlyList<CaseResult> cases, Metric metric, IEnumerable<double> published)
+    {
+        double[] values = [.. cases.SelectMany(one => one.ValuesOf(metric)), .. published];
+        if (metric == Metric.Fairness || metric.Unit == "%")
+        {
+            return Axis.Linear(metric.Label, metric == Metric.Fairness ? 1 : 100);
+        }
+
+        double top = cases.Max(one => one.Of(metric) is { } mean ? mean.Mean + (mean.Margin ?? 0) : 0);
+        return values.Min() > 0 && values.Max() / values.Min() > MaxLinearRatio
+            ? Axis.Log(metric.Label, values.Min(), values.Max())
+            : Axis.Linear(metric.Label, 1.05 * Math.Max(values.Max(), Math.Min(top, 2 * values.Max())));
+    }
+}

@@ -1,0 +1,51 @@
+namespace Swarm.Lab.Results;
+
+/// <summary>The results of an experiment, as <c>results.json</c> holds them.</summary>
+/// <param name="Version">The version of Swarm that ran it.</param>
+internal sealed record ExperimentResult(string Name, string Backend, string Version, IReadOnlyList<CaseResult> Cases)
+{
+    public string Description { get; init; } = "";
+
+    public IReadOnlyList<PublishedFigure> Published { get; init; } = [];
+
+    public IReadOnlyList<string> Differences { get; init; } = [];
+
+    /// <summary>The text of the experiment file.</summary>
+    public string Source { get; init; } = "";
+
+    internal IEnumerable<RunRecord> Runs => Cases.SelectMany(one => one.Runs);
+
+    /// <summary>The metrics that some case has.</summary>
+    internal IEnumerable<Metric> Metrics => Metric.All.Where(metric => Cases.Any(one => one.Of(metric) is not null));
+
+    /// <summary>Each published figure with each case to which it applies, and that case's figure.</summary>
+    internal IEnumerable<(PublishedFigure Figure, Metric Metric, CaseResult Case, Estimate? Ours)> Comparisons =>
+        from figure in Published
+        from metric in Metric.All.Where(metric => metric.Key == figure.Metric)
+        from one in Cases.Where(one => one.Has(figure.Where))
+        select (figure, metric, one, figure.Against.Count == 0 ? one.Of(metric) : Change(one, figure, metric));
+
+    /// <summary>Several results as one, with the parameter <c>run</c> to tell them apart.</summary>
+    internal static ExperimentResult Combine(IReadOnlyList<(string Label, ExperimentResult Result)> parts) => new(
+        Joined(parts, one => one.Name), Joined(parts, one => one.Backend), Joined(parts, one => one.Version),
+        [
+            .. parts.SelectMany(part => part.Result.Cases.Select(
+                one => one with { Parameters = [.. one.Parameters, new Parameter("run", part.Label)] })),
+        ]);
+
+    private static string Joined(
+        IEnumerable<(string Label, ExperimentResult Result)> parts, Func<ExperimentResult, string> text) =>
+        string.Join(", ", parts.Select(part => text(part.Result)).Distinct());
+
+    // The change in percent, from pairs of runs with the same seed.
+    private Estimate? Change(CaseResult one, PublishedFigure figure, Metric metric)
+    {
+        Parameter[] wanted =
+            [.. one.Parameters.ExceptBy(figure.Against.Select(other => other.Key), own => own.Key), .. figure.Against];
+        return Statistics.Mean(
+            from run in one.ValidRuns
+            join other in Cases.FirstOrDefault(other => other.Has(wanted))?.ValidRuns ?? [] on run.Seed equals other.Seed
+            where run.Metrics.ContainsKey(metric.Key) && other.Metrics.GetValueOrDefault(metric.Key) > 0
+            select 100 * ((run.Metrics[metric.Key] / other.Metrics[metric.Key]) - 1));
+    }
+}

@@ -1,0 +1,79 @@
+namespace Swarm.Lab.Results;
+
+/// <summary>A figure that is computed for each run.</summary>
+/// <param name="Key">Its name in files; it ends with the unit.</param>
+/// <param name="Unit">The unit as plots show it; empty for none.</param>
+internal sealed record Metric(string Key, string Title, string Unit, string Definition)
+{
+    internal static Metric Completed { get; } = new(
+        "completed_percent", "Jobs completed", "%", "The share of all jobs that completed before the timeout.");
+
+    internal static Metric Makespan { get; } = new(
+        "makespan_s", "Makespan", "s", "From the first submission to the last job's end; absent after a timeout.");
+
+    internal static Metric Throughput { get; } = new(
+        "throughput_per_s", "Throughput", "jobs/s", "Completed jobs, divided by the makespan or the timeout.");
+
+    internal static Metric SelectionMean { get; } = new(
+        "selection_mean_s", "Selection latency, mean", "s",
+        "From ready to assigned, for each attempt. It includes any wait for a free core.");
+
+    internal static Metric SelectionMedian { get; } = new(
+        "selection_p50_s", "Selection latency, median", "s", "The median of the same.");
+
+    internal static Metric SelectionP95 { get; } = new(
+        "selection_p95_s", "Selection latency, p95", "s", "Its 95th percentile.");
+
+    internal static Metric Wait { get; } = new(
+        "wait_mean_s", "Wait until start, mean", "s",
+        "From ready to started, for attempts that completed. It includes the queue at the agent.");
+
+    internal static Metric Detection { get; } = new(
+        "detection_s", "Detection time", "s",
+        "From a kill, pause or partition to the removal of the last affected agent from the view; the longest of the "
+        + "faults whose agents were all removed.");
+
+    internal static Metric Recovery { get; } = new(
+        "recovery_s", "Recovery time", "s",
+        "From such a fault until each job that its agents held is assigned again or has ended, or from a broker's "
+        + "kill to the next change of a job; the longest of the faults that interrupted work.");
+
+    internal static Metric Idle { get; } = new(
+        "idle_s", "Idle time per agent", "s", "The mean time for which a live agent ran no job.");
+
+    internal static Metric IdleCores { get; } = new(
+        "idle_percent", "Idle cores", "%", "The share of live agents' core time in which no job ran.");
+
+    internal static Metric Messages { get; } = new(
+        "messages_per_job", "Messages per job", "",
+        "Messages between agents, with heartbeats and without the log, for each job.");
+
+    internal static Metric ConsensusMessages { get; } = new(
+        "consensus_messages_per_job", "Consensus messages per job", "",
+        "The bids, proposals and votes among them (sim only).");
+
+    internal static Metric WideAreaBytes { get; } = new(
+        "wide_area_mb", "Traffic between sites", "MB", "All frames between hosts of different sites (netns only).");
+
+    internal static Metric Fairness { get; } = new(
+        "fairness", "Fairness", "Jain's index",
+        "Jain's index of the agents' utilisations: 1 if all are equal, 1/n if one agent does all the work.");
+
+    internal static Metric Reruns { get; } = new(
+        "extra_attempts", "Extra attempts", "", "Assignments beyond the first of each job.");
+
+    internal static Metric Diameter { get; } = new(
+        "diameter_ms", "Overlay diameter", "ms", "The latency of the shortest path between the farthest pair.");
+
+    internal static Metric DiameterRatio { get; } = new(
+        "diameter_ratio", "Diameter relative to its lower bound", "", "1 is optimal for this number of rings.");
+
+    internal static IReadOnlyList<Metric> All { get; } =
+    [
+        Completed, Makespan, Throughput, SelectionMean, SelectionMedian, SelectionP95, Wait, Detection, Recovery, Idle,
+        IdleCores, Messages, ConsensusMessages, WideAreaBytes, Fairness, Reruns, Diameter, DiameterRatio,
+    ];
+
+    /// <summary>The title with the unit.</summary>
+    internal string Label => Unit.Length == 0 ? Title : $"{Title} ({Unit})";
+}

@@ -1,0 +1,143 @@
+namespace Swarm.Lab.Results;
+
+/// <summary>Computes the metrics of a run.</summary>
+internal sealed class RunMeasurement
+{
+    private readonly RunPlan _plan;
+    private readonly RunRecord _run;
+    private readonly JobAttempt[] _attempts;
+    private readonly Dictionary<string, double> _metrics = [];
+
+    private RunMeasurement(RunPlan plan, RunRecord run) =>
+        (_plan, _run, _attempts) = (plan, run, [.. JobHistory.Attempts(run)]);
+
+    /// <summary>Adds the number of jobs and the metrics to a record.</summary>
+    internal static RunRecord Measure(RunPlan plan, IReadOnlyList<Submission> workload, RunRecord run)
+    {
+        Dictionary<(string, string), double> cores = workload
+            .SelectMany(one => one.Graph.Activities.Select(job => ((one.Graph.Id.Text, job.Name), job.Resources.Cores)))
+            .ToDictionary();
+        run = run with
+        {
+            Seed = plan.Seed,
+            Agents = plan.Setup.Agents.Count,
+            Jobs = cores.Keys.Union(run.Events.Select(one => (one.Campaign, one.Job))).Count(),
+        };
+        RunMeasurement measurement = new(plan, run);
+        double span = run.IsTimedOut ? run.EndSeconds : run.Events.Select(one => one.Seconds).DefaultIfEmpty().Max();
+        measurement.MeasureJobs(span);
+        measurement.MeasureAgents(span, job => cores.GetValueOrDefault((job.Campaign, job.Job), 1));
+        FaultRecord[] faults = [.. run.Faults.Zip(plan.Faults, measurement.MeasureFault)];
+        measurement.Set(Metric.Detection, faults.Max(fault => fault.DetectionSeconds));
+        measurement.Set(Metric.Recovery, faults.Max(fault => fault.RecoverySeconds));
+        return run with { Faults = faults, Metrics = measurement._metrics };
+    }
+
+    private void Set(Metric metric, double? value)
+    {
+        if (value is { } known && double.IsFinite(known))
+        {
+            _metrics[metric.Key] = Math.Round(known, 6);
+        }
+    }
+
+    private void MeasureJobs(double span)
+    {
+        int completed = JobHistory.CompletionSeconds(_run).Length;
+        double[] selection = JobHistory.SelectionSeconds(_run);
+        Set(Metric.Completed, 100.0 * completed / _run.Jobs);
+        Set(Metric.Makespan, _run.IsTimedOut ? null : span);
+        Set(Metric.Throughput, completed / span);
+        Set(Metric.SelectionMean, selection.Average(one => (double?)one));
+        Set(Metric.SelectionMedian, Statistics.Percentile(selection, 0.5));
+        Set(Metric.SelectionP95, Statistics.Percentile(selection, 0.95));
+        Set(Metric.Wait, _attempts.Where(one => one.IsCompleted).Average(one => one.Began - one.Ready));
+        Set(Metric.Messages, (double)_run.Messages / _run.Jobs);
+        Set(Metric.ConsensusMessages, (double?)_run.ConsensusMessages / _run.Jobs);
+        Set(
+            Metric.WideAreaBytes,
+            _run.Links.Count == 0 ? null : _run.Links.Where(one => one.FromSite != one.ToSite).Sum(one => one.Bytes) / 1e6);
+        Set(Metric.Reruns, _attempts.Length - _attempts.DistinctBy(one => (one.Assignment.Campaign, one.Assignment.Job)).Count());
+    }
+
+    private void MeasureAgents(double span, Func<JobEvent, double> coresOf)
+    {
+        ILookup<string, JobAttempt> attempts =
+            _attempts.Where(one => one.Began is not null).ToLookup(one => one.Assignment.Agent);
+        List<(double Idle, double Busy, double Offered)> agents = [];
+        foreach (AgentSetup agent in _plan.Setup.Agents)
+        {
+            (double From, double To)[] dead =
+            [
+                .. _run.Faults.Where(fault => fault.Kind == FaultKind.Kill && fault.Agents.Contains(agent.Name))
+                    .Select(fault => (Math.Min(span, fault.BeginSeconds), Math.Min(span, fault.EndSeconds ?? span))),
+            ];
+
+            // An attempt stops when its agent is killed, although it is revoked later.
+            (double From, double To, double Cores)[] runs =
+            [
+                .. attempts[agent.Name].Select(one => (
+                    one.Began!.Value,
+                    dead.Select(time => time.From).Where(from => from >= one.Began).Append(one.Ended).Min(),
+                    coresOf(one.Assignment))),
+            ];
+            agents.Add((
+                Math.Max(0, span - Covered(dead.Concat(runs.Select(one => (one.From, one.To))))),
+                runs.Sum(one => (one.To - one.From) * one.Cores),
+                (span - Covered(dead)) * agent.Cores));
+        }
+
+        double[] used = [.. agents.Where(one => one.Offered > 0).Select(one => one.Busy / one.Offered)];
+        Set(Metric.Idle, agents.Average(one => one.Idle));
+        Set(Metric.IdleCores, 100 * Math.Max(0, 1 - (agents.Sum(one => one.Busy) / agents.Sum(one => one.Offered))));
+        Set(Metric.Fairness, used.Sum() * used.Sum() / (used.Length * used.Sum(one => one * one)));
+    }
+
+    // The length of the union of intervals.
+    private static double Covered(IEnumerable<(double From, double To)> intervals)
+    {
+        (double total, double end) = (0, 0);
+        foreach ((double from, double to) in intervals.Order())
+        {
+            total += Math.Max(0, to - Math.Max(from, end));
+            end = Math.Max(end, to);
+        }
+
+        return total;
+    }
+
+    private FaultRecord MeasureFault(FaultRecord fault, PlannedFault planned)
+    {
+        HashSet<string> lost = [.. planned.Unreachable.Select(_plan.NameOf)];
+        return fault with
+        {
+            DetectionSeconds = DetectedAt(fault, lost) - fault.BeginSeconds,
+            RecoverySeconds = RecoveredAt(fault, lost) - fault.BeginSeconds,
+        };
+    }
+
+    private double? DetectedAt(FaultRecord fault, HashSet<string> lost) => Latest(lost.Select(agent => _run.Membership
+        .FirstOrDefault(one => one.Agent == agent && !one.IsMember && one.Seconds >= fault.BeginSeconds
+            && !(one.Seconds > fault.EndSeconds + 1))?.Seconds));
+
+    private double? RecoveredAt(FaultRecord fault, HashSet<string> lost)
+    {
+        double begin = fault.BeginSeconds;
+        if (fault.Kind == FaultKind.KillBroker)
+        {
+            return _attempts.Any(one => one.Ready <= begin && one.Ended > begin)
+                ? _run.Events.Where(one => one.Seconds > (fault.EndSeconds ?? begin)).Min(one => (double?)one.Seconds)
+                : null;
+        }
+
+        ILookup<(string, string), JobEvent> jobs = _run.Events.ToLookup(one => (one.Campaign, one.Job));
+        return Latest(_attempts
+            .Where(one => lost.Contains(one.Assignment.Agent) && one.Assigned <= begin && one.Ended > begin)
+            .Select(one => jobs[(one.Assignment.Campaign, one.Assignment.Job)].FirstOrDefault(
+                next => next.Seconds > begin && (next.State == ActivityState.Assigned || next.State.IsFinal()))?.Seconds));
+    }
+
+    // Null if there are no times, or if one of them never came.
+    private static double? Latest(IEnumerable<double?> times) =>
+        times.ToArray() is var all && all.Contains(null) ? null : all.Max();
+}

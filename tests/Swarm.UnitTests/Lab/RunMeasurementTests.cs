@@ -1,0 +1,101 @@
+using Swarm.Lab.Experiments;
+using Swarm.Lab.Planning;
+using Swarm.Lab.Results;
+using Swarm.Model;
+using Swarm.Testbed;
+using Xunit;
+
+namespace Swarm.UnitTests.Lab;
+
+/// <summary>Two agents of one core run a job each. Agent b is killed after 2 s, and a repeats its job.</summary>
+public sealed class RunMeasurementTests
+{
+    private static readonly RunPlan s_plan = RunPlan.Draw(
+        new Setup(SiteMap.Of(["x"], (_, _) => 0), [new("a", 0, 1, 64, 1, []), new("b", 0, 1, 64, 1, [])], new() { Jobs = 2 })
+        {
+            Faults = [new(FaultKind.Kill, TimeSpan.FromSeconds(2), null) { Candidates = [0, 1], Count = 1 }],
+        },
+        seed: 1);
+
+    private static readonly RunRecord s_run = new()
+    {
+        EndSeconds = 11,
+        Messages = 30,
+        Faults = [FaultRecord.Of(s_plan, s_plan.Faults[0], 2, null, "seen")],
+        Membership = [new(4.5, "b", false)],
+        Events =
+        [
+            Event(0, 0, ActivityState.Queued, 1, ""), Event(0, 1, ActivityState.Queued, 1, ""),
+            Event(1, 0, ActivityState.Assigned, 1, "a"), Event(1, 1, ActivityState.Assigned, 1, "b"),
+            Event(1, 1, ActivityState.Running, 1, "b"), Event(4, 0, ActivityState.Completed, 1, "a", 3),
+            Event(4.5, 1, ActivityState.Queued, 2, ""), Event(5, 1, ActivityState.Assigned, 2, "a"),
+            Event(10, 1, ActivityState.Completed, 2, "a", 4),
+        ],
+        Witness = [Line(0, 1, "a", false), Line(1, 1, "b", false), Line(0, 1, "a", true), Line(1, 2, "a", true)],
+    };
+
+    [Theory]
+    [InlineData("makespan_s", 10)]
+    [InlineData("throughput_per_s", 0.2)]
+    [InlineData("selection_mean_s", 2.5 / 3)]
+    [InlineData("wait_mean_s", 1.25)]
+    [InlineData("detection_s", 2.5)]
+    [InlineData("recovery_s", 3)]
+    [InlineData("idle_s", (3 + 1) / 2.0)]
+    [InlineData("idle_percent", 100 * 4 / 12.0)]
+    [InlineData("fairness", 1.2 * 1.2 / (2 * (0.49 + 0.25)))]
+    [InlineData("messages_per_job", 15)]
+    [InlineData("extra_attempts", 1)]
+    public void A_metric_follows_its_definition(string key, double expected) =>
+        Assert.Equal(expected, RunMeasurement.Measure(s_plan, s_plan.DrawWorkload(), s_run).Metrics[key], 5);
+
+    [Fact]
+    public void The_audit_finds_lost_repeated_and_invented_results()
+    {
+        Assert.Empty(Audit(s_run));
+        Assert.Contains("not in the history", Assert.Single(Audit(s_run with { Events = [] })));
+        Assert.Contains("job-1 has no outcome", Assert.Single(Audit(s_run with { Events = [.. s_run.Events.SkipLast(1)] })));
+        Assert.Contains("committed again", Assert.Single(Audit(s_run with { Events = [.. s_run.Events, s_run.Events[^1]] })));
+        Assert.Contains("by: nobody", Assert.Single(Audit(s_run with { Witness = [.. s_run.Witness.SkipLast(1)] })));
+        Assert.Contains(
+            "started by a and b", Assert.Single(Audit(s_run with { Witness = [.. s_run.Witness, Line(0, 1, "b", false)] })));
+    }
+
+    // The quantiles of Student's t distribution for 2, 10 and 30 degrees of freedom.
+    [Theory]
+    [InlineData(3, 4.303)]
+    [InlineData(11, 2.228)]
+    [InlineData(31, 2.042)]
+    public void The_interval_uses_Student_s_distribution(int runs, double quantile)
+    {
+        Estimate estimate = Statistics.Mean(Enumerable.Range(1, runs).Select(i => (double)i))!;
+        Assert.Equal((runs + 1) / 2.0, estimate.Mean);
+        Assert.Equal(quantile, estimate.Margin!.Value / Math.Sqrt((runs + 1) / 12.0), 3);
+    }
+
+    [Fact]
+    public void Log_normal_run_times_have_the_requested_percentiles()
+    {
+        WorkloadSetup workload = new()
+        {
+            Jobs = 4000,
+            Median = TimeSpan.FromSeconds(2),
+            P90 = TimeSpan.FromSeconds(10),
+            Longest = TimeSpan.FromSeconds(30),
+        };
+        double[] times =
+            [.. WorkloadGenerator.Draw(workload, 1)[0].Graph.Activities.Select(job => job.ExpectedTime!.Value.TotalSeconds).Order()];
+        Assert.InRange(times[2000], 1.8, 2.2);
+        Assert.InRange(times[3600], 8.5, 11.5);
+        Assert.Equal(30, times[^1]);
+    }
+
+    private static IReadOnlyList<string> Audit(RunRecord run) =>
+        RunAudit.Check(run, [s_plan.DrawWorkload()[0].Graph], _ => true).Violations;
+
+    private static JobEvent Event(double at, int job, ActivityState state, int attempt, string agent, double ran = 0) =>
+        new(at, "jobs-0", $"job-{job}", state, attempt, agent, ErrorCode.None, ran);
+
+    private static ExecutionRecord Line(int job, int attempt, string agent, bool isEnd) =>
+        new("jobs-0", $"job-{job}", attempt, agent, 1, isEnd);
+}
