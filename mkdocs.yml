@@ -24,6 +24,7 @@ nav:
       - tutorials/sample-sheet.md
       - tutorials/three-hosts.md
       - tutorials/slurm.md
+      - tutorials/experiment.md
   - Authors:
       - authors/concepts.md
       - authors/writing.md
@@ -67,6 +68,7 @@ nav:
       - operators/backup.md
       - operators/troubleshooting.md
       - operators/lab.md
+      - operators/experiments.md
   - Reference:
       - reference/cli.md
       - reference/configuration.md

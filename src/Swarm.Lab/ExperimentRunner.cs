@@ -24,7 +24,8 @@ internal sealed class ExperimentRunner(Experiment experiment, IBackend backend, 
 
     /// <summary>Draws all plans, and asks the backend whether it can run them.</summary>
     /// <exception cref="FormatException">It cannot; the message lists the reasons.</exception>
-    internal async Task<IReadOnlyList<(ExperimentCase Case, RunPlan Plan)>> CheckAsync(CancellationToken cancellationToken)
+    internal async Task<IReadOnlyList<(ExperimentCase Case, RunPlan Plan)>> CheckAsync(
+        CancellationToken cancellationToken)
     {
         // Seeds are the outer loop, so that a slow change of the machine affects all cases alike.
         (ExperimentCase Case, RunPlan Plan)[] runs =
@@ -69,7 +70,8 @@ internal sealed class ExperimentRunner(Experiment experiment, IBackend backend, 
     {
         Verdict.Violated => $"VIOLATED: {run.Violations[0]}",
         Verdict.Unverified => "not counted: "
-            + run.Faults.Where(fault => !fault.IsVerified).Select(fault => $"{fault.Description}: {fault.Evidence}").First(),
+            + run.Faults.Where(fault => !fault.IsVerified).Select(fault => $"{fault.Description}: {fault.Evidence}")
+                .First(),
         _ when run.Jobs == 0 => $"diameter {Estimate.Format(run.Metrics[Metric.Diameter.Key])} ms",
         _ => $"{JobHistory.CompletionSeconds(run).Length} of {run.Jobs} jobs completed "
             + (run.IsTimedOut ? "at the timeout" : $"in {Estimate.Format(run.Metrics[Metric.Makespan.Key])} s"),
@@ -85,7 +87,8 @@ internal sealed class ExperimentRunner(Experiment experiment, IBackend backend, 
         [
             .. from one in experiment.Cases
                let files = experiment.Seeds.Select(seed => FileOf(one, seed)).ToArray()
-               select new CaseResult(one.Parameters, files) { Runs = [.. files.Select(folder.FindRun).OfType<RunRecord>()] },
+               let runs = files.Select(folder.FindRun).OfType<RunRecord>()
+               select new CaseResult(one.Parameters, files) { Runs = [.. runs] },
         ])
     {
         Description = experiment.Description,

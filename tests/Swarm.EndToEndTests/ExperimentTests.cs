@@ -115,7 +115,8 @@ public sealed class ExperimentTests
             StrictModes no
             SetEnv "PATH={Environment.GetEnvironmentVariable("PATH")}"
             """);
-        ChildProgram sshd = ChildProgram.Start([.. hosts.Prefix(host), SystemTool.Find("sshd")!, "-D", "-e", "-f", config], []);
+        ChildProgram sshd =
+            ChildProgram.Start([.. hosts.Prefix(host), SystemTool.Find("sshd")!, "-D", "-e", "-f", config], []);
         await Until.HoldsAsync(() => sshd.Error.Any(line => line.Contains("listening")), s_limit, "sshd listens");
         return sshd;
     }

@@ -25,7 +25,10 @@ internal static class CompareCommand
             DefaultValueFactory = _ => "results/comparison",
         };
         return binder.Bind(
-            new Command("compare", "Set the results of experiments side by side, in a table and a report") { folders, to },
+            new Command("compare", "Set the results of experiments side by side, in a table and a report")
+            {
+                folders, to,
+            },
             parsed => new Options(parsed.GetRequiredValue(folders), parsed.GetRequiredValue(to)),
             RunAsync);
     }
@@ -40,15 +43,19 @@ internal static class CompareCommand
 
         if (File.Exists(Path.Combine(options.To, "results.json")))
         {
-            throw new FormatException($"'{options.To}' has the results of an experiment. Name another folder with --to.");
+            throw new FormatException(
+                $"'{options.To}' has the results of an experiment. Name another folder with --to.");
         }
 
         ExperimentResult[] results = [.. options.Folders.Select(path => new ResultFolder(path).Load())];
 
         // The shortest labels that tell them apart.
-        string[] labels = ((IEnumerable<string>[])
-            [results.Select(one => one.Backend), results.Select(one => one.Name), paths.Select(path => Path.GetFileName(path)), options.Folders])
-            .First(names => names.Distinct().Count() == paths.Length).ToArray();
+        IEnumerable<string>[] choices =
+        [
+            results.Select(one => one.Backend), results.Select(one => one.Name),
+            paths.Select(path => Path.GetFileName(path)), options.Folders,
+        ];
+        IEnumerable<string> labels = choices.First(names => names.Distinct().Count() == paths.Length);
         ExperimentResult result = ExperimentResult.Combine([.. labels.Zip(results)]);
         ResultFolder folder = new(options.To);
         ReportFiles.Write(result, folder);

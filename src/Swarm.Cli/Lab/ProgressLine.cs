@@ -28,7 +28,8 @@ internal sealed class ProgressLine(CommandContext context) : IDisposable
             }
 
             (_shownAt, _isShown) = (context.Time.GetTimestamp(), true);
-            context.Terminal.Error.Write(Erase + Printable.Of(state, Math.Max(20, context.Terminal.Console.Profile.Width - 2)));
+            context.Terminal.Error.Write(
+                Erase + Printable.Of(state, Math.Max(20, context.Terminal.Console.Profile.Width - 2)));
         }
     }
 

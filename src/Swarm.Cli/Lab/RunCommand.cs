@@ -35,14 +35,16 @@ internal static class RunCommand
 
     internal static Command Create(CommandBinder binder)
     {
-        Argument<string> file = new("EXPERIMENT.yaml") { Description = "Sites, agents, workload, faults, sweep and seeds" };
+        Argument<string> file =
+            new("EXPERIMENT.yaml") { Description = "Sites, agents, workload, faults, sweep and seeds" };
         Option<string?> backend = new("--backend")
         {
             Description = "Where to run: the simulator, real agents here, the same with real packets (needs root), or "
                 + "your hosts (default: the file's, or sim)",
         };
         backend.AcceptOnlyFromAmong(Backends);
-        Option<string?> inventory = new("--inventory") { Description = "Your hosts; implies --backend ssh", HelpName = "FILE" };
+        Option<string?> inventory =
+            new("--inventory") { Description = "Your hosts; implies --backend ssh", HelpName = "FILE" };
         Option<string?> to = new("--to")
         {
             Description = "Folder for the results (default: results/EXPERIMENT-BACKEND)",
@@ -78,12 +80,15 @@ internal static class RunCommand
             RunAsync);
     }
 
-    internal static async Task<int> RunAsync(Options options, CommandContext context, CancellationToken cancellationToken)
+    internal static async Task<int> RunAsync(
+        Options options, CommandContext context, CancellationToken cancellationToken)
     {
-        Experiment experiment = await ExperimentReader.ReadAsync(options.File, options.Overrides, context, cancellationToken);
+        Experiment experiment =
+            await ExperimentReader.ReadAsync(options.File, options.Overrides, context, cancellationToken);
         await using IBackend backend = BackendOf(options, experiment.Backend, context, cancellationToken);
         ResultFolder folder = new(
-            options.Folder ?? Path.Combine("results", $"{Path.GetFileNameWithoutExtension(options.File)}-{backend.Name}"));
+            options.Folder
+                ?? Path.Combine("results", $"{Path.GetFileNameWithoutExtension(options.File)}-{backend.Name}"));
         using ProgressLine progress = new(context);
         ExperimentRunner runner = new(experiment, backend, folder)
         {
@@ -121,19 +126,22 @@ internal static class RunCommand
         };
     }
 
-    private static IBackend BackendOf(Options options, string inFile, CommandContext context, CancellationToken cancellationToken)
+    private static IBackend BackendOf(
+        Options options, string inFile, CommandContext context, CancellationToken cancellationToken)
     {
         string name = options.Backend ?? (options.Inventory is null ? inFile : "ssh");
         return name switch
         {
             _ when options.Jobs is < 1 or > 1024 => throw new FormatException("--jobs must be 1 to 1024."),
             not "sim" when options.Jobs > 1 =>
-                throw new FormatException("Real runs would disturb each other's times. Remove --jobs, or use --backend sim."),
+                throw new FormatException(
+                    "Real runs would disturb each other's times. Remove --jobs, or use --backend sim."),
             not "ssh" when options.Inventory is not null =>
                 throw new FormatException($"The backend '{name}' has no inventory. Remove --inventory or --backend."),
             "sim" => new SimBackend(),
             "ssh" => new DaemonBackend(new SshHosts(InventoryReader.Read(
-                options.Inventory ?? throw new FormatException("The backend 'ssh' needs your hosts. Add --inventory FILE."),
+                options.Inventory
+                    ?? throw new FormatException("The backend 'ssh' needs your hosts. Add --inventory FILE."),
                 context.Variable,
                 cancellationToken))),
             _ => new DaemonBackend(new ThisHost(hasNamespaces: name == "netns")),

@@ -63,7 +63,8 @@ internal sealed class HostFaults(NodeAgent agent) : IAsyncDisposable
                 break;
             case FaultKind.SlowDisk:
                 agent.Replace("trace", "");
-                _tracer = ChildProgram.Start(FsyncFault.Attach(Daemon.ProcessId, FsyncFault.Delay(fault.By), Trace), []);
+                _tracer =
+                    ChildProgram.Start(FsyncFault.Attach(Daemon.ProcessId, FsyncFault.Delay(fault.By), Trace), []);
                 break;
             case FaultKind.ClockSkew:
                 agent.Replace(

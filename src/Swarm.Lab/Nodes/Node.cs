@@ -120,7 +120,8 @@ internal sealed class Node : INode, IAsyncDisposable
         foreach (string folder in Directory.GetDirectories(_folder))
         {
             // A job may have left folders that it cannot write to.
-            await SystemTool.RunAsync("chmod", "-R", "u+rwX", folder).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await SystemTool.RunAsync("chmod", "-R", "u+rwX", folder)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             Directory.Delete(folder, recursive: true);
         }
     }

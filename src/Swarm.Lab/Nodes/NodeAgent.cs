@@ -113,7 +113,8 @@ internal sealed class NodeAgent : IAsyncDisposable
     internal async Task<Dictionary<string, long>> CountAsync()
     {
         await ReadCountersAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return _counters.GroupBy(one => one.Key.Name).ToDictionary(same => same.Key, same => same.Sum(one => one.Value));
+        return _counters.GroupBy(one => one.Key.Name)
+            .ToDictionary(same => same.Key, same => same.Sum(one => one.Value));
     }
 
     public async ValueTask DisposeAsync()
@@ -125,7 +126,8 @@ internal sealed class NodeAgent : IAsyncDisposable
     private async Task ReadCountersAsync()
     {
         AgentStatus status = await AskAsync((client, token) => client.StatusAsync(token));
-        foreach ((string name, long count) in status.Counters.LabImpaired.Append(new("sent", status.Counters.PeerMessagesSent)))
+        foreach ((string name, long count) in status.Counters.LabImpaired.Append(
+            new("sent", status.Counters.PeerMessagesSent)))
         {
             _counters[(status.ProcessId, name)] = count;
         }
@@ -153,7 +155,8 @@ internal sealed class NodeAgent : IAsyncDisposable
                 .. _launch.Faults.Contains(FaultKind.DiskFull) ? TinyDisk.Prefix(Disk, SmallDiskMib) : [],
                 .. ThisProgram.Command, "agent", "start", .. settings.SelectMany(setting => new[] { "--set", setting }),
             ],
-            [.. Variables, .. _launch.Faults.Contains(FaultKind.ClockSkew) ? FakeClock.Variables(Folder + ClockFile) : []],
+            Variables.Concat(
+                _launch.Faults.Contains(FaultKind.ClockSkew) ? FakeClock.Variables(Folder + ClockFile) : []),
             Folder);
     }
 }

@@ -16,7 +16,8 @@ internal class NodeProxy : DispatchProxy
     protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
     {
         Task<JsonElement?> reply = Call(
-            targetMethod!.Name, [.. args!.Select(value => JsonSerializer.SerializeToElement(value, ResultFolder.Json))]);
+            targetMethod!.Name,
+            [.. args!.Select(value => JsonSerializer.SerializeToElement(value, ResultFolder.Json))]);
         return targetMethod.ReturnType.IsGenericType
             ? s_typed.MakeGenericMethod(targetMethod.ReturnType.GenericTypeArguments).Invoke(null, [reply])
             : reply;

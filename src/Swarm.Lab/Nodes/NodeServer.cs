@@ -58,7 +58,8 @@ internal sealed class NodeServer(INode node, TextWriter output)
             object?[] arguments =
             [
                 .. method.GetParameters().Zip(
-                    call.Arguments, (parameter, value) => value.Deserialize(parameter.ParameterType, ResultFolder.Json)),
+                    call.Arguments,
+                    (parameter, value) => value.Deserialize(parameter.ParameterType, ResultFolder.Json)),
             ];
             Task task = (Task)method.Invoke(node, BindingFlags.DoNotWrapExceptions, null, arguments, null)!;
             await task;

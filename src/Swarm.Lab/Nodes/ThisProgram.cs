@@ -11,5 +11,5 @@ internal static class ThisProgram
 
     /// <summary>The host's broker, or else the one that was deployed with the program; null if there is none.</summary>
     internal static string? Broker => SystemTool.Find("nats-server")
-        ?? (Path.Combine(AppContext.BaseDirectory, "nats-server") is var deployed && File.Exists(deployed) ? deployed : null);
+        ?? Directory.EnumerateFiles(AppContext.BaseDirectory, "nats-server").FirstOrDefault();
 }

@@ -15,7 +15,8 @@ internal static class WorkloadGenerator
     {
         if (workload.Campaign?.Graph is { } graph)
         {
-            return [new(TimeSpan.Zero, Rewrite(graph, spec => spec with { Retries = workload.Retries ?? spec.Retries }))];
+            graph = Rewrite(graph, spec => spec with { Retries = workload.Retries ?? spec.Retries });
+            return [new Submission(TimeSpan.Zero, graph)];
         }
 
         Rng rng = new((ulong)seed << 16);
@@ -49,7 +50,8 @@ internal static class WorkloadGenerator
                 ["sleep"] = time.TotalSeconds.ToString("0.###", CultureInfo.InvariantCulture),
                 ["bytes"] = $"{workload.OutputBytes}",
             },
-            Inputs = [.. parents.Select(parent => ActivityInput.Of(new DataRef.Output($"job-{parent}", $"out-{parent}")))],
+            Inputs =
+                [.. parents.Select(parent => ActivityInput.Of(new DataRef.Output($"job-{parent}", $"out-{parent}")))],
             Outputs = [new DataRef.Relative($"out-{job}")],
             Resources = new Resources(workload.Cores * 1000, (long)workload.MemoryMib << 20),
             Retries = workload.Retries ?? DefaultRetries,

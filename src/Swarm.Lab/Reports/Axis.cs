@@ -3,7 +3,8 @@ using System.Globalization;
 namespace Swarm.Lab.Reports;
 
 /// <summary>A linear or logarithmic axis with round limits.</summary>
-internal sealed record Axis(string Title, double Min, double Max, bool IsLog, IReadOnlyList<(double At, string Text)> Ticks)
+internal sealed record Axis(
+    string Title, double Min, double Max, bool IsLog, IReadOnlyList<(double At, string Text)> Ticks)
 {
     /// <summary>An axis from 0 to at least a value.</summary>
     internal static Axis Linear(string title, double max)
@@ -12,7 +13,8 @@ internal sealed record Axis(string Title, double Min, double Max, bool IsLog, IR
         double power = Math.Pow(10, Math.Floor(Math.Log10(max / 6)));
         double step = power * ((double[])[1, 2, 5, 10]).First(factor => power * factor * 7 >= max);
         int steps = (int)Math.Ceiling((max / step) - 1e-9);
-        return new Axis(title, 0, steps * step, IsLog: false, [.. Enumerable.Range(0, steps + 1).Select(i => Tick(i * step))]);
+        return new Axis(
+            title, 0, steps * step, IsLog: false, [.. Enumerable.Range(0, steps + 1).Select(i => Tick(i * step))]);
     }
 
     /// <summary>An axis of whole decades around positive values.</summary>

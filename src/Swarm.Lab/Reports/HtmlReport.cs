@@ -30,7 +30,8 @@ internal sealed class HtmlReport(ExperimentResult result, IReadOnlyList<Figure> 
         AddPublished();
         Add("h2", "Plots");
         _html.Append("<div class=\"plots\">").AppendJoin('\n', figures.Select(
-            figure => $"<figure>{figure.Svg}<figcaption>{Encode(figure.Caption)}</figcaption></figure>")).Append("</div>");
+            figure => $"<figure>{figure.Svg}<figcaption>{Encode(figure.Caption)}</figcaption></figure>"))
+                .Append("</div>");
         AddMetrics();
         AddFaults();
         Add("h2", "Definitions");
@@ -70,7 +71,8 @@ internal sealed class HtmlReport(ExperimentResult result, IReadOnlyList<Figure> 
             .. from one in result.Cases
                from run in one.Runs
                from problem in run.Violations
-                   .Concat(run.Faults.Where(fault => !fault.IsVerified).Select(fault => $"{fault.Description}: {fault.Evidence}"))
+                   .Concat(run.Faults.Where(fault => !fault.IsVerified)
+                   .Select(fault => $"{fault.Description}: {fault.Evidence}"))
                    .Concat(run.IsTimedOut ? ["jobs were unfinished at the timeout"] : [])
                select $"{one.Label}, seed {run.Seed}: {problem}",
         ];
@@ -104,7 +106,8 @@ internal sealed class HtmlReport(ExperimentResult result, IReadOnlyList<Figure> 
                 [
                     one.Figure.Against.Count == 0 ? one.Metric.Label
                         : $"{one.Metric.Title}, change from {Parameter.Describe(one.Figure.Against)} (%)",
-                    one.Case.Label, one.Ours?.ToString() ?? "-", one.Figure.Value.ToString(CultureInfo.InvariantCulture),
+                    one.Case.Label, one.Ours?.ToString() ?? "-",
+                    one.Figure.Value.ToString(CultureInfo.InvariantCulture),
                     one.Figure.Label, one.Figure.Source,
                 ]));
         }
@@ -123,7 +126,8 @@ internal sealed class HtmlReport(ExperimentResult result, IReadOnlyList<Figure> 
         AddTable(
             ["Metric", .. result.Cases.Select(one => one.Label)],
             result.Metrics.Select(metric => (string[])[metric.Label, .. result.Cases.Select(one => Cell(one, metric))])
-                .Prepend(["Runs counted", .. result.Cases.Select(one => $"{one.ValidRuns.Count()} of {one.Runs.Count}")]));
+                .Prepend(
+                    ["Runs counted", .. result.Cases.Select(one => $"{one.ValidRuns.Count()} of {one.Runs.Count}")]));
 
         static string Cell(CaseResult one, Metric metric) => one.Of(metric) is not { } mean ? "-"
             : mean.Runs < one.ValidRuns.Count() ? $"{mean} (n = {mean.Runs})" : $"{mean}";

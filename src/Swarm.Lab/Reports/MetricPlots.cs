@@ -7,7 +7,8 @@ internal static class MetricPlots
     private const double MaxLinearRatio = 40;
 
     internal static IEnumerable<Figure> Of(ExperimentResult result) => result.Metrics.Select(metric => Figure.Of(
-        metric.Key, $"{metric.Title}. Markers are means with 95 % confidence intervals; dots are seeds.", Draw(result, metric)));
+        metric.Key, $"{metric.Title}. Markers are means with 95 % confidence intervals; dots are seeds.",
+        Draw(result, metric)));
 
     private static Plot Draw(ExperimentResult result, Metric metric)
     {
@@ -50,7 +51,8 @@ internal static class MetricPlots
 
         return plot;
 
-        string ValueOf(CaseResult one, string? key) => one.Parameters.FirstOrDefault(own => own.Key == key)?.Value ?? "";
+        string ValueOf(CaseResult one, string? key) =>
+            one.Parameters.FirstOrDefault(own => own.Key == key)?.Value ?? "";
 
         string CategoryOf(CaseResult one) => ValueOf(one, first?.Key);
 

@@ -3,7 +3,9 @@ using System.Text;
 
 namespace Swarm.Lab.Reports;
 
-/// <summary>Draws one self-contained SVG plot. Series differ in colour, dash and marker, so it prints in grey.</summary>
+/// <summary>
+/// Draws one self-contained SVG plot. Series differ in colour, dash and marker, so it prints in grey.
+/// </summary>
 internal sealed class Plot(Axis x, Axis y)
 {
     /// <summary>The number of series that can be told apart.</summary>
@@ -54,8 +56,8 @@ internal sealed class Plot(Axis x, Axis y)
         double left = PixelX(at);
         foreach (double value in values)
         {
-            _back.Append(Xml(
-                $"<circle cx=\"{left + 8:0.#}\" cy=\"{PixelY(value):0.#}\" r=\"1.8\" {Fill(ColourOf(series), ".5")}/>"));
+            _back.Append(Xml($"<circle cx=\"{left + 8:0.#}\" cy=\"{PixelY(value):0.#}\" r=\"1.8\" "))
+                .Append(Fill(ColourOf(series), ".5")).Append("/>");
         }
 
         if (estimate.Margin is > 0 and double margin)
@@ -95,7 +97,8 @@ internal sealed class Plot(Axis x, Axis y)
         }
 
         _back.Append(Xml($"<path d=\"M{left:0.#},{Bottom}V{top + 3}\" stroke=\"#777\" stroke-dasharray=\"3 3\"/>"));
-        _front.Append(Text(start, top, label, "start", "font-size=\"12\" stroke=\"#fff\" stroke-width=\"3\" paint-order=\"stroke\""));
+        _front.Append(Text(
+            start, top, label, "start", "font-size=\"12\" stroke=\"#fff\" stroke-width=\"3\" paint-order=\"stroke\""));
     }
 
     internal string ToSvg(string description)
@@ -113,8 +116,9 @@ internal sealed class Plot(Axis x, Axis y)
 
         foreach ((double at, string text) in x.Ticks)
         {
+            string slant = Xml($"transform=\"rotate(-30 {PixelX(at):0.#} {Bottom + 17})\"");
             frame.Append(TickMark(PixelX(at), Bottom, "v5")).Append(isSlanted
-                ? Text(PixelX(at), Bottom + 17, text, "end", Xml($"transform=\"rotate(-30 {PixelX(at):0.#} {Bottom + 17})\""))
+                ? Text(PixelX(at), Bottom + 17, text, "end", slant)
                 : Text(PixelX(at), Bottom + 20, text, "middle"));
         }
 

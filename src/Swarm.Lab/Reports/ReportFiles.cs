@@ -1,5 +1,6 @@
 using System.Globalization;
 using CsvHelper;
+using CsvHelper.Configuration;
 
 namespace Swarm.Lab.Reports;
 
@@ -32,12 +33,14 @@ internal static class ReportFiles
         string[] keys = [.. result.Cases.SelectMany(one => one.Parameters).Select(one => one.Key).Distinct()];
         Metric[] metrics = [.. Metric.All.Where(metric => result.Runs.Any(run => run.Metrics.ContainsKey(metric.Key)))];
         Table("summary.csv", ["metric", "mean", "ci95", "runs"], one =>
-            one.Metrics.Select(mean => new object?[] { mean.Key, mean.Value.Mean, mean.Value.Margin, mean.Value.Runs }));
+            one.Metrics
+                .Select(mean => new object?[] { mean.Key, mean.Value.Mean, mean.Value.Margin, mean.Value.Runs }));
         RunTable("runs.csv", ["verdict", .. metrics.Select(metric => metric.Key)], run =>
         [
             [
                 Spelling.Of(run.Verdict),
-                .. metrics.Select(metric => run.Metrics.TryGetValue(metric.Key, out double value) ? value : (object?)null),
+                .. metrics
+                    .Select(metric => run.Metrics.TryGetValue(metric.Key, out double value) ? value : (object?)null),
             ],
         ]);
         RunTable("events.csv", ["time_s", "campaign", "job", "state", "attempt", "agent", "error", "run_s"], run =>
@@ -48,7 +51,8 @@ internal static class ReportFiles
             }));
         RunTable("witness.csv", ["campaign", "job", "attempt", "agent", "event"], run => run.Witness.Select(
             one => new object?[] { one.Campaign, one.Activity, one.Attempt, one.Agent, one.IsEnd ? "end" : "begin" }));
-        RunTable("faults.csv", ["kind", "begin_s", "end_s", "agents", "verified", "evidence", "detection_s", "recovery_s"], run =>
+        string[] ofFault = ["kind", "begin_s", "end_s", "agents", "verified", "evidence", "detection_s", "recovery_s"];
+        RunTable("faults.csv", ofFault, run =>
             run.Faults.Select(one => new object?[]
             {
                 Spelling.Of(one.Kind), one.BeginSeconds, one.EndSeconds, string.Join(' ', one.Agents), one.IsVerified,
@@ -60,21 +64,26 @@ internal static class ReportFiles
             run.Links.Select(one => new object?[] { one.From, one.To, one.FromSite, one.ToSite, one.Bytes }));
 
         void RunTable(string file, string[] heads, Func<RunRecord, IEnumerable<object?[]>> rows) => Table(
-            file, ["seed", .. heads], one => one.Runs.SelectMany(run => rows(run).Select(row => (object?[])[run.Seed, .. row])));
+            file, ["seed", .. heads],
+            one => one.Runs.SelectMany(run => rows(run).Select(row => (object?[])[run.Seed, .. row])));
 
-        void Table(string file, string[] heads, Func<CaseResult, IEnumerable<object?[]>> rows) => folder.Write(file, text =>
+        void Table(string file, string[] heads, Func<CaseResult, IEnumerable<object?[]>> rows) =>
+            folder.Write(file, text => WriteCsv(
+                text,
+                result.Cases.SelectMany(one => rows(one).Select(row => (object?[])[.. ValuesOf(one), .. row]))
+                    .Prepend([.. keys, .. heads])));
+
+        IEnumerable<string?> ValuesOf(CaseResult one) =>
+            keys.Select(key => one.Parameters.FirstOrDefault(own => own.Key == key)?.Value);
+    }
+
+    private static void WriteCsv(TextWriter text, IEnumerable<object?[]> rows)
+    {
+        using CsvWriter csv = new(text, new CsvConfiguration(CultureInfo.InvariantCulture) { NewLine = "\n" }, true);
+        foreach (object?[] row in rows)
         {
-            using CsvWriter csv = new(text, CultureInfo.InvariantCulture, leaveOpen: true);
-            WriteRow(csv, [.. keys, .. heads]);
-            foreach (CaseResult one in result.Cases)
-            {
-                object?[] values = [.. keys.Select(key => one.Parameters.FirstOrDefault(own => own.Key == key)?.Value)];
-                foreach (object?[] row in rows(one))
-                {
-                    WriteRow(csv, [.. values, .. row]);
-                }
-            }
-        });
+            WriteRow(csv, row);
+        }
     }
 
     private static void WriteRow(CsvWriter csv, object?[] cells)

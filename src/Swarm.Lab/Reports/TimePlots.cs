@@ -14,7 +14,8 @@ internal static class TimePlots
 
         // Too many curves are split into plots of equal size.
         int panels = (cases.Length + Plot.MaxSeries - 1) / Plot.MaxSeries;
-        foreach ((int i, CaseResult[] panel) in cases.Chunk(Math.Max(1, (cases.Length + panels - 1) / Math.Max(1, panels))).Index())
+        int size = panels == 0 ? 1 : (cases.Length + panels - 1) / panels;
+        foreach ((int i, CaseResult[] panel) in cases.Chunk(size).Index())
         {
             string suffix = panels > 1 ? $"-{i + 1}" : "";
             yield return Figure.Of(
@@ -26,7 +27,8 @@ internal static class TimePlots
                 yield return Figure.Of(
                     $"membership{suffix}",
                     "Agents in the view over time: the mean and the range over seeds.",
-                    OverTime(panel, runs => Axis.Linear("Agents in the view", runs.Max(run => run.Agents)), Members, Range));
+                    OverTime(
+                        panel, runs => Axis.Linear("Agents in the view", runs.Max(run => run.Agents)), Members, Range));
             }
 
             yield return Figure.Of(
@@ -58,7 +60,8 @@ internal static class TimePlots
         Func<double[], (double Low, double High)> bandOf)
     {
         RunRecord[] runs = [.. cases.SelectMany(one => one.ValidRuns)];
-        Plot plot = new(Axis.Linear("Time since the first submission (s)", runs.Max(run => run.EndSeconds)), axisOf(runs));
+        Plot plot =
+            new(Axis.Linear("Time since the first submission (s)", runs.Max(run => run.EndSeconds)), axisOf(runs));
         foreach ((int series, CaseResult one) in cases.Index())
         {
             Func<double, double>[] curves = [.. one.ValidRuns.Select(curveOf)];
@@ -69,7 +72,8 @@ internal static class TimePlots
                    let time = end * sample / Samples
                    select (time, curves.Select(curve => curve(time)).ToArray()),
             ];
-            plot.AddBand([.. from at in points let band = bandOf(at.Values) select (at.Time, band.Low, band.High)], series);
+            plot.AddBand(
+                [.. from at in points let band = bandOf(at.Values) select (at.Time, band.Low, band.High)], series);
             plot.AddLine(points.Select(at => (at.Time, at.Values.Average())), series);
             AddLegend(plot, cases, series);
         }
@@ -97,7 +101,8 @@ internal static class TimePlots
                 .Select(seconds => Math.Max(seconds, LeastSeconds)).Order().ToArray()),
         ];
         IEnumerable<double> all = latencies.SelectMany(one => one).DefaultIfEmpty(1);
-        Plot plot = new(Axis.Log("Selection latency (s)", all.Min(), all.Max()), Axis.Linear("Attempts (cumulative %)", 100));
+        Plot plot =
+            new(Axis.Log("Selection latency (s)", all.Min(), all.Max()), Axis.Linear("Attempts (cumulative %)", 100));
         foreach ((int series, double[] sorted) in latencies.Index().Where(one => one.Item.Length > 0))
         {
             plot.AddLine(

@@ -42,9 +42,10 @@ internal sealed record ExperimentResult(string Name, string Backend, string Vers
     {
         Parameter[] wanted =
             [.. one.Parameters.ExceptBy(figure.Against.Select(other => other.Key), own => own.Key), .. figure.Against];
+        IEnumerable<RunRecord> baseline = Cases.FirstOrDefault(other => other.Has(wanted))?.ValidRuns ?? [];
         return Statistics.Mean(
             from run in one.ValidRuns
-            join other in Cases.FirstOrDefault(other => other.Has(wanted))?.ValidRuns ?? [] on run.Seed equals other.Seed
+            join other in baseline on run.Seed equals other.Seed
             where run.Metrics.ContainsKey(metric.Key) && other.Metrics.GetValueOrDefault(metric.Key) > 0
             select 100 * ((run.Metrics[metric.Key] / other.Metrics[metric.Key]) - 1));
     }

@@ -15,7 +15,8 @@ internal sealed record FaultRecord(
 
     /// <summary>Records a planned fault.</summary>
     /// <param name="evidence">What showed its effect; null if nothing did.</param>
-    internal static FaultRecord Of(RunPlan plan, PlannedFault fault, double begin, double? end, string? evidence) => new(
+    internal static FaultRecord Of(
+        RunPlan plan, PlannedFault fault, double begin, double? end, string? evidence) => new(
         fault.Setup.Kind, fault.Description, [.. fault.Targets.Select(plan.NameOf)], begin, end, evidence is not null,
         evidence ?? "no effect was seen; let it begin earlier, last longer or affect more agents");
 }

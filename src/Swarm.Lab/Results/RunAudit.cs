@@ -46,7 +46,8 @@ internal static class RunAudit
             }
 
             // A job whose outputs were lost and are no longer needed stays completed.
-            HashSet<string> ended = [.. campaigns[graph.Id.Text].Where(one => one.State.IsFinal()).Select(one => one.Job)];
+            HashSet<string> ended =
+                [.. campaigns[graph.Id.Text].Where(one => one.State.IsFinal()).Select(one => one.Job)];
             foreach (ActivitySpec job in graph.Activities.Where(job => !run.IsTimedOut && !ended.Contains(job.Name)))
             {
                 yield return $"I2: {graph.Id} has ended, but {job.Name} has no outcome";

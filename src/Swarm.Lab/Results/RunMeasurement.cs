@@ -56,8 +56,11 @@ internal sealed class RunMeasurement
         Set(Metric.ConsensusMessages, (double?)_run.ConsensusMessages / _run.Jobs);
         Set(
             Metric.WideAreaBytes,
-            _run.Links.Count == 0 ? null : _run.Links.Where(one => one.FromSite != one.ToSite).Sum(one => one.Bytes) / 1e6);
-        Set(Metric.Reruns, _attempts.Length - _attempts.DistinctBy(one => (one.Assignment.Campaign, one.Assignment.Job)).Count());
+            _run.Links.Count == 0 ? null
+                : _run.Links.Where(one => one.FromSite != one.ToSite).Sum(one => one.Bytes) / 1e6);
+        Set(
+            Metric.Reruns,
+            _attempts.Length - _attempts.DistinctBy(one => (one.Assignment.Campaign, one.Assignment.Job)).Count());
     }
 
     private void MeasureAgents(double span, Func<JobEvent, double> coresOf)
@@ -134,7 +137,8 @@ internal sealed class RunMeasurement
         return Latest(_attempts
             .Where(one => lost.Contains(one.Assignment.Agent) && one.Assigned <= begin && one.Ended > begin)
             .Select(one => jobs[(one.Assignment.Campaign, one.Assignment.Job)].FirstOrDefault(
-                next => next.Seconds > begin && (next.State == ActivityState.Assigned || next.State.IsFinal()))?.Seconds));
+                next =>
+                    next.Seconds > begin && (next.State == ActivityState.Assigned || next.State.IsFinal()))?.Seconds));
     }
 
     // Null if there are no times, or if one of them never came.

@@ -15,7 +15,8 @@ public sealed class ExperimentFileTests : IDisposable
     private readonly LabFolder _lab = new();
 
     public static TheoryData<string> Shipped =>
-        [.. Directory.GetFiles(Path.Combine(SourceTree.Root, "experiments"), "*.yaml").Select(file => Path.GetFileName(file))];
+        [.. Directory.GetFiles(Path.Combine(SourceTree.Root, "experiments"), "*.yaml")
+            .Select(file => Path.GetFileName(file))];
 
     [Theory]
     [MemberData(nameof(Shipped))]
@@ -64,7 +65,8 @@ public sealed class ExperimentFileTests : IDisposable
     {
         string values = string.Join(", ", Enumerable.Range(1, 500));
         await _lab.RunAsync(
-            ExitCode.Usage, $"{Base}sweep: {{agents: &v [{values}], workload.jobs: *v, workload.width: *v, workload.rate: *v}}");
+            ExitCode.Usage,
+            $"{Base}sweep: {{agents: &v [{values}], workload.jobs: *v, workload.width: *v, workload.rate: *v}}");
         Assert.Contains("too many cases", _lab.Last.Error);
     }
 
@@ -74,7 +76,8 @@ public sealed class ExperimentFileTests : IDisposable
         string text = Base + "cases: [{agents: 2}, {agents: 3}]\nsweep: {policy: [swarm, SwarmPlus, sjf]}\n";
         await File.WriteAllTextAsync(_lab.PathOf("w.yaml"), text.ReplaceLineEndings("\r\n"), Encoding.Unicode);
         await _lab.CommandAsync(
-            0, "run", _lab.PathOf("w.yaml"), "--check", "--set", "policy=sjf,swarm-plus", "--set", "seeds=5", "-o", "json");
+            0, "run", _lab.PathOf("w.yaml"), "--check", "--set", "policy=sjf,swarm-plus", "--set", "seeds=5", "-o",
+            "json");
         Assert.Matches("\"cases\": ?4,\\s*\"runs\": ?20", _lab.Last.Output);
     }
 
@@ -88,7 +91,8 @@ public sealed class ExperimentFileTests : IDisposable
     [InlineData("hosts: []", "needs 1 to")]
     public void An_invalid_inventory_is_refused(string inventory, string fragment) => Assert.Contains(
         fragment,
-        Assert.Throws<FormatException>(() => InventoryReader.Read(_lab.Write("i.yaml", inventory), _ => null, default)).Message);
+        Assert.Throws<FormatException>(() => InventoryReader.Read(_lab.Write("i.yaml", inventory), _ => null, default))
+            .Message);
 
     [Fact]
     public void An_inventory_s_text_reaches_the_remote_shell_as_single_words()

@@ -25,7 +25,8 @@ internal sealed class LabFolder : IDisposable
     /// <summary>Runs an experiment into the folder <c>out</c>, and asserts the exit code.</summary>
     internal Task RunAsync(int exitCode, string experiment, params string[] flags) => CommandAsync(
         exitCode,
-        ["run", Write("experiment.yaml", experiment), .. flags.Contains("--to") ? flags : [.. flags, "--to", PathOf("out")]]);
+        ["run", Write("experiment.yaml", experiment),
+            .. flags.Contains("--to") ? flags : [.. flags, "--to", PathOf("out")]]);
 
     internal async Task CommandAsync(int exitCode, params string[] arguments)
     {

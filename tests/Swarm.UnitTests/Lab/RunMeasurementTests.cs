@@ -11,7 +11,8 @@ namespace Swarm.UnitTests.Lab;
 public sealed class RunMeasurementTests
 {
     private static readonly RunPlan s_plan = RunPlan.Draw(
-        new Setup(SiteMap.Of(["x"], (_, _) => 0), [new("a", 0, 1, 64, 1, []), new("b", 0, 1, 64, 1, [])], new() { Jobs = 2 })
+        new Setup(
+            SiteMap.Of(["x"], (_, _) => 0), [new("a", 0, 1, 64, 1, []), new("b", 0, 1, 64, 1, [])], new() { Jobs = 2 })
         {
             Faults = [new(FaultKind.Kill, TimeSpan.FromSeconds(2), null) { Candidates = [0, 1], Count = 1 }],
         },
@@ -54,11 +55,14 @@ public sealed class RunMeasurementTests
     {
         Assert.Empty(Audit(s_run));
         Assert.Contains("not in the history", Assert.Single(Audit(s_run with { Events = [] })));
-        Assert.Contains("job-1 has no outcome", Assert.Single(Audit(s_run with { Events = [.. s_run.Events.SkipLast(1)] })));
-        Assert.Contains("committed again", Assert.Single(Audit(s_run with { Events = [.. s_run.Events, s_run.Events[^1]] })));
+        Assert.Contains(
+            "job-1 has no outcome", Assert.Single(Audit(s_run with { Events = [.. s_run.Events.SkipLast(1)] })));
+        Assert.Contains(
+            "committed again", Assert.Single(Audit(s_run with { Events = [.. s_run.Events, s_run.Events[^1]] })));
         Assert.Contains("by: nobody", Assert.Single(Audit(s_run with { Witness = [.. s_run.Witness.SkipLast(1)] })));
         Assert.Contains(
-            "started by a and b", Assert.Single(Audit(s_run with { Witness = [.. s_run.Witness, Line(0, 1, "b", false)] })));
+            "started by a and b",
+            Assert.Single(Audit(s_run with { Witness = [.. s_run.Witness, Line(0, 1, "b", false)] })));
     }
 
     // The quantiles of Student's t distribution for 2, 10 and 30 degrees of freedom.
@@ -84,7 +88,8 @@ public sealed class RunMeasurementTests
             Longest = TimeSpan.FromSeconds(30),
         };
         double[] times =
-            [.. WorkloadGenerator.Draw(workload, 1)[0].Graph.Activities.Select(job => job.ExpectedTime!.Value.TotalSeconds).Order()];
+            [.. WorkloadGenerator.Draw(workload, 1)[0]
+                .Graph.Activities.Select(job => job.ExpectedTime!.Value.TotalSeconds).Order()];
         Assert.InRange(times[2000], 1.8, 2.2);
         Assert.InRange(times[3600], 8.5, 11.5);
         Assert.Equal(30, times[^1]);

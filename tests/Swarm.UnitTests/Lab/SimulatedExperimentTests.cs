@@ -71,7 +71,8 @@ public sealed class SimulatedExperimentTests : IDisposable
         Assert.Contains("1 of 2 runs are already", _lab.Last.Error);
         Assert.DoesNotContain("seed 1", _lab.Last.Error);
 
-        await File.WriteAllTextAsync(Directory.GetFiles(_lab.PathOf("out/runs"), "*-seed-1.json").Single(), first[..99]);
+        await File.WriteAllTextAsync(
+            Directory.GetFiles(_lab.PathOf("out/runs"), "*-seed-1.json").Single(), first[..99]);
         await _lab.RunAsync(ExitCode.Done, Base);
         Assert.Equal(first, _lab.FirstRun().GetRawText());
 

@@ -15,7 +15,9 @@ internal static class ExperimentReader
         ["name", "description", "backend", "seeds", "sweep", "cases", "published", "differences"];
 
     /// <param name="overrides">Changes to the file, as <c>PATH=VALUE</c>.</param>
-    /// <exception cref="FormatException">The file is invalid; the message lists the problems with their lines.</exception>
+    /// <exception cref="FormatException">
+    /// The file is invalid; the message lists the problems with their lines.
+    /// </exception>
     internal static async Task<Experiment> ReadAsync(
         string path, IReadOnlyList<string> overrides, CommandContext context, CancellationToken cancellationToken)
     {
@@ -29,11 +31,13 @@ internal static class ExperimentReader
                select (one.Parameters, read.Setup, read.File),
         ];
         Experiment experiment = new(
-            root.Text("name") ?? Path.GetFileNameWithoutExtension(path), root.Choice("backend", RunCommand.Backends) ?? "sim", [], SeedsOf(root))
+            root.Text("name") ?? Path.GetFileNameWithoutExtension(path),
+            root.Choice("backend", RunCommand.Backends) ?? "sim", [], SeedsOf(root))
         {
             Description = root.Text("description")?.Trim() ?? "",
             Differences = root.Texts("differences"),
-            Published = [.. root.Sections("published").Select(one => PublishedOf(one, [.. cases.SelectMany(c => c.Parameters)]))],
+            Published = [.. root.Sections("published")
+                .Select(one => PublishedOf(one, [.. cases.SelectMany(c => c.Parameters)]))],
             Source = text + string.Concat(overrides.Select(change => $"\n# --set {change}")),
         };
         Fields.ThrowIfInvalid(root.File);
@@ -56,17 +60,20 @@ internal static class ExperimentReader
     {
         if (change.Split('=', 2) is not [{ Length: > 0 } key, string value])
         {
-            throw new FormatException($"--set {Printable.Of(change)} has no value. Write KEY=VALUE, such as agents.count=10.");
+            throw new FormatException(
+                $"--set {Printable.Of(change)} has no value. Write KEY=VALUE, such as agents.count=10.");
         }
 
+        List<YamlValue> values = [.. value.Split(',').Select(one => new YamlValue(0, one.Trim()))];
         return root.Section("sweep")?.Has(key) == true
-            ? root.With(["sweep", key], new(key, 0, new(0, value.Split(',').Select(one => new YamlValue(0, one.Trim())).ToList())))
+            ? root.With(["sweep", key], new YamlEntry(key, 0, new YamlValue(0, values)))
             : root.With(new YamlEntry(key, 0, new YamlValue(0, value)));
     }
 
     private static List<(Parameter[] Parameters, YamlEntry[] Changes)> Expand(YamlSection root)
     {
-        List<(Parameter[] Parameters, YamlEntry[] Changes)> cases = [.. root.Sections("cases").Select(CaseOf).DefaultIfEmpty(([], []))];
+        List<(Parameter[] Parameters, YamlEntry[] Changes)> cases =
+            [.. root.Sections("cases").Select(CaseOf).DefaultIfEmpty(([], []))];
         YamlSection? sweep = root.Section("sweep");
         foreach (YamlEntry swept in sweep?.All.TakeWhile(_ => cases.Count <= MaxCases) ?? [])
         {
@@ -83,7 +90,9 @@ internal static class ExperimentReader
 
         if (cases.Count is 0 or > MaxCases)
         {
-            root.Error("sweep", cases.Count == 0 ? "the sweep has no values" : "there are too many cases", $"list 1 to {MaxCases} combinations");
+            root.Error(
+                "sweep", cases.Count == 0 ? "the sweep has no values" : "there are too many cases",
+                $"list 1 to {MaxCases} combinations");
             return [];
         }
 
@@ -92,7 +101,8 @@ internal static class ExperimentReader
             root.Error(root.Has("cases") ? "cases" : "sweep", "two cases have the same name or values", "remove one");
         }
 
-        foreach (YamlEntry change in cases.SelectMany(one => one.Changes).Where(one => s_keys.Contains(one.Key.Split('.')[0])))
+        foreach (YamlEntry change in cases.SelectMany(one => one.Changes)
+            .Where(one => s_keys.Contains(one.Key.Split('.')[0])))
         {
             root.File.Diagnostics.Error(
                 root.File.At(change.Line), $"{Diagnostics.Quote(change.Key)} cannot differ between cases",
@@ -119,7 +129,9 @@ internal static class ExperimentReader
         int[] seeds = [.. items.Select(item => int.TryParse(item.Text, out int seed) ? seed : -1)];
         if (seeds.Length is 0 or > MaxSeeds || seeds.Any(seed => seed < 0) || seeds.Distinct().Count() < seeds.Length)
         {
-            root.Error("seeds", "'seeds' is not a list of different whole numbers", $"list 1 to {MaxSeeds}, or write their number");
+            root.Error(
+                "seeds", "'seeds' is not a list of different whole numbers",
+                $"list 1 to {MaxSeeds}, or write their number");
         }
 
         return seeds;
@@ -131,7 +143,8 @@ internal static class ExperimentReader
         one.Require("metric", Metric.Makespan.Key);
         one.Require("value", "1.5");
         return new PublishedFigure(
-            one.Choice("metric", [.. Metric.All.Select(metric => metric.Key)]) ?? "", one.Number("value", -1e9, 1e9) ?? 0,
+            one.Choice("metric", [.. Metric.All.Select(metric => metric.Key)]) ?? "",
+            one.Number("value", -1e9, 1e9) ?? 0,
             one.Text("label") ?? "", one.Text("source") ?? "", ParametersOf("where"), ParametersOf("against"));
 
         Parameter[] ParametersOf(string key)

@@ -22,7 +22,8 @@ internal static class FaultReader
         if (fault.For == TimeSpan.Zero || fault.At + (fault.For ?? TimeSpan.Zero) >= setup.Timeout)
         {
             section.Error(
-                "at", fault.For == TimeSpan.Zero ? "the fault lasts no time" : "the fault does not fit before the timeout",
+                "at",
+                fault.For == TimeSpan.Zero ? "the fault lasts no time" : "the fault does not fit before the timeout",
                 "change 'at' or 'for', or raise 'timeout'");
         }
 
@@ -38,7 +39,8 @@ internal static class FaultReader
             FaultKind.Byzantine => (["behaviour"], "equivocate"),
             _ => ((string[])[], (string?)null),
         };
-        section.Allow(["kind", "at", "for", .. kind == FaultKind.KillBroker ? (string[])[] : ["agents", "site"], .. keys]);
+        string[] targets = kind == FaultKind.KillBroker ? [] : ["agents", "site"];
+        section.Allow(["kind", "at", "for", .. targets, .. keys]);
         if (example is not null)
         {
             section.Require(keys[0], example);
@@ -47,7 +49,8 @@ internal static class FaultReader
         fault = WithTargets(section, setup, fault) with
         {
             Direction = section.Choice<Direction>("direction") ?? Direction.Both,
-            Share = section.Share("share", kind == FaultKind.ClockDrift ? -90 : 0, kind == FaultKind.Loss ? 95 : 100) ?? 0,
+            Share =
+                section.Share("share", kind == FaultKind.ClockDrift ? -90 : 0, kind == FaultKind.Loss ? 95 : 100) ?? 0,
             By = section.Duration("by", isSigned: kind == FaultKind.ClockSkew) ?? default,
             Jitter = section.Duration("jitter") ?? default,
             Behaviour = section.Choice<Behaviour>("behaviour") ?? default,
@@ -77,9 +80,11 @@ internal static class FaultReader
             return fault with { Candidates = [0] };
         }
 
-        string? site = section.Choice("site", [.. setup.Agents.Select(agent => setup.Sites.Names[agent.Site]).Distinct()]);
+        string? site =
+            section.Choice("site", [.. setup.Agents.Select(agent => setup.Sites.Names[agent.Site]).Distinct()]);
         int[] candidates =
-            [.. Enumerable.Range(0, setup.Agents.Count).Where(i => site is null || setup.Sites.Names[setup.Agents[i].Site] == site)];
+            [.. Enumerable.Range(0, setup.Agents.Count)
+                .Where(i => site is null || setup.Sites.Names[setup.Agents[i].Site] == site)];
         List<string> names = [.. candidates.Select(agent => setup.Agents[agent].Name)];
         if (section.Take("agents")?.Items is not null)
         {
@@ -98,11 +103,13 @@ internal static class FaultReader
                 "agents",
                 $"a number up to {candidates.Length}, a percentage, all, or a list of names such as "
                 + $"[{names.LastOrDefault()}]",
-                text => text.EndsWith('%')
-                    ? Fields.NumberOf(text[..^1], 0, 100) is { } percent
-                        ? (int)Math.Max(Math.Sign(percent), Math.Round(candidates.Length * percent / 100, MidpointRounding.AwayFromZero))
-                        : null
-                    : int.TryParse(text, out int count) && count >= 0 && count <= candidates.Length ? count : (int?)null),
+                text => CountOf(text, candidates.Length)),
         };
     }
+
+    // A share is rounded, but never to none.
+    private static int? CountOf(string text, int all) =>
+        text.EndsWith('%') && Fields.NumberOf(text[..^1], 0, 100) is { } percent
+            ? Math.Max(Math.Sign(percent), (int)((all * percent / 100) + 0.5))
+            : int.TryParse(text, out int count) && count >= 0 && count <= all ? count : null;
 }

@@ -66,13 +66,13 @@ internal static class Fields
     internal static int? Whole(this YamlSection section, string key, int min, int max) => section.Parse<int>(
         key,
         $"a whole number from {min} to {max}",
-        text => int.TryParse(text, CultureInfo.InvariantCulture, out int value) && value >= min && value <= max ? value : null);
+        text => int.TryParse(text, out int value) && value >= min && value <= max ? value : null);
 
     internal static double? Number(this YamlSection section, string key, double min, double max) => section.Parse(
         key, FormattableString.Invariant($"a number from {min} to {max}"), text => NumberOf(text, min, max));
 
     /// <summary>A percentage, as a fraction. The sign is required, because 0.5 could mean either.</summary>
-    internal static double? Share(this YamlSection section, string key, double min = 0, double max = 100) => section.Parse(
+    internal static double? Share(this YamlSection section, string key, double min, double max) => section.Parse(
         key,
         $"a percentage from {min}% to {max}% in steps of 0.1, such as 5%",
         text => (text == "0" ? 0 : text.EndsWith('%') ? NumberOf(text[..^1], min, max) : null) is { } percent
@@ -80,7 +80,8 @@ internal static class Fields
 
     internal static TimeSpan? Duration(this YamlSection section, string key, bool isSigned = false) =>
         section.Parse(key, "a duration of up to 7d with its unit, such as 250ms, 10s or 2m", text =>
-            isSigned && text.StartsWith('-') ? -DurationOf(text[1..]) : DurationOf(isSigned ? text.TrimStart('+') : text));
+            isSigned && text.StartsWith('-') ? -DurationOf(text[1..])
+                : DurationOf(isSigned ? text.TrimStart('+') : text));
 
     /// <summary>A member of an enumeration, with or without hyphens.</summary>
     internal static T? Choice<T>(this YamlSection section, string key)
@@ -97,7 +98,8 @@ internal static class Fields
     internal static string? OneOf(this YamlSection section, string key, string text, IReadOnlyList<string> names)
     {
         string? name = names.FirstOrDefault(one => one == text) ?? names.FirstOrDefault(
-            one => one.Replace("-", "").Equals(text.Replace("-", "").Replace(" ", ""), StringComparison.OrdinalIgnoreCase));
+            one => one.Replace("-", "")
+                .Equals(text.Replace("-", "").Replace(" ", ""), StringComparison.OrdinalIgnoreCase));
         if (name is null)
         {
             section.Error(

@@ -11,7 +11,9 @@ internal static partial class InventoryReader
 {
     private const int MaxHosts = 1000;
 
-    /// <exception cref="FormatException">The file is invalid; the message lists the problems with their lines.</exception>
+    /// <exception cref="FormatException">
+    /// The file is invalid; the message lists the problems with their lines.
+    /// </exception>
     internal static Inventory Read(string path, Func<string, string?> variable, CancellationToken cancellationToken)
     {
         YamlSection root = Fields.Open(path, "an inventory", variable, cancellationToken).Root;
@@ -19,7 +21,9 @@ internal static partial class InventoryReader
         InventoryHost[] hosts = [.. root.Sections("hosts").Take(MaxHosts + 1).Select(HostOf)];
         if (hosts.Length is 0 or > MaxHosts)
         {
-            root.Error("hosts", $"the inventory needs 1 to {MaxHosts} hosts", "list them as in '- {ssh: me@host, address: 10.0.0.1}'");
+            root.Error(
+                "hosts", $"the inventory needs 1 to {MaxHosts} hosts",
+                "list them as in '- {ssh: me@host, address: 10.0.0.1}'");
         }
         else if (hosts.DistinctBy(host => host.Site is null).Count() > 1)
         {
@@ -62,16 +66,20 @@ internal static partial class InventoryReader
                 "write as 'address' the one at which the other hosts reach it");
         }
 
-        return new InventoryHost(ssh, host.Whole("port", 1, 65535), address, host.Text("site") is { } site ? SiteMap.AsName(site) : null);
+        return new InventoryHost(
+            ssh, host.Whole("port", 1, 65535), address, host.Text("site") is { } site ? SiteMap.AsName(site) : null);
     }
 
     // ssh expands '%' and '${' in these paths.
     private static string? LocalFile(YamlSection root, string key)
     {
         string? path = root.FilePath(key);
-        if (path is not null && (!File.Exists(path) || path.Any(c => c is '"' or '%' or '$' or '\\' || char.IsControl(c))))
+        if (path is not null
+            && (!File.Exists(path) || path.Any(c => c is '"' or '%' or '$' or '\\' || char.IsControl(c))))
         {
-            root.Error(key, $"{Diagnostics.Quote(path)} cannot be used", "name an existing file without \", %, $ or \\ in its path");
+            root.Error(
+                key, $"{Diagnostics.Quote(path)} cannot be used",
+                "name an existing file without \", %, $ or \\ in its path");
         }
 
         return path;

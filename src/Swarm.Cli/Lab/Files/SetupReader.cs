@@ -47,7 +47,8 @@ internal static class SetupReader
             root.Error("timeout", "'timeout' is zero", "write how long a run may take, such as 10m");
         }
 
-        return (setup with { Faults = [.. root.Sections("faults").Select(fault => FaultReader.Read(fault, setup))] }, file);
+        FaultSetup[] faults = [.. root.Sections("faults").Select(fault => FaultReader.Read(fault, setup))];
+        return (setup with { Faults = faults }, file);
     }
 
     private static List<AgentSetup> AgentsOf(YamlSection root, SiteMap sites)
@@ -79,13 +80,16 @@ internal static class SetupReader
             {
                 int site = fixedSite >= 0 ? fixedSite : next++ % sites.Names.Count;
                 string name = sites.Names[site];
-                agents.Add(model with { Name = $"{name}-{++atSite[site]}", Site = site, Tags = [.. tags.Prepend(name).Distinct()] });
+                string[] own = [.. tags.Prepend(name).Distinct()];
+                agents.Add(model with { Name = $"{name}-{++atSite[site]}", Site = site, Tags = own });
             }
         }
 
         if (agents.Count is 0 or > MaxAgents)
         {
-            root.Error("agents", agents.Count == 0 ? "there are no agents" : "there are too many agents", $"use 1 to {MaxAgents}");
+            root.Error(
+                "agents", agents.Count == 0 ? "there are no agents" : "there are too many agents",
+                $"use 1 to {MaxAgents}");
         }
 
         if (agents.FirstOrDefault(agent => sites.Names.Contains(agent.Name)) is { } clash)
@@ -110,10 +114,12 @@ internal static class SetupReader
         };
     }
 
+    private static IEnumerable<string> SettingsOf(YamlSection? section, string prefix = "") =>
+        section?.All.SelectMany(entry => SettingsOf(section, entry, prefix + entry.Key)) ?? [];
+
     // Nested mappings and dotted keys mean the same, and a later one wins.
-    private static IEnumerable<string> SettingsOf(YamlSection? section, string prefix = "") => section?.All.SelectMany(entry =>
+    private static IEnumerable<string> SettingsOf(YamlSection section, YamlEntry entry, string key)
     {
-        string key = prefix + entry.Key;
         if (s_reserved.Any(own => $"{key}.".StartsWith($"{own}.", StringComparison.OrdinalIgnoreCase)))
         {
             section.Error(entry.Key, $"the lab sets {Diagnostics.Quote(key)} itself", "remove it");
@@ -122,7 +128,7 @@ internal static class SetupReader
         return entry.Value.Entries is not null ? SettingsOf(section.Section(entry.Key), $"{key}.")
             : entry.Value.Items is not null ? section.Texts(entry.Key).Select((item, i) => $"{key}.{i}={item}")
             : [$"{key}={section.Text(entry.Key)}"];
-    }) ?? [];
+    }
 
     private static OverlaySetup OverlayOf(YamlSection section)
     {
@@ -133,7 +139,8 @@ internal static class SetupReader
             "uniform",
             "a range of whole milliseconds up to 1000, such as 1..10",
             text => text.Split("..") is [string low, string high] && int.TryParse(low, out int from)
-                && int.TryParse(high, out int to) && from >= 1 && from <= to && to <= 1000 ? (from, to) : null) ?? default;
+                && int.TryParse(high, out int to) && from >= 1 && from <= to && to <= 1000 ? (from, to) : null)
+                ?? default;
         return new OverlaySetup(
             section.Choice("builder", OverlaySetup.Builders) ?? "search", section.Whole("nodes", 3, 2000) ?? 3,
             section.Whole("rings", 1, 16) ?? 1, section.Whole("steps", 0, 10_000_000) ?? 10_000, least, most);

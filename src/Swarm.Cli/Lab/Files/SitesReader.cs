@@ -20,7 +20,8 @@ internal static class SitesReader
         }
 
         SiteMap? matrix = MatrixOf(section);
-        section.Allow(section.Has("matrix") ? ["matrix", "names", "count", "links"] : ["names", "count", "latency", "links"]);
+        section.Allow(
+            section.Has("matrix") ? ["matrix", "names", "count", "links"] : ["names", "count", "latency", "links"]);
         string[] names = [.. section.Texts("names").Select(SiteMap.AsName)];
         names = matrix is null ? names
             : names.Length == 0 ? [.. matrix.Names]
@@ -57,13 +58,15 @@ internal static class SitesReader
             }
         }
 
-        return SiteMap.Of(names[..(section.Whole("count", 1, names.Length) ?? names.Length)], (from, to) => sites.Micros[from][to]);
+        return SiteMap.Of(
+            names[..(section.Whole("count", 1, names.Length) ?? names.Length)], (from, to) => sites.Micros[from][to]);
     }
 
     private static long MicrosOf(YamlSection section) => (long)(section.Parse(
         "latency",
         "a one-way latency of up to 10s with its unit, such as 20ms",
-        text => Fields.DurationOf(text) is { } span && span <= s_maxLatency ? span : (TimeSpan?)null)?.TotalMicroseconds ?? 0);
+        text => Fields.DurationOf(text) is { } span && span <= s_maxLatency ? span : (TimeSpan?)null)?.TotalMicroseconds
+            ?? 0);
 
     private static SiteMap? MatrixOf(YamlSection section)
     {

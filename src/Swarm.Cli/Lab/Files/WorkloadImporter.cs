@@ -35,6 +35,7 @@ internal sealed class WorkloadImporter(CommandContext context)
             $"'{file.Name}' dispatched no campaign. Check it with 'swarm campaign plan'.");
         Model.CampaignGraph graph = CampaignBytes.Decode(bytes);
         return new FrozenCampaign(
-            graph, bytes, [.. graph.Files.Select(one => new LocalFile(Path.Combine(file.DirectoryName!, one.Path), one))]);
+            graph, bytes,
+            [.. graph.Files.Select(one => new LocalFile(Path.Combine(file.DirectoryName!, one.Path), one))]);
     }
 }

@@ -18,12 +18,14 @@ internal static class WorkloadReader
             section.Allow("file", "arguments", "timeScale", "sizeScale", "ignoreNeeds", "duration", "retries");
             if (!File.Exists(path))
             {
-                section.Error("file", $"there is no file {Diagnostics.Quote(path)}", "its path starts at this file's folder");
+                section.Error(
+                    "file", $"there is no file {Diagnostics.Quote(path)}", "its path starts at this file's folder");
             }
 
             if (workload.Shortest != workload.Longest)
             {
-                section.Error("duration", "a file's jobs without an expected time take one fixed time", "write it, such as 1s");
+                section.Error(
+                    "duration", "a file's jobs without an expected time take one fixed time", "write it, such as 1s");
             }
 
             return (workload, new WorkloadFile(path, section.Texts("arguments"), new WfFormatOptions
@@ -34,7 +36,8 @@ internal static class WorkloadReader
             }));
         }
 
-        section.Allow("generator", "jobs", "duration", "rate", "width", "cores", "memoryMib", "outputBytes", "retries", "file");
+        section.Allow(
+            "generator", "jobs", "duration", "rate", "width", "cores", "memoryMib", "outputBytes", "retries", "file");
         workload = workload with
         {
             Shape = section.Choice<WorkloadShape>("generator") ?? WorkloadShape.Bag,
@@ -56,7 +59,8 @@ internal static class WorkloadReader
 
         if (!agents.Exists(agent => agent.Cores >= workload.Cores && agent.MemoryMib >= workload.MemoryMib))
         {
-            section.Error("cores", "no agent has the cores and memory that a job needs", "lower them, or raise the agents'");
+            section.Error(
+                "cores", "no agent has the cores and memory that a job needs", "lower them, or raise the agents'");
         }
 
         return (workload, null);
@@ -77,10 +81,13 @@ internal static class WorkloadReader
 
         YamlSection times = section.Section("duration")!;
         times.Allow("median", "p90", "max");
-        (TimeSpan? median, TimeSpan? p90, TimeSpan? max) = (times.Duration("median"), times.Duration("p90"), times.Duration("max"));
+        (TimeSpan? median, TimeSpan? p90, TimeSpan? max) =
+            (times.Duration("median"), times.Duration("p90"), times.Duration("max"));
         if (!(median > TimeSpan.Zero && p90 >= median && max >= p90))
         {
-            section.Error("duration", "log-normal times need 0 < median ≤ p90 ≤ max", "write them as in {median: 2s, p90: 10s, max: 2m}");
+            section.Error(
+                "duration", "log-normal times need 0 < median ≤ p90 ≤ max",
+                "write them as in {median: 2s, p90: 10s, max: 2m}");
         }
 
         return workload with { Shortest = default, Median = median, P90 = p90 ?? default, Longest = max ?? default };

@@ -5,8 +5,11 @@ namespace Swarm.Cli.Lab.Files;
 /// <summary>Replaces values of a document by their paths, such as <c>agents.count</c> or <c>faults.0.at</c>.</summary>
 internal static class YamlOverride
 {
-    /// <summary>A copy of a document with the value at an entry's path replaced. Missing mappings are created.</summary>
-    internal static YamlSection With(this YamlSection root, YamlEntry change) => root.With(change.Key.Split('.'), change);
+    /// <summary>
+    /// A copy of a document with the value at an entry's path replaced. Missing mappings are created.
+    /// </summary>
+    internal static YamlSection With(this YamlSection root, YamlEntry change) =>
+        root.With(change.Key.Split('.'), change);
 
     internal static YamlSection With(this YamlSection root, string[] path, YamlEntry change)
     {
@@ -41,7 +44,8 @@ internal static class YamlOverride
         List<YamlEntry>? entries = value.IsNull ? [] : value.Entries?.ToList();
         int at = entries is null ? -1 : YamlSection.IndexOf(entries, key);
         if (entries is null
-            || Replace(at < 0 ? new(change.Line, "") { IsNull = true } : entries[at].Value, rest, change) is not { } inner)
+            || Replace(
+                at < 0 ? new(change.Line, "") { IsNull = true } : entries[at].Value, rest, change) is not { } inner)
         {
             return null;
         }

@@ -42,7 +42,8 @@ internal sealed class DaemonBackend(IHosts hosts) : IBackend
     {
         await using INetwork network = await hosts.CreateNetworkAsync(plan);
         DeployedAgent[] agents =
-            [.. plan.Setup.Agents.Select((agent, i) => new DeployedAgent(i, agent.Name, hosts.Find(plan.Setup, i).Node))];
+            [.. plan.Setup.Agents
+                .Select((agent, i) => new DeployedAgent(i, agent.Name, hosts.Find(plan.Setup, i).Node))];
         try
         {
             await Task.WhenAll(agents.Select(agent => agent.Node.PrepareAsync(LaunchOf(plan, network, agent.Index))));

@@ -5,7 +5,8 @@ namespace Swarm.Lab.Backends.Daemons;
 
 /// <summary>Plays the timeline of faults on real agents, and collects the evidence that each took effect.</summary>
 /// <param name="clock">The time since the first submission.</param>
-internal sealed class DaemonInjector(RunPlan plan, IReadOnlyList<DeployedAgent> agents, INetwork network, Stopwatch clock)
+internal sealed class DaemonInjector(
+    RunPlan plan, IReadOnlyList<DeployedAgent> agents, INetwork network, Stopwatch clock)
     : IDisposable
 {
     private static readonly TimeSpan s_probeInterval = TimeSpan.FromMilliseconds(250);
@@ -61,7 +62,8 @@ internal sealed class DaemonInjector(RunPlan plan, IReadOnlyList<DeployedAgent> 
             double began = clock.Elapsed.TotalSeconds;
             _records[index] = FaultRecord.Of(plan, fault, began, null, null);
             _isActive[index] = true;
-            await (setup.IsOfNetwork ? SetLinksAsync() : Task.WhenAll(targets.Select(one => one.Node.InjectAsync(one.Name, setup))));
+            await (setup.IsOfNetwork ? SetLinksAsync()
+                : Task.WhenAll(targets.Select(one => one.Node.InjectAsync(one.Name, setup))));
 
             await read;
             TimeSpan end = setup.At + setup.For ?? TimeSpan.MaxValue;
@@ -81,7 +83,8 @@ internal sealed class DaemonInjector(RunPlan plan, IReadOnlyList<DeployedAgent> 
                 await clock.WaitUntilAsync(end, cancellationToken);
                 _records[index] = _records[index] with { EndSeconds = clock.Elapsed.TotalSeconds };
                 _isActive[index] = !setup.IsOfNetwork;
-                await (setup.IsOfNetwork ? SetLinksAsync() : Task.WhenAll(targets.Select(one => one.Node.UndoAsync(one.Name, setup))));
+                await (setup.IsOfNetwork ? SetLinksAsync()
+                    : Task.WhenAll(targets.Select(one => one.Node.UndoAsync(one.Name, setup))));
                 _isActive[index] = false;
             }
         }
@@ -109,7 +112,8 @@ internal sealed class DaemonInjector(RunPlan plan, IReadOnlyList<DeployedAgent> 
         await _settingLinks.WaitAsync();
         try
         {
-            await network.SetAsync(Impairment.Of(plan.Faults.Where((fault, i) => _isActive[i] && fault.Setup.IsOfNetwork)));
+            await network.SetAsync(
+                Impairment.Of(plan.Faults.Where((fault, i) => _isActive[i] && fault.Setup.IsOfNetwork)));
         }
         finally
         {

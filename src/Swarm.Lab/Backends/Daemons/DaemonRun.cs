@@ -47,7 +47,8 @@ internal sealed class DaemonRun(
         double end = _clock.Elapsed.TotalSeconds;
         progress("collecting the results");
         (long messages, IReadOnlyList<LinkRecord> links) = after ?? await CountAsync();
-        (JobEvent[] events, string[] violations) = await ReadHistoryAsync(injector, origin).WaitAsync(cancellationToken);
+        (JobEvent[] events, string[] violations) =
+            await ReadHistoryAsync(injector, origin).WaitAsync(cancellationToken);
         RunRecord run = new()
         {
             EndSeconds = Math.Max(end, events.Select(one => one.Seconds).DefaultIfEmpty().Max()),
@@ -114,7 +115,8 @@ internal sealed class DaemonRun(
     private async Task SubmitAsync(DaemonInjector injector, CancellationToken cancellationToken)
     {
         Dictionary<string, byte[]> files =
-            plan.Setup.Workload.Campaign?.Files.ToDictionary(file => file.Carried.Path, file => File.ReadAllBytes(file.FullPath))
+            plan.Setup.Workload.Campaign?.Files
+                .ToDictionary(file => file.Carried.Path, file => File.ReadAllBytes(file.FullPath))
             ?? [];
         foreach ((TimeSpan at, CampaignGraph graph) in _workload)
         {
@@ -174,13 +176,14 @@ internal sealed class DaemonRun(
                    from change in campaign.Value
                    where change.Activity is not null && campaign.Key != WarmUp.Campaign
                    select new JobEvent(
-                       (change.Time - origin).TotalSeconds, campaign.Key, change.Activity!, change.State, change.Attempt,
-                       change.Agent, change.Code, change.Cost.RunMicros / 1e6),
+                       (change.Time - origin).TotalSeconds, campaign.Key, change.Activity!, change.State,
+                       change.Attempt, change.Agent, change.Code, change.Cost.RunMicros / 1e6),
             ],
             [
                 .. from other in read
                    from campaign in other.History
-                   where campaign.Value.Zip(longest.GetValueOrDefault(campaign.Key) ?? []).Any(two => two.First != two.Second)
+                   where campaign.Value.Zip(longest.GetValueOrDefault(campaign.Key) ?? [])
+                       .Any(two => two.First != two.Second)
                    select $"I1: {first} and {other.Agent} report different histories of {campaign.Key}",
             ]);
     }

@@ -26,7 +26,8 @@ internal sealed class EmulatedNetwork(
 
     public async Task<long> CountAsync(PlannedFault fault)
     {
-        string counter = fault.Setup.Kind switch { FaultKind.Partition => "cut", FaultKind.Loss => "lost", _ => "delayed" };
+        string counter =
+            fault.Setup.Kind switch { FaultKind.Partition => "cut", FaultKind.Loss => "lost", _ => "delayed" };
         return (await Task.WhenAll(Agents.Select(agent => nodeOf(agent).CountAsync(plan.NameOf(agent)))))
             .Sum(counters => counters.GetValueOrDefault(counter));
     }

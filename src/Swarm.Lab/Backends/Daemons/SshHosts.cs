@@ -20,7 +20,8 @@ internal sealed class SshHosts(Inventory inventory) : IHosts
         .. SystemTool.Find("ssh") is null ? ["ssh is not installed; install an OpenSSH client"] : (string[])[],
         .. setup.Agents.Select(agent => setup.Sites.Names[agent.Site]).Distinct()
             .Where(site => inventory.Hosts[0].Site is not null && !inventory.Hosts.Any(host => host.Site == site))
-            .Select(site => $"the inventory has no host at the site '{site}'; add one, or remove 'site' from all hosts"),
+            .Select(
+                site => $"the inventory has no host at the site '{site}'; add one, or remove 'site' from all hosts"),
     ];
 
     public async Task ConnectAsync(IReadOnlyList<Setup> setups, CancellationToken cancellationToken)

@@ -16,7 +16,8 @@ internal static class SwarmFounder
         DeployedAgent founder = group[0];
         progress($"founding a swarm at {founder.Name}");
         await CommandAsync(founder, ["ca", "init"]);
-        await JoinAsync(founder, await CommandAsync(founder, ["ca", "token", "--issuer", "--for", founder.Name, "-o", "quiet"]));
+        await JoinAsync(
+            founder, await CommandAsync(founder, ["ca", "token", "--issuer", "--for", founder.Name, "-o", "quiet"]));
         if (group.Count > 1)
         {
             Dictionary<string, byte[]> user = await founder.Node.ExportUserAsync(founder.Name);

@@ -27,7 +27,8 @@ internal sealed class ThisHost(bool hasNamespaces) : IHosts
     }
 
     public async Task ConnectAsync(IReadOnlyList<Setup> setups, CancellationToken cancellationToken) =>
-        _process ??= await NodeProcess.StartAsync(Host, [.. ThisProgram.Command, "lab", "node"], null, cancellationToken);
+        _process ??= await NodeProcess.StartAsync(
+            Host, [.. ThisProgram.Command, "lab", "node"], null, cancellationToken);
 
     public (INode Node, string Host) Find(Setup setup, int agent) => (_process!.Node, Host);
 
@@ -36,12 +37,14 @@ internal sealed class ThisHost(bool hasNamespaces) : IHosts
         try
         {
             return hasNamespaces
-                ? new PacketNetwork(plan, await NamespaceHosts.CreateAsync(plan.Setup.Agents.Select(one => one.Name), plan.Seed))
+                ? new PacketNetwork(
+                    plan, await NamespaceHosts.CreateAsync(plan.Setup.Agents.Select(one => one.Name), plan.Seed))
                 : new EmulatedNetwork(plan, plan.Setup.Sites, _ => _process!.Node, _ => "127.0.0.1");
         }
         catch (Exception refused) when (refused is InvalidOperationException or System.ComponentModel.Win32Exception)
         {
-            throw new NodeException($"Network namespaces cannot be created ({refused.Message}). Use the backend local.");
+            throw new NodeException(
+                $"Network namespaces cannot be created ({refused.Message}). Use the backend local.");
         }
     }
 

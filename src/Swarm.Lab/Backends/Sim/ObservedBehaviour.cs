@@ -1,5 +1,4 @@
 using Swarm.Core.Messages;
-using Swarm.Core.Primitives;
 using Swarm.Simulation.Byzantine;
 using Swarm.Simulation.World;
 

@@ -1,4 +1,3 @@
-using Swarm.Core.Messages;
 using Swarm.Simulation.Byzantine;
 using Swarm.Simulation.World;
 
@@ -59,7 +58,8 @@ internal sealed class SimInjector(SimWorld world, PlannedFault fault)
 
     private Func<string?> Observer()
     {
-        SimLink[] links = _setup.IsOfNetwork ? [.. fault.Links.Select(one => world.Network.Link(one.From, one.To))] : [];
+        SimLink[] links =
+            _setup.IsOfNetwork ? [.. fault.Links.Select(one => world.Network.Link(one.From, one.To))] : [];
         (long sent, long dropped) = (links.Sum(link => link.Sent), links.Sum(link => link.Dropped));
         (int entries, long began) = (world.EventLog.Entries.Count, world.Clock.Now);
         SimProcess[] processes = [.. _agents.Where(agent => agent.IsUp).Select(agent => agent.Process!)];
@@ -68,7 +68,8 @@ internal sealed class SimInjector(SimWorld world, PlannedFault fault)
         {
             FaultKind.Kill => () => Counted(processes.Count(process => !process.IsUp), "processes ended"),
             FaultKind.Pause => () => Counted(
-                processes.Count(process => process.IsUp && process.PausedUntil >= world.Clock.Now), "processes stood still"),
+                processes.Count(process => process.IsUp && process.PausedUntil >= world.Clock.Now),
+                "processes stood still"),
             FaultKind.KillBroker => () => world.EventLog.Entries.Count == entries ? "the log stored no entry" : null,
             FaultKind.Partition or FaultKind.Loss =>
                 () => Counted(links.Sum(link => link.Dropped) - dropped, "messages were dropped"),
@@ -117,7 +118,8 @@ internal sealed class SimInjector(SimWorld world, PlannedFault fault)
             {
                 // The broker is on the first agent's host, and its connections need both directions.
                 world.Agents[from + to].BrokerCuts += _setup.Kind == FaultKind.Partition ? sign : 0;
-                world.Map.ExtraBrokerMicros[from + to] += sign * (long)(_setup.By + (_setup.Jitter / 2)).TotalMicroseconds / 2;
+                TimeSpan mean = _setup.By + (_setup.Jitter / 2);
+                world.Map.ExtraBrokerMicros[from + to] += sign * (long)mean.TotalMicroseconds / 2;
             }
         }
 
