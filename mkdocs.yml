@@ -85,6 +85,7 @@ nav:
       - compatibility.md
       - not-supported.md
       - benchmarks.md
+      - published-experiments.md
   - Design:
       - design/architecture.md
       - design/protocol.md

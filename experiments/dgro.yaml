@@ -19,13 +19,41 @@ published:
     value: 15
     label: random rings
     source: &dgro "DGRO (arXiv 2410.11142), plot data in shixun404/TetriX"
-  - {metric: diameter_ms, where: {case: 100 nodes, overlay.builder: random}, value: 24, label: random rings, source: *dgro}
-  - {metric: diameter_ms, where: {case: 500 nodes, overlay.builder: random}, value: 21, label: random rings, source: *dgro}
-  - {metric: diameter_ms, where: {case: 20 nodes, overlay.builder: all-nearest}, value: 7.7, label: &walk "nearest-neighbour walk, one start", source: *dgro}
-  - {metric: diameter_ms, where: {case: 100 nodes, overlay.builder: all-nearest}, value: 24.8, label: *walk, source: *dgro}
-  - {metric: diameter_ms, where: {case: 500 nodes, overlay.builder: all-nearest}, value: 8, label: *walk, source: *dgro}
-  - {metric: diameter_ms, where: {case: 20 nodes, overlay.builder: dgro-dqn}, value: 6.6, label: &dqn "deep Q-learning, best of all starts", source: *dgro}
-  - {metric: diameter_ms, where: {case: 100 nodes, overlay.builder: dgro-dqn}, value: 20.4, label: *dqn, source: *dgro}
+  - metric: diameter_ms
+    where: {case: 100 nodes, overlay.builder: random}
+    value: 24
+    label: random rings
+    source: *dgro
+  - metric: diameter_ms
+    where: {case: 500 nodes, overlay.builder: random}
+    value: 21
+    label: random rings
+    source: *dgro
+  - metric: diameter_ms
+    where: {case: 20 nodes, overlay.builder: all-nearest}
+    value: 7.7
+    label: nearest-neighbour walk, one start
+    source: *dgro
+  - metric: diameter_ms
+    where: {case: 100 nodes, overlay.builder: all-nearest}
+    value: 24.8
+    label: nearest-neighbour walk, one start
+    source: *dgro
+  - metric: diameter_ms
+    where: {case: 500 nodes, overlay.builder: all-nearest}
+    value: 8
+    label: nearest-neighbour walk, one start
+    source: *dgro
+  - metric: diameter_ms
+    where: {case: 20 nodes, overlay.builder: dgro-dqn}
+    value: 6.6
+    label: deep Q-learning, best of all starts
+    source: *dgro
+  - metric: diameter_ms
+    where: {case: 100 nodes, overlay.builder: dgro-dqn}
+    value: 20.4
+    label: deep Q-learning, best of all starts
+    source: *dgro
 
 differences:
   - The matrices are drawn from the same distributions with other seeds. DGRO's weights have no unit; here they are ms.

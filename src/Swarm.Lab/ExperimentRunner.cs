@@ -1,4 +1,5 @@
 using System.Reflection;
+using Swarm.Core.Policies;
 using Swarm.Lab.Backends;
 
 namespace Swarm.Lab;
@@ -27,6 +28,12 @@ internal sealed class ExperimentRunner(Experiment experiment, IBackend backend, 
     internal async Task<IReadOnlyList<(ExperimentCase Case, RunPlan Plan)>> CheckAsync(
         CancellationToken cancellationToken)
     {
+        if (experiment.Cases.Any(one => one.Setup.Agreement.PolicyKind == PolicyKind.Llm))
+        {
+            throw new FormatException(
+                "An experiment has no adviser, so the policy 'llm' would only repeat 'swarm'. Choose another policy.");
+        }
+
         // Seeds are the outer loop, so that a slow change of the machine affects all cases alike.
         (ExperimentCase Case, RunPlan Plan)[] runs =
             [.. from seed in experiment.Seeds from one in experiment.Cases select (one, RunPlan.Draw(one.Setup, seed))];

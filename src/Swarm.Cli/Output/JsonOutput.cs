@@ -76,6 +76,7 @@ internal sealed class JsonOutput(TextWriter output) : IOutput
         string text => JsonValue.Create(text),
         bool flag => JsonValue.Create(flag),
         long number => JsonValue.Create(number),
+        double number => JsonValue.Create(number),
         IReadOnlyList<string> words => NodeOf(words),
         IReadOnlyDictionary<string, long> numbers => new JsonObject(
             numbers.Select(pair => KeyValuePair.Create(pair.Key, (JsonNode?)JsonValue.Create(pair.Value)))),

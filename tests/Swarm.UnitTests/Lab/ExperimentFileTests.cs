@@ -51,6 +51,7 @@ public sealed class ExperimentFileTests : IDisposable
     [InlineData("sweep: {agents: [1001]}", "1 to 1000")]
     [InlineData("sweep: {seeds: [1, 2]}", "cannot differ between cases")]
     [InlineData("settings: {fabric: {root: /}}", "sets 'fabric.root' itself")]
+    [InlineData("policy: llm", "no adviser")]
     [InlineData("backend: ssh", "--inventory")]
     [InlineData("published: [{metric: speed, value: 1}]", "makespan_s")]
     public async Task An_invalid_experiment_is_refused_before_any_run(string more, params string[] fragments)
