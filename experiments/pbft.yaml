@@ -31,6 +31,9 @@ differences:
   - >-
     The policy pbft reproduces only that system's placement, a random draw among the eligible agents. Both policies use
     Swarm's consensus, so this compares placement and not message rounds, which the paper's figures include.
+  - >-
+    pbft assigns a job at once and lets it wait at the agent, and swarm assigns it when a core is free. Selection latency
+    therefore favours pbft; compare the wait until start.
   - The paper ran Python agents on FABRIC virtual machines, 100 times. The simulator charges no CPU time.
   - Its jobs need 0.1 to 4 cores, memory and disk. Here each needs 2 of an agent's 8 cores.
   - Its abstract does not define idle time. Here it is the time for which an agent runs no job.

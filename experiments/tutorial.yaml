@@ -1,24 +1,24 @@
 name: Agent kills and a site partition
 description: >
-  Twelve agents at three sites run 240 jobs. Some agents are killed after 5 s and restarted 15 s later.
+  Eight agents at three sites run 150 jobs. Some agents are killed after 5 s and restarted 15 s later.
   Then Tokyo is cut off for 10 s.
 
 sites:
   names: [chicago, geneva, tokyo]
   latency: 50ms                    # one way
 
-agents: {count: 12, cores: 2}
+agents: {count: 8, cores: 2}
 
 workload:
-  jobs: 240
-  rate: 8                          # per second
+  jobs: 150
+  rate: 5                          # per second
   duration: 1s..4s
 
 faults:
-  - {at: 5s, kind: kill, agents: 3, for: 15s}
+  - {at: 5s, kind: kill, agents: 2, for: 15s}
   - {at: 25s, kind: partition, site: tokyo, for: 10s}
 
 sweep:
-  faults.0.agents: [0, 3, 6]
+  faults.0.agents: [0, 2, 4]
 
 seeds: 3
