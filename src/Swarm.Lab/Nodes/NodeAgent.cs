@@ -27,6 +27,7 @@ internal sealed class NodeAgent : IAsyncDisposable
     {
         (_launch, Folder) = (launch, folder);
         Directory.CreateDirectory(Disk);
+        Directory.CreateDirectory($"{Folder}tmp");
         Directory.CreateDirectory(
             $"{Folder}run", UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         Replace("job.sh", WitnessedJob.Script);
@@ -67,6 +68,9 @@ internal sealed class NodeAgent : IAsyncDisposable
         new("XDG_STATE_HOME", $"{Folder}state"),
         new("XDG_DATA_HOME", $"{Folder}data"),
         new("XDG_RUNTIME_DIR", $"{Folder}run"),
+
+        // A killed process leaves its temporary files behind.
+        new("TMPDIR", $"{Folder}tmp"),
         new(WitnessedJob.FolderVariable, Folder),
         new(WitnessedJob.SpeedVariable, _launch.Speed.ToString("0.###", CultureInfo.InvariantCulture)),
 
