@@ -25,6 +25,7 @@ nav:
       - tutorials/three-hosts.md
       - tutorials/two-sites.md
       - tutorials/slurm.md
+      - tutorials/experiment.md
   - Authors:
       - authors/concepts.md
       - authors/writing.md
@@ -70,6 +71,7 @@ nav:
       - operators/backup.md
       - operators/troubleshooting.md
       - operators/lab.md
+      - operators/experiments.md
   - Reference:
       - reference/cli.md
       - reference/configuration.md
@@ -86,6 +88,7 @@ nav:
       - compatibility.md
       - not-supported.md
       - benchmarks.md
+      - published-experiments.md
   - Design:
       - design/architecture.md
       - design/protocol.md
