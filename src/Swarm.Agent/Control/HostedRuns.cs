@@ -1,7 +1,6 @@
 using Swarm.Agent.Sites;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
-using Swarm.Model;
 using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Control;

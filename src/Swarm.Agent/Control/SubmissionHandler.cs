@@ -9,7 +9,6 @@ using Swarm.Agent.Telemetry;
 using Swarm.Agent.Wire;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
-using Swarm.Core.Queries;
 using Swarm.Core.Views;
 using Swarm.Protocol;
 using V1 = Swarm.Protocol.V1;

@@ -1,7 +1,6 @@
 using Swarm.Core.Authorisation;
 using Swarm.Core.Queries;
 using Swarm.Core.Views;
-using Swarm.Model;
 
 namespace Swarm.Agent.Control;
 

@@ -1,5 +1,4 @@
 using Swarm.Core.Authorisation;
-using Swarm.Model;
 
 namespace Swarm.Agent.Runtime;
 

@@ -4,7 +4,6 @@ using Swarm.Agent.Staging.Inputs;
 using Swarm.Agent.Storage.Content;
 using Swarm.Core.Messages;
 using Swarm.Core.State.Sites;
-using Swarm.Model;
 using Swarm.Protocol;
 using V1 = Swarm.Protocol.V1;
 

@@ -6,7 +6,6 @@ using Swarm.Agent.Wire;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
 using Swarm.Core.State.Sites;
-using Swarm.Model;
 using Swarm.Protocol;
 using V1 = Swarm.Protocol.V1;
 

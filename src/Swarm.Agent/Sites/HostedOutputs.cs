@@ -1,5 +1,4 @@
 using Swarm.Core.State.Sites;
-using Swarm.Model;
 
 namespace Swarm.Agent.Sites;
 

@@ -1,9 +1,7 @@
 using Swarm.Agent.Platform;
 using Swarm.Core;
 using Swarm.Core.Messages;
-using Swarm.Core.Queries;
 using Swarm.Core.State.Sites;
-using Swarm.Model;
 using Swarm.Protocol;
 using V1 = Swarm.Protocol.V1;
 

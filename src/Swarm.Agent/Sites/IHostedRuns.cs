@@ -1,5 +1,4 @@
 using Swarm.Core.Messages;
-using Swarm.Model;
 using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Sites;

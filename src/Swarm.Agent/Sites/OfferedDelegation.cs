@@ -1,5 +1,4 @@
 using Swarm.Core.Messages;
-using Swarm.Model;
 
 namespace Swarm.Agent.Sites;
 

@@ -4,7 +4,6 @@ using Swarm.Agent.Staging.Transfers;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Queries;
 using Swarm.Core.State.Sites;
-using Swarm.Model;
 using Swarm.Protocol;
 using What = Swarm.Protocol.V1.SiteRead.WhatOneofCase;
 using V1 = Swarm.Protocol.V1;

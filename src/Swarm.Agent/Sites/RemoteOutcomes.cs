@@ -1,6 +1,5 @@
 using Swarm.Core.Messages;
 using Swarm.Core.Queries;
-using Swarm.Model;
 
 namespace Swarm.Agent.Sites;
 

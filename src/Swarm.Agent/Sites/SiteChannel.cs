@@ -1,5 +1,4 @@
 using Grpc.Core;
-using Swarm.Model;
 using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Sites;

@@ -5,7 +5,6 @@ using Swarm.Agent.Staging;
 using Swarm.Core.Authorisation;
 using Swarm.Core.State.Sites;
 using Swarm.Core.Views;
-using Swarm.Model;
 using Swarm.Protocol;
 using V1 = Swarm.Protocol.V1;
 

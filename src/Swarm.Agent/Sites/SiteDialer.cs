@@ -4,7 +4,6 @@ using Swarm.Agent.Security.Sites;
 using Swarm.Agent.Security.Tls;
 using Swarm.Core.Messages;
 using Swarm.Core.State.Sites;
-using Swarm.Model;
 using Swarm.Protocol;
 using Swarm.Protocol.Rpc;
 using V1 = Swarm.Protocol.V1;

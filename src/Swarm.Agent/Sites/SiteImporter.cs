@@ -3,9 +3,7 @@ using Microsoft.Extensions.Logging;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Staging;
 using Swarm.Agent.Staging.Transfers;
-using Swarm.Agent.Storage.Content;
 using Swarm.Core.State.Sites;
-using Swarm.Model;
 using Swarm.Protocol;
 using V1 = Swarm.Protocol.V1;
 

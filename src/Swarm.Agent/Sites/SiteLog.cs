@@ -2,7 +2,6 @@ using Swarm.Agent.Runtime;
 using Swarm.Core;
 using Swarm.Core.Messages;
 using Swarm.Core.State.Sites;
-using Swarm.Model;
 
 namespace Swarm.Agent.Sites;
 

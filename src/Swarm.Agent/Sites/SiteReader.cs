@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Swarm.Core.State.Sites;
-using Swarm.Model;
 using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Sites;

@@ -10,7 +10,6 @@ using Swarm.Agent.Security.Tls;
 using Swarm.Agent.Wire;
 using Swarm.Core.Messages;
 using Swarm.Core.State.Sites;
-using Swarm.Model;
 using Swarm.Protocol;
 using V1 = Swarm.Protocol.V1;
 

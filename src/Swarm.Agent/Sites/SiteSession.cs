@@ -3,7 +3,6 @@ using Swarm.Agent.Platform;
 using Swarm.Agent.Security.Certificates;
 using Swarm.Core.Messages;
 using Swarm.Core.State.Sites;
-using Swarm.Model;
 using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Sites;

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Swarm.Model;
 
 namespace Swarm.Agent.Sites;
 

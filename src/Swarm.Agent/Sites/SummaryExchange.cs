@@ -2,7 +2,6 @@ using Swarm.Agent.Security.Sites;
 using Swarm.Agent.Wire;
 using Swarm.Core.Messages;
 using Swarm.Core.State.Sites;
-using Swarm.Model;
 using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Sites;

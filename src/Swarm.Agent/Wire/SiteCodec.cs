@@ -1,5 +1,4 @@
 using Swarm.Core.Messages;
-using Swarm.Model;
 using Swarm.Protocol;
 using V1 = Swarm.Protocol.V1;
 

@@ -1,6 +1,5 @@
 using Google.Protobuf;
 using Swarm.Core.Messages;
-using Swarm.Model;
 using Swarm.Protocol;
 using Swarm.Protocol.V1;
 using Kind = Swarm.Protocol.V1.PoolEntry.KindOneofCase;

@@ -6,7 +6,6 @@ using Swarm.Agent.Security.Certificates;
 using Swarm.Agent.Security.Tls;
 using Swarm.Agent.Security.Trust;
 using Swarm.Core.Messages;
-using Swarm.Model;
 
 namespace Swarm.Agent.Security.Sites;
 

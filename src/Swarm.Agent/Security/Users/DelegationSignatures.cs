@@ -3,7 +3,6 @@ using Swarm.Agent.Security.Identity;
 using Swarm.Agent.Security.Trust;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
-using Swarm.Model;
 
 namespace Swarm.Agent.Security.Users;
 
