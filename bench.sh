@@ -3,7 +3,7 @@
 #
 #   ./bench.sh                      lists the groups
 #   ./bench.sh NAME [--json FILE]   runs one, in less than 25 minutes
-#   ./bench.sh archive|objectives|selection|sites --only PART,... [--json FILE]
+#   ./bench.sh activities|archive|objectives|selection|sites --only PART,... [--json FILE]
 #                                   only the parts with such names, such as all4.batch1, references or daemons10
 #   ./bench.sh lab [--agents N] [--only join|sites] [--json FILE]
 #                                   with others than 30; only those that join at once, or only the rest (docs/operators/lab.md)
@@ -22,13 +22,14 @@ case ${1:-} in
   *) sed -n '2,15s/^# \{0,1\}//p' bench.sh >&2; exit 2 ;;
 esac
 # What faults, lab, overlay, selection and sites are told, their programs check.
-if ! [[ ${1:-} =~ ^(archive|faults|lab|objectives|overlay|selection|sites)$ ]] && [ -n "${2:-}" ] && { [ "$2" != --json ] || [ $# -ne 3 ]; }; then
+if ! [[ ${1:-} =~ ^(activities|archive|faults|lab|objectives|overlay|selection|sites)$ ]] && [ -n "${2:-}" ] && { [ "$2" != --json ] || [ $# -ne 3 ]; }; then
   sed -n '2,15s/^# \{0,1\}//p' bench.sh >&2; exit 2
 fi
 
 command -v dotnet >/dev/null || { echo "bench.sh: the .NET SDK is missing; global.json names the version" >&2; exit 2; }
 case ${1:-} in
-  activities | archive | lab | selection | sites) scripts/install.sh bench || exit 2 ;;
+  activities) scripts/install.sh bench peers || exit 2 ;;
+  archive | lab | selection | sites) scripts/install.sh bench || exit 2 ;;
   pegasus) scripts/install.sh run time || exit 2 ;;
   prediction) scripts/install.sh run campaigns || exit 2 ;;
   # A test whose tool cannot be had says that it did not run, and why.

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Installs the Debian packages that are missing, and nothing that is there.
 #
-#   scripts/install.sh GROUP|PACKAGE...      groups: run  test  bench  faults  campaigns  all
+#   scripts/install.sh GROUP|PACKAGE...      groups: run  test  bench  peers  faults  campaigns  all
 #   scripts/install.sh --list GROUP...       prints what is missing, one a line; installs nothing
 #
 # Exit codes: 0 everything is there · 2 it may not install, or does not know a word; the command to run is printed
@@ -41,7 +41,7 @@ has() {  # has PACKAGE: whether its proof is found
   esac
 }
 
-words=() list=no tests=no
+words=() list=no tests=no peers=no
 for word in "$@"; do
   case $word in
     --list)    list=yes ;;
@@ -49,9 +49,10 @@ for word in "$@"; do
     campaigns) read -ra more <<<"$CAMPAIGNS";      words+=("${more[@]}") ;;
     test)      read -ra more <<<"$TEST";           words+=("${more[@]}"); tests=yes ;;
     bench)     read -ra more <<<"$BENCH";          words+=("${more[@]}") ;;
+    peers)     words+=(iproute2); peers=yes ;;
     faults)    read -ra more <<<"$FAULTS";         words+=("${more[@]}") ;;
     all)       read -ra more <<<"$TEST $BENCH $FAULTS";    words+=("${more[@]}"); tests=yes ;;
-    *) [ -n "${PROOF[$word]:-}" ] || { echo "install.sh: '$word' is neither a group (run, campaigns, test, bench, faults, all) nor a known package" >&2; exit 2; }
+    *) [ -n "${PROOF[$word]:-}" ] || { echo "install.sh: '$word' is neither a group (run, campaigns, test, bench, peers, faults, all) nor a known package" >&2; exit 2; }
        words+=("$word") ;;
   esac
 done
@@ -70,8 +71,18 @@ if [ "$list" = no ] && [ "$tests" = yes ] && [ "$(cat $forge/complete 2>/dev/nul
     || { tail -n 5 artifacts/conda-forge.log >&2; echo "install.sh: they are not there, and their tests find none" >&2; }
 fi
 
-# The tests of replication need a newer nats-server than Debian 12 has.
-if [ "$list" = no ] && [ "$tests" = yes ]; then
+# The systems that `./bench.sh activities` compares with. No test needs them.
+if [ "$list" = no ] && [ "$peers" = yes ] && [ ! -e artifacts/peers/complete ] && command -v micromamba >/dev/null; then
+  echo "Installing Ray and Parsl from conda-forge (log: artifacts/peers.log)" >&2
+  mkdir -p artifacts
+  rm -rf artifacts/peers
+  micromamba create -y -p "$PWD/artifacts/peers" -c conda-forge --override-channels ray-core parsl >artifacts/peers.log 2>&1 \
+    && touch artifacts/peers/complete \
+    || { tail -n 5 artifacts/peers.log >&2; echo "install.sh: Ray and Parsl were not installed" >&2; }
+fi
+
+# Replication needs a newer nats-server than Debian 12 has.
+if [ "$list" = no ] && { [ "$tests" = yes ] || [ "$peers" = yes ]; }; then
   mkdir -p artifacts
   scripts/install-nats.sh artifacts/tools/nats >artifacts/nats.log 2>&1 \
     || { tail -n 5 artifacts/nats.log >&2; echo "install.sh: nats-server 2.10 was not installed; see artifacts/nats.log" >&2; }

@@ -16,7 +16,7 @@ using Swarm.Benchmarks.Sites;
 using Swarm.Simulation.Disasters;
 
 // NAME [--json FILE]: runs a group of benchmarks, prints its table and writes every metric as flat JSON.
-// archive, lab, objectives, selection and sites --only PART,...: only the parts whose names contain one of these.
+// activities, archive, lab, objectives, selection and sites --only PART,...: only the parts with such names.
 // lab --agents N: the number of agents (default 30).
 // overlay --data FOLDER: also use the measured latencies in a folder.
 // learn UPDATES: trains the overlay builder dgro-dqn (docs/design/overlay.md).
@@ -32,8 +32,8 @@ string? file = OptionOf("--json");
 string[] only = (OptionOf("--only") ?? "").Split(',');
 SortedDictionary<string, (string Help, Func<BenchmarkReport, CancellationToken, Task> Run)> groups = new()
 {
-    ["activities"] = ("real daemons: activities/s, overhead, latency, memory, against Dask, GNU parallel, snakemake",
-        ActivitiesBenchmark.RunAsync),
+    ["activities"] = ("real daemons: activities/s, overhead, latency, memory, against Ray, Parsl, Dask and others",
+        (figures, ct) => ActivitiesBenchmark.RunAsync(part => only.Any(part.StartsWith), figures, ct)),
     ["analysis"] = ("failure analysis and statistics of 100,000 activities", AnalysisBenchmark.RunAsync),
     ["archive"] = ("real daemons: memory, restart and join after 10,000,000 activities or 100,000 campaigns",
         (figures, ct) => ArchiveBenchmark.RunAsync(part => only.Any(part.StartsWith), figures, ct)),
@@ -86,7 +86,8 @@ if (args.Length == 0)
 
 bool AreKnown() => options.All(
     option => option is ["--json", _]
-        || (option is ["--only", _] && args[0] is "archive" or "lab" or "objectives" or "selection" or "sites")
+        || (option is ["--only", _] && args[0]
+            is "activities" or "archive" or "lab" or "objectives" or "selection" or "sites")
         || (option is ["--data", _] && args[0] == "overlay")
         || (option is ["--agents", var count] && args[0] == "lab" && int.TryParse(count, out int wanted)
             && wanted > 3));
@@ -95,8 +96,8 @@ if (!groups.TryGetValue(args[0], out (string Help, Func<BenchmarkReport, Cancell
 {
     Console.Error.WriteLine(
         $"usage: bench.sh {string.Join('|', groups.Keys)} [--json FILE]; "
-        + "archive, lab, objectives, selection and sites have --only PART,..., overlay --data FOLDER and lab "
-        + "--agents N too");
+        + "activities, archive, lab, objectives, selection and sites have --only PART,..., overlay --data FOLDER "
+        + "and lab --agents N too");
     return 2;
 }
 

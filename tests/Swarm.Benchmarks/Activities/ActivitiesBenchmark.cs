@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Views;
+using static Swarm.Benchmarks.Activities.Workload;
 using Activity = Swarm.Sdk.Activity;
 
 namespace Swarm.Benchmarks.Activities;
@@ -21,27 +22,18 @@ internal static class ActivitiesBenchmark
     // Until then the JIT still recompiles hot startup code, so the agent is not idle.
     private static readonly TimeSpan s_settling = TimeSpan.FromSeconds(30);
 
-    internal static async Task RunAsync(BenchmarkReport figures, CancellationToken ct)
+    internal static async Task RunAsync(Func<string, bool> isWanted, BenchmarkReport figures, CancellationToken ct)
     {
-        await TryAsync("rest", figures, () => IdleAsync(figures, ct));
-        await TryAsync("large", figures, () => LargeAsync(figures, ct));
-        await TryAsync("single", figures, () => OneAgentAsync(figures, ct));
-        await TryAsync("three", figures, () => ThreeAgentsAsync(figures, ct));
-        await TryAsync("ten", figures, () => TenAgentsAsync(figures, ct));
-    }
-
-    // A part that cannot be measured is reported and omitted, and the others continue.
-    private static async Task TryAsync(string part, BenchmarkReport figures, Func<Task> run)
-    {
-        try
-        {
-            await run();
-        }
-        catch (Exception broken) when (broken
-            is TimeoutException or InvalidOperationException or SwarmException or IOException)
-        {
-            figures.ReportFailure(part, broken.Message);
-        }
+        BenchmarkParts parts = new(isWanted, figures);
+        await PeersBenchmark.RunAsync(parts, figures, ct);
+        await parts.RunAsync("startup", () => StartupBenchmark.RunAsync(figures, ct));
+        await parts.RunAsync("rest", () => IdleAsync(figures, ct));
+        await parts.RunAsync("data", () => HandoverBenchmark.RunAsync(figures, ct));
+        await GrowthBenchmark.RunAsync(parts, figures, ct);
+        await parts.RunAsync("large", () => LargeAsync(figures, ct));
+        await parts.RunAsync("single", () => OneAgentAsync(figures, ct));
+        await parts.RunAsync("three", () => ThreeAgentsAsync(figures, ct));
+        await parts.RunAsync("ten", () => TenAgentsAsync(figures, ct));
     }
 
     private static async Task IdleAsync(BenchmarkReport figures, CancellationToken ct)
@@ -63,7 +55,7 @@ internal static class ActivitiesBenchmark
     {
         await using BenchSwarm swarm = await BenchSwarm.StartAsync(1, ct);
         figures.WriteLine($"a campaign of {Large:N0} activities");
-        Campaign campaign = Of(Large, Noop);
+        Campaign campaign = Noop.CampaignOf(Large);
         long start = Stopwatch.GetTimestamp();
         await campaign.DispatchAsync(swarm.Client, ct);
         figures.Add("large.accepted_seconds", Stopwatch.GetElapsedTime(start).TotalSeconds,
@@ -130,7 +122,7 @@ internal static class ActivitiesBenchmark
     }
 
     private static async Task RateAsync(
-        string name, BenchSwarm swarm, int count, Action<Campaign, int> activity, BenchmarkReport figures,
+        string name, BenchSwarm swarm, int count, Workload activity, BenchmarkReport figures,
         CancellationToken ct)
     {
         List<Trial> trials = [];
@@ -153,7 +145,7 @@ internal static class ActivitiesBenchmark
         {
             DateTimeOffset sent = DateTimeOffset.UtcNow;
             long start = Stopwatch.GetTimestamp();
-            CampaignRun run = await Of(1, True).DispatchAsync(swarm.Client, ct);
+            CampaignRun run = await True.CampaignOf(1).DispatchAsync(swarm.Client, ct);
             await foreach (CampaignEvent change in run.Events(0, ct))
             {
                 if (change is { Activity: not null, State: ActivityState.Assigned })
@@ -199,27 +191,12 @@ internal static class ActivitiesBenchmark
         return [.. ends.Zip(ends.Skip(1), (before, after) => (after - before).TotalMilliseconds)];
     }
 
-    private static async Task<Trial> TrialAsync(BenchSwarm swarm, int count, Action<Campaign, int> activity,
+    private static async Task<Trial> TrialAsync(BenchSwarm swarm, int count, Workload activity,
         CancellationToken ct)
     {
-        Campaign campaign = Of(count, activity);
+        Campaign campaign = activity.CampaignOf(count);
         double cpu = swarm.CpuSeconds();
         double seconds = await swarm.RunAsync(campaign, ct);
         return new Trial(count, seconds, swarm.CpuSeconds() - cpu);
     }
-
-    private static Campaign Of(int count, Action<Campaign, int> add)
-    {
-        Campaign campaign = new("bench");
-        for (int i = 0; i < count; i++)
-        {
-            add(campaign, i);
-        }
-
-        return campaign;
-    }
-
-    private static void Noop(Campaign campaign, int i) => campaign.Noop($"a{i}");
-
-    private static void True(Campaign campaign, int i) => campaign.Run($"a{i}", "/bin/true");
 }

@@ -20,6 +20,13 @@ internal sealed class BenchSwarm : IAsyncDisposable
 
     private BenchSwarm((string Name, string Value)[] variables) => _variables = variables;
 
+    /// <summary>The repository's folder for build output.</summary>
+    internal static string Artifacts { get; } =
+        Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "..", "..", ".."));
+
+    /// <summary>A temporary folder that is deleted with the swarm.</summary>
+    internal string Folder => _folder;
+
     internal SwarmClient Client { get; private set; } = null!;
 
     /// <summary>The first agent, which also runs the broker.</summary>
@@ -33,6 +40,24 @@ internal sealed class BenchSwarm : IAsyncDisposable
         try
         {
             await swarm.FormAsync(agents, ct);
+            return swarm;
+        }
+        catch
+        {
+            await swarm.DisposeAsync();
+            throw;
+        }
+    }
+
+    /// <summary>Starts agents, each of which then holds a replica of the log.</summary>
+    internal static async Task<BenchSwarm> StartReplicatedAsync(int agents, CancellationToken ct)
+    {
+        BenchSwarm swarm = await StartAsync(
+            agents, ct, ("SWARM_BROKER__REPLICAEXECUTABLE", Path.Combine(Artifacts, "tools", "nats", "nats-server")));
+        try
+        {
+            await swarm.CommandAsync(["pool", "replicate", .. Enumerable.Range(0, agents).Select(i => $"a{i}")], ct);
+            swarm.FindProcesses();
             return swarm;
         }
         catch
@@ -58,9 +83,25 @@ internal sealed class BenchSwarm : IAsyncDisposable
     {
         long start = Stopwatch.GetTimestamp();
         CampaignRun run = await campaign.DispatchAsync(Client, ct);
-        await WhenEndedAsync(run.Id, ct);
+        await RequireSuccessAsync(run, ct);
         return Stopwatch.GetElapsedTime(start).TotalSeconds;
     }
+
+    /// <summary>Waits for a campaign as its program would.</summary>
+    internal static async Task RequireSuccessAsync(CampaignRun run, CancellationToken ct)
+    {
+        if (await run.Completion.WaitAsync(ct) is { Succeeded: false } result)
+        {
+            throw new InvalidOperationException($"campaign {run.Id} ended {result.State}: {result.RootCause}");
+        }
+    }
+
+    /// <summary>Runs and times <c>swarm</c>, connected to the first agent.</summary>
+    internal Task<Trial> CommandAsync(IEnumerable<string> arguments, CancellationToken ct) => ToolBaselines.ScriptAsync(
+        1,
+        $"XDG_RUNTIME_DIR='{_folder}/run' '{Artifacts}/swarm/swarm' '{string.Join("' '", arguments)}' --agent a0 "
+        + $">'{_folder}/command.log' 2>&1",
+        ct);
 
     public async ValueTask DisposeAsync()
     {
@@ -94,28 +135,6 @@ internal sealed class BenchSwarm : IAsyncDisposable
         }
     }
 
-    private async Task WhenEndedAsync(string campaign, CancellationToken ct)
-    {
-        // Polling costs the agent less than streaming every change.
-        while (true)
-        {
-            IReadOnlyList<CampaignSummary> all = await Client.ListCampaignsAsync(1, ct);
-            CampaignSummary summary = all.FirstOrDefault(one => one.Id == campaign)
-                ?? (await Client.ListCampaignsAsync(1000, ct)).First(one => one.Id == campaign);
-            if (summary.Ended is not null)
-            {
-                if (summary.State != ActivityState.Completed)
-                {
-                    throw new InvalidOperationException($"campaign {campaign} ended {summary.State}");
-                }
-
-                return;
-            }
-
-            await Task.Delay(s_pollInterval, ct);
-        }
-    }
-
     private async Task FormAsync(int agents, CancellationToken ct)
     {
         string secret = Path.Combine(_folder, "secret");
@@ -132,8 +151,13 @@ internal sealed class BenchSwarm : IAsyncDisposable
             await MembersAsync(i + 1, ct);
         }
 
-        _pids.AddRange(_daemons.Select(daemon => daemon.Id));
-        _pids.AddRange(ProcessTimes.ChildrenOf(FirstPid));
+        FindProcesses();
+    }
+
+    private void FindProcesses()
+    {
+        _pids.Clear();
+        _pids.AddRange(_daemons.SelectMany(daemon => ProcessTimes.ChildrenOf(daemon.Id).Prepend(daemon.Id)));
     }
 
     /// <summary>
@@ -281,7 +305,7 @@ internal sealed class BenchSwarm : IAsyncDisposable
     // As bench.sh publishes it.
     internal static string Program()
     {
-        string path = Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "..", "..", "..", "swarm", "swarm.dll"));
+        string path = Path.Combine(Artifacts, "swarm", "swarm.dll");
         return File.Exists(path) ? path : throw new FileNotFoundException(
             $"{path} is missing: dotnet publish src/Swarm.Cli -o artifacts/swarm");
     }

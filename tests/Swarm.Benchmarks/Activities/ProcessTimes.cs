@@ -13,6 +13,12 @@ internal static class ProcessTimes
         double ticks = 0;
         foreach (int pid in pids)
         {
+            // One that has ended, as the single broker does after replication, counts for its parent.
+            if (!Directory.Exists($"/proc/{pid}"))
+            {
+                continue;
+            }
+
             string stat = File.ReadAllText($"/proc/{pid}/stat");
             string[] fields = stat[(stat.LastIndexOf(')') + 2)..].Split(' ');
             for (int i = 11; i <= 14; i++)

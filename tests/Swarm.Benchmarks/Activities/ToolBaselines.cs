@@ -10,6 +10,10 @@ internal static class ToolBaselines
     internal static Task<Trial> ParallelAsync(int count, CancellationToken ct) =>
         ScriptAsync(count, $"seq {count} | parallel -j2 /bin/true {{}}", ct);
 
+    /// <summary>The floor: xargs does nothing but create processes.</summary>
+    internal static Task<Trial> XargsAsync(int count, int atOnce, CancellationToken ct) =>
+        ScriptAsync(count, $"seq {count} | xargs -P{atOnce} -n1 /bin/true", ct);
+
     /// <summary>Snakemake with two cores: one rule with the given number of jobs, each touching its output.</summary>
     internal static async Task<Trial> SnakemakeAsync(int count, CancellationToken ct)
     {
@@ -35,7 +39,8 @@ internal static class ToolBaselines
         }
     }
 
-    private static async Task<Trial> ScriptAsync(int count, string line, CancellationToken ct)
+    /// <summary>Times a line of Bash that handles the given number of items.</summary>
+    internal static async Task<Trial> ScriptAsync(int count, string line, CancellationToken ct)
     {
         ProcessStartInfo start = new("/bin/bash", ["-c", line + " || exit; times"]) { RedirectStandardOutput = true };
         long began = Stopwatch.GetTimestamp();

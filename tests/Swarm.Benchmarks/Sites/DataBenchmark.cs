@@ -82,7 +82,7 @@ internal static class DataBenchmark
         return (run, report.Activities.Single(activity => activity.Name == "use").Staging);
     }
 
-    private static double HashBytesPerSecond()
+    internal static double HashBytesPerSecond()
     {
         byte[] chunk = new byte[1 << 20];
         using DigestBuilder hash = new();
