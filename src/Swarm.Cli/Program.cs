@@ -5,6 +5,7 @@ using Swarm.Cli.Output;
 // This must precede any console I/O, which makes .NET capture the terminal and the signal handlers.
 ChildSignal.Restore();
 Daemonizer.DetachIfRequested();
+using StartupProfile? profile = StartupProfile.Start(args);
 using CommandHost host = new(
     Terminal.OfProcess(Environment.GetEnvironmentVariable), Environment.GetEnvironmentVariable);
 try

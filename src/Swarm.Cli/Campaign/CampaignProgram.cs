@@ -19,6 +19,7 @@ internal sealed class CampaignProgram : IDisposable
     private readonly Socket _listener;
     private readonly Process _process;
     private readonly CommandContext _context;
+    private CompiledProgram? _toRemember;
 
     private CampaignProgram(CampaignLaunch launch, CommandContext context)
     {
@@ -77,7 +78,10 @@ internal sealed class CampaignProgram : IDisposable
         }
 
         await using NetworkStream stream = new(caller);
-        return await CampaignNotice.ReadAsync(stream, cancellationToken);
+        (CampaignNotice Notice, byte[] Campaign)? received = await CampaignNotice.ReadAsync(stream, cancellationToken);
+        _toRemember?.Remember(received?.Notice.Program ?? "");
+        _toRemember = null;
+        return received;
     }
 
     /// <summary>Passes on what the program prints until it ends.</summary>
@@ -130,18 +134,17 @@ internal sealed class CampaignProgram : IDisposable
         }
     }
 
-    private static ProcessStartInfo StartOf(CampaignLaunch launch, string pipe, CommandContext context)
+    private ProcessStartInfo StartOf(CampaignLaunch launch, string pipe, CommandContext context)
     {
         // The program must not write directly into the live display or into machine-readable output.
         bool forward = context.Terminal.IsInteractive || context.Form != OutputForm.Table;
         // 'dotnet run' builds below this folder, and fails with a misleading error about Windows if it does not exist.
-        _ = Environment.GetFolderPath(
+        string data = Environment.GetFolderPath(
             Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.Create);
         ProcessStartInfo start = new(context.Variable("DOTNET_HOST_PATH") ?? "dotnet")
         {
             RedirectStandardOutput = forward,
             RedirectStandardError = forward,
-            ArgumentList = { "run", "--file", launch.File },
             Environment =
             {
                 [CampaignNotice.ModeVariable] = launch.Mode,
@@ -165,12 +168,26 @@ internal sealed class CampaignProgram : IDisposable
             start.Environment[CampaignFreezer.FreshVariable] = "1";
         }
 
-        foreach (string argument in SdkReference.ArgumentsFor(launch.File).Append("--").Concat(launch.Arguments))
+        foreach (string argument in CommandFor(launch.File, data).Concat(launch.Arguments))
         {
             start.ArgumentList.Add(argument);
         }
 
         return start;
+    }
+
+    private string[] CommandFor(string file, string dataFolder)
+    {
+        string[] build = [.. SdkReference.ArgumentsFor(file)];
+        CompiledProgram? compiled =
+            dataFolder.Length == 0 ? null : CompiledProgram.Of(file, Path.Combine(dataFolder, "swarm-programs"), build);
+        if (compiled?.Find() is { } program)
+        {
+            return ["exec", program];
+        }
+
+        _toRemember = compiled;
+        return ["run", "--file", file, .. build, "--"];
     }
 
     private async Task ForwardAsync(StreamReader from, CancellationToken cancellationToken)

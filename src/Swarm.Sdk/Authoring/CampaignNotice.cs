@@ -21,6 +21,9 @@ internal sealed record CampaignNotice(string Id, string Name, string Agents, int
     /// <summary>Whether the SDK has seen the request to resume. One that predates resuming ignores it.</summary>
     public bool IsResuming { get; init; }
 
+    /// <summary>The path of the compiled program; empty from an older SDK.</summary>
+    public string Program { get; init; } = "";
+
     /// <summary>Selects the program's mode: <c>run</c>, <c>detach</c> or <c>plan</c>.</summary>
     internal const string ModeVariable = "SWARM_CAMPAIGN_MODE";
 
@@ -108,6 +111,7 @@ internal sealed record CampaignNotice(string Id, string Name, string Agents, int
     {
         Warnings = frozen.Warnings,
         IsResuming = CampaignResume.Requested is not null,
+        Program = Environment.GetCommandLineArgs()[0],
     };
 
     private static async Task SendAsync(

@@ -1,0 +1,67 @@
+using System.Runtime;
+
+namespace Swarm.Cli;
+
+/// <summary>
+/// Lets a second core load and compile the methods that the same command needed last time (multicore JIT). That halves
+/// the work of the main thread in <c>swarm campaign list</c>.
+/// </summary>
+/// <remarks>
+/// The runtime overwrites a profile in place, so each process uses a name of its own and renames the result.
+/// </remarks>
+internal sealed class StartupProfile(string own, string shared) : IDisposable
+{
+    private const int MaxVerbLength = 16;
+
+    /// <summary>Starts the profile of a client command; null for other commands, or without a writable cache.</summary>
+    internal static StartupProfile? Start(string[] args)
+    {
+        if (args is not ["campaign" or "activity" or "data", { Length: > 0 and <= MaxVerbLength } verb, ..]
+            || verb.AsSpan().ContainsAnyExceptInRange('a', 'z')
+            || CacheFolder() is not { } folder)
+        {
+            return null;
+        }
+
+        string shared = Path.Combine(folder, args[0] + "-" + verb);
+        string own = shared + "." + Path.GetRandomFileName();
+        try
+        {
+            Directory.CreateDirectory(folder);
+            File.CreateSymbolicLink(own, shared);
+            ProfileOptimization.SetProfileRoot(folder);
+            ProfileOptimization.StartProfile(Path.GetFileName(own));
+            File.Delete(own);
+            return new StartupProfile(own, shared);
+        }
+        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Saves the profile for the next command.</summary>
+    public void Dispose()
+    {
+        ProfileOptimization.StartProfile(null);
+        try
+        {
+            // The runtime records nothing on a single core.
+            if (File.Exists(own))
+            {
+                File.Move(own, shared, overwrite: true);
+            }
+        }
+        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+        {
+            // The next command starts a little more slowly.
+        }
+    }
+
+    private static string? CacheFolder() =>
+        Environment.GetEnvironmentVariable("XDG_CACHE_HOME") is ['/', ..] cache
+            ? Path.Combine(cache, "swarm", "startup")
+            : Environment.GetEnvironmentVariable("HOME") is { } home && Directory.Exists(home)
+                ? Path.Combine(home, ".cache", "swarm", "startup")
+                : null;
+}
