@@ -238,6 +238,7 @@ public sealed class AgentCore
         _upgrader.Work(_membership.Key, _now, outbox);
         _overlay.Work(_now, outbox);
         _runs.StartWhatFits(_membership.Key, _now, outbox);
+        _runs.PrefetchInputs(_membership.Key, _now, outbox);
         if (IsDraining)
         {
             _preemption.Work(_runs, _state.Ledger, outbox);

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Grpc.Core;
 using Swarm.Sdk.Views;
 
 namespace Swarm.Sdk;
@@ -95,13 +96,53 @@ public sealed class CampaignRun : IDisposable
 
     private async Task<CampaignResult> CompleteAsync(CancellationToken cancellationToken)
     {
+        Authoring.CampaignNotice.ExitIfDetached();
+        CampaignReport report = await TryAwaitEndAsync(cancellationToken).ConfigureAwait(false)
+            ?? await FollowToEndAsync(cancellationToken).ConfigureAwait(false);
+        return new CampaignResult(report.Summary, report.RootCause, report.Published);
+    }
+
+    // A watch that skips every change closes at the campaign's end. Receiving the changes took a fifth of the CPU time
+    // of a campaign of no-ops. Null if anything interferes; the full watch then handles or reports it.
+    private async Task<CampaignReport?> TryAwaitEndAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            Protocol.V1.WatchCampaignRequest request = new() { Campaign = Id, After = long.MaxValue };
+            await foreach (Protocol.V1.CampaignChange _ in _client.Connection
+                .ReadAsync((c, r, o) => c.WatchCampaign(r, o), request, cancellationToken).ConfigureAwait(false))
+            {
+            }
+
+            CampaignReport report = await ShowEndAsync(cancellationToken).ConfigureAwait(false);
+            return report.Summary.State.IsFinal() && report.Summary.LastChange >= Volatile.Read(ref _lastSeen)
+                ? report : null;
+        }
+        catch (Exception failure) when (failure is RpcException or SwarmException)
+        {
+            // After a lost connection, an agent that does not know the campaign is one that lags. A watch that does not
+            // start at the first event waits for such an agent.
+            if (failure is RpcException lost && Wire.RpcErrors.IsUnreachable(lost))
+            {
+                Interlocked.CompareExchange(ref _lastSeen, 1, 0);
+                _client.Connection.FailOver();
+            }
+
+            return null;
+        }
+    }
+
+    private async Task<CampaignReport> FollowToEndAsync(CancellationToken cancellationToken)
+    {
         // A retried campaign has earlier end events, so read until the stream ends.
         await foreach (CampaignEvent _ in Events(Volatile.Read(ref _lastSeen), cancellationToken)
             .ConfigureAwait(false))
         {
         }
 
-        CampaignReport report = await _client.ShowPublishedAsync(Id, null, cancellationToken).ConfigureAwait(false);
-        return new CampaignResult(report.Summary, report.RootCause, report.Published);
+        return await ShowEndAsync(cancellationToken).ConfigureAwait(false);
     }
+
+    private Task<CampaignReport> ShowEndAsync(CancellationToken cancellationToken) =>
+        _client.ShowPublishedAsync(Id, new ActivityPage(Limit: 1), cancellationToken);
 }

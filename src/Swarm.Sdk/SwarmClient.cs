@@ -483,7 +483,12 @@ public sealed class SwarmClient : IDisposable
                 + "add NAME FILE --watch AGENT://FOLDER'.");
         }
 
-        await _link.SelectReachableAsync(cancellationToken).ConfigureAwait(false);
+        // Uploads do not fail over. Without any, this call only tells a swarm that is down from a lost reply.
+        if (frozen.Files.Count > 0 || !_link.HasJustAnswered)
+        {
+            await _link.SelectReachableAsync(cancellationToken).ConfigureAwait(false);
+        }
+
         Feature[] needed = _link.Features.UsedBy(frozen.Graph);
         await _link.RequireAsync(needed, cancellationToken).ConfigureAwait(false);
         await PutFilesAsync(frozen, cancellationToken).ConfigureAwait(false);

@@ -28,6 +28,7 @@ internal static class TraceFormat
     {
         Effect.Append append => $"append {append.Number}: {Of(append.Event)}",
         Effect.Run run => $"run {run.Order.Activity}#{run.Order.Attempt}",
+        Effect.Prefetch prefetch => $"prefetch {prefetch.Order.Activity}#{prefetch.Order.Attempt}",
         Effect.Cancel cancel => $"cancel {cancel.Activity}#{cancel.Attempt}: {cancel.Reason}",
         Effect.Publish publish => $"publish {publish.Activity}#{publish.Attempt}",
         Effect.Discard discard => $"discard {discard.Activity}#{discard.Attempt}",

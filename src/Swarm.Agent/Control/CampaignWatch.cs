@@ -149,7 +149,9 @@ internal sealed class CampaignWatch
         private readonly List<CampaignChange> _changes = [];
         private CampaignChange?[] _last = new CampaignChange?[graph.Activities.Count];
         private TaskCompletionSource _more = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        private bool _isWatched;
+
+        // The most changes that no waiting watcher wants. One that only awaits the end wants none of them.
+        private long? _awaited;
 
         internal CampaignGraph Graph { get; private set; } = graph;
 
@@ -164,9 +166,9 @@ internal sealed class CampaignWatch
                     _last[change.Activity] = change;
                 }
 
-                if (_isWatched)
+                if (_awaited is { } skipped && (_changes.Count > skipped || change.Activity < 0))
                 {
-                    _isWatched = false;
+                    _awaited = null;
                     signal = _more;
                     _more = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
                 }
@@ -206,7 +208,7 @@ internal sealed class CampaignWatch
             {
                 int count = (int)Math.Clamp(_changes.Count - next, 0, limit);
                 bool isFinal = _changes.Count > 0 && _changes[^1] is { Activity: < 0 } last && last.State.IsFinal();
-                _isWatched |= count == 0;
+                _awaited = count == 0 ? Math.Min(next, _awaited ?? next) : _awaited;
                 return (count > 0 ? _changes.GetRange((int)next, count) : [], isFinal, _more.Task);
             }
         }

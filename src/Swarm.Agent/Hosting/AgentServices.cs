@@ -11,6 +11,7 @@ using Swarm.Agent.Advising;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Control;
 using Swarm.Agent.Pilots;
+using Swarm.Agent.Platform;
 using Swarm.Agent.Rpc;
 
 namespace Swarm.Agent.Hosting;
@@ -32,7 +33,7 @@ public static class AgentServices
             new GivenOptionsFactory(options, provider.GetServices<IValidateOptions<AgentOptions>>()));
         services.AddOptions<AgentOptions>().ValidateOnStart();
         services.AddSingleton(provider => provider.GetRequiredService<IOptions<AgentOptions>>().Value);
-        services.AddSingleton(TimeProvider.System);
+        services.AddSingleton<TimeProvider>(new CoalescingTime(TimeProvider.System));
         services.AddSingleton<AgentLifetime>();
         services.TryAddSingleton<ISystemdNotifier, SystemdNotifier>();
         if (pilots is not null)

@@ -44,8 +44,7 @@ internal sealed class AgentLoop : IAsyncDisposable
         _effects = effects;
         _logger = logger;
         _queries = queries;
-        _ticker = time.CreateTimer(
-            _ => _mailbox.PostTick(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _ticker = time.CreateTimer(_ => _mailbox.PostTick(), null, Timeout.InfiniteTimeSpan, s_idleTick);
     }
 
     /// <summary>Completes when the loop ends; faulted if it failed.</summary>

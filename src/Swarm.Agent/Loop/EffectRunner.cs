@@ -52,6 +52,9 @@ internal sealed class EffectRunner(
             case Effect.Run run:
                 runner.Start(run.Order);
                 break;
+            case Effect.Prefetch prefetch:
+                runner.Prefetch(prefetch.Order);
+                break;
             case Effect.Cancel cancel:
                 runner.Cancel(cancel.Activity, cancel.Attempt, cancel.Reason, cancel.LeavesJobs);
                 break;

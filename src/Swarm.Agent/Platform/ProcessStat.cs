@@ -19,19 +19,15 @@ public sealed record ProcessStat(char State, int Group, int Session, int Threads
     /// <summary>Reads a process's status; null if there is no such process.</summary>
     public static ProcessStat? Read(int processId)
     {
-        try
-        {
-            string text = File.ReadAllText(string.Create(CultureInfo.InvariantCulture, $"/proc/{processId}/stat"));
-
-            // The name is in parentheses and may contain anything, so count fields from the last one.
-            string[] fields = text[(text.LastIndexOf(')') + 2)..].Split(' ');
-            int Number(int field) => int.Parse(fields[field], CultureInfo.InvariantCulture);
-            return new ProcessStat(
-                fields[0][0], Number(2), Number(3), Number(17), long.Parse(fields[19], CultureInfo.InvariantCulture));
-        }
-        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
+        if (ProcFile.Read(string.Create(CultureInfo.InvariantCulture, $"/proc/{processId}/stat")) is not [_, ..] text)
         {
             return null;
         }
+
+        // The name is in parentheses and may contain anything, so count fields from the last one.
+        string[] fields = text[(text.LastIndexOf(')') + 2)..].Split(' ', 21);
+        int Number(int field) => int.Parse(fields[field], CultureInfo.InvariantCulture);
+        return new ProcessStat(
+            fields[0][0], Number(2), Number(3), Number(17), long.Parse(fields[19], CultureInfo.InvariantCulture));
     }
 }

@@ -96,17 +96,9 @@ internal static class ProcessTable
     /// <summary>The bytes read and written by a process and its reaped children. Works for zombies too.</summary>
     internal static (long ReadBytes, long WrittenBytes) IoOf(int pid)
     {
-        try
-        {
-            // The first two lines are rchar and wchar.
-            string[] fields = File.ReadAllText($"/proc/{pid}/io").Split([' ', '\n'], 5);
-            return (
-                long.Parse(fields[1], CultureInfo.InvariantCulture),
-                long.Parse(fields[3], CultureInfo.InvariantCulture));
-        }
-        catch (Exception closed) when (closed is IOException or UnauthorizedAccessException)
-        {
-            return (0, 0);
-        }
+        // The first two lines are rchar and wchar.
+        return ProcFile.Read($"/proc/{pid}/io")?.Split([' ', '\n'], 5) is [_, string read, _, string written, _]
+            ? (long.Parse(read, CultureInfo.InvariantCulture), long.Parse(written, CultureInfo.InvariantCulture))
+            : (0, 0);
     }
 }

@@ -48,6 +48,9 @@ public abstract record Effect
     /// <param name="Attempt">The attempt.</param>
     public sealed record Preempt(ActivityId Activity, Attempt Attempt) : Effect;
 
+    /// <summary>An attempt waits here for resources: begin to fetch its inputs. Nothing is reported back.</summary>
+    public sealed record Prefetch(RunOrder Order) : Effect;
+
     /// <summary>A run's result was accepted: make its outputs visible at their destinations.</summary>
     public sealed record Publish(ActivityId Activity, Attempt Attempt) : Effect;
 

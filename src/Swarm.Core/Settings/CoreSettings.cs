@@ -104,6 +104,9 @@ public sealed record CoreSettings
     /// </summary>
     public long AheadMicros { get; init; } = 30_000;
 
+    /// <summary>How many times more is prefetched from a backlog of activities known to be brief.</summary>
+    internal const int BacklogFactor = 8;
+
     /// <summary>The maximum number of activities that an agent queues beyond those it runs. Default 256.</summary>
     public int MaxAhead { get; init; } = 256;
 

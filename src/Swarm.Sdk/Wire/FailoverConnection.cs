@@ -16,6 +16,9 @@ namespace Swarm.Sdk.Wire;
 /// </summary>
 internal sealed class FailoverConnection : IDisposable
 {
+    private const long NoAnswer = long.MinValue;
+
+    private static readonly TimeSpan s_recently = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_callTimeout = TimeSpan.FromSeconds(60);
     private static readonly AgentChannelOptions s_options = new() { PingDelay = TimeSpan.FromSeconds(10) };
 
@@ -23,6 +26,7 @@ internal sealed class FailoverConnection : IDisposable
     private readonly AgentChannel?[] _channels;
     private readonly Lazy<UserIdentity?>[] _users;
     private int _current;
+    private long _answeredAt = NoAnswer;
 
     internal FailoverConnection(IReadOnlyList<AgentAddress> addresses, TimeProvider time, FeatureCheck features)
     {
@@ -36,6 +40,10 @@ internal sealed class FailoverConnection : IDisposable
     internal TimeProvider Time { get; }
 
     internal FeatureCheck Features { get; }
+
+    /// <summary>Whether a unary call succeeded within the last second.</summary>
+    internal bool HasJustAnswered =>
+        Volatile.Read(ref _answeredAt) is var at and not NoAnswer && Time.GetElapsedTime(at) < s_recently;
 
     /// <summary>The address of the agent in use, as the user wrote it.</summary>
     internal string Name => _addresses[Volatile.Read(ref _current)].ToString();
@@ -173,7 +181,9 @@ internal sealed class FailoverConnection : IDisposable
                 ControlClient client = Client(used);
                 await RequireAsync(client, needed, cancellationToken).ConfigureAwait(false);
                 using AsyncUnaryCall<TReply> call = method(client, request, Options(limit, cancellationToken));
-                return await call.ResponseAsync.ConfigureAwait(false);
+                TReply reply = await call.ResponseAsync.ConfigureAwait(false);
+                Volatile.Write(ref _answeredAt, Time.GetTimestamp());
+                return reply;
             }
             catch (RpcException failure) when (!cancellationToken.IsCancellationRequested)
             {

@@ -354,7 +354,7 @@ internal sealed class SimWorld
             case Effect.ComputeRings compute:
                 ComputeRings(process, compute.Task);
                 break;
-            case Effect.Discard or Effect.SaveCheckpoint:
+            case Effect.Discard or Effect.Prefetch or Effect.SaveCheckpoint:
                 break;
             default:
                 throw Invariant.Unreachable(effect);

@@ -1,4 +1,5 @@
 using Swarm.Agent.Configuration;
+using Swarm.Core.Messages;
 using Swarm.Model;
 using Xunit;
 
@@ -58,6 +59,24 @@ public sealed class HoldersTests : IAsyncLifetime
         await _c.Fabric.StoreReplicaAsync(digest, LongBytes, CancellationToken.None);
 
         Assert.Equal(LongBytes, _c.Store.SizeOf(digest));
+    }
+
+    [Fact]
+    public async Task An_input_is_fetched_before_its_reader_starts_and_counts_as_staged()
+    {
+        CampaignGraph graph = Orders.Graph(
+            [],
+            Orders.Sh("make", "head -c 1000000 /dev/zero > big", "big"),
+            Orders.Sh("use", "wc -c < big > size", "size").Reads("activity://make"));
+        OutputManifest made = await _a.Succeed(Orders.Of(graph, "make"));
+        RunOrder use = Orders.Of(graph, "use", 1, ("make", _a.Agent, made));
+
+        _b.Runner.Prefetch(use);
+        await _b.WaitUntilIdleAsync();
+
+        Assert.Equal(1_000_000, _b.Store.SizeOf(made.Files![0].Digest));
+        Assert.Equal(1_000_000, Assert.IsType<ActivityOutcome.Succeeded>(await _b.Start(use)).Figures.StagedBytes);
+        Assert.Single(_net.Opened);
     }
 
     [Fact]

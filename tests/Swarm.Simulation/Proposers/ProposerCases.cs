@@ -28,7 +28,9 @@ internal static class ProposerCases
         // One activity in each slot of its own terms is within its allowance, so it need not be reported.
         yield return Greedy("greedy_stream", s_stream, 0) with { Check = AtMostTwice };
         yield return Greedy("greedy_slow_stream", s_stream, 100_000);
-        yield return Greedy("greedy_short_runs", s_queue with { Millis = 5 }, 0);
+
+        // Brief activities are assigned in large batches, so it takes this many until every agent has had a term.
+        yield return Greedy("greedy_short_runs", s_queue with { Millis = 5 }, 0, activities: 4000);
 
         // It behaves correctly for two rounds of terms, and so has earned credit that it did not use.
         yield return Greedy("greedy_late", s_queue, 0) with
@@ -51,8 +53,8 @@ internal static class ProposerCases
     }
 
     // The seed selects the agent, so that it is the first, a later or the last proposer, and wins or loses ties.
-    private static ProposerCase Greedy(string name, SimBag bag, long delayMicros) => new(
-        new Disaster(name, 4, 400, (_, seed) =>
+    private static ProposerCase Greedy(string name, SimBag bag, long delayMicros, int activities = 400) => new(
+        new Disaster(name, 4, activities, (_, seed) =>
             [new ByzantineFaults.Greed(FaultMicros, Disaster.Forever, (int)(seed % 4), delayMicros)])
         {
             Bag = bag,

@@ -56,6 +56,8 @@ internal sealed class SoloSwarm
 
     internal List<RunOrder> Runs { get; } = [];
 
+    internal List<RunOrder> Prefetched { get; } = [];
+
     internal List<Effect.Cancel> Canceled { get; } = [];
 
     /// <summary>The current virtual time.</summary>
@@ -186,6 +188,9 @@ internal sealed class SoloSwarm
                     break;
                 case Effect.Run run:
                     Runs.Add(run.Order);
+                    break;
+                case Effect.Prefetch prefetch:
+                    Prefetched.Add(prefetch.Order);
                     break;
                 case Effect.Cancel cancel:
                     Canceled.Add(cancel);

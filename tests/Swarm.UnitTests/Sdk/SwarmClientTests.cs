@@ -219,10 +219,31 @@ public sealed class SwarmClientTests : IAsyncLifetime
         campaign.Noop("a");
         using SwarmClient client = _agent.Connect();
 
-        using CampaignRun run = await campaign.DispatchAsync(client, CancellationToken.None);
-        await run.Completion;
+        // The first watch ends at the failure, and the campaign is retried before its result is read.
+        _agent.Campaign.Summary.State = Swarm.Protocol.V1.ActivityState.Running;
+        _agent.Shown = () => _agent.Campaign = new ShowCampaignReply
+        {
+            Summary = new(_agent.Campaign.Summary) { State = Swarm.Protocol.V1.ActivityState.Completed },
+        };
 
-        Assert.Equal([0, 2], _agent.Watches);
+        using CampaignRun run = await campaign.DispatchAsync(client, CancellationToken.None);
+
+        Assert.True((await run.Completion).Succeeded);
+        Assert.Equal([long.MaxValue, 0, 2], _agent.Watches);
+    }
+
+    [Fact]
+    public async Task Completion_asks_for_no_change_of_an_activity()
+    {
+        Script(4);
+        Campaign campaign = new("c", id: "c1");
+        campaign.Noop("a");
+        using SwarmClient client = _agent.Connect();
+
+        using CampaignRun run = await campaign.DispatchAsync(client, CancellationToken.None);
+
+        Assert.True((await run.Completion).Succeeded);
+        Assert.Equal([long.MaxValue], _agent.Watches);
     }
 
     [Fact]

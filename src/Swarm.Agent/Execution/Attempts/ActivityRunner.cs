@@ -39,6 +39,7 @@ internal sealed class ActivityRunner : IAsyncDisposable
     private readonly RunEnvironment _environment;
     private readonly WorkspaceRetention _kept;
     private readonly DetachedJobs _detached;
+    private readonly InputPrefetcher _prefetcher;
     private readonly ResumeServices _resume;
     private readonly ConcurrentDictionary<(ActivityId, Attempt), RunState> _runs = new();
     private readonly TaskSet _tasks = new();
@@ -72,6 +73,7 @@ internal sealed class ActivityRunner : IAsyncDisposable
             digests,
             new ReuseChecker(fabric, digests, agent, (campaign, token) => GetOwnerError(campaign, token), time),
             (order, token) => CheckpointPeers(order, token));
+        _prefetcher = new InputPrefetcher(fabric, _tasks, _stopToken);
         _detached = new DetachedJobs(fabric.Folders);
         _detached.Stale.ForEach(Abandon);
     }
@@ -118,6 +120,7 @@ internal sealed class ActivityRunner : IAsyncDisposable
             order, _fabric, _agent, _plugins, _processes, _mounts, HiddenPaths, _time, _logger, _environment, _resume)
         {
             CheckGenerated = (activities, token) => CheckGenerated(order.Owner, activities, token),
+            Prefetched = _prefetcher.Take(order.Activity, order.Attempt),
         };
         RunState state = new(run, _stopToken);
         if (_runs.TryAdd((order.Activity, order.Attempt), state))
@@ -157,6 +160,15 @@ internal sealed class ActivityRunner : IAsyncDisposable
         }
 
         _tasks.Start(state.CancelAsync);
+    }
+
+    /// <summary>Begins to fetch the inputs of an attempt that has not started.</summary>
+    internal void Prefetch(RunOrder order)
+    {
+        if (GetRevocationReason(order.Activity.Campaign) is null)
+        {
+            _prefetcher.Start(order);
+        }
     }
 
     /// <summary>Interrupts an attempt, which saves its checkpoint and is released.</summary>
@@ -207,6 +219,7 @@ internal sealed class ActivityRunner : IAsyncDisposable
     /// <summary>Deletes the outputs of a rejected result, even if a previous process ran the attempt.</summary>
     internal void Discard(ActivityId activity, Attempt attempt)
     {
+        _ = _prefetcher.Take(activity, attempt);
         if (_runs.TryGetValue((activity, attempt), out RunState? running) && running.TryCancel())
         {
             // Still running, and it may need its folder to shut down; the folder is deleted when it ends.

@@ -81,6 +81,9 @@ internal sealed class AttemptRun(
         init;
     }
 
+    /// <summary>The fetch that began while it waited for resources, with its bytes; null for none.</summary>
+    internal Task<long>? Prefetched { get; init; }
+
     /// <summary>The checkpoint that it saved last, or null.</summary>
     internal SavedCheckpoint? Checkpoint => _checkpointer?.Latest;
 
@@ -243,9 +246,15 @@ internal sealed class AttemptRun(
             Workspace.Create();
             Workspace.Sharing = await mounts.SharingOfAsync(plugin, spec, cancellationToken);
             long start = time.GetTimestamp();
+            await (Prefetched is { IsCompleted: false } ? advance(ActivityState.StagingIn, "") : default);
+            long prefetchedBytes = Prefetched is null ? 0 : await Prefetched.WaitAsync(cancellationToken);
             _staging = await fabric.MaterialiseAsync(
                 Workspace, () => advance(ActivityState.StagingIn, ""), cancellationToken);
-            _figures = _figures with { StagedBytes = _staging.StagedBytes, StagingMicros = MicrosSince(start) };
+            _figures = _figures with
+            {
+                StagedBytes = prefetchedBytes + _staging.StagedBytes,
+                StagingMicros = MicrosSince(start),
+            };
             if (_staging.Ended is { } ended)
             {
                 return ended is ActivityOutcome.Failed failed ? failed with { Figures = _figures } : ended;

@@ -63,17 +63,7 @@ internal sealed class OrphanReaper(TimeProvider time)
     private static bool IsOf(string runFolder, int pid) => ProcessTable.HasVariable(
         pid, $"{RunEnvironment.WorkingDirVariable}={runFolder}/", without: $"{RunEnvironment.JobVariable}=");
 
-    private static IEnumerable<int> Read()
-    {
-        try
-        {
-            return File.ReadAllText(s_ours).Split(' ', StringSplitOptions.RemoveEmptyEntries)
-                .Select(pid => int.Parse(pid, CultureInfo.InvariantCulture));
-        }
-        catch (IOException)
-        {
-            // The kernel lacks this file; the sweep at the next start finds them.
-            return [];
-        }
-    }
+    // If the kernel lacks this file, the sweep at the next start finds them.
+    private static IEnumerable<int> Read() => (ProcFile.Read(s_ours) ?? "")
+        .Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(pid => int.Parse(pid, CultureInfo.InvariantCulture));
 }

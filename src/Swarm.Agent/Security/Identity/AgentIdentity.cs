@@ -106,9 +106,11 @@ internal sealed class AgentIdentity : IDisposable
     /// <summary>Signs a statement as this agent.</summary>
     internal OwnerProof Prove(ReadOnlySpan<byte> statement)
     {
-        using AgentKey own = AgentKey.LoadOrCreate(Folder.KeyFile, _log);
-        return new OwnerProof(
-            [.. Folder.ReadCertificates().Select(one => one.RawDataMemory)], own.Sign(statement));
+        LoadedCertificate current = _current;
+        lock (current.Key)
+        {
+            return new OwnerProof(current.Certificates, current.Key.Value.Sign(statement));
+        }
     }
 
     /// <summary>Installs a renewed certificate.</summary>
@@ -160,6 +162,11 @@ internal sealed class AgentIdentity : IDisposable
     public void Dispose()
     {
         _current.Leaf.Dispose();
+        if (_current.Key.IsValueCreated)
+        {
+            _current.Key.Value.Dispose();
+        }
+
         _delegation?.Issuer?.Dispose();
         _authority?.Dispose();
     }
@@ -216,7 +223,9 @@ internal sealed class AgentIdentity : IDisposable
             verdict,
             TrustBundle.FingerprintOf(leaf),
             from + ((verdict.Chain.Min(one => one.NotAfter) - from) * RenewAtShare),
-            stamp);
+            stamp,
+            [.. certificates.Select(one => one.RawDataMemory)],
+            new Lazy<AgentKey>(() => AgentKey.LoadOrCreate(folder.KeyFile, log), LazyThreadSafetyMode.PublicationOnly));
     }
 
     private T WithKey<T>(Func<ECDsa, T> use)
@@ -230,11 +239,14 @@ internal sealed class AgentIdentity : IDisposable
 
     private sealed record Delegation(CertificateIssuer? Issuer, DateTime Stamp);
 
+    // The key and the chain are kept because parsing them took longer than the rest of a local submission.
     private sealed record LoadedCertificate(
         X509Certificate2 Leaf,
         SslStreamCertificateContext Context,
         CertificateVerdict Verdict,
         Digest Fingerprint,
         DateTimeOffset RenewAt,
-        DateTime Stamp);
+        DateTime Stamp,
+        IReadOnlyList<ReadOnlyMemory<byte>> Certificates,
+        Lazy<AgentKey> Key);
 }

@@ -14,7 +14,7 @@ internal sealed class BlobReceiver
     internal const long UnknownSize = -1;
 
     private const int ChunkSizeBytes = 256 * 1024;
-    private const int ChunksAtOnce = 4;
+    private const int ChunksAtOnce = 8;
     private const int OffloadThresholdBytes = 64 * 1024;
 
     // A partial file this old has been fetched elsewhere or is no longer wanted.
@@ -236,16 +236,16 @@ internal sealed class BlobReceiver
         private async ValueTask CopyAsync(
             Stream content, byte[] chunk, DigestBuilder hash, CancellationToken cancellationToken)
         {
-            // Pipelining: the next chunks are received while earlier ones are written and hashed.
+            // Pipelining: receiving, writing and hashing each work on another chunk at the same time.
             byte[]?[] chunks = new byte[ChunksAtOnce][];
-            Task[] writes = [.. Enumerable.Repeat(Task.CompletedTask, ChunksAtOnce)];
-            Task last = Task.CompletedTask;
+            Task[] uses = [.. Enumerable.Repeat(Task.CompletedTask, ChunksAtOnce)];
+            (Task written, Task hashed) = (Task.CompletedTask, Task.CompletedTask);
             chunks[0] = chunk;
             try
             {
                 for (int slot = 0; ; slot = (slot + 1) % ChunksAtOnce)
                 {
-                    await writes[slot];
+                    await uses[slot];
                     byte[] coming = chunks[slot] ??= ArrayPool<byte>.Shared.Rent(ChunkSizeBytes);
                     int count = await FillAsync(content, coming, cancellationToken);
                     if (count == 0)
@@ -253,7 +253,11 @@ internal sealed class BlobReceiver
                         break;
                     }
 
-                    last = writes[slot] = WriteAndHashAsync(last, coming.AsMemory(0, count), _length, hash);
+                    long offset = _length;
+                    written = AfterAsync(
+                        written, count, () => RandomAccess.Write(file, coming.AsSpan(0, count), offset));
+                    hashed = AfterAsync(hashed, count, () => hash.Append(coming.AsSpan(0, count)));
+                    uses[slot] = Task.WhenAll(written, hashed);
                     _length += count;
                     if (sizeBytes >= 0 && _length > sizeBytes)
                     {
@@ -263,7 +267,7 @@ internal sealed class BlobReceiver
             }
             finally
             {
-                await last;
+                await Task.WhenAll(written, hashed);
                 foreach (byte[] spare in chunks.Skip(1).OfType<byte[]>())
                 {
                     ArrayPool<byte>.Shared.Return(spare);
@@ -278,17 +282,16 @@ internal sealed class BlobReceiver
             }
         }
 
-        private async Task WriteAndHashAsync(Task before, ReadOnlyMemory<byte> bytes, long offset, DigestBuilder hash)
+        private static async Task AfterAsync(Task before, int sizeBytes, Action work)
         {
             bool isFirst = before.IsCompleted;
             await before;
-            if (isFirst && bytes.Length >= OffloadThresholdBytes)
+            if (isFirst && sizeBytes >= OffloadThresholdBytes)
             {
                 await Task.Yield();
             }
 
-            RandomAccess.Write(file, bytes.Span, offset);
-            hash.Append(bytes.Span);
+            work();
         }
 
         // Fills the whole buffer, because dispatching each small network read costs more than hashing it. Data received

@@ -72,6 +72,12 @@ internal sealed record PublishItem(string Place, string Below, string Content, b
     /// <summary>Reads the list of an attempt; empty when it left none.</summary>
     internal static IReadOnlyList<PublishItem> Read(string runFolder)
     {
+        // An activity without outputs has none, and the exception cost 85 µs of CPU for each.
+        if (!IsIn(runFolder))
+        {
+            return [];
+        }
+
         try
         {
             byte[] list = File.ReadAllBytes(Path.Combine(runFolder, FileName));

@@ -16,6 +16,11 @@ internal sealed class LocalRunQueue(
     CoreSettings settings, ReplicatedState state, AppendTracker appends, WorkAuthorizer authorizer)
 {
     private const int MaxResults = 512;
+    private const int MinBacklogShare = 8;
+
+    // Results that nothing waits for are collected this long while brief runs are queued. An entry costs a synchronous
+    // write and a wake-up of every agent, together about as much CPU time as three runs of /bin/true.
+    private const long LingerMicros = 50_000;
 
     // Without this limit, backfilled small runs would starve a large one.
     private const long MaxBackfillMicros = 30_000_000;
@@ -32,9 +37,10 @@ internal sealed class LocalRunQueue(
     private ResourceSum _queued;
     private long _meanMicros = settings.UnknownRunMicros;
     private Resources _reserved = new(0);
+    private Instant _lingersUntil;
 
-    /// <summary>The moving average of recent run times, in microseconds.</summary>
-    internal long MeanMicros => _meanMicros;
+    /// <summary>Whether the moving average of recent run times is within the prefetch time.</summary>
+    internal bool AreRunsBrief => _meanMicros <= settings.AheadMicros;
 
     // The work to prefetch in order to hide decision latency, if runs stay as short as the recent ones.
     private long PrefetchMilliCores =>
@@ -73,7 +79,8 @@ internal sealed class LocalRunQueue(
     /// Whether long activities are next. They are not prefetched, and do not use the cores of a run whose successors
     /// are about to become ready.
     /// </param>
-    internal int BudgetMilliCores(bool isForLongWork)
+    /// <param name="briefShare">This agent's share of the ready activities that are known to be brief.</param>
+    internal int BudgetMilliCores(bool isForLongWork, int briefShare)
     {
         if (_reserved.MilliCores > 0)
         {
@@ -81,6 +88,18 @@ internal sealed class LocalRunQueue(
         }
 
         long ahead = isForLongWork ? -_withheld.MilliCores : PrefetchMilliCores;
+        if (!isForLongWork && AreRunsBrief && briefShare >= MinBacklogShare)
+        {
+            // A backlog is taken in large portions, each when the last is half done. The portions shrink with the
+            // backlog, so the agents still finish together.
+            long deep = Math.Min(CoreSettings.BacklogFactor * ahead, 1000L * Math.Min(settings.MaxAhead, briefShare));
+            ahead = Math.Max(ahead, deep);
+            if (2 * QueuedMilliCores() > ahead)
+            {
+                return 0;
+            }
+        }
+
         return (int)(settings.Capabilities.Resources.MilliCores + ahead - _used.MilliCores - QueuedMilliCores());
     }
 
@@ -199,6 +218,24 @@ internal sealed class LocalRunQueue(
         }
     }
 
+    /// <summary>Has the inputs of the next waiting runs fetched, as many as there are cores.</summary>
+    internal void PrefetchInputs(MemberKey self, Instant now, Outbox outbox)
+    {
+        for (int i = 0; i < Math.Min(Lanes, _queue.Count); i++)
+        {
+            if (_queue[i] is { IsPrefetched: false, Order: { Reuse: null, Spec.Inputs.Count: > 0 } order } run)
+            {
+                run.IsPrefetched = true;
+                CampaignRecord campaign = state.Ledger.Find(order.Activity.Campaign)!;
+                long brokerMicros = state.Clock.EstimateMicros(now);
+                if (authorizer.GetRefusalReason(campaign, order.Activity.Index, self.Agent, brokerMicros) is null)
+                {
+                    outbox.Add(new Effect.Prefetch(order));
+                }
+            }
+        }
+    }
+
     /// <summary>Records a run's progress.</summary>
     internal void OnAdvanced(RunReport report)
     {
@@ -259,8 +296,10 @@ internal sealed class LocalRunQueue(
     /// <summary>Appends pending results and progress reports.</summary>
     internal void Report(MemberKey self, Instant now, Outbox outbox)
     {
-        if (_results.Count > 0)
+        if (_results.Count > 0 && !MayLinger(now) && !appends.IsInFlight(new AppendKey(AppendPurpose.Results), now))
         {
+            _lingersUntil = now.Plus(LingerMicros);
+
             // The result of a generator can fill an entry.
             List<RunResult> batch = _results[0].Expansion is not null
                 ? [_results[0]]
@@ -319,6 +358,10 @@ internal sealed class LocalRunQueue(
         _withheld = default;
         _reserved = new Resources(0);
     }
+
+    private bool MayLinger(Instant now) =>
+        now < _lingersUntil && AreRunsBrief && _queue.Count > 0 && _unconfirmed.Count == 0
+        && _results.TrueForAll(result => result.Outcome is ActivityOutcome.Succeeded);
 
     private void Release(Run run, ErrorCode code, string reason)
     {
@@ -379,7 +422,7 @@ internal sealed class LocalRunQueue(
     private void Remove(Run run)
     {
         _runs.Remove(run.Order.Activity);
-        if (_queue.Remove(run))
+        if (run.State == ActivityState.Assigned && _queue.Remove(run))
         {
             _queued = _queued.Minus(run.Order.Spec.Resources);
         }
@@ -399,6 +442,8 @@ internal sealed class LocalRunQueue(
         internal ActivityState State { get; set; } = ActivityState.Assigned;
 
         internal Instant Since { get; set; }
+
+        internal bool IsPrefetched { get; set; }
 
         internal string Note { get; set; } = "";
 

@@ -53,10 +53,11 @@ internal sealed class BidBuilder(
     private long _number;
     private Instant? _freeSince;
     private Instant? _idleSince;
+    private (ulong Sequence, (bool IsLong, int Brief) Work) _next;
     private (long Epoch, int Cores, int SlowestPermille) _view = (-1, 0, 0);
 
     /// <summary>Whether the mean run time is within the prefetch time.</summary>
-    internal bool AreRunsBrief => runs.MeanMicros <= settings.AheadMicros;
+    internal bool AreRunsBrief => runs.AreRunsBrief;
 
     /// <summary>Whether this agent bids for all ready work, as in a small swarm.</summary>
     internal bool BidsForAll => _biddable.IsAll;
@@ -88,7 +89,8 @@ internal sealed class BidBuilder(
     internal IEnumerable<OwnBid> Build(MemberKey self, bool acceptsWork, Func<int, int> promised, Instant now)
     {
         LaneSchedule lanes = runs.LanesAt(now);
-        int budget = runs.BudgetMilliCores(isForLongWork: runs.DependsOnLength && IsLongWorkNext(self.Agent));
+        (bool isLong, int brief) = runs.DependsOnLength ? NextWork(self.Agent) : default;
+        int budget = runs.BudgetMilliCores(isLong, briefShare: brief / (2 * state.View.Members.Count));
         _freeSince = budget > 0 ? _freeSince ?? now : null;
         _idleSince = _freeSince is null ? null : _idleSince ?? now;
         long idleMicros = _freeSince is { } since ? now.Since(since) : 0;
@@ -112,34 +114,48 @@ internal sealed class BidBuilder(
         }
     }
 
-    // Long activities that are taken early wait here while other agents idle, or pass more urgent ones.
-    private bool IsLongWorkNext(AgentId self)
+    // It depends only on the log, and is asked for after every run.
+    private (bool IsLong, int Brief) NextWork(AgentId self)
+    {
+        if (_next.Sequence != state.AppliedSequence)
+        {
+            _next = (state.AppliedSequence, ScanNextWork(self));
+        }
+
+        return _next.Work;
+    }
+
+    // Whether a long activity is near the head of the queue: taken early, it would wait here while other agents idle,
+    // or pass more urgent ones. Also how many activities at the head are known to be brief.
+    private (bool IsLong, int Brief) ScanNextWork(AgentId self)
     {
         ReadyScan scan = state.Ledger.Ready.ScanAll();
         (CampaignRecord?, int, TimeSpan?) lastShort = default;
+        (bool areBrief, int brief) = (true, 0);
         foreach (ReadyActivity ready in scan.Activities.Take(MaxItems))
         {
             CampaignRecord campaign = state.Ledger.Find(ready.Campaign)!;
             ActivitySpec spec = campaign.Spec(ready.Index);
             scan.Charge(campaign, ready.Index);
             (CampaignRecord?, int, TimeSpan?) kind = (campaign, campaign.Graph.Kind(ready.Index), spec.ExpectedTime);
-            if (kind == lastShort)
+            if (kind != lastShort)
             {
-                continue;
+                long? known = KnownMicros(campaign, ready.Index);
+                areBrief &= known <= settings.AheadMicros;
+                if (known is { } micros ? micros <= LongMicros : state.History.HasRunsOf(campaign.Graph))
+                {
+                    lastShort = kind;
+                }
+                else if (settings.Capabilities.CanRun(self, campaign.Owner, spec))
+                {
+                    return (true, 0);
+                }
             }
 
-            if (KnownMicros(campaign, ready.Index) is { } micros
-                ? micros <= LongMicros : state.History.HasRunsOf(campaign.Graph))
-            {
-                lastShort = kind;
-            }
-            else if (settings.Capabilities.CanRun(self, campaign.Owner, spec))
-            {
-                return true;
-            }
+            brief += areBrief ? 1 : 0;
         }
 
-        return false;
+        return (false, brief);
     }
 
     private OwnBid Build(int bucket, MemberKey self, int? budget, BidContext context)

@@ -19,6 +19,7 @@ internal sealed class BidCollector(CoreSettings settings, ReplicatedState state)
     private readonly Dictionary<ActivityId, ulong> _collected = [];
     private readonly BidderSampler _sampler = new(settings, state);
     private readonly List<Candidate> _candidates = [];
+    private readonly List<ActivityId> _seen = [];
     private readonly HashSet<MemberKey> _falseBidders = [];
     private Assigner _assigner = new(state.Policy);
     private long _brokerMicros;
@@ -141,7 +142,7 @@ internal sealed class BidCollector(CoreSettings settings, ReplicatedState state)
 
         List<BatchItem> items = [];
         HashSet<ActivityId>? offered = null;
-        int skipped = 0;
+        _seen.Clear();
         foreach (ReceivedBid offer in _offers.Values)
         {
             offer.Begin(_brokerMicros);
@@ -157,20 +158,29 @@ internal sealed class BidCollector(CoreSettings settings, ReplicatedState state)
                 break;
             }
 
-            // Many activities without bids must not block those that have one.
-            if (skipped > Batch.MaxItems
-                && !(offered ??= [.. _offers.Values.SelectMany(offer => offer.Activities)]).Contains(ready.Activity))
+            // Many activities without bids must not block those that have one. The scan ends with the last of those, so
+            // its cost does not grow with the queue.
+            if (_seen.Count - items.Count > Batch.MaxItems)
             {
-                continue;
+                offered ??= OfferedAfter(_seen, open);
+                if (offered.Count == 0)
+                {
+                    break;
+                }
+
+                if (!offered.Remove(ready.Activity))
+                {
+                    continue;
+                }
             }
 
+            _seen.Add(ready.Activity);
             CampaignRecord campaign = state.Ledger.Find(ready.Activity.Campaign)!;
             ReadyWork work = campaign.Work(ready.Index) with { Spec = campaign.Spec(ready.Index) };
             WorkerCapacity? worker =
                 AreBidsComplete(campaign, ready.Activity, isLost, now) ? Assign(campaign, work, scan) : null;
             if (worker is null)
             {
-                skipped++;
                 continue;
             }
 
@@ -180,6 +190,19 @@ internal sealed class BidCollector(CoreSettings settings, ReplicatedState state)
         }
 
         return items.Count > 0 ? new Batch(items) : null;
+    }
+
+    // The ready activities with a bid that the scan has not reached.
+    private HashSet<ActivityId> OfferedAfter(List<ActivityId> seen, IReadOnlyDictionary<ActivityId, BatchItem> open)
+    {
+        HashSet<ActivityId> offered =
+        [
+            .. _offers.Values.SelectMany(offer => offer.Bid.Items)
+                .Where(item => state.Ledger.IsReady(item.Activity, item.Attempt) && !open.ContainsKey(item.Activity))
+                .Select(item => item.Activity),
+        ];
+        offered.ExceptWith(seen);
+        return offered;
     }
 
     // The committee would reject an assignment to a member that cannot run it, so such a bid is dropped without

@@ -47,8 +47,6 @@ internal sealed class ReceivedBid
 
     internal Bid Bid { get; }
 
-    internal IEnumerable<ActivityId> Activities => _items.Keys;
-
     /// <summary>The bidder's capacity in the current batch; null before the first batch.</summary>
     internal WorkerCapacity Worker { get; private set; } = null!;
 

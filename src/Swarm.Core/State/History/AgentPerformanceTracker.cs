@@ -151,7 +151,8 @@ internal sealed partial class AgentPerformanceTracker(CoreSettings settings, Run
         }
 
         long lanes = Math.Max(1, offered / 1000);
-        long ahead = Math.Min(settings.MaxAhead, 2 * lanes * settings.AheadMicros / Math.Max(1, record.MeanMicros));
+        long depth = record.MeanMicros <= settings.AheadMicros ? CoreSettings.BacklogFactor : 2;
+        long ahead = Math.Min(settings.MaxAhead, depth * lanes * settings.AheadMicros / Math.Max(1, record.MeanMicros));
         long held = 0;
         int speed = SpeedOf(member);
         foreach (HeldRun run in record.Held)

@@ -1,0 +1,41 @@
+using System.Buffers;
+using System.Text;
+
+namespace Swarm.Agent.Platform;
+
+/// <summary>
+/// Reads files of <c>/proc</c>. Three are read for every program, and <see cref="File.ReadAllText(string)"/> adds a
+/// lock, a stat and a seek to each, and an exception if the process has gone.
+/// </summary>
+internal static class ProcFile
+{
+    private const int PageBytes = 4096;
+
+    /// <summary>The file's text; null if it does not exist or cannot be read.</summary>
+    internal static string? Read(string path)
+    {
+        int descriptor = Libc.Open(path, Libc.ReadOnly | Libc.CloseOnExec);
+        if (descriptor < 0)
+        {
+            return null;
+        }
+
+        byte[] page = ArrayPool<byte>.Shared.Rent(PageBytes);
+        try
+        {
+            string text = "";
+            nint count;
+            while ((count = Libc.Read(descriptor, page, PageBytes)) > 0)
+            {
+                text += Encoding.Latin1.GetString(page, 0, (int)count);
+            }
+
+            return count == 0 ? text : null;
+        }
+        finally
+        {
+            ArrayPool<byte>.Shared.Return(page);
+            _ = Libc.Close(descriptor);
+        }
+    }
+}
