@@ -33,7 +33,7 @@ internal static class FileHasher
             int count = await RandomAccess.ReadAsync(file, chunk, 0, cancellationToken);
             while (count > 0)
             {
-                // Another thread reads the next chunk meanwhile, which is a quarter of the work.
+                // Another thread reads the next chunk meanwhile.
                 length += count;
                 ValueTask<int> reading = RandomAccess.ReadAsync(file, next, length, cancellationToken);
                 hash.Append(chunk.AsSpan(0, count));

@@ -5,7 +5,7 @@ namespace Swarm.Cli.Campaign;
 
 /// <summary>
 /// Remembers where <c>dotnet run</c> compiled a campaign file, so that an unchanged one is started directly. That saves
-/// the 0.3 s in which <c>dotnet run</c> finds that it has nothing to build.
+/// the time in which <c>dotnet run</c> finds that it has nothing to build.
 /// </summary>
 /// <param name="record">The file that holds the fingerprint of the sources, the program's path, and its stamp.</param>
 /// <param name="sources">The fingerprint of the sources, taken before they are compiled.</param>

@@ -19,7 +19,7 @@ internal sealed class LocalRunQueue(
     private const int MinBacklogShare = 8;
 
     // Results that nothing waits for are collected this long while brief runs are queued. An entry costs a synchronous
-    // write and a wake-up of every agent, together about as much CPU time as three runs of /bin/true.
+    // write and a wake-up of every agent.
     private const long LingerMicros = 50_000;
 
     // Without this limit, backfilled small runs would starve a large one.
