@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Swarm.Model;
 using Swarm.Sdk;
-using Swarm.Sdk.Views;
 using Swarm.Tests;
 
 namespace Swarm.Benchmarks.Activities;
