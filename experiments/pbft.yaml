@@ -34,6 +34,7 @@ differences:
   - >-
     pbft assigns a job at once and lets it wait at the agent, and swarm assigns it when a core is free. Selection latency
     therefore favours pbft; compare the wait until start.
+  - swarm starts long jobs first, which shortens the makespan and lengthens the mean wait.
   - The paper ran Python agents on FABRIC virtual machines, 100 times. The simulator charges no CPU time.
   - Its jobs need 0.1 to 4 cores, memory and disk. Here each needs 2 of an agent's 8 cores.
   - Its abstract does not define idle time. Here it is the time for which an agent runs no job.

@@ -15,6 +15,9 @@ internal static class MetricPlots
         // Parameters that vary together with the first, such as the jobs of each size, are not series.
         IReadOnlyList<CaseResult> cases = result.Cases;
         Parameter? first = cases.SelectMany(one => one.Parameters).FirstOrDefault();
+
+        // Compared results may have different parameters; each case is then a category.
+        first = cases.All(one => one.Parameters.Any(own => own.Key == first?.Key)) ? first : null;
         string[] categories = [.. cases.Select(CategoryOf).Distinct()];
         string[] series = [.. cases.Select(SeriesOf).Distinct()];
         (CaseResult Case, double Value)[] published =
@@ -25,13 +28,10 @@ internal static class MetricPlots
         string title = first is { Key: not ("case" or "run"), Title: [char initial, .. string rest] }
             ? char.ToUpperInvariant(initial) + rest : "";
         Plot plot = new(Axis.Categories(title, categories), AxisOf(cases, metric, published.Select(one => one.Value)));
-        double spacing = Math.Min(0.7 / series.Length, 0.05 * categories.Length);
+        double spacing = Math.Min(0.8 / series.Length, 0.07 * categories.Length);
         foreach (CaseResult one in cases.Where(one => one.Of(metric) is not null))
         {
-            int index = Array.IndexOf(series, SeriesOf(one));
-            plot.AddEstimate(
-                Array.IndexOf(categories, CategoryOf(one)) + ((index - ((series.Length - 1) / 2.0)) * spacing),
-                one.Of(metric)!, one.ValuesOf(metric), index);
+            plot.AddEstimate(PlaceOf(one), one.Of(metric)!, one.ValuesOf(metric), IndexOf(one));
         }
 
         foreach ((int index, string label) in series.Index().Where(_ => series.Length > 1 || published.Length > 0))
@@ -41,7 +41,7 @@ internal static class MetricPlots
 
         foreach ((CaseResult one, double value) in published)
         {
-            plot.AddPublished(Array.IndexOf(categories, CategoryOf(one)) - (spacing * (series.Length + 1) / 2), value);
+            plot.AddPublished(PlaceOf(one), value, series.Length > 1 ? IndexOf(one) : null);
         }
 
         if (published.Length > 0)
@@ -51,10 +51,15 @@ internal static class MetricPlots
 
         return plot;
 
+        int IndexOf(CaseResult one) => Array.IndexOf(series, SeriesOf(one));
+
+        double PlaceOf(CaseResult one) =>
+            Array.IndexOf(categories, CategoryOf(one)) + ((IndexOf(one) - ((series.Length - 1) / 2.0)) * spacing);
+
         string ValueOf(CaseResult one, string? key) =>
             one.Parameters.FirstOrDefault(own => own.Key == key)?.Value ?? "";
 
-        string CategoryOf(CaseResult one) => ValueOf(one, first?.Key);
+        string CategoryOf(CaseResult one) => first is null ? one.Label : ValueOf(one, first.Key);
 
         string SeriesOf(CaseResult one) => string.Join(", ", one.Parameters
             .Where(parameter => cases.GroupBy(CategoryOf)

@@ -41,7 +41,8 @@ internal sealed class Plot(Axis x, Axis y)
         ? Xml($"<path d=\"M{left},{top}h24\" {Stroke(series)}/>") : Marker(left + 12, top, series)));
 
     /// <summary>Adds the legend entry of published figures.</summary>
-    internal void AddPublishedLegend(string label) => _legend.Add((label, (left, top) => Star(left + 12, top)));
+    internal void AddPublishedLegend(string label) =>
+        _legend.Add((label, (left, top) => Cross(left + 12, top, "#000")));
 
     internal void AddLine(IEnumerable<(double X, double Y)> points, int series) =>
         _front.Append($"<polyline points=\"{Points(points)}\" {Stroke(series)}/>");
@@ -73,7 +74,9 @@ internal sealed class Plot(Axis x, Axis y)
         _front.Append(Marker(left, PixelY(estimate.Mean), series));
     }
 
-    internal void AddPublished(double at, double value) => _front.Append(Star(PixelX(at), PixelY(value)));
+    /// <summary>Draws a published figure beside an estimate, in its series' colour if there are several.</summary>
+    internal void AddPublished(double at, double value, int? series) =>
+        _front.Append(Cross(PixelX(at) - 11, PixelY(value), series is { } own ? ColourOf(own) : "#000"));
 
     /// <summary>Marks a fault with a line at its beginning, shading until its end, and a label above.</summary>
     internal void AddFault(double begin, double? end, string label)
@@ -175,8 +178,8 @@ internal sealed class Plot(Axis x, Axis y)
         return Xml($"<path d=\"M{left:0.#},{top:0.#}{shape}\" fill=\"{fill}\" {Outline(series)}/>");
     }
 
-    private static string Star(double left, double top) => Xml(
-        $"<path d=\"M{left:0.#},{top:0.#}m-4.5,-4.5l9,9m0,-9l-9,9\" stroke=\"#000\" stroke-width=\"2\"/>");
+    private static string Cross(double left, double top, string colour) => Xml(
+        $"<path d=\"M{left:0.#},{top:0.#}m-4,-4l8,8m0,-8l-8,8\" stroke=\"{colour}\" stroke-width=\"2\"/>");
 
     // Returns the position of its last line.
     private double AppendLegend(StringBuilder svg, double top)
@@ -185,7 +188,7 @@ internal sealed class Plot(Axis x, Axis y)
         top += _legend.Count > 0 ? 5 : 0;
         foreach ((string label, Func<double, double, string> sample) in _legend)
         {
-            double width = 42 + (Math.Min(label.Length, MaxLabel) * CharWidth * 0.92);
+            double width = 50 + (Math.Min(label.Length, MaxLabel) * CharWidth * 0.92);
             (left, top) = left + width > Width ? (Left, top + Line) : (left, top);
             svg.Append(sample(left, top - 4.5)).Append(Text(left + 29, top, label, "start"));
             left = Math.Round(left + width);
