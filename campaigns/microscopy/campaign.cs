@@ -5,6 +5,8 @@ using Swarm.Sdk;
 int models = Option("--models", 12);
 int seed = Option("--seed", 7);
 string? engine = Word("--engine");
+string trainOn = Word("--train-on") ?? "";
+string publishTo = Word("--publish-to") ?? "repository://published";
 const string microscopy = "instrument://bin/microscopy";
 
 var campaign = new Campaign("microscopy");
@@ -34,7 +36,7 @@ Activity best = campaign
     .Writes("best");
 
 // 4. Publish it, with a picture of its detections.
-campaign.Transfer("publish", from: best.Output, to: "repository://published");
+campaign.Transfer("publish", from: best.Output, to: publishTo);
 
 // Dispatch the campaign and follow it
 CampaignRun run = await campaign.DispatchAsync();
@@ -43,7 +45,7 @@ return (await run.Completion).Succeeded ? 0 : 1;
 Activity Trained(Activity activity, params string[][] points) => activity
     .Reads(images.Output)
     .Writes([.. points.Select(point => $"{point[0]}.json")])
-    .Retry(2).Within(TimeSpan.FromMinutes(5));
+    .On(trainOn).Retry(2).Within(TimeSpan.FromMinutes(5));
 
 // Four thresholds for each smoothing width (in pixels).
 static IEnumerable<string[]> Grid(int models) => Enumerable.Range(0, models).Select(i => new[]

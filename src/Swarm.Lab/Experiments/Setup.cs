@@ -1,9 +1,11 @@
 namespace Swarm.Lab.Experiments;
 
 /// <summary>Everything that determines a run, except the seed and the backend.</summary>
-/// <param name="Agents">The agents. The first founds the swarm and runs its broker.</param>
+/// <param name="Agents">The agents. The first of each swarm founds it and runs its broker.</param>
 internal sealed record Setup(SiteMap Sites, IReadOnlyList<AgentSetup> Agents, WorkloadSetup Workload)
 {
+    public StateScope State { get; init; }
+
     public AgreementSetup Agreement { get; init; } = new();
 
     /// <summary>Further settings of real agents, as <c>KEY=VALUE</c>.</summary>
@@ -16,4 +18,14 @@ internal sealed record Setup(SiteMap Sites, IReadOnlyList<AgentSetup> Agents, Wo
 
     /// <summary>The overlay to build instead of running a workload; null for a workload.</summary>
     public OverlaySetup? Overlay { get; init; }
+
+    /// <summary>The names of the sites that have agents.</summary>
+    internal IEnumerable<string> UsedSites => Agents.Select(agent => Sites.Names[agent.Site]).Distinct();
+
+    /// <summary>The name of an agent's site.</summary>
+    internal string SiteOf(int agent) => Sites.Names[Agents[agent].Site];
+
+    /// <summary>The index of the agent that founds an agent's swarm.</summary>
+    internal int FounderOf(int agent) =>
+        State == StateScope.Shared ? 0 : Agents.TakeWhile(other => other.Site != Agents[agent].Site).Count();
 }

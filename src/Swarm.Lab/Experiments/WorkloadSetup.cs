@@ -23,6 +23,9 @@ internal sealed record WorkloadSetup
     /// <summary>The jobs that arrive together each second; 0 if all arrive at once.</summary>
     public int Rate { get; init; }
 
+    /// <summary>The sites at which the campaigns are submitted in turn; empty for any agent.</summary>
+    public IReadOnlyList<string> At { get; init; } = [];
+
     /// <summary>The jobs in a layer, or the number of chains.</summary>
     public int Width { get; init; } = 10;
 

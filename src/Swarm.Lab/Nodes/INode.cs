@@ -38,7 +38,7 @@ internal interface INode
     /// <summary>Submits an encoded campaign, with its bundled files by path.</summary>
     Task SubmitAsync(string agent, byte[] campaign, Dictionary<string, byte[]> files);
 
-    /// <summary>The members, and the progress of the campaigns of one name.</summary>
+    /// <summary>The members, and the progress of the swarm's own campaigns of one name.</summary>
     Task<SwarmProgress> PollAsync(string agent, string name);
 
     /// <summary>An agent's counters over all its processes: <c>sent</c>, and those of its link rules.</summary>

@@ -73,8 +73,13 @@ internal sealed class Node : INode, IAsyncDisposable
     public Task<SwarmProgress> PollAsync(string agent, string name) => Find(agent).AskAsync(async (client, token) =>
     {
         AgentRoster roster = await client.AgentsAsync(all: false, token);
+
+        // What another site delegated has the name of its campaign there, and the owner user@site.
         CampaignSummary[] campaigns =
-            [.. (await client.ListCampaignsAsync(MaxCampaigns, token)).Where(one => one.Name == name)];
+        [
+            .. (await client.ListCampaignsAsync(MaxCampaigns, token))
+                .Where(one => one.Name == name && !one.Owner.Contains('@')),
+        ];
         return new SwarmProgress(
             [.. roster.Agents.Where(one => one.State is "self" or "member" or "suspected").Select(one => one.Agent)],
             campaigns.Sum(one => one.Completed),

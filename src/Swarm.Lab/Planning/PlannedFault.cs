@@ -7,6 +7,9 @@ namespace Swarm.Lab.Planning;
 /// <param name="Agents">The number of all agents.</param>
 internal sealed record PlannedFault(FaultSetup Setup, IReadOnlyList<int> Targets, int Agents)
 {
+    /// <summary>The index of each agent's founder; null if the first agent founds the only swarm.</summary>
+    internal IReadOnlyList<int>? Founders { get; init; }
+
     /// <summary>The links of a network fault: between its targets and the others, or all if all are targets.</summary>
     internal IEnumerable<(int From, int To)> Links
     {
@@ -24,9 +27,13 @@ internal sealed record PlannedFault(FaultSetup Setup, IReadOnlyList<int> Targets
         }
     }
 
-    /// <summary>The agents that it separates from the broker.</summary>
+    /// <summary>The agents that it separates from their broker.</summary>
     internal IReadOnlyList<int> Unreachable => Setup.Kind switch
     {
+        FaultKind.Partition when Founders is not null =>
+        [
+            .. Enumerable.Range(0, Agents).Where(agent => Targets.Contains(agent) != Targets.Contains(Founders[agent])),
+        ],
         FaultKind.Partition when Targets.Contains(0) => [.. Enumerable.Range(0, Agents).Except(Targets)],
         FaultKind.Kill or FaultKind.Pause or FaultKind.Partition => Targets,
         _ => [],

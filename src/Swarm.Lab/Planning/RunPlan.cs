@@ -16,12 +16,15 @@ internal sealed record RunPlan(Setup Setup, int Seed, IReadOnlyList<PlannedFault
     internal static RunPlan Draw(Setup setup, int seed)
     {
         List<PlannedFault> faults = [];
+        int[]? founders =
+            setup.State == StateScope.Local ? [.. setup.Agents.Select((_, agent) => setup.FounderOf(agent))] : null;
         foreach ((int index, FaultSetup fault) in setup.Faults.Index().OrderBy(one => one.Item.At))
         {
             if (!fault.IsEmpty)
             {
                 Rng rng = new(((ulong)seed << 16) + 1 + (ulong)index);
-                faults.Add(new PlannedFault(fault, DrawTargets(index, fault, faults, rng), setup.Agents.Count));
+                int[] targets = DrawTargets(setup, index, faults, rng);
+                faults.Add(new PlannedFault(fault, targets, setup.Agents.Count) { Founders = founders });
             }
         }
 
@@ -39,8 +42,10 @@ internal sealed record RunPlan(Setup Setup, int Seed, IReadOnlyList<PlannedFault
 
     internal IReadOnlyList<Submission> DrawWorkload() => WorkloadGenerator.Draw(Setup.Workload, Seed);
 
-    private static int[] DrawTargets(int index, FaultSetup fault, List<PlannedFault> earlier, Rng rng)
+    private static int[] DrawTargets(Setup setup, int index, List<PlannedFault> earlier, Rng rng)
     {
+        FaultSetup fault = setup.Faults[index];
+
         // A fault has no effect on an agent that is dead or already has it.
         HashSet<int> taken =
         [
@@ -57,9 +62,9 @@ internal sealed record RunPlan(Setup Setup, int Seed, IReadOnlyList<PlannedFault
                 + "numbers, or end an earlier fault with 'for'");
         }
 
-        // The founder is drawn last, because it runs the broker.
+        // A founder is drawn last, because it runs a broker.
         return fault.Count is { } count
-            ? [.. free.OrderBy(agent => agent == 0).ThenBy(_ => rng.Next()).Take(count).Order()]
+            ? [.. free.OrderBy(agent => agent == setup.FounderOf(agent)).ThenBy(_ => rng.Next()).Take(count).Order()]
             : free;
     }
 }

@@ -1,4 +1,5 @@
 namespace Swarm.Lab.Planning;
 
 /// <summary>A campaign and the time at which it is submitted.</summary>
-internal sealed record Submission(TimeSpan At, CampaignGraph Graph);
+/// <param name="Site">The site of its user, who reaches only the agents there; null if the user reaches all.</param>
+internal sealed record Submission(TimeSpan At, CampaignGraph Graph, string? Site);

@@ -16,18 +16,23 @@ internal static class WorkloadGenerator
         if (workload.Campaign?.Graph is { } graph)
         {
             graph = Rewrite(graph, spec => spec with { Retries = workload.Retries ?? spec.Retries });
-            return [new Submission(TimeSpan.Zero, graph)];
+            return [new Submission(TimeSpan.Zero, graph, SiteOf(0))];
         }
 
+        // Jobs that arrive at once are divided among the sites.
         Rng rng = new((ulong)seed << 16);
+        int sites = Math.Max(1, workload.At.Count);
         return
         [
             .. Enumerable.Range(0, workload.Jobs).Select(job => DrawJob(workload, job, rng))
-                .Chunk(workload.Rate > 0 ? workload.Rate : workload.Jobs)
-                .Select((jobs, second) => new Submission(
-                    TimeSpan.FromSeconds(second),
-                    CampaignGraph.Create(CampaignId.Parse($"jobs-{second}"), "lab", jobs, []))),
+                .Chunk(workload.Rate > 0 ? workload.Rate : (workload.Jobs + sites - 1) / sites)
+                .Select((jobs, number) => new Submission(
+                    TimeSpan.FromSeconds(workload.Rate > 0 ? number : 0),
+                    CampaignGraph.Create(CampaignId.Parse($"jobs-{number}"), "lab", jobs, []),
+                    SiteOf(number))),
         ];
+
+        string? SiteOf(int campaign) => workload.At.Count == 0 ? null : workload.At[campaign % workload.At.Count];
     }
 
     /// <summary>A campaign with each activity replaced.</summary>

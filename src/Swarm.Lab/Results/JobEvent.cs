@@ -7,6 +7,9 @@ internal sealed record JobEvent(
     double Seconds, string Campaign, string Job, ActivityState State, int Attempt, string Agent, ErrorCode Code,
     double RunSeconds)
 {
+    /// <summary>Whether it concerns a linked site instead of an agent.</summary>
+    internal bool IsAtSite => Agent.StartsWith("site:", StringComparison.Ordinal);
+
     /// <summary>Whether an agent holds the job after this change.</summary>
     internal bool IsHeld => State is ActivityState.Assigned or ActivityState.StagingIn or ActivityState.Running;
 }

@@ -28,6 +28,23 @@ internal sealed record Metric(string Key, string Title, string Unit, string Defi
         "wait_mean_s", "Wait until start, mean", "s",
         "From ready to started, for attempts that completed. It includes the queue at the agent.");
 
+    internal static Metric Start { get; } = new(
+        "start_mean_s", "Time to start, mean", "s",
+        "From the time at which a job's user wants to submit it to the start of the attempt that completed. It "
+        + "includes the time for which a fault blocks the submission.");
+
+    internal static Metric PartitionRate { get; } = new(
+        "partition_per_s", "Progress in the partition", "jobs/s",
+        "Jobs completed while the first partition lasts, or in the same period if it affects 0 agents.");
+
+    internal static Metric CutOffOwnRate { get; } = new(
+        "cut_off_own_per_s", "Cut-off site's own jobs", "jobs/s",
+        "Those of them that were submitted at a site that the partition cuts off.");
+
+    internal static Metric CutOffAgentsRate { get; } = new(
+        "cut_off_agents_per_s", "Jobs on cut-off agents", "jobs/s",
+        "Jobs that the agents which the partition cuts off completed in that period, for any site.");
+
     internal static Metric Detection { get; } = new(
         "detection_s", "Detection time", "s",
         "From a kill, pause or partition to the removal of the last affected agent from the view; the longest of the "
@@ -70,8 +87,9 @@ internal sealed record Metric(string Key, string Title, string Unit, string Defi
 
     internal static IReadOnlyList<Metric> All { get; } =
     [
-        Completed, Makespan, Throughput, SelectionMean, SelectionMedian, SelectionP95, Wait, Detection, Recovery, Idle,
-        IdleCores, Messages, ConsensusMessages, WideAreaBytes, Fairness, Reruns, Diameter, DiameterRatio,
+        Completed, Makespan, Throughput, SelectionMean, SelectionMedian, SelectionP95, Wait, Start, PartitionRate,
+        CutOffOwnRate, CutOffAgentsRate, Detection, Recovery, Idle, IdleCores, Messages, ConsensusMessages,
+        WideAreaBytes, Fairness, Reruns, Diameter, DiameterRatio,
     ];
 
     /// <summary>The title with the unit.</summary>

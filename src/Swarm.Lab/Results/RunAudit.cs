@@ -16,11 +16,15 @@ internal static class RunAudit
             .. acknowledged.SelectMany(
                 graph => graph.Activities.Where(isWitnessed).Select(spec => (graph.Id.Text, spec.Name))),
         ];
+
+        // A delegated job keeps its name at the site that runs it.
+        HashSet<string> names = [.. witnessed.Select(one => one.Item2)];
+        HashSet<string> hosted = [.. run.Hosted.Select(one => one.Campaign)];
         IEnumerable<string> commits = CommitAudit.Check(
-            run.Events.Select(
+            run.Events.Concat(run.Hosted).Select(
                 one => new HistoryEntry(one.Campaign, one.Job, $"{one.State}", one.Attempt, one.Agent, (int)one.Code)),
             run.Witness,
-            (campaign, job) => witnessed.Contains((campaign, job)));
+            (campaign, job) => hosted.Contains(campaign) ? names.Contains(job) : witnessed.Contains((campaign, job)));
         IEnumerable<string> repeats = run.Witness.Where(line => !line.IsEnd)
             .GroupBy(line => (line.Campaign, line.Activity, line.Attempt)).Where(starts => starts.Count() > 1)
             .Select(starts => $"I3: {starts.Key.Campaign}/{starts.Key.Activity}.{starts.Key.Attempt} was started by "

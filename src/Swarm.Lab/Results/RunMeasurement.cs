@@ -6,10 +6,24 @@ internal sealed class RunMeasurement
     private readonly RunPlan _plan;
     private readonly RunRecord _run;
     private readonly JobAttempt[] _attempts;
+    private readonly JobAttempt[] _hosted;
     private readonly Dictionary<string, double> _metrics = [];
 
-    private RunMeasurement(RunPlan plan, RunRecord run) =>
-        (_plan, _run, _attempts) = (plan, run, [.. JobHistory.Attempts(run)]);
+    private RunMeasurement(RunPlan plan, RunRecord run)
+    {
+        (_plan, _run) = (plan, run);
+        _hosted = [.. JobHistory.Attempts(run with { Events = run.Hosted })];
+
+        // The origin learns of a start late, or only with the result, so the other site's record counts.
+        ILookup<string, JobAttempt> there = _hosted.Where(one => one.IsCompleted).ToLookup(one => one.Assignment.Job);
+        _attempts =
+        [
+            .. JobHistory.Attempts(run).Select(one => !one.Assignment.IsAtSite ? one : one with
+            {
+                Began = there[one.Assignment.Job].MinBy(hosted => Math.Abs(hosted.Ready - one.Assigned))?.Began,
+            }),
+        ];
+    }
 
     /// <summary>Adds the number of jobs and the metrics to a record.</summary>
     internal static RunRecord Measure(RunPlan plan, IReadOnlyList<Submission> workload, RunRecord run)
@@ -26,7 +40,19 @@ internal sealed class RunMeasurement
         RunMeasurement measurement = new(plan, run);
         double span = run.IsTimedOut ? run.EndSeconds : run.Events.Select(one => one.Seconds).DefaultIfEmpty().Max();
         measurement.MeasureJobs(span);
-        measurement.MeasureAgents(span, job => cores.GetValueOrDefault((job.Campaign, job.Job), 1));
+        if (!run.LacksSite)
+        {
+            // No two campaigns of a workload have a job of the same name, and a delegated job keeps its name.
+            Dictionary<string, double> byName = cores.ToDictionary(one => one.Key.Item2, one => one.Value);
+            measurement.MeasureStarts(workload);
+            measurement.MeasureAgents(span, job => byName.GetValueOrDefault(job.Job, 1));
+        }
+
+        foreach ((Metric metric, double rate) in PartitionProgress.Of(plan, workload, run, span))
+        {
+            measurement.Set(metric, rate);
+        }
+
         FaultRecord[] faults = [.. run.Faults.Zip(plan.Faults, measurement.MeasureFault)];
         measurement.Set(Metric.Detection, faults.Max(fault => fault.DetectionSeconds));
         measurement.Set(Metric.Recovery, faults.Max(fault => fault.RecoverySeconds));
@@ -51,8 +77,9 @@ internal sealed class RunMeasurement
         Set(Metric.SelectionMean, selection.Average(one => (double?)one));
         Set(Metric.SelectionMedian, Statistics.Percentile(selection, 0.5));
         Set(Metric.SelectionP95, Statistics.Percentile(selection, 0.95));
-        Set(Metric.Wait, _attempts.Where(one => one.IsCompleted).Average(one => one.Began - one.Ready));
-        Set(Metric.Messages, (double)_run.Messages / _run.Jobs);
+
+        // Agents do not count their messages to linked sites.
+        Set(Metric.Messages, _plan.Setup.State == StateScope.Local ? null : (double)_run.Messages / _run.Jobs);
         Set(Metric.ConsensusMessages, (double?)_run.ConsensusMessages / _run.Jobs);
         Set(
             Metric.WideAreaBytes,
@@ -60,13 +87,28 @@ internal sealed class RunMeasurement
                 : _run.Links.Where(one => one.FromSite != one.ToSite).Sum(one => one.Bytes) / 1e6);
         Set(
             Metric.Reruns,
-            _attempts.Length - _attempts.DistinctBy(one => (one.Assignment.Campaign, one.Assignment.Job)).Count());
+            _attempts.Concat(_hosted).CountBy(one => (one.Assignment.Campaign, one.Assignment.Job))
+                .Sum(job => job.Value - 1));
+    }
+
+    private void MeasureStarts(IReadOnlyList<Submission> workload)
+    {
+        JobAttempt[] completed = [.. _attempts.Where(one => one.IsCompleted)];
+        Set(Metric.Wait, completed.Average(one => one.Began - one.Ready));
+        if (_plan.Setup.Workload.At.Count > 0)
+        {
+            Dictionary<string, double> due =
+                workload.ToDictionary(one => one.Graph.Id.Text, one => one.At.TotalSeconds);
+            Set(Metric.Start, completed.Average(one => one.Began - due[one.Assignment.Campaign]));
+        }
     }
 
     private void MeasureAgents(double span, Func<JobEvent, double> coresOf)
     {
-        ILookup<string, JobAttempt> attempts =
-            _attempts.Where(one => one.Began is not null).ToLookup(one => one.Assignment.Agent);
+        ILookup<string, JobAttempt> attempts = _attempts.Where(one => one.Began is not null)
+            .Concat(_hosted.Where(one => one.Began < span)
+                .Select(one => one with { Ended = Math.Min(span, one.Ended) }))
+            .ToLookup(one => one.Assignment.Agent);
         List<(double Idle, double Busy, double Offered)> agents = [];
         foreach (AgentSetup agent in _plan.Setup.Agents)
         {
@@ -125,6 +167,12 @@ internal sealed class RunMeasurement
 
     private double? RecoveredAt(FaultRecord fault, HashSet<string> lost)
     {
+        // The other sites go on without the first one's broker, so the next change of a job says nothing.
+        if (_run.LacksSite || (fault.Kind == FaultKind.KillBroker && _plan.Setup.State == StateScope.Local))
+        {
+            return null;
+        }
+
         double begin = fault.BeginSeconds;
         if (fault.Kind == FaultKind.KillBroker)
         {
@@ -133,8 +181,9 @@ internal sealed class RunMeasurement
                 : null;
         }
 
-        ILookup<(string, string), JobEvent> jobs = _run.Events.ToLookup(one => (one.Campaign, one.Job));
-        return Latest(_attempts
+        ILookup<(string, string), JobEvent> jobs =
+            _run.Events.Concat(_run.Hosted).ToLookup(one => (one.Campaign, one.Job));
+        return Latest(_attempts.Concat(_hosted)
             .Where(one => lost.Contains(one.Assignment.Agent) && one.Assigned <= begin && one.Ended > begin)
             .Select(one => jobs[(one.Assignment.Campaign, one.Assignment.Job)].FirstOrDefault(
                 next =>

@@ -41,6 +41,12 @@ internal sealed record RunRecord
     /// <summary>The history of all jobs, as the swarm reports it.</summary>
     public IReadOnlyList<JobEvent> Events { get; init; } = [];
 
+    /// <summary>The history of delegated jobs at the sites that ran them, each in a campaign of its own.</summary>
+    public IReadOnlyList<JobEvent> Hosted { get; init; } = [];
+
+    /// <summary>Whether the history of a linked site is missing, because none of its agents was left.</summary>
+    public bool LacksSite { get; init; }
+
     /// <summary>The starts and ends that the jobs recorded themselves.</summary>
     public IReadOnlyList<ExecutionRecord> Witness { get; init; } = [];
 

@@ -16,7 +16,7 @@ public sealed class ExperimentFileTests : IDisposable
 
     public static TheoryData<string> Shipped =>
         [.. Directory.GetFiles(Path.Combine(SourceTree.Root, "experiments"), "*.yaml")
-            .Select(file => Path.GetFileName(file))];
+            .Select(file => Path.GetFileName(file)).Where(name => name != LinkedSitesTests.Experiment)];
 
     [Theory]
     [MemberData(nameof(Shipped))]

@@ -9,12 +9,15 @@ internal static class SetupReader
 {
     private const int MaxAgents = 1000;
 
+    // A site can have 64 links.
+    private const int MaxLinkedSites = 65;
+
     // The lab sets these itself, and its faults and its clean-up rely on them.
     private static readonly string[] s_reserved =
         ["name", "state", "socket", "listen", "port", "advertise", "join", "through", "lab", "fabric.root", "pool.url"];
 
     internal static string[] Keys { get; } =
-        ["sites", "agents", "workload", "policy", "agreement", "settings", "faults", "timeout", "overlay"];
+        ["sites", "agents", "state", "workload", "policy", "agreement", "settings", "faults", "timeout", "overlay"];
 
     /// <summary>The set-up, and the file that has its workload, if any. After errors, it must not be used.</summary>
     internal static (Setup Setup, WorkloadFile? File) Read(YamlSection root)
@@ -41,7 +44,12 @@ internal static class SetupReader
             Agreement = AgreementOf(root),
             Settings = [.. SettingsOf(root.Section("settings"))],
         };
-        setup = setup with { Timeout = root.Duration("timeout") ?? setup.Timeout };
+        setup = setup with
+        {
+            State = StateOf(root, [.. setup.UsedSites]),
+            Workload = workload with { At = WorkloadReader.ReadSites(root.Section("workload"), setup) },
+            Timeout = root.Duration("timeout") ?? setup.Timeout,
+        };
         if (setup.Timeout == TimeSpan.Zero)
         {
             root.Error("timeout", "'timeout' is zero", "write how long a run may take, such as 10m");
@@ -98,6 +106,23 @@ internal static class SetupReader
         }
 
         return agents;
+    }
+
+    private static StateScope StateOf(YamlSection root, string[] sites)
+    {
+        StateScope state = root.Choice<StateScope>("state") ?? StateScope.Shared;
+        if (state == StateScope.Local && sites.Length is < 2 or > MaxLinkedSites)
+        {
+            root.Error(
+                "state", $"'state: local' needs agents at 2 to {MaxLinkedSites} sites, not at {sites.Length}",
+                "change 'sites' or 'agents'");
+        }
+        else if (state == StateScope.Local && sites.FirstOrDefault(site => !SiteNames.IsValid(site)) is { } name)
+        {
+            root.Error("sites", $"{Diagnostics.Quote(name)} cannot name a linked site", $"use {SiteNames.Form}");
+        }
+
+        return state;
     }
 
     private static AgreementSetup AgreementOf(YamlSection root)

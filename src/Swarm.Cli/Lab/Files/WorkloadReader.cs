@@ -15,7 +15,7 @@ internal static class WorkloadReader
         WorkloadSetup workload = WithTimes(section, new() { Retries = section.Whole("retries", 0, 1000) });
         if (section.FilePath("file") is { } path)
         {
-            section.Allow("file", "arguments", "timeScale", "sizeScale", "ignoreNeeds", "duration", "retries");
+            section.Allow("file", "arguments", "timeScale", "sizeScale", "ignoreNeeds", "duration", "retries", "at");
             if (!File.Exists(path))
             {
                 section.Error(
@@ -37,7 +37,8 @@ internal static class WorkloadReader
         }
 
         section.Allow(
-            "generator", "jobs", "duration", "rate", "width", "cores", "memoryMib", "outputBytes", "retries", "file");
+            "generator", "jobs", "duration", "rate", "width", "cores", "memoryMib", "outputBytes", "retries", "file",
+            "at");
         workload = workload with
         {
             Shape = section.Choice<WorkloadShape>("generator") ?? WorkloadShape.Bag,
@@ -64,6 +65,24 @@ internal static class WorkloadReader
         }
 
         return (workload, null);
+    }
+
+    /// <summary>The sites at which a set-up's campaigns are submitted.</summary>
+    internal static string[] ReadSites(YamlSection? section, Setup setup)
+    {
+        if (section?.Take("at") is not { } value)
+        {
+            return [];
+        }
+
+        string[] known = [.. setup.UsedSites];
+        string[] names = value.Items is null ? [section.Text("at") ?? ""] : section.Texts("at");
+        if (names.Length > 1 && (section.Has("file") || setup.Workload.Shape != WorkloadShape.Bag))
+        {
+            section.Error("at", "only the jobs of a bag can be divided among sites", "name one site");
+        }
+
+        return [.. names.Select(name => section.OneOf("at", name, known)).OfType<string>()];
     }
 
     private static WorkloadSetup WithTimes(YamlSection section, WorkloadSetup workload)

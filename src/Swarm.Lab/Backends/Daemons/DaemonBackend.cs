@@ -16,7 +16,10 @@ internal sealed class DaemonBackend(IHosts hosts) : IBackend
     {
         Setup[] setups = [.. plans.Select(plan => plan.Setup).Distinct()];
         List<string> obstacles =
-            [.. plans.SelectMany(ObstaclesOf).Concat(setups.SelectMany(hosts.GetObstacles)).Distinct()];
+        [
+            .. plans.SelectMany(plan => ObstaclesOf(plan).Concat(SiteLinker.GetObstacles(plan, hosts)))
+                .Concat(setups.SelectMany(hosts.GetObstacles)).Distinct(),
+        ];
         if (obstacles.Count > 0)
         {
             return obstacles;
@@ -24,10 +27,11 @@ internal sealed class DaemonBackend(IHosts hosts) : IBackend
 
         await hosts.ConnectAsync(setups, cancellationToken);
 
-        // The first agent needs a broker in any case.
+        // A founder needs a broker in any case.
         foreach (((INode node, string host), FaultKind kind) in plans.SelectMany(plan => plan.Faults
             .SelectMany(fault => fault.Targets.Select(agent => (hosts.Find(plan.Setup, agent), fault.Setup.Kind)))
-            .Append((hosts.Find(plan.Setup, 0), FaultKind.KillBroker))).Distinct())
+            .Concat(plan.Setup.Agents.Select(
+                (_, agent) => (hosts.Find(plan.Setup, plan.Setup.FounderOf(agent)), FaultKind.KillBroker)))).Distinct())
         {
             if (await node.GetObstacleAsync(kind).WaitAsync(cancellationToken) is { } obstacle)
             {
@@ -48,9 +52,14 @@ internal sealed class DaemonBackend(IHosts hosts) : IBackend
         {
             await Task.WhenAll(agents.Select(agent => agent.Node.PrepareAsync(LaunchOf(plan, network, agent.Index))));
             await network.SetAsync(Impairment.Of([]));
-            await SwarmFounder.FoundAsync(agents, progress, cancellationToken);
+            DeployedAgent[][] swarms = DeployedAgent.BySwarm(plan.Setup, agents);
+            await Task.WhenAll(swarms.Select(swarm => SwarmFounder.FoundAsync(swarm, progress, cancellationToken)));
+            await SiteLinker.LinkAsync(plan.Setup, [.. swarms.Select(swarm => swarm[0])], progress, cancellationToken);
             progress("warming up");
-            await WarmUp.RunAsync(agents, cancellationToken);
+            await Task.WhenAll(swarms.Select(swarm => WarmUp.RunAsync(
+                swarm,
+                swarms.Where(other => other != swarm).Select(other => plan.Setup.SiteOf(other[0].Index)),
+                cancellationToken)));
             return await new DaemonRun(plan, agents, network, progress).RunAsync(cancellationToken);
         }
         finally
@@ -79,6 +88,7 @@ internal sealed class DaemonBackend(IHosts hosts) : IBackend
                 // Probing the other plugins would take most of an agent's start.
                 .. setup.Workload.Campaign?.Graph.Activities.All(WitnessedJob.CanWrap) == false
                     ? (string[])[] : ["plugins.0=shell"],
+                .. SiteLinker.SettingsOf(setup, index),
                 .. setup.Settings,
             ],
             network.PrefixOf(index),

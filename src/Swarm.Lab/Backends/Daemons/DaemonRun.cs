@@ -1,11 +1,13 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
+using Swarm.Core.State.Sites;
 using Swarm.Lab.Nodes;
 using Swarm.Sdk;
 using Swarm.Sdk.Wire;
 
 namespace Swarm.Lab.Backends.Daemons;
 
-/// <summary>One run on a formed swarm of real agents: submits the workload, plays the faults, and collects.</summary>
+/// <summary>One run on formed swarms of real agents: submits the workload, plays the faults, and collects.</summary>
 internal sealed class DaemonRun(
     RunPlan plan, IReadOnlyList<DeployedAgent> agents, INetwork network, Action<string> progress)
 {
@@ -15,7 +17,8 @@ internal sealed class DaemonRun(
     private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(200);
 
     private readonly IReadOnlyList<Submission> _workload = plan.DrawWorkload();
-    private readonly List<CampaignGraph> _acknowledged = [];
+    private readonly DeployedAgent[][] _swarms = DeployedAgent.BySwarm(plan.Setup, agents);
+    private readonly ConcurrentQueue<CampaignGraph> _acknowledged = [];
     private readonly MembershipLog _members = new(agents.Select(agent => agent.Name));
     private readonly Stopwatch _clock = new();
 
@@ -24,9 +27,11 @@ internal sealed class DaemonRun(
         using DaemonInjector injector = new(plan, agents, network, _clock);
         (long Messages, IReadOnlyList<LinkRecord> Links) before = await CountAsync();
 
-        // Events have the broker's timestamps, so its host's clock gives the origin.
+        // Events have their broker's timestamps, so its host's clock gives their origin.
         Stopwatch asked = Stopwatch.StartNew();
-        DateTimeOffset origin = await agents[0].Node.GetTimeAsync() + (asked.Elapsed / 2);
+        (DateTimeOffset Time, TimeSpan At)[] clocks = await Task.WhenAll(
+            _swarms.Select(async swarm => (await swarm[0].Node.GetTimeAsync(), asked.Elapsed / 2)));
+        DateTimeOffset[] origins = [.. clocks.Select(clock => clock.Time + (asked.Elapsed - clock.At))];
         _clock.Start();
 
         using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -47,32 +52,50 @@ internal sealed class DaemonRun(
         double end = _clock.Elapsed.TotalSeconds;
         progress("collecting the results");
         (long messages, IReadOnlyList<LinkRecord> links) = after ?? await CountAsync();
-        (JobEvent[] events, string[] violations) =
-            await ReadHistoryAsync(injector, origin).WaitAsync(cancellationToken);
+        (JobEvent[]? Events, string[] Violations)[] histories = await Task.WhenAll(
+            _swarms.Zip(origins, (swarm, origin) => ReadHistoryAsync(injector, swarm, origin)))
+            .WaitAsync(cancellationToken);
+        ILookup<bool, JobEvent> byHosting = histories.SelectMany(one => one.Events ?? []).ToLookup(IsHosted);
+        JobEvent[] events = [.. byHosting[false]];
         RunRecord run = new()
         {
             EndSeconds = Math.Max(end, events.Select(one => one.Seconds).DefaultIfEmpty().Max()),
             IsTimedOut = after is null,
-            Violations = violations,
+            Violations = [.. histories.SelectMany(one => one.Violations)],
             Faults = injector.Records,
             Messages = messages - before.Messages,
             Links = [.. links.Zip(before.Links, (now, then) => now with { Bytes = now.Bytes - then.Bytes })],
             Membership = _members.Events,
             Events = events,
+
+            // The placeholders of inputs are never assigned.
+            Hosted =
+            [
+                .. byHosting[true].GroupBy(one => (one.Campaign, one.Job)).Where(job => job.Any(one => one.IsHeld))
+                    .SelectMany(job => job),
+            ],
+            LacksSite = histories.Any(one => one.Events is null),
             Witness =
             [
                 .. (await Task.WhenAll(agents.Select(one => one.Node.ReadWitnessAsync(one.Name))))
                     .SelectMany(lines => lines).Select(ExecutionRecord.Read)
-                    .Where(line => line.Campaign != WarmUp.Campaign),
+                    .Where(line => !WarmUp.Has(line.Campaign, line.Activity)),
             ],
             Logs = (await Task.WhenAll(agents.Select(async one => (one.Name, await one.Node.ReadLogAsync(one.Name)))))
                 .ToDictionary(),
         };
-        return RunMeasurement.Measure(plan, _workload, RunAudit.Check(run, _acknowledged, WitnessedJob.CanWrap));
+        return RunMeasurement.Measure(plan, _workload, RunAudit.Check(run, [.. _acknowledged], WitnessedJob.CanWrap));
     }
 
-    private IEnumerable<DeployedAgent> Healthy(DaemonInjector injector) =>
-        agents.OrderBy(injector.IsUnreachable).ThenBy(agent => !_members.IsMember(agent.Name));
+    private bool IsHosted(JobEvent change) => plan.Setup.State == StateScope.Local
+        && plan.Setup.UsedSites.Any(site => Delegation.IsIdOf(site, CampaignId.Parse(change.Campaign)));
+
+    private IEnumerable<DeployedAgent> Healthy(DaemonInjector injector, IEnumerable<DeployedAgent> group) =>
+        group.OrderBy(injector.IsUnreachable).ThenBy(agent => !_members.IsMember(agent.Name));
+
+    // The agents that a user at a site reaches.
+    private IEnumerable<DeployedAgent> At(string? site) =>
+        site is null ? _swarms[0] : agents.Where(agent => plan.Setup.SiteOf(agent.Index) == site);
 
     private async Task<(long Messages, IReadOnlyList<LinkRecord> Links)> CountAsync() => (
         (await Task.WhenAll(agents.Select(agent => agent.Node.CountAsync(agent.Name))))
@@ -85,25 +108,22 @@ internal sealed class DaemonRun(
     {
         (long Messages, IReadOnlyList<LinkRecord> Links)? atEnd = null;
         int jobs = _workload.Sum(one => one.Graph.Activities.Count);
+        SwarmProgress[] seen =
+            [.. _swarms.Select(swarm => new SwarmProgress([.. swarm.Select(one => one.Name)], 0, 0))];
         while (atEnd is null ? _clock.Elapsed < plan.Setup.Timeout : !IsSettled())
         {
             await (submissions.IsFaulted ? submissions : faults.IsFaulted ? faults : Task.CompletedTask);
             await Task.Delay(s_pollInterval, TimeProvider.System, cancellationToken);
-            DeployedAgent observer = Healthy(injector).First();
-            try
-            {
-                // An agent that is paused during the request would not answer it.
-                SwarmProgress seen = await observer.Node.PollAsync(observer.Name, _workload[0].Graph.Name)
-                    .WaitAsync(10 * s_pollInterval, TimeProvider.System, cancellationToken);
-                _members.OnView(_clock.Elapsed.TotalSeconds, seen.Members);
-                progress($"{_clock.Elapsed.TotalSeconds:0} s, {seen.Completed} of {jobs} jobs, "
-                    + $"{seen.Members.Length} agents");
-                atEnd ??= seen.Ended == _workload.Count && submissions.IsCompleted ? await CountAsync() : null;
-            }
-            catch (Exception silent) when (silent is NodeException or TimeoutException)
-            {
-                progress($"{_clock.Elapsed.TotalSeconds:0} s, {observer.Name} does not answer");
-            }
+            DeployedAgent[] observers = [.. _swarms.Select(swarm => Healthy(injector, swarm).First())];
+            SwarmProgress?[] answers = await Task.WhenAll(observers.Select(one => PollAsync(one, cancellationToken)));
+            seen = [.. answers.Zip(seen, (now, before) => now ?? before)];
+            string[] members = [.. seen.SelectMany(one => one.Members)];
+            _members.OnView(_clock.Elapsed.TotalSeconds, members);
+            progress($"{_clock.Elapsed.TotalSeconds:0} s, " + (Array.IndexOf(answers, null) is >= 0 and int silent
+                ? $"{observers[silent].Name} does not answer"
+                : $"{seen.Sum(one => one.Completed)} of {jobs} jobs, {members.Length} agents"));
+            atEnd ??= seen.Sum(one => one.Ended) == _workload.Count && submissions.IsCompleted
+                ? await CountAsync() : null;
         }
 
         return atEnd;
@@ -112,13 +132,34 @@ internal sealed class DaemonRun(
             || (faults.IsCompleted && plan.IsFinalView(_members.IsMember));
     }
 
-    private async Task SubmitAsync(DaemonInjector injector, CancellationToken cancellationToken)
+    // Null if the agent does not answer, as when it is paused during the request.
+    private async Task<SwarmProgress?> PollAsync(DeployedAgent observer, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await observer.Node.PollAsync(observer.Name, _workload[0].Graph.Name)
+                .WaitAsync(10 * s_pollInterval, TimeProvider.System, cancellationToken);
+        }
+        catch (Exception silent) when (silent is NodeException or TimeoutException)
+        {
+            return null;
+        }
+    }
+
+    // Each site has its own user, so one who is blocked does not hold up the others.
+    private Task SubmitAsync(DaemonInjector injector, CancellationToken cancellationToken) => Parallel.ForEachAsync(
+        _workload.GroupBy(one => one.Site),
+        new ParallelOptions { MaxDegreeOfParallelism = agents.Count, CancellationToken = cancellationToken },
+        async (ofSite, token) => await SubmitInOrderAsync(injector, ofSite, token));
+
+    private async Task SubmitInOrderAsync(
+        DaemonInjector injector, IGrouping<string?, Submission> ofSite, CancellationToken cancellationToken)
     {
         Dictionary<string, byte[]> files =
             plan.Setup.Workload.Campaign?.Files
                 .ToDictionary(file => file.Carried.Path, file => File.ReadAllBytes(file.FullPath))
             ?? [];
-        foreach ((TimeSpan at, CampaignGraph graph) in _workload)
+        foreach ((TimeSpan at, CampaignGraph graph, _) in ofSite)
         {
             byte[] campaign = CampaignBytes.Encode(WorkloadGenerator.Rewrite(graph, WitnessedJob.Wrap)).ToArray();
             await _clock.WaitUntilAsync(at, cancellationToken);
@@ -127,13 +168,13 @@ internal sealed class DaemonRun(
                 await Task.Delay(s_pollInterval, TimeProvider.System, cancellationToken);
             }
 
-            _acknowledged.Add(graph);
+            _acknowledged.Enqueue(graph);
         }
 
         // Like a user, it repeats a submission that a fault prevents. The campaign's id makes that idempotent.
         async Task<bool> TrySubmitAsync(byte[] campaign)
         {
-            DeployedAgent agent = Healthy(injector).First();
+            DeployedAgent agent = Healthy(injector, At(ofSite.Key)).First();
             try
             {
                 await agent.Node.SubmitAsync(agent.Name, campaign, files).WaitAsync(cancellationToken);
@@ -146,11 +187,12 @@ internal sealed class DaemonRun(
         }
     }
 
-    private async Task<(JobEvent[] Events, string[] Violations)> ReadHistoryAsync(
-        DaemonInjector injector, DateTimeOffset origin)
+    // The events are null for a site that is gone, and at which nothing was submitted.
+    private async Task<(JobEvent[]? Events, string[] Violations)> ReadHistoryAsync(
+        DaemonInjector injector, DeployedAgent[] swarm, DateTimeOffset origin)
     {
         List<(string Agent, Dictionary<string, List<CampaignEvent>> History)> read = [];
-        foreach (DeployedAgent agent in Healthy(injector).Take(MaxHistories))
+        foreach (DeployedAgent agent in Healthy(injector, swarm).Take(MaxHistories))
         {
             try
             {
@@ -164,7 +206,8 @@ internal sealed class DaemonRun(
 
         if (read.Count == 0)
         {
-            throw new NodeException("No agent is left to report the run's history. Let one agent survive the faults.");
+            return !_workload.Any(one => swarm.Contains(At(one.Site).First())) ? (null, []) : throw new NodeException(
+                $"No agent is left to report the history of {swarm[0].Name}'s swarm. Let one survive the faults.");
         }
 
         // An agent may lag, but what it has must agree with the others.
@@ -174,7 +217,7 @@ internal sealed class DaemonRun(
             [
                 .. from campaign in longest.OrderBy(campaign => campaign.Value[0].Time)
                    from change in campaign.Value
-                   where change.Activity is not null && campaign.Key != WarmUp.Campaign
+                   where change.Activity is not null && !WarmUp.Has(campaign.Key, change.Activity)
                    select new JobEvent(
                        (change.Time - origin).TotalSeconds, campaign.Key, change.Activity!, change.State,
                        change.Attempt, change.Agent, change.Code, change.Cost.RunMicros / 1e6),

@@ -11,6 +11,12 @@ internal interface IHosts : IAsyncDisposable
     /// <summary>What distinguishes these hosts from others of the same backend.</summary>
     string Environment => "";
 
+    /// <summary>Whether the agents themselves emulate network faults.</summary>
+    bool EmulatesFaults => true;
+
+    /// <summary>Whether the agents themselves emulate the latencies between sites.</summary>
+    bool EmulatesLatencies { get; }
+
     /// <summary>Why they cannot run a set-up, as far as is known without connecting.</summary>
     IEnumerable<string> GetObstacles(Setup setup);
 

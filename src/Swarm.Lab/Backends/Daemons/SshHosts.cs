@@ -15,6 +15,8 @@ internal sealed class SshHosts(Inventory inventory) : IHosts
 
     public string Environment => JsonSerializer.Serialize<object[]>([inventory.Hosts, inventory.EmulatesLatencies]);
 
+    public bool EmulatesLatencies => inventory.EmulatesLatencies;
+
     public IEnumerable<string> GetObstacles(Setup setup) =>
     [
         .. SystemTool.Find("ssh") is null ? ["ssh is not installed; install an OpenSSH client"] : (string[])[],

@@ -13,6 +13,10 @@ internal sealed class ThisHost(bool hasNamespaces) : IHosts
 
     public string Name => hasNamespaces ? "netns" : "local";
 
+    public bool EmulatesFaults => !hasNamespaces;
+
+    public bool EmulatesLatencies => !hasNamespaces;
+
     public IEnumerable<string> GetObstacles(Setup setup)
     {
         if (setup.Agents.Count > MaxAgents)

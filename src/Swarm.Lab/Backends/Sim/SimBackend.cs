@@ -28,6 +28,16 @@ internal sealed class SimBackend : IBackend
                 + "another backend";
         }
 
+        if (plan.Setup.State == StateScope.Local)
+        {
+            yield return "'state: local' needs real agents, because this backend has one log; use the backend netns";
+        }
+
+        if (plan.Setup.Workload.At.Count > 0)
+        {
+            yield return "'workload.at' applies to real agents; remove it, or use another backend";
+        }
+
         if (plan.Setup.Settings.Count > 0)
         {
             yield return "'settings' apply to real agents; remove them, or use another backend";

@@ -149,7 +149,7 @@ internal sealed class SimRun
         (_startMicros, _sentBefore) = (World.Clock.Now, Sent);
         World.Monitor.OnEntry = OnEntry;
         World.Runs.Witness = OnExecution;
-        foreach ((TimeSpan at, CampaignGraph graph) in _workload)
+        foreach ((TimeSpan at, CampaignGraph graph, _) in _workload)
         {
             World.User.Plan(
                 new LogEntry.CampaignSubmitted(graph, Digest.Of(Encoding.UTF8.GetBytes(graph.Id.Text))),

@@ -1,0 +1,97 @@
+using System.Text.Json;
+using Swarm.EndToEndTests.Support;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Swarm.EndToEndTests;
+
+/// <summary>The microscopy campaign on three linked sites, each with one agent and its own authority.</summary>
+[Collection(CheckoutBuildCollection.Name)]
+public sealed class LinkedCampaignTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
+{
+    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(4);
+
+    [RequiresTool("nats-server")]
+    public async Task Microscopy_publishes_the_same_bytes_as_on_one_swarm_and_its_origin_shows_all_of_it()
+    {
+        await using TestSwarm one = TestSwarm.Empty(programs, output);
+        await using TestSwarm lab = TestSwarm.Empty(programs, output);
+        await using TestSwarm centre = TestSwarm.Empty(programs, output);
+        await using TestSwarm archive = TestSwarm.Empty(programs, output);
+        await Task.WhenAll(
+            one.AddAsync("instrument", "--set", "aliases.0=repository"), FoundAsync(lab, "instrument"),
+            FoundAsync(centre, "hpc"), FoundAsync(archive, "repository"));
+        await LinkAsync(lab, centre, "centre");
+        await LinkAsync(lab, archive, "archive");
+        await InstallToolAsync(one, lab);
+
+        await RunAsync(one);
+        await RunAsync(lab, "--train-on", "hpc", "--publish-to", "site:archive/repository://published");
+
+        Assert.Contains("scores.csv", Published(one).Keys);
+        Assert.Equal(Published(one), Published(archive));
+
+        string[] delegated = ["train model-01", "train model-02"];
+        Dictionary<string, string?> agents = (await lab.JsonAsync("activity", "list")).EnumerateArray()
+            .ToDictionary(row => Text(row, "activity")!, row => Text(row, "agent"));
+        Assert.All(delegated, name => Assert.Equal("site:centre", agents[name]));
+        Assert.Contains("site:centre", await OutputAsync(lab, "campaign", "show", "-o", "json"));
+        Assert.Contains($"[{delegated[0]}] ", await OutputAsync(lab, "campaign", "logs"));
+        Assert.Contains("site:centre", await OutputAsync(lab, "activity", "explain", delegated[0]));
+        Assert.Contains("site:centre", await OutputAsync(lab, "campaign", "stats"));
+        string lineage = await OutputAsync(lab, "data", "lineage", "last/select");
+        Assert.All([.. delegated, "site:centre", "simulate"], (string part) => Assert.Contains(part, lineage));
+    }
+
+    private static string? Text(JsonElement row, string name) => row.GetProperty(name).GetString();
+
+    private static string DataOf(TestSwarm site, string path) => Path.Combine(site.Founder.StateFolder, "data", path);
+
+    private static Dictionary<string, string> Published(TestSwarm site) =>
+        Directory.GetFiles(DataOf(site, "published"), "*", SearchOption.AllDirectories)
+            .ToDictionary(file => Path.GetFileName(file), file => Convert.ToBase64String(File.ReadAllBytes(file)));
+
+    private static async Task<string> OutputAsync(TestSwarm site, params string[] arguments) =>
+        (await site.RunAsync(arguments)).AssertSuccess().Output;
+
+    private static async Task FoundAsync(TestSwarm site, string agent)
+    {
+        TestHome home = site.Home;
+        (await home.RunAsync("ca", "init")).AssertSuccess();
+        string token =
+            (await home.RunAsync("ca", "token", "--issuer", "--for", agent, "-o", "quiet")).AssertSuccess().Output;
+        (await home.RunWithInputAsync(token, "ca", "join", "-", "--state", home.StateOf(agent))).AssertSuccess();
+        await site.AddAsync(agent, "--set", "allow.0.owners.0=@founder", "--set", "allow.0.owners.1=*@lab");
+    }
+
+    private static async Task LinkAsync(TestSwarm lab, TestSwarm site, string name)
+    {
+        string token = await OutputAsync(site, "site", "invite", "lab", "--as", name, "--cores", "2");
+        (await lab.Home.RunWithInputAsync(token, "site", "link", "-", "--agent", lab.Founder.Name)).AssertSuccess();
+        await Until.HoldsAsync(
+            async () => (await lab.JsonAsync("site", "list")).EnumerateArray()
+                .All(row => Text(row, "state") == "connected"),
+            s_limit,
+            $"{name} is connected");
+    }
+
+    private static async Task InstallToolAsync(TestSwarm first, TestSwarm second)
+    {
+        await using ChildProgram publish = ChildProgram.Start(
+            ["dotnet", "publish", "campaigns/microscopy/tool", "-c", "Release", "-o", DataOf(first, "bin")],
+            [.. AmbientEnvironment.Variables, .. TestPrograms.NoServers],
+            SwarmBinary.Repository);
+        (await publish.WaitAsync(s_limit)).AssertSuccess();
+        Directory.CreateDirectory(DataOf(second, "bin"));
+        File.Copy(DataOf(first, "bin/microscopy"), DataOf(second, "bin/microscopy"));
+    }
+
+    private static async Task RunAsync(TestSwarm site, params string[] arguments)
+    {
+        string program = Path.Combine(SwarmBinary.Repository, "campaigns", "microscopy", "campaign.cs");
+        await using ChildProgram run = site.Home.Start(
+            ["campaign", "run", program, "--agent", "instrument", "--", "--models", "2", .. arguments],
+            TestPrograms.NoServers);
+        (await run.WaitAsync(s_limit)).AssertSuccess();
+    }
+}
