@@ -26,6 +26,9 @@ public sealed class LinkedCampaignTests(TestPrograms programs, ITestOutputHelper
         await InstallToolAsync(one, lab);
 
         await RunAsync(one);
+
+        // With the first home's build cache, the program is compiled once.
+        Directory.CreateSymbolicLink(lab.Home.File("data/dotnet"), one.Home.File("data/dotnet"));
         await RunAsync(lab, "--train-on", "hpc", "--publish-to", "site:archive/repository://published");
 
         Assert.Contains("scores.csv", Published(one).Keys);
