@@ -85,7 +85,7 @@ internal sealed class DelegatingSide(
     /// <summary>A delegation as the other site reads it; null if it does not hold that one.</summary>
     /// <exception cref="SwarmException">It cannot be offered, and its attempt ends.</exception>
     internal async Task<OfferedDelegation?> OfferAsync(CampaignId id, CancellationToken cancellationToken) =>
-        _open.TryGetValue(id, out Open? open) ? await open.Offer.Value.WaitAsync(cancellationToken) : null;
+        _open.TryGetValue(id, out Open? open) ? await open.OfferAsync().WaitAsync(cancellationToken) : null;
 
     /// <summary>Ends an attempt because no agent of this site has one of its inputs.</summary>
     internal void OnInputMissing(CampaignId id, int producer, string why) =>
@@ -119,7 +119,7 @@ internal sealed class DelegatingSide(
             bool areAllThere = !open.Order.Spec.Inputs.Any(
                 input => Provenance.IsOutside(input) && open.Delegation.Provides(input));
             provenance = areAllThere ? (outside.Length > 0 ? new Provenance(outside, null) : null)
-                : open.Offer is { IsValueCreated: true, Value: { IsCompletedSuccessfully: true } offered }
+                : open.Offer is { IsCompletedSuccessfully: true } offered
                     ? (await offered).Provenance : null;
             try
             {
@@ -178,11 +178,15 @@ internal sealed class DelegatingSide(
     /// <summary>An attempt that the other site holds.</summary>
     private sealed class Open(Delegation delegation, Func<Task<OfferedDelegation>> build)
     {
+        private Task<OfferedDelegation>? _offer;
+        private object? _gate;
+
         internal Delegation Delegation => delegation;
 
         internal RunOrder Order => delegation.Order;
 
-        internal Lazy<Task<OfferedDelegation>> Offer { get; } = new(build);
+        /// <summary>Its offer; null until that is first requested.</summary>
+        internal Task<OfferedDelegation>? Offer => Volatile.Read(ref _offer);
 
         /// <summary>Its latest <see cref="RunReport"/>, boxed so that it is replaced atomically.</summary>
         internal object? Progress { get; set; }
@@ -194,5 +198,9 @@ internal sealed class DelegatingSide(
         internal bool HasEnded { get; set; }
 
         internal RunResult? Result { get; set; }
+
+        /// <summary>Builds its offer, once.</summary>
+        internal Task<OfferedDelegation> OfferAsync() =>
+            LazyInitializer.EnsureInitialized(ref _offer, ref _gate, build);
     }
 }

@@ -119,8 +119,9 @@ internal sealed class DelegationPlanner(
 
             estimates += 16 + (members?.Length ?? 0);
             (LaneSchedule? lane, long run, long here) = Earliest(members, lanes, campaign, index, brokerMicros);
-            bool isPending = members is not null && spec.Inputs.Count(
-                input => input.Ref is DataRef.At { Place.Site: null } at && wantSize(at, now)) > 0;
+            bool isPending = members is not null && spec.Inputs.Aggregate(
+                false,
+                (any, input) => (input.Ref is DataRef.At { Place.Site: null } at && wantSize(at, now)) || any);
             if (!isPending && Choose(targets, campaign, index, members is not null, here) is { } target)
             {
                 target.Attempts.Add((ready.Activity, campaign.Activities[index].Attempt));
