@@ -1,7 +1,6 @@
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.Views;
-using Swarm.Model;
 
 namespace Swarm.Simulation.Checkers;
 

@@ -2,7 +2,6 @@ using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.Views;
-using Swarm.Model;
 using Swarm.Simulation.Faults;
 using Swarm.Simulation.Scenarios;
 using Swarm.Simulation.World;

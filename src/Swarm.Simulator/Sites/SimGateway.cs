@@ -3,7 +3,6 @@ using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.Queries;
 using Swarm.Core.State.Sites;
-using Swarm.Model;
 using Swarm.Simulation.World;
 
 namespace Swarm.Simulation.Sites;

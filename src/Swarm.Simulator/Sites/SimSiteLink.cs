@@ -1,6 +1,5 @@
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
-using Swarm.Model;
 using Swarm.Simulation.World;
 
 namespace Swarm.Simulation.Sites;

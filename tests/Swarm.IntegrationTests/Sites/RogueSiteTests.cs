@@ -19,7 +19,7 @@ using V1 = Swarm.Protocol.V1;
 namespace Swarm.IntegrationTests.Sites;
 
 /// <summary>A linked site that lies, floods, or asks for what it was not offered.</summary>
-public sealed class RogueSiteTests : IAsyncLifetime
+public sealed class RogueSiteTests : IAsyncLifetime, IAsyncDisposable
 {
     private const string Secret = "the secret\n";
 
@@ -33,7 +33,9 @@ public sealed class RogueSiteTests : IAsyncLifetime
 
     public Task InitializeAsync() => Task.CompletedTask;
 
-    public async Task DisposeAsync()
+    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
+
+    public async ValueTask DisposeAsync()
     {
         await (_gateway?.DisposeAsync() ?? ValueTask.CompletedTask);
         await (_rogue?.DisposeAsync() ?? ValueTask.CompletedTask);
