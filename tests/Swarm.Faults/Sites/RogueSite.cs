@@ -32,7 +32,7 @@ internal sealed class RogueSite : IFaultTest
         await using ChildProgram inside = await ForwardAsync(
             sites.Hosts.Prefix("y"), $"UNIX-LISTEN:{socket},fork", $"TCP:{run.Swarm["b"].Endpoint}");
         await using ChildProgram outside =
-            await ForwardAsync([], $"TCP-LISTEN:{port},bind=127.0.0.1,fork", $"UNIX-CONNECT:{socket}");
+            await ForwardAsync([], $"TCP-LISTEN:{port},bind=127.0.0.1,reuseaddr,fork", $"UNIX-CONNECT:{socket}");
         await using RogueGateway rogue = new(
             $"127.0.0.1:{port}", SslStreamCertificateContext.Create(chain[0], chain, offline: true), "hpc", "lab");
         await sites.WhenAsync("connected");

@@ -10,7 +10,7 @@ internal static class Instrument
 {
     private const int CalibrationFrames = 200;
     private const int CalibrationSteps = 300;
-    
+
     // The beam is lost during every ninth frame.
     private const int BeamLossPeriod = 9;
 
