@@ -538,6 +538,7 @@ internal sealed partial class CampaignLedger
         {
             Deadlines.Remove(campaign, index);
         }
+
         record.WasLate |= record.DeadlineMicros < _workMicros;
     }
 
