@@ -16,6 +16,7 @@ using Swarm.Agent.Security.Ca;
 using Swarm.Agent.Security.Certificates;
 using Swarm.Agent.Security.Identity;
 using Swarm.Agent.Security.Tls;
+using Swarm.Agent.Sites;
 using Swarm.IntegrationTests.Broker;
 using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
@@ -47,12 +48,20 @@ public sealed class ControlApiTests(ControlApiTests.OneAgent shared) : IClassFix
     {
         using HttpClient socket = OverSocket();
         using HttpClient peer = OverTls(Agent.Get<PeerIdentity>().Credentials.Context);
+        using HttpClient site = OverTls(Agent.Get<PeerIdentity>().Credentials.Context);
+        site.DefaultRequestHeaders.Add(SiteDialer.SiteHeader, "hpc");
         string[] methods = [.. Agent.Methods];
 
-        foreach (string method in methods)
+        // These streams turn away a site that is not linked before they read a message.
+        (string exchange, string deliver) = ("/swarm.v1.Site/Exchange", "/swarm.v1.Site/Deliver");
+        Assert.Equal(StatusCode.OK, (await PostAsync(site, exchange, s_falseLength)).StatusCode);
+        Assert.Equal(StatusCode.FailedPrecondition, (await PostAsync(site, deliver, s_falseLength)).StatusCode);
+
+        foreach (string method in methods.Except([exchange, deliver]))
         {
-            bool isPeer = method.StartsWith("/swarm.v1.Peer/", StringComparison.Ordinal);
-            Status status = await PostAsync(isPeer ? peer : socket, method, s_falseLength);
+            HttpClient caller =
+                method.Split('/')[1] switch { "swarm.v1.Peer" => peer, "swarm.v1.Site" => site, _ => socket };
+            Status status = await PostAsync(caller, method, s_falseLength);
 
             Assert.True(
                 status.StatusCode == StatusCode.Internal
@@ -61,7 +70,7 @@ public sealed class ControlApiTests(ControlApiTests.OneAgent shared) : IClassFix
         }
 
         Assert.Superset(
-            new[] { V1.Control.Descriptor, V1.Peer.Descriptor }
+            new[] { V1.Control.Descriptor, V1.Peer.Descriptor, V1.Site.Descriptor }
                 .SelectMany(service => service.Methods.Select(method => $"/{service.FullName}/{method.Name}"))
                 .Append(Check).ToHashSet(),
             methods.ToHashSet());
