@@ -115,9 +115,10 @@ public sealed class SoloTests(TestPrograms programs, ITestOutputHelper output) :
             "true",
         ];
 
-        // The program is already built, so this drops the arguments for 'dotnet run'.
+        // The program is already built, so this drops the arguments for 'dotnet run'. Later runs start it directly.
         string dotnet = swarm.Home.File("dotnet", $"""
             #!/bin/sh
+            [ "$1" != exec ] || exec dotnet "$@"
             while [ "$1" != -- ]; do shift; done; shift
             exec {string.Join(' ', programs.Shape)} "$@"
 
