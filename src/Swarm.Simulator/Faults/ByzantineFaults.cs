@@ -176,7 +176,7 @@ public static class ByzantineFaults
     }
 
     /// <summary>It replays old messages.</summary>
-    public sealed record OldWords(long AtMicros, long ForMicros, int Agent) : ByzantineFault(AtMicros, ForMicros, Agent)
+    public sealed record Replay(long AtMicros, long ForMicros, int Agent) : ByzantineFault(AtMicros, ForMicros, Agent)
     {
         private protected override IByzantineBehaviour Make(ByzantineSigner signer) => new MessageReplayer();
     }

@@ -75,7 +75,7 @@ internal sealed class FaultGenerator
             at, length, ByzantineAgent(), 1 + (int)Below(RecipientGroups.Count), Below(3) == 0)),
         () => Timed((at, length) => new ByzantineFaults.WithheldVotes(at, length, ByzantineAgent())),
         () => Timed((at, length) => new ByzantineFaults.ForgedVotes(at, length, ByzantineAgent())),
-        () => Timed((at, length) => new ByzantineFaults.OldWords(at, length, ByzantineAgent())),
+        () => Timed((at, length) => new ByzantineFaults.Replay(at, length, ByzantineAgent())),
         () => Timed((at, length) => new BrokerFaults.Forgery(at, length, ByzantineAgent())),
         () => Timed((at, length) => new ByzantineFaults.LyingLocks(at, length, ByzantineAgent(), Below(2) == 0)),
     ];

@@ -46,7 +46,7 @@ internal static class DisasterList
             int byzantine = (int)((seed * 7 + (ulong)i) % (ulong)agents);
             long ever = Disaster.Forever;
             yield return new ByzantineFaults.LyingBids(0, ever, byzantine);
-            yield return new ByzantineFaults.OldWords(0, ever, byzantine);
+            yield return new ByzantineFaults.Replay(0, ever, byzantine);
             yield return new BrokerFaults.Forgery(3_000_000, ever, byzantine);
             yield return (seed % 3) switch
             {
