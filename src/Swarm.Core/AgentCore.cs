@@ -104,7 +104,7 @@ public sealed class AgentCore
 
     /// <summary>Whether decisions are pending, so that the host should tick more often.</summary>
     public bool IsDeciding =>
-        _dataRequests.IsWaiting || _state.Ledger.Ready.Count > 0
+        _dataRequests.IsWaiting || _scheduler.IsActive(_now)
         || _consensus.Open.Any(round => round.WaitingSince is not null);
 
     /// <summary>Whether the agent has finished leaving and the log records it.</summary>

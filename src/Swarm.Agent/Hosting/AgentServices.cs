@@ -61,6 +61,7 @@ public static class AgentServices
             services.AddSingleton<AdviserRunner>().AddDeferred<AdviserService>();
         }
 
+        services.AddDeferred<HeapTrimService>();
         services.AddDeferred<ReadinessService>();
 
         // The caller reports a failed start with its remedy; the host would add a stack trace.

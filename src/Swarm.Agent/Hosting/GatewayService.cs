@@ -1,5 +1,3 @@
-using System.Threading.Channels;
-using Microsoft.Extensions.Hosting;
 using Swarm.Agent.Sites;
 using Swarm.Agent.Staging;
 
@@ -10,41 +8,13 @@ namespace Swarm.Agent.Hosting;
 /// </summary>
 internal sealed class GatewayService(
     SiteRunner runner, SiteService service, SiteContent content, DataFabric fabric, AgentLifetime lifetime)
-    : IHostedService, IAsyncDisposable
+    : LoopService(lifetime)
 {
-    private readonly CancellationTokenSource _stopping = new();
-    private Task _running = Task.CompletedTask;
-
-    public Task StartAsync(CancellationToken cancellationToken)
+    protected override Task RunAsync(CancellationToken cancellationToken)
     {
         fabric.Sites = content;
-        _running = RunAsync(_stopping.Token);
-        lifetime.SuperviseUntilCanceled(_running);
-        return Task.CompletedTask;
+        return runner.RunAsync(cancellationToken);
     }
 
-    public async Task StopAsync(CancellationToken cancellationToken)
-    {
-        await _stopping.CancelAsync();
-        await service.StopAsync();
-        await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        await StopAsync(CancellationToken.None);
-        _stopping.Dispose();
-    }
-
-    private async Task RunAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            await runner.RunAsync(cancellationToken);
-        }
-        catch (ChannelClosedException)
-        {
-            // The event loop has ended, and its own service reports why.
-        }
-    }
+    protected override Task OnStoppingAsync() => service.StopAsync();
 }

@@ -4,78 +4,147 @@ namespace Swarm.Agent.Platform;
 /// A clock whose slow periodic timers fire together, on a grid of 200 ms. A period is rounded down to that grid.
 /// </summary>
 /// <remarks>
-/// Waking a thread costs more than the checks that these timers run. An idle agent woke 42 times a second without this.
+/// Waking a thread costs more than the checks that these timers run, so one timer and one thread serve them all.
 /// </remarks>
-internal sealed class CoalescingTime(TimeProvider inner) : TimeProvider
+internal sealed class CoalescingTime : TimeProvider
 {
     private static readonly TimeSpan s_grid = TimeSpan.FromMilliseconds(200);
 
-    // A timer that fires a little early still counts as on the grid.
+    // A tick that comes a little late still counts as on the grid.
     private static readonly TimeSpan s_slack = TimeSpan.FromMilliseconds(20);
 
-    // Each process has its own origin, so that the agents of one host do not all wake at once.
-    private readonly long _origin = inner.GetTimestamp();
+    private readonly TimeProvider _inner;
+    private readonly ITimer _ticker;
+    private readonly Lock _gate = new();
+    private readonly List<GridTimer> _timers = [];
 
-    /// <inheritdoc/>
-    public override long TimestampFrequency => inner.TimestampFrequency;
-
-    /// <inheritdoc/>
-    public override long GetTimestamp() => inner.GetTimestamp();
-
-    /// <inheritdoc/>
-    public override DateTimeOffset GetUtcNow() => inner.GetUtcNow();
-
-    /// <inheritdoc/>
-    public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-        period < s_grid
-            ? inner.CreateTimer(callback, state, dueTime, period)
-            : new GridTimer(inner, UntilNext, () => callback(state), dueTime, period);
-
-    private TimeSpan UntilNext(TimeSpan period)
+    internal CoalescingTime(TimeProvider inner)
     {
-        TimeSpan latest = period + s_slack;
-        return latest - TimeSpan.FromTicks((inner.GetElapsedTime(_origin) + latest).Ticks % s_grid.Ticks);
+        _inner = inner;
+        _ticker = inner.CreateTimer(_ => Tick(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
-    private sealed class GridTimer : ITimer
-    {
-        private readonly Lock _gate = new();
-        private readonly Func<TimeSpan, TimeSpan> _untilNext;
-        private readonly ITimer _timer;
-        private TimeSpan _period;
+    /// <inheritdoc/>
+    public override long TimestampFrequency => _inner.TimestampFrequency;
 
-        internal GridTimer(
-            TimeProvider time, Func<TimeSpan, TimeSpan> untilNext, Action callback, TimeSpan dueTime, TimeSpan period)
+    /// <inheritdoc/>
+    public override long GetTimestamp() => _inner.GetTimestamp();
+
+    /// <inheritdoc/>
+    public override DateTimeOffset GetUtcNow() => _inner.GetUtcNow();
+
+    /// <inheritdoc/>
+    public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+    {
+        if (period < s_grid)
         {
-            _untilNext = untilNext;
-            _timer = time.CreateTimer(_ => Fire(callback), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-            Change(dueTime, period);
+            return _inner.CreateTimer(callback, state, dueTime, period);
         }
 
-        public bool Change(TimeSpan dueTime, TimeSpan period)
+        GridTimer timer = new(this, () => callback(state));
+        lock (_gate)
         {
-            lock (_gate)
+            _timers.Add(timer);
+            if (_timers.Count == 1)
             {
-                _period = dueTime == Timeout.InfiniteTimeSpan ? dueTime : period;
-                return _timer.Change(dueTime, period);
+                _ticker.Change(s_grid, s_grid);
             }
         }
 
-        public void Dispose() => _timer.Dispose();
+        timer.Change(dueTime, period);
+        return timer;
+    }
 
-        public ValueTask DisposeAsync() => _timer.DisposeAsync();
-
-        private void Fire(Action callback)
+    // One at a time, so that the next tick takes over the rest if a callback blocks.
+    private void Tick()
+    {
+        long now = GetTimestamp();
+        while (TakeDue(now) is { } timer)
         {
-            lock (_gate)
+            timer.Callback();
+        }
+    }
+
+    private GridTimer? TakeDue(long now)
+    {
+        lock (_gate)
+        {
+            GridTimer? due = null;
+            foreach (GridTimer timer in _timers)
             {
-                if (_period >= s_grid)
+                // It is due if the next tick would be too late. The most frequent goes first.
+                if (timer.FiredAt is { } at && at < now && GetElapsedTime(at, now) + s_grid > timer.Period + s_slack
+                    && (due is null || timer.Period < due.Period))
                 {
-                    _timer.Change(_untilNext(_period), _period);
+                    due = timer;
                 }
             }
 
-            callback();
+            due?.FiredAt = now;
+            return due;
+        }
+    }
+
+    private void Remove(GridTimer timer)
+    {
+        lock (_gate)
+        {
+            if (_timers.Remove(timer) && _timers.Count == 0)
+            {
+                _ticker.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+            }
+        }
+    }
+
+    /// <summary>A timer that is exact for its due time and for short periods, and otherwise on the grid.</summary>
+    private sealed class GridTimer : ITimer
+    {
+        private readonly CoalescingTime _clock;
+        private readonly ITimer _exact;
+
+        internal GridTimer(CoalescingTime clock, Action callback)
+        {
+            _clock = clock;
+            Callback = callback;
+            _exact = clock._inner.CreateTimer(_ => Fire(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        }
+
+        internal Action Callback { get; }
+
+        internal TimeSpan Period { get; private set; }
+
+        /// <summary>When it last fired; null while it is not on the grid.</summary>
+        internal long? FiredAt { get; set; }
+
+        public bool Change(TimeSpan dueTime, TimeSpan period)
+        {
+            lock (_clock._gate)
+            {
+                (Period, FiredAt) = (dueTime == Timeout.InfiniteTimeSpan ? dueTime : period, null);
+                return _exact.Change(dueTime, period < s_grid ? period : Timeout.InfiniteTimeSpan);
+            }
+        }
+
+        public void Dispose()
+        {
+            _clock.Remove(this);
+            _exact.Dispose();
+        }
+
+        public ValueTask DisposeAsync()
+        {
+            _clock.Remove(this);
+            return _exact.DisposeAsync();
+        }
+
+        private void Fire()
+        {
+            lock (_clock._gate)
+            {
+                FiredAt = Period < s_grid ? null : _clock.GetTimestamp();
+            }
+
+            Callback();
         }
     }
 }

@@ -190,6 +190,9 @@ internal static class Libc
     [DllImport("libc", EntryPoint = "posix_spawnattr_setsigdefault")]
     internal static extern int AttributesSetDefault(nint attributes, byte[] signals);
 
+    [DllImport("libc", EntryPoint = "malloc_trim")]
+    internal static extern int MallocTrim(nuint pad);
+
     [DllImport("libc", EntryPoint = "pipe2", SetLastError = true)]
     private static extern int Pipe2(int[] ends, int flags);
 

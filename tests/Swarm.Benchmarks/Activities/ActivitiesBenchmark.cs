@@ -17,38 +17,19 @@ internal static class ActivitiesBenchmark
     private const int Singles = 100;
     private const int Chain = 200;
     private const int Large = 100_000;
-    private static readonly TimeSpan s_idle = TimeSpan.FromSeconds(30);
-
-    // Until then the JIT still recompiles hot startup code, so the agent is not idle.
-    private static readonly TimeSpan s_settling = TimeSpan.FromSeconds(30);
 
     internal static async Task RunAsync(Func<string, bool> isWanted, BenchmarkReport figures, CancellationToken ct)
     {
         BenchmarkParts parts = new(isWanted, figures);
         await PeersBenchmark.RunAsync(parts, figures, ct);
         await parts.RunAsync("startup", () => StartupBenchmark.RunAsync(figures, ct));
-        await parts.RunAsync("rest", () => IdleAsync(figures, ct));
+        await parts.RunAsync("rest", () => IdleBenchmark.RunAsync(figures, ct));
         await parts.RunAsync("data", () => HandoverBenchmark.RunAsync(figures, ct));
         await GrowthBenchmark.RunAsync(parts, figures, ct);
         await parts.RunAsync("large", () => LargeAsync(figures, ct));
         await parts.RunAsync("single", () => OneAgentAsync(figures, ct));
         await parts.RunAsync("three", () => ThreeAgentsAsync(figures, ct));
         await parts.RunAsync("ten", () => TenAgentsAsync(figures, ct));
-    }
-
-    private static async Task IdleAsync(BenchmarkReport figures, CancellationToken ct)
-    {
-        await using BenchSwarm swarm = await BenchSwarm.StartAsync(1, ct);
-        figures.WriteLine($"one agent at rest for {s_idle.TotalSeconds} s");
-        await Task.Delay(s_settling, ct);
-        double before = ProcessTimes.CpuSeconds([swarm.FirstPid]);
-        double all = swarm.CpuSeconds();
-        await Task.Delay(s_idle, ct);
-        figures.Add("rest.agent_cpu_percent",
-            (ProcessTimes.CpuSeconds([swarm.FirstPid]) - before) / s_idle.TotalSeconds * 100, "% of a core");
-        figures.Add("rest.agent_and_broker_cpu_percent", (swarm.CpuSeconds() - all) / s_idle.TotalSeconds * 100,
-            "% of a core");
-        figures.Add("rest.agent_memory_mb", ProcessTimes.MemoryBytes(swarm.FirstPid, "VmRSS") / 1e6, "MB resident");
     }
 
     private static async Task LargeAsync(BenchmarkReport figures, CancellationToken ct)

@@ -11,10 +11,13 @@ internal sealed class BenchmarkParts(Func<string, bool> isWanted, BenchmarkRepor
         {
             await (isWanted(part) ? run() : Task.CompletedTask);
         }
-        catch (Exception broken) when (broken
-            is TimeoutException or InvalidOperationException or SwarmException or IOException)
+        catch (Exception broken) when (IsFailure(broken))
         {
             figures.ReportFailure(part, broken.Message);
         }
     }
+
+    /// <summary>Whether it is a failure of the measured system, as opposed to a bug in the benchmark.</summary>
+    internal static bool IsFailure(Exception error) =>
+        error is TimeoutException or InvalidOperationException or SwarmException or IOException;
 }

@@ -1,7 +1,9 @@
+using System.Diagnostics;
 using System.Globalization;
 using Swarm.Benchmarks.Sites;
 using Swarm.Sdk;
 using Swarm.Sdk.Views;
+using Activity = Swarm.Sdk.Activity;
 
 namespace Swarm.Benchmarks.Activities;
 
@@ -17,6 +19,7 @@ internal static class HandoverBenchmark
         figures.WriteLine("1 GiB from one agent to another");
         double hashSeconds = SizeBytes / DataBenchmark.HashBytesPerSecond();
         figures.Add("data.sha256_mb_s", SizeBytes / hashSeconds / 1e6, "MB/s, in memory, on one core");
+        figures.Add("data.write_against_sha256", hashSeconds / WriteSeconds(swarm.Folder), "of its speed: a new file");
         List<double> transfers = [];
         foreach ((string name, bool isReadOnly) in new[] { ("reader", false), ("read_only_reader", true) })
         {
@@ -33,6 +36,20 @@ internal static class HandoverBenchmark
         }
 
         figures.Add("data.transfer_against_sha256", hashSeconds / BenchmarkReport.Median(transfers), "of its speed");
+    }
+
+    // The receiver cannot be faster than one write of the content to the page cache.
+    private static double WriteSeconds(string folder)
+    {
+        byte[] chunk = new byte[1 << 20];
+        using FileStream file = File.Create(Path.Combine(folder, "written"), 0, FileOptions.DeleteOnClose);
+        long start = Stopwatch.GetTimestamp();
+        while (file.Position < SizeBytes)
+        {
+            file.Write(chunk);
+        }
+
+        return Stopwatch.GetElapsedTime(start).TotalSeconds;
     }
 
     private static async Task<(double Transfer, double Gap)> HandOverAsync(

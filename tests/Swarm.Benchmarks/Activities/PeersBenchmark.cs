@@ -1,100 +1,158 @@
 namespace Swarm.Benchmarks.Activities;
 
 /// <summary>
-/// The same workloads on Ray, Parsl and Swarm, each through its public API. They run one after the other, because even
-/// an idle system takes CPU time from the others.
+/// The same workloads on Ray, Parsl and Swarm, each through its public API. All stay up and take turns, so that a
+/// change in the machine's speed affects them alike. A ratio is the median over those rounds.
 /// </summary>
 internal static class PeersBenchmark
 {
-    private const int Noops = 5_000;
-    private const int Programs = 1_000;
-    private const int Singles = 200;
-    private const int WarmUps = 2;
-    private const int WarmTrials = 5;
-
     private static readonly string[] s_peers = ["ray", "parsl"];
 
     private static readonly (string Name, int Agents, bool IsReplicated)[] s_swarms =
         [("swarm3", 3, false), ("swarm1", 1, false), ("replicated3", 3, true)];
 
+    private static readonly Case s_noops = new("noop", Workload.Noop, Count: 5_000, Repeats: 1, WarmUps: 8, Rounds: 7);
+    private static readonly Case s_trues = new("true", Workload.True, Count: 1_000, Repeats: 1, WarmUps: 3, Rounds: 7);
+    private static readonly Case s_single = new("single", Workload.True, Count: 1, Repeats: 40, WarmUps: 5, Rounds: 7);
+
     internal static async Task RunAsync(BenchmarkParts parts, BenchmarkReport figures, CancellationToken ct)
     {
-        List<Result> peers = [];
-        foreach (string name in s_peers)
+        List<IAsyncDisposable> started = [];
+        List<Contender> contenders = [];
+        try
         {
-            await parts.RunAsync($"peers.{name}", async () =>
+            foreach (string name in s_peers)
             {
-                await using PythonPeer peer = await PythonPeer.StartAsync(name, ct);
-                peers.Add(await MeasureAsync(name, (work, count) => peer.RunAsync(work, count, ct), null, figures));
-            });
-        }
-
-        foreach ((string name, int agents, bool isReplicated) in s_swarms)
-        {
-            await parts.RunAsync($"peers.{name}", async () =>
-            {
-                await using BenchSwarm swarm = await (isReplicated
-                    ? BenchSwarm.StartReplicatedAsync(agents, ct) : BenchSwarm.StartAsync(agents, ct));
-                Result ours = await MeasureAsync(
-                    name, (work, count) => swarm.RunAsync(work.CampaignOf(count), ct), swarm.CpuSeconds, figures);
-                if (peers.Count > 0)
+                await parts.RunAsync($"peers.{name}", async () =>
                 {
-                    figures.Add($"{name}.noop.ratio", ours.Noops / peers.Max(peer => peer.Noops), "x the best peer");
-                    figures.Add($"{name}.true.ratio", ours.Trues / peers.Max(peer => peer.Trues), "x the best peer");
-                    figures.Add($"{name}.single.ratio", ours.Millis / peers.Min(peer => peer.Millis), "x its time");
-                }
-            });
+                    PythonPeer peer = await PythonPeer.StartAsync(name, ct);
+                    started.Add(peer);
+                    await AddAsync(new(name, (work, count) => peer.RunAsync(work, count, ct)));
+                });
+            }
+
+            foreach ((string name, int agents, bool isReplicated) in s_swarms)
+            {
+                await parts.RunAsync($"peers.{name}", async () =>
+                {
+                    BenchSwarm swarm = await (isReplicated
+                        ? BenchSwarm.StartReplicatedAsync(agents, ct) : BenchSwarm.StartAsync(agents, ct));
+                    started.Add(swarm);
+                    await AddAsync(new(name, (work, count) => swarm.RunAsync(work.CampaignOf(count), ct), swarm));
+                });
+            }
+
+            if (contenders.Count > 0)
+            {
+                await CompareAsync(s_noops, contenders, figures, ct);
+                await CompareAsync(s_trues, [.. contenders, new("floor", FloorAsync)], figures, ct);
+                await CompareAsync(s_single, [.. contenders, new("floor", FloorAsync)], figures, ct);
+            }
+        }
+        catch (Exception broken) when (BenchmarkParts.IsFailure(broken))
+        {
+            figures.ReportFailure("peers", broken.Message);
+        }
+        finally
+        {
+            foreach (IAsyncDisposable system in started)
+            {
+                await system.DisposeAsync();
+            }
         }
 
-        await parts.RunAsync("peers.floor", async () =>
+        async Task AddAsync(Contender contender)
         {
-            Trial all = await ToolBaselines.XargsAsync(5 * Programs, Environment.ProcessorCount, ct);
-            figures.Add("floor.true.rate", all.Rate, "/bin/true a second under xargs, on all cores");
-            figures.Add("floor.single_ms", 1000 / (await ToolBaselines.XargsAsync(Programs, 1, ct)).Rate, "ms for one");
-        });
+            figures.WriteLine($"{contender.Name}, just started");
+            foreach (Case one in new[] { s_noops, s_trues })
+            {
+                double seconds = await contender.RunAsync(one.Workload, one.Count);
+                figures.Add($"{contender.Name}.{one.Name}.fresh_rate", one.Count / seconds, "a second");
+            }
+
+            contenders.Add(contender);
+        }
+
+        // The start of xargs itself must not count for a single process.
+        async Task<double> FloorAsync(Workload workload, int count) => count > 1
+            ? (await ToolBaselines.XargsAsync(count, Environment.ProcessorCount, ct)).Seconds
+            : 1 / (await ToolBaselines.XargsAsync(25, 1, ct)).Rate;
     }
 
-    private static async Task<Result> MeasureAsync(
-        string name, Func<Workload, int, Task<double>> run, Func<double>? cpuSeconds, BenchmarkReport figures)
+    private static async Task CompareAsync(
+        Case one, List<Contender> contenders, BenchmarkReport figures, CancellationToken ct)
     {
-        figures.WriteLine(name);
-        figures.Add($"{name}.noop.fresh_rate", Noops / await run(Workload.Noop, Noops), "a second, just started");
-        figures.Add($"{name}.true.fresh_rate", Programs / await run(Workload.True, Programs), "a second, next");
-        double noops = Noops / BenchmarkReport.Median(await RepeatAsync("noop", Workload.Noop, Noops, WarmTrials));
-        double trues =
-            Programs / BenchmarkReport.Median(await RepeatAsync("true", Workload.True, Programs, WarmTrials));
-        List<double> singles = await RepeatAsync("single", Workload.True, 1, Singles);
-        Result result = new(noops, trues, 1000 * BenchmarkReport.Median(singles));
-        figures.Add($"{name}.noop.rate", result.Noops, "a second, warm");
-        figures.Add($"{name}.true.rate", result.Trues, "a second, warm");
-        figures.Add($"{name}.single.p50_ms", result.Millis, "ms, one /bin/true from submission to result");
-        figures.Add($"{name}.single.p95_ms", 1000 * BenchmarkReport.Quantile(singles, 0.95), "ms");
-        return result;
-
-        // The seconds of each trial after the warm-up.
-        async Task<List<double>> RepeatAsync(string metric, Workload workload, int count, int trials)
+        figures.WriteLine($"{one.Name}, warm, in turns");
+        Dictionary<Contender, List<Turn>> turns = contenders.ToDictionary(each => each, _ => new List<Turn>());
+        for (int round = -one.WarmUps; round < one.Rounds; round++)
         {
-            for (int i = 0; i < trials * WarmUps / WarmTrials; i++)
+            foreach (Contender contender in contenders)
             {
-                await run(workload, count);
+                Turn turn = await TakeTurnAsync(contender, one, ct);
+                if (round >= 0)
+                {
+                    turns[contender].Add(turn);
+                }
             }
+        }
 
-            List<double> seconds = [];
-            double before = cpuSeconds?.Invoke() ?? 0;
-            while (seconds.Count < trials)
-            {
-                seconds.Add(await run(workload, count));
-            }
-
-            if (cpuSeconds is not null)
-            {
-                double micros = (cpuSeconds() - before) * 1e6 / trials / count;
-                figures.Add($"{name}.{metric}.cpu_us", micros, "us each: agents, broker and programs");
-            }
-
-            return seconds;
+        List<Turn>? best = contenders.Where(each => s_peers.Contains(each.Name)).Select(peer => turns[peer])
+            .MinBy(theirs => BenchmarkReport.Median([.. theirs.Select(turn => turn.Median)]));
+        foreach (Contender contender in contenders)
+        {
+            Report(
+                $"{contender.Name}.{one.Name}", one, turns[contender], contender.Swarm is null ? null : best, figures);
         }
     }
 
-    private sealed record Result(double Noops, double Trues, double Millis);
+    private static async Task<Turn> TakeTurnAsync(Contender contender, Case one, CancellationToken ct)
+    {
+        await ProcessTimes.WhenMachineIsQuietAsync(ct);
+        double? before = contender.Swarm?.CpuSeconds();
+        List<double> seconds = [];
+        while (seconds.Count < one.Repeats)
+        {
+            seconds.Add(await contender.RunAsync(one.Workload, one.Count));
+        }
+
+        return new Turn(seconds, contender.Swarm?.CpuSeconds() - before);
+    }
+
+    private static void Report(string name, Case one, List<Turn> turns, List<Turn>? best, BenchmarkReport figures)
+    {
+        double[] all = [.. turns.SelectMany(turn => turn.Seconds)];
+        if (one.Count > 1)
+        {
+            figures.Add($"{name}.rate", one.Count / BenchmarkReport.Median(all), "a second");
+        }
+        else
+        {
+            figures.Add($"{name}.p50_ms", 1000 * BenchmarkReport.Median(all), "ms from submission to result");
+            figures.Add($"{name}.p95_ms", 1000 * BenchmarkReport.Quantile(all, 0.95), "ms");
+        }
+
+        if (turns.Sum(turn => turn.CpuSeconds) is double cpu and > 0)
+        {
+            figures.Add($"{name}.cpu_us", cpu * 1e6 / all.Length / one.Count, "us each: agents, broker and programs");
+        }
+
+        if (best is not null)
+        {
+            double times = BenchmarkReport.Median([.. turns.Zip(best, (own, peer) => own.Median / peer.Median)]);
+            figures.Add(
+                $"{name}.ratio", one.Count > 1 ? 1 / times : times,
+                one.Count > 1 ? "x the best peer's rate" : "x the best peer's time");
+        }
+    }
+
+    /// <summary>A turn is <c>Repeats</c> submissions of <c>Count</c> tasks, one submission after the other.</summary>
+    private sealed record Case(string Name, Workload Workload, int Count, int Repeats, int WarmUps, int Rounds);
+
+    /// <summary>A system that runs a number of tasks, and returns the seconds that they took.</summary>
+    private sealed record Contender(string Name, Func<Workload, int, Task<double>> RunAsync, BenchSwarm? Swarm = null);
+
+    private sealed record Turn(List<double> Seconds, double? CpuSeconds)
+    {
+        internal double Median => BenchmarkReport.Median(Seconds);
+    }
 }

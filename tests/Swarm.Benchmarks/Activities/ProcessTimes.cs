@@ -39,6 +39,24 @@ internal static class ProcessTimes
             CultureInfo.InvariantCulture))
         .First() * 1024;
 
+    /// <summary>Waits, for at most three seconds, until the work that the last trial left behind is done.</summary>
+    internal static async Task WhenMachineIsQuietAsync(CancellationToken ct)
+    {
+        TimeSpan interval = TimeSpan.FromMilliseconds(100);
+        for (int i = 0; i < 30; i++)
+        {
+            double before = IdleSeconds();
+            await Task.Delay(interval, ct);
+            if (IdleSeconds() - before >= 0.75 * interval.TotalSeconds * Environment.ProcessorCount)
+            {
+                return;
+            }
+        }
+
+        static double IdleSeconds() =>
+            double.Parse(File.ReadAllText("/proc/uptime").Split(' ')[1], CultureInfo.InvariantCulture);
+    }
+
     /// <summary>The processes whose parent is this one.</summary>
     internal static IEnumerable<int> ChildrenOf(int parent)
     {

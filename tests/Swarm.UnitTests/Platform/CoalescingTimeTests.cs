@@ -40,6 +40,30 @@ public sealed class CoalescingTimeTests
         Assert.Equal([70, 200, 205, 210], _fired);
     }
 
+    [Fact]
+    public void Timers_that_start_apart_fire_together_and_end_apart()
+    {
+        ITimer first = Start(200);
+        Pass(50);
+        using ITimer second = Start(400);
+        Pass(750);
+        first.Dispose();
+        Pass(400);
+
+        Assert.Equal([70, 120, 200, 400, 400, 600, 800, 800, 1200], _fired);
+    }
+
+    [Fact]
+    public void The_grid_starts_again_after_its_last_timer_has_ended()
+    {
+        Start(200).Dispose();
+        Pass(1050);
+        using ITimer timer = Start(200);
+        Pass(400);
+
+        Assert.Equal([1120, 1250, 1450], _fired);
+    }
+
     private ITimer Start(int period) => _time.CreateTimer(
         _ => _fired.Add(_millis), null, TimeSpan.FromMilliseconds(70), TimeSpan.FromMilliseconds(period));
 

@@ -279,9 +279,8 @@ internal sealed class ActivityRunner : IAsyncDisposable
         bool isWanted = state.TryEnd();
         SettleDetached(state.Run, isWanted);
         Workspace workspace = state.Run.Workspace;
-        bool jobMayBeRunning =
-            SavedJobHandle.IsIn(workspace.Root) && (state.Run.HasDetached || outcome is ActivityOutcome.Released
-            || (outcome is ActivityOutcome.Failed && !state.Run.IsDone));
+        bool jobMayBeRunning = (state.Run.HasDetached || outcome is ActivityOutcome.Released
+            || (outcome is ActivityOutcome.Failed && !state.Run.IsDone)) && SavedJobHandle.IsIn(workspace.Root);
         if (!jobMayBeRunning && (outcome is not ActivityOutcome.Succeeded || !isWanted))
         {
             _runs.TryRemove((order.Activity, order.Attempt), out _);

@@ -118,11 +118,10 @@ internal sealed class Workspace
             }
 
             FileCalls.TryMakeFolder(AgentDir);
-            Make(WorkingDir);
-            Make(OutputDir);
-            foreach (OutputPlace place in Outputs)
+            IEnumerable<string> parents = Outputs.Select(place => Path.GetDirectoryName(place.WorkPath)!);
+            foreach (string folder in new[] { WorkingDir, OutputDir }.Union(parents, StringComparer.Ordinal))
             {
-                Make(Path.GetDirectoryName(place.WorkPath)!);
+                Make(folder);
             }
 
             IsCreated = true;

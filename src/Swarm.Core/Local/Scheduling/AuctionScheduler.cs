@@ -23,9 +23,18 @@ internal sealed class AuctionScheduler(
     private bool _isDirty;
     private long _readySeen;
     private long _readyAnswered;
+    private bool _hasChanged;
+    private Instant _activeUntil;
 
     /// <summary>The bids behind the latest assignments that this agent proposed.</summary>
     internal RecentBids Recent { get; } = new();
+
+    /// <summary>
+    /// Whether ready work may be waiting for a short timer. A backlog that has stood still for a resend interval is
+    /// not: it moves on a log entry, or on a timer for which the idle tick is fine enough.
+    /// </summary>
+    internal bool IsActive(Instant now) => state.Ledger.Ready.Count > 0
+        && (_hasChanged || now < _activeUntil || _collectors.Values.Any(collector => now < collector.WaitsUntil));
 
     /// <summary>Marks the bids for recomputation.</summary>
     internal void Invalidate() => _isDirty = true;
@@ -34,6 +43,7 @@ internal sealed class AuctionScheduler(
     internal void OnApplied(ApplyResult applied, MemberKey self)
     {
         _isDirty |= applied.AffectsBidsOf(self, bids.BidsForAll) || state.Ledger.Ready.Revision != _readySeen;
+        _hasChanged |= state.Ledger.Ready.Revision != _readySeen || applied.Opened.Count + applied.Closed.Count > 0;
         _readySeen = state.Ledger.Ready.Revision;
         if (state.Views.RotatesProposers && applied.Decided is { Slot: var slot })
         {
@@ -62,7 +72,7 @@ internal sealed class AuctionScheduler(
         _collectors.Clear();
         _sent.Clear();
         _pipeline.Reset();
-        _isDirty = true;
+        _isDirty = _hasChanged = true;
     }
 
     /// <summary>Handles a bid, and reports the bidder if the bid is provably false.</summary>
@@ -117,6 +127,8 @@ internal sealed class AuctionScheduler(
     /// <summary>Bids, proposes and appends whatever is due.</summary>
     internal void Work(MemberKey self, bool acceptsWork, Func<AgentId, bool> isLost, Instant now, Outbox outbox)
     {
+        _activeUntil = _hasChanged ? now.Plus(settings.RepeatMicros) : _activeUntil;
+        _hasChanged = false;
         bids.Costs.Expire(now);
         if (_isDirty && bids.HasWork(self, now) && !AreSentBidsCurrent(acceptsWork, now))
         {

@@ -25,6 +25,9 @@ internal sealed class BidCollector(CoreSettings settings, ReplicatedState state)
     private long _brokerMicros;
     private ulong _openedAt;
 
+    /// <summary>When the latest wait for missing bids ends.</summary>
+    internal Instant WaitsUntil { get; private set; }
+
     /// <summary>Adds a bid unless a newer one is present.</summary>
     /// <returns>A description of a provably false claim in it, or null.</returns>
     internal string? Add(MemberKey bidder, Bid bid)
@@ -262,6 +265,7 @@ internal sealed class BidCollector(CoreSettings settings, ReplicatedState state)
         if (!_waiting.TryGetValue(activity, out Instant began))
         {
             _waiting[activity] = began = now;
+            WaitsUntil = now.Plus(settings.BidWaitMicros);
         }
 
         if (now.Since(began) < settings.BidWaitMicros
