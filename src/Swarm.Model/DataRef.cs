@@ -32,9 +32,10 @@ public abstract record DataRef
     /// <summary>The digest that the file must have; null if none was specified.</summary>
     public Digest? Digest { get; init; }
 
-    /// <summary>Its text for messages, logs and listings: a URL's query string, often a secret, is hidden.</summary>
-    public string Redacted => this is Uri { IsWeb: true } web && web.Rest.IndexOf('?') is >= 0 and var query
-        ? $"{web.Scheme}://{web.Rest[..query]}{HiddenQuery}{DigestSuffix}" : ToString();
+    /// <summary>Its text for messages, logs and listings: a URL's password and query string are hidden.</summary>
+    public string Redacted => HidePasswords(
+        this is Uri { IsWeb: true } web && web.Rest.IndexOf('?') is >= 0 and var query
+            ? $"{web.Scheme}://{web.Rest[..query]}{HiddenQuery}{DigestSuffix}" : ToString());
 
     private string DigestSuffix => Digest is { } expected ? $"{DigestMark}{expected}" : "";
 
@@ -115,14 +116,14 @@ public abstract record DataRef
     public static bool IsReservedScheme(string word) =>
         s_reservedSchemes.Contains(word, StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>Hides the query string of every HTTP or HTTPS URL in a text.</summary>
-    public static string Redact(string text) => text.Contains('?', StringComparison.Ordinal)
+    /// <summary>Hides the password of every URL in a text, and the query string of HTTP and HTTPS URLs.</summary>
+    public static string Redact(string text) => HidePasswords(text.Contains('?', StringComparison.Ordinal)
         ? Regex.Replace(
             text,
             @"(https?://[^\s?""]+)\?[^\s'""]+(?:'+[^\s'"":;,.)][^\s'""]*)*",
             "$1" + HiddenQuery,
             RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.NonBacktracking)
-        : text;
+        : text);
 
     /// <summary>Describes a digest mismatch. Returns null if the digest matches or none was specified.</summary>
     public string? WhyNot(Digest found) => Digest is not { } expected || expected == found ? null
@@ -141,6 +142,10 @@ public abstract record DataRef
                 $"'{Printable.Of(Redact(text), 200)}' does not end in a valid digest: write 64 hexadecimal digits "
                 + $"after '{DigestMark}'");
     }
+
+    private static string HidePasswords(string text) =>
+        text.Contains("://", StringComparison.Ordinal) && text.Contains('@', StringComparison.Ordinal)
+            ? Regex.Replace(text, @"(://[^\s/?:@]*:)[^\s/?]*@", "$1***@", RegexOptions.NonBacktracking) : text;
 
     private static DataRef ParseLocation(string? text)
     {

@@ -112,7 +112,7 @@ public static class OutcomeCodec
                 : throw new FormatException("the total size of an output manifest is out of range");
         }
 
-        OutputManifest manifest = OutputManifest.Of(files);
+        OutputManifest manifest = files.Count == 0 ? OutputManifest.Empty : OutputManifest.Of(files);
         bool isConsistent = manifest.Digest == digest && manifest.Count == wire.Count && totalBytes == wire.TotalBytes;
         return isConsistent && files.DistinctBy(file => file.Path).Count() == files.Count
             ? manifest

@@ -194,7 +194,7 @@ internal sealed class ActivityRequestHandler(
         };
         reply.Command.AddRange(spec.Arguments.Select(DataRef.Redact));
         reply.Inputs.AddRange(spec.Inputs.Select(input => input.Ref.Redacted));
-        reply.DeclaredOutputs.AddRange(spec.Outputs.Select(output => output.ToString()));
+        reply.DeclaredOutputs.AddRange(spec.Outputs.Select(output => output.Redacted));
         reply.DeclaredOutputs.AddRange(spec.OutputPatterns.Select(pattern => pattern.Glob));
         reply.History.AddRange(watch.HistoryOf(new ActivityId(campaign.Graph.Id, index))
             .Select(change => ControlMapping.Write(change, campaign.Graph)));

@@ -15,7 +15,7 @@ internal sealed class AgentLoop : IAsyncDisposable
     private const int MaxBurst = 256;
 
     private static readonly TimeSpan s_idleTick = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan s_busyTick = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan s_busyTick = TimeSpan.FromMilliseconds(10);
 
     private readonly AgentCore _core;
     private readonly AgentMailbox _mailbox;

@@ -17,10 +17,10 @@ internal sealed class AgentFolders(string root)
     internal string Root { get; } = Path.GetFullPath(root);
 
     /// <summary>The internal folder.</summary>
-    internal string Own => Path.Combine(Root, Hidden);
+    internal string Own => field ??= Path.Combine(Root, Hidden);
 
     /// <summary>The content store.</summary>
-    internal string Content => Path.Combine(Own, "content");
+    internal string Content => field ??= Path.Combine(Own, "content");
 
     /// <summary>Partial downloads.</summary>
     internal string Partial => Path.Combine(Own, "partial");
@@ -38,10 +38,10 @@ internal sealed class AgentFolders(string root)
     internal string Deleted => Path.Combine(Own, "deleted");
 
     /// <summary>The log folders of all campaigns.</summary>
-    internal string AllLogs => Path.Combine(Own, "logs");
+    internal string AllLogs => field ??= Path.Combine(Own, "logs");
 
     /// <summary>The attempts' workspaces.</summary>
-    internal string Runs => Path.Combine(Own, "runs");
+    internal string Runs => field ??= Path.Combine(Own, "runs");
 
     /// <summary>Unpacked container images, by digest.</summary>
     internal string Images => Path.Combine(Own, "images");

@@ -30,7 +30,8 @@ internal static class DurableFile
     internal static void Put(string path, ReadOnlySpan<byte> content, bool overwrite)
     {
         string temporary = $"{path}.{RandomBytes.NewHex(4)}";
-        CreateFolder(Path.GetDirectoryName(Path.GetFullPath(path))!);
+        string folder = Path.GetDirectoryName(Path.GetFullPath(path))!;
+        CreateFolder(folder);
         try
         {
             Write(temporary, content);
@@ -41,6 +42,23 @@ internal static class DurableFile
             // The partial file may contain a secret, and the disk may be full.
             File.Delete(temporary);
             throw;
+        }
+
+        TrySyncFolder(folder);
+    }
+
+    // Without this a power cut can undo the rename. The file is in place by now, and some file systems cannot sync a
+    // folder, so a failure is no reason to report that it was not written.
+    private static void TrySyncFolder(string folder)
+    {
+        try
+        {
+            using OpenInode inode = new(folder);
+            inode.Sync();
+        }
+        catch (IOException)
+        {
+            // The kernel writes the entry with its next periodic flush.
         }
     }
 

@@ -42,11 +42,6 @@ public abstract record AgentEvent
     /// <summary>The swarm was founded with a protocol version, or activated a higher one.</summary>
     public sealed record ProtocolChanged(int Protocol) : AgentEvent;
 
-    /// <summary>The failure detector suspects a member.</summary>
-    /// <param name="Agent">The member.</param>
-    /// <param name="SilentMicros">The time since its last message.</param>
-    public sealed record MemberSuspected(AgentId Agent, long SilentMicros) : AgentEvent;
-
     /// <summary>A round decided.</summary>
     /// <param name="Slot">The slot.</param>
     /// <param name="Ballot">The deciding ballot.</param>

@@ -119,7 +119,10 @@ internal sealed class EntryForger(SimWorld world, Rng rng)
         ActivitySnapshot now = queries.Find(other.activity.Campaign)!.Activity(other.activity.Index);
         bool isOwn = now.Agent == byzantine.Agent.Id;
         Attempt attempt = isOwn ? new Attempt(Math.Max(0, other.attempt.Number - 1)) : other.attempt;
-        MemberKey author = isOwn || rng.Below(2) == 0 ? byzantine.Self : queries.View.Find(now.Agent!.Value)!.Key;
+
+        // A delegated attempt has no holder in this view.
+        MemberKey? holder = now.Agent is { } agent ? queries.View.Find(agent)?.Key : null;
+        MemberKey author = isOwn || rng.Below(2) == 0 ? byzantine.Self : holder ?? byzantine.Self;
         return new LogEntry.Finished(author, [new RunResult(
             other.activity, attempt, new ActivityOutcome.Succeeded(OutputManifest.Empty, RunFigures.None))]);
     }

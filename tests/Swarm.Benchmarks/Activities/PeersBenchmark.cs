@@ -13,7 +13,7 @@ internal static class PeersBenchmark
 
     private static readonly Case s_noops = new("noop", Workload.Noop, Count: 5_000, Repeats: 1, WarmUps: 8, Rounds: 7);
     private static readonly Case s_trues = new("true", Workload.True, Count: 1_000, Repeats: 1, WarmUps: 3, Rounds: 7);
-    private static readonly Case s_single = new("single", Workload.True, Count: 1, Repeats: 40, WarmUps: 5, Rounds: 7);
+    private static readonly Case s_single = new("single", Workload.True, Count: 1, Repeats: 50, WarmUps: 14, Rounds: 7);
 
     internal static async Task RunAsync(BenchmarkParts parts, BenchmarkReport figures, CancellationToken ct)
     {

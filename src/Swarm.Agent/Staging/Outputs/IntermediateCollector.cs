@@ -12,12 +12,13 @@ internal sealed class IntermediateCollector(
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(30);
 
-    private int _isRunning;
+    // The calls of Start that no finished scan has covered.
+    private int _requests;
 
     /// <summary>Starts polling unless it is already running.</summary>
     internal void Start()
     {
-        if (Interlocked.Exchange(ref _isRunning, 1) == 0)
+        if (Interlocked.Increment(ref _requests) == 1)
         {
             tasks.Start(RunAsync);
         }
@@ -25,17 +26,20 @@ internal sealed class IntermediateCollector(
 
     private async Task RunAsync()
     {
-        bool isLeft = true;
-        while (isLeft)
+        while (true)
         {
             await Task.Delay(s_interval, time, stopping);
-            (int files, long bytes, isLeft) = await store.RemoveSpentAsync(stopping);
+            int covered = Volatile.Read(ref _requests);
+            (int files, long bytes, bool isLeft) = await store.RemoveSpentAsync(stopping);
             if (files > 0)
             {
                 Log.IntermediatesRemoved(logger, files, bytes);
             }
-        }
 
-        Volatile.Write(ref _isRunning, 0);
+            if (!isLeft && Interlocked.CompareExchange(ref _requests, 0, covered) == covered)
+            {
+                return;
+            }
+        }
     }
 }
