@@ -17,7 +17,7 @@ public static class OverlayBuilders
         new PartitionedBuilder(),
         new ChordBuilder(),
         new PerigeeBuilder(),
-        new LearnedBuilder(PolicyWeights.Parse(LearnedWeights.Text, LearnedWeights.Digest)),
+        new LearnedBuilder(),
         new SearchBuilder(steps),
     ];
 }

@@ -37,8 +37,7 @@ public static class WireParser
 
     /// <summary>Rejects bytes with an invalid length field for this message type.</summary>
     /// <exception cref="FormatException">A length is invalid.</exception>
-    internal static void RequireShape<T>(ReadOnlySpan<byte> bytes)
-        where T : IMessage<T>, new() => Require(Shape<T>.Value, typeof(T).Name, bytes);
+    internal static void RequireShape<T>(ReadOnlySpan<byte> bytes) => Require(Shape<T>.Value, typeof(T).Name, bytes);
 
     private static void Require(WireShape shape, string name, ReadOnlySpan<byte> bytes)
     {
@@ -50,8 +49,7 @@ public static class WireParser
 
     /// <summary>Caches the shape of a message type.</summary>
     private static class Shape<T>
-        where T : IMessage<T>, new()
     {
-        internal static WireShape Value { get; } = WireShape.Of(new T().Descriptor);
+        internal static WireShape Value { get; } = WireShape.Of(typeof(T));
     }
 }

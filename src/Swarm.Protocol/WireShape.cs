@@ -1,3 +1,5 @@
+using System.Reflection;
+using Google.Protobuf;
 using Google.Protobuf.Reflection;
 
 namespace Swarm.Protocol;
@@ -14,6 +16,7 @@ namespace Swarm.Protocol;
 internal sealed class WireShape
 {
     private const int MaxVarintBits = 64;
+    private const string NumberSuffix = "FieldNumber";
 
     private readonly WireShape?[] _parts;
 
@@ -32,6 +35,33 @@ internal sealed class WireShape
         return new WireShape(parts);
     }
 
+    /// <summary>The shape of a generated message class.</summary>
+    /// <remarks>
+    /// The contract's own classes are read directly: building its descriptors took 30 % of the time of a short command.
+    /// </remarks>
+    internal static WireShape Of(Type message)
+    {
+        if (message.Assembly != typeof(WireShape).Assembly)
+        {
+            return Of(((IMessage)Activator.CreateInstance(message)!).Descriptor);
+        }
+
+        WireShape?[] parts = [];
+        foreach (FieldInfo constant in message.GetFields(BindingFlags.Public | BindingFlags.Static))
+        {
+            int number = (int)constant.GetRawConstantValue()!;
+            Array.Resize(ref parts, Math.Max(parts.Length, number + 1));
+            parts[number] = OfField(message.GetProperty(constant.Name[..^NumberSuffix.Length])!.PropertyType);
+        }
+
+        return new WireShape(parts);
+    }
+
+    /// <summary>Whether another shape has the same nested messages.</summary>
+    internal bool IsSameAs(WireShape other) => _parts.Length == other._parts.Length
+        && _parts.Zip(other._parts).All(pair => pair is (null, null) or ({ }, { })
+            && pair.First?.IsSameAs(pair.Second!) != false);
+
     /// <summary>Whether the bytes are a sequence of fields that all stay in bounds, recursively.</summary>
     internal bool Fits(ReadOnlySpan<byte> bytes)
     {
@@ -45,6 +75,14 @@ internal sealed class WireShape
 
         return true;
     }
+
+    // A map is a list of messages, each with a key in field 1 and a value in field 2.
+    private static WireShape? OfField(Type property) => property.GenericTypeArguments switch
+    {
+        [var element] => OfField(element),
+        [_, var value] => new WireShape([null, null, OfField(value)]),
+        _ => property.IsAssignableTo(typeof(IMessage)) ? Of(property) : null,
+    };
 
     private static bool TryReadVarint(ref ReadOnlySpan<byte> bytes, out ulong value)
     {

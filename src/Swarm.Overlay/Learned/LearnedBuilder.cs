@@ -8,11 +8,15 @@ namespace Swarm.Overlay.Learned;
 /// DGRO's learned construction (Wu and others, arXiv 2410.11142): builds rings link by link, choosing the link with the
 /// highest Q-value, from as many start nodes as the work budget allows. docs/design/overlay.md describes the training.
 /// </summary>
-/// <param name="weights">The trained weights.</param>
-internal sealed class LearnedBuilder(PolicyWeights weights) : IOverlayBuilder
+/// <param name="weights">The trained weights; null for the shipped ones.</param>
+internal sealed class LearnedBuilder(PolicyWeights? weights = null) : IOverlayBuilder
 {
     // Counted in node evaluations. It covers all start nodes up to about 100 nodes, and fewer beyond.
     private const long WorkBudget = 4_000_000;
+
+    // Every command lists the builders for its help, and parsing took a twentieth of its time.
+    private static readonly Lazy<PolicyWeights> s_shipped =
+        new(() => PolicyWeights.Parse(LearnedWeights.Text, LearnedWeights.Digest));
 
     /// <inheritdoc/>
     public string Name => "dgro-dqn";
@@ -37,7 +41,7 @@ internal sealed class LearnedBuilder(PolicyWeights weights) : IOverlayBuilder
         BuiltOverlay Walk(int start)
         {
             RingWalk walk = new(latencies, rings, start);
-            WalkPolicy policy = new(weights, latencies, scale, walk);
+            WalkPolicy policy = new(weights ?? s_shipped.Value, latencies, scale, walk);
             while (!walk.IsDone)
             {
                 walk.Go(policy.Best());

@@ -1,6 +1,5 @@
 using System.Buffers;
 using Google.Protobuf;
-using Google.Protobuf.Reflection;
 using Grpc.Core;
 
 namespace Swarm.Protocol.Rpc;
@@ -36,11 +35,11 @@ internal static class GuardedMethod
         context.Complete();
     }
 
-    private static IMessage Deserialize(MessageDescriptor type, ReadOnlySequence<byte> payload)
+    private static T Deserialize<T>(ReadOnlySequence<byte> payload)
     {
         if (payload.IsSingleSegment)
         {
-            return Parse(type, payload.FirstSpan);
+            return Parse<T>(payload.FirstSpan);
         }
 
         int size = checked((int)payload.Length);
@@ -48,7 +47,7 @@ internal static class GuardedMethod
         try
         {
             payload.CopyTo(contiguous);
-            return Parse(type, contiguous.AsSpan(0, size));
+            return Parse<T>(contiguous.AsSpan(0, size));
         }
         finally
         {
@@ -56,27 +55,27 @@ internal static class GuardedMethod
         }
     }
 
-    private static IMessage Parse(MessageDescriptor type, ReadOnlySpan<byte> bytes)
+    private static T Parse<T>(ReadOnlySpan<byte> bytes)
     {
         try
         {
-            WireParser.RequireShape(type, bytes);
-            return type.Parser.ParseFrom(bytes);
+            WireParser.RequireShape<T>(bytes);
+            T message = Activator.CreateInstance<T>();
+            ((IMessage)message!).MergeFrom(bytes);
+            return message;
         }
         catch (Exception malformed) when (malformed is FormatException or InvalidProtocolBufferException)
         {
             throw new RpcException(
-                new Status(StatusCode.Internal, $"The bytes are not a {type.Name}: {malformed.Message}"));
+                new Status(StatusCode.Internal, $"The bytes are not a {typeof(T).Name}: {malformed.Message}"));
         }
     }
 
     private static class Guarded<T>
         where T : class
     {
-        private static readonly MessageDescriptor s_type = ((IMessage)Activator.CreateInstance<T>()).Descriptor;
-
         internal static Marshaller<T> Marshaller { get; } = Marshallers.Create(
             (T message, SerializationContext context) => Serialize((IMessage)message, context),
-            context => (T)Deserialize(s_type, context.PayloadAsReadOnlySequence()));
+            context => Deserialize<T>(context.PayloadAsReadOnlySequence()));
     }
 }

@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Google.Protobuf.Reflection;
 using Swarm.Protocol;
 using Swarm.Protocol.V1;
@@ -47,6 +48,20 @@ public sealed class WireParserTests
     {
         WireParser.RequireShape(Find(name), []);
         WireParser.RequireShape(Find(name), Convert.FromHexString("fa3f0161f83f01"));
+    }
+
+    [Fact]
+    public void The_shape_of_every_generated_class_is_that_of_its_descriptor()
+    {
+        IMessage[] messages =
+        [
+            .. typeof(WireParser).Assembly.GetTypes().Where(type => type.IsAssignableTo(typeof(IMessage)))
+                .Select(type => (IMessage)Activator.CreateInstance(type)!),
+        ];
+
+        Assert.Contains(messages, message => message is Campaign);
+        Assert.All(messages, one => Assert.True(WireShape.Of(one.GetType()).IsSameAs(WireShape.Of(one.Descriptor))));
+        Assert.False(WireShape.Of(typeof(Campaign)).IsSameAs(WireShape.Of(typeof(SubmitRequest))));
     }
 
     private static MessageDescriptor Find(string name) =>
