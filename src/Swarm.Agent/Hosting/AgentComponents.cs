@@ -4,6 +4,10 @@ using Microsoft.Extensions.Logging;
 using Swarm.Agent.Checkpoints;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Control;
+using Swarm.Agent.Control.Administration;
+using Swarm.Agent.Control.Campaigns;
+using Swarm.Agent.Control.Data;
+using Swarm.Agent.Control.History;
 using Swarm.Agent.EventLog;
 using Swarm.Agent.Execution.Attempts;
 using Swarm.Agent.Execution.PluginCalls;
@@ -292,7 +296,7 @@ internal static class AgentComponents
         if (options.Record is { } path)
         {
             ILogger logger = provider.Logger<InputRecorder>();
-            RecordedProcess process = new(options.Id, AgentRequestHandler.Version, seed, settings);
+            RecordedProcess process = new(options.Id, LocalAgentInfo.Version, seed, settings);
             recorder = InputRecorder.Begin(path, process, InputRecorder.MaxBytes, logger);
             Log.Recording(logger, path);
         }

@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
 using Swarm.Agent.Configuration;
-using Swarm.Agent.Control;
+using Swarm.Agent.Control.Administration;
 using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Runtime;

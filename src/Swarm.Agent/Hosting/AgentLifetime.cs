@@ -1,4 +1,4 @@
-using Swarm.Agent.Control;
+using Swarm.Agent.Control.Administration;
 using Swarm.Agent.Platform;
 
 namespace Swarm.Agent.Hosting;

@@ -1,7 +1,8 @@
 using Microsoft.Extensions.Hosting;
 using Swarm.Agent.Checkpoints;
 using Swarm.Agent.Configuration;
-using Swarm.Agent.Control;
+using Swarm.Agent.Control.Campaigns;
+using Swarm.Agent.Control.Data;
 using Swarm.Agent.Loop;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Runtime;

@@ -1,6 +1,8 @@
 using Swarm.Agent.Checkpoints;
 using Swarm.Agent.Configuration;
-using Swarm.Agent.Control;
+using Swarm.Agent.Control.Campaigns;
+using Swarm.Agent.Control.Data;
+using Swarm.Agent.Control.History;
 using Swarm.Agent.Peers;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Security.Users;

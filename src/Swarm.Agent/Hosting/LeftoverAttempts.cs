@@ -1,4 +1,4 @@
-using Swarm.Agent.Control;
+using Swarm.Agent.Control.Campaigns;
 using Swarm.Agent.Execution.Attempts;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Runtime;

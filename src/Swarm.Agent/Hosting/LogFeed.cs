@@ -1,4 +1,4 @@
-using Swarm.Agent.Control;
+using Swarm.Agent.Control.History;
 using Swarm.Agent.EventLog;
 using Swarm.Agent.Peers;
 using Swarm.Agent.Peers.Contracts;

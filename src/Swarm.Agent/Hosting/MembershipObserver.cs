@@ -1,4 +1,5 @@
-using Swarm.Agent.Control;
+using Swarm.Agent.Control.Campaigns;
+using Swarm.Agent.Control.History;
 using Swarm.Agent.Execution.Attempts;
 using Swarm.Agent.Loop;
 using Swarm.Agent.Peers;

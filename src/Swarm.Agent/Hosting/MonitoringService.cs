@@ -1,6 +1,6 @@
 using System.Threading.Channels;
 using Microsoft.Extensions.Hosting;
-using Swarm.Agent.Control;
+using Swarm.Agent.Control.Administration;
 using Swarm.Agent.Runtime;
 
 namespace Swarm.Agent.Hosting;

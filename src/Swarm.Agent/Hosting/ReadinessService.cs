@@ -2,7 +2,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Hosting.Systemd;
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Configuration;
-using Swarm.Agent.Control;
+using Swarm.Agent.Control.Administration;
 
 namespace Swarm.Agent.Hosting;
 

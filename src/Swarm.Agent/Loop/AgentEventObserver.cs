@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging;
-using Swarm.Agent.Control;
+using Swarm.Agent.Control.Campaigns;
 using Swarm.Agent.Telemetry;
 using Swarm.Core.Messages;
 using Swarm.Core.Views;

@@ -1,3 +1,4 @@
+using System.Reflection;
 using Swarm.Core.Views;
 
 namespace Swarm.Agent.Runtime;
@@ -8,6 +9,11 @@ namespace Swarm.Agent.Runtime;
 /// <param name="Capabilities">Its capabilities, including tags and aliases.</param>
 internal sealed record LocalAgentInfo(AgentId Agent, string Endpoint, Capabilities Capabilities)
 {
+    /// <summary>The display version of this build.</summary>
+    internal static string Version { get; } =
+        typeof(LocalAgentInfo).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()
+            ?.InformationalVersion ?? "";
+
     /// <summary>Whether a placement matches this agent.</summary>
     internal bool Matches(Placement placement) => Capabilities.MatchesPlacement(Agent, placement);
 }

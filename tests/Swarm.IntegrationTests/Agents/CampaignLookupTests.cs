@@ -1,5 +1,5 @@
 using Grpc.Core;
-using Swarm.Agent.Control;
+using Swarm.Agent.Control.Campaigns;
 using Swarm.Agent.EventLog;
 using Swarm.Agent.Runtime;
 using Swarm.IntegrationTests.Staging;

@@ -1,5 +1,5 @@
 using System.Text;
-using Swarm.Agent.Control;
+using Swarm.Agent.Control.History;
 using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Swarm.Protocol.V1;

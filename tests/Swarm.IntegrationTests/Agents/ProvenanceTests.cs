@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Text;
-using Swarm.Agent.Control;
+using Swarm.Agent.Control.History;
 using Swarm.Analysis.Client;
 using Swarm.Analysis.Prediction;
 using Swarm.Analysis.Provenance;

@@ -1,4 +1,4 @@
-using Swarm.Agent.Control;
+using Swarm.Agent.Control.Campaigns;
 using Swarm.Agent.EventLog;
 using Swarm.Agent.Runtime;
 using Swarm.Core.Messages;

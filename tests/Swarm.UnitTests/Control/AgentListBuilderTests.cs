@@ -1,4 +1,4 @@
-using Swarm.Agent.Control;
+using Swarm.Agent.Control.Administration;
 using Swarm.Core;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;

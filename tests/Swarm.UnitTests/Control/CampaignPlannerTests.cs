@@ -1,4 +1,4 @@
-using Swarm.Agent.Control;
+using Swarm.Agent.Control.Campaigns;
 using Xunit;
 
 namespace Swarm.UnitTests.Control;

@@ -1,4 +1,4 @@
-using Swarm.Agent.Control;
+using Swarm.Agent.Control.Campaigns;
 using Swarm.Core.Queries;
 using Swarm.Model;
 using Swarm.UnitTests.Core;

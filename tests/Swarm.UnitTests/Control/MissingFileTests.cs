@@ -1,4 +1,4 @@
-using Swarm.Agent.Control;
+using Swarm.Agent.Control.Data;
 using Swarm.Model;
 using Xunit;
 

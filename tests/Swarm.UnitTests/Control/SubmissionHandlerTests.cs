@@ -1,4 +1,4 @@
-using Swarm.Agent.Control;
+using Swarm.Agent.Control.Campaigns;
 using Swarm.Core.Authorisation;
 using Swarm.Model;
 using Swarm.UnitTests.Core;

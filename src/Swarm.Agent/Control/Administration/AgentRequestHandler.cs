@@ -1,0 +1,203 @@
+using System.Diagnostics;
+using System.Globalization;
+using Grpc.Core;
+using Swarm.Agent.Execution.PluginCalls;
+using Swarm.Agent.Runtime;
+using Swarm.Agent.Staging;
+using Swarm.Agent.Storage.Content;
+using Swarm.Core;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Queries;
+using Swarm.Plugins;
+using Swarm.Protocol;
+using V1 = Swarm.Protocol.V1;
+
+namespace Swarm.Agent.Control.Administration;
+
+/// <summary>Handles control API requests for agent status, membership, plugins, draining and stopping.</summary>
+internal sealed class AgentRequestHandler(
+    LocalAgentInfo facts,
+    ICoreReader reader,
+    IEventLog eventLog,
+    DataFabric fabric,
+    DiskContentStore store,
+    PluginCatalog plugins,
+    TimeProvider time,
+    AgentProcessState state)
+{
+    private const int MaxRuns = 1000;
+
+    private ulong _refused;
+
+    /// <summary>Counts refused calls. A call that the client abandoned does not count.</summary>
+    internal void Count(StatusCode status)
+    {
+        if (status is not (StatusCode.OK or StatusCode.Cancelled or StatusCode.DeadlineExceeded))
+        {
+            Interlocked.Increment(ref _refused);
+        }
+    }
+
+    /// <summary>Why the agent cannot accept campaigns now; null when it can. A draining agent still does.</summary>
+    internal async Task<string?> GetNotServingReasonAsync(CancellationToken cancellationToken) =>
+        state.IsStopping ? "the agent is stopping"
+        : !eventLog.IsConnected ? "the broker is unreachable"
+        : await reader.QueryAsync((core, _) => IsMember(core), cancellationToken) ? null
+        : "the agent has not joined its swarm";
+
+    internal async Task<V1.AgentStatusReply> StatusAsync(CancellationToken cancellationToken)
+    {
+        V1.AgentStatusReply reply = await reader.QueryAsync(Describe, cancellationToken);
+        using Process process = Process.GetCurrentProcess();
+        reply.Version = LocalAgentInfo.Version;
+        reply.Features.AddRange(Feature.All.Select(feature => feature.Name));
+        reply.ProcessId = Environment.ProcessId;
+        reply.MemoryBytes = process.WorkingSet64;
+        reply.UptimeMicros = (long)time.GetElapsedTime(state.StartedAt).TotalMicroseconds;
+        reply.Socket = state.Socket;
+        reply.Broker = state.BrokerUrl();
+        reply.OwnsBroker = state.OwnsBroker();
+        reply.LogCopies = state.LogCopies();
+        reply.Durability = state.Durability;
+        reply.Lab = state.Lab;
+        reply.LabImpaired.AddRange(
+            state.LabImpaired()
+                .Select(one => new V1.DroppedMessages { Reason = one.Reason, Count = (ulong)one.Count }));
+        reply.PeerMessagesSent = (ulong)state.PeerMessagesSent();
+        reply.Quarantined = store.Quarantined.Count;
+        reply.BrokerConnected = eventLog.IsConnected;
+        long early = await reader.QueryAsync((core, _) => core.EarlyMessagesDropped, cancellationToken);
+        foreach ((string reason, long count) in state.PeerMessagesDropped(early).Where(one => one.Count > 0))
+        {
+            reply.Dropped.Add(new V1.DroppedMessages { Reason = reason, Count = (ulong)count });
+            reply.PeerMessagesDropped += (ulong)count;
+        }
+
+        reply.RequestsRefused = Interlocked.Read(ref _refused);
+        reply.EntriesIgnored = (ulong)state.EntriesIgnored();
+        reply.Pilots.AddRange(state.Pilots().Select(one =>
+            new V1.Pilot { Agent = one.Agent.Text, Job = one.Job, State = one.State, Note = one.Note }));
+        if (await state.ClockAhead(cancellationToken) is { } ahead)
+        {
+            reply.BrokerAheadMicros = (long)ahead.TotalMicroseconds;
+        }
+
+        return reply;
+    }
+
+    internal Task<V1.ListAgentsReply> ListAsync(V1.ListAgentsRequest request, CancellationToken cancellationToken) =>
+        reader.QueryAsync(
+            (core, now) =>
+            {
+                V1.ListAgentsReply reply = new() { Epoch = core.Queries.View.Epoch };
+                reply.Agents.AddRange(new AgentListBuilder(core.Queries, facts.Agent, now).List(request.All));
+                return reply;
+            },
+            cancellationToken);
+
+    internal async Task<V1.DrainReply> DrainAsync(V1.DrainRequest request, CancellationToken cancellationToken)
+    {
+        OperatorCommand command = request.Resume ? OperatorCommand.Resume : OperatorCommand.Drain;
+        await state.Mailbox.PostAsync(new AgentInput.Operator(command), cancellationToken);
+        int running =
+            await reader.QueryAsync((core, _) => core.Queries.Running + core.Queries.Queued, cancellationToken);
+        return new V1.DrainReply { Running = running };
+    }
+
+    internal async Task<V1.StopReply> StopAsync(V1.StopRequest request, CancellationToken cancellationToken)
+    {
+        if (!request.WithBroker && await state.GetStopRefusal(cancellationToken) is { } why)
+        {
+            throw new SwarmException(ErrorCode.PeerRefused, why);
+        }
+
+        state.StopRequested(new ShutdownRequest(TimeSpan.FromMicroseconds(request.GraceMicros), request.WithBroker));
+        return new V1.StopReply { ProcessId = Environment.ProcessId };
+    }
+
+    internal async Task<V1.ListPluginsReply> PluginsAsync(
+        V1.ListPluginsRequest request, CancellationToken cancellationToken)
+    {
+        V1.ListPluginsReply reply = new();
+        bool IsRequested(string name) => request.Name.Length == 0 || name == request.Name;
+        foreach (IActivityPlugin plugin in plugins.Plugins.Where(one => IsRequested(one.Name)))
+        {
+            PluginReport report = await PluginCall.ReportAsync(plugin, cancellationToken);
+            reply.Plugins.Add(EntryOf(plugin.Name, plugin.Description, report));
+        }
+
+        foreach (IDataMover mover in fabric.Movers.Where(one => IsRequested(one.Name)))
+        {
+            PluginReport report = await mover.ReportAsync(cancellationToken);
+            string does = mover.CanSend ? "fetches and sends" : "fetches";
+            V1.PluginEntry entry = EntryOf(mover.Name, mover.Description, report with
+            {
+                Offers = [.. mover.Schemes.Select(scheme => $"{does} {scheme}://"), CostOf(mover)],
+            });
+            entry.IsMover = true;
+            reply.Plugins.Add(entry);
+        }
+
+        return reply.Plugins.Count > 0
+            ? reply
+            : throw new SwarmException(
+                ErrorCode.PluginRefused,
+                $"agent {facts.Agent} has no plugin '{Printable.Of(request.Name, 60)}'; "
+                + "'swarm plugin list' shows them");
+    }
+
+    private static bool IsMember(AgentCore core) => core.Self != default && core.Queries.View.Has(core.Self);
+
+    private static string CostOf(IDataMover mover) => string.Create(
+        CultureInfo.InvariantCulture,
+        $"overhead {mover.CostOf(1).TotalSeconds:0.#} s, for 1,000 files {mover.CostOf(1000).TotalSeconds:0.#} s");
+
+    private static V1.PluginEntry EntryOf(string name, string description, PluginReport report)
+    {
+        V1.PluginEntry entry = new()
+        {
+            Name = name,
+            Description = description,
+            Version = report.Version,
+            Usable = report.IsUsable,
+        };
+        entry.Findings.AddRange(report.Findings);
+        entry.Offers.AddRange(report.Offers);
+        return entry;
+    }
+
+    private V1.AgentStatusReply Describe(AgentCore core, Instant now)
+    {
+        CoreQueries queries = core.Queries;
+        bool isMember = IsMember(core);
+        V1.AgentStatusReply reply = new()
+        {
+            Agent = facts.Agent.Text,
+            SwarmId = queries.Swarm == default ? "" : queries.Swarm.ToString(),
+            Incarnation = core.Self.Incarnation.Sequence,
+            Epoch = queries.View.Epoch,
+            State = state.IsStopping ? "stopping" : core.IsDraining ? "draining" : isMember ? "ready" : "starting",
+            Endpoint = facts.Endpoint,
+            Folded = queries.AppliedSequence,
+            Protocol = queries.Protocol,
+            MaxProtocol = queries.ProtocolOf(facts.Agent),
+            ReportedProposers = { queries.ShareViolations(now).Select(one => one.Proposer.Agent.Text) },
+            Running = queries.Running,
+            Queued = queries.Queued,
+            Offered = ModelCodec.Encode(facts.Capabilities.Resources),
+            Used = ModelCodec.Encode(queries.Used),
+            Decisions = (ulong)queries.Decisions,
+            RoundTimeouts = (ulong)queries.RoundTimeouts,
+        };
+        reply.Runs.AddRange(queries.Runs.Take(MaxRuns).Select(run => new V1.RunningActivity
+        {
+            CampaignId = run.Activity.Campaign.Text,
+            Activity = queries.Find(run.Activity.Campaign)?.Graph.Activities[run.Activity.Index].Name ?? "",
+            Attempt = run.Attempt.Number,
+            State = ModelCodec.Encode(run.State),
+            AgeMicros = now.Since(run.Since),
+        }));
+        return reply;
+    }
+}

@@ -1,0 +1,211 @@
+using System.Runtime.CompilerServices;
+using Google.Protobuf;
+using Swarm.Agent.Checkpoints;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Control.Campaigns;
+using Swarm.Agent.EventLog;
+using Swarm.Agent.Replication;
+using Swarm.Agent.Runtime;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Views;
+using V1 = Swarm.Protocol.V1;
+
+namespace Swarm.Agent.Control.Administration;
+
+/// <summary>Answers requests about the log's replicas, checkpoints and backups.</summary>
+internal sealed class PoolRequestHandler(
+    AgentOptions options,
+    ICoreReader reader,
+    SubmissionHandler submissions,
+    JetStreamEventLog log,
+    ReplicaDirectory directory,
+    LogHosting hosting,
+    LogBackups backups,
+    StableCheckpoints checkpoints,
+    AgentProcessState process,
+    TimeProvider time)
+{
+    private const int ChunkBytes = 256 << 10;
+    private const int MaxDelegationLength = 8192;
+
+    private static readonly TimeSpan s_applyTimeout = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan s_checkpointTimeout = TimeSpan.FromSeconds(50);
+    private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(50);
+
+    internal async Task<V1.PoolStatusReply> StatusAsync(CancellationToken cancellationToken)
+    {
+        V1.PoolStatusReply reply = new()
+        {
+            Replicas = directory.Current,
+            Host = hosting.IsReplicated ? "" : log.Host?.Text ?? "",
+            IsExternal = options.Pool.Url is not null || (log.Host is null && !hosting.IsReplicated),
+            HasOperatorCa = process.HasOperatorCa,
+            Checkpoint = checkpoints.All is [.., var newest] ? Encode(newest) : null,
+        };
+        if (await log.DescribeAsync(cancellationToken) is { } state)
+        {
+            reply.IsAvailable = true;
+            reply.Leader = state.Leader;
+            reply.FirstSequence = state.FirstSequence;
+            reply.LastSequence = state.LastSequence;
+            reply.SizeBytes = state.SizeBytes;
+            reply.Followers.AddRange(state.Followers.Select(follower =>
+                new V1.PoolStatusReply.Types.Follower
+                {
+                    Server = follower.Name,
+                    IsOnline = follower.IsOnline,
+                    Lag = follower.Lag
+                }));
+        }
+
+        return reply;
+    }
+
+    /// <summary>Appends a request for a set of replicas, and returns once it is applied.</summary>
+    internal async Task<V1.ReplicaSet> ChangeAsync(
+        V1.ChangeReplicasRequest request, CancellationToken cancellationToken)
+    {
+        V1.ReplicaSet before = directory.Current;
+        (MemberView view, int protocol) =
+            await reader.QueryAsync((core, _) => (core.Queries.View, core.Queries.Protocol), cancellationToken);
+        string? absent = request.Agents.FirstOrDefault(name =>
+            !before.HasReplica(name) && !(AgentId.TryParse(name, out AgentId agent) && view.Find(agent) is not null));
+        string? problem = options.Pool.Url is not null || (log.Host is null && !hosting.IsReplicated)
+                ? "the log is on an external broker: replicate it there and set pool.replicas"
+            : protocol < ProtocolVersion.CampaignControls
+                ? $"the swarm uses protocol {protocol}: upgrade every agent, and remove agreement.maxProtocol"
+            : before.GetRefusalReason(request.Agents) ?? (absent is not null
+                ? $"'{Printable.Of(absent, 60)}' is not a running member; 'swarm agent list' shows them"
+            : before.Replicas.Count == 0 && !request.Agents.Contains(log.Host?.Text)
+                ? $"{log.Host} runs the broker and must be one of the first replicas; afterwards 'swarm pool replace "
+                    + $"{log.Host} NEW' retires it"
+            : null);
+        if (problem is not null)
+        {
+            throw new SwarmException(ErrorCode.BadReference, problem);
+        }
+
+        await submissions.AppendAsync(
+            new LogEntry.ReplicasRequested([.. request.Agents.Select(name => AgentId.Parse(name))]), request.Order,
+            cancellationToken);
+        using CancellationTokenSource timeout = new(s_applyTimeout, time);
+        using CancellationTokenRegistration link = cancellationToken.Register(timeout.Cancel);
+        for (Task changed = directory.Changed; ; changed = directory.Changed)
+        {
+            V1.ReplicaSet set = directory.Current;
+            if (set.AsOfMicros > before.AsOfMicros && set.Change?.RequestMicros is var id
+                && (id is null || id != before.Change?.RequestMicros))
+            {
+                return set;
+            }
+
+            await changed.WaitAsync(timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancellationToken.ThrowIfCancellationRequested();
+            if (timeout.IsCancellationRequested)
+            {
+                throw new SwarmException(
+                    ErrorCode.BrokerRefused, "the request had no effect; 'swarm pool status' shows the current state");
+            }
+        }
+    }
+
+    /// <summary>
+    /// Requests a checkpoint, and returns the first stable one that covers everything that is in the log now.
+    /// </summary>
+    internal async Task<V1.StableCheckpoint> TakeCheckpointAsync(CancellationToken cancellationToken)
+    {
+        ulong end = await log.EndOfLogAsync(cancellationToken);
+        ulong? requestedAfter = null;
+        for (long began = time.GetTimestamp(); time.GetElapsedTime(began) < s_checkpointTimeout;)
+        {
+            (ulong last, ulong applied) = await reader.QueryAsync(
+                (core, _) =>
+                {
+                    CampaignPreconditions.RequireProtocol(
+                        core.Queries, "checkpoints", ProtocolVersion.StateCheckpoints);
+                    return (core.Queries.LastCheckpoint, core.Queries.AppliedSequence);
+                },
+                cancellationToken);
+            end = requestedAfter is null ? Math.Max(end, applied) : end;
+            if (checkpoints.All is [.., var newest] && newest.Sequence > end)
+            {
+                return Encode(newest);
+            }
+
+            if (last <= end && last != requestedAfter)
+            {
+                requestedAfter = last;
+                await submissions.AppendAsync(new LogEntry.CheckpointRequested(last), cancellationToken);
+            }
+
+            await Task.Delay(s_pollInterval, time, cancellationToken);
+        }
+
+        throw new SwarmException(
+            ErrorCode.NotReady,
+            "the checkpoint is not stable yet: a quorum of the members must sign it; 'swarm agent list' shows who is "
+            + "down, and 'swarm pool status' the newest stable one");
+    }
+
+    internal async Task<V1.GrantDelegationReply> GrantAsync(
+        V1.GrantDelegationRequest request, CancellationToken cancellationToken)
+    {
+        if (request.Certificate.Length is 0 or > MaxDelegationLength)
+        {
+            throw new SwarmException(ErrorCode.BadReference, "the delegation must be one PEM certificate");
+        }
+
+        V1.ReplicaReport report = new() { Delegation = request.Certificate };
+        await submissions.AppendAsync(new LogEntry.ReplicaReported(report.ToByteArray()), cancellationToken);
+        return new V1.GrantDelegationReply();
+    }
+
+    internal async IAsyncEnumerable<V1.BackupChunk> BackupAsync(
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await using Stream file = await backups.TakeAsync(log, cancellationToken);
+        byte[] buffer = new byte[ChunkBytes];
+        while (await file.ReadAsync(buffer, cancellationToken) is > 0 and int length)
+        {
+            yield return new V1.BackupChunk { Content = ByteString.CopyFrom(buffer, 0, length) };
+        }
+    }
+
+    internal async Task<V1.RestoreReply> RestoreAsync(
+        IAsyncEnumerable<V1.BackupChunk> chunks, CancellationToken cancellationToken)
+    {
+        // A malformed request is refused before anything is locked.
+        await using IAsyncEnumerator<V1.BackupChunk> upload = chunks.GetAsyncEnumerator(cancellationToken);
+        bool hasChunk = await upload.MoveNextAsync();
+
+        // This agent's own reader fails when the log is replaced, which would end the process halfway.
+        using IDisposable hold = process.DelayExit();
+        LogBackup restored = await backups.RestoreAsync(
+            log,
+            async file =>
+            {
+                bool force = false;
+                for (; hasChunk; hasChunk = await upload.MoveNextAsync())
+                {
+                    force |= upload.Current.Force;
+                    await file.WriteAsync(upload.Current.Content.Memory, cancellationToken);
+                }
+
+                return force;
+            },
+            cancellationToken);
+        return new V1.RestoreReply
+        {
+            LastSequence = restored.Streams[0].LastSequence,
+            PreviousLog = backups.SafetyFile
+        };
+    }
+
+    private static V1.StableCheckpoint Encode(StableCheckpoint checkpoint) => new()
+    {
+        Sequence = (long)checkpoint.Sequence,
+        BrokerMicros = checkpoint.BrokerMicros,
+        Digest = Protocol.ModelCodec.Encode(checkpoint.Digest),
+    };
+}

@@ -1,0 +1,163 @@
+using Swarm.Agent.Control.Campaigns;
+using Swarm.Agent.Peers.Contracts;
+using Swarm.Agent.Runtime;
+using Swarm.Agent.Security.Sites;
+using Swarm.Agent.Sites;
+using Swarm.Agent.Wire;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Queries;
+using Swarm.Core.State.Sites;
+using Swarm.Protocol;
+using V1 = Swarm.Protocol.V1;
+
+namespace Swarm.Agent.Control.Administration;
+
+/// <summary>Invites, links, lists, changes and unlinks sites.</summary>
+internal sealed class SiteRequestHandler(
+    ICoreReader reader,
+    PeerIdentity identity,
+    SubmissionHandler submissions,
+    SiteLog log,
+    SiteDialer dialer,
+    SiteSessions sessions,
+    TimeProvider time)
+{
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(15);
+
+    internal async Task<V1.OrderSiteReply> OrderAsync(V1.OrderSiteRequest request, CancellationToken cancellationToken)
+    {
+        SiteOrder order = SiteCodec.ReadOrder(request.SiteOrder.Memory);
+        LogEntry.SiteOrdered entry = new(order, null);
+        submissions.Authenticate(entry.SignedText, request.Order);
+        foreach (string address in order.Addresses)
+        {
+            PeerAddress.Of(address);
+        }
+
+        V1.SiteEntry? before = await reader.QueryAsync(
+            (core, now) =>
+            {
+                CampaignPreconditions.RequireProtocol(core.Queries, "linked sites", ProtocolVersion.Federation);
+                return core.Queries.Sites.GetRefusalReason(order) is { } refusal
+                    ? throw new SwarmException(ErrorCode.BadReference, refusal)
+                    : Describe(core.Queries, now).Sites.FirstOrDefault(one => one.Name == order.Site);
+            },
+            cancellationToken);
+        if (order.Verb == SiteVerb.Link)
+        {
+            Digest secret = ModelCodec.Decode(request.Secret);
+            entry = entry with { Trust = await dialer.JoinAsync(order, secret, cancellationToken) };
+        }
+
+        await submissions.AppendAsync(entry, request.Order, cancellationToken);
+        if (!await WhenAsync(sites => IsApplied(order, sites), cancellationToken))
+        {
+            throw new SwarmException(
+                ErrorCode.NotReady,
+                "the request has had no effect yet: another one may have come first, or this agent is behind; "
+                + "'swarm site list' shows the result");
+        }
+
+        if (order.Verb == SiteVerb.Link)
+        {
+            await WhenAsync(sites => sites.Find(order.Site)?.State != LinkState.Unreachable, cancellationToken);
+        }
+
+        return await reader.QueryAsync(
+            (core, now) => new V1.OrderSiteReply
+            {
+                Site = Describe(core.Queries, now).Sites.FirstOrDefault(one => one.Name == order.Site)
+                    ?? new V1.SiteEntry { Name = order.Site, State = "removed", Terms = before?.Terms },
+                Token = order.Verb != SiteVerb.Invite ? null : new V1.SiteToken
+                {
+                    Site = order.OwnName,
+                    Invited = order.Site,
+                    Authority = ModelCodec.Encode(SiteAuthority.Describe(identity.Credentials.Trust.Text)!.Authority),
+                    Addresses = { core.Queries.Sites.AddressesFor(order.Addresses) },
+                },
+            },
+            cancellationToken);
+    }
+
+    internal Task<V1.ListSitesReply> ListAsync(CancellationToken cancellationToken) =>
+        reader.QueryAsync((core, now) => Describe(core.Queries, now), cancellationToken);
+
+    private static bool IsApplied(SiteOrder order, SiteQueries sites) => order.Verb switch
+    {
+        SiteVerb.Invite => sites.Invitations.Any(one => one.Pin == order.Pin),
+        SiteVerb.Unlink => sites.Find(order.Site) is null && sites.Invitations.All(one => one.Site != order.Site),
+        _ => sites.Find(order.Site) is { } link && link.Terms == order.Terms
+            && link.Addresses.SequenceEqual(order.Addresses),
+    };
+
+    private async Task<bool> WhenAsync(Func<SiteQueries, bool> condition, CancellationToken cancellationToken)
+    {
+        for (long began = time.GetTimestamp(); time.GetElapsedTime(began) < s_timeout;)
+        {
+            Task changed = log.Changed.Next;
+            if (await log.QueryAsync(core => condition(core.Queries.Sites), cancellationToken))
+            {
+                return true;
+            }
+
+            await Signal.WaitAsync([changed], TimeSpan.FromSeconds(1), time, cancellationToken);
+        }
+
+        return false;
+    }
+
+    private V1.ListSitesReply Describe(CoreQueries queries, Instant now)
+    {
+        long micros = queries.EstimateBrokerMicros(now);
+        return new V1.ListSitesReply
+        {
+            Name = queries.Sites.Name,
+            Sites =
+            {
+                queries.Sites.Links.Select(link => Describe(link, queries.Sites, micros)),
+                queries.Sites.Invitations.Where(one => one.ExpiresMicros > micros).Select(one => new V1.SiteEntry
+                {
+                    Name = one.Site,
+                    State = "invited",
+                    Terms = SiteCodec.Write(one.Terms),
+                    Addresses = { one.Addresses },
+                    Note = $"the token is valid for {(one.ExpiresMicros - micros) / 60_000_000} more minutes",
+                }),
+            },
+        };
+    }
+
+    private V1.SiteEntry Describe(SiteLink link, SiteQueries sites, long micros)
+    {
+        V1.SiteEntry entry = new()
+        {
+            Name = link.Site,
+            State = link.State.ToString().ToLowerInvariant(),
+            Terms = SiteCodec.Write(link.Terms),
+            Addresses = { link.Addresses },
+            Dials = link.Dials,
+            Gateway = link.Gateway.Agent.Text,
+            RoundTripMicros = link.Load.RoundTripMicros,
+            Agents = { link.Offer.Agents.Select(one => one.Agent.Text) },
+            QuotaMilliCores = link.Offer.QuotaMilliCores,
+            FreeMilliCores = link.Load.FreeMilliCores,
+            Delegated = sites.DelegatedTo(link).Count,
+            Hosted = sites.HostedFor(link).Count,
+            Note = link.State switch
+            {
+                LinkState.Unlinked => $"its operator has removed the link; run 'swarm site unlink {link.Site}'",
+                not LinkState.Connected => sessions.ProblemOf(link.Site) ?? "",
+                _ when link.Terms.MilliCores > 0 && sites.OfferFor(link).Agents.Count == 0 =>
+                    $"no agent here accepts its work: add '*@{link.Site}' to the owners of an 'allow' rule",
+                _ => "",
+            },
+        };
+        if (link.HeardMicros > 0)
+        {
+            entry.HeardAgoMicros = Math.Max(0, micros - link.HeardMicros);
+        }
+
+        return entry;
+    }
+}

@@ -1,0 +1,94 @@
+using System.IO.Enumeration;
+using Swarm.Agent.Runtime;
+using Swarm.Core.Authorisation;
+using Swarm.Core.Queries;
+using Swarm.Protocol;
+using V1 = Swarm.Protocol.V1;
+
+namespace Swarm.Agent.Control.Campaigns;
+
+/// <summary>Lists the activities of a campaign that match a filter.</summary>
+internal sealed class ActivityListing(ICoreReader reader, CampaignWatch watch)
+{
+    private const int PageSize = 1000;
+    private const int MaxPatternLength = 256;
+
+    // The event loop waits while a page is made, and a campaign can have a million activities.
+    private const int MaxExamined = 20_000;
+
+    /// <summary>Returns one page.</summary>
+    internal Task<V1.ListActivitiesReply> ListAsync(
+        V1.ListActivitiesRequest request, CampaignOwner caller, CancellationToken cancellationToken)
+    {
+        if (request.NamePattern.Length > MaxPatternLength)
+        {
+            throw new SwarmException(
+                ErrorCode.BadReference, $"the name pattern is too long: use at most {MaxPatternLength} characters");
+        }
+
+        HashSet<ActivityState> states = [.. request.States.Select(ModelCodec.Decode)];
+        return reader.QueryAsync(
+            (core, _) => Page(CampaignSelector.Campaign(core.Queries, request.Campaign), request, states, caller),
+            cancellationToken);
+    }
+
+    private V1.ListActivitiesReply Page(
+        CampaignQueries campaign, V1.ListActivitiesRequest request, HashSet<ActivityState> states, CampaignOwner caller)
+    {
+        if (request.Outputs != V1.ListActivitiesRequest.Types.Outputs.Ignored)
+        {
+            CampaignAccess.Require(caller, campaign, "read its outputs");
+        }
+
+        V1.ListActivitiesReply reply = new() { CampaignId = campaign.Graph.Id.Text };
+        bool mayReadMessages = CampaignAccess.Has(caller, campaign);
+        int count = campaign.Graph.Activities.Count;
+        int index = Math.Clamp(request.FromIndex, 0, count);
+        for (int end = Math.Min(count, index + MaxExamined); index < end && reply.Activities.Count < PageSize; index++)
+        {
+            ActivitySnapshot activity = campaign.Activity(index);
+            if ((states.Count == 0 || states.Contains(activity.State))
+                && (request.Agent.Length == 0 || activity.Agent?.Text == request.Agent)
+                && (request.NamePattern.Length == 0 || FileSystemName.MatchesSimpleExpression(
+                    request.NamePattern, campaign.Graph.Activities[index].Name, ignoreCase: false))
+                && HasOutputs(campaign.Graph, index, activity, request.Outputs))
+            {
+                V1.ActivitySummary summary = SummaryMapper.Of(campaign, index, watch);
+                summary.Message = mayReadMessages ? summary.Message : "";
+                reply.Activities.Add(summary);
+            }
+        }
+
+        reply.NextIndex = index < count ? index : 0;
+        return reply;
+    }
+
+    private static bool HasOutputs(
+        CampaignGraph graph, int index, ActivitySnapshot activity, V1.ListActivitiesRequest.Types.Outputs wanted) =>
+        wanted == V1.ListActivitiesRequest.Types.Outputs.Ignored
+        || (activity is { State: ActivityState.Completed, Outputs.Count: > 0 }
+            && !graph.Activities[index].IsIntermediate
+            && (wanted != V1.ListActivitiesRequest.Types.Outputs.Final || !IsRead(graph, index)));
+
+    // A child that has only an ordering dependency, such as a notification, does not make the outputs intermediate.
+    private static bool IsRead(CampaignGraph graph, int index)
+    {
+        string name = graph.Activities[index].Name;
+        foreach (int child in graph.Children(index))
+        {
+            ActivitySpec reader = graph.Activities[child];
+            if (reader.Hook is not null)
+            {
+                continue;
+            }
+
+            if ((reader.After.Count == 0 && reader.GeneratedBy != name)
+                || reader.Inputs.Any(input => input.Ref is DataRef.Output output && output.Activity == name))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+}

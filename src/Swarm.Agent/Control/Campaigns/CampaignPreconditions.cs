@@ -1,0 +1,69 @@
+using Swarm.Core.Authorisation;
+using Swarm.Core.Primitives;
+using Swarm.Core.Queries;
+using Swarm.Protocol;
+
+namespace Swarm.Agent.Control.Campaigns;
+
+/// <summary>Checks that the swarm can honor what a campaign asks for, before the campaign is accepted.</summary>
+internal static class CampaignPreconditions
+{
+    private const int MaxNamed = 10;
+    private const int Needed = ProtocolVersion.CampaignControls;
+
+    /// <exception cref="SwarmException">It cannot; the message names the remedy.</exception>
+    internal static void Require(CampaignGraph graph, CampaignOwner owner, CoreQueries reading)
+    {
+        // An older agent skips the fields that it does not know, so it would run the campaign without them.
+        if (reading.Protocol < Needed
+            && Feature.CampaignControls.Where(one => one.IsUsedByCampaign!(graph)).ToArray() is [_, ..] used)
+        {
+            RequireProtocol(reading, string.Join(", ", used.Select(one => one.Description)));
+        }
+
+        if (reading.Protocol < ProtocolVersion.DynamicCampaigns
+            && Feature.DynamicCampaigns.FirstOrDefault(one => one.IsUsedByCampaign!(graph)) is { } dynamic)
+        {
+            RequireProtocol(reading, dynamic.Description, ProtocolVersion.DynamicCampaigns);
+        }
+
+        if (reading.Protocol < ProtocolVersion.Federation && Feature.Sites.IsUsedByCampaign!(graph))
+        {
+            RequireProtocol(reading, Feature.Sites.Description, ProtocolVersion.Federation);
+        }
+
+        if (graph.Settings.ResumeFrom is not { } id)
+        {
+            return;
+        }
+
+        CampaignQueries earlier = reading.Find(id) ?? throw new SwarmException(
+            ErrorCode.UnknownCampaign, $"there is no campaign {id} to resume; 'swarm campaign list' shows the ids");
+        if (earlier.Owner.Name != owner.Name)
+        {
+            throw new SwarmException(
+                ErrorCode.NotAllowed,
+                $"campaign {id} belongs to {earlier.Owner}, and only your own results can be reused: "
+                + "resume one of your campaigns, or leave out --resume");
+        }
+    }
+
+    /// <summary>Refuses a feature while the swarm uses a protocol that lacks it.</summary>
+    /// <exception cref="SwarmException">The message names the agents to upgrade.</exception>
+    internal static void RequireProtocol(CoreQueries reading, string feature, int needed = Needed)
+    {
+        if (reading.Protocol >= needed)
+        {
+            return;
+        }
+
+        AgentId[] older =
+            [.. reading.View.Members.Select(member => member.Agent).Where(agent => reading.ProtocolOf(agent) < needed)];
+        throw new SwarmException(
+            older.Length == 0 ? ErrorCode.NotReady : ErrorCode.PeerRefused,
+            $"the swarm uses protocol {reading.Protocol}, and protocol {needed} is needed for {feature}: "
+            + (older.Length == 0
+                ? "it is activated once every joining agent supports it, so try again soon"
+                : $"upgrade {string.Join(", ", older.Take(MaxNamed))}, or remove 'agreement.maxProtocol' there"));
+    }
+}

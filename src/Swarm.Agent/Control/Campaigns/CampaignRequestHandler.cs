@@ -1,0 +1,189 @@
+using System.Runtime.CompilerServices;
+using Swarm.Agent.Runtime;
+using Swarm.Agent.Wire;
+using Swarm.Core.Authorisation;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Queries;
+using V1 = Swarm.Protocol.V1;
+
+namespace Swarm.Agent.Control.Campaigns;
+
+/// <summary>Handles control API requests about campaigns.</summary>
+internal sealed class CampaignRequestHandler(
+    LocalAgentInfo facts, ICoreReader reader, CampaignWatch watch, OutputPageReader outputPages,
+    SubmissionHandler submissions)
+{
+    private const int DefaultPage = 1000;
+    private const int DefaultList = 100;
+
+    internal Task<V1.SubmitReply> SubmitAsync(
+        V1.SubmitRequest request, CampaignOwner caller, CancellationToken cancellationToken) =>
+        submissions.SubmitAsync(request, caller, cancellationToken);
+
+    internal async Task<V1.PlanReply> PlanAsync(
+        V1.SubmitRequest request, CampaignOwner caller, CancellationToken cancellationToken)
+    {
+        CampaignDocument document = await submissions.ReadAsync(request, cancellationToken);
+        return await CampaignPlanner.MakeAsync(
+            document.Graph, caller, facts.Agent, reader, cancellationToken);
+    }
+
+    internal Task<V1.ListCampaignsReply> ListAsync(
+        V1.ListCampaignsRequest request, CampaignOwner caller, CancellationToken cancellationToken) =>
+        reader.QueryAsync(
+            (core, _) =>
+            {
+                V1.ListCampaignsReply reply = new();
+                reply.Campaigns.AddRange(core.Queries.Headers
+                    .Where(campaign => request.OwnName.Length == 0
+                        || (campaign.Name == request.OwnName && campaign.Owner == caller.Name))
+                    .OrderByDescending(campaign => campaign.Accepted)
+                    .Take(request.Limit > 0 ? request.Limit : DefaultList)
+                    .Select(SummaryMapper.Of));
+                return reply;
+            },
+            cancellationToken);
+
+    internal async Task<V1.ShowCampaignReply> ShowAsync(
+        V1.ShowCampaignRequest request, CampaignOwner caller, CancellationToken cancellationToken)
+    {
+        (V1.ShowCampaignReply reply, OutputPage? page) = await reader.QueryAsync(
+            (core, now) => Show(core.Queries, now, request, caller), cancellationToken);
+        if (page is not null)
+        {
+            (IReadOnlyList<V1.PublishedOutput> files, reply.NextPublished) =
+                await outputPages.ReadAsync(page, cancellationToken);
+            reply.Published.AddRange(files);
+        }
+
+        return reply;
+    }
+
+    internal async IAsyncEnumerable<V1.CampaignChange> WatchAsync(
+        V1.WatchCampaignRequest request,
+        CampaignOwner caller,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        (CampaignGraph graph, bool isOwn) = await reader.QueryAsync(
+            (core, _) =>
+            {
+                CampaignQueries found = CampaignSelector.Campaign(core.Queries, request.Campaign);
+                return (found.Graph, CampaignAccess.Has(caller, found));
+            },
+            cancellationToken);
+        Func<CampaignGraph> latestGraph = watch.TrackGraph(graph.Id);
+        await foreach (CampaignChange change in watch.ReadAsync(graph.Id, request.After, cancellationToken))
+        {
+            graph = change.Activity < graph.Activities.Count ? graph : latestGraph();
+            V1.CampaignChange wire = ControlMapping.Write(change, graph);
+            wire.Message = isOwn ? wire.Message : "";
+            yield return wire;
+        }
+    }
+
+    internal async Task<V1.CancelCampaignReply> CancelAsync(
+        V1.CancelCampaignRequest request, CampaignOwner caller, CancellationToken cancellationToken)
+    {
+        (CampaignId id, bool isFinal) = await reader.QueryAsync(
+            (core, _) =>
+            {
+                CampaignQueries found = CampaignSelector.Campaign(core.Queries, request.Campaign);
+                CampaignAccess.Require(caller, found, "cancel it");
+                return (found.Graph.Id, found.State.IsFinal());
+            },
+            cancellationToken);
+        if (!isFinal)
+        {
+            string who = caller.IsNamed ? $"{caller}" : "its user";
+            string reason = request.Reason.Length > 0 ? request.Reason : $"canceled by {who}";
+            await submissions.AppendAsync(
+                new LogEntry.CampaignCanceled(id, Printable.Of(reason, 500)), request.Order, cancellationToken);
+        }
+
+        return new V1.CancelCampaignReply { CampaignId = id.Text, Canceled = !isFinal };
+    }
+
+    internal async Task<V1.CancelActivitiesReply> CancelActivitiesAsync(
+        V1.CancelActivitiesRequest request, CampaignOwner caller, CancellationToken cancellationToken)
+    {
+        (CampaignId id, int[] open, long lastChange) = await reader.QueryAsync(
+            (core, _) =>
+            {
+                CampaignQueries found = CampaignSelector.Campaign(core.Queries, request.Campaign);
+                CampaignAccess.Require(caller, found, "cancel its activities");
+                CampaignPreconditions.RequireProtocol(core.Queries, "canceling single activities");
+                int[] named = request.Activities.Count > 0
+                    ? [.. request.Activities.Select(name => CampaignSelector.Activity(found, name)).Distinct()]
+                    : throw new SwarmException(ErrorCode.BadReference, "name at least one activity to cancel");
+                return (found.Graph.Id, Array.FindAll(named, index => !found.Activity(index).State.IsFinal()),
+                    found.LastChange);
+            },
+            cancellationToken);
+        if (open.Length > 0)
+        {
+            string reason = request.Reason.Length > 0 ? request.Reason : $"canceled by {caller}";
+            await submissions.ChangeAsync(
+                new LogEntry.ActivitiesCanceled(id, open, Printable.Of(reason, 500)), id, lastChange, request.Order,
+                cancellationToken);
+        }
+
+        return new V1.CancelActivitiesReply { CampaignId = id.Text, Canceled = open.Length };
+    }
+
+    internal async Task<V1.RetryCampaignReply> RetryAsync(
+        V1.RetryCampaignRequest request, CampaignOwner caller, CancellationToken cancellationToken)
+    {
+        (CampaignId id, int[] chosen, int retried, long lastChange) = await reader.QueryAsync(
+            (core, _) =>
+            {
+                CampaignQueries found = CampaignSelector.Campaign(core.Queries, request.Campaign);
+                CampaignAccess.Require(caller, found, "retry it");
+                int[] named = [.. request.Activities.Select(name => CampaignSelector.Activity(found, name))];
+                return (found.Graph.Id, named, found.CountRetried(named), found.LastChange);
+            },
+            cancellationToken);
+        if (retried > 0)
+        {
+            await submissions.ChangeAsync(
+                new LogEntry.CampaignRetried(id, chosen), id, lastChange, request.Order, cancellationToken);
+        }
+
+        return new V1.RetryCampaignReply { CampaignId = id.Text, Reopened = retried };
+    }
+
+    private (V1.ShowCampaignReply Reply, OutputPage? Published) Show(
+        CoreQueries queries, Instant now, V1.ShowCampaignRequest request, CampaignOwner caller)
+    {
+        CampaignQueries campaign = CampaignSelector.Campaign(queries, request.Campaign);
+        V1.ShowCampaignReply reply = new() { Summary = SummaryMapper.Of(campaign.Header, queries, now) };
+        int limit = request.Limit > 0 ? request.Limit : DefaultPage;
+        reply.Activities.AddRange(Enumerable.Range(0, campaign.Graph.Activities.Count)
+            .Where(
+                index => !request.OnlyUnfinishedOrFailed || campaign.Activity(index).State != ActivityState.Completed)
+            .Skip(request.Skip).Take(limit)
+            .Select(index => SummaryMapper.Of(campaign, index, watch)));
+        if (!CampaignAccess.Has(caller, campaign))
+        {
+            // Messages contain program output, which only the owner and operators may read.
+            foreach (V1.ActivitySummary activity in reply.Activities)
+            {
+                activity.Message = "";
+            }
+
+            return (reply, null);
+        }
+
+        if (campaign.RootCause >= 0)
+        {
+            string name = Printable.Of(campaign.Graph.Activities[campaign.RootCause].Name, 60);
+            reply.RootCause = $"'{name}' failed: {campaign.RootCauseMessage}";
+        }
+
+        IEnumerable<int> last = Enumerable.Range(0, campaign.Graph.Activities.Count)
+            .Where(index => campaign.Graph.Children(index).ToArray()
+                .All(child => campaign.Graph.Activities[child].Hook is not null));
+        return (reply,
+            request.SkipPublished < 0 ? null : OutputPageReader.Choose(campaign, last, request.SkipPublished));
+    }
+}

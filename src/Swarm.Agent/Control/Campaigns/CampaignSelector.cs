@@ -1,0 +1,79 @@
+using Swarm.Core.Messages;
+using Swarm.Core.Queries;
+
+namespace Swarm.Agent.Control.Campaigns;
+
+/// <summary>
+/// Resolves selectors: a campaign's id, id prefix, name or <c>last</c>, and an activity's name or <c>@3</c>.
+/// </summary>
+internal static class CampaignSelector
+{
+    private const int MinPrefix = 4;
+
+    // The search blocks the event loop, and a campaign may have a million activities.
+    private const int MaxCompared = 10_000;
+
+    /// <summary>Resolves a campaign selector.</summary>
+    /// <exception cref="SwarmException">It matches no campaign, or several.</exception>
+    internal static CampaignQueries Campaign(CoreQueries queries, string selector) =>
+        queries.Find(Header(queries, selector).Id)!;
+
+    /// <summary>The same without opening an archived campaign.</summary>
+    /// <exception cref="SwarmException">It matches no campaign, or several.</exception>
+    internal static CampaignHeader Header(CoreQueries queries, string selector)
+    {
+        if (CampaignId.TryParse(selector, out CampaignId id) && queries.HeaderOf(id) is { } exact)
+        {
+            return exact.IsDeleted
+                ? throw new SwarmException(ErrorCode.UnknownCampaign, $"campaign {id} was deleted") : exact;
+        }
+
+        CampaignHeader newest = queries.Headers.MaxBy(known => known.Accepted) ?? throw new SwarmException(
+            ErrorCode.UnknownCampaign, "there is no campaign yet; 'swarm campaign run FILE' starts one");
+        if (selector is "" or "last")
+        {
+            return newest;
+        }
+
+        CampaignHeader[] meant =
+        [
+            .. queries.Headers.Where(
+                known => selector.Length >= MinPrefix && known.Id.Text.StartsWith(selector, StringComparison.Ordinal)),
+        ];
+        meant = meant.Length > 0 ? meant : [.. NewestFirst(queries).Where(known => known.Name == selector).Take(1)];
+        return meant.Length == 1
+            ? meant[0]
+            : throw new SwarmException(
+                ErrorCode.UnknownCampaign,
+                (meant.Length == 0
+                    ? $"no campaign is called '{Printable.Of(selector, 60)}'{Hint(selector, NamesOf(queries))}"
+                    : $"'{Printable.Of(selector, 60)}' is a prefix of {meant.Length} ids; use a longer one")
+                + "; 'swarm campaign list' shows them");
+    }
+
+    /// <summary>The headers of all campaigns, the newest first.</summary>
+    internal static IEnumerable<CampaignHeader> NewestFirst(CoreQueries queries) =>
+        queries.Headers.OrderByDescending(header => header.Accepted);
+
+    /// <summary>Resolves an activity selector to an index.</summary>
+    /// <exception cref="SwarmException">It matches no activity.</exception>
+    internal static int Activity(CampaignQueries campaign, string selector)
+    {
+        bool numbered = selector.StartsWith('@') && int.TryParse(selector.AsSpan(1), out int number)
+            && number >= 0 && number < campaign.Graph.Activities.Count;
+        return numbered ? int.Parse(selector.AsSpan(1))
+            : campaign.Graph.TryFind(selector, out int index) ? index
+            : throw new SwarmException(
+                ErrorCode.UnknownActivity,
+                $"campaign {campaign.Graph.Id} has no activity '{Printable.Of(selector, 60)}'"
+                + $"{Hint(selector, campaign.Graph.Activities.Select(activity => activity.Name))}; "
+                + $"'swarm campaign show {campaign.Graph.Id}' lists them");
+    }
+
+    private static IEnumerable<string> NamesOf(CoreQueries queries) =>
+        NewestFirst(queries).SelectMany(header => new[] { header.Name, header.Id.Text });
+
+    private static string Hint(string selector, IEnumerable<string> known) =>
+        EditDistance.Nearest(selector, known.Take(MaxCompared)) is { } meant
+            ? $"; did you mean '{Printable.Of(meant, 60)}'?" : "";
+}

@@ -1,0 +1,238 @@
+using System.Collections.Concurrent;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Runtime;
+using Swarm.Agent.Staging;
+using Swarm.Agent.Storage.Content;
+using Swarm.Core.Queries;
+using Swarm.Protocol;
+using V1 = Swarm.Protocol.V1;
+
+namespace Swarm.Agent.Control.Campaigns;
+
+/// <summary>
+/// Lists activities' output files and their locations, page by page. A long manifest is stored as a blob rather than in
+/// the log, and is fetched first.
+/// </summary>
+internal sealed class OutputPageReader(
+    LocalAgentInfo facts, DataFabric fabric, DiskContentStore store, TimeProvider time)
+{
+    private const int PageSize = 1000;
+    private const int MaxListBytes = 256 << 20;
+    private const int MaxRemembered = 1_000_000;
+
+    // A status request must still be answered if the agent that holds a manifest is gone.
+    private static readonly TimeSpan s_manifestTimeout = TimeSpan.FromSeconds(5);
+
+    // Clients list files and then fetch them by digest, which does not tell at which site they are.
+    private readonly ConcurrentDictionary<Digest, (ActivityId Producer, long SizeBytes)> _atSites = [];
+
+    /// <summary>Selects the files of a page. Runs on the event loop.</summary>
+    /// <param name="campaign">The campaign.</param>
+    /// <param name="activities">The activities to include.</param>
+    /// <param name="skip">The number of files on earlier pages.</param>
+    internal static OutputPage Choose(CampaignQueries campaign, IEnumerable<int> activities, int skip)
+    {
+        List<OutputSlice> all = [];
+        int before = Math.Max(0, skip);
+        int remaining = PageSize;
+        foreach (int index in activities)
+        {
+            // An agent's report of its outputs is untrusted; only declared outputs have a location.
+            ActivitySpec spec = campaign.Graph.Activities[index];
+            ActivitySnapshot activity = campaign.Activity(index);
+            int count = spec.Outputs.Count + spec.OutputPatterns.Count > 0 ? activity.Outputs?.Count ?? 0 : 0;
+            if (before >= count)
+            {
+                before -= count;
+                continue;
+            }
+
+            if (remaining == 0)
+            {
+                return new OutputPage(campaign.Graph.Id, all, Math.Max(0, skip) + PageSize);
+            }
+
+            int taken = Math.Min(remaining, count - before);
+            all.Add(new OutputSlice(spec, activity, before, taken));
+            remaining -= taken;
+            if (before + taken < count)
+            {
+                return new OutputPage(campaign.Graph.Id, all, Math.Max(0, skip) + PageSize);
+            }
+
+            before = 0;
+        }
+
+        return new OutputPage(campaign.Graph.Id, all, 0);
+    }
+
+    /// <summary>The files of a page: absolute paths for this agent, relative to the root elsewhere.</summary>
+    /// <returns>The files, and how many to skip for the next page; 0 when there is none.</returns>
+    internal async Task<(IReadOnlyList<V1.PublishedOutput> Files, int Next)> ReadAsync(
+        OutputPage page, CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource limit = new(s_manifestTimeout, time);
+        using CancellationTokenSource either =
+            CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        List<V1.PublishedOutput> shown = [];
+        int next = page.Next;
+        foreach (OutputSlice slice in page.Slices)
+        {
+            try
+            {
+                await ImportManifestAsync(slice.Activity, either.Token);
+                await FetchManifestAsync(slice.Activity.Outputs!, either.Token);
+                IReadOnlyList<OutputFile> files = await FilesAsync(
+                    slice.Activity.Outputs, cancellationToken, slice.Skip, slice.Take);
+                Remember(slice.Activity, files);
+                shown.AddRange(files.Where(file => !file.IsDirectory).Select(file => Show(page.Campaign, slice, file)));
+            }
+            catch (Exception missing) when (missing is SwarmException or OperationCanceledException)
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                // The next page starts after this manifest's files, to avoid waiting for it again.
+                next += next == 0 ? 0 : slice.Activity.Outputs!.Count - slice.Skip - slice.Take;
+            }
+        }
+
+        return (shown, next);
+    }
+
+    /// <summary>Reads a range of an activity's output files, fetching the manifest if necessary.</summary>
+    /// <exception cref="SwarmException">The manifest is unavailable or invalid.</exception>
+    internal async Task<IReadOnlyList<OutputFile>> FilesAsync(
+        OutputManifest? outputs, CancellationToken cancellationToken, int skip = 0, int take = int.MaxValue)
+    {
+        if (outputs is null || outputs.Files is not null)
+        {
+            return [.. (outputs?.Files ?? []).Skip(skip).Take(take)];
+        }
+
+        await FetchManifestAsync(outputs, cancellationToken);
+        await using Stream? content = store.TryOpen(outputs.Digest);
+        if (content is not { Length: <= MaxListBytes })
+        {
+            throw new SwarmException(ErrorCode.InputMissing, "the list of its files is gone or unusable");
+        }
+
+        byte[] bytes = new byte[content.Length];
+        await content.ReadExactlyAsync(bytes, cancellationToken);
+        try
+        {
+            return OutputManifest.Decode(bytes, skip, take);
+        }
+        catch (FormatException bad)
+        {
+            throw new SwarmException(ErrorCode.InputMissing, $"the list of its files is unusable: {bad.Message}", bad);
+        }
+    }
+
+    /// <summary>Reads all output files of an activity.</summary>
+    /// <exception cref="SwarmException">The manifest is unavailable or invalid.</exception>
+    internal async Task<IReadOnlyList<OutputFile>> FilesAsync(
+        ActivitySnapshot activity, CancellationToken cancellationToken)
+    {
+        await ImportManifestAsync(activity, cancellationToken);
+        IReadOnlyList<OutputFile> files = await FilesAsync(activity.Outputs, cancellationToken);
+        Remember(activity, files);
+        return files;
+    }
+
+    /// <summary>Brings a listed file to this site if another site produced it.</summary>
+    /// <returns>Whether one did.</returns>
+    /// <exception cref="SwarmException">That site does not deliver it.</exception>
+    internal async Task<bool> TryImportAsync(Digest digest, CancellationToken cancellationToken)
+    {
+        if (!_atSites.TryGetValue(digest, out (ActivityId Producer, long SizeBytes) file))
+        {
+            return false;
+        }
+
+        await fabric.Sites!.ImportAsync(file.Producer, [(digest, file.SizeBytes)], cancellationToken);
+        return true;
+    }
+
+    /// <summary>Copies a long manifest to this agent, unless it is here.</summary>
+    /// <exception cref="SwarmException">No agent provides it.</exception>
+    internal async Task FetchManifestAsync(OutputManifest outputs, CancellationToken cancellationToken)
+    {
+        if (outputs.Files is null && store.SizeOf(outputs.Digest) is null
+            && await fabric.FetchAsync(outputs.Digest, 0, cancellationToken) is { Succeeded: false } missing)
+        {
+            throw new SwarmException(missing.Code, $"the list of its files: {missing.Reason}");
+        }
+    }
+
+    private async Task ImportManifestAsync(ActivitySnapshot activity, CancellationToken cancellationToken)
+    {
+        if (activity is { Agent.IsSite: true, Outputs: { Files: null } outputs } && store.SizeOf(outputs.Digest) is null
+            && await fabric.FetchAsync(outputs.Digest, 0, cancellationToken) is { Succeeded: false })
+        {
+            await fabric.Sites!.ImportAsync(
+                activity.Id, [(outputs.Digest, BlobReceiver.UnknownSize)], cancellationToken);
+        }
+    }
+
+    private void Remember(ActivitySnapshot activity, IReadOnlyList<OutputFile> files)
+    {
+        if (activity.Agent is not { IsSite: true })
+        {
+            return;
+        }
+
+        if (_atSites.Count > MaxRemembered)
+        {
+            _atSites.Clear();
+        }
+
+        foreach (OutputFile file in files)
+        {
+            _atSites[file.Digest] = (activity.Id, file.SizeBytes);
+        }
+    }
+
+    private V1.PublishedOutput Show(CampaignId campaign, OutputSlice slice, OutputFile file)
+    {
+        string first = file.Path.Split('/')[0];
+        DataRef declared = slice.Spec.Outputs.FirstOrDefault(output => output.BaseName == first)
+            ?? (slice.Spec.OutputPatterns.Count > 0 ? new DataRef.Relative(first) : slice.Spec.Outputs[0]);
+        string below = file.Path[first.Length..].TrimStart('/');
+        string place = PlaceOf(campaign, slice.Spec, declared);
+        return new V1.PublishedOutput
+        {
+            Activity = slice.Spec.Name,
+            Agent = slice.Activity.Agent?.Text ?? "",
+            Reference = RefPath.Join(declared.ToString(), below),
+            Path = slice.Activity.Agent == facts.Agent
+                ? Path.Combine(fabric.Folders.Root, place, below).TrimEnd('/') : RefPath.Join(place, below),
+            File = ModelCodec.Encode(file),
+        };
+    }
+
+    /// <summary>The path of a declared output below its agent's root.</summary>
+    internal static string PlaceOf(CampaignId campaign, ActivitySpec spec, DataRef declared)
+    {
+        string agentDir = $"campaigns/{campaign}";
+        string working = spec.WorkingDirectory is DataRef.Folder folder ? folder.Path : Slug.Of(spec.Name);
+        return declared switch
+        {
+            DataRef.At at => at.Path,
+            DataRef.Folder { Root: NamedFolder.AgentDir } named => RefPath.Join(agentDir, named.Path),
+            DataRef.Folder { Root: NamedFolder.WorkingDir } named =>
+                RefPath.Join(RefPath.Join(agentDir, working), named.Path),
+            _ => RefPath.Join(RefPath.Join(agentDir, OutputDir(spec, working)), Rest(declared)),
+        };
+    }
+
+    private static string OutputDir(ActivitySpec spec, string working) => spec.OutputDirectory switch
+    {
+        DataRef.Folder { Root: NamedFolder.AgentDir } named => named.Path,
+        DataRef.Folder named => RefPath.Join(working, named.Path),
+        DataRef.Relative relative => RefPath.Join(working, relative.Path),
+        _ => working,
+    };
+
+    private static string Rest(DataRef declared) =>
+        declared is DataRef.Folder folder ? folder.Path
+            : declared is DataRef.Uri remote ? remote.BaseName : declared.ToString();
+}

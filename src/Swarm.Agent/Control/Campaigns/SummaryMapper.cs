@@ -1,0 +1,78 @@
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Queries;
+using Swarm.Protocol;
+using V1 = Swarm.Protocol.V1;
+
+namespace Swarm.Agent.Control.Campaigns;
+
+/// <summary>Converts the core's snapshots to control API summaries.</summary>
+internal static class SummaryMapper
+{
+    internal static V1.CampaignSummary Of(CampaignHeader campaign) => new()
+    {
+        Id = campaign.Id.Text,
+        Name = campaign.Name,
+        State = ModelCodec.Encode(campaign.State),
+        Activities = campaign.Activities,
+        Completed = campaign.Completed,
+        Failed = campaign.Failed,
+        Canceled = campaign.Canceled,
+        Skipped = campaign.Skipped,
+        Running = campaign.Running,
+        SubmittedMicros = campaign.AcceptedMicros,
+        EndedMicros = campaign.EndedMicros,
+        LastChange = campaign.LastChange,
+        Owner = campaign.Owner,
+        Reused = campaign.Reused,
+        ResumedFrom = campaign.ResumeFrom.Text,
+    };
+
+    /// <summary>The same with what other sites hold of it.</summary>
+    internal static V1.CampaignSummary Of(CampaignHeader campaign, CoreQueries queries, Instant now)
+    {
+        V1.CampaignSummary summary = Of(campaign);
+        summary.Remote = queries.Sites.DescribeHolders(campaign.Id, queries.EstimateBrokerMicros(now));
+        return summary;
+    }
+
+    internal static V1.ActivitySummary Of(CampaignQueries campaign, int index, CampaignWatch watch)
+    {
+        ActivitySnapshot activity = campaign.Activity(index);
+        ActivitySpec spec = campaign.Graph.Activities[index];
+        CampaignChange? last = watch.LastOf(new ActivityId(campaign.Graph.Id, index));
+        RunFigures figures = last?.Figures ?? RunFigures.None;
+        bool waited = activity.ReadyMicros > 0 && activity.BeganMicros > 0;
+        V1.ActivitySummary summary = new()
+        {
+            Index = index,
+            Name = spec.Name,
+            Plugin = spec.Plugin,
+            State = ModelCodec.Encode(activity.State),
+            Attempt = activity.Attempt.Number,
+            Agent = activity.Agent?.Text ?? "",
+            Code = new V1.ErrorCode { Number = (int)(last?.Code ?? ErrorCode.None) },
+            Message = last?.Message ?? "",
+            WaitedMicros =
+                waited ? Math.Max(0, activity.BeganMicros - activity.ReadyMicros - figures.StagingMicros) : 0,
+            StagingMicros = figures.StagingMicros,
+            RanMicros = figures.RunMicros,
+            StagedBytes = figures.StagedBytes,
+            Usage = ModelCodec.Encode(figures.Usage),
+            Reused = figures.IsReused,
+        };
+        summary.Parents.AddRange(campaign.Graph.Parents(index).ToArray());
+        return summary;
+    }
+
+    internal static V1.Candidate Of(CandidateSnapshot candidate) => new()
+    {
+        Agent = candidate.Agent.Text,
+        Refusal = candidate.Refusal,
+        WaitMicros = candidate.WaitMicros,
+        MoveBytes = candidate.MoveBytes,
+        MoveMicros = candidate.MoveMicros,
+        RunMicros = candidate.RunMicros,
+        TotalMicros = candidate.TotalMicros,
+    };
+}

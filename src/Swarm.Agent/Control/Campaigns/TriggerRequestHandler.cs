@@ -1,0 +1,219 @@
+using Swarm.Agent.Runtime;
+using Swarm.Agent.Security.Users;
+using Swarm.Agent.Triggers;
+using Swarm.Agent.Wire;
+using Swarm.Core;
+using Swarm.Core.Authorisation;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Queries;
+using Swarm.Core.State.Triggers;
+using Swarm.Protocol;
+using V1 = Swarm.Protocol.V1;
+
+namespace Swarm.Agent.Control.Campaigns;
+
+/// <summary>Adds, lists, pauses, resumes and removes triggers.</summary>
+internal sealed class TriggerRequestHandler(
+    LocalAgentInfo facts,
+    ICoreReader reader,
+    SubmissionHandler submissions,
+    UploadReplicator replicator,
+    UserAuthenticator users,
+    TriggerRunner runner,
+    TimeProvider time)
+{
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(20);
+
+    internal async Task<V1.AddTriggerReply> AddAsync(
+        V1.AddTriggerRequest request, CampaignOwner caller, CancellationToken cancellationToken)
+    {
+        (TriggerDefinition definition, CampaignGraph sample) = Read(request.Definition.Memory);
+        CampaignOwner owner = submissions.OwnerOf(request.Proof, caller, definition.Digest);
+        string name = definition.Terms.Name;
+        bool IsAdded(TriggerRecord? found) => found?.Definition.Digest == definition.Digest;
+        IReadOnlyList<string> warnings = [];
+        if (!IsAdded((await FindAsync(name, cancellationToken))?.Trigger))
+        {
+            string? refusal = await reader.QueryAsync(
+                (core, now) => GetRefusalReason(core, now, definition, owner), cancellationToken);
+            Require(refusal, ErrorCode.CampaignConflict);
+            await submissions.RequireReadyAsync(
+                new CampaignDocument(default, definition.Digest, sample) { Owner = owner }, false, cancellationToken);
+            warnings = [.. CheckFolder(definition.Terms), .. await replicator.EnsureAsync(sample, cancellationToken)];
+            await submissions.AppendAsync(
+                new LogEntry.TriggerAdded(definition, owner), request.Order, cancellationToken);
+        }
+
+        Status? added = await WhenAsync(name, IsAdded, cancellationToken);
+        return new V1.AddTriggerReply { Trigger = Describe(added!), Warnings = { warnings } };
+    }
+
+    internal async Task<V1.ListTriggersReply> ListAsync(CampaignOwner caller, CancellationToken cancellationToken)
+    {
+        Status[] all = await reader.QueryAsync(
+            (core, now) => core.Queries.Triggers.All
+                .Where(trigger => TriggerQueries.GetRefusalReason(caller, trigger) is null)
+                .Select(trigger => StatusOf(trigger, core, now)).ToArray(),
+            cancellationToken);
+        return new V1.ListTriggersReply { Triggers = { all.Select(Describe) } };
+    }
+
+    internal async Task<V1.TriggerEntry> OrderAsync(
+        V1.OrderTriggerRequest request, CampaignOwner caller, CancellationToken cancellationToken)
+    {
+        TriggerOrder order = TriggerCodec.Read(request.Action);
+        Status before = await FindAsync(request.Name, cancellationToken) ?? throw new SwarmException(
+            ErrorCode.UnknownCampaign,
+            $"there is no trigger '{Printable.Of(request.Name, 60)}'; 'swarm trigger list' shows the names");
+        Require(TriggerQueries.GetRefusalReason(caller, before.Trigger), ErrorCode.NotAllowed);
+        await submissions.AppendAsync(
+            new LogEntry.TriggerOrdered(request.Name, order), request.Order, cancellationToken);
+        Status? after = await WhenAsync(
+            request.Name,
+            found => found is null || (order != TriggerOrder.Remove && found.IsPaused == (order == TriggerOrder.Pause)),
+            cancellationToken);
+        V1.TriggerEntry entry = Describe(after ?? before);
+        if (after is null)
+        {
+            (entry.State, entry.Why, entry.NextMicros) = ("removed", "", 0);
+        }
+
+        return entry;
+    }
+
+    private static void Require(string? refusal, ErrorCode code)
+    {
+        if (refusal is not null)
+        {
+            throw new SwarmException(code, refusal);
+        }
+    }
+
+    // Returns the definition, and the campaign of a made-up firing for the checks of a submission.
+    private (TriggerDefinition Definition, CampaignGraph Sample) Read(ReadOnlyMemory<byte> bytes)
+    {
+        try
+        {
+            (TriggerDefinition definition, CampaignGraph template) = TriggerCodec.Decode(bytes);
+            TriggerTerms terms = definition.Terms;
+            UnknownFields.RequireNone(
+                V1.TriggerDefinition.Parser.ParseFrom(bytes.Span).Campaign.Memory,
+                $"agent {facts.Agent} (version {LocalAgentInfo.Version})");
+            MetadataLimits.Require(template);
+            DynamicSubmission.Require(new CampaignDocument(bytes, definition.Digest, template));
+            long now = time.GetUtcNow().ToUnixTimeSeconds() * 1_000_000;
+            if (terms.Folder is null
+                && !(new CronSchedule(terms.Cron, terms.TimeZone).NextAfter(now) < terms.ExpiresMicros))
+            {
+                throw new FormatException(
+                    $"'{Printable.Of(terms.Cron)}' has no time before the trigger expires: change it, or --expires");
+            }
+
+            TriggerFile[] files = terms.Folder is null ? [] : [new TriggerFile("FILE", 0, 0)];
+            return (definition, TriggerTemplate.Instantiate(template, new(definition, 0, 1, 0) { Files = files }));
+        }
+        catch (FormatException bad)
+        {
+            throw new SwarmException(ErrorCode.CampaignInvalid, bad.Message, bad);
+        }
+    }
+
+    private string? GetRefusalReason(AgentCore core, Instant now, TriggerDefinition definition, CampaignOwner owner)
+    {
+        CoreQueries queries = core.Queries;
+        Require(
+            queries.Protocol >= ProtocolVersion.Triggers ? null
+            : $"the swarm uses protocol {queries.Protocol}, and triggers need protocol {ProtocolVersion.Triggers}: "
+                + "upgrade all agents, or remove 'agreement.maxProtocol' from their configuration",
+            ErrorCode.PeerRefused);
+        if (definition.Terms.Folder is { } folder)
+        {
+            Require(
+                queries.View.Find(AgentId.Parse(folder.Place.Agent!)) is not null ? null
+                : $"there is no agent '{folder.Place.Agent}' in the swarm: a trigger's folder needs an agent's name "
+                    + "from 'swarm agent list', not an alias",
+                ErrorCode.BadReference);
+            Require(queries.GetReadRefusalReason(facts.Agent, facts.Capabilities, folder, owner), ErrorCode.NotAllowed);
+        }
+
+        return queries.Triggers.GetAddRefusalReason(definition, owner, now);
+    }
+
+    private string[] CheckFolder(TriggerTerms terms) =>
+        terms.Folder is { } folder && folder.Place.Agent == facts.Agent.Text && !Directory.Exists(runner.Find(folder))
+            ? [$"'{Printable.Of(folder.ToString())}' is not a folder yet; the trigger waits for it"] : [];
+
+    private Task<Status?> FindAsync(string name, CancellationToken cancellationToken) => reader.QueryAsync(
+        (core, now) => core.Queries.Triggers.Find(name) is { } trigger ? StatusOf(trigger, core, now) : null,
+        cancellationToken);
+
+    // The entry is stored, but only takes effect once it is applied, and only if it is valid.
+    private async Task<Status?> WhenAsync(
+        string name, Func<TriggerRecord?, bool> condition, CancellationToken cancellationToken)
+    {
+        for (long began = time.GetTimestamp(); time.GetElapsedTime(began) < s_timeout;)
+        {
+            Status? status = await FindAsync(name, cancellationToken);
+            if (condition(status?.Trigger))
+            {
+                return status;
+            }
+
+            await Task.Delay(s_pollInterval, time, cancellationToken);
+        }
+
+        throw new SwarmException(
+            ErrorCode.NotReady,
+            $"the request for trigger '{name}' has had no effect yet: another one may have come first, or this agent "
+            + "is behind; 'swarm trigger list' shows the result");
+    }
+
+    private static Status StatusOf(TriggerRecord trigger, AgentCore core, Instant now) => new(
+        trigger,
+        core.Queries.Triggers.Running(trigger),
+        core.Queries.Triggers.GetObstacle(trigger, now),
+        core.Queries.EstimateBrokerMicros(now));
+
+    private V1.TriggerEntry Describe(Status status)
+    {
+        TriggerRecord trigger = status.Trigger;
+        (string state, string why) =
+            status.BrokerMicros >= trigger.Terms.ExpiresMicros ? ("expired", "")
+            : users.GetDoubt(trigger) is { } doubt ? ("revoked", doubt)
+            : trigger.IsPaused ? ("paused", "")
+            : (status.Obstacle ?? runner.ProblemOf(trigger)) is { } obstacle ? ("waiting", obstacle)
+            : ("active", "");
+        return new V1.TriggerEntry
+        {
+            Terms = TriggerCodec.Write(trigger.Terms),
+            Owner = trigger.Owner.Name,
+            CampaignName = trigger.Definition.CampaignName,
+            State = state,
+            Why = why,
+            Fired = trigger.Fired,
+            Running = status.Running,
+            LastCampaign = trigger.Campaigns is [.., var last] ? last.Text : "",
+            LastMicros = trigger.FiredMicros,
+            NextMicros = state is "active" or "waiting" ? NextOf(trigger.Terms, status.BrokerMicros) : 0,
+        };
+    }
+
+    private static long NextOf(TriggerTerms terms, long brokerMicros)
+    {
+        try
+        {
+            return terms.Folder is null
+                && new CronSchedule(terms.Cron, terms.TimeZone).NextAfter(brokerMicros) is { } next
+                && next < terms.ExpiresMicros ? next : 0;
+        }
+        catch (FormatException)
+        {
+            // This host lacks the time zone, which the trigger's reason says.
+            return 0;
+        }
+    }
+
+    private sealed record Status(TriggerRecord Trigger, int Running, string? Obstacle, long BrokerMicros);
+}

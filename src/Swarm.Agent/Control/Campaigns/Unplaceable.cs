@@ -1,0 +1,92 @@
+using Swarm.Core.Authorisation;
+using Swarm.Core.Queries;
+using Swarm.Core.Views;
+
+namespace Swarm.Agent.Control.Campaigns;
+
+/// <summary>Finds the activities of a campaign that neither a member nor a linked site can run.</summary>
+internal static class Unplaceable
+{
+    private const int MaxProblems = 20;
+
+    /// <summary>One sentence for each kind of such activity.</summary>
+    internal static IReadOnlyList<string> In(CampaignGraph graph, CampaignOwner owner, CoreQueries queries)
+    {
+        HashSet<((string, bool, bool), Placement, Resources, TimeSpan?, string, string)> seen = [];
+        List<string> problems = [];
+        graph = SiteReferences.SeenFrom(queries.Sites.Name, graph);
+        foreach (ActivitySpec spec in graph.Activities.Concat(graph.Activities.SelectMany(BodyOf)))
+        {
+            var kind = (
+                (spec.Plugin, spec.GeneratedBy is null, spec.StaysAtSite), spec.Placement, spec.Resources,
+                spec.TimeLimit, spec.Arguments.Count > 0 ? spec.Arguments[0] : "",
+                string.Join('\n', spec.Inputs.Select(input => input.Ref).Concat(spec.Outputs).OfType<DataRef.At>()));
+
+            // Whether it may leave the site also depends on what else it reads.
+            if ((seen.Add(kind) || graph.Settings.KeptAtSite.Count > 0) && problems.Count < MaxProblems
+                && (FindUnreachableInput(spec, queries) ?? GetRefusals(graph, owner, spec, queries)) is { } problem)
+            {
+                problems.Add($"'{Printable.Of(spec.Name, 60)}': {problem}");
+            }
+        }
+
+        return problems;
+    }
+
+    private static IEnumerable<ActivitySpec> BodyOf(ActivitySpec activity) => activity.Expansion is null
+        ? []
+        : activity.WithBodies().Skip(1).Select(nested => nested with { GeneratedBy = activity.Name });
+
+    private static string? GetRefusals(CampaignGraph graph, CampaignOwner owner, ActivitySpec spec, CoreQueries queries)
+    {
+        (IReadOnlyList<Member> members, SiteQueries sites) = (queries.View.Members, queries.Sites);
+        if (members.Any(member => queries.GetRefusalReason(member, owner, spec) is null)
+            || sites.Links.Any(link => sites.GetRefusalReason(link, graph, owner, spec) is null))
+        {
+            return null;
+        }
+
+        if (spec.Placement.Site is { } site)
+        {
+            return sites.Find(site) is { } named
+                ? $"site {site}: {sites.GetRefusalReason(named, graph, owner, spec)}"
+                : $"it is placed on '{spec.Placement}', but {DescribeUnknown(site, sites)}";
+        }
+
+        IEnumerable<string> reasons =
+            from member in members
+            group member.Agent by queries.GetRefusalReason(member, owner, spec) into same
+            select $"{string.Join(", ", same.Take(MaxProblems))}: {same.Key}";
+        return string.Join(
+            "; ",
+            reasons.Concat(
+                sites.Links.Select(link => $"site {link.Site}: {sites.GetRefusalReason(link, graph, owner, spec)}"))
+                .Take(MaxProblems));
+    }
+
+    // Detects an input at an agent, tag or site that does not exist, which could never be staged.
+    private static string? FindUnreachableInput(ActivitySpec spec, CoreQueries queries)
+    {
+        IReadOnlyList<Member> members = queries.View.Members;
+        DataRef.At? lost = spec.Inputs.Select(input => input.Ref).OfType<DataRef.At>().FirstOrDefault(at =>
+            !members.Any(member => member.Capabilities.MatchesPlacement(member.Agent, at.Place))
+            && (at.Place.Site is null || queries.Sites.Find(at.Place.Site) is null));
+        if (lost is null)
+        {
+            return null;
+        }
+
+        string reads = $"it reads '{Printable.Of(lost.ToString(), 100)}', but ";
+        IEnumerable<string> names = members.SelectMany(member => lost.Place.Tag is null
+            ? member.Capabilities.Aliases.Prepend(member.Agent.Text) : member.Capabilities.Tags);
+        return lost.Place.Site is { } site ? reads + DescribeUnknown(site, queries.Sites)
+            : $"{reads}no agent in the swarm matches '{lost.Place}'{Hint(lost.Place.Agent ?? lost.Place.Tag, names)}";
+    }
+
+    private static string DescribeUnknown(string site, SiteQueries sites) =>
+        $"no site '{site}' is linked ('swarm site list' shows the links)"
+        + Hint(site, sites.Links.Select(link => link.Site));
+
+    private static string Hint(string? name, IEnumerable<string> known) =>
+        EditDistance.Nearest(name ?? "", known) is { } meant ? $"; did you mean '{meant}'?" : "";
+}

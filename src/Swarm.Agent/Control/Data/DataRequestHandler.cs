@@ -1,0 +1,350 @@
+using System.Runtime.CompilerServices;
+using Google.Protobuf;
+using Swarm.Agent.Control.Campaigns;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Runtime;
+using Swarm.Agent.Staging;
+using Swarm.Agent.Staging.Transfers;
+using Swarm.Agent.Storage;
+using Swarm.Agent.Storage.Content;
+using Swarm.Core.Authorisation;
+using Swarm.Core.Queries;
+using Swarm.Protocol;
+using V1 = Swarm.Protocol.V1;
+
+namespace Swarm.Agent.Control.Data;
+
+/// <summary>Handles control API requests to upload, download and locate data.</summary>
+internal sealed class DataRequestHandler(
+    LocalAgentInfo facts,
+    ICoreReader reader,
+    IEventLog eventLog,
+    DataFabric fabric,
+    DiskContentStore store,
+    OutputPageReader outputPages,
+    UploadReplicator replicator)
+{
+    private const int MaxNamed = 10;
+    private const int ChunkBytes = 256 * 1024;
+
+    internal async Task<V1.PutReply> PutAsync(
+        IAsyncEnumerable<V1.PutChunk> chunks, CampaignOwner caller, CancellationToken cancellationToken)
+    {
+        long maxBytes = await reader.QueryAsync(
+            (core, _) => CampaignAccess.MaxUploadBytes(caller, core.Queries.View), cancellationToken);
+        Directory.CreateDirectory(fabric.Folders.Partial);
+        string path = Path.Combine(fabric.Folders.Partial, $"put-{Guid.CreateVersion7():N}");
+        try
+        {
+            await using (FileStream file = new(path, FileMode.CreateNew, FileAccess.Write))
+            {
+                await foreach (V1.PutChunk chunk in chunks.WithCancellation(cancellationToken))
+                {
+                    if (file.Position + chunk.Content.Length > maxBytes)
+                    {
+                        throw new SwarmException(
+                            ErrorCode.NotAllowed,
+                            $"no agent's 'allow' stores more than {maxBytes} bytes for {caller}: ask an operator for a "
+                            + "higher quota");
+                    }
+
+                    await file.WriteAsync(chunk.Content.Memory, cancellationToken);
+                }
+            }
+
+            using ContentPins.Scope use = store.BeginPinScope();
+            OutputFile taken = await store.ImportFileAsync(path, use, cancellationToken);
+            return new V1.PutReply
+            {
+                Digest = ModelCodec.Encode(taken.Digest),
+                SizeBytes = (ulong)taken.SizeBytes,
+                Warning = await MakeDurableAsync(taken.Digest, taken.SizeBytes, cancellationToken),
+            };
+        }
+        catch (IOException failure) when (DiskFailure.IsFull(failure))
+        {
+            throw DiskFailure.Of(failure, path);
+        }
+        finally
+        {
+            File.Delete(path);
+        }
+    }
+
+    internal async IAsyncEnumerable<V1.FetchChunk> FetchAsync(
+        V1.FetchRequest request,
+        CampaignOwner caller,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        OutputFile file = await ResolveAsync(request.Reference, caller, cancellationToken);
+        await using Stream content = fabric.OpenBlob(file.Digest, (long)request.Offset)
+            ?? throw new SwarmException(ErrorCode.InputMissing, $"'{Printable.Of(request.Reference)}' is gone");
+        yield return new V1.FetchChunk { File = ModelCodec.Encode(file) };
+        byte[] buffer = new byte[ChunkBytes];
+        int count;
+        while ((count = await content.ReadAsync(buffer, cancellationToken)) > 0)
+        {
+            yield return new V1.FetchChunk { Content = ByteString.CopyFrom(buffer, 0, count) };
+        }
+    }
+
+    internal async Task<V1.LocateReply> LocateAsync(
+        V1.LocateRequest request, CampaignOwner caller, CancellationToken cancellationToken)
+    {
+        V1.LocateReply reply = new();
+        if (Digest.TryParse(request.Reference, out _) || request.Reference.Contains("://", StringComparison.Ordinal))
+        {
+            // Holders are only discovered by fetching the content, which also copies it to this agent.
+            OutputFile file = await ResolveAsync(request.Reference, caller, cancellationToken);
+            IReadOnlyList<OutputFile>? folder = await FolderAtAsync(request.Reference, file, cancellationToken);
+            reply.EmptyDirectories.AddRange(folder?.Where(one => one.IsDirectory).Select(one => one.Path) ?? []);
+            foreach (OutputFile one in folder?.Where(one => !one.IsDirectory) ?? [file])
+            {
+                reply.Files.Add(ModelCodec.Encode(one));
+                if (folder is null || LocalSizeOf(one.Digest) is not null)
+                {
+                    reply.Locations.Add(Location(facts.Agent, one.Digest, one.SizeBytes));
+                }
+            }
+
+            return reply;
+        }
+
+        (AgentId? agent, IReadOnlyList<OutputFile> files) =
+            await FindOutputAsync(request.Reference, caller, cancellationToken);
+        reply.EmptyDirectories.AddRange(files.Where(file => file.IsDirectory).Select(file => file.Path));
+        foreach (OutputFile file in files.Where(file => !file.IsDirectory))
+        {
+            reply.Files.Add(ModelCodec.Encode(file));
+            if (agent is { } made)
+            {
+                reply.Locations.Add(Location(made, file.Digest, file.SizeBytes));
+            }
+
+            if (agent != facts.Agent && store.SizeOf(file.Digest) is not null)
+            {
+                reply.Locations.Add(Location(facts.Agent, file.Digest, file.SizeBytes));
+            }
+        }
+
+        return reply;
+    }
+
+    internal async Task<V1.TransfersReply> TransfersAsync(
+        V1.TransfersRequest request, CancellationToken cancellationToken)
+    {
+        string campaign = request.Campaign.Length == 0 ? "" : await reader.QueryAsync(
+            (core, _) => CampaignSelector.Header(core.Queries, request.Campaign).Id.Text, cancellationToken);
+        V1.TransfersReply reply = new();
+        reply.Links.AddRange(fabric.Traffic.Rows
+            .Where(row => campaign.Length == 0 || row.Campaign == campaign)
+            .Select(row => new V1.LinkTraffic
+            {
+                Link = row.Link,
+                CampaignId = row.Campaign,
+                Transfers = row.Transfers,
+                Bytes = row.Bytes,
+                BusyMicros = row.BusyMicros,
+            }));
+        return reply;
+    }
+
+    private static V1.DataLocation Location(AgentId agent, Digest digest, long sizeBytes) => new()
+    {
+        Agent = agent.Text,
+        Digest = ModelCodec.Encode(digest),
+        SizeBytes = (ulong)sizeBytes,
+    };
+
+    // An agent offers a folder as a list of its files; null if the reference names a file.
+    private async Task<IReadOnlyList<OutputFile>?> FolderAtAsync(
+        string reference, OutputFile content, CancellationToken cancellationToken)
+    {
+        await using Stream? list =
+            reference.Contains("://", StringComparison.Ordinal) ? store.TryOpen(content.Digest) : null;
+        try
+        {
+            return list is not null && await FolderList.ReadAsync(list, cancellationToken) is { } files
+                ? [.. files.DefaultIfEmpty(OutputFile.EmptyDirectory(""))
+                    .Select(file => file with { Path = RefPath.Join(content.Path, file.Path) })]
+                : null;
+        }
+        catch (FormatException bad)
+        {
+            throw new SwarmException(
+                ErrorCode.InputMissing, $"the list of '{Printable.Of(reference)}' is unusable: {bad.Message}", bad);
+        }
+    }
+
+    // Includes files that this agent serves in place, outside its content store.
+    private long? LocalSizeOf(Digest digest)
+    {
+        using Stream? content = store.TryOpen(digest) ?? fabric.Outside.TryOpen(digest);
+        return content?.Length;
+    }
+
+    private async Task<string> MakeDurableAsync(Digest digest, long sizeBytes, CancellationToken cancellationToken)
+    {
+        if (sizeBytes > ContentNeeds.MaxInBrokerBytes)
+        {
+            store.MarkUpload(digest);
+            return await replicator.EnsureAsync(digest, sizeBytes, cancellationToken);
+        }
+
+        await using Stream content = store.TryOpen(digest)
+            ?? throw new SwarmException(
+                ErrorCode.InputMissing, $"content {digest.Short} was removed during the upload");
+        await eventLog.PutAsync(digest, content, cancellationToken);
+        return "";
+    }
+
+    // A digest, AGENT://path, or CAMPAIGN/ACTIVITY/path; what is not here is fetched and verified first.
+    private async Task<OutputFile> ResolveAsync(
+        string reference, CampaignOwner caller, CancellationToken cancellationToken)
+    {
+        if (Digest.TryParse(reference, out Digest digest))
+        {
+            return await EnsureLocalAsync(new OutputFile(digest.Short, 0, digest, false), reference, cancellationToken);
+        }
+
+        if (reference.Contains("://", StringComparison.Ordinal))
+        {
+            DataRef.At at = Parse(reference);
+            if (at.Place.Site is { } site)
+            {
+                at = site == await reader.QueryAsync((core, _) => core.Queries.Sites.Name, cancellationToken)
+                    ? at with { Place = at.Place.WithoutSite } : at;
+            }
+
+            if (at.Place.Site is not null)
+            {
+                return await ImportAsync(at, caller, cancellationToken);
+            }
+            await RequireReadableAsync(at, caller, cancellationToken);
+            FetchOutcome found = await fabric.FetchAsync(at, cancellationToken);
+            if (!found.Succeeded)
+            {
+                throw new SwarmException(found.Code, found.Reason);
+            }
+
+            return at.WhyNot(found.Digest) is { } why
+                ? throw new SwarmException(ErrorCode.ChecksumMismatch, why)
+                : new OutputFile(at.BaseName, store.SizeOf(found.Digest) ?? found.Bytes, found.Digest, false);
+        }
+
+        (_, IReadOnlyList<OutputFile> files) = await FindOutputAsync(reference, caller, cancellationToken);
+        files = [.. files.Where(file => !file.IsDirectory)];
+        return files.Count == 1
+            ? await EnsureLocalAsync(files[0], reference, cancellationToken)
+            : throw new SwarmException(
+                ErrorCode.BadReference,
+                files.Count == 0 ? $"'{Printable.Of(reference)}' is an empty folder; fetch it with 'swarm data get'"
+                : $"'{Printable.Of(reference)}' names {files.Count} files; name one of them: "
+                    + string.Join(", ", files.Take(10).Select(file => file.Path)));
+    }
+
+    // A folder becomes the list of its files, as at an agent of this site.
+    private async Task<OutputFile> ImportAsync(DataRef.At at, CampaignOwner caller, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<OutputFile> files = caller is { IsNamed: true, VerificationError: null }
+            ? await fabric.Sites!.ImportAsync(at, caller, "", cancellationToken)
+            : throw new SwarmException(ErrorCode.NotAllowed, "reading at another site needs a user's certificate");
+        Digest digest = files is [{ Path: "" } single]
+            ? single.Digest : await store.ImportAsync(FolderList.Encode(files), cancellationToken);
+        return at.WhyNot(digest) is { } why ? throw new SwarmException(ErrorCode.ChecksumMismatch, why)
+            : await EnsureLocalAsync(new OutputFile(at.BaseName, 0, digest, false), $"{at}", cancellationToken);
+    }
+
+    private async Task RequireReadableAsync(
+        DataRef.At at, CampaignOwner caller, CancellationToken cancellationToken)
+    {
+        string? refusal = await reader.QueryAsync(
+            (core, _) => core.Queries.GetReadRefusalReason(facts.Agent, facts.Capabilities, at, caller),
+            cancellationToken);
+        if (refusal is not null)
+        {
+            throw new SwarmException(ErrorCode.NotAllowed, refusal);
+        }
+    }
+
+    private static DataRef.At Parse(string reference)
+    {
+        try
+        {
+            return DataRef.Parse(reference) as DataRef.At
+                ?? throw new SwarmException(
+                    ErrorCode.BadReference, $"'{Printable.Of(reference)}' is not of the form AGENT://path");
+        }
+        catch (FormatException bad)
+        {
+            throw new SwarmException(ErrorCode.BadReference, bad.Message, bad);
+        }
+    }
+
+    private async Task<OutputFile> EnsureLocalAsync(
+        OutputFile file, string reference, CancellationToken cancellationToken)
+    {
+        if (LocalSizeOf(file.Digest) is null)
+        {
+            FetchOutcome fetched = await fabric.FetchAsync(file.Digest, file.SizeBytes, cancellationToken);
+            if (!fetched.Succeeded && await outputPages.TryImportAsync(file.Digest, cancellationToken))
+            {
+                fetched = LocalSizeOf(file.Digest) is null
+                    ? await fabric.FetchAsync(file.Digest, file.SizeBytes, cancellationToken)
+                    : new FetchOutcome(ErrorCode.None, file.Digest, 0, "");
+            }
+            if (!fetched.Succeeded)
+            {
+                throw new SwarmException(fetched.Code, $"'{Printable.Of(reference)}': {fetched.Reason}");
+            }
+        }
+
+        return file with { SizeBytes = LocalSizeOf(file.Digest) ?? file.SizeBytes };
+    }
+
+    private async Task<(AgentId? Agent, IReadOnlyList<OutputFile> Files)> FindOutputAsync(
+        string reference, CampaignOwner caller, CancellationToken cancellationToken)
+    {
+        string[] segments = reference.Split('/', 3);
+        if (segments.Length < 2)
+        {
+            throw new SwarmException(
+                ErrorCode.BadReference,
+                $"'{Printable.Of(reference)}' is not a data reference: "
+                + "write a digest, AGENT://path, or CAMPAIGN/ACTIVITY/path");
+        }
+
+        (string name, ActivitySnapshot activity) = await reader.QueryAsync(
+            (core, _) =>
+            {
+                CampaignQueries campaign = CampaignSelector.Campaign(core.Queries, segments[0]);
+                CampaignAccess.Require(caller, campaign, "read its outputs");
+                int index = CampaignSelector.Activity(campaign, segments[1]);
+                return (campaign.Graph.Activities[index].Name, campaign.Activity(index));
+            },
+            cancellationToken);
+        string path = segments.Length > 2 ? segments[2].TrimEnd('/') : "";
+        IReadOnlyList<OutputFile> all = await outputPages.FilesAsync(activity, cancellationToken);
+        IReadOnlyList<OutputFile> files = RefPath.Meant(all, file => file.Path, path);
+        return files.Count > 0
+            ? (activity.Agent, files)
+            : throw new SwarmException(ErrorCode.InputMissing, DescribeMissingFile(name, activity.State, all));
+    }
+
+    /// <summary>Explains why an activity does not have a requested file.</summary>
+    internal static string DescribeMissingFile(string activity, ActivityState state, IReadOnlyList<OutputFile> produced)
+    {
+        string name = $"'{Printable.Of(activity, 60)}'";
+        string files = string.Join(", ", produced.Take(MaxNamed).Select(file => Printable.Of(file.Path)));
+        string more = produced.Count > MaxNamed ? $" and {produced.Count - MaxNamed} more" : "";
+        return state switch
+        {
+            ActivityState.Completed when produced.Count > 0 => $"{name} produced only {files}{more}",
+            ActivityState.Completed => $"{name} produced no files",
+            ActivityState.Failed => $"{name} failed, so it has no outputs",
+            ActivityState.Skipped or ActivityState.Canceled =>
+                $"{name} was {state.ToString().ToLowerInvariant()}, so it has no outputs",
+            _ => $"{name} has not ended yet; its outputs are available once it completes",
+        };
+    }
+}

@@ -1,0 +1,115 @@
+using Microsoft.Extensions.Logging;
+using Swarm.Agent.Checkpoints;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Runtime;
+using Swarm.Agent.Storage.Content;
+using Swarm.Core.Messages;
+using Swarm.Core.Queries;
+
+namespace Swarm.Agent.Control.Data;
+
+/// <summary>
+/// Removes the folders of deleted campaigns from this agent's disk. Their content may be shared with other campaigns,
+/// so it is only listed for <see cref="GarbageCollector"/>: one file for each campaign, with its owner and then its
+/// digests.
+/// </summary>
+internal sealed class DeletedCampaigns(
+    ICoreReader reader, CampaignArchive archive, DiskContentStore store, ILogger<DeletedCampaigns> logger)
+    : IAsyncDisposable
+{
+    private readonly TaskSet _tasks = new();
+    private readonly SemaphoreSlim _turn = new(1);
+    private readonly CancellationTokenSource _ending = new();
+
+    private AgentFolders Folders => store.Folders;
+
+    private string[] Parents =>
+        [Path.Combine(Folders.Root, RefPath.Campaigns), Folders.AllLogs, Folders.Runs];
+
+    /// <summary>Starts to remove a campaign that the log has just deleted.</summary>
+    internal void OnDeleted(AgentEvent.CampaignDeleted deleted) => Start(async token =>
+    {
+        Log.CampaignDeleted(logger, deleted.Header.Id);
+        RemoveFolders(deleted.Header.Id);
+        CampaignQueries campaign = deleted.Image is { } image
+            ? new CampaignQueries(image) : await archive.ReadStateAsync(deleted.Header, token);
+        string[] digests =
+        [
+            .. CampaignContent.DigestsOf(campaign.Graph, CampaignContent.ManifestsOf(campaign, withSpent: true), store)
+                .Distinct().Where(digest => store.SizeOf(digest) is not null).Select(digest => digest.ToString()),
+        ];
+        if (digests.Length > 0)
+        {
+            Directory.CreateDirectory(Folders.Deleted);
+            await File.WriteAllLinesAsync(
+                Path.Combine(Folders.Deleted, deleted.Header.Id.Text), [deleted.Header.Owner, .. digests], token);
+        }
+    });
+
+    /// <summary>
+    /// Starts to remove the campaigns that were deleted before the checkpoint that this agent starts from.
+    /// </summary>
+    internal void OnCheckpointLoaded() => Start(async token =>
+    {
+        foreach (CampaignId id in await reader.QueryAsync((core, _) => core.Queries.Deleted.ToArray(), token))
+        {
+            RemoveFolders(id);
+        }
+    });
+
+    /// <summary>
+    /// Waits for the removals in progress, and returns the lists of an owner's campaigns, or of all if it is null.
+    /// </summary>
+    internal async Task<(string Path, Digest[] Digests)[]> ReadListsAsync(
+        string? owner, CancellationToken cancellationToken)
+    {
+        await _tasks.WhenAllAsync().WaitAsync(cancellationToken);
+        return
+        [
+            .. from path in Directory.Exists(Folders.Deleted) ? Directory.GetFiles(Folders.Deleted) : []
+               let lines = File.ReadAllLines(path)
+               where owner is null || lines.FirstOrDefault() == owner
+               let digests = lines.Skip(1).Select(line => Digest.TryParse(line, out Digest digest) ? digest : default)
+               select (path, digests.ToArray()),
+        ];
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask DisposeAsync()
+    {
+        if (_ending.IsCancellationRequested)
+        {
+            return;
+        }
+
+        await _ending.CancelAsync();
+        await _tasks.WhenAllAsync();
+        _ending.Dispose();
+        _turn.Dispose();
+    }
+
+    private void RemoveFolders(CampaignId campaign)
+    {
+        foreach (string parent in Parents)
+        {
+            FolderRemoval.Remove(Path.Combine(parent, campaign.Text));
+        }
+    }
+
+    private void Start(Func<CancellationToken, Task> work) => _tasks.Start(async () =>
+    {
+        await _turn.WaitAsync(_ending.Token);
+        try
+        {
+            await work(_ending.Token);
+        }
+        catch (Exception e) when (e is SwarmException or IOException or UnauthorizedAccessException)
+        {
+            Log.DeletionIncomplete(logger, e.Message);
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    });
+}

@@ -1,0 +1,86 @@
+using Swarm.Agent.Checkpoints;
+using Swarm.Agent.Runtime;
+using Swarm.Agent.Storage.Content;
+using Swarm.Core.Authorisation;
+using Swarm.Core.Messages;
+using Swarm.Core.Queries;
+
+namespace Swarm.Agent.Control.Data;
+
+/// <summary>Removes the content that no campaign or trigger refers to from this agent's store.</summary>
+internal sealed class GarbageCollector(
+    ICoreReader reader, CampaignArchive archive, DeletedCampaigns deleted, DiskContentStore store, TimeProvider time)
+{
+    // Content that is in no campaign may have been put for one that is about to be submitted.
+    private static readonly TimeSpan s_grace = TimeSpan.FromDays(1);
+
+    /// <summary>
+    /// Collects for a user: everything for an operator, and otherwise the content of the user's deleted campaigns.
+    /// </summary>
+    /// <exception cref="SwarmException">This agent is not a member yet, or the archive cannot be read.</exception>
+    internal async Task<(long Files, long Bytes)> CollectAsync(
+        CampaignOwner user, bool isDryRun, CancellationToken cancellationToken)
+    {
+        bool isOperator = user.IsInGroup(CampaignOwner.Operators);
+        (string Path, Digest[] Digests)[] lists =
+            await deleted.ReadListsAsync(isOperator ? null : user.Name, cancellationToken);
+        HashSet<Digest> garbage = [.. lists.SelectMany(list => list.Digests)];
+        if (isOperator)
+        {
+            garbage.UnionWith(store.UnusedSince(time.GetUtcNow() - s_grace));
+        }
+
+        await RemoveReferencedAsync(garbage, cancellationToken);
+        garbage.ExceptWith(await reader.QueryAsync(
+            (core, _) => core.Queries.Triggers.All.SelectMany(trigger => trigger.Definition.Files)
+                .Select(file => file.Digest).ToArray(),
+            cancellationToken));
+        (long files, long bytes) = await store.RemoveAsync(garbage, isDryRun, cancellationToken);
+        foreach ((string path, _) in isDryRun ? [] : lists)
+        {
+            File.Delete(path);
+        }
+
+        return (files, bytes);
+    }
+
+    // The campaigns in memory come last, and again if one of them was archived while the archive was read.
+    private async Task RemoveReferencedAsync(HashSet<Digest> garbage, CancellationToken cancellationToken)
+    {
+        for (ulong readUpTo = 0; garbage.Count > 0;)
+        {
+            (CampaignHeader[] archived, (CampaignGraph, OutputManifest[])[] running, ulong checkpoint) =
+                await reader.QueryAsync((core, _) => Read(core.Queries, readUpTo), cancellationToken);
+            foreach ((CampaignGraph graph, OutputManifest[] manifests) in running)
+            {
+                garbage.ExceptWith(CampaignContent.DigestsOf(graph, manifests, store));
+            }
+
+            if (archived.Length == 0)
+            {
+                return;
+            }
+
+            foreach (CampaignHeader header in archived.TakeWhile(_ => garbage.Count > 0))
+            {
+                CampaignQueries campaign = await archive.ReadStateAsync(header, cancellationToken);
+                garbage.ExceptWith(CampaignContent.DigestsOf(
+                    campaign.Graph, CampaignContent.ManifestsOf(campaign, withSpent: false), store));
+            }
+
+            readUpTo = checkpoint;
+        }
+    }
+
+    private static (CampaignHeader[] Archived, (CampaignGraph, OutputManifest[])[] Running, ulong Checkpoint) Read(
+        CoreQueries queries, ulong readUpTo) => (
+        [
+            .. queries.Headers.Where(header => header.Location.Checkpoint > readUpTo)
+                .OrderBy(header => (header.Location.Checkpoint, header.Location.Index)),
+        ],
+        [
+            .. queries.Campaigns.Select(id => queries.Find(id)!)
+                .Select(campaign => (campaign.Graph, CampaignContent.ManifestsOf(campaign, withSpent: false))),
+        ],
+        queries.LastCheckpoint);
+}

@@ -1,0 +1,40 @@
+using Swarm.Agent.Control.Campaigns;
+using Swarm.Core.Queries;
+using V1 = Swarm.Protocol.V1;
+
+namespace Swarm.Agent.Control.History;
+
+/// <summary>Lists the predictions for a campaign's kinds of activity, a page at a time.</summary>
+internal static class PredictionPages
+{
+    private const int PageSize = 2000;
+
+    /// <summary>Reads a page. Runs on the event loop.</summary>
+    internal static V1.PredictionsReply Read(CoreQueries queries, V1.PredictionsRequest request)
+    {
+        CampaignQueries campaign = CampaignSelector.Campaign(queries, request.Campaign);
+        IReadOnlyList<(string Name, string Plugin)> kinds = ActivityKinds.Of(campaign.Graph).All;
+        int from = Math.Clamp(request.FromKind, 0, kinds.Count);
+        int to = Math.Min(kinds.Count, from + PageSize);
+        V1.PredictionsReply reply = new() { NextKind = to < kinds.Count ? to : 0 };
+        (reply.MilliCores, reply.SpeedPermille) = queries.Capacity;
+        for (int kind = from; kind < to; kind++)
+        {
+            if (queries.Predict(campaign, kind) is { } known)
+            {
+                reply.Kinds.Add(new V1.KindPrediction
+                {
+                    Name = kinds[kind].Name,
+                    Plugin = kinds[kind].Plugin,
+                    Runs = known.Runs,
+                    MedianMicros = known.MedianMicros,
+                    HighMicros = known.HighMicros,
+                    MedianMemoryBytes = known.MedianMemoryBytes,
+                    HighMemoryBytes = known.HighMemoryBytes,
+                });
+            }
+        }
+
+        return reply;
+    }
+}

@@ -1,0 +1,100 @@
+using Swarm.Core.Messages;
+using V1 = Swarm.Protocol.V1;
+
+namespace Swarm.Agent.Control.History;
+
+/// <summary>Encodes activities and changes as the columns of <c>history.proto</c>, a page at a time.</summary>
+internal static class TraceEncoder
+{
+    // Estimated from above, so that a page stays below the 4 MiB limit of a message.
+    private const int PageBytes = 3 << 20;
+    private const int MaxUtf8BytesPerChar = 3;
+
+    internal static V1.ActivityColumnPage Activities(CampaignGraph graph, int from)
+    {
+        ActivityKinds kinds = ActivityKinds.Of(graph);
+        int known = Enumerable.Range(0, from).Select(kinds.IndexOf).DefaultIfEmpty(-1).Max() + 1;
+        V1.ActivityColumnPage page = new();
+        for (int i = from, bytes = 0; i < graph.Activities.Count; i++)
+        {
+            ActivitySpec spec = graph.Activities[i];
+            int kind = kinds.IndexOf(i);
+            bytes += 48 + (3 * graph.Parents(i).Length)
+                + (MaxUtf8BytesPerChar * (kind == known
+                    ? (2 * spec.Name.Length) + spec.Plugin.Length : spec.Name.Length));
+            if (bytes > PageBytes && i > from)
+            {
+                break;
+            }
+
+            if (kind == known)
+            {
+                page.NewKinds.Add(new V1.ActivityKind { Name = kinds.All[kind].Name, Plugin = kinds.All[kind].Plugin });
+                known++;
+            }
+
+            page.Names.Add(spec.Name);
+            page.Kinds.Add(kind);
+            page.ParentCounts.Add(graph.Parents(i).Length);
+            foreach (int parent in graph.Parents(i))
+            {
+                page.Parents.Add(parent);
+            }
+
+            page.MilliCores.Add(spec.Resources.MilliCores);
+            page.MemoryBytes.Add(spec.Resources.MemoryBytes);
+            page.Gpus.Add(spec.Resources.Gpus);
+            page.TimeLimitMicros.Add((long)(spec.TimeLimit?.TotalMicroseconds ?? 0));
+            page.ExpectedMicros.Add((long)(spec.ExpectedTime?.TotalMicroseconds ?? 0));
+        }
+
+        return page;
+    }
+
+    internal static V1.ChangeColumnPage Changes(
+        IReadOnlyList<CampaignChange> changes, long[] outputBytes, bool withMessages)
+    {
+        V1.ChangeColumnPage page = new();
+        Dictionary<AgentId, int> agents = [];
+        long previous = 0;
+        for (int i = 0, bytes = 0; i < changes.Count && bytes < PageBytes; i++)
+        {
+            CampaignChange change = changes[i];
+            int agent = -1;
+            if (change.Agent is { } name && !agents.TryGetValue(name, out agent))
+            {
+                agents[name] = agent = agents.Count;
+                page.AgentNames.Add(name.Text);
+            }
+
+            page.Activities.Add(change.Activity);
+            page.States.Add((int)change.State);
+            page.Attempts.Add(change.Attempt.Number);
+            page.Agents.Add(agent);
+            page.Micros.Add(change.BrokerMicros - previous);
+            page.Codes.Add((int)change.Code);
+            previous = change.BrokerMicros;
+            bytes += 24;
+            if (withMessages && change.Message.Length > 0)
+            {
+                page.MessagePositions.Add(i);
+                page.Messages.Add(change.Message);
+                bytes += 8 + (MaxUtf8BytesPerChar * change.Message.Length);
+            }
+
+            if (change.Figures is { } figures)
+            {
+                page.FigurePositions.Add(i);
+                page.Figures.AddRange((long[])
+                [
+                    figures.StagedBytes, figures.StagingMicros, figures.RunMicros, figures.KeepMicros,
+                    figures.Usage.CpuMicros, figures.Usage.PeakMemoryBytes, figures.Usage.ReadBytes,
+                    figures.Usage.WrittenBytes, outputBytes[i], figures.IsReused ? 1 : 0,
+                ]);
+                bytes += 100;
+            }
+        }
+
+        return page;
+    }
+}
