@@ -37,11 +37,11 @@ internal sealed class ExperimentRunner(Experiment experiment, IBackend backend, 
         // Seeds are the outer loop, so that a slow change of the machine affects all cases alike.
         (ExperimentCase Case, RunPlan Plan)[] runs =
             [.. from seed in experiment.Seeds from one in experiment.Cases select (one, RunPlan.Draw(one.Setup, seed))];
-        IReadOnlyList<string> obstacles =
-            await backend.GetObstaclesAsync([.. runs.Select(run => run.Plan)], cancellationToken);
-        return obstacles.Count == 0 ? runs : throw new FormatException(
+        IReadOnlyList<string> refusals =
+            await backend.GetRefusalReasonsAsync([.. runs.Select(run => run.Plan)], cancellationToken);
+        return refusals.Count == 0 ? runs : throw new FormatException(
             $"The backend '{backend.Name}' cannot run this experiment:"
-            + string.Concat(obstacles.Select(obstacle => $"\n  - {obstacle}")));
+            + string.Concat(refusals.Select(refusal => $"\n  - {refusal}")));
     }
 
     internal async Task<ExperimentResult> RunAsync(CancellationToken cancellationToken)

@@ -28,7 +28,7 @@ internal sealed class ControlAuthenticator(CallerAuthenticator check, UserAuthen
                 + "join'); without one run this on the agent's own host, or forward its socket with 'ssh -L'");
 
     /// <summary>
-    /// Identifies the caller. The result is anonymous without a proof, and has a doubt if the proof is invalid.
+    /// Identifies the caller. It is anonymous without a proof, and has a verification error with an invalid one.
     /// </summary>
     internal CampaignOwner Identify(HttpContext call)
     {

@@ -37,9 +37,9 @@ internal sealed class Admission(
             reader.Link,
             (core, link, micros) => RequireRunnable(core, link, submitted) ? micros : 0,
             cancellationToken);
-        if (context.Users.Delegations.GetDoubt(submitted, now) is { } doubt)
+        if (context.Users.Delegations.GetVerificationError(submitted, now) is { } error)
         {
-            throw Refusal(doubt);
+            throw Refusal(error);
         }
 
         await ImportInputsAsync(document.Graph, cancellationToken);

@@ -29,9 +29,9 @@ internal sealed class DelegationBuilder(SiteContext context, SiteLink link, Dele
     internal async Task<OfferedDelegation> BuildAsync(CancellationToken cancellationToken)
     {
         if ((_order.Owner.VerificationError ?? context.Users.GetRevocationReason(_order.Activity.Campaign))
-            is { } doubt)
+            is { } error)
         {
-            throw new SwarmException(ErrorCode.NotAllowed, doubt);
+            throw new SwarmException(ErrorCode.NotAllowed, error);
         }
 
         Dictionary<int, ProvidedOutputs> provided = [];

@@ -208,11 +208,11 @@ internal sealed class SiteSession : IDisposable
 
         (bool isGateway, SiteTrust trust) =
             await _context.Log.QueryAsync(Link, (core, link, _) => (link.IsServedBy(core.Self), link.Trust), Closed);
-        string? obstacle = !isGateway ? "this agent is not the gateway any more"
+        string? refusal = !isGateway ? "this agent is not the gateway any more"
             : _peer() is { } peer ? _context.Authority.StoreOf(trust).GetRejectionReason(peer) : null;
-        if (obstacle is not null)
+        if (refusal is not null)
         {
-            throw new SwarmException(ErrorCode.PeerUnreachable, obstacle);
+            throw new SwarmException(ErrorCode.PeerUnreachable, refusal);
         }
 
         if (!HasConnected)

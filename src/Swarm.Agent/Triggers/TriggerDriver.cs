@@ -98,7 +98,7 @@ internal sealed class TriggerDriver(
         }
 
         MemberView view = core.Queries.View;
-        bool mayFire = view.Has(core.Self) && core.Queries.Triggers.GetObstacle(trigger, now) is null;
+        bool mayFire = view.Has(core.Self) && core.Queries.Triggers.GetRefusalReason(trigger, now) is null;
         int rank = Math.Clamp(view.IndexOf(core.Self.Agent), 0, MaxRank);
         return new Turn(trigger, mayFire, core.Queries.EstimateBrokerMicros(now) - (rank * RankMicros));
     }
@@ -122,7 +122,7 @@ internal sealed class TriggerDriver(
         }
 
         return firing is { DueMicros: 0, Files.Count: 0 } ? (false, watcher?.Problem)
-            : users.GetDoubt(trigger) is { } doubt ? (false, $"its owner is not trusted: {doubt}")
+            : users.GetVerificationError(trigger) is { } error ? (false, $"its owner is not trusted: {error}")
             : await AppendAsync(trigger, firing, cancellationToken);
     }
 

@@ -190,7 +190,7 @@ public sealed class CoreQueries
     public IReadOnlyList<CampaignHeader> ArchivedNeededBy(LogEntry entry) => [.. _state.Ledger.Archive.NeededBy(entry)];
 
     /// <summary>Why a campaign cannot be deleted now; null if it can.</summary>
-    public string? GetDeletionObstacle(CampaignHeader header) => _state.Ledger.Archive.GetDeletionObstacle(header);
+    public string? GetDeletionRefusalReason(CampaignHeader header) => _state.Ledger.Archive.GetDeletionRefusalReason(header);
 
     /// <summary>A campaign; null if it is unknown or deleted.</summary>
     /// <exception cref="CampaignArchivedException">The host has to open it first.</exception>

@@ -23,8 +23,8 @@ public sealed class TriggerQueries
     public int Running(TriggerRecord trigger) => _state.Triggers.Unfinished(trigger).Count();
 
     /// <summary>Why a trigger may not fire now; null if it may.</summary>
-    public string? GetObstacle(TriggerRecord trigger, Instant now) =>
-        _state.Triggers.GetObstacle(trigger, _state.View, _state.Clock.EstimateMicros(now));
+    public string? GetRefusalReason(TriggerRecord trigger, Instant now) =>
+        _state.Triggers.GetRefusalReason(trigger, _state.View, _state.Clock.EstimateMicros(now));
 
     /// <summary>Why a trigger cannot be added; null if it can.</summary>
     public string? GetAddRefusalReason(TriggerDefinition definition, CampaignOwner owner, Instant now) =>

@@ -10,7 +10,8 @@ internal interface IBackend : IAsyncDisposable
     string Environment => "";
 
     /// <summary>Why it cannot run these plans, each with a remedy; empty if it can.</summary>
-    Task<IReadOnlyList<string>> GetObstaclesAsync(IReadOnlyList<RunPlan> plans, CancellationToken cancellationToken);
+    Task<IReadOnlyList<string>> GetRefusalReasonsAsync(
+        IReadOnlyList<RunPlan> plans, CancellationToken cancellationToken);
 
     /// <summary>Executes one run, checks its invariants and measures it.</summary>
     /// <param name="progress">Receives a short description of the run's state, often.</param>

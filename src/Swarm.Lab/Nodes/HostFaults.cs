@@ -24,7 +24,7 @@ internal sealed class HostFaults(NodeAgent agent) : IAsyncDisposable
 
     /// <summary>Tries what a fault needs on a harmless process.</summary>
     /// <returns>Why it cannot be injected here, or null.</returns>
-    internal static async Task<string?> GetObstacleAsync(FaultKind kind, string folder) => kind switch
+    internal static async Task<string?> GetRefusalReasonAsync(FaultKind kind, string folder) => kind switch
     {
         FaultKind.KillBroker when ThisProgram.Broker is null => "the first agent needs nats-server; install it",
         FaultKind.ClockSkew when FakeClock.Library is null => "clock-skew needs libfaketime; install faketime",

@@ -9,7 +9,7 @@ internal interface INode
     Task<DateTimeOffset> GetTimeAsync();
 
     /// <summary>Why the host cannot inject a fault, with a remedy; null if it can.</summary>
-    Task<string?> GetObstacleAsync(FaultKind kind);
+    Task<string?> GetRefusalReasonAsync(FaultKind kind);
 
     /// <summary>Creates an agent's folder.</summary>
     Task PrepareAsync(AgentLaunch launch);

@@ -18,7 +18,7 @@ internal sealed class Node : INode, IAsyncDisposable
 
     public Task<DateTimeOffset> GetTimeAsync() => Task.FromResult(TimeProvider.System.GetUtcNow());
 
-    public Task<string?> GetObstacleAsync(FaultKind kind) => HostFaults.GetObstacleAsync(kind, _folder);
+    public Task<string?> GetRefusalReasonAsync(FaultKind kind) => HostFaults.GetRefusalReasonAsync(kind, _folder);
 
     public Task PrepareAsync(AgentLaunch launch)
     {

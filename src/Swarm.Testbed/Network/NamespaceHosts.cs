@@ -25,7 +25,7 @@ internal sealed class NamespaceHosts : IAsyncDisposable
     internal NetSwitch Switch => _switch!;
 
     /// <summary>Why this machine cannot create namespaces, or null if it can.</summary>
-    internal static string? GetObstacle() => !Environment.IsPrivilegedProcess ? "network namespaces need root"
+    internal static string? GetRefusalReason() => !Environment.IsPrivilegedProcess ? "network namespaces need root"
         : !File.Exists("/dev/net/tun") ? "there are no TAP devices here"
         : SystemTool.Find("ip") is null ? "ip (iproute2) is not installed"
         : null;

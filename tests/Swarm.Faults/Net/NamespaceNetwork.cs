@@ -28,7 +28,7 @@ internal sealed class NamespaceNetwork : IAsyncDisposable
 
     /// <summary>Why this machine cannot create the network, or null if it can.</summary>
     internal static string? GetSkipReason() => RequiresToolAttribute.GetSkipReason("nats-server", "ip")
-        ?? NamespaceHosts.GetObstacle();
+        ?? NamespaceHosts.GetRefusalReason();
 
     /// <summary>Creates the hosts and starts the broker and the agents.</summary>
     /// <param name="run">The test run.</param>

@@ -116,8 +116,8 @@ public sealed class ExperimentFileTests : IDisposable
             new());
         Assert.Equal("abcba", string.Concat(Enumerable.Range(0, 5).Select(agent => hosts.HostOf(setup, agent).Ssh)));
         Assert.Contains(
-            hosts.GetObstacles(setup with { Sites = SiteMap.Of(["oslo", "rome"], (_, _) => 0) }),
-            obstacle => obstacle.Contains("'rome'"));
+            hosts.GetRefusalReasons(setup with { Sites = SiteMap.Of(["oslo", "rome"], (_, _) => 0) }),
+            refusal => refusal.Contains("'rome'"));
     }
 
     public void Dispose() => _lab.Dispose();

@@ -160,8 +160,8 @@ internal sealed class SubmissionHandler(
             signed?.AtMicros ?? 0);
         long now = (time.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
         Requester asker = logTrust.Authenticate(order, claimed, now);
-        return asker.User.VerificationError is { } doubt
-            ? throw new SwarmException(ErrorCode.NotAllowed, $"the other agents could not verify the caller: {doubt}")
+        return asker.User.VerificationError is { } error
+            ? throw new SwarmException(ErrorCode.NotAllowed, $"the other agents could not verify the caller: {error}")
             : asker;
     }
 

@@ -173,7 +173,7 @@ internal sealed class TriggerRequestHandler(
     private static Status StatusOf(TriggerRecord trigger, AgentCore core, Instant now) => new(
         trigger,
         core.Queries.Triggers.Running(trigger),
-        core.Queries.Triggers.GetObstacle(trigger, now),
+        core.Queries.Triggers.GetRefusalReason(trigger, now),
         core.Queries.EstimateBrokerMicros(now));
 
     private V1.TriggerEntry Describe(Status status)
@@ -181,9 +181,9 @@ internal sealed class TriggerRequestHandler(
         TriggerRecord trigger = status.Trigger;
         (string state, string why) =
             status.BrokerMicros >= trigger.Terms.ExpiresMicros ? ("expired", "")
-            : users.GetDoubt(trigger) is { } doubt ? ("revoked", doubt)
+            : users.GetVerificationError(trigger) is { } error ? ("revoked", error)
             : trigger.IsPaused ? ("paused", "")
-            : (status.Obstacle ?? runner.ProblemOf(trigger)) is { } obstacle ? ("waiting", obstacle)
+            : (status.RefusalReason ?? runner.ProblemOf(trigger)) is { } refusal ? ("waiting", refusal)
             : ("active", "");
         return new V1.TriggerEntry
         {
@@ -215,5 +215,5 @@ internal sealed class TriggerRequestHandler(
         }
     }
 
-    private sealed record Status(TriggerRecord Trigger, int Running, string? Obstacle, long BrokerMicros);
+    private sealed record Status(TriggerRecord Trigger, int Running, string? RefusalReason, long BrokerMicros);
 }

@@ -101,8 +101,8 @@ internal sealed class DeletionRequestHandler(
         }
 
         CampaignPreconditions.RequireProtocol(queries, "deleting campaigns", ProtocolVersion.StateCheckpoints);
-        return queries.GetDeletionObstacle(header) is { } obstacle
-            ? throw new SwarmException(ErrorCode.CampaignConflict, $"campaign {header.Id} is not deleted: {obstacle}")
+        return queries.GetDeletionRefusalReason(header) is { } refusal
+            ? throw new SwarmException(ErrorCode.CampaignConflict, $"campaign {header.Id} is not deleted: {refusal}")
             : header.Location == default ? header with { Stored = queries.Find(header.Id)!.StoredBytes } : header;
     }
 

@@ -55,7 +55,7 @@ internal sealed class BrokerLauncher(
             return null;
         }
 
-        if (await GetAdoptionObstacleAsync(server, cancellationToken) is not { } reason)
+        if (await GetAdoptionRefusalReasonAsync(server, cancellationToken) is not { } reason)
         {
             Log.Adopted(log, server.Pid, Url);
             return server;
@@ -185,7 +185,7 @@ internal sealed class BrokerLauncher(
                 $"a power cut could lose acknowledged broker writes ({reason}): keep the state folder on a local "
                 + "ext4 file system, install nats-server 2.10 or later, or pass --accept-data-loss");
 
-    private async Task<string?> GetAdoptionObstacleAsync(ServerProcess server, CancellationToken cancellationToken)
+    private async Task<string?> GetAdoptionRefusalReasonAsync(ServerProcess server, CancellationToken cancellationToken)
     {
         if (!await IsReadyInTimeAsync(server, cancellationToken))
         {

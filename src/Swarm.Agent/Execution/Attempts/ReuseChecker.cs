@@ -65,8 +65,8 @@ internal sealed class ReuseChecker(
 
     private async Task<string?> CheckOwnerAndHostAsync(
         ActivitySpec spec, ReuseCandidate candidate, CancellationToken cancellationToken) =>
-        await getOwnerError(candidate.Activity.Campaign, cancellationToken) is { } doubt
-            ? $"the owner of {candidate.Activity.Campaign} is not trusted: {doubt}"
+        await getOwnerError(candidate.Activity.Campaign, cancellationToken) is { } error
+            ? $"the owner of {candidate.Activity.Campaign} is not trusted: {error}"
         : candidate.ChecksHost && InputDigests.HostOf(spec) != candidate.Provenance.Host
             ? $"its program or environment on {agent} changed"
         : null;

@@ -26,7 +26,7 @@ internal sealed class DelegationSignatures(AgentIdentity identity, TimeProvider 
     }
 
     /// <summary>Why the signature of a delegated campaign is invalid at a time; null if it is valid.</summary>
-    internal string? GetDoubt(LogEntry.CampaignSubmitted submitted, long brokerMicros) =>
+    internal string? GetVerificationError(LogEntry.CampaignSubmitted submitted, long brokerMicros) =>
         submitted.Owner.Proof is not { } proof ? "the campaign is unsigned" : _verifier.Verify(
             proof,
             StatementOf(submitted.Body, submitted.Owner),

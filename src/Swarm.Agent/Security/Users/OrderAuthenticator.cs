@@ -53,7 +53,7 @@ internal sealed class OrderAuthenticator(ILogger log, TimeProvider time)
         }
     }
 
-    /// <summary>Authenticates the requester of an order. The result carries a doubt if verification fails.</summary>
+    /// <summary>Authenticates the requester of an order. The result carries a verification error if verification fails.</summary>
     /// <param name="request">The signed description of the order.</param>
     /// <param name="claimed">The claimed requester and its proof.</param>
     /// <param name="brokerMicros">When the entry was, or will be, written.</param>

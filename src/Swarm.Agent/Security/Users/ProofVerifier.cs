@@ -17,7 +17,7 @@ internal sealed class ProofVerifier
     internal static byte[] Statement(params ReadOnlySpan<string> lines) =>
         Encoding.UTF8.GetBytes(string.Join('\n', lines));
 
-    /// <summary>Identifies the signer of a statement. On failure, returns no owner and a doubt.</summary>
+    /// <summary>Identifies the signer of a statement. On failure, returns no owner and a verification error.</summary>
     /// <param name="proof">The certificates and signature.</param>
     /// <param name="statement">The signed bytes.</param>
     /// <param name="validateChain">Validates the chain.</param>

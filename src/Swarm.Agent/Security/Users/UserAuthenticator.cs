@@ -35,14 +35,14 @@ internal sealed class UserAuthenticator(AgentIdentity identity, ILogger log, Tim
     /// <param name="submitted">The entry.</param>
     /// <param name="brokerMicros">When it was written.</param>
     /// <param name="mayRun">False for an archived campaign, whose owner need not be watched for revocation.</param>
-    /// <returns>The entry, with a doubt attached if verification fails.</returns>
+    /// <returns>The entry, with a verification error attached if verification fails.</returns>
     internal LogEntry.CampaignSubmitted Check(
         LogEntry.CampaignSubmitted submitted, long brokerMicros, bool mayRun = true)
     {
         if (submitted.Owner.Site is not null)
         {
-            string? doubt = Delegations.GetDoubt(submitted, brokerMicros);
-            return submitted with { Owner = submitted.Owner with { VerificationError = doubt } };
+            string? error = Delegations.GetVerificationError(submitted, brokerMicros);
+            return submitted with { Owner = submitted.Owner with { VerificationError = error } };
         }
 
         // The owner of a trigger signed once, when it was added.
@@ -87,7 +87,8 @@ internal sealed class UserAuthenticator(AgentIdentity identity, ILogger log, Tim
         Authenticate(proof, campaign, time.GetUtcNow(), out _) with { Proof = proof };
 
     /// <summary>Why a trigger's signature is not or no longer valid, as after a revocation; null if it is.</summary>
-    internal string? GetDoubt(TriggerRecord trigger) => trigger.Owner.Proof is not { } proof ? "it is unsigned"
+    internal string? GetVerificationError(TriggerRecord trigger) =>
+        trigger.Owner.Proof is not { } proof ? "it is unsigned"
         : Authenticate(
             proof, trigger.Definition.Digest, DateTimeOffset.UnixEpoch.AddMicroseconds(trigger.AddedMicros), out _)
             .VerificationError;

@@ -116,7 +116,7 @@ internal sealed class ArchiveTransitions(CampaignLedger ledger, ReuseFinder find
     }
 
     /// <summary>Why a campaign cannot be deleted now; null if it can.</summary>
-    internal string? GetDeletionObstacle(CampaignHeader header) =>
+    internal string? GetDeletionRefusalReason(CampaignHeader header) =>
         !header.State.IsFinal() ? "it has not ended; cancel it first"
         : Unfinished.FirstOrDefault(one => finder.ResumedBy(one).Any(old => old.Graph.Id == header.Id)) is { } later
             ? $"campaign {later.Graph.Id} resumes it and has not ended; wait for that one, or cancel it"
@@ -131,7 +131,7 @@ internal sealed class ArchiveTransitions(CampaignLedger ledger, ReuseFinder find
             return;
         }
 
-        applied.IgnoreReason = GetRefusalReason(deleted.Requester, header, "delete it") ?? GetDeletionObstacle(header);
+        applied.IgnoreReason = GetRefusalReason(deleted.Requester, header, "delete it") ?? GetDeletionRefusalReason(header);
         if (applied.IgnoreReason is not null)
         {
             return;

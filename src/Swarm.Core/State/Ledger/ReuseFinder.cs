@@ -93,30 +93,30 @@ internal sealed class ReuseFinder(Func<AgentId, Capabilities?> capabilitiesOf, F
             }
 
             Fingerprint before = new(earlier, old);
-            string? obstacle = fingerprint.Matches(before)
+            string? refusal = fingerprint.Matches(before)
                 ? CheckOrderingDependencies(campaign, spec, earlier) : fingerprint.ChangesSince(before);
             if (state == ActivityState.Completed)
             {
                 ResultOrigin origin = ResultOrigin.Of(earlier, old);
                 bool lacksApproval = spec.NeedsApproval && !earlier.Graph.Activities[old].NeedsApproval;
-                obstacle ??= lacksApproval ? "it was not approved" : null;
-                if ((obstacle ??= CheckOrigin(origin, spec)) is null)
+                refusal ??= lacksApproval ? "it was not approved" : null;
+                if ((refusal ??= CheckOrigin(origin, spec)) is null)
                 {
                     ActivityRecord source = earlier.Activities[old];
                     return CheckOf(campaign, index, origin, source.Holder.Agent, source.Outputs!, checksHost: false);
                 }
 
-                reason ??= obstacle is { Length: > 0 } ? obstacle : "its inputs changed";
+                reason ??= refusal is { Length: > 0 } ? refusal : "its inputs changed";
                 continue;
             }
 
-            if (obstacle is null && checkpoint is not null && campaign.Checkpoints.Of(index) is null)
+            if (refusal is null && checkpoint is not null && campaign.Checkpoints.Of(index) is null)
             {
                 campaign.Checkpoints.Set(index, checkpoint);
             }
 
             reason ??= $"it {(state == ActivityState.Failed ? "failed" : "did not complete")} in {earlier.Graph.Id}"
-                + (obstacle is { Length: > 0 } ? $", and {obstacle}" : "");
+                + (refusal is { Length: > 0 } ? $", and {refusal}" : "");
         }
 
         return null;

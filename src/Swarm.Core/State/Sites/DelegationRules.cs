@@ -6,7 +6,8 @@ namespace Swarm.Core.State.Sites;
 internal static class DelegationRules
 {
     /// <summary>Why an activity may not go to a site, whatever that site offers; null if it may.</summary>
-    internal static string? GetObstacle(CampaignGraph graph, CampaignOwner owner, ActivitySpec activity, string site) =>
+    internal static string? GetRefusalReason(
+        CampaignGraph graph, CampaignOwner owner, ActivitySpec activity, string site) =>
         owner.Site is not null ? "work that another site delegated is not passed on"
         : graph.Settings.StaysAtSite ? "its campaign stays at this site"
         : activity.StaysAtSite ? "it stays at this site"

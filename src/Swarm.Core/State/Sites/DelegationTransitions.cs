@@ -43,7 +43,8 @@ internal static class DelegationTransitions
         foreach ((ActivityId activity, Attempt attempt) in delegated.Attempts.Take(room))
         {
             if (ledger.IsReady(activity, attempt) && ledger.Find(activity.Campaign) is { } campaign
-                && DelegationRules.GetObstacle(campaign.Graph, campaign.Owner, campaign.Spec(activity.Index), link.Site)
+                && DelegationRules.GetRefusalReason(
+                    campaign.Graph, campaign.Owner, campaign.Spec(activity.Index), link.Site)
                     is null)
             {
                 ledger.Delegate(campaign, activity.Index, link.Holder, applied);

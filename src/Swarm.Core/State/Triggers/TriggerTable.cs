@@ -103,10 +103,10 @@ internal sealed partial class TriggerTable(CampaignLedger ledger)
     }
 
     /// <summary>Why a trigger may not fire now; null if it may.</summary>
-    internal string? GetObstacle(TriggerRecord trigger, MemberView view, long brokerMicros) =>
+    internal string? GetRefusalReason(TriggerRecord trigger, MemberView view, long brokerMicros) =>
         brokerMicros >= trigger.Terms.ExpiresMicros ? "it has expired"
         : trigger.IsPaused ? "it is paused"
-        : GetFolderObstacle(trigger, view) is { } obstacle ? obstacle
+        : GetFolderRefusalReason(trigger, view) is { } refusal ? refusal
         : Unfinished(trigger).Count() >= trigger.Terms.Concurrency ? "it has reached its concurrency limit"
         : PeriodAt(trigger, brokerMicros).Count >= trigger.Terms.RateCount ? "it has reached its rate limit"
         : null;
@@ -124,7 +124,7 @@ internal sealed partial class TriggerTable(CampaignLedger ledger)
 
         result.IgnoreReason =
             firing.Number != trigger.Fired + 1 ? $"firing {firing.Number} is not the next, {trigger.Fired + 1}"
-            : GetObstacle(trigger, view, brokerMicros) ?? Validate(firing, trigger, author, view, brokerMicros);
+            : GetRefusalReason(trigger, view, brokerMicros) ?? Validate(firing, trigger, author, view, brokerMicros);
         if (result.IgnoreReason is null)
         {
             ledger.Submit(submitted, result);
@@ -165,7 +165,7 @@ internal sealed partial class TriggerTable(CampaignLedger ledger)
         : firing.DueMicros > brokerMicros ? "its scheduled time has not come"
         : null;
 
-    private static string? GetFolderObstacle(TriggerRecord trigger, MemberView view) =>
+    private static string? GetFolderRefusalReason(TriggerRecord trigger, MemberView view) =>
         trigger.Terms.Folder is not { } folder ? null
         : view.Find(AgentId.Parse(folder.Place.Agent!)) is not { } holder
             ? $"agent {folder.Place.Agent} is not in the swarm"

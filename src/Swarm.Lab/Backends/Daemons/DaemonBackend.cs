@@ -11,18 +11,18 @@ internal sealed class DaemonBackend(IHosts hosts) : IBackend
 
     public string Environment => hosts.Environment;
 
-    public async Task<IReadOnlyList<string>> GetObstaclesAsync(
+    public async Task<IReadOnlyList<string>> GetRefusalReasonsAsync(
         IReadOnlyList<RunPlan> plans, CancellationToken cancellationToken)
     {
         Setup[] setups = [.. plans.Select(plan => plan.Setup).Distinct()];
-        List<string> obstacles =
+        List<string> refusals =
         [
-            .. plans.SelectMany(plan => ObstaclesOf(plan).Concat(SiteLinker.GetObstacles(plan, hosts)))
-                .Concat(setups.SelectMany(hosts.GetObstacles)).Distinct(),
+            .. plans.SelectMany(plan => RefusalReasonsOf(plan).Concat(SiteLinker.GetRefusalReasons(plan, hosts)))
+                .Concat(setups.SelectMany(hosts.GetRefusalReasons)).Distinct(),
         ];
-        if (obstacles.Count > 0)
+        if (refusals.Count > 0)
         {
-            return obstacles;
+            return refusals;
         }
 
         await hosts.ConnectAsync(setups, cancellationToken);
@@ -33,13 +33,13 @@ internal sealed class DaemonBackend(IHosts hosts) : IBackend
             .Concat(plan.Setup.Agents.Select(
                 (_, agent) => (hosts.Find(plan.Setup, plan.Setup.FounderOf(agent)), FaultKind.KillBroker)))).Distinct())
         {
-            if (await node.GetObstacleAsync(kind).WaitAsync(cancellationToken) is { } obstacle)
+            if (await node.GetRefusalReasonAsync(kind).WaitAsync(cancellationToken) is { } refusal)
             {
-                obstacles.Add($"on {host}, {obstacle}");
+                refusals.Add($"on {host}, {refusal}");
             }
         }
 
-        return obstacles;
+        return refusals;
     }
 
     public async Task<RunRecord> RunAsync(RunPlan plan, Action<string> progress, CancellationToken cancellationToken)
@@ -96,7 +96,7 @@ internal sealed class DaemonBackend(IHosts hosts) : IBackend
             network.EmulatedLatencies);
     }
 
-    private static IEnumerable<string> ObstaclesOf(RunPlan plan)
+    private static IEnumerable<string> RefusalReasonsOf(RunPlan plan)
     {
         CampaignGraph? graph = plan.Setup.Workload.Campaign?.Graph;
         if (plan.Setup.Overlay is not null)
@@ -111,7 +111,7 @@ internal sealed class DaemonBackend(IHosts hosts) : IBackend
 
         foreach (PlannedFault fault in plan.Faults)
         {
-            string? obstacle = fault.Setup.Kind switch
+            string? refusal = fault.Setup.Kind switch
             {
                 FaultKind.Byzantine => "byzantine needs the backend sim, because the real agent has no dishonest mode",
                 FaultKind.ClockDrift => "clock-drift needs the backend sim; real agents have clock-skew",
@@ -119,9 +119,9 @@ internal sealed class DaemonBackend(IHosts hosts) : IBackend
                     "failing-jobs needs shell commands or replayed jobs in the workload; use the backend sim",
                 _ => null,
             };
-            if (obstacle is not null)
+            if (refusal is not null)
             {
-                yield return obstacle;
+                yield return refusal;
             }
         }
     }

@@ -18,7 +18,7 @@ internal interface IHosts : IAsyncDisposable
     bool EmulatesLatencies { get; }
 
     /// <summary>Why they cannot run a set-up, as far as is known without connecting.</summary>
-    IEnumerable<string> GetObstacles(Setup setup);
+    IEnumerable<string> GetRefusalReasons(Setup setup);
 
     /// <summary>Starts the nodes that these set-ups need.</summary>
     Task ConnectAsync(IReadOnlyList<Setup> setups, CancellationToken cancellationToken);

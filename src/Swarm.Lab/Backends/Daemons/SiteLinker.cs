@@ -12,7 +12,7 @@ internal static class SiteLinker
             .Select((owner, i) => $"allow.0.owners.{i}={owner}");
 
     /// <summary>Why a run's sites cannot be linked as it describes.</summary>
-    internal static IEnumerable<string> GetObstacles(RunPlan plan, IHosts hosts)
+    internal static IEnumerable<string> GetRefusalReasons(RunPlan plan, IHosts hosts)
     {
         Setup setup = plan.Setup;
         if (setup.State == StateScope.Shared)

@@ -17,7 +17,7 @@ internal sealed class SshHosts(Inventory inventory) : IHosts
 
     public bool EmulatesLatencies => inventory.EmulatesLatencies;
 
-    public IEnumerable<string> GetObstacles(Setup setup) =>
+    public IEnumerable<string> GetRefusalReasons(Setup setup) =>
     [
         .. SystemTool.Find("ssh") is null ? ["ssh is not installed; install an OpenSSH client"] : (string[])[],
         .. setup.Agents.Select(agent => setup.Sites.Names[agent.Site]).Distinct()

@@ -17,16 +17,16 @@ internal sealed class ThisHost(bool hasNamespaces) : IHosts
 
     public bool EmulatesLatencies => !hasNamespaces;
 
-    public IEnumerable<string> GetObstacles(Setup setup)
+    public IEnumerable<string> GetRefusalReasons(Setup setup)
     {
         if (setup.Agents.Count > MaxAgents)
         {
             yield return $"one machine runs at most {MaxAgents} agents; use the backend sim or ssh";
         }
 
-        if (hasNamespaces && NamespaceHosts.GetObstacle() is { } obstacle)
+        if (hasNamespaces && NamespaceHosts.GetRefusalReason() is { } refusal)
         {
-            yield return $"{obstacle}; use the backend local";
+            yield return $"{refusal}; use the backend local";
         }
     }
 

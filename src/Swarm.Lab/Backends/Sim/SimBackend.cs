@@ -5,9 +5,9 @@ internal sealed class SimBackend : IBackend
 {
     public string Name => "sim";
 
-    public Task<IReadOnlyList<string>> GetObstaclesAsync(
+    public Task<IReadOnlyList<string>> GetRefusalReasonsAsync(
         IReadOnlyList<RunPlan> plans, CancellationToken cancellationToken) =>
-        Task.FromResult<IReadOnlyList<string>>([.. plans.SelectMany(ObstaclesOf).Distinct()]);
+        Task.FromResult<IReadOnlyList<string>>([.. plans.SelectMany(RefusalReasonsOf).Distinct()]);
 
     public Task<RunRecord> RunAsync(RunPlan plan, Action<string> progress, CancellationToken cancellationToken)
     {
@@ -20,7 +20,7 @@ internal sealed class SimBackend : IBackend
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
-    private static IEnumerable<string> ObstaclesOf(RunPlan plan)
+    private static IEnumerable<string> RefusalReasonsOf(RunPlan plan)
     {
         if (plan.Faults.Any(fault => fault.Setup.Kind == FaultKind.ClockSkew))
         {
