@@ -45,7 +45,7 @@ services:
     command: [agent, start, --name, c, --state, state, --set, listen=0.0.0.0, --set, "advertise=c:7411", --join, "a:7411"]
     volumes: ["c:/var/lib/swarm"]
 
-  # Fails until all three agents are members, and is restarted. On later starts it renews the delegations.
+  # Fails until all three agents are members, and is restarted. On later starts it renews the issuer grants.
   operator:
     <<: *image
     restart: on-failure

@@ -97,7 +97,7 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
     }
 
     [RequiresTool("nats-server")]
-    public async Task A_delegated_agent_enrols_others_while_the_CA_is_offline()
+    public async Task An_issuing_agent_enrols_others_while_the_CA_is_offline()
     {
         await FoundAsync();
         (await Home.RunAsync("ca", "delegate", "b")).AssertSuccess();

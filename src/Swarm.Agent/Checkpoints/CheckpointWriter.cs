@@ -144,7 +144,7 @@ internal sealed class CheckpointWriter(
             Packs = { archive.Add(image.Sequence, archived, checkpoint.Released) },
             Trust = host.Trust,
             Replicas = host.Replicas,
-            Delegations = { host.Delegations },
+            Delegations = { host.IssuerGrants },
         }.ToByteArray());
         HashSet<Digest> stored = _storedPages;
         StateBlob[] blobs =

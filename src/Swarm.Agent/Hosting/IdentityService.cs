@@ -78,16 +78,16 @@ internal sealed class IdentityService(AgentOptions options, ILoggerFactory logge
     private async Task IssueOwnCertificateAsync(AuthorityFolder authority, CancellationToken cancellationToken)
     {
         using CertificateIssuer issuer = authority.OpenIssuer();
-        using EnrolmentKeys keys = new(_folder, delegates: false, _log, time);
+        using EnrolmentKeys keys = new(_folder, isIssuer: false, _log, time);
         EnrolmentResult enrolled = await issuer.AdmitAsync(keys.Request(options.Name), cancellationToken);
         keys.Save(enrolled, TrustBundle.FingerprintOf(authority.Bundle.Roots[^1]));
     }
 
-    // An agent that enrols with the secret gets a delegation, so that it can enrol others.
+    // An agent that enrols with the secret gets an issuer grant, so that it can enrol others.
     private async Task EnrolAsync(IReadOnlyList<string> seeds, CancellationToken cancellationToken)
     {
         SwarmSecret secret = SwarmSecret.Load(SecretFile);
-        using EnrolmentKeys keys = new(_folder, delegates: true, _log, time);
+        using EnrolmentKeys keys = new(_folder, isIssuer: true, _log, time);
         EnrolmentRequest request = keys.Request(options.Name);
         EnrolmentResult enrolled = await SeedRetry.TryAsync(
             seeds,

@@ -16,7 +16,7 @@ internal sealed class ReplicationFeed(
     ReplicationController controller,
     ILogger<ReplicationFeed> logger)
 {
-    private const int MaxDelegations = 16;
+    private const int MaxIssuerGrants = 16;
 
     // What the log alone says. The directory also has what peers reported, which a checkpoint must not hold.
     private HostState _logged = new("", new(), []);
@@ -34,10 +34,10 @@ internal sealed class ReplicationFeed(
         directory.Apply(entry);
         _logged = _logged with { Replicas = _logged.Replicas.Apply(entry) };
         if (entry.Event is LogEntry.ReplicaReported reported
-            && ReplicaSets.Parse(reported) is { Delegation: { Length: > 0 } delegation })
+            && ReplicaSets.Parse(reported) is { Delegation: { Length: > 0 } issuerGrant })
         {
-            _logged = _logged with { Delegations = [.. _logged.Delegations.TakeLast(MaxDelegations - 1), delegation] };
-            Install(delegation);
+            _logged = _logged with { IssuerGrants = [.. _logged.IssuerGrants.TakeLast(MaxIssuerGrants - 1), issuerGrant] };
+            Install(issuerGrant);
         }
     }
 
@@ -49,18 +49,18 @@ internal sealed class ReplicationFeed(
     {
         _logged = state;
         directory.Adopt(state.Replicas);
-        foreach (string delegation in state.Delegations)
+        foreach (string issuerGrant in state.IssuerGrants)
         {
-            Install(delegation);
+            Install(issuerGrant);
         }
     }
 
-    private void Install(string delegation)
+    private void Install(string issuerGrant)
     {
         if (directory.Current.HasReplica(identity.Self.Text)
-            && DelegationRequests.TryInstall(identity.Credentials, delegation))
+            && IssuerGrantRequests.TryInstall(identity.Credentials, issuerGrant))
         {
-            Replication.Log.DelegationInstalled(logger, identity.Credentials.Issuer?.NotAfter);
+            Replication.Log.IssuerGrantInstalled(logger, identity.Credentials.Issuer?.NotAfter);
         }
     }
 }

@@ -22,5 +22,5 @@ internal static partial class Log
     internal static partial void Restoring(ILogger log, DateTimeOffset created, long last);
 
     [LoggerMessage(3205, LogLevel.Information, "this replica may enrol and renew agents until {End:u}")]
-    internal static partial void DelegationInstalled(ILogger log, DateTimeOffset? end);
+    internal static partial void IssuerGrantInstalled(ILogger log, DateTimeOffset? end);
 }

@@ -58,7 +58,8 @@ internal sealed class ReplicaOffers(AgentOptions options, PeerIdentity identity,
         }
 
         int clientPort = PortOf(options.Broker.ReplicaPort, "broker.replicaPort", 0);
-        (byte[] request, Core.Authorisation.OwnerProof proof) = DelegationRequests.Create(identity.Credentials, logger);
+        (byte[] request, Core.Authorisation.OwnerProof proof) =
+            IssuerGrantRequests.Create(identity.Credentials, logger);
         Replica offer = new()
         {
             Agent = options.Name,

@@ -71,7 +71,7 @@ internal sealed class SiteChecks(ResolvedAgentConfig config, CommandContext cont
             : EnrolmentAdmin.OfIssuer(config.StateFolder, context.Time) is { } admin
                 ? admin.Report.NotAfter > context.Time.GetUtcNow()
                     ? DoctorFinding.Ok("pilots", $"{config.Name} can enrol pilots until {admin.Report.NotAfter:u}")
-                    : DoctorFinding.Error("pilots", $"the delegation of {config.Name} has expired: {Remedy}")
+                    : DoctorFinding.Error("pilots", $"the issuer grant of {config.Name} has expired: {Remedy}")
                 : DoctorFinding.Note(
                     "pilots", $"{config.Name} can enrol pilots if it founds its own swarm; otherwise {Remedy}");
 

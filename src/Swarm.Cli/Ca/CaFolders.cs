@@ -19,7 +19,7 @@ internal sealed class CaFolders(CommandContext context)
         : [];
 
     /// <summary>
-    /// Selects the issuer: the named agent or folder; else the first agent on this host with a valid delegation,
+    /// Selects the issuer: the named agent or folder; else the first agent on this host with a valid issuer grant,
     /// because other hosts can reach it; else the CA.
     /// </summary>
     /// <exception cref="SwarmException">There is none.</exception>
@@ -30,7 +30,7 @@ internal sealed class CaFolders(CommandContext context)
             return (EnrolmentAdmin.OfAgent(context.Locator.StateFolderOf(name), context.Time)
                 ?? throw new SwarmException(
                     ErrorCode.PeerRefused,
-                    $"Agent '{name}' of this host cannot enrol others. Delegate to it with 'swarm ca token --issuer "
+                    $"Agent '{name}' of this host cannot enrol others. Give it an issuer grant with 'swarm ca token --issuer "
                     + $"--for {name}' and 'swarm ca join' with that token."), name);
         }
 

@@ -22,7 +22,7 @@ internal static class CaOptions
     /// <summary><c>--by</c>.</summary>
     internal static Option<string?> By() => new("--by")
     {
-        Description = "Issuing agent on this host; it needs a delegation",
+        Description = "Issuing agent on this host; it needs an issuer grant",
         HelpName = "AGENT",
     };
 

@@ -23,7 +23,8 @@ internal static class DelegateCommand
     {
         Argument<string> name = new("AGENT") { Description = "An agent of this host, running or not" };
         Option<TimeSpan> lifetime = CaOptions.Span(
-            "--good-for", "Lifetime of the delegation, which also caps the certificates it issues", s_defaultLifetime);
+            "--good-for", "Lifetime of the issuer grant, which also caps the certificates it issues",
+            s_defaultLifetime);
         Option<string?> folder = CaOptions.Folder();
         Option<string?> state = new("--state") { Description = "The agent's state folder", HelpName = "DIR" };
         return binder.Bind(
@@ -32,7 +33,7 @@ internal static class DelegateCommand
                 "Let an agent on this host issue certificates for a time, so that the CA folder can be kept offline. "
                 + "The agent redeems the tokens that 'swarm ca token' prints on its host. Run this again to renew. For "
                 + "an agent on another host, use 'swarm ca token --issuer'. 'swarm ca revoke AGENT' ends the "
-                + "delegation and invalidates the certificates issued under it")
+                + "issuer grant and invalidates the certificates issued under it")
             {
                 name, lifetime, folder, state,
             },

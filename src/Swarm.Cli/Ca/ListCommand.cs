@@ -18,7 +18,7 @@ internal static class ListCommand
         return binder.Bind(
             new Command(
                 "list",
-                "List the certificates, tokens and revocations of the CA or of a delegated issuer")
+                "List the certificates, tokens and revocations of the CA or of a issuing agent")
             {
                 folder,
                 by,
@@ -36,7 +36,7 @@ internal static class ListCommand
         context.Output.Write(new Report()
             .Field("title", "swarm", report.Title)
             .Field("swarm", "swarm id", report.Swarm)
-            .Field("folder", report.IsAuthority ? "CA folder" : "delegation", report.Folder)
+            .Field("folder", report.IsAuthority ? "CA folder" : "issuer grant", report.Folder)
             .Field("fingerprint", "fingerprint", report.Fingerprint)
             .Field("notAfterMicros", "valid until", Cell.Of(report.NotAfter))
             .Field("rotating", "rotating key", Cell.Of(report.IsRotating))

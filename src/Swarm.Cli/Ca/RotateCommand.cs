@@ -23,7 +23,7 @@ internal static class RotateCommand
             new Command(
                 "rotate",
                 "Rotate the CA's key in two steps. First both keys are trusted and the new one signs: give "
-                + "every issuing agent a new delegation and every user a new certificate ('swarm ca "
+                + "every issuing agent a new issuer grant and every user a new certificate ('swarm ca "
                 + "user'), and wait until all have renewed. Then retire the old key with --finish")
             {
                 finish,

@@ -13,11 +13,11 @@ namespace Swarm.Cli.Pool;
 /// </summary>
 internal static class ReplicateCommand
 {
-    private static readonly TimeSpan s_defaultDelegation = TimeSpan.FromDays(90);
+    private static readonly TimeSpan s_defaultIssuerGrant = TimeSpan.FromDays(90);
     private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan s_offerTimeout = TimeSpan.FromSeconds(90);
 
-    private sealed record Options(Func<PoolStatus, string[]> Agents, TimeSpan Delegation, string? Authority);
+    private sealed record Options(Func<PoolStatus, string[]> Agents, TimeSpan IssuerGrant, string? Authority);
 
     internal static Command CreateReplicate(CommandBinder binder)
     {
@@ -31,7 +31,7 @@ internal static class ReplicateCommand
             new Command(
                 "replicate",
                 "Keep the log on three or five agents, so that the swarm survives the loss of any host. Writes pause "
-                + "while the log is copied. Run it again to renew the replicas' delegations") { agents },
+                + "while the log is copied. Run it again to renew the replicas' issuer grants") { agents },
             parsed => _ => parsed.GetRequiredValue(agents));
     }
 
@@ -50,7 +50,7 @@ internal static class ReplicateCommand
     {
         Option<TimeSpan> lifetime =
             CaOptions.Span(
-                "--good-for", "Lifetime of the replicas' delegations, if the swarm has a CA", s_defaultDelegation);
+                "--good-for", "Lifetime of the replicas' issuer grants, if the swarm has a CA", s_defaultIssuerGrant);
         Option<string?> folder = CaOptions.Folder();
         command.Add(lifetime);
         command.Add(folder);
@@ -91,7 +91,7 @@ internal static class ReplicateCommand
 
         if (status.HasOperatorCa)
         {
-            await DelegateAsync(client, status, options, context, cancellationToken);
+            await GrantAsync(client, status, options, context, cancellationToken);
         }
 
         context.Output.Write(StatusCommand.ReportOf(status));
@@ -126,7 +126,7 @@ internal static class ReplicateCommand
         }
     }
 
-    private static async Task DelegateAsync(
+    private static async Task GrantAsync(
         SwarmClient client, PoolStatus status, Options options, CommandContext context,
         CancellationToken cancellationToken)
     {
@@ -142,10 +142,10 @@ internal static class ReplicateCommand
 
         foreach (PoolStatus.Copy copy in status.Copies)
         {
-            if (copy.Delegation is { } wanted)
+            if (copy.IssuerGrant is { } wanted)
             {
-                string certificate = await DelegationRequests.GrantAsync(
-                    authority, copy.Agent, wanted.Request, wanted.Certificates, wanted.Signature, options.Delegation,
+                string certificate = await IssuerGrantRequests.GrantAsync(
+                    authority, copy.Agent, wanted.Request, wanted.Certificates, wanted.Signature, options.IssuerGrant,
                     context.Time, cancellationToken);
                 await client.Pool.GrantAsync(certificate, cancellationToken);
             }
@@ -153,7 +153,7 @@ internal static class ReplicateCommand
 
         context.Terminal.WriteMessage(
             "The replicas may enrol and renew agents until "
-            + $"{context.Time.GetUtcNow() + options.Delegation:yyyy-MM-dd}. "
+            + $"{context.Time.GetUtcNow() + options.IssuerGrant:yyyy-MM-dd}. "
             + $"To extend that, run 'swarm pool replicate {names}' again.");
     }
 }

@@ -21,17 +21,17 @@ internal sealed record PoolStatus(
     /// <summary>Whether the log is on agents' replicas.</summary>
     internal bool IsReplicated { get; init; }
 
-    /// <summary>Whether the swarm has an operator's CA, so that replicas need delegations from it.</summary>
+    /// <summary>Whether the swarm has an operator's CA, so that replicas need issuer grants from it.</summary>
     internal bool HasOperatorCa { get; init; }
 
     /// <summary>One server. Its role is "single", "leader", "follower", "offline" or "unknown".</summary>
     internal sealed record Copy(string Agent, string Role, long Lag, string Address, int RoutePort, string Version)
     {
-        internal DelegationRequest? Delegation { get; init; }
+        internal IssuerGrantRequest? IssuerGrant { get; init; }
     }
 
     /// <summary>A certificate signing request, and the signature of its agent with that agent's certificates.</summary>
-    internal sealed record DelegationRequest(
+    internal sealed record IssuerGrantRequest(
         byte[] Request, IReadOnlyList<ReadOnlyMemory<byte>> Certificates, ReadOnlyMemory<byte> Signature);
 
     /// <summary>The wanted replicas, those that have not answered yet, and why the change failed, if it did.</summary>

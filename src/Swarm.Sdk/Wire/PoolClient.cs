@@ -108,7 +108,7 @@ internal sealed class PoolClient(FailoverConnection connection)
             ? "" : $"{replica.Endpoint[..(replica.Endpoint.LastIndexOf(':') + 1)]}{replica.ClientPort}";
         return new PoolStatus.Copy(replica.Agent, role, follower?.Lag ?? 0, address, replica.RoutePort, replica.Version)
         {
-            Delegation = replica.DelegationProof is not { } proof ? null : new(
+            IssuerGrant = replica.DelegationProof is not { } proof ? null : new(
                 replica.DelegationRequest.ToByteArray(), [.. proof.Certificates.Select(one => one.Memory)],
                 proof.Signature.Memory),
         };

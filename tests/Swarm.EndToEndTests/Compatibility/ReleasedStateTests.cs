@@ -159,7 +159,7 @@ public sealed class ReleasedStateTests(TestPrograms programs, ITestOutputHelper 
         foreach (string agent in (string[])[state, .. others])
         {
             Directory.CreateDirectory(agent, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-            using EnrolmentKeys keys = new(IdentityFolder.OfAgent(agent), delegates: false, NullLogger.Instance, time);
+            using EnrolmentKeys keys = new(IdentityFolder.OfAgent(agent), isIssuer: false, NullLogger.Instance, time);
             keys.Save(
                 await issuer.AdmitAsync(keys.Request(Path.GetFileName(agent)), default),
                 TrustBundle.FingerprintOf(root));

@@ -28,7 +28,7 @@ public sealed class EnrolmentWireTests : TlsTestBase
     private readonly RecordedLog _log = new();
 
     [Fact]
-    public async Task An_agent_with_a_delegation_redeems_a_token()
+    public async Task An_agent_with_an_issuer_grant_redeems_a_token()
     {
         await using PeerNode alice = await IssuerAsync();
         string state = _swarm.NewState();
@@ -68,7 +68,7 @@ public sealed class EnrolmentWireTests : TlsTestBase
         using TestAuthority foreign = new();
         await using PeerNode alice = await IssuerAsync();
         await using PeerNode eve = await PeerNode.StartAsync(
-            await foreign.PeerAsync("eve", new() { Delegates = true }), log: _log);
+            await foreign.PeerAsync("eve", new() { IsIssuer = true }), log: _log);
         string good = await TokenAsync(alice, "bob");
         string redirected = (EnrolmentToken.Parse(good) with { Place = eve.Endpoint }).Text;
 
@@ -99,7 +99,7 @@ public sealed class EnrolmentWireTests : TlsTestBase
     }
 
     [Fact]
-    public async Task An_agent_without_a_delegation_refuses_to_enrol()
+    public async Task An_agent_without_an_issuer_grant_refuses_to_enrol()
     {
         await using PeerNode alice = await PeerNode.StartAsync("alice", _swarm);
         string token = await EnrolmentAdmin.OfAuthority(_swarm.Ca, TimeProvider.System).NewTokenAsync(
@@ -125,7 +125,7 @@ public sealed class EnrolmentWireTests : TlsTestBase
 
         CertificateVerdict bob = keys.Save(enrolled, EnrolmentValidator.AuthorityOf(enrolled));
         Assert.Equal("agent bob", $"{bob.Who}");
-        Assert.NotNull(enrolled.Delegation);
+        Assert.NotNull(enrolled.IssuerGrant);
     }
 
     [Fact]
@@ -233,7 +233,7 @@ public sealed class EnrolmentWireTests : TlsTestBase
     }
 
     private async Task<PeerNode> IssuerAsync() =>
-        await PeerNode.StartAsync(await _swarm.PeerAsync("alice", new() { Delegates = true }), log: _log);
+        await PeerNode.StartAsync(await _swarm.PeerAsync("alice", new() { IsIssuer = true }), log: _log);
 
     private async Task<PeerNode> FounderAsync(TestAuthority selfSigned)
     {

@@ -242,7 +242,7 @@ public sealed class PeerTlsTests : TlsTestBase
     public async Task After_a_renewal_the_next_connection_presents_the_new_certificate()
     {
         ShiftedTime later = new() { By = TimeSpan.FromMinutes(4) };
-        await using PeerNode alice = await AliceAsync(new() { Delegates = true, Time = later });
+        await using PeerNode alice = await AliceAsync(new() { IsIssuer = true, Time = later });
         string state = _swarm.NewState();
         AgentIdentity credentials = await _swarm.EnrolAsync("bob", state, new() { Valid = TimeSpan.FromHours(1) });
         await using PeerNode bob = await PeerNode.StartAsync(new PeerIdentity(AgentId.Parse("bob"), credentials, null));

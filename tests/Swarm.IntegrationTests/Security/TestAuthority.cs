@@ -42,14 +42,14 @@ internal sealed class TestAuthority : IDisposable
         EnrolmentSettings effective = settings ?? new EnrolmentSettings();
         string text = await EnrolmentAdmin.OfAuthority(Ca, TimeProvider.System).NewTokenAsync(
             new TokenRequest(
-                effective.Delegates ? PrincipalKind.Issuer : effective.Kind,
+                effective.IsIssuer ? PrincipalKind.Issuer : effective.Kind,
                 name,
                 TimeSpan.FromMinutes(5),
                 effective.Valid,
                 Ca),
             default);
         EnrolmentToken token = EnrolmentToken.Parse(text);
-        using EnrolmentKeys keys = new(folder, effective.Delegates, NullLogger.Instance, TimeProvider.System);
+        using EnrolmentKeys keys = new(folder, effective.IsIssuer, NullLogger.Instance, TimeProvider.System);
         using CertificateIssuer issuer = Authority.OpenIssuer();
         keys.Save(await issuer.EnrolAsync(token.Secret, keys.Request(name), default), token.Authority);
         return Load(name, folder, effective);
@@ -85,7 +85,7 @@ internal sealed class TestAuthority : IDisposable
     {
         internal PrincipalKind Kind { get; init; } = PrincipalKind.Agent;
 
-        internal bool Delegates { get; init; }
+        internal bool IsIssuer { get; init; }
 
         internal TimeSpan Valid { get; init; } = TimeSpan.FromDays(1);
 

@@ -50,8 +50,8 @@ internal sealed class AuthorityFixture : IDisposable
         return certificate;
     }
 
-    /// <summary>Signs a delegation.</summary>
-    internal X509Certificate2 Delegate(string name, TimeSpan? valid = null) =>
+    /// <summary>Signs an issuer grant.</summary>
+    internal X509Certificate2 Grant(string name, TimeSpan? valid = null) =>
         Issue(new Principal(Authority.Bundle.Swarm, PrincipalKind.Issuer, name), valid ?? TimeSpan.FromDays(7));
 
     /// <summary>Enrols an agent with a state folder of its own.</summary>

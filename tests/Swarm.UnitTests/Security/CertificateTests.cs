@@ -17,19 +17,19 @@ public sealed class CertificateTests : IDisposable
     public void Dispose() => _swarm.Dispose();
 
     [Fact]
-    public void The_authority_signs_for_an_agent_and_so_does_a_delegation()
+    public void The_authority_signs_for_an_agent_and_so_does_an_issuer_grant()
     {
-        X509Certificate2 delegation = _swarm.Delegate("alice");
+        X509Certificate2 issuerGrant = _swarm.Grant("alice");
         CertificateVerdict direct = _swarm.Validate(_swarm.Issue(_swarm.AgentOf("hpc")));
-        CertificateVerdict delegated =
-            _swarm.Validate(_swarm.Issue(_swarm.AgentOf("hpc"), by: delegation), delegation);
+        CertificateVerdict granted =
+            _swarm.Validate(_swarm.Issue(_swarm.AgentOf("hpc"), by: issuerGrant), issuerGrant);
 
         Assert.Null(direct.Reason);
-        Assert.Null(delegated.Reason);
+        Assert.Null(granted.Reason);
         Assert.Equal(_swarm.AgentOf("hpc"), direct.Who);
-        Assert.Equal(["agent hpc", "issuer alice"], delegated.Chain.Select(one => one.Who.ToString()));
+        Assert.Equal(["agent hpc", "issuer alice"], granted.Chain.Select(one => one.Who.ToString()));
         Assert.Equal(_swarm.Time.GetUtcNow(), direct.Chain[0].IssuedAt);
-        Assert.Equal(_swarm.Time.GetUtcNow() + TimeSpan.FromDays(7), delegated.Chain[0].NotAfter);
+        Assert.Equal(_swarm.Time.GetUtcNow() + TimeSpan.FromDays(7), granted.Chain[0].NotAfter);
     }
 
     [Fact]
@@ -70,16 +70,16 @@ public sealed class CertificateTests : IDisposable
     }
 
     [Fact]
-    public void An_expired_delegation_invalidates_the_certificates_it_issued()
+    public void An_expired_issuer_grant_invalidates_the_certificates_it_issued()
     {
-        X509Certificate2 delegation = _swarm.Delegate("alice", TimeSpan.FromHours(1));
-        X509Certificate2 agent = _swarm.Issue(_swarm.AgentOf("hpc"), by: delegation);
-        Assert.Null(_swarm.Validate(agent, delegation).Reason);
+        X509Certificate2 issuerGrant = _swarm.Grant("alice", TimeSpan.FromHours(1));
+        X509Certificate2 agent = _swarm.Issue(_swarm.AgentOf("hpc"), by: issuerGrant);
+        Assert.Null(_swarm.Validate(agent, issuerGrant).Reason);
 
         _swarm.Time.Advance(TimeSpan.FromHours(1) + TimeSpan.FromSeconds(1));
 
-        Assert.Contains("expired", _swarm.Validate(agent, delegation).Reason!, StringComparison.Ordinal);
-        Assert.Throws<SwarmException>(() => _swarm.Issue(_swarm.AgentOf("late"), by: delegation));
+        Assert.Contains("expired", _swarm.Validate(agent, issuerGrant).Reason!, StringComparison.Ordinal);
+        Assert.Throws<SwarmException>(() => _swarm.Issue(_swarm.AgentOf("late"), by: issuerGrant));
     }
 
     [Fact]
@@ -114,30 +114,30 @@ public sealed class CertificateTests : IDisposable
     }
 
     [Fact]
-    public void Revoking_an_agent_revokes_its_delegation_and_the_certificates_it_issued()
+    public void Revoking_an_agent_revokes_its_issuer_grant_and_the_certificates_it_issued()
     {
-        X509Certificate2 delegation = _swarm.Delegate("alice");
-        X509Certificate2 agent = _swarm.Issue(_swarm.AgentOf("hpc"), by: delegation);
+        X509Certificate2 issuerGrant = _swarm.Grant("alice");
+        X509Certificate2 agent = _swarm.Issue(_swarm.AgentOf("hpc"), by: issuerGrant);
         Authority.Revoke(_swarm.Ca, PrincipalKind.Agent, "alice", "stolen", _swarm.Time);
         Reopen();
 
-        string reason = _swarm.Validate(agent, delegation).Reason!;
+        string reason = _swarm.Validate(agent, issuerGrant).Reason!;
         Assert.Contains("of issuer alice was revoked", reason, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void An_agent_cannot_issue_and_a_delegation_cannot_delegate()
+    public void An_agent_cannot_issue_and_an_issuer_grant_cannot_be_passed_on()
     {
         X509Certificate2 agent = _swarm.Issue(_swarm.AgentOf("mallory"));
         X509Certificate2 forged = Forge(agent, _swarm.AgentOf("alice"));
         Assert.NotNull(_swarm.Validate(forged, agent).Reason);
 
-        X509Certificate2 delegation = _swarm.Delegate("mallory");
+        X509Certificate2 issuerGrant = _swarm.Grant("mallory");
         Principal further = new(_swarm.Authority.Bundle.Swarm, PrincipalKind.Issuer, "mallory");
-        X509Certificate2 second = Forge(delegation, further, isAuthority: true);
+        X509Certificate2 second = Forge(issuerGrant, further, isAuthority: true);
         X509Certificate2 third = Forge(second, _swarm.AgentOf("alice"));
-        Assert.NotNull(_swarm.Validate(third, second, delegation).Reason);
-        Assert.NotNull(_swarm.Validate(delegation).Reason);
+        Assert.NotNull(_swarm.Validate(third, second, issuerGrant).Reason);
+        Assert.NotNull(_swarm.Validate(issuerGrant).Reason);
     }
 
     [Theory]
@@ -147,7 +147,7 @@ public sealed class CertificateTests : IDisposable
     [InlineData("none")]
     public void A_certificate_with_unexpected_alternative_names_is_refused(string kind)
     {
-        X509Certificate2 delegation = _swarm.Delegate("mallory");
+        X509Certificate2 issuerGrant = _swarm.Grant("mallory");
         SubjectAlternativeNameBuilder names = new();
         names.AddUri(new Uri(_swarm.AgentOf("mallory").Uri));
         switch (kind)
@@ -159,10 +159,10 @@ public sealed class CertificateTests : IDisposable
                 break;
         }
 
-        X509Certificate2 forged = Forge(delegation, _swarm.AgentOf("mallory"), names: names.Build());
+        X509Certificate2 forged = Forge(issuerGrant, _swarm.AgentOf("mallory"), names: names.Build());
 
         Assert.Contains(
-            "no valid name for this swarm", _swarm.Validate(forged, delegation).Reason!, StringComparison.Ordinal);
+            "no valid name for this swarm", _swarm.Validate(forged, issuerGrant).Reason!, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -32,7 +32,7 @@ public sealed class EnrolmentTests : IDisposable
         IdentityFolder folder = IdentityFolder.OfAgent(State("hpc"));
         Assert.Equal(("hpc", "lab", PrincipalKind.Agent), (done.Name, done.Title, done.Kind));
         Assert.True(folder.Exists);
-        Assert.False(folder.HasDelegation);
+        Assert.False(folder.HasIssuerGrant);
         Assert.All(
             Directory.GetFiles(_swarm.Folder, "*", SearchOption.AllDirectories),
             file => Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite,
@@ -47,7 +47,7 @@ public sealed class EnrolmentTests : IDisposable
     }
 
     [Fact]
-    public async Task A_delegation_enrols_other_agents()
+    public async Task An_issuer_grant_enrols_other_agents()
     {
         await JoinAsync(await TokenAsync("alice", PrincipalKind.Issuer), "alice");
         IdentityFolder alice = IdentityFolder.OfAgent(State("alice"));
@@ -62,13 +62,13 @@ public sealed class EnrolmentTests : IDisposable
 
         CertificateVerdict verdict = EnrolmentValidator.Accept(enrolled, token.Authority, key, _swarm.Time);
         Assert.Equal(["agent hpc", "issuer alice"], verdict.Chain.Select(one => one.Who.ToString()));
-        Assert.False(issuer.CanDelegate);
+        Assert.False(issuer.CanGrant);
         await Assert.ThrowsAsync<SwarmException>(
             () => seen.NewTokenAsync(TokenRequestFor("bob", PrincipalKind.Issuer, "127.0.0.1:7411"), default));
     }
 
     [Fact]
-    public async Task Only_the_issuing_delegation_renews_and_the_lifetime_stays_the_same()
+    public async Task Only_the_same_issuer_renews_and_the_lifetime_stays_the_same()
     {
         await JoinAsync(await TokenAsync("alice", PrincipalKind.Issuer), "alice");
         await JoinAsync(await TokenAsync("bob", PrincipalKind.Issuer), "bob");
@@ -99,9 +99,9 @@ public sealed class EnrolmentTests : IDisposable
             EnrolmentValidator.Accept(enrolled, token.Authority, key, _swarm.Time);
     }
 
-    // A delegation near its expiry shortens the certificates it signs; the next one restores the full lifetime.
+    // An issuer grant near its expiry shortens the certificates it signs; the next one restores the full lifetime.
     [Fact]
-    public async Task A_certificate_that_was_cut_short_by_the_end_of_a_delegation_is_renewed_in_full()
+    public async Task A_certificate_that_was_cut_short_by_the_end_of_an_issuer_grant_is_renewed_in_full()
     {
         await JoinAsync(await TokenAsync("alice", PrincipalKind.Issuer), "alice");
         _swarm.Time.Advance(TimeSpan.FromDays(6));
@@ -120,7 +120,7 @@ public sealed class EnrolmentTests : IDisposable
         Assert.Equal(TimeSpan.FromDays(7), next.Chain[0].NotAfter - _swarm.Time.GetUtcNow());
     }
 
-    // Revocation is by name, whichever issuer signed, so other issuers may renew it when its own delegation ends.
+    // Revocation is by name, whichever issuer signed, so other issuers may renew it when its own issuer grant ends.
     [Fact]
     public async Task A_self_renewed_agent_can_be_renewed_by_other_issuers()
     {
@@ -141,7 +141,7 @@ public sealed class EnrolmentTests : IDisposable
         Assert.NotNull(_swarm.Trust.GetRevocationReason(next));
     }
 
-    // Holders of the secret have delegations that are never renewed, so the founder must take over their renewals.
+    // Holders of the secret have issuer grants that are never renewed, so the founder must take over their renewals.
     [Fact]
     public async Task A_throwaway_authority_fully_renews_a_certificate_from_another_issuer()
     {
@@ -153,7 +153,7 @@ public sealed class EnrolmentTests : IDisposable
         CertificateVerdict first = Validate(await root.AdmitAsync(Request("hpc", key), default), trust);
         _swarm.Time.Advance(TimeSpan.FromDays(1));
         IdentityFolder folder = IdentityFolder.OfAgent(State("alice"));
-        using EnrolmentKeys keys = new(folder, delegates: true, NullLogger.Instance, _swarm.Time);
+        using EnrolmentKeys keys = new(folder, isIssuer: true, NullLogger.Instance, _swarm.Time);
         keys.Save(
             await root.AdmitAsync(keys.Request("alice"), default), TrustBundle.FingerprintOf(founder.Bundle.Roots[^1]));
         using CertificateIssuer alice = folder.OpenIssuer(trust, NullLogger.Instance, _swarm.Time)!;
@@ -254,8 +254,8 @@ public sealed class EnrolmentTests : IDisposable
         }
 
         EnrolmentResult enrolled =
-            await issuer.EnrolAsync(token.Secret, Request("hpc", key) with { DelegationRequest = [1] }, default);
-        Assert.Null(enrolled.Delegation);
+            await issuer.EnrolAsync(token.Secret, Request("hpc", key) with { IssuerGrantRequest = [1] }, default);
+        Assert.Null(enrolled.IssuerGrant);
     }
 
     [Fact]
@@ -274,7 +274,7 @@ public sealed class EnrolmentTests : IDisposable
     }
 
     [Fact]
-    public async Task A_name_issued_by_another_delegation_is_not_reissued()
+    public async Task A_name_issued_by_another_issuer_grant_is_not_reissued()
     {
         await JoinAsync(await TokenAsync("alice", PrincipalKind.Issuer), "alice");
         await JoinAsync(await TokenAsync("bob", PrincipalKind.Issuer), "bob");

@@ -73,14 +73,14 @@ public sealed class UserAuthenticatorTests : IDisposable
     public async Task Only_the_root_authority_can_grant_groups()
     {
         UserAuthenticator authenticator = await CreateAuthenticatorAsync();
-        X509Certificate2 delegation = _swarm.Delegate("hpc");
-        X509Certificate2 plain = _swarm.Issue(UserNamed("bob"), by: delegation);
-        X509Certificate2 withGroups = _swarm.Issue(UserNamed("bob"), by: delegation, groups: "operator");
+        X509Certificate2 issuerGrant = _swarm.Grant("hpc");
+        X509Certificate2 plain = _swarm.Issue(UserNamed("bob"), by: issuerGrant);
+        X509Certificate2 withGroups = _swarm.Issue(UserNamed("bob"), by: issuerGrant, groups: "operator");
 
-        Assert.Equal("bob", authenticator.Authenticate(Prove(plain, s_body, delegation), s_body).Name);
+        Assert.Equal("bob", authenticator.Authenticate(Prove(plain, s_body, issuerGrant), s_body).Name);
         Assert.Contains(
             "swarm ca user",
-            authenticator.Authenticate(Prove(withGroups, s_body, delegation), s_body).VerificationError,
+            authenticator.Authenticate(Prove(withGroups, s_body, issuerGrant), s_body).VerificationError,
             StringComparison.Ordinal);
     }
 

@@ -27,7 +27,7 @@ internal sealed class PoolRequestHandler(
     TimeProvider time)
 {
     private const int ChunkBytes = 256 << 10;
-    private const int MaxDelegationLength = 8192;
+    private const int MaxIssuerGrantLength = 8192;
 
     private static readonly TimeSpan s_applyTimeout = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan s_checkpointTimeout = TimeSpan.FromSeconds(50);
@@ -151,9 +151,9 @@ internal sealed class PoolRequestHandler(
     internal async Task<V1.GrantDelegationReply> GrantAsync(
         V1.GrantDelegationRequest request, CancellationToken cancellationToken)
     {
-        if (request.Certificate.Length is 0 or > MaxDelegationLength)
+        if (request.Certificate.Length is 0 or > MaxIssuerGrantLength)
         {
-            throw new SwarmException(ErrorCode.BadReference, "the delegation must be one PEM certificate");
+            throw new SwarmException(ErrorCode.BadReference, "the issuer grant must be one PEM certificate");
         }
 
         V1.ReplicaReport report = new() { Delegation = request.Certificate };

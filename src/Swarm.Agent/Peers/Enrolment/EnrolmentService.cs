@@ -15,7 +15,7 @@ using ErrorCode = Swarm.Model.ErrorCode;
 namespace Swarm.Agent.Peers.Enrolment;
 
 /// <summary>
-/// Serves enrolment and renewal requests. Only an agent with a CA or delegation issues certificates. A wrong token or
+/// Serves enrolment and renewal requests. Only an agent with a CA or issuer grant issues certificates. A wrong token or
 /// proof is answered after a delay.
 /// </summary>
 internal sealed class EnrolmentService(
@@ -126,10 +126,10 @@ internal sealed class EnrolmentService(
             && handshake.Caller.Text == request.Name
             && handshake.AcceptsEnter(secret, wire.ProofA.Span);
 
-        // Only the holder of the root CA can issue a delegation.
+        // Only the holder of the root CA can issue an issuer grant.
         return isValid
             ? await issuer.AdmitAsync(
-                issuer.CanDelegate ? request : request with { DelegationRequest = null }, call.CancellationToken)
+                issuer.CanGrant ? request : request with { IssuerGrantRequest = null }, call.CancellationToken)
             : throw new SwarmException(
                 ErrorCode.PeerRefused,
                 "the proof of the swarm's secret is wrong or has expired: copy the secret file of a member");
@@ -137,7 +137,7 @@ internal sealed class EnrolmentService(
 
     private CertificateIssuer Issuer() => identity.Credentials.Issuer ?? throw new SwarmException(
         ErrorCode.PeerRefused,
-        $"agent {identity.Self} cannot issue certificates: use the founding agent, or one that has a delegation");
+        $"agent {identity.Self} cannot issue certificates: use the founding agent, or one that has an issuer grant");
 
     private RpcException Refuse(ServerCallContext call, string reason)
     {

@@ -11,7 +11,7 @@ internal static class EnrolmentWire
     {
         Agent = request.Name,
         Request = ByteString.CopyFrom(request.Request),
-        DelegationRequest = ByteString.CopyFrom(request.DelegationRequest ?? []),
+        DelegationRequest = ByteString.CopyFrom(request.IssuerGrantRequest ?? []),
     };
 
     internal static EnrolmentRequest Read(EnrolRequest wire) => new(
@@ -22,7 +22,7 @@ internal static class EnrolmentWire
     internal static EnrolReply Write(EnrolmentResult enrolled) => new()
     {
         Certificates = enrolled.Certificates,
-        Delegation = enrolled.Delegation ?? "",
+        Delegation = enrolled.IssuerGrant ?? "",
         Trust = new TrustList { Text = enrolled.Trust },
     };
 

@@ -9,7 +9,7 @@ using Swarm.Agent.Security.Trust;
 namespace Swarm.Agent.Security.Administration;
 
 /// <summary>
-/// Creates enrolment tokens and lists issued tokens and certificates, for a CA directory or a local agent's delegation.
+/// Creates enrolment tokens and lists issued tokens and certificates, for a CA directory or a local agent's issuer grant.
 /// It signs nothing itself.
 /// </summary>
 public sealed class EnrolmentAdmin
@@ -30,7 +30,7 @@ public sealed class EnrolmentAdmin
     /// <summary>The maximum certificate validity, which is that of the root.</summary>
     public static TimeSpan LongestValidity => CertificateAuthority.RootValidity;
 
-    /// <summary>Public information about the CA or delegation.</summary>
+    /// <summary>Public information about the CA or issuer grant.</summary>
     public AuthorityReport Report => new(
         _folder,
         _trust.Bundle.Title,
@@ -65,12 +65,12 @@ public sealed class EnrolmentAdmin
         return new EnrolmentAdmin(folder, SignedTrust.Parse(opened.TrustText), time);
     }
 
-    /// <summary>Opens the delegation in an agent's state folder; null if there is none.</summary>
+    /// <summary>Opens the issuer grant in an agent's state folder; null if there is none.</summary>
     /// <exception cref="SwarmException">It cannot be read.</exception>
     public static EnrolmentAdmin? OfAgent(string stateFolder, TimeProvider time)
     {
         IdentityFolder identity = IdentityFolder.OfAgent(stateFolder);
-        return identity is { Exists: true, HasDelegation: true }
+        return identity is { Exists: true, HasIssuerGrant: true }
             ? new EnrolmentAdmin(
                 identity.Folder,
                 SignedTrust.Parse(TrustStore.Load(identity.TrustFile, NullLogger.Instance, time).Text),
@@ -78,7 +78,7 @@ public sealed class EnrolmentAdmin
             : null;
     }
 
-    /// <summary>Opens an agent's delegation, or else its throwaway CA; null if it has neither.</summary>
+    /// <summary>Opens an agent's issuer grant, or else its throwaway CA; null if it has neither.</summary>
     /// <exception cref="SwarmException">It cannot be read.</exception>
     public static EnrolmentAdmin? OfIssuer(string stateFolder, TimeProvider time) =>
         OfAgent(stateFolder, time)
@@ -94,7 +94,7 @@ public sealed class EnrolmentAdmin
         {
             throw new SwarmException(
                 ErrorCode.PeerRefused,
-                "only the authority can delegate, or give users groups: run this where its folder is, and name it with "
+                "only the authority can give issuer grants, or give users groups: run this where its folder is, and name it with "
                 + "--folder");
         }
 
@@ -102,7 +102,7 @@ public sealed class EnrolmentAdmin
         {
             throw new SwarmException(
                 ErrorCode.PeerRefused,
-                $"this delegation expired at {end:u}: renew it with 'swarm ca token --issuer' by the operator and "
+                $"this issuer grant expired at {end:u}: renew it with 'swarm ca token --issuer' by the operator and "
                 + "'swarm ca join' here");
         }
 
@@ -135,8 +135,8 @@ public sealed class EnrolmentAdmin
             return _trust.Bundle.Roots[^1].NotAfter.ToUniversalTime();
         }
 
-        using X509Certificate2 delegation = X509Certificate2.CreateFromPem(File.ReadAllText(Agent.DelegationFile));
-        return delegation.NotAfter.ToUniversalTime();
+        using X509Certificate2 issuerGrant = X509Certificate2.CreateFromPem(File.ReadAllText(Agent.IssuerGrantFile));
+        return issuerGrant.NotAfter.ToUniversalTime();
     }
 
     private CertificateReport Describe(IssuedCertificate one)

@@ -6,7 +6,7 @@ namespace Swarm.Agent.Security.Administration;
 /// <param name="Kind">The role it enrols; an issuer is an agent that can enrol others.</param>
 /// <param name="Name">The name it is for; null for any free name.</param>
 /// <param name="Valid">The token's validity.</param>
-/// <param name="CertificateValid">The validity of the certificate or delegation that it yields.</param>
+/// <param name="CertificateValid">The validity of the certificate or issuer grant that it yields.</param>
 /// <param name="Place">The issuer: an agent's <c>host:port</c>, or the CA directory.</param>
 public sealed record TokenRequest(
     PrincipalKind Kind, string? Name, TimeSpan Valid, TimeSpan CertificateValid, string Place)

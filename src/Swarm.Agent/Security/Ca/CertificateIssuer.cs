@@ -24,10 +24,10 @@ internal sealed class CertificateIssuer(
     /// </summary>
     internal Func<string, Digest?> RegisteredKeyOf { get; set; } = _ => null;
 
-    /// <summary>Whether this issuer may renew the certificates of another agent's delegation.</summary>
+    /// <summary>Whether this issuer may renew the certificates of another agent's issuer grant.</summary>
     internal Func<string, bool> SharesIssuanceWith { get; set; } = _ => false;
 
-    internal bool CanDelegate => authority.IsRoot;
+    internal bool CanGrant => authority.IsRoot;
 
     /// <summary>When the signing certificate expires.</summary>
     internal DateTimeOffset NotAfter => authority.NotAfter;
@@ -51,7 +51,7 @@ internal sealed class CertificateIssuer(
     /// <exception cref="SwarmException">The name belongs to another key, or the request is malformed.</exception>
     internal Task<EnrolmentResult> AdmitAsync(EnrolmentRequest request, CancellationToken cancellationToken)
     {
-        PrincipalKind kind = request.DelegationRequest is null ? PrincipalKind.Agent : PrincipalKind.Issuer;
+        PrincipalKind kind = request.IssuerGrantRequest is null ? PrincipalKind.Agent : PrincipalKind.Issuer;
         IssuedToken token = new("", kind, Name: null, DateTimeOffset.MaxValue, DefaultValidity)
         {
             MadeAt = time.GetUtcNow(),
@@ -63,7 +63,7 @@ internal sealed class CertificateIssuer(
 
     /// <summary>Renews a valid certificate with the same name, key and validity period.</summary>
     /// <exception cref="SwarmException">
-    /// The request is for another key, another delegation issued the certificate, or a renewal would not extend it.
+    /// The request is for another key, another issuer grant issued the certificate, or a renewal would not extend it.
     /// </exception>
     internal async Task<EnrolmentResult> RenewAsync(
         CertificateVerdict presented, byte[] request, CancellationToken cancellationToken)
@@ -76,7 +76,7 @@ internal sealed class CertificateIssuer(
         }
 
         Principal who = presented.Who! with { Swarm = authority.Swarm };
-        if (IsFromOtherDelegation(presented, out string? above))
+        if (IsFromOtherIssuerGrant(presented, out string? above))
         {
             throw Refuse(
                 $"agent {above} issued the certificate of {who.Name}, and only it can renew it: start that agent, or "
@@ -94,24 +94,23 @@ internal sealed class CertificateIssuer(
         TimeSpan valid = ValidityOf(presented);
         using X509Certificate2 renewed = authority.Issue(who, key, valid, [], own.EnrolledAt ?? own.IssuedAt);
         string text = await RecordAsync(renewed, who, valid, cancellationToken);
-        return new EnrolmentResult(text, Delegation: null, trust());
+        return new EnrolmentResult(text, IssuerGrant: null, trust());
     }
 
-    // A certificate must not escape the revocation of its delegation by renewing elsewhere. Three exceptions: the
-    // replicas of the log stand in for each other, the
-    // delegation's holder is revoked by name regardless of issuer, and with a throwaway CA all agents enrol by the
-    // secret and delegations are never renewed.
-    private bool IsFromOtherDelegation(CertificateVerdict presented, [NotNullWhen(true)] out string? above)
+    // A certificate must not escape the revocation of its issuer grant by renewing elsewhere. Three exceptions: the
+    // replicas of the log stand in for each other, the grant's holder is revoked by name regardless of issuer, and with
+    // a throwaway CA all agents enrol by the secret and grants are never renewed.
+    private bool IsFromOtherIssuerGrant(CertificateVerdict presented, [NotNullWhen(true)] out string? above)
     {
         above = presented.Chain.Count > 1 ? presented.Chain[1].Who.Name : null;
         return above is not null
-            && above != authority.Delegate
+            && above != authority.Grantee
             && above != presented.Who!.Name
             && !SharesIssuanceWith(above)
             && !SignedTrust.Parse(trust()).Bundle.IsThrowaway;
     }
 
-    // The delegation's expiry may have shortened the certificate; the renewal must not inherit that.
+    // The issuer grant's expiry may have shortened the certificate; the renewal must not inherit that.
     private TimeSpan ValidityOf(CertificateVerdict presented)
     {
         CertificateFacts own = presented.Chain[0];
@@ -120,8 +119,8 @@ internal sealed class CertificateIssuer(
             ?? (isCut ? DefaultValidity : own.NotAfter - own.IssuedAt);
     }
 
-    /// <summary>Issues a delegation to an agent whose request the caller has authenticated.</summary>
-    internal Task<string> DelegateAsync(
+    /// <summary>Issues an issuer grant to an agent whose request the caller has authenticated.</summary>
+    internal Task<string> GrantAsync(
         string agent, byte[] request, TimeSpan valid, CancellationToken cancellationToken) =>
         IssueAsync(
             new Principal(authority.Swarm, PrincipalKind.Issuer, agent), KeyOf(request), valid, [], cancellationToken);
@@ -131,21 +130,21 @@ internal sealed class CertificateIssuer(
     private async Task<EnrolmentResult> SignAsync(
         IssuedToken token, PublicKey key, EnrolmentRequest request, CancellationToken cancellationToken)
     {
-        bool delegates = token.Kind == PrincipalKind.Issuer;
+        bool isIssuer = token.Kind == PrincipalKind.Issuer;
         PrincipalKind kind = KindOf(token);
-        string? delegation = delegates
+        string? issuerGrant = isIssuer
             ? await IssueAsync(
                 new Principal(authority.Swarm, PrincipalKind.Issuer, request.Name),
-                KeyOf(request.DelegationRequest!),
+                KeyOf(request.IssuerGrantRequest!),
                 token.Valid,
                 [],
                 cancellationToken)
             : null;
-        TimeSpan valid = delegates ? DefaultValidity : token.Valid;
+        TimeSpan valid = isIssuer ? DefaultValidity : token.Valid;
         IReadOnlyList<string> groups = kind == PrincipalKind.User ? token.Groups : [];
         Principal who = new(authority.Swarm, kind, request.Name);
         string certificate = await IssueAsync(who, key, valid, groups, cancellationToken);
-        return new EnrolmentResult(certificate, delegation, trust());
+        return new EnrolmentResult(certificate, issuerGrant, trust());
     }
 
     private async Task<string> IssueAsync(
@@ -186,10 +185,10 @@ internal sealed class CertificateIssuer(
     private void Require(IssuedToken token, EnrolmentRequest request, Digest key)
     {
         string? problem =
-            token.Kind == PrincipalKind.Issuer && !CanDelegate
-                ? "only the authority itself can delegate: ask its operator for the token"
-            : token.Kind == PrincipalKind.Issuer && request.DelegationRequest is null
-                ? "a delegation needs a request for a key of its own"
+            token.Kind == PrincipalKind.Issuer && !CanGrant
+                ? "only the authority itself can give an issuer grant: ask its operator for the token"
+            : token.Kind == PrincipalKind.Issuer && request.IssuerGrantRequest is null
+                ? "an issuer grant needs a request for a key of its own"
             : !AgentId.TryParse(request.Name, out _)
                 ? $"'{Printable.Of(request.Name, 60)}' is not a valid name: use a-z, 0-9, '-' and '_'"
             : WasRevokedSince(token, request.Name)

@@ -2,6 +2,6 @@ namespace Swarm.Agent.Security.Ca;
 
 /// <summary>The result of an enrolment.</summary>
 /// <param name="Certificates">The certificate and its intermediates, in PEM.</param>
-/// <param name="Delegation">The delegation certificate in PEM; null if none was issued.</param>
+/// <param name="IssuerGrant">The issuer grant certificate in PEM; null if none was issued.</param>
 /// <param name="Trust">The trust list, as <c>SignedTrust.Text</c>.</param>
-internal sealed record EnrolmentResult(string Certificates, string? Delegation, string Trust);
+internal sealed record EnrolmentResult(string Certificates, string? IssuerGrant, string Trust);

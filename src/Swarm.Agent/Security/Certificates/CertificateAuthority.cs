@@ -5,8 +5,8 @@ using Swarm.Agent.Platform;
 namespace Swarm.Agent.Security.Certificates;
 
 /// <summary>
-/// Signs certificates, either as the swarm's root CA or as an agent's delegation. A delegation is a short-lived
-/// intermediate CA that cannot delegate further.
+/// Signs certificates, either as the swarm's root CA or as an agent's issuer grant. An issuer grant is a short-lived
+/// intermediate CA that cannot pass its right on.
 /// </summary>
 internal sealed class CertificateAuthority : IDisposable
 {
@@ -40,11 +40,11 @@ internal sealed class CertificateAuthority : IDisposable
     /// <summary>The trust domain.</summary>
     internal string Swarm { get; }
 
-    /// <summary>Whether this is the root CA, which alone can delegate.</summary>
+    /// <summary>Whether this is the root CA, which alone gives issuer grants.</summary>
     internal bool IsRoot { get; }
 
-    /// <summary>The agent that holds this delegation; null for the root CA.</summary>
-    internal string? Delegate => CertificateNames.TryRead(_signer, out Principal? who) ? who.Name : null;
+    /// <summary>The agent that holds this issuer grant; null for the root CA.</summary>
+    internal string? Grantee => CertificateNames.TryRead(_signer, out Principal? who) ? who.Name : null;
 
     /// <summary>When the signing certificate expires.</summary>
     internal DateTimeOffset NotAfter => _signer.NotAfter.ToUniversalTime();
@@ -98,7 +98,7 @@ internal sealed class CertificateAuthority : IDisposable
                 + "operator and 'swarm ca join' here");
         }
 
-        Invariant.That(IsRoot || who.Kind != PrincipalKind.Issuer, "a delegation is given by the authority alone");
+        Invariant.That(IsRoot || who.Kind != PrincipalKind.Issuer, "an issuer grant is given by the authority alone");
         CertificateRequest request = new(
             new X500DistinguishedName($"CN={who.Name}, OU={Principal.NameOf(who.Kind)}"),
             key,
@@ -118,11 +118,11 @@ internal sealed class CertificateAuthority : IDisposable
 
     private void AddExtensions(CertificateRequest request, Principal who, IReadOnlyList<string> groups)
     {
-        bool delegates = who.Kind == PrincipalKind.Issuer;
-        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(delegates, delegates, 0, true));
+        bool isIssuer = who.Kind == PrincipalKind.Issuer;
+        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(isIssuer, isIssuer, 0, true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(
-            delegates ? X509KeyUsageFlags.KeyCertSign : X509KeyUsageFlags.DigitalSignature, true));
-        if (!delegates)
+            isIssuer ? X509KeyUsageFlags.KeyCertSign : X509KeyUsageFlags.DigitalSignature, true));
+        if (!isIssuer)
         {
             OidCollection usages = [new Oid(ClientUsage)];
             if (who.Kind == PrincipalKind.Agent)
@@ -133,7 +133,7 @@ internal sealed class CertificateAuthority : IDisposable
             request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension(usages, false));
         }
 
-        Digest? named = delegates ? null : CertificateKeys.DigestOf(request.PublicKey);
+        Digest? named = isIssuer ? null : CertificateKeys.DigestOf(request.PublicKey);
         request.CertificateExtensions.Add(CertificateNames.Write(who, named, groups));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, false));
         request.CertificateExtensions.Add(

@@ -8,7 +8,7 @@ namespace Swarm.Agent.Security.Certificates;
 /// </summary>
 /// <param name="Swarm">The trust domain: 32 hexadecimal digits derived from the first CA key.</param>
 /// <param name="Kind">The role.</param>
-/// <param name="Name">The name; for an issuer, that of the agent that holds the delegation.</param>
+/// <param name="Name">The name; for an issuer, that of the agent that holds the issuer grant.</param>
 internal sealed record Principal(string Swarm, PrincipalKind Kind, string Name)
 {
     /// <summary>The length of a trust domain in characters.</summary>

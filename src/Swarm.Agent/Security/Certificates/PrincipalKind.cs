@@ -6,7 +6,7 @@ public enum PrincipalKind
     /// <summary>An agent: a member of the swarm, a peer of others, a user of the broker.</summary>
     Agent,
 
-    /// <summary>An agent's delegation, which may enrol others for a limited time.</summary>
+    /// <summary>An agent's issuer grant, which may enrol others for a limited time.</summary>
     Issuer,
 
     /// <summary>A person or program that calls agents over the network.</summary>

@@ -23,7 +23,7 @@ internal sealed class AgentIdentity : IDisposable
     private readonly TimeProvider _time;
     private readonly Lock _gate = new();
     private volatile LoadedCertificate _current;
-    private volatile Delegation? _delegation;
+    private volatile IssuerGrant? _issuerGrant;
     private volatile CertificateIssuer? _authority;
 
     private AgentIdentity(
@@ -36,7 +36,7 @@ internal sealed class AgentIdentity : IDisposable
         _time = time;
         Callers = new CertificateMonitor(trust);
         trust.Changed += () => folder.SaveRoots(trust.Bundle);
-        RefreshDelegation();
+        RefreshIssuerGrant();
     }
 
     /// <summary>The directory that stores the identity.</summary>
@@ -62,7 +62,7 @@ internal sealed class AgentIdentity : IDisposable
     internal SslStreamCertificateContext Context => _current.Context;
 
     /// <summary>Issues certificates to others; null if this agent may not.</summary>
-    internal CertificateIssuer? Issuer => _authority ?? _delegation?.Issuer;
+    internal CertificateIssuer? Issuer => _authority ?? _issuerGrant?.Issuer;
 
     /// <summary>Looks up the key that the swarm has on record for an agent name. Used during enrolment.</summary>
     internal Func<string, Digest?> RegisteredKeyOf { get; set; } = _ => null;
@@ -123,7 +123,7 @@ internal sealed class AgentIdentity : IDisposable
         {
             throw new SwarmException(
                 ErrorCode.PeerRefused,
-                $"the issuer's delegation also expires at {NotAfter:u}: the operator must renew it with 'swarm ca "
+                $"the issuer's issuer grant also expires at {NotAfter:u}: the operator must renew it with 'swarm ca "
                 + "token --issuer'");
         }
 
@@ -132,13 +132,13 @@ internal sealed class AgentIdentity : IDisposable
         Refresh();
     }
 
-    /// <summary>Reloads the certificate, delegation and trust list if their files changed.</summary>
+    /// <summary>Reloads the certificate, issuer grant and trust list if their files changed.</summary>
     internal void Refresh()
     {
         lock (_gate)
         {
             Trust.Refresh();
-            RefreshDelegation();
+            RefreshIssuerGrant();
             if (StampOf(Folder) == _current.Stamp)
             {
                 return;
@@ -167,15 +167,15 @@ internal sealed class AgentIdentity : IDisposable
             _current.Key.Value.Dispose();
         }
 
-        _delegation?.Issuer?.Dispose();
+        _issuerGrant?.Issuer?.Dispose();
         _authority?.Dispose();
     }
 
     // The previous issuer may still be in use, so it is not disposed.
-    private void RefreshDelegation()
+    private void RefreshIssuerGrant()
     {
-        DateTime stamp = File.GetLastWriteTimeUtc(Folder.DelegationFile);
-        if (_delegation?.Stamp == stamp)
+        DateTime stamp = File.GetLastWriteTimeUtc(Folder.IssuerGrantFile);
+        if (_issuerGrant?.Stamp == stamp)
         {
             return;
         }
@@ -185,11 +185,11 @@ internal sealed class AgentIdentity : IDisposable
             CertificateIssuer? issuer = Folder.OpenIssuer(Trust, _log, _time);
             issuer?.RegisteredKeyOf = name => RegisteredKeyOf(name);
             issuer?.SharesIssuanceWith = name => SharesIssuanceWith(name);
-            _delegation = new Delegation(issuer, stamp);
+            _issuerGrant = new IssuerGrant(issuer, stamp);
         }
         catch (SwarmException e)
         {
-            _delegation = new Delegation(null, stamp);
+            _issuerGrant = new IssuerGrant(null, stamp);
             Log.CertificateUnusable(_log, e.Message);
         }
     }
@@ -237,7 +237,7 @@ internal sealed class AgentIdentity : IDisposable
 
     private static DateTime StampOf(IdentityFolder folder) => File.GetLastWriteTimeUtc(folder.CertificateFile);
 
-    private sealed record Delegation(CertificateIssuer? Issuer, DateTime Stamp);
+    private sealed record IssuerGrant(CertificateIssuer? Issuer, DateTime Stamp);
 
     // The key and the chain are kept because parsing them took longer than the rest of a local submission.
     private sealed record LoadedCertificate(

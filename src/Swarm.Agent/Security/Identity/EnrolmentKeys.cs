@@ -13,37 +13,37 @@ internal sealed class EnrolmentKeys : IDisposable
 {
     private readonly IdentityFolder _folder;
     private readonly ECDsa _key;
-    private readonly ECDsa? _delegation;
+    private readonly ECDsa? _issuerGrant;
     private readonly TimeProvider _time;
 
-    /// <summary>Loads or generates the key, and generates a delegation key if requested.</summary>
+    /// <summary>Loads or generates the key, and generates an issuer grant key if requested.</summary>
     /// <exception cref="SwarmException">The key cannot be read or created.</exception>
-    internal EnrolmentKeys(IdentityFolder folder, bool delegates, ILogger log, TimeProvider time)
+    internal EnrolmentKeys(IdentityFolder folder, bool isIssuer, ILogger log, TimeProvider time)
     {
         using AgentKey own = AgentKey.LoadOrCreate(folder.KeyFile, log);
         _folder = folder;
         _time = time;
         _key = own.ExportForCertificate();
-        _delegation = delegates ? CertificateKeys.New() : null;
+        _issuerGrant = isIssuer ? CertificateKeys.New() : null;
     }
 
     internal EnrolmentRequest Request(string name) => new(
         name,
         CertificateKeys.Request(_key),
-        _delegation is null ? null : CertificateKeys.Request(_delegation));
+        _issuerGrant is null ? null : CertificateKeys.Request(_issuerGrant));
 
     /// <summary>Stores the reply if the pinned CA signed it for this key.</summary>
     /// <exception cref="SwarmException">Validation failed, or the directory cannot be written.</exception>
     internal CertificateVerdict Save(EnrolmentResult enrolled, Digest authority)
     {
         CertificateVerdict verdict = EnrolmentValidator.Accept(enrolled, authority, _key, _time);
-        _folder.Save(enrolled, _delegation);
+        _folder.Save(enrolled, _issuerGrant);
         return verdict;
     }
 
     public void Dispose()
     {
         _key.Dispose();
-        _delegation?.Dispose();
+        _issuerGrant?.Dispose();
     }
 }

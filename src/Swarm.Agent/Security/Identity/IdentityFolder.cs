@@ -9,7 +9,7 @@ using Swarm.Agent.Security.Trust;
 namespace Swarm.Agent.Security.Identity;
 
 /// <summary>
-/// The owner-only files of an agent's or user's identity: certificate, trust list, key and optional delegation.
+/// The owner-only files of an agent's or user's identity: certificate, trust list, key and optional issuer grant.
 /// </summary>
 internal sealed record IdentityFolder(string Folder, string KeyFile)
 {
@@ -24,17 +24,17 @@ internal sealed record IdentityFolder(string Folder, string KeyFile)
     /// <summary>The root certificates in PEM, for other programs such as nats-server.</summary>
     internal string RootsFile => Path.Combine(Folder, "roots.pem");
 
-    /// <summary>The delegation's key.</summary>
-    internal string DelegationKeyFile => Path.Combine(Folder, "issuer.key");
+    /// <summary>The issuer grant's key.</summary>
+    internal string IssuerGrantKeyFile => Path.Combine(Folder, "issuer.key");
 
-    /// <summary>The delegation's certificate.</summary>
-    internal string DelegationFile => Path.Combine(Folder, "issuer.pem");
+    /// <summary>The issuer grant's certificate.</summary>
+    internal string IssuerGrantFile => Path.Combine(Folder, "issuer.pem");
 
     /// <summary>Whether there is a certificate.</summary>
     internal bool Exists => File.Exists(CertificateFile) && File.Exists(TrustFile);
 
-    /// <summary>Whether there is a delegation.</summary>
-    internal bool HasDelegation => File.Exists(DelegationFile) && File.Exists(DelegationKeyFile);
+    /// <summary>Whether there is an issuer grant.</summary>
+    internal bool HasIssuerGrant => File.Exists(IssuerGrantFile) && File.Exists(IssuerGrantKeyFile);
 
     internal static IdentityFolder OfAgent(string stateFolder) =>
         new(Path.Combine(stateFolder, Name), Path.Combine(stateFolder, "agent.key"));
@@ -44,15 +44,15 @@ internal sealed record IdentityFolder(string Folder, string KeyFile)
     /// <summary>
     /// Stores an enrolment. The certificate is written last, because its presence marks the identity as complete.
     /// </summary>
-    internal void Save(EnrolmentResult enrolled, ECDsa? delegationKey)
+    internal void Save(EnrolmentResult enrolled, ECDsa? issuerGrantKey)
     {
         SignedTrust trust = SignedTrust.Parse(enrolled.Trust);
         DurableFile.Replace(TrustFile, enrolled.Trust);
         SaveRoots(trust.Bundle);
-        if (enrolled.Delegation is not null && delegationKey is not null)
+        if (enrolled.IssuerGrant is not null && issuerGrantKey is not null)
         {
-            DurableFile.Replace(DelegationKeyFile, delegationKey.ExportPkcs8PrivateKeyPem() + "\n");
-            DurableFile.Replace(DelegationFile, enrolled.Delegation);
+            DurableFile.Replace(IssuerGrantKeyFile, issuerGrantKey.ExportPkcs8PrivateKeyPem() + "\n");
+            DurableFile.Replace(IssuerGrantFile, enrolled.IssuerGrant);
         }
 
         DurableFile.Replace(CertificateFile, enrolled.Certificates);
@@ -95,19 +95,19 @@ internal sealed record IdentityFolder(string Folder, string KeyFile)
         return trust.Validate(certificates[0], [.. certificates.Skip(1)]);
     }
 
-    /// <summary>Opens the delegation; null when there is none.</summary>
+    /// <summary>Opens the issuer grant; null when there is none.</summary>
     /// <exception cref="SwarmException">It cannot be read.</exception>
     internal CertificateIssuer? OpenIssuer(TrustStore trust, ILogger log, TimeProvider time)
     {
-        if (!HasDelegation)
+        if (!HasIssuerGrant)
         {
             return null;
         }
 
         try
         {
-            using ECDsa key = CertificateKeys.Load(new OwnerOnlyFile(DelegationKeyFile, "the delegation's key"));
-            using X509Certificate2 bare = X509Certificate2.CreateFromPem(File.ReadAllText(DelegationFile));
+            using ECDsa key = CertificateKeys.Load(new OwnerOnlyFile(IssuerGrantKeyFile, "the issuer grant's key"));
+            using X509Certificate2 bare = X509Certificate2.CreateFromPem(File.ReadAllText(IssuerGrantFile));
             CertificateAuthority authority =
                 new(trust.Bundle.Swarm, bare.CopyWithPrivateKey(key), isRoot: false, time);
             return new CertificateIssuer(authority, new IssuanceStore(Folder, time), () => trust.Text, log, time);
@@ -116,7 +116,7 @@ internal sealed record IdentityFolder(string Folder, string KeyFile)
         {
             throw new SwarmException(
                 ErrorCode.PeerRefused,
-                $"the delegation '{DelegationFile}' cannot be used ({e.Message}): ask the operator for another with "
+                $"the issuer grant '{IssuerGrantFile}' cannot be used ({e.Message}): ask the operator for another with "
                 + "'swarm ca token --issuer'",
                 e);
         }

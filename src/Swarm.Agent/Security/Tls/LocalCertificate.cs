@@ -24,7 +24,7 @@ internal sealed class LocalCertificate : IDisposable
     }
 
     /// <summary>
-    /// The server's name for its holder. It is random, so that no delegation can issue a certificate for it.
+    /// The server's name for its holder. It is random, so that no issuer grant can issue a certificate for it.
     /// </summary>
     internal string User => _certificate.GetNameInfo(X509NameType.EmailName, forIssuer: false);
 

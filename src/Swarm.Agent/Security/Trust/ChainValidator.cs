@@ -51,7 +51,7 @@ internal sealed class ChainValidator(TrustBundle trust, TimeProvider time)
                     + "with 'swarm ca join'");
     }
 
-    // The chain below the root must be a leaf followed only by delegations.
+    // The chain below the root must be a leaf followed only by issuer grants.
     private CertificateVerdict Read(X509Certificate2[] certificates)
     {
         List<CertificateFacts> facts = [];
@@ -73,7 +73,7 @@ internal sealed class ChainValidator(TrustBundle trust, TimeProvider time)
             ? new CertificateVerdict(facts, CertificateKeys.DigestOf(certificates[0]), Reason: null) { Groups = groups }
             : CertificateVerdict.Refused(
                 $"the certificate {NameOf(certificates[0])} has groups, which only the authority may grant, not a "
-                + "delegated issuer: get another with 'swarm ca user' where the authority's folder is");
+                + "issuing agent: get another with 'swarm ca user' where the authority's folder is");
     }
 
     private X509ChainPolicy Policy(X509Certificate2Collection intermediates, DateTimeOffset at)

@@ -6,7 +6,7 @@ namespace Swarm.Agent.Security.Trust;
 /// Revokes one certificate by serial number, or all certificates issued to a name up to a point in time. A later
 /// enrolment with a new token is valid; a renewal is not.
 /// </summary>
-/// <param name="Kind">Agent or user. Revoking an agent also revokes its delegation.</param>
+/// <param name="Kind">Agent or user. Revoking an agent also revokes its issuer grant.</param>
 /// <param name="Name">The subject's name.</param>
 /// <param name="Serial">
 /// The serial number in upper-case hexadecimal; null for all certificates up to <paramref name="At"/>.

@@ -14,14 +14,14 @@ using Swarm.Core.Authorisation;
 namespace Swarm.Agent.Security.Administration;
 
 /// <summary>
-/// Gives a replica on another host a delegation without moving a key: the replica publishes a signed request, the
+/// Gives a replica on another host an issuer grant without moving a key: the replica publishes a signed request, the
 /// operator's command signs it with the CA, and the replica installs the certificate.
 /// </summary>
-public static class DelegationRequests
+public static class IssuerGrantRequests
 {
     private const string Purpose = "swarm-delegation-1";
 
-    /// <summary>Issues a delegation for a request that the named agent signed.</summary>
+    /// <summary>Issues an issuer grant for a request that the named agent signed.</summary>
     /// <returns>The certificate in PEM.</returns>
     /// <exception cref="SwarmException">The CA cannot be opened, or the request is not that agent's.</exception>
     public static async Task<string> GrantAsync(
@@ -43,28 +43,28 @@ public static class DelegationRequests
                 ? null : $"{signer.Who} signed it");
         if (problem is not null)
         {
-            throw new SwarmException(ErrorCode.NotAllowed, $"the delegation request of {agent} is refused: {problem}");
+            throw new SwarmException(ErrorCode.NotAllowed, $"the issuer grant of {agent} is refused: {problem}");
         }
 
         using CertificateIssuer issuer = authority.OpenIssuer();
-        return await issuer.DelegateAsync(agent, request, validity, cancellationToken);
+        return await issuer.GrantAsync(agent, request, validity, cancellationToken);
     }
 
-    /// <summary>A signed request for this agent's delegation key, which is created if it has none.</summary>
+    /// <summary>A signed request for this agent's issuer grant key, which is created if it has none.</summary>
     internal static (byte[] Request, OwnerProof Proof) Create(AgentIdentity identity, ILogger logger)
     {
-        using AgentKey stored = AgentKey.LoadOrCreate(identity.Folder.DelegationKeyFile, logger);
+        using AgentKey stored = AgentKey.LoadOrCreate(identity.Folder.IssuerGrantKeyFile, logger);
         using ECDsa key = stored.ExportForCertificate();
         byte[] request = CertificateKeys.Request(key);
         return (request, identity.Prove(StatementOf(request)));
     }
 
     /// <summary>
-    /// Installs a delegation if the CA issued it for this agent's key and it outlasts the current one.
+    /// Installs an issuer grant if the CA issued it for this agent's key and it outlasts the current one.
     /// </summary>
     internal static bool TryInstall(AgentIdentity identity, string pem)
     {
-        if (!File.Exists(identity.Folder.DelegationKeyFile))
+        if (!File.Exists(identity.Folder.IssuerGrantKeyFile))
         {
             return false;
         }
@@ -73,7 +73,7 @@ public static class DelegationRequests
         {
             using X509Certificate2 certificate = X509Certificate2.CreateFromPem(pem);
             using ECDsa key =
-                CertificateKeys.Load(new OwnerOnlyFile(identity.Folder.DelegationKeyFile, "the delegation's key"));
+                CertificateKeys.Load(new OwnerOnlyFile(identity.Folder.IssuerGrantKeyFile, "the issuer grant's key"));
             using X509Chain chain = new();
             chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
             chain.ChainPolicy.CustomTrustStore.AddRange(identity.Trust.Bundle.Roots.ToArray());
@@ -87,7 +87,7 @@ public static class DelegationRequests
                 return false;
             }
 
-            DurableFile.Replace(identity.Folder.DelegationFile, certificate.ExportCertificatePem() + "\n");
+            DurableFile.Replace(identity.Folder.IssuerGrantFile, certificate.ExportCertificatePem() + "\n");
             identity.Refresh();
             return true;
         }
