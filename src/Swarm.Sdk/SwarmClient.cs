@@ -203,7 +203,7 @@ public sealed class SwarmClient : IDisposable
         {
             Campaign = id,
             Reason = reason,
-            Order = _link.ProveOrder($"cancel {id}"),
+            Order = _link.ProveRequest($"cancel {id}"),
         };
         return (await _link.CallAsync((c, r, o) => c.CancelCampaignAsync(r, o), request, cancellationToken)
             .ConfigureAwait(false)).Canceled;
@@ -229,7 +229,7 @@ public sealed class SwarmClient : IDisposable
             string id = found.CampaignId;
             await _link.CallAsync(
                 (c, r, o) => c.DeleteCampaignAsync(r, o),
-                new DeleteCampaignRequest { Campaign = id, Order = _link.ProveOrder($"delete {id}") },
+                new DeleteCampaignRequest { Campaign = id, Order = _link.ProveRequest($"delete {id}") },
                 cancellationToken).ConfigureAwait(false);
         }
 
@@ -247,7 +247,7 @@ public sealed class SwarmClient : IDisposable
     {
         CollectGarbageReply reply = await _link.CallAsync(
             (c, r, o) => c.CollectGarbageAsync(r, o),
-            new CollectGarbageRequest { DryRun = dryRun, Order = _link.ProveOrder(dryRun ? "gc dry-run" : "gc") },
+            new CollectGarbageRequest { DryRun = dryRun, Order = _link.ProveRequest(dryRun ? "gc dry-run" : "gc") },
             TimeSpan.FromHours(1),
             cancellationToken).ConfigureAwait(false);
         return [.. reply.Agents.Select(one => new CollectedGarbage(one.Name, one.Files, one.Bytes, one.Problem))];
@@ -269,7 +269,7 @@ public sealed class SwarmClient : IDisposable
             Campaign = id,
             Activities = { activities },
             Reason = reason,
-            Order = _link.ProveOrder($"cancel-activities {id}"),
+            Order = _link.ProveRequest($"cancel-activities {id}"),
         };
         return (await _link.CallAsync((c, r, o) => c.CancelActivitiesAsync(r, o), request, cancellationToken)
             .ConfigureAwait(false)).Canceled;
@@ -304,7 +304,7 @@ public sealed class SwarmClient : IDisposable
         {
             Campaign = id,
             Activities = { activities },
-            Order = _link.ProveOrder($"retry {id}"),
+            Order = _link.ProveRequest($"retry {id}"),
         };
         return (await _link.CallAsync((c, r, o) => c.RetryCampaignAsync(r, o), request, cancellationToken)
             .ConfigureAwait(false)).Reopened;
@@ -420,7 +420,7 @@ public sealed class SwarmClient : IDisposable
     /// <param name="cancellationToken">Cancels the call.</param>
     public async Task EvictAsync(string agent, string reason, CancellationToken cancellationToken = default)
     {
-        EvictRequest request = new() { Agent = agent, Reason = reason, Order = _link.ProveOrder($"evict {agent}") };
+        EvictRequest request = new() { Agent = agent, Reason = reason, Order = _link.ProveRequest($"evict {agent}") };
         await _link.CallAsync((c, r, o) => c.EvictAsync(r, o), request, cancellationToken).ConfigureAwait(false);
     }
 
@@ -429,7 +429,7 @@ public sealed class SwarmClient : IDisposable
     /// <param name="cancellationToken">Cancels the call.</param>
     public async Task PardonAsync(string agent, CancellationToken cancellationToken = default)
     {
-        PardonRequest request = new() { Agent = agent, Order = _link.ProveOrder($"pardon {agent}") };
+        PardonRequest request = new() { Agent = agent, Order = _link.ProveRequest($"pardon {agent}") };
         await _link.CallAsync((c, r, o) => c.PardonAsync(r, o), request, cancellationToken).ConfigureAwait(false);
     }
 
@@ -608,13 +608,13 @@ public sealed class SwarmClient : IDisposable
             Activity = activity,
             Approved = approves,
             Reason = reason,
-            Order = _link.ProveOrder($"{(approves ? "approve" : "reject")} {id} {name}"),
+            Order = _link.ProveRequest($"{(approves ? "approve" : "reject")} {id} {name}"),
         };
         return (await _link.CallAsync((c, r, o) => c.DecideApprovalAsync(r, o), request, cancellationToken)
             .ConfigureAwait(false)).Decided;
     }
 
-    // A signed order must name the campaign by its id, not by a selector.
+    // A signed request must name the campaign by its id, not by a selector.
     private async Task<string> IdToSignAsync(string campaign, CancellationToken cancellationToken) =>
         _link.CanSign ? await IdOfAsync(campaign, cancellationToken).ConfigureAwait(false) : campaign;
 

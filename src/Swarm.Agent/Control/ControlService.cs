@@ -215,10 +215,10 @@ internal sealed class ControlService(
         HandleAsync(context, "", triggers.ListAsync);
 
     public override Task<V1.TriggerEntry> OrderTrigger(V1.OrderTriggerRequest request, ServerCallContext context) =>
-        HandleAsync(context, "", (caller, token) => triggers.OrderAsync(request, caller, token));
+        HandleAsync(context, "", (caller, token) => triggers.ChangeAsync(request, caller, token));
 
     public override Task<V1.OrderSiteReply> OrderSite(V1.OrderSiteRequest request, ServerCallContext context) =>
-        OperateAsync(context, affectsSwarm: true, token => sites.OrderAsync(request, token));
+        OperateAsync(context, affectsSwarm: true, token => sites.ChangeAsync(request, token));
 
     public override Task<V1.ListSitesReply> ListSites(V1.ListSitesRequest request, ServerCallContext context) =>
         HandleAsync(context, "", (_, token) => sites.ListAsync(token));

@@ -74,7 +74,7 @@ internal static class AgentComponents
         .AddSingleton(
             provider =>
                 new UserAuthenticator(provider.Credentials(), provider.Logger<UserAuthenticator>(), provider.Time()))
-        .AddSingleton(provider => new OrderAuthenticator(provider.Logger<OrderAuthenticator>(), provider.Time()))
+        .AddSingleton(provider => new RequestAuthenticator(provider.Logger<RequestAuthenticator>(), provider.Time()))
         .AddSingleton(provider =>
             new VoteSigner(
                 provider.Get<AgentKey>(), provider.Get<CachingVerifier>(), provider.Get<PeerMessageFilter>().Count));

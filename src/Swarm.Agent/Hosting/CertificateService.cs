@@ -14,7 +14,7 @@ internal sealed class CertificateService(
     PeerIdentity identity,
     GrpcPeerTransport peers,
     SwarmDirectory directory,
-    OrderAuthenticator logTrust,
+    RequestAuthenticator logTrust,
     IEventLog eventLog,
     AgentLifetime lifetime,
     TimeProvider time,

@@ -24,7 +24,7 @@ internal sealed class CheckpointFeed(
     ArchiveCache archive,
     CampaignWatch watch,
     SwarmJournal journal,
-    OrderAuthenticator logTrust,
+    RequestAuthenticator logTrust,
     UserAuthenticator users,
     ReplicationFeed replication,
     LeftoverAttempts leftovers,

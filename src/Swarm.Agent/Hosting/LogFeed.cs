@@ -17,7 +17,7 @@ internal sealed class LogFeed(
     PeerIdentity identity,
     CachingVerifier signatures,
     PeerMessageFilter peerMessages,
-    OrderAuthenticator logTrust,
+    RequestAuthenticator logTrust,
     UserAuthenticator users,
     SwarmJournal journal,
     ReplicationFeed replication)

@@ -6,12 +6,12 @@ using Swarm.Core.Messages;
 namespace Swarm.Agent.Hosting;
 
 /// <summary>
-/// Appends a newer trust list to the log, where it governs user orders. Members take turns one second apart, starting
+/// Appends a newer trust list to the log, where it governs user requests. Members take turns one second apart, starting
 /// immediately with the first, until the list appears.
 /// </summary>
 internal sealed class TrustListAppender(
     PeerIdentity identity,
-    OrderAuthenticator logTrust,
+    RequestAuthenticator logTrust,
     SwarmDirectory directory,
     Func<LogEntry, CancellationToken,
     ValueTask<AppendOutcome>> append,

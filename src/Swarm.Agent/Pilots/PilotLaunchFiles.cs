@@ -57,11 +57,11 @@ internal sealed class PilotLaunchFiles(AgentOptions options, string folder, stri
                 ErrorCode.PeerRefused,
                 $"agent {options.Name} may not enrol others: run 'swarm ca delegate {options.Name}' where the "
                 + "authority's folder is, or give it a token from 'swarm ca token --issuer'");
-        TokenRequest order = new(PrincipalKind.Agent, null, s_tokenValid, _pilots.Walltime + s_tokenValid, endpoint)
+        TokenRequest request = new(PrincipalKind.Agent, null, s_tokenValid, _pilots.Walltime + s_tokenValid, endpoint)
         {
             Uses = Math.Clamp(2 * _pilots.Max, 1, TokenRequest.MaxUses),
         };
-        DurableFile.Replace(TokenFile, await issuer.NewTokenAsync(order, cancellationToken) + "\n");
+        DurableFile.Replace(TokenFile, await issuer.NewTokenAsync(request, cancellationToken) + "\n");
         _renewAt = now + (s_tokenValid / 2);
         _submitted = more;
     }

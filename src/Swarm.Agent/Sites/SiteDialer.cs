@@ -22,14 +22,14 @@ internal sealed class SiteDialer(SiteContext context, SiteSessions sessions)
     /// <summary>Uses an invitation at the first of its addresses that answers.</summary>
     /// <returns>The inviting site's trust list.</returns>
     /// <exception cref="SwarmException">No address answers as that site, or it refuses.</exception>
-    internal async Task<SiteTrust> JoinAsync(SiteOrder order, Digest secret, CancellationToken cancellationToken)
+    internal async Task<SiteTrust> JoinAsync(SiteRequest link, Digest secret, CancellationToken cancellationToken)
     {
         SwarmException? first = null;
-        foreach (string address in order.Addresses)
+        foreach (string address in link.Addresses)
         {
             try
             {
-                return await JoinAsync(address, order, secret, cancellationToken);
+                return await JoinAsync(address, link, secret, cancellationToken);
             }
             catch (SwarmException failure) when (failure.Code is ErrorCode.PeerUnreachable or ErrorCode.NotReady)
             {
@@ -39,7 +39,7 @@ internal sealed class SiteDialer(SiteContext context, SiteSessions sessions)
 
         throw new SwarmException(
             ErrorCode.PeerUnreachable,
-            $"site {order.Site} cannot be reached: {first?.Message}. Give another address with --address, or let that "
+            $"site {link.Site} cannot be reached: {first?.Message}. Give another address with --address, or let that "
             + "site use an invitation of this one if only it can open connections");
     }
 
@@ -65,17 +65,17 @@ internal sealed class SiteDialer(SiteContext context, SiteSessions sessions)
     }
 
     private async Task<SiteTrust> JoinAsync(
-        string address, SiteOrder order, Digest secret, CancellationToken cancellationToken)
+        string address, SiteRequest link, Digest secret, CancellationToken cancellationToken)
     {
         CallOptions options = new(
-            new Metadata { { SiteHeader, order.OwnName } }, AgentChannel.DeadlineIn(s_joinTimeout), cancellationToken);
+            new Metadata { { SiteHeader, link.OwnName } }, AgentChannel.DeadlineIn(s_joinTimeout), cancellationToken);
         try
         {
             // The secret is only sent to an agent of the authority that the token names.
             using AgentChannel unverified = Open(address, ServerCertificateValidator.PinFirst());
             V1.SiteIdentity identity = await new V1.Site.SiteClient(unverified.Invoker)
                 .IdentifyAsync(new() { Pin = ModelCodec.Encode(Digest.Of(secret.ToArray())) }, options);
-            SiteTrust trust = SiteAuthority.Describe(identity.Trust) is { } given && given.Authority == order.Pin
+            SiteTrust trust = SiteAuthority.Describe(identity.Trust) is { } given && given.Authority == link.Pin
                 ? given : throw new SwarmException(
                     ErrorCode.PeerRefused,
                     $"the agent at {address} does not belong to the authority in the token: ask for a new token");

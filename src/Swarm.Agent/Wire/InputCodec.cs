@@ -201,9 +201,9 @@ internal static class InputCodec
                     Body = ModelCodec.Decode(wire.Body),
                     Owner = submitted.Owner with { VerificationError = error },
                 },
-                LogEntry.UserRequest order when error is not null => order with
+                LogEntry.UserRequest request when error is not null => request with
                 {
-                    Requester = order.Requester with { User = order.Requester.User with { VerificationError = error } },
+                    Requester = request.Requester with { User = request.Requester.User with { VerificationError = error } },
                 },
                 LogEntry.TrustListUpdated trusted => trusted with { Problem = error },
                 _ => content,
@@ -214,7 +214,7 @@ internal static class InputCodec
     private static string? VerificationErrorOf(LogEntry content) => content switch
     {
         LogEntry.CampaignSubmitted submitted => submitted.Owner.VerificationError,
-        LogEntry.UserRequest order => order.Requester.User.VerificationError,
+        LogEntry.UserRequest request => request.Requester.User.VerificationError,
         LogEntry.TrustListUpdated trusted => trusted.Problem,
         _ => null,
     };

@@ -196,10 +196,10 @@ internal static class LogEntryCodec
             },
         },
         EntryCase.TriggerAdded added => new PoolEntry { TriggerAdded = TriggerCodec.Write(added) },
-        EntryCase.TriggerOrdered ordered => new PoolEntry { TriggerOrdered = TriggerCodec.Write(ordered) },
+        EntryCase.TriggerRequested requested => new PoolEntry { TriggerOrdered = TriggerCodec.Write(requested) },
         EntryCase.CampaignSubmitted { Firing: not null } fired =>
             new PoolEntry { TriggerFired = TriggerCodec.Write(fired) },
-        EntryCase.SiteOrdered or EntryCase.SiteEntry => SiteEntryCodec.Write(entry),
+        EntryCase.SiteRequested or EntryCase.SiteEntry => SiteEntryCodec.Write(entry),
         EntryCase.Assigned assigned => new PoolEntry { Assigned = RunEntryCodec.Write(assigned) },
         EntryCase.Running running => new PoolEntry { Running = RunEntryCodec.Write(running) },
         EntryCase.Finished finished => new PoolEntry { Finished = RunEntryCodec.Write(finished) },

@@ -4,7 +4,7 @@ using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Wire;
 
-/// <summary>Encodes and decodes the orders about sites and their summaries (proto/swarm/v1/site.proto).</summary>
+/// <summary>Encodes and decodes the requests about sites and their summaries (proto/swarm/v1/site.proto).</summary>
 internal static class SiteCodec
 {
     /// <summary>The size limit of a summary or a trust list that another site sends.</summary>
@@ -12,15 +12,15 @@ internal static class SiteCodec
 
     private const int MaxAddressLength = 300;
 
-    /// <summary>Decodes an order.</summary>
+    /// <summary>Decodes a request.</summary>
     /// <exception cref="FormatException">It is malformed, or a value is out of range.</exception>
-    internal static SiteOrder ReadOrder(ReadOnlyMemory<byte> bytes)
+    internal static SiteRequest ReadRequest(ReadOnlyMemory<byte> bytes)
     {
         V1.SiteOrder wire = WireParser.Parse(V1.SiteOrder.Parser, bytes.Span);
         SiteVerb verb = Enum.IsDefined((SiteVerb)wire.Verb)
-            ? (SiteVerb)wire.Verb : throw new FormatException($"{(int)wire.Verb} is not an order for a site");
+            ? (SiteVerb)wire.Verb : throw new FormatException($"{(int)wire.Verb} is not a request for a site");
         bool isNew = verb is SiteVerb.Invite or SiteVerb.Link;
-        return new SiteOrder(verb, Name(wire.Site), bytes)
+        return new SiteRequest(verb, Name(wire.Site), bytes)
         {
             OwnName = isNew ? Name(wire.OwnName) : "",
             Terms = verb == SiteVerb.Unlink ? null : Read(WireCheck.Required(wire.Terms, "the quota of a site")),
@@ -70,6 +70,6 @@ internal static class SiteCodec
             ? terms : throw new FormatException("the quota of a site, or its time to take work back, is out of range");
 
     private static string[] Addresses(Google.Protobuf.Collections.RepeatedField<string> wire) =>
-        wire.Count <= SiteOrder.MaxAddresses && wire.All(address => address.Length <= MaxAddressLength)
-            ? [.. wire] : throw new FormatException($"a site can have {SiteOrder.MaxAddresses} addresses");
+        wire.Count <= SiteRequest.MaxAddresses && wire.All(address => address.Length <= MaxAddressLength)
+            ? [.. wire] : throw new FormatException($"a site can have {SiteRequest.MaxAddresses} addresses");
 }

@@ -14,13 +14,13 @@ internal static class SiteEntryCodec
 
     internal static PoolEntry Write(LogEntry entry) => entry switch
     {
-        LogEntry.SiteOrdered ordered => new PoolEntry
+        LogEntry.SiteRequested requested => new PoolEntry
         {
             SiteOrdered = new Raw.SiteOrdered
             {
-                Order = UnsafeByteOperations.UnsafeWrap(ordered.Order.Bytes),
-                Asker = OwnerCodec.Write(ordered.Requester),
-                Trust = Write(ordered.Trust),
+                Order = UnsafeByteOperations.UnsafeWrap(requested.Request.Bytes),
+                Asker = OwnerCodec.Write(requested.Requester),
+                Trust = Write(requested.Trust),
             },
         },
         LogEntry.SiteJoined joined => new PoolEntry
@@ -70,7 +70,8 @@ internal static class SiteEntryCodec
     internal static LogEntry Read(PoolEntry wire) => wire.KindCase switch
     {
         Kind.SiteOrdered =>
-            new LogEntry.SiteOrdered(SiteCodec.ReadOrder(wire.SiteOrdered.Order.Memory), Read(wire.SiteOrdered.Trust))
+            new LogEntry.SiteRequested(
+                SiteCodec.ReadRequest(wire.SiteOrdered.Order.Memory), Read(wire.SiteOrdered.Trust))
             {
                 Requester = OwnerCodec.Read(wire.SiteOrdered.Asker),
             },

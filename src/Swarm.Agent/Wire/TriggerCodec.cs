@@ -53,18 +53,18 @@ internal static class TriggerCodec
             Requester = OwnerCodec.Read(wire.Asker),
         };
 
-    internal static Raw.TriggerOrdered Write(LogEntry.TriggerOrdered ordered) => new()
+    internal static Raw.TriggerOrdered Write(LogEntry.TriggerRequested requested) => new()
     {
-        Name = ordered.Name,
-        Order = (V1.TriggerOrder)ordered.Order,
-        Asker = OwnerCodec.Write(ordered.Requester),
+        Name = requested.Name,
+        Order = (V1.TriggerOrder)requested.Action,
+        Asker = OwnerCodec.Write(requested.Requester),
     };
 
-    internal static LogEntry.TriggerOrdered Read(Raw.TriggerOrdered wire) =>
+    internal static LogEntry.TriggerRequested Read(Raw.TriggerOrdered wire) =>
         new(wire.Name, Read(wire.Order)) { Requester = OwnerCodec.Read(wire.Asker) };
 
-    internal static TriggerOrder Read(V1.TriggerOrder wire) => Enum.IsDefined((TriggerOrder)wire)
-        ? (TriggerOrder)wire : throw new FormatException($"{(int)wire} is not an order for a trigger");
+    internal static TriggerAction Read(V1.TriggerOrder wire) => Enum.IsDefined((TriggerAction)wire)
+        ? (TriggerAction)wire : throw new FormatException($"{(int)wire} is not a request for a trigger");
 
     /// <summary>Encodes a submission that has a firing. Its graph is derived again when it is read.</summary>
     internal static Raw.TriggerFired Write(LogEntry.CampaignSubmitted fired) => new()

@@ -30,7 +30,7 @@ internal sealed class CaFolders(CommandContext context)
             return (EnrolmentAdmin.OfAgent(context.Locator.StateFolderOf(name), context.Time)
                 ?? throw new SwarmException(
                     ErrorCode.PeerRefused,
-                    $"Agent '{name}' of this host cannot enrol others. Give it an issuer grant with 'swarm ca token --issuer "
+                    $"Agent '{name}' of this host cannot enrol others. Make it an issuer with 'swarm ca token --issuer "
                     + $"--for {name}' and 'swarm ca join' with that token."), name);
         }
 
@@ -50,16 +50,16 @@ internal sealed class CaFolders(CommandContext context)
     }
 
     /// <summary>Enrols an agent or user directly, on the host with the CA folder.</summary>
-    /// <param name="order">The principal and the CA folder.</param>
+    /// <param name="request">The principal and the CA folder.</param>
     /// <param name="into">The folder for the key and certificate.</param>
     /// <param name="cancellationToken">Cancels the enrolment.</param>
     /// <exception cref="SwarmException">There is no CA, or the folder belongs to another principal.</exception>
     internal async Task<EnrolmentReport> EnrolLocallyAsync(
-        TokenRequest order, string into, CancellationToken cancellationToken)
+        TokenRequest request, string into, CancellationToken cancellationToken)
     {
-        EnrolmentAdmin issuer = EnrolmentAdmin.OfAuthority(order.Place, context.Time);
-        string token = await issuer.NewTokenAsync(order, cancellationToken);
+        EnrolmentAdmin issuer = EnrolmentAdmin.OfAuthority(request.Place, context.Time);
+        string token = await issuer.NewTokenAsync(request, cancellationToken);
         return await HostEnrolment.JoinAsync(
-            new EnrolmentOrder(token, order.Name!, into), context.Time, cancellationToken);
+            new HostEnrolmentRequest(token, request.Name!, into), context.Time, cancellationToken);
     }
 }

@@ -61,7 +61,7 @@ internal static class JoinCommand
         string folder = options.State
             ?? (isUser ? context.Locator.UserFolder : context.Locator.StateFolderOf(name));
         EnrolmentReport done = await HostEnrolment.JoinAsync(
-            new EnrolmentOrder(token, name, Path.GetFullPath(folder)), context.Time, cancellationToken);
+            new HostEnrolmentRequest(token, name, Path.GetFullPath(folder)), context.Time, cancellationToken);
         context.Output.Write(new Report()
             .Field("name", "enrolled", done.Name)
             .Field("kind", "kind", CaOptions.Of(done.Kind))

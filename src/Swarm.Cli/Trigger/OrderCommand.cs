@@ -30,7 +30,7 @@ internal static class OrderCommand
     {
         using SwarmClient client = context.Connect();
         context.Output.Write(
-            TriggerReports.Of(await client.Triggers.OrderAsync(options.Name, options.Verb, cancellationToken)));
+            TriggerReports.Of(await client.Triggers.ChangeAsync(options.Name, options.Verb, cancellationToken)));
         return ExitCode.Done;
     }
 }

@@ -3,12 +3,12 @@ namespace Swarm.Core.Messages;
 public abstract partial record LogEntry
 {
     /// <summary>An operator invites, links, changes or unlinks a site.</summary>
-    /// <param name="Order">The order.</param>
+    /// <param name="Request">The request.</param>
     /// <param name="Trust">For a link, the other site's trust list; null if the host found it invalid.</param>
-    public sealed record SiteOrdered(SiteOrder Order, SiteTrust? Trust) : UserRequest
+    public sealed record SiteRequested(SiteRequest Request, SiteTrust? Trust) : UserRequest
     {
         /// <inheritdoc/>
-        public override string SignedText => $"site {Digest.Of(Order.Bytes.Span)}";
+        public override string SignedText => $"site {Digest.Of(Request.Bytes.Span)}";
     }
 
     /// <summary>An entry that a member appends about another site.</summary>

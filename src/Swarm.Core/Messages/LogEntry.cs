@@ -30,11 +30,11 @@ public abstract partial record LogEntry
     internal bool IsForHost => this is ReplicasRequested or ReplicaReported or CheckpointSigned;
 
     // An older agent cannot decode a campaign that names a site or has a remote owner.
-    private bool ConcernsSites => this is SiteOrdered or SiteEntry
+    private bool ConcernsSites => this is SiteRequested or SiteEntry
         || (this is CampaignSubmitted submitted
             && (submitted.Owner.Site is not null || submitted.Graph.Activities.Any(SiteReferences.AreIn)));
 
-    private bool IsAboutTrigger => this is TriggerAdded or TriggerOrdered or CampaignSubmitted { Firing: not null };
+    private bool IsAboutTrigger => this is TriggerAdded or TriggerRequested or CampaignSubmitted { Firing: not null };
 
     /// <summary>
     /// The first entry, which founds the swarm. Its digest, together with its author, is the swarm's id.
@@ -251,10 +251,10 @@ public abstract partial record LogEntry
     }
 
     /// <summary>Pauses, resumes or removes a trigger.</summary>
-    public sealed record TriggerOrdered(string Name, TriggerOrder Order) : UserRequest
+    public sealed record TriggerRequested(string Name, TriggerAction Action) : UserRequest
     {
         /// <inheritdoc/>
-        public override string SignedText => $"{Order.ToString().ToLowerInvariant()}-trigger {Name}";
+        public override string SignedText => $"{Action.ToString().ToLowerInvariant()}-trigger {Name}";
     }
 
     /// <summary>An operator sets the scheduling policy of all agents.</summary>

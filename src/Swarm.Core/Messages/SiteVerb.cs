@@ -1,6 +1,6 @@
 namespace Swarm.Core.Messages;
 
-/// <summary>What an operator orders about another site.</summary>
+/// <summary>What an operator requests about another site.</summary>
 public enum SiteVerb
 {
     /// <summary>Let the holder of a secret link its site to this one.</summary>

@@ -34,8 +34,8 @@ public sealed class SiteQueries
 
     public SiteLink? Find(string site) => _state.Sites.Find(site);
 
-    /// <summary>Why an order would be ignored; null if it would not.</summary>
-    public string? GetRefusalReason(SiteOrder order) => _state.Sites.GetRefusalReason(order, _state.BrokerMicros);
+    /// <summary>Why a request would be ignored; null if it would not.</summary>
+    public string? GetRefusalReason(SiteRequest request) => _state.Sites.GetRefusalReason(request, _state.BrokerMicros);
 
     /// <summary>Why a site would not run an activity, by its last summary; null if it would.</summary>
     public string? GetRefusalReason(SiteLink link, CampaignGraph graph, CampaignOwner owner, ActivitySpec activity) =>
@@ -114,7 +114,7 @@ public sealed class SiteQueries
         :
         [
             .. _state.View.Members.Where(member => member.Capabilities.EndsMicros == 0)
-                .Select(member => member.Endpoint).Take(SiteOrder.MaxAddresses),
+                .Select(member => member.Endpoint).Take(SiteRequest.MaxAddresses),
         ];
 
     /// <summary>The cores that the running and ready work of others leaves for a linked site.</summary>

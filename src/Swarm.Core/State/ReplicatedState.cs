@@ -291,14 +291,14 @@ internal sealed partial class ReplicatedState
             case LogEntry.TriggerAdded added:
                 applied.IgnoreReason = Triggers.Add(added, BrokerMicros);
                 break;
-            case LogEntry.TriggerOrdered ordered:
-                applied.IgnoreReason = Triggers.Order(ordered, BrokerMicros);
+            case LogEntry.TriggerRequested requested:
+                applied.IgnoreReason = Triggers.Apply(requested, BrokerMicros);
                 break;
             case LogEntry.CampaignSubmitted submitted:
                 HostingRules.Submit(Sites, Ledger, submitted, BrokerMicros, applied);
                 break;
-            case LogEntry.SiteOrdered ordered:
-                applied.IgnoreReason = Sites.Order(ordered, entry.Sequence, BrokerMicros, applied);
+            case LogEntry.SiteRequested requested:
+                applied.IgnoreReason = Sites.Apply(requested, entry.Sequence, BrokerMicros, applied);
                 applied.AffectsSites = true;
                 break;
             case LogEntry.SiteEntry:

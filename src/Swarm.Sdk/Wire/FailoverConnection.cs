@@ -134,9 +134,9 @@ internal sealed class FailoverConnection : IDisposable
     /// <summary>Whether the user has a certificate to sign with.</summary>
     internal bool CanSign => _users[Volatile.Read(ref _current)].Value is not null;
 
-    /// <summary>Signs an order for the log; null when the user has no certificate.</summary>
-    internal Protocol.V1.SignedOrder? ProveOrder(string order) =>
-        _users[Volatile.Read(ref _current)].Value?.ProveOrder(order, Time.GetUtcNow());
+    /// <summary>Signs a request for the log; null when the user has no certificate.</summary>
+    internal Protocol.V1.SignedOrder? ProveRequest(string request) =>
+        _users[Volatile.Read(ref _current)].Value?.ProveRequest(request, Time.GetUtcNow());
 
     /// <summary>Switches to the next agent.</summary>
     internal void FailOver() => FailOver(Volatile.Read(ref _current));

@@ -22,14 +22,14 @@ internal sealed class PolicyClient(FailoverConnection connection)
                 Adviser = settings.Adviser,
                 CallsPerHour = settings.CallsPerHour,
             },
-            Order = connection.ProveOrder(OrderOf(settings)),
+            Order = connection.ProveRequest(SignedTextOf(settings)),
         };
         return Read(await connection.CallAsync((c, r, o) => c.SetPolicyAsync(r, o), request, cancellationToken)
             .ConfigureAwait(false));
     }
 
     /// <summary>The text that the operator signs.</summary>
-    internal static string OrderOf(PolicyReport.Settings settings) =>
+    internal static string SignedTextOf(PolicyReport.Settings settings) =>
         $"set-policy {settings.Name} {string.Join(',', settings.Weights)} {settings.CallsPerHour} {settings.Adviser} "
         + settings.Objectives;
 

@@ -32,7 +32,7 @@ internal sealed class PoolClient(FailoverConnection connection)
         IReadOnlyList<string> agents, CancellationToken cancellationToken)
     {
         ChangeReplicasRequest request =
-            new() { Agents = { agents }, Order = connection.ProveOrder($"replicate {string.Join(' ', agents)}") };
+            new() { Agents = { agents }, Order = connection.ProveRequest($"replicate {string.Join(' ', agents)}") };
         return ChangeOf(
             await connection.CallAsync((c, r, o) => c.ChangeReplicasAsync(r, o), request, cancellationToken)
                 .ConfigureAwait(false));

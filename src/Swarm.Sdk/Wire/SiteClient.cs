@@ -31,10 +31,10 @@ internal sealed class SiteClient(FailoverConnection connection)
         SiteStatus site, string ownName, DateTimeOffset expires, CancellationToken cancellationToken)
     {
         byte[] secret = RandomNumberGenerator.GetBytes(Digest.SizeBytes);
-        V1.SiteOrder order = OrderOf(Verb.Invite, site);
-        (order.OwnName, order.Pin) = (ownName, ModelCodec.Encode(Digest.Of(secret)));
-        order.ExpiresMicros = expires.ToUnixTimeMilliseconds() * 1000;
-        V1.SiteToken token = (await SendAsync(order, null, cancellationToken).ConfigureAwait(false)).Token;
+        V1.SiteOrder wanted = RequestOf(Verb.Invite, site);
+        (wanted.OwnName, wanted.Pin) = (ownName, ModelCodec.Encode(Digest.Of(secret)));
+        wanted.ExpiresMicros = expires.ToUnixTimeMilliseconds() * 1000;
+        V1.SiteToken token = (await SendAsync(wanted, null, cancellationToken).ConfigureAwait(false)).Token;
         token.Secret = ModelCodec.Encode(new Digest(secret));
         return TokenPrefix + Base64Url.EncodeToString(token.ToByteArray());
     }
@@ -49,16 +49,16 @@ internal sealed class SiteClient(FailoverConnection connection)
         string text, SiteQuota quota, IReadOnlyList<string> addresses, CancellationToken cancellationToken)
     {
         V1.SiteToken token = Parse(text);
-        V1.SiteOrder order =
-            OrderOf(
+        V1.SiteOrder wanted =
+            RequestOf(
                 Verb.Link, new SiteStatus(token.Site, "", quota, addresses.Count > 0 ? addresses : token.Addresses));
-        (order.OwnName, order.Pin) = (token.Invited, token.Authority);
-        return StatusOf((await SendAsync(order, token.Secret, cancellationToken).ConfigureAwait(false)).Site);
+        (wanted.OwnName, wanted.Pin) = (token.Invited, token.Authority);
+        return StatusOf((await SendAsync(wanted, token.Secret, cancellationToken).ConfigureAwait(false)).Site);
     }
 
     /// <summary>Replaces the quota and the addresses of a link.</summary>
     internal async Task<SiteStatus> SetAsync(SiteStatus site, CancellationToken cancellationToken) =>
-        StatusOf((await SendAsync(OrderOf(Verb.Set, site), null, cancellationToken).ConfigureAwait(false)).Site);
+        StatusOf((await SendAsync(RequestOf(Verb.Set, site), null, cancellationToken).ConfigureAwait(false)).Site);
 
     internal Task UnlinkAsync(string site, CancellationToken cancellationToken) =>
         SendAsync(new V1.SiteOrder { Verb = Verb.Unlink, Site = site }, null, cancellationToken);
@@ -85,7 +85,7 @@ internal sealed class SiteClient(FailoverConnection connection)
         }
     }
 
-    private static V1.SiteOrder OrderOf(Verb verb, SiteStatus site) => new()
+    private static V1.SiteOrder RequestOf(Verb verb, SiteStatus site) => new()
     {
         Verb = verb,
         Site = site.Name,
@@ -120,10 +120,10 @@ internal sealed class SiteClient(FailoverConnection connection)
     }
 
     private Task<V1.OrderSiteReply> SendAsync(
-        V1.SiteOrder order, V1.Digest? secret, CancellationToken cancellationToken)
+        V1.SiteOrder wanted, V1.Digest? secret, CancellationToken cancellationToken)
     {
-        V1.OrderSiteRequest request = new() { SiteOrder = order.ToByteString(), Secret = secret };
-        request.Order = connection.ProveOrder($"site {Digest.Of(request.SiteOrder.Span)}");
+        V1.OrderSiteRequest request = new() { SiteOrder = wanted.ToByteString(), Secret = secret };
+        request.Order = connection.ProveRequest($"site {Digest.Of(request.SiteOrder.Span)}");
         return connection.CallAsync((c, r, o) => c.OrderSiteAsync(r, o), request, cancellationToken);
     }
 }

@@ -29,7 +29,7 @@ internal sealed class TriggerClient(FailoverConnection connection, Func<FrozenCa
         await connection.SelectReachableAsync(cancellationToken).ConfigureAwait(false);
         await connection.RequireAsync(needed, cancellationToken).ConfigureAwait(false);
         await upload(template, cancellationToken).ConfigureAwait(false);
-        (request.Proof, request.Order) = (connection.Prove(digest), connection.ProveOrder($"add-trigger {digest}"));
+        (request.Proof, request.Order) = (connection.Prove(digest), connection.ProveRequest($"add-trigger {digest}"));
         V1.AddTriggerReply reply = await connection
             .CallAsync((c, r, o) => c.AddTriggerAsync(r, o), request, needed, cancellationToken).ConfigureAwait(false);
         return (StatusOf(reply.Trigger), reply.Warnings);
@@ -43,14 +43,14 @@ internal sealed class TriggerClient(FailoverConnection connection, Func<FrozenCa
         return [.. reply.Triggers.Select(StatusOf)];
     }
 
-    /// <summary>Gives the order <c>pause</c>, <c>resume</c> or <c>remove</c>.</summary>
-    internal async Task<TriggerStatus> OrderAsync(string name, string verb, CancellationToken cancellationToken)
+    /// <summary>Sends the request <c>pause</c>, <c>resume</c> or <c>remove</c>.</summary>
+    internal async Task<TriggerStatus> ChangeAsync(string name, string verb, CancellationToken cancellationToken)
     {
         V1.OrderTriggerRequest request = new()
         {
             Name = name,
             Action = Enum.Parse<V1.TriggerOrder>(verb, ignoreCase: true),
-            Order = connection.ProveOrder($"{verb}-trigger {name}"),
+            Order = connection.ProveRequest($"{verb}-trigger {name}"),
         };
         return StatusOf(await connection.CallAsync((c, r, o) => c.OrderTriggerAsync(r, o), request, cancellationToken)
             .ConfigureAwait(false));

@@ -19,7 +19,7 @@ internal sealed class UserIdentity
 {
     private const string CampaignPurpose = "swarm-campaign-1";
     private const string CallPurpose = "swarm-call-1";
-    private const string OrderPurpose = "swarm-order-1";
+    private const string RequestPurpose = "swarm-order-1";
     private const string CertificateName = "certificate.pem";
     private const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";
 
@@ -77,13 +77,13 @@ internal sealed class UserIdentity
     /// <summary>Signs a campaign as its owner.</summary>
     internal OwnerProof Prove(Model.Digest campaign) => Prove(Sign(CampaignPurpose, campaign.ToString()));
 
-    /// <summary>Signs an order so that every reader of the log can verify who gave it.</summary>
-    internal SignedOrder ProveOrder(string order, DateTimeOffset now)
+    /// <summary>Signs a request so that every reader of the log can verify who made it.</summary>
+    internal SignedOrder ProveRequest(string request, DateTimeOffset now)
     {
         long micros = MicrosOf(now);
         return new SignedOrder
         {
-            Proof = Prove(Sign(OrderPurpose, order, micros.ToString(CultureInfo.InvariantCulture))),
+            Proof = Prove(Sign(RequestPurpose, request, micros.ToString(CultureInfo.InvariantCulture))),
             AtMicros = micros,
         };
     }

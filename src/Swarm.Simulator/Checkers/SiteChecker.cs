@@ -30,7 +30,7 @@ internal sealed class SiteChecker
     /// <summary>Whether this checker, and not that of the life cycles, judges a change.</summary>
     internal static bool Judges(LogEntry entry, CampaignChange change) =>
         change.State != ActivityState.Queued
-        && entry is LogEntry.SiteEntry or LogEntry.SiteOrdered or LogEntry.CampaignSubmitted { Owner.Site: not null };
+        && entry is LogEntry.SiteEntry or LogEntry.SiteRequested or LogEntry.CampaignSubmitted { Owner.Site: not null };
 
     /// <summary>Checks an entry against the events of the first process that applied it.</summary>
     internal string? Check(AgentInput.LogEntryRead entry, List<AgentEvent> events, MemberView view)
@@ -63,9 +63,9 @@ internal sealed class SiteChecker
             (orphan.Gateway, orphan.LostMicros) = (null, _micros);
         }
 
-        if (entry.Event is LogEntry.SiteOrdered { Order: { Terms: { } terms } order })
+        if (entry.Event is LogEntry.SiteRequested { Request: { Terms: { } terms } request })
         {
-            _links[order.Site] = new Link(terms) { LostMicros = _micros };
+            _links[request.Site] = new Link(terms) { LostMicros = _micros };
         }
 
         if (entry.Event is not LogEntry.SiteEntry about || about is LogEntry.SiteJoined)

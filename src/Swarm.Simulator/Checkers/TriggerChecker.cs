@@ -24,7 +24,7 @@ internal sealed class TriggerChecker
             LogEntry.TriggerAdded added when isApplied =>
                 _triggers.TryAdd(added.Trigger.Terms.Name, new History(added) { SkippedMicros = micros })
                     ? null : $"trigger {added.Trigger.Terms.Name} was added again",
-            LogEntry.TriggerOrdered ordered when isApplied => Order(ordered, micros),
+            LogEntry.TriggerRequested requested when isApplied => Change(requested, micros),
             LogEntry.CampaignSubmitted { Firing: not null } fired => Fire(fired, entry.Author, isApplied, view, micros),
             _ => null,
         };
@@ -39,12 +39,12 @@ internal sealed class TriggerChecker
         return wrong;
     }
 
-    private string? Order(LogEntry.TriggerOrdered ordered, long micros)
+    private string? Change(LogEntry.TriggerRequested requested, long micros)
     {
-        History trigger = _triggers[ordered.Name];
-        trigger.SkippedMicros = trigger.LastOrder == TriggerOrder.Pause ? micros : trigger.SkippedMicros;
-        (TriggerOrder before, trigger.LastOrder) = (trigger.LastOrder, ordered.Order);
-        return before == TriggerOrder.Remove ? $"the removed trigger {ordered.Name} obeys an order" : null;
+        History trigger = _triggers[requested.Name];
+        trigger.SkippedMicros = trigger.LastAction == TriggerAction.Pause ? micros : trigger.SkippedMicros;
+        (TriggerAction before, trigger.LastAction) = (trigger.LastAction, requested.Action);
+        return before == TriggerAction.Remove ? $"the removed trigger {requested.Name} obeys a request" : null;
     }
 
     private string? Fire(LogEntry.CampaignSubmitted fired, AgentId author, bool isApplied, MemberView view, long micros)
@@ -70,7 +70,7 @@ internal sealed class TriggerChecker
         TriggerFiring[] earlier = [.. trigger.Firings.Select(one => one.Firing)];
         return earlier.SelectMany(one => one.Files).Intersect(firing.Files).Any() ? "one of its files has fired"
             : firing.Number != earlier.Length + 1 ? "its number is taken"
-            : trigger.LastOrder != TriggerOrder.Resume ? "its trigger is paused or removed"
+            : trigger.LastAction != TriggerAction.Resume ? "its trigger is paused or removed"
             : micros >= terms.ExpiresMicros ? "its trigger has expired"
             : fired.Owner.Proof != trigger.Added.Owner.Proof ? "it lacks the owner's signature"
             : view.Find(author) is null || (terms.Folder is { } at && at.Place.Agent != author.Text)
@@ -98,7 +98,7 @@ internal sealed class TriggerChecker
     {
         internal List<(TriggerFiring Firing, long Micros)> Firings { get; } = [];
 
-        internal TriggerOrder LastOrder { get; set; } = TriggerOrder.Resume;
+        internal TriggerAction LastAction { get; set; } = TriggerAction.Resume;
 
         internal long SkippedMicros { get; set; }
     }

@@ -48,7 +48,7 @@ internal sealed class SimSiteLink
 
         if (now >= _unlinkAt && Ends[0].Draw() is { } member)
         {
-            Ends[0].Append(member, new LogEntry.SiteOrdered(new(SiteVerb.Unlink, Ends[1].Name, default), null));
+            Ends[0].Append(member, new LogEntry.SiteRequested(new(SiteVerb.Unlink, Ends[1].Name, default), null));
         }
 
         bool isUp = !_cuts.Exists(cut => cut.From <= now && now < cut.Until);
@@ -78,7 +78,7 @@ internal sealed class SimSiteLink
 
         SiteTrust trust = new("", 1, [Digest.Of(SimGateway.RootOf(other.Name))]);
         Digest secret = Digest.Of(SimGateway.RootOf(own.Name));
-        SiteOrder order = new(isInviting ? SiteVerb.Invite : SiteVerb.Link, other.Name, default)
+        SiteRequest request = new(isInviting ? SiteVerb.Invite : SiteVerb.Link, other.Name, default)
         {
             OwnName = own.Name,
             Terms = _terms,
@@ -86,7 +86,7 @@ internal sealed class SimSiteLink
             ExpiresMicros = long.MaxValue,
         };
         own.Append(member, isInviting && member.Core.Queries.Sites.Invitations.Any(one => one.Site == other.Name)
-            ? new LogEntry.SiteJoined(other.Name, secret, trust) : new LogEntry.SiteOrdered(order, trust));
+            ? new LogEntry.SiteJoined(other.Name, secret, trust) : new LogEntry.SiteRequested(request, trust));
         return false;
     }
 }

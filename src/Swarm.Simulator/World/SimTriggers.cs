@@ -35,7 +35,7 @@ internal sealed class SimTriggers(SimWorld world, Rng rng)
             TriggerDefinition definition = _definitions[rng.Below(_definitions.Length)];
             LogEntry? entry = queries.Triggers.Find(definition.Terms.Name) is not { } trigger
                 ? new LogEntry.TriggerAdded(definition, s_owner)
-                : (LogEntry?)Order(trigger) ?? Fire(trigger, queries.EstimateBrokerMicros(process.LocalNow));
+                : (LogEntry?)Change(trigger) ?? Fire(trigger, queries.EstimateBrokerMicros(process.LocalNow));
             world.EventLog.Append(process.Agent, entry, _ => { });
         }
 
@@ -57,11 +57,11 @@ internal sealed class SimTriggers(SimWorld world, Rng rng)
         return [new(files, Digest.Of([1]), default), new(schedule, Digest.Of([2]), default)];
     }
 
-    private LogEntry.TriggerOrdered? Order(TriggerRecord trigger) => rng.Below(400) switch
+    private LogEntry.TriggerRequested? Change(TriggerRecord trigger) => rng.Below(400) switch
     {
-        0 => new LogEntry.TriggerOrdered(trigger.Terms.Name, TriggerOrder.Remove),
-        < 12 => new LogEntry.TriggerOrdered(trigger.Terms.Name, TriggerOrder.Pause),
-        < 100 when trigger.IsPaused => new LogEntry.TriggerOrdered(trigger.Terms.Name, TriggerOrder.Resume),
+        0 => new LogEntry.TriggerRequested(trigger.Terms.Name, TriggerAction.Remove),
+        < 12 => new LogEntry.TriggerRequested(trigger.Terms.Name, TriggerAction.Pause),
+        < 100 when trigger.IsPaused => new LogEntry.TriggerRequested(trigger.Terms.Name, TriggerAction.Resume),
         _ => null,
     };
 

@@ -277,7 +277,7 @@ public sealed class ControlApiTests(ControlApiTests.OneAgent shared) : IClassFix
                 new TokenRequest(PrincipalKind.User, "ann", s_timeout, TimeSpan.FromDays(1), Agent.Options.Endpoint),
                 limit.Token);
         string home = Path.Combine(Agent.Options.State, "ann");
-        await HostEnrolment.JoinAsync(new EnrolmentOrder(token, "ann", home), TimeProvider.System, limit.Token);
+        await HostEnrolment.JoinAsync(new HostEnrolmentRequest(token, "ann", home), TimeProvider.System, limit.Token);
         IdentityFolder folder = IdentityFolder.OfUser(home);
         X509Certificate2Collection chain = [];
         chain.ImportFromPemFile(folder.CertificateFile);

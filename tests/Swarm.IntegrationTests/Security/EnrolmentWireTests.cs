@@ -34,7 +34,7 @@ public sealed class EnrolmentWireTests : TlsTestBase
         string state = _swarm.NewState();
 
         EnrolmentReport done = await HostEnrolment.JoinAsync(
-            new EnrolmentOrder(await TokenAsync(alice, "bob"), "bob", state), TimeProvider.System, Ct);
+            new HostEnrolmentRequest(await TokenAsync(alice, "bob"), "bob", state), TimeProvider.System, Ct);
 
         using AgentIdentity bob = _swarm.Load("bob", IdentityFolder.OfAgent(state), new());
         Assert.Equal(alice.Endpoint, done.Place);
@@ -49,11 +49,12 @@ public sealed class EnrolmentWireTests : TlsTestBase
     {
         await using PeerNode alice = await IssuerAsync();
         string token = await TokenAsync(alice, "bob");
-        await HostEnrolment.JoinAsync(new EnrolmentOrder(token, "bob", _swarm.NewState()), TimeProvider.System, Ct);
+        await HostEnrolment.JoinAsync(
+            new HostEnrolmentRequest(token, "bob", _swarm.NewState()), TimeProvider.System, Ct);
         long began = TimeProvider.System.GetTimestamp();
 
         SwarmException refused = await Assert.ThrowsAsync<SwarmException>(() => HostEnrolment.JoinAsync(
-            new EnrolmentOrder(token, "bob", _swarm.NewState()), TimeProvider.System, Ct));
+            new HostEnrolmentRequest(token, "bob", _swarm.NewState()), TimeProvider.System, Ct));
 
         Assert.True(TimeProvider.System.GetElapsedTime(began) > TimeSpan.FromSeconds(0.9));
         Assert.Equal(ErrorCode.PeerRefused, refused.Code);
@@ -73,12 +74,13 @@ public sealed class EnrolmentWireTests : TlsTestBase
         string redirected = (EnrolmentToken.Parse(good) with { Place = eve.Endpoint }).Text;
 
         SwarmException refused = await Assert.ThrowsAsync<SwarmException>(() => HostEnrolment.JoinAsync(
-            new EnrolmentOrder(redirected, "bob", _swarm.NewState()), TimeProvider.System, Ct));
+            new HostEnrolmentRequest(redirected, "bob", _swarm.NewState()), TimeProvider.System, Ct));
 
         Assert.Contains(
             "does not belong to the authority that the token names", refused.Message, StringComparison.Ordinal);
         Assert.Empty(_log.Of(EnrolmentRefused));
-        await HostEnrolment.JoinAsync(new EnrolmentOrder(good, "bob", _swarm.NewState()), TimeProvider.System, Ct);
+        await HostEnrolment.JoinAsync(
+            new HostEnrolmentRequest(good, "bob", _swarm.NewState()), TimeProvider.System, Ct);
     }
 
     [Fact]
@@ -91,7 +93,7 @@ public sealed class EnrolmentWireTests : TlsTestBase
         EnrolmentToken token = EnrolmentToken.Parse(await TokenAsync(alice, "bob"));
 
         SwarmException refused = await Assert.ThrowsAsync<SwarmException>(() => HostEnrolment.JoinAsync(
-            new EnrolmentOrder((token with { Place = impostor.Endpoint }).Text, "bob", _swarm.NewState()),
+            new HostEnrolmentRequest((token with { Place = impostor.Endpoint }).Text, "bob", _swarm.NewState()),
             TimeProvider.System, Ct));
 
         Assert.Contains("not issued by this swarm's authority", refused.Message, StringComparison.Ordinal);
@@ -107,7 +109,7 @@ public sealed class EnrolmentWireTests : TlsTestBase
                 PrincipalKind.Agent, "bob", TimeSpan.FromMinutes(1), TimeSpan.FromDays(1), alice.Endpoint), Ct);
 
         SwarmException refused = await Assert.ThrowsAsync<SwarmException>(() => HostEnrolment.JoinAsync(
-            new EnrolmentOrder(token, "bob", _swarm.NewState()), TimeProvider.System, Ct));
+            new HostEnrolmentRequest(token, "bob", _swarm.NewState()), TimeProvider.System, Ct));
 
         Assert.Contains("alice cannot issue certificates", refused.Message, StringComparison.Ordinal);
     }

@@ -66,7 +66,7 @@ public sealed class PolicyCommandTests
         Assert.Equal("set-policy llm 1,2,3,4,5 9 hpc a b", new LogEntry.PolicyChanged(settings).SignedText);
         Assert.Equal(
             new LogEntry.PolicyChanged(settings).SignedText,
-            PolicyClient.OrderOf(new("llm", [1, 2, 3, 4, 5], "a b", "hpc", 9)));
+            PolicyClient.SignedTextOf(new("llm", [1, 2, 3, 4, 5], "a b", "hpc", 9)));
     }
 
     [Fact]

@@ -61,7 +61,7 @@ internal sealed class AuthorityFixture : IDisposable
         TimeSpan valid = TimeSpan.FromDays(kind == PrincipalKind.Issuer ? 7 : 1);
         string token = await EnrolmentAdmin.OfAuthority(Ca, Time).NewTokenAsync(
             new TokenRequest(kind, name, TimeSpan.FromMinutes(1), valid, Ca), default);
-        await HostEnrolment.JoinAsync(new EnrolmentOrder(token, name, state), Time, default);
+        await HostEnrolment.JoinAsync(new HostEnrolmentRequest(token, name, state), Time, default);
         AgentIdentity identity = AgentIdentity.Load(
             IdentityFolder.OfAgent(state), AgentId.Parse(name), NullLogger.Instance, Time);
         _made.Add(identity);

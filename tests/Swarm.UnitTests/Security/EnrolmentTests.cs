@@ -342,7 +342,7 @@ public sealed class EnrolmentTests : IDisposable
         EnrolmentAdmin issuer = EnrolmentAdmin.OfAuthority(_swarm.Ca, _swarm.Time);
         string[] presented =
         [
-            token.ToString(), new EnrolmentOrder(text, "hpc", "/tmp").ToString(),
+            token.ToString(), new HostEnrolmentRequest(text, "hpc", "/tmp").ToString(),
             .. issuer.Tokens.Select(one => $"{one}"),
             .. Directory.GetFiles(_swarm.Folder, "*", SearchOption.AllDirectories).Select(File.ReadAllText),
         ];
@@ -410,5 +410,5 @@ public sealed class EnrolmentTests : IDisposable
             .NewTokenAsync(TokenRequestFor(name, kind, _swarm.Ca, days), default);
 
     private Task<EnrolmentReport> JoinAsync(string token, string name, string? state = null) =>
-        HostEnrolment.JoinAsync(new EnrolmentOrder(token, name, state ?? State(name)), _swarm.Time, default);
+        HostEnrolment.JoinAsync(new HostEnrolmentRequest(token, name, state ?? State(name)), _swarm.Time, default);
 }

@@ -51,7 +51,7 @@ public sealed class TrustListAppenderTests : IDisposable
         Own = identity.Trust;
         AgentId self = AgentId.Parse("a");
         Capabilities capabilities = new([], [], [], Resources.OneCore, 1000);
-        OrderAuthenticator logTrust = new(NullLogger.Instance, _swarm.Time);
+        RequestAuthenticator logTrust = new(NullLogger.Instance, _swarm.Time);
         SwarmDirectory directory = new()
         {
             Current = new KnownSwarm(default, [new KnownPeer(new MemberKey(self, new Incarnation(1)), "a:1")]),

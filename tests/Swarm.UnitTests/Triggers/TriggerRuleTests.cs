@@ -92,15 +92,15 @@ public sealed class TriggerRuleTests
         (CampaignOwner ann, CampaignOwner bob) = (new("ann", []), new("bob", []));
         LogEntry.TriggerAdded added =
             new(TriggerSamples.Define(TriggerSamples.Folder), ann) { Requester = new(ann, 1) };
-        LogEntry.TriggerOrdered pause = new("frames", TriggerOrder.Pause) { Requester = new(ann, 2) };
+        LogEntry.TriggerRequested pause = new("frames", TriggerAction.Pause) { Requester = new(ann, 2) };
 
         Assert.False(Applies(added with { Requester = new(bob, 1) }));
         Assert.True(Applies(added));
         Assert.False(Applies(pause with { Requester = new(bob, 2) }));
         Assert.True(Applies(pause));
-        Assert.True(Applies(pause with { Order = TriggerOrder.Resume, Requester = new(ann, 3) }));
+        Assert.True(Applies(pause with { Order = TriggerAction.Resume, Requester = new(ann, 3) }));
         Assert.False(Applies(pause));
-        Assert.True(Applies(pause with { Order = TriggerOrder.Remove, Requester = new(CampaignOwner.Local, 4) }));
+        Assert.True(Applies(pause with { Order = TriggerAction.Remove, Requester = new(CampaignOwner.Local, 4) }));
         Assert.False(Applies(added));
     }
 

@@ -17,7 +17,7 @@ internal static class LogEntryGenerators
             PolicyChanged, QueueAdvised,
             Rings, Canceled, Retried, Assigned, Running, Finished, Activated, ActivitiesCanceled, ReplicasRequested,
             ReplicaReported, Deleted, CheckpointRequested, CheckpointSigned, ApprovalDecided,
-            TriggerAdded, TriggerOrdered, SiteEntryGenerators.All);
+            TriggerAdded, TriggerRequested, SiteEntryGenerators.All);
 
     private static Gen<LogEntry> PolicyChanged =>
         from objectives in ValueGenerators.Texts
@@ -57,10 +57,10 @@ internal static class LogEntryGenerators
     private static Gen<LogEntry> TriggerAdded => Gen.Choose(1, 1000).Select(
         size => (LogEntry)Triggers.TriggerSamples.Add(Triggers.TriggerSamples.Folder with { BatchSize = size }));
 
-    private static Gen<LogEntry> TriggerOrdered =>
+    private static Gen<LogEntry> TriggerRequested =>
         from name in ValueGenerators.Texts
-        from order in Gen.Elements(Enum.GetValues<TriggerOrder>())
-        select (LogEntry)new LogEntry.TriggerOrdered(name, order);
+        from order in Gen.Elements(Enum.GetValues<TriggerAction>())
+        select (LogEntry)new LogEntry.TriggerRequested(name, order);
 
     private static Gen<LogEntry> ReplicaReported =>
         Gen.Choose(0, 255).Select(number => (LogEntry)new LogEntry.ReplicaReported(new[] { (byte)number }));

@@ -23,7 +23,7 @@ internal static class SiteEntryGenerators
         from what in Gen.Elements(Enum.GetValues<SiteEvent>())
         let trust = new SiteTrust(text, 3, [digest])
         from entry in Gen.Elements<LogEntry>(
-            new LogEntry.SiteOrdered(Order(site, digest), trust),
+            new LogEntry.SiteRequested(Request(site, digest), trust),
             new LogEntry.SiteJoined(site, digest, trust),
             new LogEntry.SiteTrustUpdated(site, trust, digest.ToArray()),
             new LogEntry.SiteReported(site, what)
@@ -39,7 +39,7 @@ internal static class SiteEntryGenerators
             new LogEntry.HostingCanceled(site, [activity.Campaign]))
         select entry;
 
-    private static SiteOrder Order(string site, Digest pin) => SiteCodec.ReadOrder(new V1.SiteOrder
+    private static SiteRequest Request(string site, Digest pin) => SiteCodec.ReadRequest(new V1.SiteOrder
     {
         Verb = V1.SiteOrder.Types.Verb.Link,
         Site = site,

@@ -71,7 +71,7 @@ internal sealed class MemberRequestHandler(
             {
                 throw new SwarmException(
                     ErrorCode.PeerRefused,
-                    $"{otherwise}: the swarm ignores orders from agent {facts.Agent}, which is barred or not "
+                    $"{otherwise}: the swarm ignores requests from agent {facts.Agent}, which is barred or not "
                     + "a member; use another agent");
             }
 

@@ -41,7 +41,7 @@ internal sealed class PolicyRequestHandler(
 
         throw new SwarmException(
             ErrorCode.PeerRefused,
-            "the policy was not set: another operator's request is newer, or the swarm ignores orders from agent "
+            "the policy was not set: another operator's request is newer, or the swarm ignores requests from agent "
             + $"{options.Name}; 'swarm policy show' has the policy in force");
     }
 

@@ -25,12 +25,12 @@ internal sealed class SiteRequestHandler(
 {
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(15);
 
-    internal async Task<V1.OrderSiteReply> OrderAsync(V1.OrderSiteRequest request, CancellationToken cancellationToken)
+    internal async Task<V1.OrderSiteReply> ChangeAsync(V1.OrderSiteRequest request, CancellationToken cancellationToken)
     {
-        SiteOrder order = SiteCodec.ReadOrder(request.SiteOrder.Memory);
-        LogEntry.SiteOrdered entry = new(order, null);
+        SiteRequest wanted = SiteCodec.ReadRequest(request.SiteOrder.Memory);
+        LogEntry.SiteRequested entry = new(wanted, null);
         submissions.Authenticate(entry.SignedText, request.Order);
-        foreach (string address in order.Addresses)
+        foreach (string address in wanted.Addresses)
         {
             PeerAddress.Of(address);
         }
@@ -39,19 +39,19 @@ internal sealed class SiteRequestHandler(
             (core, now) =>
             {
                 CampaignPreconditions.RequireProtocol(core.Queries, "linked sites", ProtocolVersion.Federation);
-                return core.Queries.Sites.GetRefusalReason(order) is { } refusal
+                return core.Queries.Sites.GetRefusalReason(wanted) is { } refusal
                     ? throw new SwarmException(ErrorCode.BadReference, refusal)
-                    : Describe(core.Queries, now).Sites.FirstOrDefault(one => one.Name == order.Site);
+                    : Describe(core.Queries, now).Sites.FirstOrDefault(one => one.Name == wanted.Site);
             },
             cancellationToken);
-        if (order.Verb == SiteVerb.Link)
+        if (wanted.Verb == SiteVerb.Link)
         {
             Digest secret = ModelCodec.Decode(request.Secret);
-            entry = entry with { Trust = await dialer.JoinAsync(order, secret, cancellationToken) };
+            entry = entry with { Trust = await dialer.JoinAsync(wanted, secret, cancellationToken) };
         }
 
         await submissions.AppendAsync(entry, request.Order, cancellationToken);
-        if (!await WhenAsync(sites => IsApplied(order, sites), cancellationToken))
+        if (!await WhenAsync(sites => IsApplied(wanted, sites), cancellationToken))
         {
             throw new SwarmException(
                 ErrorCode.NotReady,
@@ -59,22 +59,22 @@ internal sealed class SiteRequestHandler(
                 + "'swarm site list' shows the result");
         }
 
-        if (order.Verb == SiteVerb.Link)
+        if (wanted.Verb == SiteVerb.Link)
         {
-            await WhenAsync(sites => sites.Find(order.Site)?.State != LinkState.Unreachable, cancellationToken);
+            await WhenAsync(sites => sites.Find(wanted.Site)?.State != LinkState.Unreachable, cancellationToken);
         }
 
         return await reader.QueryAsync(
             (core, now) => new V1.OrderSiteReply
             {
-                Site = Describe(core.Queries, now).Sites.FirstOrDefault(one => one.Name == order.Site)
-                    ?? new V1.SiteEntry { Name = order.Site, State = "removed", Terms = before?.Terms },
-                Token = order.Verb != SiteVerb.Invite ? null : new V1.SiteToken
+                Site = Describe(core.Queries, now).Sites.FirstOrDefault(one => one.Name == wanted.Site)
+                    ?? new V1.SiteEntry { Name = wanted.Site, State = "removed", Terms = before?.Terms },
+                Token = wanted.Verb != SiteVerb.Invite ? null : new V1.SiteToken
                 {
-                    Site = order.OwnName,
-                    Invited = order.Site,
+                    Site = wanted.OwnName,
+                    Invited = wanted.Site,
                     Authority = ModelCodec.Encode(SiteAuthority.Describe(identity.Credentials.Trust.Text)!.Authority),
-                    Addresses = { core.Queries.Sites.AddressesFor(order.Addresses) },
+                    Addresses = { core.Queries.Sites.AddressesFor(wanted.Addresses) },
                 },
             },
             cancellationToken);
@@ -83,12 +83,12 @@ internal sealed class SiteRequestHandler(
     internal Task<V1.ListSitesReply> ListAsync(CancellationToken cancellationToken) =>
         reader.QueryAsync((core, now) => Describe(core.Queries, now), cancellationToken);
 
-    private static bool IsApplied(SiteOrder order, SiteQueries sites) => order.Verb switch
+    private static bool IsApplied(SiteRequest wanted, SiteQueries sites) => wanted.Verb switch
     {
-        SiteVerb.Invite => sites.Invitations.Any(one => one.Pin == order.Pin),
-        SiteVerb.Unlink => sites.Find(order.Site) is null && sites.Invitations.All(one => one.Site != order.Site),
-        _ => sites.Find(order.Site) is { } link && link.Terms == order.Terms
-            && link.Addresses.SequenceEqual(order.Addresses),
+        SiteVerb.Invite => sites.Invitations.Any(one => one.Pin == wanted.Pin),
+        SiteVerb.Unlink => sites.Find(wanted.Site) is null && sites.Invitations.All(one => one.Site != wanted.Site),
+        _ => sites.Find(wanted.Site) is { } link && link.Terms == wanted.Terms
+            && link.Addresses.SequenceEqual(wanted.Addresses),
     };
 
     private async Task<bool> WhenAsync(Func<SiteQueries, bool> condition, CancellationToken cancellationToken)

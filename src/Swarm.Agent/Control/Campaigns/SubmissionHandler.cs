@@ -16,7 +16,7 @@ using V1 = Swarm.Protocol.V1;
 namespace Swarm.Agent.Control.Campaigns;
 
 /// <summary>
-/// Accepts campaigns and orders into the log. Input is validated again here, because this is the trust boundary. A
+/// Accepts campaigns and requests into the log. Input is validated again here, because this is the trust boundary. A
 /// submission is acknowledged only once it is durable, and is idempotent.
 /// </summary>
 internal sealed class SubmissionHandler(
@@ -27,7 +27,7 @@ internal sealed class SubmissionHandler(
     DataFabric fabric,
     DiskContentStore store,
     UserAuthenticator users,
-    OrderAuthenticator logTrust,
+    RequestAuthenticator logTrust,
     TimeProvider time,
     UploadReplicator replicator)
 {
@@ -99,25 +99,25 @@ internal sealed class SubmissionHandler(
     }
 
     /// <summary>
-    /// Appends an order and waits for the campaign's next change, so that a later watch does not end at the old state.
+    /// Appends a request and waits for the campaign's next change, so that a later watch does not end at the old state.
     /// </summary>
-    /// <param name="order">The retry or cancellation.</param>
+    /// <param name="request">The retry or cancellation.</param>
     /// <param name="campaign">The campaign that it changes.</param>
-    /// <param name="lastChange">The number of the campaign's last change before the order.</param>
+    /// <param name="lastChange">The number of the campaign's last change before the request.</param>
     /// <param name="signed">The user's signature.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     internal async Task ChangeAsync(
-        LogEntry.UserRequest order,
+        LogEntry.UserRequest request,
         CampaignId campaign,
         long lastChange,
         V1.SignedOrder? signed,
         CancellationToken cancellationToken)
     {
         using CancellationTokenSource limit = new(s_timeout, time);
-        await AppendAsync(order, signed, cancellationToken);
+        await AppendAsync(request, signed, cancellationToken);
         await WhenAppliedAsync(
             end => watch.WhenPastAsync(campaign, lastChange, end),
-            $"the order for {campaign} is in the log, but this agent has not caught up yet: "
+            $"the request for {campaign} is in the log, but this agent has not caught up yet: "
             + $"'swarm campaign show {campaign}' shows when it is applied",
             limit.Token,
             cancellationToken);
@@ -145,21 +145,21 @@ internal sealed class SubmissionHandler(
             () => eventLog.AppendAsync(entry, cancellationToken), limit.Token, cancellationToken);
     }
 
-    /// <summary>Appends a user's order with the signature that lets other agents verify it.</summary>
+    /// <summary>Appends a user's request with the signature that lets other agents verify it.</summary>
     /// <exception cref="SwarmException">The signature is missing or invalid.</exception>
     internal Task AppendAsync(
-        LogEntry.UserRequest order, V1.SignedOrder? signed, CancellationToken cancellationToken) =>
-        AppendAsync(order with { Requester = Authenticate(order.SignedText, signed) }, cancellationToken);
+        LogEntry.UserRequest request, V1.SignedOrder? signed, CancellationToken cancellationToken) =>
+        AppendAsync(request with { Requester = Authenticate(request.SignedText, signed) }, cancellationToken);
 
-    /// <summary>Identifies the user who signed an order, as every agent would.</summary>
+    /// <summary>Identifies the user who signed a request, as every agent would.</summary>
     /// <exception cref="SwarmException">The signature is missing or invalid.</exception>
-    internal Requester Authenticate(string order, V1.SignedOrder? signed)
+    internal Requester Authenticate(string request, V1.SignedOrder? signed)
     {
         Requester claimed = new(
             CampaignOwner.Anonymous with { Proof = signed?.Proof is { } proof ? OwnerCodec.Read(proof) : null },
             signed?.AtMicros ?? 0);
         long now = (time.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
-        Requester asker = logTrust.Authenticate(order, claimed, now);
+        Requester asker = logTrust.Authenticate(request, claimed, now);
         return asker.User.VerificationError is { } error
             ? throw new SwarmException(ErrorCode.NotAllowed, $"the other agents could not verify the caller: {error}")
             : asker;

@@ -60,19 +60,20 @@ internal sealed class TriggerRequestHandler(
         return new V1.ListTriggersReply { Triggers = { all.Select(Describe) } };
     }
 
-    internal async Task<V1.TriggerEntry> OrderAsync(
+    internal async Task<V1.TriggerEntry> ChangeAsync(
         V1.OrderTriggerRequest request, CampaignOwner caller, CancellationToken cancellationToken)
     {
-        TriggerOrder order = TriggerCodec.Read(request.Action);
+        TriggerAction action = TriggerCodec.Read(request.Action);
         Status before = await FindAsync(request.Name, cancellationToken) ?? throw new SwarmException(
             ErrorCode.UnknownCampaign,
             $"there is no trigger '{Printable.Of(request.Name, 60)}'; 'swarm trigger list' shows the names");
         Require(TriggerQueries.GetRefusalReason(caller, before.Trigger), ErrorCode.NotAllowed);
         await submissions.AppendAsync(
-            new LogEntry.TriggerOrdered(request.Name, order), request.Order, cancellationToken);
+            new LogEntry.TriggerRequested(request.Name, action), request.Order, cancellationToken);
         Status? after = await WhenAsync(
             request.Name,
-            found => found is null || (order != TriggerOrder.Remove && found.IsPaused == (order == TriggerOrder.Pause)),
+            found => found is null
+                || (action != TriggerAction.Remove && found.IsPaused == (action == TriggerAction.Pause)),
             cancellationToken);
         V1.TriggerEntry entry = Describe(after ?? before);
         if (after is null)

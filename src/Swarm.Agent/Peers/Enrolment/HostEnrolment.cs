@@ -32,27 +32,27 @@ public static class HostEnrolment
     /// <exception cref="FormatException">The token is malformed.</exception>
     /// <exception cref="SwarmException">The token is invalid, or its issuer is unreachable.</exception>
     public static async Task<EnrolmentReport> JoinAsync(
-        EnrolmentOrder order, TimeProvider time, CancellationToken cancellationToken)
+        HostEnrolmentRequest request, TimeProvider time, CancellationToken cancellationToken)
     {
-        EnrolmentToken token = EnrolmentToken.Parse(order.Token);
+        EnrolmentToken token = EnrolmentToken.Parse(request.Token);
         IdentityFolder folder = token.Kind == PrincipalKind.User
-            ? IdentityFolder.OfUser(order.Folder) : IdentityFolder.OfAgent(order.Folder);
+            ? IdentityFolder.OfUser(request.Folder) : IdentityFolder.OfAgent(request.Folder);
         RequireSameSwarm(folder, token, time);
-        if (token.Kind == PrincipalKind.User && UserIn(order.Folder) is { } present && present != order.Name)
+        if (token.Kind == PrincipalKind.User && UserIn(request.Folder) is { } present && present != request.Name)
         {
             throw new SwarmException(
                 ErrorCode.PeerRefused,
-                $"'{order.Folder}' belongs to user {present}: name another folder for {order.Name} (--state, or --to "
-                + "with 'swarm ca user'), and point XDG_DATA_HOME at it to use it, or remove this one");
+                $"'{request.Folder}' belongs to user {present}: name another folder for {request.Name} (--state, or "
+                + "--to with 'swarm ca user'), and point XDG_DATA_HOME at it to use it, or remove this one");
         }
 
         using EnrolmentKeys keys = new(folder, token.Kind == PrincipalKind.Issuer, NullLogger.Instance, time);
-        EnrolmentResult enrolled = await RequestAsync(token, keys.Request(order.Name), time, cancellationToken);
+        EnrolmentResult enrolled = await RequestAsync(token, keys.Request(request.Name), time, cancellationToken);
         CertificateVerdict verdict = keys.Save(enrolled, token.Authority);
-        SaveSeed(token, order.Folder);
+        SaveSeed(token, request.Folder);
         return new EnrolmentReport(
             token.Kind,
-            order.Name,
+            request.Name,
             SignedTrust.Parse(enrolled.Trust).Bundle.Title,
             folder.Folder,
             verdict.Chain[0].NotAfter,

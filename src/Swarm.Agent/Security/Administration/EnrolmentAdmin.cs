@@ -9,7 +9,7 @@ using Swarm.Agent.Security.Trust;
 namespace Swarm.Agent.Security.Administration;
 
 /// <summary>
-/// Creates enrolment tokens and lists issued tokens and certificates, for a CA directory or a local agent's issuer grant.
+/// Creates enrolment tokens and lists issued tokens and certificates, for a CA or a local agent's issuer grant.
 /// It signs nothing itself.
 /// </summary>
 public sealed class EnrolmentAdmin
@@ -88,14 +88,14 @@ public sealed class EnrolmentAdmin
     /// <summary>Creates a token.</summary>
     /// <returns>The token text, which is not stored and cannot be shown again.</returns>
     /// <exception cref="SwarmException">This issuer may not create such a token, or has expired.</exception>
-    public async Task<string> NewTokenAsync(TokenRequest order, CancellationToken cancellationToken)
+    public async Task<string> NewTokenAsync(TokenRequest request, CancellationToken cancellationToken)
     {
-        if ((order.Kind == PrincipalKind.Issuer || order.Groups.Count > 0) && !IsAuthority)
+        if ((request.Kind == PrincipalKind.Issuer || request.Groups.Count > 0) && !IsAuthority)
         {
             throw new SwarmException(
                 ErrorCode.PeerRefused,
-                "only the authority can give issuer grants, or give users groups: run this where its folder is, and name it with "
-                + "--folder");
+                "only the authority gives issuer grants and user groups: run this where its folder is, and name it "
+                + "with --folder");
         }
 
         if (NotAfter() is var end && end <= _time.GetUtcNow())
@@ -107,22 +107,22 @@ public sealed class EnrolmentAdmin
         }
 
         EnrolmentToken token = new(
-            order.Kind,
-            order.Name,
+            request.Kind,
+            request.Name,
             TrustBundle.FingerprintOf(_trust.Bundle.Roots[^1]),
             RandomBytes.New(EnrolmentToken.SecretBytes),
-            order.Place);
+            request.Place);
         await _issuances.AddAsync(
             new IssuedToken(
                 Digest.Of(token.Secret.Span).ToString(),
-                order.Kind,
-                order.Name,
-                _time.GetUtcNow() + order.Valid,
-                order.CertificateValid)
+                request.Kind,
+                request.Name,
+                _time.GetUtcNow() + request.Valid,
+                request.CertificateValid)
             {
                 MadeAt = _time.GetUtcNow(),
-                Groups = order.Groups,
-                Uses = order.Uses,
+                Groups = request.Groups,
+                Uses = request.Uses,
             },
             cancellationToken);
         return token.Text;

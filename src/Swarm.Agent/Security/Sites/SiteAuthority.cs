@@ -34,7 +34,7 @@ internal sealed class SiteAuthority(TimeProvider time)
     /// </summary>
     internal static LogEntry Check(LogEntry entry) => entry switch
     {
-        LogEntry.SiteOrdered ordered when !IsGenuine(ordered.Trust) => ordered with { Trust = null },
+        LogEntry.SiteRequested requested when !IsGenuine(requested.Trust) => requested with { Trust = null },
         LogEntry.SiteJoined joined when !IsGenuine(joined.Trust) => joined with { Trust = null },
         LogEntry.SiteTrustUpdated updated when !IsGenuine(updated.Trust) || !IsSigner(updated) =>
             updated with { Trust = null },

@@ -5,7 +5,7 @@ namespace Swarm.Core.State.Sites;
 
 internal sealed partial class SiteTable
 {
-    internal void Save(SnapshotWriter to) => to.Add(Name).Add(_lastOrderMicros)
+    internal void Save(SnapshotWriter to) => to.Add(Name).Add(_lastRequestMicros)
         .AddEach(Invitations, one => Add(to.Add(one.Site).Add(one.Pin).Add(one.ExpiresMicros), one.Terms)
             .Add(one.Addresses))
         .AddEach(Links, link => Add(to, link)
@@ -14,7 +14,7 @@ internal sealed partial class SiteTable
 
     internal void Load(SnapshotReader from)
     {
-        (Name, _lastOrderMicros) = (from.Text(), from.Int64());
+        (Name, _lastRequestMicros) = (from.Text(), from.Int64());
         from.Each(() =>
         {
             SiteInvitation one = new(from.Text(), from.Digest(), from.Int64(), Terms(from), from.Texts());

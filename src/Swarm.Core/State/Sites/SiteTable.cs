@@ -14,7 +14,7 @@ internal sealed partial class SiteTable(CampaignLedger ledger)
     private readonly SortedDictionary<string, SiteLink> _links = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, SiteInvitation> _invitations = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, SiteWork> _work = new(StringComparer.Ordinal);
-    private long _lastOrderMicros;
+    private long _lastRequestMicros;
 
     /// <summary>This site's name; empty until its first invitation or link.</summary>
     internal string Name { get; private set; } = "";
@@ -40,59 +40,61 @@ internal sealed partial class SiteTable(CampaignLedger ledger)
 
     internal void Set(SiteLink link) => _links[link.Site] = link;
 
-    /// <summary>Why an order would be ignored; null if it would not.</summary>
-    internal string? GetRefusalReason(SiteOrder order, long brokerMicros)
+    /// <summary>Why a request would be ignored; null if it would not.</summary>
+    internal string? GetRefusalReason(SiteRequest request, long brokerMicros)
     {
-        bool isLinked = _links.ContainsKey(order.Site);
-        if (order.Verb is SiteVerb.Set or SiteVerb.Unlink)
+        bool isLinked = _links.ContainsKey(request.Site);
+        if (request.Verb is SiteVerb.Set or SiteVerb.Unlink)
         {
-            return isLinked || (order.Verb == SiteVerb.Unlink && _invitations.ContainsKey(order.Site))
-                ? null : $"no site '{order.Site}' is linked; 'swarm site list' shows the names";
+            return isLinked || (request.Verb == SiteVerb.Unlink && _invitations.ContainsKey(request.Site))
+                ? null : $"no site '{request.Site}' is linked; 'swarm site list' shows the names";
         }
 
         int others = _links.Count + Invitations.Count(
-            one => one.ExpiresMicros > brokerMicros && one.Site != order.Site);
-        return isLinked ? $"site '{order.Site}' is linked already; run 'swarm site unlink {order.Site}' first"
-            : Name.Length > 0 && Name != order.OwnName
-                ? $"this site is called '{Name}', not '{order.OwnName}'; use that name in the invitation"
-            : order.OwnName == order.Site ? $"both sites would be called '{order.Site}'; give each its own name"
+            one => one.ExpiresMicros > brokerMicros && one.Site != request.Site);
+        return isLinked ? $"site '{request.Site}' is linked already; run 'swarm site unlink {request.Site}' first"
+            : Name.Length > 0 && Name != request.OwnName
+                ? $"this site is called '{Name}', not '{request.OwnName}'; use that name in the invitation"
+            : request.OwnName == request.Site ? $"both sites would be called '{request.Site}'; give each its own name"
             : others >= MaxSites ? $"a site can have {MaxSites} links and invitations; unlink one"
             : null;
     }
 
-    /// <summary>Applies an operator's order.</summary>
+    /// <summary>Applies an operator's request.</summary>
     /// <returns>Why it is ignored, or null.</returns>
-    internal string? Order(LogEntry.SiteOrdered ordered, ulong sequence, long brokerMicros, ApplyResult applied)
+    internal string? Apply(LogEntry.SiteRequested requested, ulong sequence, long brokerMicros, ApplyResult applied)
     {
-        (SiteOrder order, Requester requester) = (ordered.Order, ordered.Requester);
+        (SiteRequest request, Requester requester) = (requested.Request, requested.Requester);
         string? refusal =
             requester.User.VerificationError is not null || !requester.User.IsInGroup(CampaignOwner.Operators)
                 ? "only an operator may link sites"
-            : !requester.IsAfter(_lastOrderMicros) ? "a newer request was already applied"
-            : order.Verb == SiteVerb.Link && ordered.Trust?.Authority != order.Pin
+            : !requester.IsAfter(_lastRequestMicros) ? "a newer request was already applied"
+            : request.Verb == SiteVerb.Link && requested.Trust?.Authority != request.Pin
                 ? "its trust list is not that of the inviting site"
-            : GetRefusalReason(order, brokerMicros);
+            : GetRefusalReason(request, brokerMicros);
         if (refusal is not null)
         {
             return refusal;
         }
 
-        _lastOrderMicros = Math.Max(_lastOrderMicros, requester.AtMicros);
-        _invitations.RemoveWhere((site, one) => site == order.Site || one.ExpiresMicros <= brokerMicros);
-        Name = order.Verb is SiteVerb.Invite or SiteVerb.Link ? order.OwnName : Name;
-        switch (order.Verb)
+        _lastRequestMicros = Math.Max(_lastRequestMicros, requester.AtMicros);
+        _invitations.RemoveWhere((site, one) => site == request.Site || one.ExpiresMicros <= brokerMicros);
+        Name = request.Verb is SiteVerb.Invite or SiteVerb.Link ? request.OwnName : Name;
+        switch (request.Verb)
         {
             case SiteVerb.Invite:
-                _invitations[order.Site] =
-                    new SiteInvitation(order.Site, order.Pin, order.ExpiresMicros, order.Terms!, order.Addresses);
+                _invitations[request.Site] = new SiteInvitation(
+                    request.Site, request.Pin, request.ExpiresMicros, request.Terms!, request.Addresses);
                 break;
             case SiteVerb.Link:
-                Add(new(order.Site, sequence, true, order.Addresses, order.Terms!, ordered.Trust!), brokerMicros);
+                Add(
+                    new(request.Site, sequence, true, request.Addresses, request.Terms!, requested.Trust!),
+                    brokerMicros);
                 break;
             case SiteVerb.Set:
-                Set(_links[order.Site] with { Terms = order.Terms!, Addresses = order.Addresses });
+                Set(_links[request.Site] with { Terms = request.Terms!, Addresses = request.Addresses });
                 break;
-            case SiteVerb.Unlink when Find(order.Site) is { } link:
+            case SiteVerb.Unlink when Find(request.Site) is { } link:
                 EndAllWork(link, $"site {link.Site} was unlinked", applied);
                 _links.Remove(link.Site);
                 _work.Remove(link.Site);

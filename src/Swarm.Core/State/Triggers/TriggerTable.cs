@@ -75,27 +75,27 @@ internal sealed partial class TriggerTable(CampaignLedger ledger)
 
     /// <summary>Applies a pause, a resumption or a removal.</summary>
     /// <returns>Why it is ignored, or null.</returns>
-    internal string? Order(LogEntry.TriggerOrdered ordered, long brokerMicros)
+    internal string? Apply(LogEntry.TriggerRequested requested, long brokerMicros)
     {
-        if (Find(ordered.Name) is not { } trigger)
+        if (Find(requested.Name) is not { } trigger)
         {
             return "there is no such trigger";
         }
 
-        string? problem = GetRefusalReason(ordered.Requester.User, trigger)
-            ?? (ordered.Requester.IsAfter(trigger.LastRequestMicros) ? null : "a newer request was already applied");
-        if (problem is null && ordered.Order == TriggerOrder.Remove)
+        string? problem = GetRefusalReason(requested.Requester.User, trigger)
+            ?? (requested.Requester.IsAfter(trigger.LastRequestMicros) ? null : "a newer request was already applied");
+        if (problem is null && requested.Action == TriggerAction.Remove)
         {
-            _triggers.Remove(ordered.Name);
+            _triggers.Remove(requested.Name);
             _removed[trigger.Definition.Digest] = brokerMicros;
         }
         else if (problem is null)
         {
-            _triggers[ordered.Name] = trigger with
+            _triggers[requested.Name] = trigger with
             {
-                IsPaused = ordered.Order == TriggerOrder.Pause,
+                IsPaused = requested.Action == TriggerAction.Pause,
                 DueMicros = trigger.IsPaused ? brokerMicros : trigger.DueMicros,
-                LastRequestMicros = Math.Max(trigger.LastRequestMicros, ordered.Requester.AtMicros),
+                LastRequestMicros = Math.Max(trigger.LastRequestMicros, requested.Requester.AtMicros),
             };
         }
 

@@ -4,7 +4,7 @@ namespace Swarm.Agent.Peers.Enrolment;
 /// <param name="Token">The token.</param>
 /// <param name="Name">The name of the agent or user.</param>
 /// <param name="Folder">The agent's state folder, or the user's folder.</param>
-public sealed record EnrolmentOrder(string Token, string Name, string Folder)
+public sealed record HostEnrolmentRequest(string Token, string Name, string Folder)
 {
     /// <summary>Omits the token.</summary>
     public override string ToString() => $"enrolment of {Name}";

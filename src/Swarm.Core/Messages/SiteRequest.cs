@@ -1,10 +1,10 @@
 namespace Swarm.Core.Messages;
 
-/// <summary>An operator's order about another site.</summary>
+/// <summary>An operator's request about another site.</summary>
 /// <param name="Verb">What to do.</param>
 /// <param name="Site">The other site's name.</param>
-/// <param name="Bytes">The encoded order, whose digest the operator signed.</param>
-public sealed record SiteOrder(SiteVerb Verb, string Site, ReadOnlyMemory<byte> Bytes)
+/// <param name="Bytes">The encoded request, whose digest the operator signed.</param>
+public sealed record SiteRequest(SiteVerb Verb, string Site, ReadOnlyMemory<byte> Bytes)
 {
     /// <summary>The most addresses of one site.</summary>
     public const int MaxAddresses = 16;

@@ -1,7 +1,7 @@
 namespace Swarm.Core.Messages;
 
 /// <summary>What a user asks of an existing trigger.</summary>
-public enum TriggerOrder
+public enum TriggerAction
 {
     /// <summary>Start no campaigns for now.</summary>
     Pause = 1,

@@ -16,21 +16,21 @@ using Xunit;
 namespace Swarm.UnitTests.Security;
 
 /// <summary>
-/// The requester of an order is authenticated from the log alone, without trusting the agent that appended it.
+/// The requester of a request is authenticated from the log alone, without trusting the agent that appended it.
 /// </summary>
-public sealed class OrderAuthenticatorTests : IDisposable
+public sealed class RequestAuthenticatorTests : IDisposable
 {
     private readonly AuthorityFixture _swarm = new();
-    private readonly OrderAuthenticator _authenticator;
+    private readonly RequestAuthenticator _authenticator;
 
-    public OrderAuthenticatorTests() => _authenticator = Founded(_swarm.Authority.TrustText);
+    public RequestAuthenticatorTests() => _authenticator = Founded(_swarm.Authority.TrustText);
 
     public void Dispose() => _swarm.Dispose();
 
     private long Now => (_swarm.Time.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
 
     [Fact]
-    public void An_order_gets_the_user_and_groups_of_its_certificate()
+    public void A_request_gets_the_user_and_groups_of_its_certificate()
     {
         LogEntry.MemberEvicted read = Read(Signed(User("ann", "operator"), "evict hpc"));
 
@@ -39,7 +39,7 @@ public sealed class OrderAuthenticatorTests : IDisposable
     }
 
     [Fact]
-    public void Unsigned_or_wrongly_signed_orders_are_unverified()
+    public void Unsigned_or_wrongly_signed_requests_are_unverified()
     {
         X509Certificate2 ann = User("ann", "operator");
         using AuthorityFixture other = new();
@@ -52,11 +52,11 @@ public sealed class OrderAuthenticatorTests : IDisposable
         AssertUnverified("signature of user ann is invalid", Signed(ann, "pardon hpc"));
         AssertUnverified("signature of user ann is invalid", Signed(ann, "evict hpc") with { AtMicros = Now - 1 });
         AssertUnverified("not issued by this swarm's authority", Signed(foreign, "evict hpc"));
-        AssertUnverified("only users may give orders", Signed(agent, "evict hpc"));
+        AssertUnverified("only users may make requests", Signed(agent, "evict hpc"));
     }
 
     [Fact]
-    public void A_stale_order_is_unverified()
+    public void A_stale_request_is_unverified()
     {
         Requester old = Signed(User("ann", "operator"), "evict hpc");
         _swarm.Time.Advance(TimeSpan.FromMinutes(11));
@@ -117,7 +117,7 @@ public sealed class OrderAuthenticatorTests : IDisposable
     [Fact]
     public void A_swarm_without_an_authority_trusts_its_agents()
     {
-        OrderAuthenticator authenticator = Founded("");
+        RequestAuthenticator authenticator = Founded("");
 
         LogEntry read = authenticator.Check(new LogEntry.MemberCleared(AgentId.Parse("hpc")), Now);
 
@@ -125,9 +125,9 @@ public sealed class OrderAuthenticatorTests : IDisposable
         Assert.Null(authenticator.Version);
     }
 
-    private OrderAuthenticator Founded(string list)
+    private RequestAuthenticator Founded(string list)
     {
-        OrderAuthenticator authenticator = new(NullLogger.Instance, _swarm.Time);
+        RequestAuthenticator authenticator = new(NullLogger.Instance, _swarm.Time);
         AgentId founder = AgentId.Parse("a");
         authenticator.Check(
             new LogEntry.Founded(

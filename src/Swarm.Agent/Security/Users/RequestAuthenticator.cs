@@ -8,12 +8,12 @@ using Swarm.Core.Messages;
 namespace Swarm.Agent.Security.Users;
 
 /// <summary>
-/// Authenticates user orders against the trust list in the log. All agents at the same log position get the same
+/// Authenticates user requests against the trust list in the log. All agents at the same log position get the same
 /// result, even if they know newer lists from gossip. A swarm founded without a CA has no such list and accepts
-/// unsigned orders from agents.
+/// unsigned requests from agents.
 /// </summary>
 /// <remarks>The log reader checks entries in order; queries are thread-safe.</remarks>
-internal sealed class OrderAuthenticator(ILogger log, TimeProvider time)
+internal sealed class RequestAuthenticator(ILogger log, TimeProvider time)
 {
     private const string Purpose = "swarm-order-1";
     private static readonly TimeSpan s_maxSkew = TimeSpan.FromMinutes(10);
@@ -22,10 +22,10 @@ internal sealed class OrderAuthenticator(ILogger log, TimeProvider time)
     private volatile TrustStore? _trust;
     private bool _isFounded;
 
-    /// <summary>The version of the trust list in the log; null if orders need no signature.</summary>
+    /// <summary>The version of the trust list in the log; null if requests need no signature.</summary>
     internal long? Version => _trust?.Bundle.Version;
 
-    /// <summary>The trust list in the log, for a checkpoint; empty if orders need no signature.</summary>
+    /// <summary>The trust list in the log, for a checkpoint; empty if requests need no signature.</summary>
     internal string TrustList => _trust?.Text ?? "";
 
     /// <summary>Continues with the trust list of a checkpoint.</summary>
@@ -46,15 +46,15 @@ internal sealed class OrderAuthenticator(ILogger log, TimeProvider time)
                 return entry;
             case LogEntry.TrustListUpdated trusted:
                 return trusted with { Problem = AdoptOrExplain(trusted.List) };
-            case LogEntry.UserRequest order:
-                return order with { Requester = Authenticate(order.SignedText, order.Requester, brokerMicros) };
+            case LogEntry.UserRequest request:
+                return request with { Requester = Authenticate(request.SignedText, request.Requester, brokerMicros) };
             default:
                 return entry;
         }
     }
 
-    /// <summary>Authenticates the requester of an order. The result carries a verification error if verification fails.</summary>
-    /// <param name="request">The signed description of the order.</param>
+    /// <summary>Authenticates the requester of a request. The result carries a verification error if verification fails.</summary>
+    /// <param name="request">The signed description of the request.</param>
     /// <param name="claimed">The claimed requester and its proof.</param>
     /// <param name="brokerMicros">When the entry was, or will be, written.</param>
     internal Requester Authenticate(string request, Requester claimed, long brokerMicros)
@@ -67,10 +67,10 @@ internal sealed class OrderAuthenticator(ILogger log, TimeProvider time)
         DateTimeOffset at = DateTimeOffset.UnixEpoch.AddMicroseconds(brokerMicros);
         CampaignOwner found =
             claimed.User.Proof is not { } proof
-                ? ProofVerifier.Unverified("the order is unsigned: send it with a user's certificate", out _)
+                ? ProofVerifier.Unverified("the request is unsigned: send it with a user's certificate", out _)
             : Math.Abs(claimed.AtMicros - brokerMicros) > s_maxSkew.TotalMicroseconds
                 ? ProofVerifier.Unverified(
-                    "the order was signed more than ten minutes from the broker's time: synchronize the clocks", out _)
+                    "the request was signed more than ten minutes from the broker's time: synchronize the clocks", out _)
             : _verifier.Verify(
                 proof,
                 ProofVerifier.Statement(Purpose, request, claimed.AtMicros.ToString(CultureInfo.InvariantCulture)),
@@ -83,7 +83,7 @@ internal sealed class OrderAuthenticator(ILogger log, TimeProvider time)
         verdict.Reason is not null ? verdict
         : trust.GetRevocationReason(verdict) is { } revoked ? CertificateVerdict.Refused(revoked)
         : verdict.Who!.Kind == PrincipalKind.User ? verdict
-        : CertificateVerdict.Refused($"the certificate belongs to {verdict.Who}, but only users may give orders");
+        : CertificateVerdict.Refused($"the certificate belongs to {verdict.Who}, but only users may make requests");
 
     private TrustStore? ParseInitialTrust(string list)
     {
