@@ -1,5 +1,4 @@
 using Swarm.Core.Local.Appends;
-using Swarm.Core.Local.Checkpoints;
 using Swarm.Core.Local.Consensus;
 using Swarm.Core.Local.DataLocation;
 using Swarm.Core.Local.Membership;
@@ -7,6 +6,7 @@ using Swarm.Core.Local.Overlay;
 using Swarm.Core.Local.Runs;
 using Swarm.Core.Local.Scheduling;
 using Swarm.Core.Local.Sites;
+using Swarm.Core.Local.Snapshots;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.Queries;
@@ -47,7 +47,7 @@ public sealed class AgentCore
     private readonly FutureEpochBuffer _futureMessages = new();
     private readonly NoOpEntryWriter _noOps;
     private readonly ProtocolUpgrader _upgrader;
-    private readonly CheckpointRequester _checkpoints;
+    private readonly SnapshotRequester _snapshots;
     private readonly DelegationPlanner _delegations;
     private readonly InputSizeTable _sizes;
     private readonly Preemption _preemption = new();
@@ -84,7 +84,7 @@ public sealed class AgentCore
         _heartbeats = new HeartbeatSender(settings, _detector, _overlay.Survey);
         _noOps = new NoOpEntryWriter(settings, _state, _appends);
         _upgrader = new ProtocolUpgrader(settings, _state, _appends);
-        _checkpoints = new CheckpointRequester(settings, _state, _appends);
+        _snapshots = new SnapshotRequester(settings, _state, _appends);
         _sizes = costs.Sizes;
         _delegations = new DelegationPlanner(settings, _state, costs.Sites, permit, _appends, _sizes.Want);
         Queries = new CoreQueries(_state, _detector, _runs, _consensus, costs, _scheduler, permit)
@@ -143,8 +143,8 @@ public sealed class AgentCore
             case AgentInput.LogEntryRead entry:
                 OnLogEntry(entry, outbox);
                 break;
-            case AgentInput.CheckpointLoaded loaded:
-                OnCheckpointLoaded(loaded.Image, outbox);
+            case AgentInput.SnapshotLoaded loaded:
+                OnSnapshotLoaded(loaded.Image, outbox);
                 break;
             case AgentInput.CaughtUp:
                 _isCaughtUp = true;
@@ -208,7 +208,7 @@ public sealed class AgentCore
             _consensus.OnTick(agent => _detector.IsLost(agent, _now), _now, outbox);
             _runs.Report(_membership.Key, _now, outbox);
             _noOps.WriteIfDue(_membership.Key, _now, outbox);
-            _checkpoints.OnTick(_membership.Key, _now, outbox);
+            _snapshots.OnTick(_membership.Key, _now, outbox);
         }
 
         if (_membership.Key != default)
@@ -335,7 +335,7 @@ public sealed class AgentCore
         }
     }
 
-    private void OnCheckpointLoaded(StateImage image, Outbox outbox)
+    private void OnSnapshotLoaded(StateImage image, Outbox outbox)
     {
         _state.Load(image);
         _appends.OnApplied(image.Sequence);

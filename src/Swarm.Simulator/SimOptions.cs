@@ -73,13 +73,13 @@ public sealed record SimOptions
     /// <summary>Whether a rolling upgrade to the next protocol version runs beside the faults.</summary>
     public bool IsUpgrading { get; init; }
 
-    /// <summary>Whether campaigns are resumed, and have checkpoints, retry policies and canceled activities.</summary>
+    /// <summary>Whether campaigns are resumed, and have snapshots, retry policies and canceled activities.</summary>
     public bool IsResuming { get; init; }
 
     /// <summary>
-    /// Whether agents take frequent checkpoints and restart from them, and the user deletes campaigns.
+    /// Whether agents take frequent snapshots and restart from them, and the user deletes campaigns.
     /// </summary>
-    public bool IsCheckpointing { get; init; }
+    public bool HasSnapshots { get; init; }
 
     /// <summary>Whether campaigns have generators, approvals and hooks. Resumed ones have none.</summary>
     public bool IsDynamic { get; init; }

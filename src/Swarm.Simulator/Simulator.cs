@@ -29,7 +29,7 @@ public sealed class Simulator
         string policy = options.Policy == PolicyKind.Swarm ? "" : $" --policy {options.Policy}";
         policy += options.IsChangingPolicy ? " --policies" : "";
         string upgrade = (options.IsUpgrading ? " --upgrade" : "") + (options.IsResuming ? " --resume" : "")
-            + (options.IsCheckpointing ? " --checkpoints" : "") + (options.IsDynamic ? " --dynamic" : "")
+            + (options.HasSnapshots ? " --checkpoints" : "") + (options.IsDynamic ? " --dynamic" : "")
             + (options.IsTriggering ? " --triggers" : "");
         _monitor = new InvariantMonitor(seed, options.Scale.Flag + policy + signs + upgrade + keeps, transcript);
         _world = new SimWorld(seed, options, _monitor);
@@ -81,11 +81,11 @@ public sealed class Simulator
     /// <summary>How many activities were completed with an earlier result.</summary>
     public int Reused => _monitor.Resume?.Reused ?? 0;
 
-    /// <summary>How many processes started from a checkpoint.</summary>
-    public int CheckpointStarts => _world.Checkpoints?.Starts ?? 0;
+    /// <summary>How many processes started from a snapshot.</summary>
+    public int SnapshotStarts => _world.Snapshots?.Starts ?? 0;
 
     /// <summary>How many campaigns were brought back from the archive, summed over all processes.</summary>
-    public int Restored => _world.Checkpoints?.Restored ?? 0;
+    public int Restored => _world.Snapshots?.Restored ?? 0;
 
     /// <summary>How many activities were generated.</summary>
     public int Generated => _monitor.Dynamic?.Generated ?? 0;

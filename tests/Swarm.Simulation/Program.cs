@@ -14,8 +14,8 @@ using Swarm.Simulation.Sites;
 //   [--from N] [--count M] [--minutes T] [--jobs J] [--state FILE] [--first]   many seeds; FILE allows resuming
 //   --seed N [--keep 0,3] [--trace | --words] [--shrink] [--real]              one seed, with its transcript
 //   --small                                                                    swarms from one agent up
-//   --checkpoints                                                              checkpoints of the state, and restarts
-//   --resume                                                                   resumed campaigns, checkpoints, retries
+//   --checkpoints                                                              snapshots of the state, and restarts
+//   --resume                                                                   resumed campaigns, snapshots, retries
 //   --dynamic                                                                  generators, approvals, hooks
 //   --policies                                                                 changes of the policy, and random advice
 //   --triggers                                                                 triggers, fired carelessly by all agents

@@ -185,7 +185,7 @@ internal sealed class ControlService(
 
     public override Task<V1.StableCheckpoint> TakeCheckpoint(
         V1.TakeCheckpointRequest request, ServerCallContext context) =>
-        OperateAsync(context, affectsSwarm: true, pool.TakeCheckpointAsync);
+        OperateAsync(context, affectsSwarm: true, pool.TakeSnapshotAsync);
 
     public override Task<V1.DeleteCampaignReply> DeleteCampaign(
         V1.DeleteCampaignRequest request, ServerCallContext context) =>

@@ -52,7 +52,7 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
             location.Broker.StoreFolder is null ? StallGuard.WithFrequentPings : null);
         _streams = new LogStreams(_connection, options, location, _subjects, _log);
         StateBlobs = new StateBlobStore(_connection, _streams, _subjects);
-        CheckpointEntries = new CheckpointEntries(_connection, _streams, _subjects);
+        SnapshotEntries = new SnapshotEntries(_connection, _streams, _subjects);
     }
 
     /// <inheritdoc/>
@@ -70,12 +70,12 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
 
     internal StateBlobStore StateBlobs { get; }
 
-    internal CheckpointEntries CheckpointEntries { get; }
+    internal SnapshotEntries SnapshotEntries { get; }
 
     /// <summary>
-    /// Tells the reader of a valid checkpoint that it has passed, which the parts of later campaigns must follow.
+    /// Tells the reader of a valid snapshot that it has passed, which the parts of later campaigns must follow.
     /// </summary>
-    internal void SetLastCheckpoint(ulong sequence) => Reader.LastCheckpoint = sequence;
+    internal void SetLastSnapshot(ulong sequence) => Reader.LastSnapshot = sequence;
 
     private LogReader Reader => _reader ?? throw NotStarted();
 
@@ -166,9 +166,9 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
             return await PublishAsync(subject, whole, id, cancellationToken);
         }
 
-        // Parts from before a checkpoint are of no use, so they must not be recognised as duplicates.
-        ulong checkpoint = Reader.LastCheckpointRequest;
-        (ulong[] parts, AppendOutcome? failed) = await AppendPartsAsync(campaign, checkpoint, cancellationToken);
+        // Parts from before a snapshot are of no use, so they must not be recognised as duplicates.
+        ulong snapshot = Reader.LastSnapshotRequest;
+        (ulong[] parts, AppendOutcome? failed) = await AppendPartsAsync(campaign, snapshot, cancellationToken);
         if (failed is not null)
         {
             return failed;
@@ -176,7 +176,7 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
 
         byte[] entry = LogEntryCodec.EncodeInParts(
             new DecodedEntry.InParts(campaign.Digest, campaign.Bytes.Length, parts, campaign.Owner));
-        AppendOutcome outcome = await PublishAsync(subject, entry, $"{id}:{checkpoint}", cancellationToken);
+        AppendOutcome outcome = await PublishAsync(subject, entry, $"{id}:{snapshot}", cancellationToken);
         return outcome is AppendOutcome.Stored stored && await IsSplitAsync(parts.Min(), stored, cancellationToken)
             ? new AppendOutcome.Unknown("a checkpoint was taken between the campaign's parts") : outcome;
     }
@@ -292,7 +292,7 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
     // Parts go into the log itself. A campaign stored elsewhere could arrive late or change, and agents that read it
     // differently would diverge permanently.
     private async Task<(ulong[] Parts, AppendOutcome? Failed)> AppendPartsAsync(
-        CampaignDocument campaign, ulong checkpoint, CancellationToken cancellationToken)
+        CampaignDocument campaign, ulong snapshot, CancellationToken cancellationToken)
     {
         ReadOnlyMemory<byte> rest = campaign.Bytes;
         ulong[] sequences = new ulong[(rest.Length + LogEntryCodec.MaxPartBytes - 1) / LogEntryCodec.MaxPartBytes];
@@ -300,7 +300,7 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
         {
             ReadOnlyMemory<byte> part = rest[..Math.Min(rest.Length, LogEntryCodec.MaxPartBytes)];
             rest = rest[part.Length..];
-            string id = $"{campaign.Digest}:{i}:{_location.Self}:{checkpoint}";
+            string id = $"{campaign.Digest}:{i}:{_location.Self}:{snapshot}";
             AppendOutcome outcome = await PublishAsync(
                 _subjects.OfPart(_location.Self), LogEntryCodec.EncodePart(part), id, cancellationToken);
             if (outcome is not AppendOutcome.Stored stored)
@@ -320,7 +320,7 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
     {
         try
         {
-            return (await CheckpointEntries.RequestsAsync(firstPart, 1, cancellationToken))
+            return (await SnapshotEntries.RequestsAsync(firstPart, 1, cancellationToken))
                 .Any(request => request.Sequence < last.Sequence);
         }
         catch (NatsException)

@@ -44,11 +44,11 @@ internal sealed class LogReader(
     /// <summary>How many entries could not be read.</summary>
     internal long Malformed => Interlocked.Read(ref _malformed);
 
-    /// <summary>The last valid checkpoint that was read. The log may be trimmed below it.</summary>
-    internal ulong LastCheckpoint { get; set; }
+    /// <summary>The last valid snapshot that was read. The log may be trimmed below it.</summary>
+    internal ulong LastSnapshot { get; set; }
 
-    /// <summary>The last request for a checkpoint that was read, valid or not.</summary>
-    internal ulong LastCheckpointRequest { get; private set; }
+    /// <summary>The last request for a snapshot that was read, valid or not.</summary>
+    internal ulong LastSnapshotRequest { get; private set; }
 
     /// <summary>Follows the log after a sequence.</summary>
     /// <exception cref="SwarmException">The log is gone, or has lost entries.</exception>
@@ -97,7 +97,7 @@ internal sealed class LogReader(
                     missingHead = 0;
                 }
 
-                LastCheckpointRequest = entry.Event is LogEntry.CheckpointRequested ? last : LastCheckpointRequest;
+                LastSnapshotRequest = entry.Event is LogEntry.SnapshotRequested ? last : LastSnapshotRequest;
                 yield return entry;
             }
 
@@ -142,10 +142,10 @@ internal sealed class LogReader(
         }
     }
 
-    // A trimmed log starts with the entry of a checkpoint.
+    // A trimmed log starts with the entry of a snapshot.
     private async Task RequireNotOvertakenAsync(ulong last, Delivery next, CancellationToken cancellationToken)
     {
-        if (subjects.IsCheckpoint(next.Subject)
+        if (subjects.IsSnapshot(next.Subject)
             && (await RetryAsync(streams.StateAsync, cancellationToken)).FirstSeq >= next.Sequence)
         {
             throw new SwarmException(
@@ -211,7 +211,7 @@ internal sealed class LogReader(
                 throw new FormatException($"it names entry {part} as a part, which does not precede it");
             }
 
-            if (part < LastCheckpoint)
+            if (part < LastSnapshot)
             {
                 throw new FormatException($"its part, entry {part}, precedes the last checkpoint");
             }

@@ -4,9 +4,9 @@ using Swarm.Agent.EventLog.Connection;
 
 namespace Swarm.Agent.EventLog;
 
-/// <summary>The parts of checkpoints and of the archive, compressed, in the stream of the log's object store.</summary>
+/// <summary>The parts of snapshots and of the archive, compressed, in the stream of the log's object store.</summary>
 /// <remarks>
-/// Each upload has a subject of its own, which names the digest, the checkpoint that it was made for and the number of
+/// Each upload has a subject of its own, which names the digest, the snapshot that it was made for and the number of
 /// chunks. A reader tries all uploads of a digest, so an agent cannot hide a blob by writing another under its name.
 /// Every method throws <c>NatsException</c> if the broker refuses or does not reply.
 /// </remarks>
@@ -43,7 +43,7 @@ internal sealed class StateBlobStore(BrokerConnection broker, LogStreams streams
     /// <summary>Uploads a compressed blob, unless the broker has an intact copy.</summary>
     /// <returns>Whether it was uploaded.</returns>
     internal async Task<bool> PutAsync(
-        Digest digest, byte[] compressed, ulong checkpoint, CancellationToken cancellationToken)
+        Digest digest, byte[] compressed, ulong snapshot, CancellationToken cancellationToken)
     {
         await foreach (byte[] stored in DownloadAsync(digest, cancellationToken))
         {
@@ -54,7 +54,7 @@ internal sealed class StateBlobStore(BrokerConnection broker, LogStreams streams
         }
 
         int chunks = (compressed.Length + ChunkBytes - 1) / ChunkBytes;
-        string subject = $"{_prefix}{digest}.{checkpoint}.{chunks}.{Guid.NewGuid():N}";
+        string subject = $"{_prefix}{digest}.{snapshot}.{chunks}.{Guid.NewGuid():N}";
         foreach (int[] window in Enumerable.Range(0, chunks).Chunk(ChunksInFlight))
         {
             await Task.WhenAll(window.Select(chunk => chunk * ChunkBytes).Select(start => broker.PublishAsync(
@@ -79,12 +79,12 @@ internal sealed class StateBlobStore(BrokerConnection broker, LogStreams streams
         return null;
     }
 
-    /// <summary>The subjects of the uploads that were made before a checkpoint and that it does not refer to.</summary>
+    /// <summary>The subjects of the uploads that were made before a snapshot and that it does not refer to.</summary>
     internal async Task<string[]> FindSupersededAsync(
-        ulong checkpoint, IReadOnlySet<Digest> needed, CancellationToken cancellationToken) =>
+        ulong snapshot, IReadOnlySet<Digest> needed, CancellationToken cancellationToken) =>
     [
         .. (await ListAsync(">", cancellationToken))
-            .Where(upload => upload.Checkpoint < checkpoint && !needed.Contains(upload.Digest))
+            .Where(upload => upload.Snapshot < snapshot && !needed.Contains(upload.Digest))
             .Select(upload => upload.Subject),
     ];
 
@@ -134,10 +134,10 @@ internal sealed class StateBlobStore(BrokerConnection broker, LogStreams streams
     private async Task<IEnumerable<Upload>> ListAsync(string pattern, CancellationToken cancellationToken) =>
         (await streams.CountBySubjectAsync(subjects.BlobStream, _prefix + pattern, cancellationToken))
             .Select(stored => stored.Key[_prefix.Length..].Split('.') is [var name, var made, var length, _]
-                && Digest.TryParse(name, out Digest digest) && ulong.TryParse(made, out ulong checkpoint)
+                && Digest.TryParse(name, out Digest digest) && ulong.TryParse(made, out ulong snapshot)
                 && int.TryParse(length, out int chunks) && chunks is > 0 and < int.MaxValue / ChunkBytes
-                ? new Upload(stored.Key, digest, checkpoint, chunks, stored.Value >= chunks) : null)
+                ? new Upload(stored.Key, digest, snapshot, chunks, stored.Value >= chunks) : null)
             .OfType<Upload>();
 
-    private sealed record Upload(string Subject, Digest Digest, ulong Checkpoint, int Chunks, bool IsComplete);
+    private sealed record Upload(string Subject, Digest Digest, ulong Snapshot, int Chunks, bool IsComplete);
 }

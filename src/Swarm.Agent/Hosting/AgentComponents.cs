@@ -1,7 +1,6 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using Swarm.Agent.Checkpoints;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Control;
 using Swarm.Agent.Control.Administration;
@@ -26,6 +25,7 @@ using Swarm.Agent.Security.Sites;
 using Swarm.Agent.Security.Tls;
 using Swarm.Agent.Security.Users;
 using Swarm.Agent.Sites;
+using Swarm.Agent.Snapshots;
 using Swarm.Agent.Staging;
 using Swarm.Agent.Staging.Outputs;
 using Swarm.Agent.Staging.Reuse;
@@ -153,18 +153,18 @@ internal static class AgentComponents
         .AddSingleton<LogFeed>();
 
     private static void AddArchive(IServiceCollection services) => services
-        .AddSingleton(provider => new CheckpointSignatures(provider.Credentials()))
-        .AddSingleton<StableCheckpoints>()
+        .AddSingleton(provider => new SnapshotSignatures(provider.Credentials()))
+        .AddSingleton<StableSnapshots>()
         .AddSingleton<CampaignArchive>()
-        .AddSingleton<CheckpointWriter>()
-        .AddSingleton<CheckpointLoader>()
+        .AddSingleton<SnapshotSaver>()
+        .AddSingleton<SnapshotLoader>()
         .AddSingleton<LogTrimmer>()
         .AddSingleton<ArchiveCache>()
         .AddSingleton<DeletedCampaigns>()
         .AddSingleton<GarbageCollector>()
         .AddSingleton<DeletionRequestHandler>()
         .AddSingleton<LeftoverAttempts>()
-        .AddSingleton<CheckpointFeed>();
+        .AddSingleton<SnapshotFeed>();
 
     private static void AddSites(IServiceCollection services) => services
         .AddSingleton<SiteLog>()
@@ -285,7 +285,7 @@ internal static class AgentComponents
             Rules = options.Agreement.Rules,
             Protocol = options.Agreement.Protocol,
             DeadAfterMicros = options.Agreement.DeadAfterMicros,
-            CheckpointWork = options.Pool.CheckpointEvery,
+            SnapshotWork = options.Pool.CheckpointEvery,
             Endpoint = options.Endpoint,
             MayFound = provider.Get<EventLogService>().MayFound,
             Policy = options.Agreement.Policy,

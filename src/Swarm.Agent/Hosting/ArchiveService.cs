@@ -1,11 +1,11 @@
 using Microsoft.Extensions.Hosting;
-using Swarm.Agent.Checkpoints;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Control.Campaigns;
 using Swarm.Agent.Control.Data;
 using Swarm.Agent.Loop;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Runtime;
+using Swarm.Agent.Snapshots;
 
 namespace Swarm.Agent.Hosting;
 
@@ -19,7 +19,7 @@ internal sealed class ArchiveService(
     CampaignWatch watch,
     ArchiveCache cache,
     DeletedCampaigns deleted,
-    CheckpointWriter writer,
+    SnapshotSaver writer,
     LogTrimmer trimmer,
     AgentLifetime lifetime) : IHostedService, IAsyncDisposable
 {
@@ -30,10 +30,10 @@ internal sealed class ArchiveService(
     {
         recorded.Core.Queries.OpenArchived = cache.Find;
         queries.OpenArchivedAsync = cache.OpenAsync;
-        effects.SaveCheckpoint = checkpoint =>
+        effects.SaveSnapshot = snapshot =>
         {
-            writer.Save(checkpoint, watch.ChangesOf);
-            cache.OnArchived(checkpoint);
+            writer.Save(snapshot, watch.ChangesOf);
+            cache.OnArchived(snapshot);
         };
         observer.CampaignRestored = cache.OnRestored;
         observer.CampaignDeleted = campaign =>

@@ -2,7 +2,6 @@ using System.Net;
 using System.Text;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Swarm.Agent.Checkpoints;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.EventLog;
 using Swarm.Agent.EventLog.Broker;
@@ -14,6 +13,7 @@ using Swarm.Agent.Peers.Enrolment;
 using Swarm.Agent.Replication;
 using Swarm.Agent.Security.Identity;
 using Swarm.Agent.Security.Tls;
+using Swarm.Agent.Snapshots;
 
 namespace Swarm.Agent.Hosting;
 
@@ -29,7 +29,7 @@ internal sealed class EventLogService(
     ReplicaRegistration registration,
     LogHosting hosting,
     LogBackups backups,
-    StableCheckpoints checkpoints,
+    StableSnapshots snapshots,
     AgentLifetime lifetime,
     ILoggerFactory loggers,
     TimeProvider time,
@@ -123,7 +123,7 @@ internal sealed class EventLogService(
             BrokerHost = hosting.IsReplicated ? null : Location.Broker.Host,
             Replicas = replicas.Current.AsOfMicros > 0 ? replicas.Current : null,
             RunsReplica = hosting.Replica is not null,
-            Checkpoints = checkpoints.Newest,
+            Snapshots = snapshots.Newest,
         };
 
     private LogLocation WithLabLatency(LogLocation location)

@@ -9,7 +9,7 @@ using Swarm.Core.Queries;
 namespace Swarm.Agent.Hosting;
 
 /// <summary>
-/// Settles the attempts of an earlier process that the log closed before the checkpoint that this one starts from. The
+/// Settles the attempts of an earlier process that the log closed before the snapshot that this one starts from. The
 /// core handles those that it sees closed.
 /// </summary>
 internal sealed class LeftoverAttempts(

@@ -10,10 +10,10 @@ using Swarm.Core.Verification;
 
 namespace Swarm.Agent.Hosting;
 
-/// <summary>Reads the log after the newest checkpoint, verifies each entry and posts it to the mailbox.</summary>
+/// <summary>Reads the log after the newest snapshot, verifies each entry and posts it to the mailbox.</summary>
 internal sealed class LogFeed(
     JetStreamEventLog eventLog,
-    CheckpointFeed checkpoints,
+    SnapshotFeed snapshots,
     PeerIdentity identity,
     CachingVerifier signatures,
     PeerMessageFilter peerMessages,
@@ -28,20 +28,20 @@ internal sealed class LogFeed(
     {
         identity.Credentials.RegisteredKeyOf = name =>
             AgentId.TryParse(name, out AgentId agent) ? _entries.Keys.NewestKeyOf(agent)?.Fingerprint : null;
-        ulong after = await checkpoints.StartAsync(Load, cancellationToken);
+        ulong after = await snapshots.StartAsync(Load, cancellationToken);
         await foreach (AgentInput input in eventLog.ReadAsync(after, cancellationToken))
         {
             if (input is AgentInput.LogEntryRead entry)
             {
                 entry = Verify(entry);
                 replication.OnEntry(entry);
-                eventLog.SetLastCheckpoint(_entries.LastCheckpoint);
-                await checkpoints.PostAsync(entry, _entries.LastCheckpoint, cancellationToken);
+                eventLog.SetLastSnapshot(_entries.LastSnapshot);
+                await snapshots.PostAsync(entry, _entries.LastSnapshot, cancellationToken);
             }
             else
             {
                 replication.OnCaughtUp();
-                await checkpoints.OnCaughtUpAsync((AgentInput.CaughtUp)input, cancellationToken);
+                await snapshots.OnCaughtUpAsync((AgentInput.CaughtUp)input, cancellationToken);
             }
         }
     }
@@ -50,7 +50,7 @@ internal sealed class LogFeed(
     {
         _entries.Load(image);
         peerMessages.SetKeys(_entries.Keys);
-        eventLog.SetLastCheckpoint(image.Sequence);
+        eventLog.SetLastSnapshot(image.Sequence);
     }
 
     // The keys of a new view are installed before the core sees the view, so the first replies in it can be verified.

@@ -1,9 +1,9 @@
 using Microsoft.Extensions.Logging;
-using Swarm.Agent.Checkpoints;
 using Swarm.Agent.EventLog;
 using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Replication;
 using Swarm.Agent.Security.Administration;
+using Swarm.Agent.Snapshots;
 using Swarm.Core.Messages;
 
 namespace Swarm.Agent.Hosting;
@@ -18,7 +18,7 @@ internal sealed class ReplicationFeed(
 {
     private const int MaxIssuerGrants = 16;
 
-    // What the log alone says. The directory also has what peers reported, which a checkpoint must not hold.
+    // What the log alone says. The directory also has what peers reported, which a snapshot must not hold.
     private HostState _logged = new("", new(), []);
 
     internal void OnCaughtUp() => controller.EventLog = log;
@@ -34,31 +34,31 @@ internal sealed class ReplicationFeed(
         directory.Apply(entry);
         _logged = _logged with { Replicas = _logged.Replicas.Apply(entry) };
         if (entry.Event is LogEntry.ReplicaReported reported
-            && ReplicaSets.Parse(reported) is { Delegation: { Length: > 0 } issuerGrant })
+            && ReplicaSets.Parse(reported) is { Delegation: { Length: > 0 } grant })
         {
-            _logged = _logged with { IssuerGrants = [.. _logged.IssuerGrants.TakeLast(MaxIssuerGrants - 1), issuerGrant] };
-            Install(issuerGrant);
+            _logged = _logged with { IssuerGrants = [.. _logged.IssuerGrants.TakeLast(MaxIssuerGrants - 1), grant] };
+            Install(grant);
         }
     }
 
-    /// <summary>The state for a checkpoint.</summary>
+    /// <summary>The state for a snapshot.</summary>
     internal HostState Save(string trust) => _logged with { Trust = trust };
 
-    /// <summary>Continues from a checkpoint.</summary>
+    /// <summary>Continues from a snapshot.</summary>
     internal void Load(HostState state)
     {
         _logged = state;
         directory.Adopt(state.Replicas);
-        foreach (string issuerGrant in state.IssuerGrants)
+        foreach (string grant in state.IssuerGrants)
         {
-            Install(issuerGrant);
+            Install(grant);
         }
     }
 
-    private void Install(string issuerGrant)
+    private void Install(string grant)
     {
         if (directory.Current.HasReplica(identity.Self.Text)
-            && IssuerGrantRequests.TryInstall(identity.Credentials, issuerGrant))
+            && IssuerGrantRequests.TryInstall(identity.Credentials, grant))
         {
             Replication.Log.IssuerGrantInstalled(logger, identity.Credentials.Issuer?.NotAfter);
         }

@@ -32,8 +32,8 @@ internal sealed class EffectRunner(
     /// <summary>Completes with the first unexpected exception.</summary>
     internal Task<Exception> Failed => _tasks.Failed;
 
-    /// <summary>Starts to store a checkpoint. It is set before the loop starts.</summary>
-    internal Action<Effect.SaveCheckpoint> SaveCheckpoint { get; set; } = effect => throw Invariant.Unreachable(effect);
+    /// <summary>Starts to store a snapshot. It is set before the loop starts.</summary>
+    internal Action<Effect.SaveSnapshot> SaveSnapshot { get; set; } = effect => throw Invariant.Unreachable(effect);
 
     internal void Dispatch(Effect effect)
     {
@@ -76,8 +76,8 @@ internal sealed class EffectRunner(
             case Effect.ComputeRings arrange:
                 _tasks.Start(() => ArrangeAsync(arrange));
                 break;
-            case Effect.SaveCheckpoint checkpoint:
-                SaveCheckpoint(checkpoint);
+            case Effect.SaveSnapshot snapshot:
+                SaveSnapshot(snapshot);
                 break;
             case Effect.Observe observe:
                 observer.OnEvent(observe.Event);

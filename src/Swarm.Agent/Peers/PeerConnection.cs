@@ -272,7 +272,7 @@ internal sealed class PeerConnection : IDisposable
                 BrokerHost = entered.BrokerHost.Length == 0 ? null : AgentId.Parse(entered.BrokerHost),
                 Replicas = entered.Replicas,
                 RunsReplica = entered.RunsReplica,
-                Checkpoints = entered.Checkpoints,
+                Snapshots = entered.Checkpoints,
             };
         }
         catch (FormatException e)

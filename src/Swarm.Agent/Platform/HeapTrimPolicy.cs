@@ -12,7 +12,7 @@ internal sealed class HeapTrimPolicy
     private const long BusyBytes = 16 << 20;
     private const long YoungBytes = 4 << 20;
 
-    // Longer than the idle time before a checkpoint, which moves finished campaigns out of memory.
+    // Longer than the idle time before a snapshot, which moves finished campaigns out of memory.
     private const int IdleIntervals = 6;
 
     // Well below the time after which peers suspect a silent agent.

@@ -32,7 +32,7 @@ internal static class InputCodec
             },
         },
         InputCase.LogEntryRead entry => new V1.RecordedStep { Entry = Write(entry) },
-        InputCase.CheckpointLoaded { Image: var image } => new V1.RecordedStep
+        InputCase.SnapshotLoaded { Image: var image } => new V1.RecordedStep
         {
             Loaded = new Raw.Loaded
             {
@@ -83,7 +83,7 @@ internal static class InputCodec
             Archived = wire.Entry.Archived.Count == 0
                 ? [] : wire.Entry.Archived.Select(SavedCampaignCodec.ReadImage).ToArray(),
         },
-        Kind.Loaded => new InputCase.CheckpointLoaded(new StateImage(
+        Kind.Loaded => new InputCase.SnapshotLoaded(new StateImage(
             wire.Loaded.Sequence,
             wire.Loaded.State.Memory,
             [.. wire.Loaded.Campaigns.Select(SavedCampaignCodec.ReadImage)],
@@ -203,7 +203,8 @@ internal static class InputCodec
                 },
                 LogEntry.UserRequest request when error is not null => request with
                 {
-                    Requester = request.Requester with { User = request.Requester.User with { VerificationError = error } },
+                    Requester =
+                        request.Requester with { User = request.Requester.User with { VerificationError = error } },
                 },
                 LogEntry.TrustListUpdated trusted => trusted with { Problem = error },
                 _ => content,

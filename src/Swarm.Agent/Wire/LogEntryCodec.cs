@@ -184,13 +184,13 @@ internal static class LogEntryCodec
                 Asker = OwnerCodec.Write(deleted.Requester),
             },
         },
-        EntryCase.CheckpointRequested requested =>
+        EntryCase.SnapshotRequested requested =>
             new PoolEntry { CheckpointRequested = new Raw.CheckpointRequested { Previous = requested.Previous } },
-        EntryCase.CheckpointSigned signed => new PoolEntry
+        EntryCase.SnapshotSigned signed => new PoolEntry
         {
             CheckpointSigned = new Raw.CheckpointSigned
             {
-                Checkpoint = signed.Checkpoint,
+                Checkpoint = signed.Snapshot,
                 Digest = ModelCodec.Encode(signed.Digest),
                 Proof = OwnerCodec.Write(signed.Proof),
             },
@@ -247,8 +247,8 @@ internal static class LogEntryCodec
         {
             Requester = OwnerCodec.Read(entry.CampaignDeleted.Asker),
         },
-        Kind.CheckpointRequested => new EntryCase.CheckpointRequested(entry.CheckpointRequested.Previous),
-        Kind.CheckpointSigned => new EntryCase.CheckpointSigned(
+        Kind.CheckpointRequested => new EntryCase.SnapshotRequested(entry.CheckpointRequested.Previous),
+        Kind.CheckpointSigned => new EntryCase.SnapshotSigned(
             entry.CheckpointSigned.Checkpoint,
             ModelCodec.Decode(entry.CheckpointSigned.Digest),
             OwnerCodec.Read(WireCheck.Required(entry.CheckpointSigned.Proof, "a signature"))),

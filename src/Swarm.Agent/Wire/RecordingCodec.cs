@@ -32,7 +32,7 @@ internal static class RecordingCodec
             Rules = MembershipCodec.Write(process.Settings.Rules),
             Protocol = MembershipCodec.WriteProtocol(process.Settings.Protocol),
             DeadAfterMicros = process.Settings.DeadAfterMicros,
-            CheckpointWork = process.Settings.CheckpointWork,
+            CheckpointWork = process.Settings.SnapshotWork,
         },
         bytes);
 
@@ -63,7 +63,7 @@ internal static class RecordingCodec
             MayFound = wire.MayFound,
             Protocol = MembershipCodec.ReadProtocol(wire.Protocol),
             DeadAfterMicros = wire.DeadAfterMicros > 0 ? wire.DeadAfterMicros : OriginalDeadAfterMicros,
-            CheckpointWork = wire.CheckpointWork,
+            SnapshotWork = wire.CheckpointWork,
         };
         return new RecordedProcess(AgentId.Parse(wire.Agent), wire.Version, wire.Seed, settings);
     }

@@ -55,8 +55,8 @@ public abstract record AgentInput
         public IReadOnlyList<CampaignImage> Archived { get; init; } = [];
     }
 
-    /// <summary>The state of a stable checkpoint. It precedes all log entries, which then start after it.</summary>
-    public sealed record CheckpointLoaded(StateImage Image) : AgentInput;
+    /// <summary>The state of a stable snapshot. It precedes all log entries, which then start after it.</summary>
+    public sealed record SnapshotLoaded(StateImage Image) : AgentInput;
 
     /// <summary>
     /// Replay reached the position at which the log ended when reading began. Later entries are live.

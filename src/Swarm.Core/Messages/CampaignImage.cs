@@ -1,7 +1,7 @@
 namespace Swarm.Core.Messages;
 
 /// <summary>
-/// A campaign as a checkpoint or the archive holds it. The host encodes the submission and the graph.
+/// A campaign as a snapshot or the archive holds it. The host encodes the submission and the graph.
 /// </summary>
 /// <param name="Submission">Its signed submission.</param>
 /// <param name="AcceptedMicros">When it was accepted, in broker time.</param>

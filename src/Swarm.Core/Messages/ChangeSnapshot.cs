@@ -3,7 +3,7 @@ using Swarm.Core.Primitives;
 namespace Swarm.Core.Messages;
 
 /// <summary>
-/// The canonical form of a campaign's changes, which the host keeps for watchers and saves with a checkpoint.
+/// The canonical form of a campaign's changes, which the host keeps for watchers and saves with a snapshot.
 /// </summary>
 public static class ChangeSnapshot
 {

@@ -78,11 +78,11 @@ public abstract record Effect
     public sealed record ComputeRings(RingTask Task) : Effect;
 
     /// <summary>
-    /// Store a checkpoint and the campaigns that left memory with it, and sign it if this agent is a signer.
+    /// Store a snapshot and the campaigns that left memory with it, and sign it if this agent is a signer.
     /// </summary>
     /// <param name="Image">The state.</param>
     /// <param name="Signers">The agents of which a quorum must sign it.</param>
-    public sealed record SaveCheckpoint(StateImage Image, IReadOnlyList<AgentId> Signers) : Effect
+    public sealed record SaveSnapshot(StateImage Image, IReadOnlyList<AgentId> Signers) : Effect
     {
         /// <summary>The campaigns to add to the archive, in order of their locations.</summary>
         public IReadOnlyList<CampaignImage> Archived { get; init; } = [];
@@ -90,7 +90,7 @@ public abstract record Effect
         /// <summary>The campaigns that left memory and are in the archive already.</summary>
         public IReadOnlyList<CampaignId> Unchanged { get; init; } = [];
 
-        /// <summary>The locations that were given up since the last checkpoint.</summary>
+        /// <summary>The locations that were given up since the last snapshot.</summary>
         public IReadOnlyList<ArchiveLocation> Released { get; init; } = [];
     }
 

@@ -18,7 +18,7 @@ public abstract partial record LogEntry
     internal bool IsKnownIn(int protocol) =>
         (this is not ActivitiesCanceled || protocol >= ProtocolVersion.CampaignControls)
         && (this is not ApprovalDecided || protocol >= ProtocolVersion.DynamicCampaigns)
-        && (this is not (CheckpointRequested or CampaignDeleted) || protocol >= ProtocolVersion.StateCheckpoints)
+        && (this is not (SnapshotRequested or CampaignDeleted) || protocol >= ProtocolVersion.Snapshots)
         && (protocol >= ProtocolVersion.Federation || !ConcernsSites)
         && (this is not (PolicyChanged or QueueAdvised) || protocol >= ProtocolVersion.SchedulingObjectives)
         && (!IsAboutTrigger || protocol >= ProtocolVersion.Triggers);
@@ -27,7 +27,7 @@ public abstract partial record LogEntry
     public bool MayNeedArchive => this is CampaignRetried or CampaignSubmitted { Graph.Settings.ResumeFrom: not null };
 
     /// <summary>Whether the host handles the entry. It changes neither the state nor the log's time.</summary>
-    internal bool IsForHost => this is ReplicasRequested or ReplicaReported or CheckpointSigned;
+    internal bool IsForHost => this is ReplicasRequested or ReplicaReported or SnapshotSigned;
 
     // An older agent cannot decode a campaign that names a site or has a remote owner.
     private bool ConcernsSites => this is SiteRequested or SiteEntry
@@ -230,16 +230,16 @@ public abstract partial record LogEntry
     }
 
     /// <summary>
-    /// Every agent archives the finished campaigns and takes a checkpoint of the state after this entry.
+    /// Every agent archives the finished campaigns and takes a snapshot of the state after this entry.
     /// </summary>
-    /// <param name="Previous">The last checkpoint, so that only one of two concurrent requests counts.</param>
-    public sealed record CheckpointRequested(ulong Previous) : LogEntry;
+    /// <param name="Previous">The last snapshot, so that only one of two concurrent requests counts.</param>
+    public sealed record SnapshotRequested(ulong Previous) : LogEntry;
 
-    /// <summary>The author has stored a checkpoint and vouches for it. The host counts these entries.</summary>
-    /// <param name="Checkpoint">The checkpoint's sequence number.</param>
+    /// <summary>The author has stored a snapshot and vouches for it. The host counts these entries.</summary>
+    /// <param name="Snapshot">The snapshot's sequence number.</param>
     /// <param name="Digest">Its digest.</param>
     /// <param name="Proof">The author's certificates and signature.</param>
-    public sealed record CheckpointSigned(ulong Checkpoint, Digest Digest, OwnerProof Proof) : LogEntry;
+    public sealed record SnapshotSigned(ulong Snapshot, Digest Digest, OwnerProof Proof) : LogEntry;
 
     /// <summary>Adds a trigger.</summary>
     /// <param name="Trigger">Its definition.</param>

@@ -2,7 +2,7 @@ namespace Swarm.Core.Messages;
 
 /// <summary>
 /// The replicated state after one log entry. It is canonical: all agents produce the same bytes, whatever their
-/// settings and whichever checkpoint they started from.
+/// settings and whichever snapshot they started from.
 /// </summary>
 /// <param name="Sequence">The entry's sequence number.</param>
 /// <param name="State">Everything except the campaigns.</param>

@@ -21,8 +21,8 @@ public static class ProtocolVersion
     /// </summary>
     public const int CampaignControls = 6;
 
-    /// <summary>Agents sign checkpoints of the replicated state, and finished campaigns move to the archive.</summary>
-    public const int StateCheckpoints = 7;
+    /// <summary>Agents sign snapshots of the replicated state, and finished campaigns move to the archive.</summary>
+    public const int Snapshots = 7;
 
     /// <summary>
     /// From the next view on, the proposer rotates, and the work that it assigns to itself is limited.

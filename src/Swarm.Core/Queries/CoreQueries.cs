@@ -170,8 +170,8 @@ public sealed class CoreQueries
                 runs.Micros.Count, runs.Micros.Median, runs.Micros.High, runs.MedianMemoryBytes, runs.HighMemoryBytes)
             : null;
 
-    /// <summary>The sequence number of the last checkpoint; 0 if there is none.</summary>
-    public ulong LastCheckpoint => _state.Checkpoints.Last;
+    /// <summary>The sequence number of the last snapshot; 0 if there is none.</summary>
+    public ulong LastSnapshot => _state.Snapshots.Last;
 
     /// <summary>The headers of all campaigns, in memory or archived, in no particular order.</summary>
     public IEnumerable<CampaignHeader> Headers => _state.Ledger.Archive.Headers;
@@ -190,7 +190,8 @@ public sealed class CoreQueries
     public IReadOnlyList<CampaignHeader> ArchivedNeededBy(LogEntry entry) => [.. _state.Ledger.Archive.NeededBy(entry)];
 
     /// <summary>Why a campaign cannot be deleted now; null if it can.</summary>
-    public string? GetDeletionRefusalReason(CampaignHeader header) => _state.Ledger.Archive.GetDeletionRefusalReason(header);
+    public string? GetDeletionRefusalReason(CampaignHeader header) =>
+        _state.Ledger.Archive.GetDeletionRefusalReason(header);
 
     /// <summary>A campaign; null if it is unknown or deleted.</summary>
     /// <exception cref="CampaignArchivedException">The host has to open it first.</exception>

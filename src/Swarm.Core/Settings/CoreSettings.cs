@@ -158,13 +158,13 @@ public sealed record CoreSettings
     public string Trust { get; init; } = "";
 
     /// <summary>
-    /// How much work in the log makes this agent request a checkpoint; see <c>CheckpointState.Work</c>. Default 0,
+    /// How much work in the log makes this agent request a snapshot; see <c>SnapshotState.Work</c>. Default 0,
     /// which means never.
     /// </summary>
-    public long CheckpointWork { get; init; }
+    public long SnapshotWork { get; init; }
 
     /// <summary>How long the log must be idle before a tenth of that work is enough. Default 20 s.</summary>
-    public long CheckpointIdleMicros { get; init; } = 20_000_000;
+    public long SnapshotIdleMicros { get; init; } = 20_000_000;
 
     /// <summary>The run time assumed for an activity without an estimate, in microseconds. Default 1 s.</summary>
     public long UnknownRunMicros { get; init; } = 1_000_000;

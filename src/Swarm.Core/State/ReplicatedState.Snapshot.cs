@@ -18,7 +18,7 @@ internal sealed partial class ReplicatedState
         return brokerMicros;
     }
 
-    /// <summary>Takes the state of a checkpoint, before any entry is applied.</summary>
+    /// <summary>Takes the state of a snapshot, before any entry is applied.</summary>
     internal void Load(StateImage image)
     {
         Invariant.That(AppliedSequence == 0, "a checkpoint is loaded before the log is read");
@@ -26,7 +26,7 @@ internal sealed partial class ReplicatedState
         AppliedSequence = image.Sequence;
         BrokerMicros = LoadAgreement(from, Views, _decisions);
         WorkMicros = from.Int64();
-        Checkpoints.Load(image);
+        Snapshots.Load(image);
         Rings.Load(from);
         Ledger.BeginEntry(AppliedSequence, BrokerMicros, WorkMicros, Views.Protocol);
         Ledger.Ready.BeginEntry(AppliedSequence, BrokerMicros, Views.Protocol);
@@ -51,7 +51,7 @@ internal sealed partial class ReplicatedState
         from.End();
     }
 
-    private Effect.SaveCheckpoint TakeCheckpoint()
+    private Effect.SaveSnapshot TakeSnapshot()
     {
         (List<CampaignImage> archived, List<CampaignId> unchanged, ArchiveLocation[] released) =
             Ledger.Archive.ArchiveFinished(AppliedSequence);
@@ -59,7 +59,7 @@ internal sealed partial class ReplicatedState
         Backoff.Retain(campaign => Ledger.Find(campaign) is not null);
         Kinds.ClearCaches();
         Performance.ClearCaches();
-        return new Effect.SaveCheckpoint(Save(), CheckpointState.SignersOf(Views, AppliedSequence))
+        return new Effect.SaveSnapshot(Save(), SnapshotState.SignersOf(Views, AppliedSequence))
         {
             Archived = archived,
             Unchanged = unchanged,

@@ -65,8 +65,8 @@ internal sealed partial class ReplicatedState
     /// <summary>Each agent's recent failures.</summary>
     internal FailureBackoff Backoff { get; } = new();
 
-    /// <summary>The position of the last checkpoint, and the work since.</summary>
-    internal CheckpointState Checkpoints { get; } = new();
+    /// <summary>The position of the last snapshot, and the work since.</summary>
+    internal SnapshotState Snapshots { get; } = new();
 
     /// <summary>How much work each proposer may still assign to itself, and which ones exceeded that.</summary>
     internal ProposerShares ProposerShares { get; } = new();
@@ -198,11 +198,11 @@ internal sealed partial class ReplicatedState
         // After the statistics, because a reuse check says nothing about an agent's load or speed.
         Ledger.AssignChecks(result);
         ApprovalTransitions.Announce(Ledger, result);
-        Checkpoints.Count(entry.Event, result, Ledger);
-        if (entry.Event is LogEntry.CheckpointRequested request)
+        Snapshots.Count(entry.Event, result, Ledger);
+        if (entry.Event is LogEntry.SnapshotRequested request)
         {
-            result.IgnoreReason = Checkpoints.Apply(entry, request, Views);
-            result.Checkpoint = result.IgnoreReason is null ? TakeCheckpoint() : null;
+            result.IgnoreReason = Snapshots.Apply(entry, request, Views);
+            result.Snapshot = result.IgnoreReason is null ? TakeSnapshot() : null;
         }
     }
 
@@ -334,7 +334,7 @@ internal sealed partial class ReplicatedState
             case LogEntry.QueueAdvised advised:
                 applied.IgnoreReason = SharedPolicy.Advise(entry.Author, advised, Views, BrokerMicros);
                 break;
-            case LogEntry.CheckpointRequested:
+            case LogEntry.SnapshotRequested:
                 break;
             case LogEntry.Assigned assigned:
                 Assign(assigned, applied);

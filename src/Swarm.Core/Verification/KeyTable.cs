@@ -46,7 +46,7 @@ public sealed class KeyTable
     /// <summary>The committee that decides a slot; null if its epoch is unknown or no longer kept.</summary>
     internal Committee? CommitteeOf(Slot slot) => Find(slot.Epoch)?.Of(slot);
 
-    /// <summary>The table of a membership that was loaded from a checkpoint.</summary>
+    /// <summary>The table of a membership that was loaded from a snapshot.</summary>
     internal static KeyTable Of(MembershipState views) => new(
         views.Swarm,
         [

@@ -17,7 +17,7 @@ public sealed class LogEntryVerifier
     private readonly ISignatureVerifier _signatures;
     private readonly MembershipState _views = new();
     private readonly DecisionState _decisions = new();
-    private readonly CheckpointState _checkpoints = new();
+    private readonly SnapshotState _snapshots = new();
     private long _brokerMicros;
 
     /// <summary>Creates a verifier that has read no entry.</summary>
@@ -30,15 +30,15 @@ public sealed class LogEntryVerifier
     public long ForgedCount { get; private set; }
 
     /// <summary>
-    /// The sequence number of the last checkpoint up to the current log position; 0 if there is none.
+    /// The sequence number of the last snapshot up to the current log position; 0 if there is none.
     /// </summary>
-    public ulong LastCheckpoint => _checkpoints.Last;
+    public ulong LastSnapshot => _snapshots.Last;
 
-    /// <summary>Continues after a checkpoint, instead of at the start of the log.</summary>
+    /// <summary>Continues after a snapshot, instead of at the start of the log.</summary>
     public void Load(StateImage image)
     {
         _brokerMicros = ReplicatedState.LoadAgreement(new SnapshotReader(image.State), _views, _decisions);
-        _checkpoints.Load(image);
+        _snapshots.Load(image);
         Keys = KeyTable.Of(_views);
     }
 
@@ -61,9 +61,9 @@ public sealed class LogEntryVerifier
         {
             _decisions.Apply(decided);
         }
-        else if (entry.Event is LogEntry.CheckpointRequested request && request.IsKnownIn(_views.Protocol))
+        else if (entry.Event is LogEntry.SnapshotRequested request && request.IsKnownIn(_views.Protocol))
         {
-            _checkpoints.Apply(entry, request, _views);
+            _snapshots.Apply(entry, request, _views);
         }
         else if (MembershipState.IsMembershipEntry(verified.Event))
         {

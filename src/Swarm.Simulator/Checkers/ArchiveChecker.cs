@@ -37,7 +37,7 @@ internal sealed class ArchiveChecker
             }
         }
 
-        return entry.Event is LogEntry.CheckpointRequested
+        return entry.Event is LogEntry.SnapshotRequested
             ? queries.Headers.Select(header => Check(header, queries)).FirstOrDefault(wrong => wrong is not null)
             : null;
     }

@@ -71,7 +71,7 @@ internal sealed class LedgerChecker
         one is AgentEvent.ViewChanged { View: { } view } && other is AgentEvent.ViewChanged { View: { } another }
             ? (view.Epoch == another.Epoch && view.BucketBits == another.BucketBits
                 && view.Members.SequenceEqual(another.Members))
-                // Members that were loaded from a checkpoint are other objects.
+                // Members that were loaded from a snapshot are other objects.
                 || view.DigestIn(default) == another.DigestIn(default)
             : one is AgentEvent.CampaignGrown { Graph: { } grown }
                 && other is AgentEvent.CampaignGrown { Graph: { } same }

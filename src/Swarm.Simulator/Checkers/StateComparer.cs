@@ -11,7 +11,7 @@ using Swarm.Core.State.Ledger;
 namespace Swarm.Simulation.Checkers;
 
 /// <summary>
-/// Loads a checkpoint and compares the result, field by field, with the state that it was taken of. So a field that a
+/// Loads a snapshot and compares the result, field by field, with the state that it was taken of. So a field that a
 /// snapshot leaves out is found even if no schedule happens to depend on it.
 /// </summary>
 internal sealed class StateComparer
@@ -19,7 +19,7 @@ internal sealed class StateComparer
     private const BindingFlags Fields = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
 
     /// <summary>
-    /// What is local, a cache, or in an order that does not matter. A checkpoint need not restore it.
+    /// What is local, a cache, or in an order that does not matter. A snapshot need not restore it.
     /// </summary>
     private static readonly HashSet<string> s_ignored =
     [

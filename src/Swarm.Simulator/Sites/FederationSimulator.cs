@@ -37,7 +37,7 @@ public sealed class FederationSimulator
                 {
                     Scenario = scenario,
                     Scale = new SimScale(scenario.Agents.Count, scenario.Agents.Count, 1, 1, MinFaultKinds: 0),
-                    IsCheckpointing = seed % 2 == 0,
+                    HasSnapshots = seed % 2 == 0,
                 })),
         ];
         for (int one = 0; one < names.Length; one++)

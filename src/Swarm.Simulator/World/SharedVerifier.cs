@@ -10,7 +10,7 @@ namespace Swarm.Simulation.World;
 /// agent has its own instance, and its state is compared with the others as usual.
 /// </summary>
 /// <param name="signatures">Verifies signatures.</param>
-/// <param name="start">The checkpoint after which it reads; null for the start of the log.</param>
+/// <param name="start">The snapshot after which it reads; null for the start of the log.</param>
 internal sealed class SharedVerifier(ISignatureVerifier signatures, StateImage? start = null)
 {
     private const int CacheSize = 1_024;

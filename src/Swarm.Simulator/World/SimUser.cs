@@ -37,7 +37,7 @@ internal sealed class SimUser(SimWorld world, Rng rng, bool isSteady)
     {
         CampaignId id = campaign.Graph.Id;
         Request(atMicros, campaign, () => _states.ContainsKey(id));
-        if (world.Checkpoints is not null)
+        if (world.Snapshots is not null)
         {
             // A client that never got its answer submits again much later.
             world.Clock.After(atMicros + 20_000_000, () => SendOnce(campaign));
@@ -67,7 +67,7 @@ internal sealed class SimUser(SimWorld world, Rng rng, bool isSteady)
         }
 
         _ended.Add(campaign);
-        if (state == ActivityState.Completed && world.Checkpoints?.DrawDeletion() == true)
+        if (state == ActivityState.Completed && world.Snapshots?.DrawDeletion() == true)
         {
             world.Clock.After(rng.Below(10_000_000), () => SendOnce(new LogEntry.CampaignDeleted(campaign)));
         }

@@ -101,7 +101,7 @@ internal sealed class SimWorld
         Runs = new SimRuns(Clock, Network, Agents, Stream(seed, 5));
         User = new SimUser(this, Stream(seed, 6), options.IsUserSteady);
         Runs.Resume = options.IsResuming ? new SimResume(this, Stream(seed, 31)) : null;
-        Checkpoints = options.IsCheckpointing ? new SimCheckpoints(Stream(seed, 40), monitor) : null;
+        Snapshots = options.HasSnapshots ? new SimSnapshots(Stream(seed, 40), monitor) : null;
         Runs.Dynamic = options.IsDynamic ? new SimDynamic(this, Stream(seed, 61)) : null;
         _policies = options.IsChangingPolicy ? new SimPolicies(this, Stream(seed, 80)) : null;
         Triggers = options.IsTriggering ? new SimTriggers(this, Stream(seed, 51)) : null;
@@ -129,8 +129,8 @@ internal sealed class SimWorld
 
     internal ISimSigner Signer { get; }
 
-    /// <summary>The checkpoints and the archive; null if agents take none.</summary>
-    internal SimCheckpoints? Checkpoints { get; }
+    /// <summary>The snapshots and the archive; null if agents take none.</summary>
+    internal SimSnapshots? Snapshots { get; }
 
     /// <summary>The consensus rules.</summary>
     internal SwarmRules Rules { get; }
@@ -176,11 +176,11 @@ internal sealed class SimWorld
             MaxBatch = _maxBatch,
             Protocol = agent.Protocol,
             RingSteps = _ringSteps,
-            CheckpointWork = Checkpoints?.Work ?? 0,
-            CheckpointIdleMicros = 500_000,
+            SnapshotWork = Snapshots?.Work ?? 0,
+            SnapshotIdleMicros = 500_000,
         };
         AgentCore core = new(settings, agent.Id, _rng.Next());
-        StateImage? start = Checkpoints?.StartOf(agent, core, settings);
+        StateImage? start = Snapshots?.StartOf(agent, core, settings);
         SimProcess process = new(agent, core, new SimTicks(_busyTickMicros), Clock, Step)
         {
             Filter = new SimInputFilter(
@@ -194,7 +194,7 @@ internal sealed class SimWorld
         process.Start();
         if (start is not null)
         {
-            process.Post(new AgentInput.CheckpointLoaded(start));
+            process.Post(new AgentInput.SnapshotLoaded(start));
         }
 
         EventLog.Read(process);
@@ -291,11 +291,11 @@ internal sealed class SimWorld
     {
         Steps += input is AgentInput.Idle ? 0 : 1;
         _outbox.Clear();
-        input = input is AgentInput.LogEntryRead read ? Checkpoints?.Complete(process, read) ?? input : input;
+        input = input is AgentInput.LogEntryRead read ? Snapshots?.Complete(process, read) ?? input : input;
         process.Core.Step(input, process.LocalNow, _outbox);
         if (input is AgentInput.LogEntryRead entry)
         {
-            Checkpoints?.OnApplied(process, _outbox.Effects);
+            Snapshots?.OnApplied(process, _outbox.Effects);
             Monitor.OnApplied(process, entry, _outbox.Effects);
         }
 
@@ -354,7 +354,7 @@ internal sealed class SimWorld
             case Effect.ComputeRings compute:
                 ComputeRings(process, compute.Task);
                 break;
-            case Effect.Discard or Effect.Prefetch or Effect.SaveCheckpoint:
+            case Effect.Discard or Effect.Prefetch or Effect.SaveSnapshot:
                 break;
             default:
                 throw Invariant.Unreachable(effect);

@@ -13,7 +13,7 @@ internal static class ArchiveBenchmark
     private const int LargeCampaign = 100_000;
     private const int Submitters = 32;
 
-    // Long enough for the checkpoint of an idle log, and for the archived campaigns to be closed.
+    // Long enough for the snapshot of an idle log, and for the archived campaigns to be closed.
     private static readonly TimeSpan s_rest = TimeSpan.FromSeconds(70);
 
     internal static async Task RunAsync(Func<string, bool> isWanted, BenchmarkReport report, CancellationToken ct)

@@ -1,15 +1,15 @@
-using Swarm.Agent.Checkpoints;
+using Swarm.Agent.Snapshots;
 using Swarm.IntegrationTests.Broker;
 using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 
 namespace Swarm.IntegrationTests.Agents;
 
-/// <summary>What the tests of checkpoints and of the archive share.</summary>
+/// <summary>What the tests of snapshots and of the archive share.</summary>
 internal static class ArchiveScenario
 {
-    internal const int CheckpointLoaded = 3301;
-    internal const int CheckpointRefused = 3302;
+    internal const int SnapshotLoaded = 3301;
+    internal const int SnapshotRefused = 3302;
     internal const int StateDiffers = 3304;
 
     internal static TimeSpan Limit { get; } = TimeSpan.FromSeconds(60);
@@ -22,13 +22,13 @@ internal static class ArchiveScenario
         CampaignGraph.Create(CampaignId.Parse(id), $"name of {id}", steps, []);
 
     /// <summary>
-    /// Takes a checkpoint, waits until every agent knows that it is stable, and returns its position.
+    /// Takes a snapshot, waits until every agent knows that it is stable, and returns its position.
     /// </summary>
-    internal static async Task<ulong> CheckpointAsync(this LiveSwarm swarm)
+    internal static async Task<ulong> SnapshotAsync(this LiveSwarm swarm)
     {
         ulong sequence = (ulong)(await swarm.Agents.First().Client.TakeCheckpointAsync(new())).Sequence;
         await Until.HoldsAsync(
-            () => swarm.Agents.All(agent => agent.Get<StableCheckpoints>().Newest.Contains(sequence)),
+            () => swarm.Agents.All(agent => agent.Get<StableSnapshots>().Newest.Contains(sequence)),
             Limit,
             $"checkpoint {sequence} is stable everywhere");
         Xunit.Assert.All(swarm.Agents, agent => Xunit.Assert.Empty(agent.Logged(StateDiffers)));

@@ -1,6 +1,6 @@
 using Grpc.Core;
-using Swarm.Agent.Checkpoints;
 using Swarm.Agent.Security.Users;
+using Swarm.Agent.Snapshots;
 using Swarm.Core.Messages;
 using Swarm.Core.Queries;
 using Swarm.IntegrationTests.Execution;
@@ -32,11 +32,11 @@ public sealed class ArchiveTests : IDisposable
         await swarm["alpha"].RunAsync(graph);
         string[] before = await DescribeAsync(swarm["alpha"]);
 
-        await swarm.CheckpointAsync();
+        await swarm.SnapshotAsync();
         LiveAgent beta = await swarm.AddAsync("beta");
 
         Assert.Empty(await swarm["alpha"].InMemoryAsync());
-        Assert.Single(beta.Logged(CheckpointLoaded));
+        Assert.Single(beta.Logged(SnapshotLoaded));
         Assert.Equal(before, await DescribeAsync(swarm["alpha"]));
         Assert.Equal(before, await DescribeAsync(beta));
         Assert.True((await beta.SubmitAsync(graph)).AlreadyKnown);
@@ -59,17 +59,17 @@ public sealed class ArchiveTests : IDisposable
             Step("flaky", $"echo flaky >> {Journal}; cp {gate} out"),
         ];
         await swarm["alpha"].RunAsync(Graph("first", steps));
-        await swarm.CheckpointAsync();
+        await swarm.SnapshotAsync();
         LiveAgent beta = await swarm.AddAsync("beta");
         File.WriteAllText(gate, "open");
         File.Delete(Journal);
 
         Assert.Equal(1, (await beta.Client.RetryCampaignAsync(new() { Campaign = "first" })).Reopened);
         Assert.Equal(ActivityState.Completed, (await beta.WaitForEndAsync(CampaignId.Parse("first"))).State);
-        await swarm.CheckpointAsync();
+        await swarm.SnapshotAsync();
         CampaignQueries resumed = await beta.RunAsync(CampaignGraph.Create(
             CampaignId.Parse("second"), "again", steps, [], new() { ResumeFrom = CampaignId.Parse("first") }));
-        await swarm.CheckpointAsync();
+        await swarm.SnapshotAsync();
         CampaignQueries repeated = await beta.RunAsync(Graph("third", steps[0]));
 
         Assert.Equal(["flaky"], File.ReadAllLines(Journal));
@@ -88,7 +88,7 @@ public sealed class ArchiveTests : IDisposable
             Graph("doomed", Step("own", "echo log; echo own > out"), Step("both", "echo both > out"));
         await alpha.RunAsync(doomed);
         await alpha.RunAsync(Graph("kept", Step("both", "echo both > out")));
-        await swarm.CheckpointAsync();
+        await swarm.SnapshotAsync();
 
         // Without its published link, only the archive shows that the shared content is still needed.
         Directory.Delete(Path.Combine(alpha.Options.Fabric.Root, "campaigns", "kept"), recursive: true);
@@ -102,7 +102,7 @@ public sealed class ArchiveTests : IDisposable
         Assert.Equal([("alpha", 1, 4, ""), ("beta", 0, 0, "")], await CollectAsync(beta, isDryRun: false));
         Assert.Equal((false, true), (alpha.Holds(Digest.Of("own\n"u8)), alpha.Holds(Digest.Of("both\n"u8))));
         Assert.Empty(Directory.GetDirectories(alpha.Options.Fabric.Root, "doomed", SearchOption.AllDirectories));
-        await swarm.CheckpointAsync();
+        await swarm.SnapshotAsync();
         LiveAgent gamma = await swarm.AddAsync("gamma");
         Assert.Equal(["kept"], (await gamma.Client.ListCampaignsAsync(new())).Campaigns.Select(one => one.Id));
         Assert.Contains(
@@ -130,7 +130,7 @@ public sealed class ArchiveTests : IDisposable
             Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
         }
 
-        await swarm.CheckpointAsync();
+        await swarm.SnapshotAsync();
         Assert.Equal(["first", "second"], await alpha.InMemoryAsync());
     }
 

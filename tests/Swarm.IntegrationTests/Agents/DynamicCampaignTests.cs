@@ -34,7 +34,7 @@ public sealed class DynamicCampaignTests : IAsyncLifetime, IDisposable
     }
 
     [RequiresTool("nats-server")]
-    public async Task A_campaign_that_has_grown_goes_on_from_a_checkpoint_and_is_read_from_the_archive()
+    public async Task A_campaign_that_has_grown_goes_on_from_a_snapshot_and_is_read_from_the_archive()
     {
         Campaign campaign = new("grown");
         Activity list = campaign.Bash("list", "seq 2 > table").Writes("table");
@@ -49,12 +49,12 @@ public sealed class DynamicCampaignTests : IAsyncLifetime, IDisposable
                 && found.Graph.TryFind("gate", out int index) && found.AwaitsApproval(index)),
             ArchiveScenario.Limit,
             "the campaign waits for approval");
-        await _swarm.CheckpointAsync();
+        await _swarm.SnapshotAsync();
 
         LiveAgent beta = await _swarm.AddAsync("beta");
         await beta.Client.DecideApprovalAsync(new() { Campaign = run.Id, Activity = "gate", Approved = true });
         CampaignQueries ended = await beta.WaitForEndAsync(id);
-        await _swarm.CheckpointAsync();
+        await _swarm.SnapshotAsync();
         LiveAgent gamma = await _swarm.AddAsync("gamma");
 
         Assert.Equal(ActivityState.Completed, ended.State);
@@ -289,7 +289,7 @@ public sealed class DynamicCampaignTests : IAsyncLifetime, IDisposable
     }
 
     [RequiresTool("nats-server")]
-    public async Task A_grown_campaign_goes_on_from_a_checkpoint_and_is_read_from_the_archive()
+    public async Task A_grown_campaign_goes_on_from_a_snapshot_and_is_read_from_the_archive()
     {
         Campaign campaign = new("saved");
         Activity start = campaign.Bash("start", "echo x > n").Writes("n").On("alpha");
@@ -299,17 +299,17 @@ public sealed class DynamicCampaignTests : IAsyncLifetime, IDisposable
         string id = await DispatchAsync(campaign);
         await WhenAsync(id, one => one is { Activity: "loop.go.1", Code: ErrorCode.AwaitsApproval });
         await _swarm.AddAsync("beta");
-        await _swarm.CheckpointAsync();
+        await _swarm.SnapshotAsync();
         await _swarm.CrashAsync("beta");
         LiveAgent beta = await _swarm.AddAsync("beta");
-        Assert.NotEmpty(beta.Logged(ArchiveScenario.CheckpointLoaded));
+        Assert.NotEmpty(beta.Logged(ArchiveScenario.SnapshotLoaded));
 
         using SwarmClient restarted = SwarmClient.Connect(beta.Options.Socket);
         await restarted.ApproveAsync(id, "loop.go.1", "", _limit.Token);
         await WhenAsync(id, one => one is { Activity: "loop.go.2", Code: ErrorCode.AwaitsApproval });
         await _client.ApproveAsync(id, "loop.go.2", "", _limit.Token);
         await EndAsync(id, ActivityState.Completed);
-        await _swarm.CheckpointAsync();
+        await _swarm.SnapshotAsync();
         Assert.Empty(await beta.InMemoryAsync());
 
         Assert.Contains(

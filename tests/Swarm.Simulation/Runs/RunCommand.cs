@@ -27,7 +27,7 @@ internal static class RunCommand
             IsUpgrading = arguments.Has("--upgrade"),
             IsTriggering = arguments.Has("--triggers"),
             IsResuming = arguments.Has("--resume"),
-            IsCheckpointing = arguments.Has("--checkpoints"),
+            HasSnapshots = arguments.Has("--checkpoints"),
             IsChangingPolicy = arguments.Has("--policies"),
             IsDynamic = arguments.Has("--dynamic"),
             TracesMessages = arguments.Has("--words"),

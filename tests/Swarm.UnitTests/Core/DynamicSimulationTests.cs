@@ -13,7 +13,7 @@ public sealed class DynamicSimulationTests
         for (ulong seed = 1; seed <= 8; seed++)
         {
             Simulator simulator =
-                new(seed, new SimOptions { IsDynamic = true, IsCheckpointing = seed <= 3, IsUpgrading = seed > 6 });
+                new(seed, new SimOptions { IsDynamic = true, HasSnapshots = seed <= 3, IsUpgrading = seed > 6 });
             simulator.Run();
             generated += simulator.Generated;
         }

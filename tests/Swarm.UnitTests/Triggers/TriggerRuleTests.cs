@@ -29,7 +29,7 @@ public sealed class TriggerRuleTests
     [InlineData(3)]
     public void Careless_firings_under_faults_start_each_campaign_once(ulong seed)
     {
-        Simulator run = new(seed, new SimOptions { IsTriggering = true, IsCheckpointing = seed > 1 });
+        Simulator run = new(seed, new SimOptions { IsTriggering = true, HasSnapshots = seed > 1 });
 
         run.Run();
 
@@ -98,9 +98,9 @@ public sealed class TriggerRuleTests
         Assert.True(Applies(added));
         Assert.False(Applies(pause with { Requester = new(bob, 2) }));
         Assert.True(Applies(pause));
-        Assert.True(Applies(pause with { Order = TriggerAction.Resume, Requester = new(ann, 3) }));
+        Assert.True(Applies(pause with { Action = TriggerAction.Resume, Requester = new(ann, 3) }));
         Assert.False(Applies(pause));
-        Assert.True(Applies(pause with { Order = TriggerAction.Remove, Requester = new(CampaignOwner.Local, 4) }));
+        Assert.True(Applies(pause with { Action = TriggerAction.Remove, Requester = new(CampaignOwner.Local, 4) }));
         Assert.False(Applies(added));
     }
 

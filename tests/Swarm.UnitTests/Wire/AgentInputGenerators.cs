@@ -71,7 +71,7 @@ internal static class AgentInputGenerators
         from state in ValueGenerators.Signatures
         from campaigns in Images
         from page in ValueGenerators.Signatures
-        select (AgentInput)new AgentInput.CheckpointLoaded(new StateImage(sequence, state, campaigns, [page]));
+        select (AgentInput)new AgentInput.SnapshotLoaded(new StateImage(sequence, state, campaigns, [page]));
 
     private static Gen<AgentInput> EntryWithArchived =>
         from entry in Entry

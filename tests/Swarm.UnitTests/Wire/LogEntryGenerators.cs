@@ -16,7 +16,7 @@ internal static class LogEntryGenerators
             Founded, Joining, Leaving, Installed, Claimed, Present, Barred, Evicted, Cleared, Trusted,
             PolicyChanged, QueueAdvised,
             Rings, Canceled, Retried, Assigned, Running, Finished, Activated, ActivitiesCanceled, ReplicasRequested,
-            ReplicaReported, Deleted, CheckpointRequested, CheckpointSigned, ApprovalDecided,
+            ReplicaReported, Deleted, SnapshotRequested, SnapshotSigned, ApprovalDecided,
             TriggerAdded, TriggerRequested, SiteEntryGenerators.All);
 
     private static Gen<LogEntry> PolicyChanged =>
@@ -42,14 +42,14 @@ internal static class LogEntryGenerators
     private static Gen<LogEntry> Deleted =>
         ValueGenerators.Campaigns.Select(campaign => (LogEntry)new LogEntry.CampaignDeleted(campaign));
 
-    private static Gen<LogEntry> CheckpointRequested =>
-        ValueGenerators.Sequences.Select(previous => (LogEntry)new LogEntry.CheckpointRequested(previous));
+    private static Gen<LogEntry> SnapshotRequested =>
+        ValueGenerators.Sequences.Select(previous => (LogEntry)new LogEntry.SnapshotRequested(previous));
 
-    private static Gen<LogEntry> CheckpointSigned =>
-        from checkpoint in ValueGenerators.Sequences
+    private static Gen<LogEntry> SnapshotSigned =>
+        from snapshot in ValueGenerators.Sequences
         from digest in ValueGenerators.Digests
-        select (LogEntry)new LogEntry.CheckpointSigned(
-            checkpoint, digest, new Swarm.Core.Authorisation.OwnerProof([digest.ToArray()], new byte[64]));
+        select (LogEntry)new LogEntry.SnapshotSigned(
+            snapshot, digest, new Swarm.Core.Authorisation.OwnerProof([digest.ToArray()], new byte[64]));
 
     private static Gen<LogEntry> ReplicasRequested =>
         ValueGenerators.Agents.ArrayOf(3).Select(agents => (LogEntry)new LogEntry.ReplicasRequested(agents));

@@ -1,11 +1,11 @@
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
-using Swarm.Agent.Checkpoints;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Control.Campaigns;
 using Swarm.Agent.EventLog;
 using Swarm.Agent.Replication;
 using Swarm.Agent.Runtime;
+using Swarm.Agent.Snapshots;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.Views;
@@ -13,7 +13,7 @@ using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Control.Administration;
 
-/// <summary>Answers requests about the log's replicas, checkpoints and backups.</summary>
+/// <summary>Answers requests about the log's replicas, snapshots and backups.</summary>
 internal sealed class PoolRequestHandler(
     AgentOptions options,
     ICoreReader reader,
@@ -22,7 +22,7 @@ internal sealed class PoolRequestHandler(
     ReplicaDirectory directory,
     LogHosting hosting,
     LogBackups backups,
-    StableCheckpoints checkpoints,
+    StableSnapshots snapshots,
     AgentProcessState process,
     TimeProvider time)
 {
@@ -30,7 +30,7 @@ internal sealed class PoolRequestHandler(
     private const int MaxIssuerGrantLength = 8192;
 
     private static readonly TimeSpan s_applyTimeout = TimeSpan.FromSeconds(20);
-    private static readonly TimeSpan s_checkpointTimeout = TimeSpan.FromSeconds(50);
+    private static readonly TimeSpan s_snapshotTimeout = TimeSpan.FromSeconds(50);
     private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(50);
 
     internal async Task<V1.PoolStatusReply> StatusAsync(CancellationToken cancellationToken)
@@ -41,7 +41,7 @@ internal sealed class PoolRequestHandler(
             Host = hosting.IsReplicated ? "" : log.Host?.Text ?? "",
             IsExternal = options.Pool.Url is not null || (log.Host is null && !hosting.IsReplicated),
             HasOperatorCa = process.HasOperatorCa,
-            Checkpoint = checkpoints.All is [.., var newest] ? Encode(newest) : null,
+            Checkpoint = snapshots.All is [.., var newest] ? Encode(newest) : null,
         };
         if (await log.DescribeAsync(cancellationToken) is { } state)
         {
@@ -111,24 +111,24 @@ internal sealed class PoolRequestHandler(
     }
 
     /// <summary>
-    /// Requests a checkpoint, and returns the first stable one that covers everything that is in the log now.
+    /// Requests a snapshot, and returns the first stable one that covers everything that is in the log now.
     /// </summary>
-    internal async Task<V1.StableCheckpoint> TakeCheckpointAsync(CancellationToken cancellationToken)
+    internal async Task<V1.StableCheckpoint> TakeSnapshotAsync(CancellationToken cancellationToken)
     {
         ulong end = await log.EndOfLogAsync(cancellationToken);
         ulong? requestedAfter = null;
-        for (long began = time.GetTimestamp(); time.GetElapsedTime(began) < s_checkpointTimeout;)
+        for (long began = time.GetTimestamp(); time.GetElapsedTime(began) < s_snapshotTimeout;)
         {
             (ulong last, ulong applied) = await reader.QueryAsync(
                 (core, _) =>
                 {
                     CampaignPreconditions.RequireProtocol(
-                        core.Queries, "checkpoints", ProtocolVersion.StateCheckpoints);
-                    return (core.Queries.LastCheckpoint, core.Queries.AppliedSequence);
+                        core.Queries, "checkpoints", ProtocolVersion.Snapshots);
+                    return (core.Queries.LastSnapshot, core.Queries.AppliedSequence);
                 },
                 cancellationToken);
             end = requestedAfter is null ? Math.Max(end, applied) : end;
-            if (checkpoints.All is [.., var newest] && newest.Sequence > end)
+            if (snapshots.All is [.., var newest] && newest.Sequence > end)
             {
                 return Encode(newest);
             }
@@ -136,7 +136,7 @@ internal sealed class PoolRequestHandler(
             if (last <= end && last != requestedAfter)
             {
                 requestedAfter = last;
-                await submissions.AppendAsync(new LogEntry.CheckpointRequested(last), cancellationToken);
+                await submissions.AppendAsync(new LogEntry.SnapshotRequested(last), cancellationToken);
             }
 
             await Task.Delay(s_pollInterval, time, cancellationToken);
@@ -202,10 +202,10 @@ internal sealed class PoolRequestHandler(
         };
     }
 
-    private static V1.StableCheckpoint Encode(StableCheckpoint checkpoint) => new()
+    private static V1.StableCheckpoint Encode(StableSnapshot snapshot) => new()
     {
-        Sequence = (long)checkpoint.Sequence,
-        BrokerMicros = checkpoint.BrokerMicros,
-        Digest = Protocol.ModelCodec.Encode(checkpoint.Digest),
+        Sequence = (long)snapshot.Sequence,
+        BrokerMicros = snapshot.BrokerMicros,
+        Digest = Protocol.ModelCodec.Encode(snapshot.Digest),
     };
 }

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
-using Swarm.Agent.Checkpoints;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Security.Users;
+using Swarm.Agent.Snapshots;
 using Swarm.Agent.Wire;
 using Swarm.Core.Messages;
 using Swarm.Core.Queries;
@@ -76,14 +76,14 @@ internal sealed class ArchiveCache(
     /// <summary>
     /// Takes over the campaigns that have left the core, whose results are often read next. Only for the event loop.
     /// </summary>
-    internal void OnArchived(Effect.SaveCheckpoint checkpoint)
+    internal void OnArchived(Effect.SaveSnapshot snapshot)
     {
-        foreach (CampaignImage image in checkpoint.Archived)
+        foreach (CampaignImage image in snapshot.Archived)
         {
             Add(image.Id, Lazily(image));
         }
 
-        foreach (CampaignId campaign in checkpoint.Unchanged)
+        foreach (CampaignId campaign in snapshot.Unchanged)
         {
             Add(campaign, null);
         }

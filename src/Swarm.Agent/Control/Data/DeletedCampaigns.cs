@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
-using Swarm.Agent.Checkpoints;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Runtime;
+using Swarm.Agent.Snapshots;
 using Swarm.Agent.Storage.Content;
 using Swarm.Core.Messages;
 using Swarm.Core.Queries;
@@ -47,9 +47,9 @@ internal sealed class DeletedCampaigns(
     });
 
     /// <summary>
-    /// Starts to remove the campaigns that were deleted before the checkpoint that this agent starts from.
+    /// Starts to remove the campaigns that were deleted before the snapshot that this agent starts from.
     /// </summary>
-    internal void OnCheckpointLoaded() => Start(async token =>
+    internal void OnSnapshotLoaded() => Start(async token =>
     {
         foreach (CampaignId id in await reader.QueryAsync((core, _) => core.Queries.Deleted.ToArray(), token))
         {

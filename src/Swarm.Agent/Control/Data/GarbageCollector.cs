@@ -1,5 +1,5 @@
-using Swarm.Agent.Checkpoints;
 using Swarm.Agent.Runtime;
+using Swarm.Agent.Snapshots;
 using Swarm.Agent.Storage.Content;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
@@ -49,7 +49,7 @@ internal sealed class GarbageCollector(
     {
         for (ulong readUpTo = 0; garbage.Count > 0;)
         {
-            (CampaignHeader[] archived, (CampaignGraph, OutputManifest[])[] running, ulong checkpoint) =
+            (CampaignHeader[] archived, (CampaignGraph, OutputManifest[])[] running, ulong snapshot) =
                 await reader.QueryAsync((core, _) => Read(core.Queries, readUpTo), cancellationToken);
             foreach ((CampaignGraph graph, OutputManifest[] manifests) in running)
             {
@@ -68,19 +68,19 @@ internal sealed class GarbageCollector(
                     campaign.Graph, CampaignContent.ManifestsOf(campaign, withSpent: false), store));
             }
 
-            readUpTo = checkpoint;
+            readUpTo = snapshot;
         }
     }
 
-    private static (CampaignHeader[] Archived, (CampaignGraph, OutputManifest[])[] Running, ulong Checkpoint) Read(
+    private static (CampaignHeader[] Archived, (CampaignGraph, OutputManifest[])[] Running, ulong Snapshot) Read(
         CoreQueries queries, ulong readUpTo) => (
         [
-            .. queries.Headers.Where(header => header.Location.Checkpoint > readUpTo)
-                .OrderBy(header => (header.Location.Checkpoint, header.Location.Index)),
+            .. queries.Headers.Where(header => header.Location.Snapshot > readUpTo)
+                .OrderBy(header => (header.Location.Snapshot, header.Location.Index)),
         ],
         [
             .. queries.Campaigns.Select(id => queries.Find(id)!)
                 .Select(campaign => (campaign.Graph, CampaignContent.ManifestsOf(campaign, withSpent: false))),
         ],
-        queries.LastCheckpoint);
+        queries.LastSnapshot);
 }

@@ -7,7 +7,7 @@ namespace Swarm.Agent.Control.History;
 
 /// <summary>
 /// The recent history of the swarm, for people: changes of membership, the rate and latency of decisions, and their
-/// certificates. All but the latencies derive from the log, so a restart restores them from its checkpoint on.
+/// certificates. All but the latencies derive from the log, so a restart restores them from its snapshot on.
 /// Thread-safe and bounded.
 /// </summary>
 internal sealed class SwarmJournal
@@ -68,8 +68,8 @@ internal sealed class SwarmJournal
         }
     }
 
-    /// <summary>Starts at a checkpoint, whose members did not join just now.</summary>
-    internal void OnCheckpointLoaded()
+    /// <summary>Starts at a snapshot, whose members did not join just now.</summary>
+    internal void OnSnapshotLoaded()
     {
         lock (_gate)
         {

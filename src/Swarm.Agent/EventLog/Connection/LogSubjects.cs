@@ -15,7 +15,7 @@ namespace Swarm.Agent.EventLog.Connection;
 /// </remarks>
 internal sealed class LogSubjects
 {
-    private const string CheckpointKind = "checkpoint";
+    private const string SnapshotKind = "checkpoint";
     private const string SignatureKind = "signed";
     private const int Tokens = 6;
     private const int AuthorToken = 4;
@@ -49,11 +49,11 @@ internal sealed class LogSubjects
     /// <summary>The wildcard for all entries.</summary>
     internal string All => _prefix + ">";
 
-    /// <summary>The wildcard for all requests for checkpoints.</summary>
-    internal string Checkpoints => $"{_prefix}*.{CheckpointKind}";
+    /// <summary>The wildcard for all requests for snapshots.</summary>
+    internal string Snapshots => $"{_prefix}*.{SnapshotKind}";
 
-    /// <summary>The wildcard for all signatures of checkpoints.</summary>
-    internal string CheckpointSignatures => $"{_prefix}*.{SignatureKind}";
+    /// <summary>The wildcard for all signatures of snapshots.</summary>
+    internal string SnapshotSignatures => $"{_prefix}*.{SignatureKind}";
 
     /// <summary>The wildcard for an author's entries.</summary>
     internal string AllOf(AgentId author) => $"{_prefix}{author}.*";
@@ -64,9 +64,9 @@ internal sealed class LogSubjects
     /// <summary>The subject of an author's submissions.</summary>
     internal string OfSubmission(AgentId author) => $"{_prefix}{author}.campaign";
 
-    /// <summary>Whether a subject is that of a request for a checkpoint.</summary>
-    internal bool IsCheckpoint(string subject) =>
-        TryAuthor(subject, out _) && subject.EndsWith($".{CheckpointKind}", StringComparison.Ordinal);
+    /// <summary>Whether a subject is that of a request for a snapshot.</summary>
+    internal bool IsSnapshot(string subject) =>
+        TryAuthor(subject, out _) && subject.EndsWith($".{SnapshotKind}", StringComparison.Ordinal);
 
     /// <summary>Parses the author from an entry's subject.</summary>
     internal bool TryAuthor(string subject, [NotNullWhen(true)] out AgentId author)
@@ -102,8 +102,8 @@ internal sealed class LogSubjects
         LogEntry.CampaignRetried => "retry",
         LogEntry.ReplicasRequested or LogEntry.ReplicaReported => "replicas",
         LogEntry.CampaignDeleted => "delete",
-        LogEntry.CheckpointRequested => CheckpointKind,
-        LogEntry.CheckpointSigned => SignatureKind,
+        LogEntry.SnapshotRequested => SnapshotKind,
+        LogEntry.SnapshotSigned => SignatureKind,
         LogEntry.TriggerAdded or LogEntry.TriggerRequested => "trigger",
         LogEntry.SiteRequested or LogEntry.SiteEntry => "site",
         LogEntry.Assigned => "assigned",

@@ -56,7 +56,7 @@ internal sealed class PeerHandshakeHandler(PeerIdentity identity, PeerHandlers h
             Log = welcome.Log,
             Replicas = welcome.Replicas,
             RunsReplica = welcome.RunsReplica,
-            Checkpoints = { welcome.Checkpoints },
+            Checkpoints = { welcome.Snapshots },
         };
         reply.Members.AddRange(welcome.Members.OrderBy(member => member.Key.Agent).Select(member => new KnownMember
         {

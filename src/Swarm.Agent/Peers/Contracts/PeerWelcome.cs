@@ -21,8 +21,8 @@ internal sealed record PeerWelcome(
     /// <summary>Whether the sender runs a replica, which now admits the receiver.</summary>
     internal bool RunsReplica { get; init; }
 
-    /// <summary>The sequence numbers of the newest stable checkpoints that the sender knows.</summary>
-    internal IReadOnlyList<ulong> Checkpoints { get; init; } = [];
+    /// <summary>The sequence numbers of the newest stable snapshots that the sender knows.</summary>
+    internal IReadOnlyList<ulong> Snapshots { get; init; } = [];
 
     /// <summary>Omits the token.</summary>
     public override string ToString() => $"welcome of {Host} to {Swarm.Short}";

@@ -25,10 +25,10 @@ internal sealed class RequestAuthenticator(ILogger log, TimeProvider time)
     /// <summary>The version of the trust list in the log; null if requests need no signature.</summary>
     internal long? Version => _trust?.Bundle.Version;
 
-    /// <summary>The trust list in the log, for a checkpoint; empty if requests need no signature.</summary>
+    /// <summary>The trust list in the log, for a snapshot; empty if requests need no signature.</summary>
     internal string TrustList => _trust?.Text ?? "";
 
-    /// <summary>Continues with the trust list of a checkpoint.</summary>
+    /// <summary>Continues with the trust list of a snapshot.</summary>
     internal void Load(string list)
     {
         _isFounded = true;
@@ -53,7 +53,7 @@ internal sealed class RequestAuthenticator(ILogger log, TimeProvider time)
         }
     }
 
-    /// <summary>Authenticates the requester of a request. The result carries a verification error if verification fails.</summary>
+    /// <summary>Authenticates the author of a request. On failure, the result has a verification error.</summary>
     /// <param name="request">The signed description of the request.</param>
     /// <param name="claimed">The claimed requester and its proof.</param>
     /// <param name="brokerMicros">When the entry was, or will be, written.</param>
@@ -70,7 +70,8 @@ internal sealed class RequestAuthenticator(ILogger log, TimeProvider time)
                 ? ProofVerifier.Unverified("the request is unsigned: send it with a user's certificate", out _)
             : Math.Abs(claimed.AtMicros - brokerMicros) > s_maxSkew.TotalMicroseconds
                 ? ProofVerifier.Unverified(
-                    "the request was signed more than ten minutes from the broker's time: synchronize the clocks", out _)
+                    "the request was signed more than ten minutes from the broker's time: synchronize the clocks",
+                    out _)
             : _verifier.Verify(
                 proof,
                 ProofVerifier.Statement(Purpose, request, claimed.AtMicros.ToString(CultureInfo.InvariantCulture)),

@@ -36,8 +36,8 @@ internal enum AppendPurpose
     /// <summary>Activate a protocol version.</summary>
     Protocol = 10,
 
-    /// <summary>Request a checkpoint.</summary>
-    Checkpoint = 40,
+    /// <summary>Request a snapshot.</summary>
+    Snapshot = 40,
 
     /// <summary>Delegate attempts to a site, or take them back.</summary>
     Delegation = 70,

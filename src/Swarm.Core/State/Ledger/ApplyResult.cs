@@ -36,8 +36,8 @@ internal sealed class ApplyResult
     /// <summary>The campaign that was deleted, or null.</summary>
     internal AgentEvent.CampaignDeleted? Deleted { get; set; }
 
-    /// <summary>The checkpoint that was taken, or null.</summary>
-    internal Effect.SaveCheckpoint? Checkpoint { get; set; }
+    /// <summary>The snapshot that was taken, or null.</summary>
+    internal Effect.SaveSnapshot? Snapshot { get; set; }
 
     /// <summary>The campaigns to which activities were added.</summary>
     internal List<CampaignRecord> Grown { get; } = [];
@@ -107,13 +107,13 @@ internal sealed class ApplyResult
             outbox.Observe(Deleted);
         }
 
-        if (Checkpoint is not null)
+        if (Snapshot is not null)
         {
-            outbox.Add(Checkpoint);
+            outbox.Add(Snapshot);
         }
 
         // An idle agent must not keep their campaigns in memory until the next entry.
-        (Deleted, Checkpoint) = (null, null);
+        (Deleted, Snapshot) = (null, null);
         if (Accepted is { } accepted)
         {
             outbox.Observe(new AgentEvent.CampaignAccepted(Changes[0], accepted.Graph));
@@ -164,7 +164,7 @@ internal sealed class ApplyResult
         Decided = null;
         Accepted = null;
         Deleted = null;
-        Checkpoint = null;
+        Snapshot = null;
         IsViewNew = false;
         AffectsSites = false;
         Joining = null;

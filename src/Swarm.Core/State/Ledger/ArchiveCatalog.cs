@@ -5,7 +5,7 @@ namespace Swarm.Core.State.Ledger;
 
 /// <summary>
 /// The headers of the archived and the deleted campaigns, in the order in which they first left memory. It is saved in
-/// pages, so that a checkpoint stores only those that changed.
+/// pages, so that a snapshot stores only those that changed.
 /// </summary>
 internal sealed class ArchiveCatalog
 {
@@ -87,7 +87,7 @@ internal sealed class ArchiveCatalog
             .Add(one.Id).Add(one.Name).Add(one.Owner).Add(one.Body).Add(one.Accepted).Add(one.AcceptedMicros)
             .Add((int)one.State).Add(one.EndedMicros).Add(one.LastChange).Add(one.Activities).Add(one.Completed)
             .Add(one.Failed).Add(one.Canceled).Add(one.Skipped).Add(one.Reused).Add(one.ResumeFrom)
-            .Add(one.Location.Checkpoint).Add(one.Location.Index).Add(one.IsDeleted).Add(one.LastRequestMicros)
+            .Add(one.Location.Snapshot).Add(one.Location.Index).Add(one.IsDeleted).Add(one.LastRequestMicros)
             .AddEach(one.Stored, stored => to.Add(stored.Agent).Add(stored.Bytes))).Written.ToArray();
     }
 

@@ -4,7 +4,7 @@ using Swarm.Core.Messages;
 namespace Swarm.Core.State.Ledger;
 
 /// <summary>
-/// Moves finished campaigns out of memory at a checkpoint, brings them back for a retry or a resume, and deletes them.
+/// Moves finished campaigns out of memory at a snapshot, brings them back for a retry or a resume, and deletes them.
 /// A campaign that is back in memory keeps its header in the catalog, so that it is not stored again unless it changes.
 /// </summary>
 internal sealed class ArchiveTransitions(CampaignLedger ledger, ReuseFinder finder)
@@ -87,7 +87,7 @@ internal sealed class ArchiveTransitions(CampaignLedger ledger, ReuseFinder find
     /// <summary>Archives the finished campaigns that no unfinished one resumes.</summary>
     /// <returns>The campaigns to store, those that are stored already, and the locations that were given up.</returns>
     internal (List<CampaignImage> Archived, List<CampaignId> Unchanged, ArchiveLocation[] Released) ArchiveFinished(
-        ulong checkpoint)
+        ulong snapshot)
     {
         (List<CampaignImage> archived, List<CampaignId> unchanged) = ([], []);
         HashSet<CampaignRecord> resumed = [.. Unfinished.SelectMany(finder.ResumedBy)];
@@ -103,7 +103,7 @@ internal sealed class ArchiveTransitions(CampaignLedger ledger, ReuseFinder find
 
             Replace(campaign.Header with
             {
-                Location = new ArchiveLocation(checkpoint, archived.Count),
+                Location = new ArchiveLocation(snapshot, archived.Count),
                 Stored = [.. campaign.StoredBytes],
             });
             archived.Add(campaign.Save());
@@ -131,7 +131,8 @@ internal sealed class ArchiveTransitions(CampaignLedger ledger, ReuseFinder find
             return;
         }
 
-        applied.IgnoreReason = GetRefusalReason(deleted.Requester, header, "delete it") ?? GetDeletionRefusalReason(header);
+        applied.IgnoreReason =
+            GetRefusalReason(deleted.Requester, header, "delete it") ?? GetDeletionRefusalReason(header);
         if (applied.IgnoreReason is not null)
         {
             return;

@@ -28,7 +28,7 @@ internal sealed class ReuseQueue
         _campaigns[campaign.Accepted] = campaign;
     }
 
-    /// <summary>Queues the waiting checks of a campaign that was loaded from a checkpoint.</summary>
+    /// <summary>Queues the waiting checks of a campaign that was loaded from a snapshot.</summary>
     internal void OnLoaded(CampaignRecord campaign)
     {
         if (campaign.Reuse.Waiting.Count > 0)

@@ -81,7 +81,7 @@ internal sealed class ReuseTransitions(CampaignLedger ledger, ReuseFinder finder
         }
     }
 
-    /// <summary>Queues the waiting checks of a campaign that was loaded from a checkpoint.</summary>
+    /// <summary>Queues the waiting checks of a campaign that was loaded from a snapshot.</summary>
     internal void OnLoaded(CampaignRecord campaign) => _checks.OnLoaded(campaign);
 
     // Intermediate outputs are deleted once they are read, so they are only looked for when a reader has to run.

@@ -28,7 +28,7 @@ internal static class LogRules
         [Agent + "EventLog/Connection/"] = 3000,
         [Agent + "Rpc/"] = 3100,
         [Agent + "Replication/"] = 3200,
-        [Agent + "Checkpoints/"] = 3300,
+        [Agent + "Snapshots/"] = 3300,
         [Agent + "Triggers/"] = 3500,
         [Agent + "Sites/"] = 3700,
     };

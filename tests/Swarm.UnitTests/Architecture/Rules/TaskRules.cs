@@ -9,8 +9,8 @@ internal static class TaskRules
     private static readonly Dictionary<string, string> s_mayStart = new()
     {
         ["src/Swarm.Agent/Loop/AgentLoop.cs"] = "the one deciding thread; the host awaits it",
-        ["src/Swarm.Agent/Checkpoints/CheckpointWriter.cs"] =
-            "encodes a checkpoint off the event loop; a task that DisposeAsync waits for awaits it",
+        ["src/Swarm.Agent/Snapshots/SnapshotSaver.cs"] =
+            "encodes a snapshot off the event loop; a task that DisposeAsync waits for awaits it",
         ["src/Swarm.Agent/Triggers/TriggerDriver.cs"] =
             "lists a folder; awaited, except that a stopping agent does not wait for a file system that hangs",
         ["src/Swarm.Agent/Execution/Spawning/ChildWatcher.cs"] =

@@ -17,7 +17,7 @@ public sealed class PolicySimulationTests
             Simulator simulator = new(seed, new SimOptions
             {
                 IsChangingPolicy = true,
-                IsCheckpointing = seed <= 4,
+                HasSnapshots = seed <= 4,
                 IsUpgrading = seed is 4 or 5,
                 Protocol = seed is 4 or 5 ? ProtocolVersion.SchedulingObjectives - 1 : ProtocolVersion.Latest,
             });
@@ -29,9 +29,9 @@ public sealed class PolicySimulationTests
     }
 
     [Fact]
-    public void A_bandit_in_the_configuration_does_not_change_the_checkpoints()
+    public void A_bandit_in_the_configuration_does_not_change_the_snapshots()
     {
-        Simulator simulator = new(1, new SimOptions { Policy = PolicyKind.Bandit, IsCheckpointing = true });
+        Simulator simulator = new(1, new SimOptions { Policy = PolicyKind.Bandit, HasSnapshots = true });
 
         simulator.Run();
 

@@ -4,16 +4,16 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core;
 
-public sealed class CheckpointVotesTests
+public sealed class SnapshotVotesTests
 {
     private static readonly AgentId[] s_signers = [.. "abcd".Select(name => AgentId.Parse($"{name}"))];
     private static readonly Digest s_right = Digest.Of("right"u8);
     private static readonly Digest s_wrong = Digest.Of("wrong"u8);
 
-    private readonly CheckpointVotes _votes = new();
+    private readonly SnapshotVotes _votes = new();
 
     [Fact]
-    public void Three_of_four_signers_make_a_checkpoint_stable()
+    public void Three_of_four_signers_make_a_snapshot_stable()
     {
         _votes.Add(s_signers[0], s_right);
         _votes.Add(s_signers[1], s_right);

@@ -11,20 +11,20 @@ using Swarm.Core.State.Snapshots;
 using Swarm.Protocol;
 using V1 = Swarm.Protocol.V1;
 
-namespace Swarm.Agent.Checkpoints;
+namespace Swarm.Agent.Snapshots;
 
 /// <summary>
-/// Encodes the core's checkpoints and counts their signatures. If this agent is a signer, it first makes sure that the
-/// broker has every part, so a stable checkpoint is as durable as the log.
+/// Encodes the core's snapshots and counts their signatures. If this agent is a signer, it first makes sure that the
+/// broker has every part, so a stable snapshot is as durable as the log.
 /// </summary>
-internal sealed class CheckpointWriter(
+internal sealed class SnapshotSaver(
     AgentOptions options,
     JetStreamEventLog log,
     CampaignArchive archive,
-    CheckpointSignatures signatures,
-    StableCheckpoints stable,
+    SnapshotSignatures signatures,
+    StableSnapshots stable,
     TimeProvider time,
-    ILogger<CheckpointWriter> logger) : IAsyncDisposable
+    ILogger<SnapshotSaver> logger) : IAsyncDisposable
 {
     /// <summary>The version of the stored form.</summary>
     internal const int Format = 1;
@@ -46,14 +46,14 @@ internal sealed class CheckpointWriter(
     /// <summary>Completes with the first unexpected exception.</summary>
     internal Task<Exception> Failed => _tasks.Failed;
 
-    /// <summary>Notes the catalog pages of the checkpoint that this agent starts from, which the broker has.</summary>
+    /// <summary>Notes the catalog pages of the snapshot that this agent starts from, which the broker has.</summary>
     internal void OnLoaded(IEnumerable<Digest> pages) => _storedPages = [.. pages];
 
-    /// <summary>Lets this agent sign. It does not while it replays old checkpoints.</summary>
+    /// <summary>Lets this agent sign. It does not while it replays old snapshots.</summary>
     internal void OnCaughtUp() => _caughtUp.TrySetResult();
 
     /// <summary>
-    /// Called before the core gets a valid request for a checkpoint. It waits until the previous one is encoded.
+    /// Called before the core gets a valid request for a snapshot. It waits until the previous one is encoded.
     /// </summary>
     internal async Task PrepareAsync(long brokerMicros, HostState state, CancellationToken cancellationToken)
     {
@@ -61,15 +61,15 @@ internal sealed class CheckpointWriter(
         _next = (brokerMicros, state);
     }
 
-    /// <summary>Starts to store a checkpoint. Called on the event loop.</summary>
-    internal void Save(Effect.SaveCheckpoint checkpoint, Func<CampaignId, IReadOnlyList<CampaignChange>> changesOf)
+    /// <summary>Starts to store a snapshot. Called on the event loop.</summary>
+    internal void Save(Effect.SaveSnapshot snapshot, Func<CampaignId, IReadOnlyList<CampaignChange>> changesOf)
     {
         Invariant.That(_next is not null, "the reader of the log and the core agree on which requests are valid");
         (long brokerMicros, HostState host) = _next!.Value;
         _next = null;
-        SavedCampaign[] running = [.. checkpoint.Image.Campaigns.Select(Complete)];
-        SavedCampaign[] archived = [.. checkpoint.Archived.Select(Complete)];
-        Candidate candidate = new(checkpoint.Image.Sequence, brokerMicros, checkpoint.Signers);
+        SavedCampaign[] running = [.. snapshot.Image.Campaigns.Select(Complete)];
+        SavedCampaign[] archived = [.. snapshot.Archived.Select(Complete)];
+        Candidate candidate = new(snapshot.Image.Sequence, brokerMicros, snapshot.Signers);
         lock (_gate)
         {
             if (_candidates.Count == 2)
@@ -80,19 +80,19 @@ internal sealed class CheckpointWriter(
             _candidates.Enqueue(candidate);
         }
 
-        Task encoding = archive.Adding = Task.Run(() => Encode(candidate, checkpoint, running, archived, host));
+        Task encoding = archive.Adding = Task.Run(() => Encode(candidate, snapshot, running, archived, host));
         StartSigning(candidate, encoding);
 
         SavedCampaign Complete(CampaignImage image) => new(image, changesOf(image.Id));
     }
 
     /// <summary>Counts a signature.</summary>
-    internal void OnSigned(AgentInput.LogEntryRead entry, LogEntry.CheckpointSigned signed)
+    internal void OnSigned(AgentInput.LogEntryRead entry, LogEntry.SnapshotSigned signed)
     {
         Candidate? candidate;
         lock (_gate)
         {
-            candidate = _candidates.FirstOrDefault(one => one.Sequence == signed.Checkpoint);
+            candidate = _candidates.FirstOrDefault(one => one.Sequence == signed.Snapshot);
         }
 
         if (candidate is null || !candidate.Signers.Contains(entry.Author))
@@ -102,7 +102,7 @@ internal sealed class CheckpointWriter(
 
         if (signatures.GetRefusalReason(entry, signed) is { } reason)
         {
-            Log.SignatureIgnored(logger, entry.Author, signed.Checkpoint, reason);
+            Log.SignatureIgnored(logger, entry.Author, signed.Snapshot, reason);
             return;
         }
 
@@ -127,21 +127,21 @@ internal sealed class CheckpointWriter(
     }
 
     private void Encode(
-        Candidate candidate, Effect.SaveCheckpoint checkpoint, SavedCampaign[] running, SavedCampaign[] archived,
+        Candidate candidate, Effect.SaveSnapshot snapshot, SavedCampaign[] running, SavedCampaign[] archived,
         HostState host)
     {
-        StateImage image = checkpoint.Image;
+        StateImage image = snapshot.Image;
         Digest[] pages = [.. image.Catalog.Select(page => Digest.Of(page.Span))];
         StateBlob root = StateBlob.Of(new V1.StateCheckpoint
         {
             Format = Format,
             Sequence = image.Sequence,
             BrokerMicros = candidate.BrokerMicros,
-            Signers = { checkpoint.Signers.Select(signer => signer.Text) },
+            Signers = { snapshot.Signers.Select(signer => signer.Text) },
             State = UnsafeByteOperations.UnsafeWrap(image.State),
             Campaigns = { running.Select(SavedCampaignCodec.Write) },
             Catalog = { pages.Select(ModelCodec.Encode) },
-            Packs = { archive.Add(image.Sequence, archived, checkpoint.Released) },
+            Packs = { archive.Add(image.Sequence, archived, snapshot.Released) },
             Trust = host.Trust,
             Replicas = host.Replicas,
             Delegations = { host.IssuerGrants },
@@ -190,8 +190,8 @@ internal sealed class CheckpointWriter(
 
             _storedPages = [.. candidate.Pages];
             archive.OnStable(candidate.Sequence);
-            stable.Add(new StableCheckpoint(candidate.Sequence, candidate.BrokerMicros, digest));
-            Log.CheckpointStable(logger, candidate.Sequence, digest.Short);
+            stable.Add(new StableSnapshot(candidate.Sequence, candidate.BrokerMicros, digest));
+            Log.SnapshotStable(logger, candidate.Sequence, digest.Short);
         }
     }
 
@@ -223,7 +223,7 @@ internal sealed class CheckpointWriter(
 
             if (isFirst)
             {
-                Log.CheckpointNotStored(logger, candidate.Sequence, problem);
+                Log.SnapshotNotStored(logger, candidate.Sequence, problem);
             }
 
             await Task.Delay(s_retryDelay, time, cancellationToken);
@@ -263,7 +263,7 @@ internal sealed class CheckpointWriter(
         }
     }
 
-    /// <summary>A checkpoint that is not stable yet.</summary>
+    /// <summary>A snapshot that is not stable yet.</summary>
     private sealed class Candidate(ulong sequence, long brokerMicros, IReadOnlyList<AgentId> signers)
     {
         internal ulong Sequence => sequence;
@@ -272,7 +272,7 @@ internal sealed class CheckpointWriter(
 
         internal IReadOnlyList<AgentId> Signers => signers;
 
-        internal CheckpointVotes Votes { get; } = new();
+        internal SnapshotVotes Votes { get; } = new();
 
         /// <summary>The signatures that arrived before this agent had its own digest.</summary>
         internal Dictionary<AgentId, Digest> Unchecked { get; } = [];

@@ -5,33 +5,33 @@ using Swarm.Core.Views;
 
 namespace Swarm.Core.State.Snapshots;
 
-/// <summary>Where the last checkpoint is in the log, and how much has happened since.</summary>
-internal sealed class CheckpointState
+/// <summary>Where the last snapshot is in the log, and how much has happened since.</summary>
+internal sealed class SnapshotState
 {
     // An entry costs a replay about as much as this many changes, mostly for its signatures.
     private const int EntryWork = 10;
 
-    /// <summary>The sequence number of the last checkpoint; 0 if there is none.</summary>
+    /// <summary>The sequence number of the last snapshot; 0 if there is none.</summary>
     internal ulong Last { get; private set; }
 
-    /// <summary>What a checkpoint would save a restart and the memory, in units of one change of an activity.</summary>
+    /// <summary>What a snapshot would save a restart and the memory, in units of one change of an activity.</summary>
     internal long Work { get; private set; }
 
     /// <summary>
-    /// Whether a checkpoint is needed however little has happened: a new trust list may revoke the last one's signers.
+    /// Whether a snapshot is needed however little has happened: a new trust list may revoke the last one's signers.
     /// </summary>
     internal bool IsOutdated { get; private set; }
 
-    /// <summary>The agents that sign a checkpoint: the whole view, or a committee of it in a large swarm.</summary>
-    internal static AgentId[] SignersOf(MembershipState views, ulong checkpoint) =>
+    /// <summary>The agents that sign a snapshot: the whole view, or a committee of it in a large swarm.</summary>
+    internal static AgentId[] SignersOf(MembershipState views, ulong snapshot) =>
     [
-        .. Committee.Of(views.Swarm, views.View, (int)(checkpoint & int.MaxValue), views.Rules.Seats).Members
+        .. Committee.Of(views.Swarm, views.View, (int)(snapshot & int.MaxValue), views.Rules.Seats).Members
             .Select(member => member.Agent).Order(),
     ];
 
-    /// <summary>Applies a request for a checkpoint.</summary>
+    /// <summary>Applies a request for a snapshot.</summary>
     /// <returns>Why it is ignored, or null.</returns>
-    internal string? Apply(AgentInput.LogEntryRead entry, LogEntry.CheckpointRequested request, MembershipState views)
+    internal string? Apply(AgentInput.LogEntryRead entry, LogEntry.SnapshotRequested request, MembershipState views)
     {
         string? problem = !views.IsVoter(entry.Author) ? "its author is not a member"
             : request.Previous != Last ? "another agent requested the checkpoint first"

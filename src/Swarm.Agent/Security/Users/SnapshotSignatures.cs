@@ -6,26 +6,26 @@ using Swarm.Core.Messages;
 namespace Swarm.Agent.Security.Users;
 
 /// <summary>
-/// Signs checkpoints with this agent's certificate, and verifies the signers of others back to the CA.
+/// Signs snapshots with this agent's certificate, and verifies the signers of others back to the CA.
 /// </summary>
-internal sealed class CheckpointSignatures(AgentIdentity identity)
+internal sealed class SnapshotSignatures(AgentIdentity identity)
 {
     private const string Purpose = "swarm-checkpoint-1";
 
     private readonly ProofVerifier _verifier = new();
 
-    internal LogEntry.CheckpointSigned Sign(ulong checkpoint, Digest digest) =>
-        new(checkpoint, digest, identity.Prove(StatementOf(checkpoint, digest)));
+    internal LogEntry.SnapshotSigned Sign(ulong snapshot, Digest digest) =>
+        new(snapshot, digest, identity.Prove(StatementOf(snapshot, digest)));
 
     /// <summary>
     /// Why a signature does not count; null if it does. Expiry is checked as of the entry, revocation as of now.
     /// </summary>
-    internal string? GetRefusalReason(AgentInput.LogEntryRead entry, LogEntry.CheckpointSigned signed)
+    internal string? GetRefusalReason(AgentInput.LogEntryRead entry, LogEntry.SnapshotSigned signed)
     {
         DateTimeOffset at = DateTimeOffset.UnixEpoch.AddMicroseconds(entry.BrokerMicros);
         _verifier.Verify(
             signed.Proof,
-            StatementOf(signed.Checkpoint, signed.Digest),
+            StatementOf(signed.Snapshot, signed.Digest),
             presented => identity.Trust.ValidateAt(presented.Leaf, presented.Intermediates, at),
             out CertificateVerdict verdict);
         return verdict.Reason ?? identity.Trust.GetRevocationReason(verdict)
@@ -33,6 +33,6 @@ internal sealed class CheckpointSignatures(AgentIdentity identity)
                 ? null : $"the certificate belongs to {verdict.Who}");
     }
 
-    private static byte[] StatementOf(ulong checkpoint, Digest digest) =>
-        ProofVerifier.Statement(Purpose, checkpoint.ToString(CultureInfo.InvariantCulture), digest.ToString());
+    private static byte[] StatementOf(ulong snapshot, Digest digest) =>
+        ProofVerifier.Statement(Purpose, snapshot.ToString(CultureInfo.InvariantCulture), digest.ToString());
 }

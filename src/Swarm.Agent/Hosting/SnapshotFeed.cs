@@ -1,4 +1,3 @@
-using Swarm.Agent.Checkpoints;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Control.Campaigns;
 using Swarm.Agent.Control.Data;
@@ -6,21 +5,22 @@ using Swarm.Agent.Control.History;
 using Swarm.Agent.Peers;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Security.Users;
+using Swarm.Agent.Snapshots;
 using Swarm.Core.Messages;
 
 namespace Swarm.Agent.Hosting;
 
 /// <summary>
-/// The part of reading the log that concerns checkpoints: where to start, and what the core and the writer of
-/// checkpoints need along with an entry.
+/// The part of reading the log that concerns snapshots: where to start, and what the core and the writer of
+/// snapshots need along with an entry.
 /// </summary>
-internal sealed class CheckpointFeed(
+internal sealed class SnapshotFeed(
     AgentOptions options,
     GrpcPeerTransport peers,
     AgentMailbox mailbox,
     ICoreReader reader,
-    CheckpointLoader loader,
-    CheckpointWriter writer,
+    SnapshotLoader loader,
+    SnapshotSaver writer,
     ArchiveCache archive,
     CampaignWatch watch,
     SwarmJournal journal,
@@ -32,7 +32,7 @@ internal sealed class CheckpointFeed(
 {
     private ulong _posted;
 
-    /// <summary>Gives the core the newest stable checkpoint, if there is one.</summary>
+    /// <summary>Gives the core the newest stable snapshot, if there is one.</summary>
     /// <param name="beforePosting">Prepares the verification of later entries and of peers' messages.</param>
     /// <param name="cancellationToken">Ends the wait for the broker.</param>
     /// <returns>The sequence number after which the log is to be read.</returns>
@@ -55,33 +55,33 @@ internal sealed class CheckpointFeed(
 
         beforePosting(loaded.Image);
         await mailbox.PostAsync(
-            new AgentInput.CheckpointLoaded(loaded.Image with { Campaigns = campaigns }), cancellationToken);
+            new AgentInput.SnapshotLoaded(loaded.Image with { Campaigns = campaigns }), cancellationToken);
         _posted = loaded.Image.Sequence;
         await WhenAppliedAsync(cancellationToken);
-        journal.OnCheckpointLoaded();
-        deleted.OnCheckpointLoaded();
+        journal.OnSnapshotLoaded();
+        deleted.OnSnapshotLoaded();
         await leftovers.FindAsync(cancellationToken);
         return _posted;
     }
 
     /// <summary>Posts a verified entry to the core.</summary>
     /// <param name="entry">The entry.</param>
-    /// <param name="lastCheckpoint">The last valid request for a checkpoint, up to this entry.</param>
+    /// <param name="lastSnapshot">The last valid request for a snapshot, up to this entry.</param>
     /// <param name="cancellationToken">Ends the wait for the core or the broker.</param>
     internal ValueTask PostAsync(
-        AgentInput.LogEntryRead entry, ulong lastCheckpoint, CancellationToken cancellationToken)
+        AgentInput.LogEntryRead entry, ulong lastSnapshot, CancellationToken cancellationToken)
     {
-        if (entry.Sequence == lastCheckpoint)
+        if (entry.Sequence == lastSnapshot)
         {
-            return PostCheckpointAsync(entry, cancellationToken);
+            return PostSnapshotAsync(entry, cancellationToken);
         }
 
-        if (lastCheckpoint > 0 && entry.Event.MayNeedArchive)
+        if (lastSnapshot > 0 && entry.Event.MayNeedArchive)
         {
             return PostWithArchivedAsync(entry, cancellationToken);
         }
 
-        if (entry.Event is LogEntry.CheckpointSigned signed)
+        if (entry.Event is LogEntry.SnapshotSigned signed)
         {
             writer.OnSigned(entry, signed);
         }
@@ -104,8 +104,8 @@ internal sealed class CheckpointFeed(
         return mailbox.PostAsync(entry, cancellationToken);
     }
 
-    // The writer must know the checkpoint before its signatures are read.
-    private async ValueTask PostCheckpointAsync(AgentInput.LogEntryRead entry, CancellationToken cancellationToken)
+    // The writer must know the snapshot before its signatures are read.
+    private async ValueTask PostSnapshotAsync(AgentInput.LogEntryRead entry, CancellationToken cancellationToken)
     {
         await writer.PrepareAsync(entry.BrokerMicros, replication.Save(logTrust.TrustList), cancellationToken);
         await PostAsync(entry, cancellationToken);
@@ -140,7 +140,7 @@ internal sealed class CheckpointFeed(
         {
             try
             {
-                return (await peers.JoinAsync(seed, cancellationToken)).Checkpoints;
+                return (await peers.JoinAsync(seed, cancellationToken)).Snapshots;
             }
             catch (SwarmException)
             {
@@ -148,6 +148,6 @@ internal sealed class CheckpointFeed(
             }
         }
 
-        return peers.LastWelcome?.Checkpoints ?? [];
+        return peers.LastWelcome?.Snapshots ?? [];
     }
 }

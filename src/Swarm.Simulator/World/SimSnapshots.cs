@@ -9,26 +9,26 @@ using Swarm.Simulation.Checkers;
 namespace Swarm.Simulation.World;
 
 /// <summary>
-/// Plays the host's part in checkpoints: stores them and the archive, and starts processes from the newest stable one.
-/// The first agent always replays the whole log, so the checkers compare a checkpoint plus its tail with a full replay.
+/// Plays the host's part in snapshots: stores them and the archive, and starts processes from the newest stable one.
+/// The first agent always replays the whole log, so the checkers compare a snapshot plus its tail with a full replay.
 /// </summary>
-internal sealed class SimCheckpoints(Rng rng, InvariantMonitor monitor)
+internal sealed class SimSnapshots(Rng rng, InvariantMonitor monitor)
 {
-    private readonly SortedDictionary<ulong, (Digest Digest, CheckpointVotes Votes)> _taken = [];
+    private readonly SortedDictionary<ulong, (Digest Digest, SnapshotVotes Votes)> _taken = [];
     private readonly Dictionary<ArchiveLocation, CampaignImage> _archive = [];
     private readonly Dictionary<AgentId, CoreSettings> _settings = [];
     private StateImage? _stable;
 
-    /// <summary>How much work makes an agent request a checkpoint.</summary>
+    /// <summary>How much work makes an agent request a snapshot.</summary>
     internal long Work { get; } = 40 + rng.Below(400);
 
-    /// <summary>How many processes started from a checkpoint.</summary>
+    /// <summary>How many processes started from a snapshot.</summary>
     internal int Starts { get; private set; }
 
     /// <summary>How many campaigns were brought back from the archive, summed over all processes.</summary>
     internal int Restored { get; private set; }
 
-    /// <summary>The checkpoint that a new process of an agent starts from, or null.</summary>
+    /// <summary>The snapshot that a new process of an agent starts from, or null.</summary>
     internal StateImage? StartOf(SimAgent agent, AgentCore core, CoreSettings settings)
     {
         _settings[agent.Id] = settings;
@@ -47,20 +47,20 @@ internal sealed class SimCheckpoints(Rng rng, InvariantMonitor monitor)
     }
 
     /// <summary>
-    /// Stores an entry's checkpoint, after comparing it with the others' and with its state.
+    /// Stores an entry's snapshot, after comparing it with the others' and with its state.
     /// </summary>
     internal void OnApplied(SimProcess process, IReadOnlyList<Effect> effects)
     {
-        if (effects.OfType<Effect.SaveCheckpoint>().SingleOrDefault() is not { } checkpoint)
+        if (effects.OfType<Effect.SaveSnapshot>().SingleOrDefault() is not { } snapshot)
         {
             return;
         }
 
-        StateImage image = checkpoint.Image;
-        Digest digest = DigestOf(checkpoint);
-        if (_taken.TryAdd(image.Sequence, (digest, new CheckpointVotes())))
+        StateImage image = snapshot.Image;
+        Digest digest = DigestOf(snapshot);
+        if (_taken.TryAdd(image.Sequence, (digest, new SnapshotVotes())))
         {
-            foreach ((int index, CampaignImage campaign) in checkpoint.Archived.Index())
+            foreach ((int index, CampaignImage campaign) in snapshot.Archived.Index())
             {
                 _archive[new ArchiveLocation(image.Sequence, index)] = campaign;
             }
@@ -71,14 +71,14 @@ internal sealed class SimCheckpoints(Rng rng, InvariantMonitor monitor)
             }
         }
 
-        (Digest first, CheckpointVotes votes) = _taken[image.Sequence];
+        (Digest first, SnapshotVotes votes) = _taken[image.Sequence];
         if (digest != first)
         {
             throw monitor.Violation($"checkpoint {image.Sequence} of {process.Agent.Id} differs from that of others");
         }
 
         votes.Add(process.Agent.Id, digest);
-        if (votes.IsStable(digest, checkpoint.Signers) && image.Sequence > (_stable?.Sequence ?? 0))
+        if (votes.IsStable(digest, snapshot.Signers) && image.Sequence > (_stable?.Sequence ?? 0))
         {
             _stable = image;
         }
@@ -87,14 +87,14 @@ internal sealed class SimCheckpoints(Rng rng, InvariantMonitor monitor)
     /// <summary>Whether the user deletes a campaign that has completed.</summary>
     internal bool DrawDeletion() => rng.Below(4) == 0;
 
-    private static Digest DigestOf(Effect.SaveCheckpoint checkpoint)
+    private static Digest DigestOf(Effect.SaveSnapshot snapshot)
     {
         SnapshotWriter all = new();
-        all.Add(checkpoint.Image.State.Span).AddEach(checkpoint.Image.Catalog, page => all.Add(page.Span))
-            .AddEach(checkpoint.Signers, signer => all.Add(signer))
-            .AddEach(checkpoint.Released, location => all.Add(location.Checkpoint).Add(location.Index))
+        all.Add(snapshot.Image.State.Span).AddEach(snapshot.Image.Catalog, page => all.Add(page.Span))
+            .AddEach(snapshot.Signers, signer => all.Add(signer))
+            .AddEach(snapshot.Released, location => all.Add(location.Snapshot).Add(location.Index))
             .AddEach(
-                checkpoint.Image.Campaigns.Concat(checkpoint.Archived), one => all.Add(one.Id).Add(one.State.Span));
+                snapshot.Image.Campaigns.Concat(snapshot.Archived), one => all.Add(one.Id).Add(one.State.Span));
         return Digest.Of(all.Written.Span);
     }
 }

@@ -8,33 +8,33 @@ using Swarm.Core.State.Snapshots;
 using Swarm.Protocol;
 using V1 = Swarm.Protocol.V1;
 
-namespace Swarm.Agent.Checkpoints;
+namespace Swarm.Agent.Snapshots;
 
-/// <summary>Finds the newest stable checkpoint that is intact and whose signers can be verified.</summary>
+/// <summary>Finds the newest stable snapshot that is intact and whose signers can be verified.</summary>
 /// <remarks>
-/// A checkpoint names its own signers, so its signatures alone do not show that it is the swarm's. Its position must
+/// A snapshot names its own signers, so its signatures alone do not show that it is the swarm's. Its position must
 /// come from elsewhere: from this agent's own record, from the member that it joins through, or from the start of a
 /// trimmed log. At that position, the digest with the most signatures in the log counts.
 /// </remarks>
-internal sealed class CheckpointLoader(
+internal sealed class SnapshotLoader(
     JetStreamEventLog log,
     CampaignArchive archive,
-    CheckpointWriter writer,
-    CheckpointSignatures signatures,
-    StableCheckpoints stable,
+    SnapshotSaver writer,
+    SnapshotSignatures signatures,
+    StableSnapshots stable,
     TimeProvider time,
-    ILogger<CheckpointLoader> logger)
+    ILogger<SnapshotLoader> logger)
 {
     private const int MaxCandidates = 16;
 
-    /// <summary>Loads a checkpoint, and prepares the archive and the writer to continue from it.</summary>
+    /// <summary>Loads a snapshot, and prepares the archive and the writer to continue from it.</summary>
     /// <param name="reported">The positions that a member reported.</param>
     /// <param name="cancellationToken">Ends the search, which waits while the broker is unavailable.</param>
     /// <returns>Null if the log has to be replayed from its start.</returns>
-    internal async Task<LoadedCheckpoint?> LoadAsync(
+    internal async Task<LoadedSnapshot?> LoadAsync(
         IReadOnlyList<ulong> reported, CancellationToken cancellationToken)
     {
-        ulong first = await AskAsync(log.CheckpointEntries.FirstSequenceAsync, cancellationToken);
+        ulong first = await AskAsync(log.SnapshotEntries.FirstSequenceAsync, cancellationToken);
         IEnumerable<ulong> known = stable.All.Select(one => one.Sequence).Union(reported.Take(MaxCandidates));
         foreach (ulong sequence in known.Where(sequence => sequence >= Math.Max(2, first)).OrderDescending())
         {
@@ -46,7 +46,7 @@ internal sealed class CheckpointLoader(
 
         List<AgentInput.LogEntryRead> requests = first <= 1 ? []
             : await AskAsync(
-                token => log.CheckpointEntries.RequestsAsync(first, MaxCandidates, token), cancellationToken);
+                token => log.SnapshotEntries.RequestsAsync(first, MaxCandidates, token), cancellationToken);
         foreach (AgentInput.LogEntryRead request in requests.FirstOrDefault()?.Sequence == first ? requests : [])
         {
             if (await TryLoadAsync(request.Sequence, cancellationToken) is { } loaded)
@@ -58,37 +58,37 @@ internal sealed class CheckpointLoader(
         return null;
     }
 
-    /// <summary>Reads the root of a checkpoint; null if the broker has no intact copy.</summary>
+    /// <summary>Reads the root of a snapshot; null if the broker has no intact copy.</summary>
     internal async Task<V1.StateCheckpoint?> ReadRootAsync(Digest digest, CancellationToken cancellationToken) =>
         await AskAsync(token => log.StateBlobs.GetAsync(digest, token), cancellationToken) is { } bytes
             ? V1.StateCheckpoint.Parser.ParseFrom(bytes) : null;
 
     /// <summary>The timestamp of the request at a position; null if the log has none there.</summary>
     internal async Task<long?> FindRequestAsync(ulong sequence, CancellationToken cancellationToken) =>
-        await AskAsync(token => log.CheckpointEntries.RequestsAsync(sequence, 1, token), cancellationToken)
-            is [{ Event: LogEntry.CheckpointRequested } request] && request.Sequence == sequence
+        await AskAsync(token => log.SnapshotEntries.RequestsAsync(sequence, 1, token), cancellationToken)
+            is [{ Event: LogEntry.SnapshotRequested } request] && request.Sequence == sequence
             ? request.BrokerMicros : null;
 
-    private async Task<LoadedCheckpoint?> TryLoadAsync(ulong sequence, CancellationToken cancellationToken)
+    private async Task<LoadedSnapshot?> TryLoadAsync(ulong sequence, CancellationToken cancellationToken)
     {
         try
         {
             (V1.StateCheckpoint root, Digest digest) = await VerifyAsync(sequence, cancellationToken);
-            LoadedCheckpoint loaded = await DecodeAsync(root, cancellationToken);
+            LoadedSnapshot loaded = await DecodeAsync(root, cancellationToken);
             archive.Load(root.Packs);
             writer.OnLoaded(root.Catalog.Select(ModelCodec.Decode));
             if (stable.All is not [.., var newest] || newest.Digest != digest)
             {
-                stable.Add(new StableCheckpoint(sequence, root.BrokerMicros, digest));
+                stable.Add(new StableSnapshot(sequence, root.BrokerMicros, digest));
             }
 
-            Log.CheckpointLoaded(logger, sequence);
+            Log.SnapshotLoaded(logger, sequence);
             return loaded;
         }
         catch (Exception refusal) when (refusal is FormatException or InvalidProtocolBufferException)
         {
             stable.Remove(sequence);
-            Log.CheckpointRefused(logger, sequence, refusal.Message);
+            Log.SnapshotRefused(logger, sequence, refusal.Message);
             return null;
         }
     }
@@ -102,12 +102,12 @@ internal sealed class CheckpointLoader(
         // This agent verified the signers of its own record when they signed; they may have been revoked since.
         Digest? recorded =
             stable.All.FirstOrDefault(one => (one.Sequence, one.BrokerMicros) == (sequence, micros))?.Digest;
-        CheckpointVotes? votes = recorded is null ? await CountVotesAsync(sequence, cancellationToken) : null;
+        SnapshotVotes? votes = recorded is null ? await CountVotesAsync(sequence, cancellationToken) : null;
         Digest digest = recorded ?? votes!.Leader
             ?? throw new FormatException("no digest has the most valid signatures");
         V1.StateCheckpoint root = await ReadRootAsync(digest, cancellationToken)
             ?? throw new FormatException("it is missing or damaged at the broker");
-        string? problem = root.Format != CheckpointWriter.Format ? $"it has format {root.Format}; upgrade this agent"
+        string? problem = root.Format != SnapshotSaver.Format ? $"it has format {root.Format}; upgrade this agent"
             : (root.Sequence, root.BrokerMicros) != (sequence, micros) ? "it was made for another entry"
             : votes?.IsStable(digest, [.. root.Signers.Select(name => AgentId.Parse(name))]) == false
                 ? $"fewer than a quorum of its {root.Signers.Count} signers have a valid signature"
@@ -115,13 +115,13 @@ internal sealed class CheckpointLoader(
         return problem is null ? (root, digest) : throw new FormatException(problem);
     }
 
-    private async Task<CheckpointVotes> CountVotesAsync(ulong sequence, CancellationToken cancellationToken)
+    private async Task<SnapshotVotes> CountVotesAsync(ulong sequence, CancellationToken cancellationToken)
     {
-        CheckpointVotes votes = new();
+        SnapshotVotes votes = new();
         foreach (AgentInput.LogEntryRead entry in
-            await AskAsync(token => log.CheckpointEntries.SignaturesAsync(sequence, token), cancellationToken))
+            await AskAsync(token => log.SnapshotEntries.SignaturesAsync(sequence, token), cancellationToken))
         {
-            if (entry.Event is not LogEntry.CheckpointSigned signed || signed.Checkpoint != sequence)
+            if (entry.Event is not LogEntry.SnapshotSigned signed || signed.Snapshot != sequence)
             {
                 continue;
             }
@@ -139,7 +139,7 @@ internal sealed class CheckpointLoader(
         return votes;
     }
 
-    private async Task<LoadedCheckpoint> DecodeAsync(V1.StateCheckpoint root, CancellationToken cancellationToken)
+    private async Task<LoadedSnapshot> DecodeAsync(V1.StateCheckpoint root, CancellationToken cancellationToken)
     {
         List<ReadOnlyMemory<byte>> pages = [];
         foreach (Digest page in root.Catalog.Select(ModelCodec.Decode))
@@ -149,7 +149,7 @@ internal sealed class CheckpointLoader(
         }
 
         SavedCampaign[] campaigns = [.. root.Campaigns.Select(SavedCampaignCodec.Read)];
-        return new LoadedCheckpoint(
+        return new LoadedSnapshot(
             new StateImage(root.Sequence, root.State.Memory, [.. campaigns.Select(one => one.Image)], pages),
             campaigns,
             new HostState(root.Trust, root.Replicas ?? new(), root.Delegations));

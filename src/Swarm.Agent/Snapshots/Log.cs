@@ -1,18 +1,18 @@
 using Microsoft.Extensions.Logging;
 
-namespace Swarm.Agent.Checkpoints;
+namespace Swarm.Agent.Snapshots;
 
 /// <summary>The log messages of this folder.</summary>
 internal static partial class Log
 {
     [LoggerMessage(3300, LogLevel.Information, "the checkpoint at entry {Sequence} is stable ({Digest})")]
-    internal static partial void CheckpointStable(ILogger log, ulong sequence, string digest);
+    internal static partial void SnapshotStable(ILogger log, ulong sequence, string digest);
 
     [LoggerMessage(3301, LogLevel.Information, "starting from the checkpoint at entry {Sequence}")]
-    internal static partial void CheckpointLoaded(ILogger log, ulong sequence);
+    internal static partial void SnapshotLoaded(ILogger log, ulong sequence);
 
     [LoggerMessage(3302, LogLevel.Warning, "the checkpoint at entry {Sequence} is refused: {Reason}")]
-    internal static partial void CheckpointRefused(ILogger log, ulong sequence, string reason);
+    internal static partial void SnapshotRefused(ILogger log, ulong sequence, string reason);
 
     [LoggerMessage(3303, LogLevel.Warning, "the signature of {Signer} on checkpoint {Sequence} is ignored: {Reason}")]
     internal static partial void SignatureIgnored(ILogger log, AgentId signer, ulong sequence, string reason);
@@ -24,7 +24,7 @@ internal static partial class Log
     internal static partial void StateDiffers(ILogger log, AgentId signer, ulong sequence);
 
     [LoggerMessage(3305, LogLevel.Warning, "the checkpoint at entry {Sequence} cannot be stored yet: {Reason}")]
-    internal static partial void CheckpointNotStored(ILogger log, ulong sequence, string reason);
+    internal static partial void SnapshotNotStored(ILogger log, ulong sequence, string reason);
 
     [LoggerMessage(3306, LogLevel.Information, "trimmed the log below entry {Sequence}")]
     internal static partial void LogTrimmed(ILogger log, ulong sequence);

@@ -7,11 +7,11 @@ using Swarm.Core.Queries;
 using Swarm.Protocol;
 using V1 = Swarm.Protocol.V1;
 
-namespace Swarm.Agent.Checkpoints;
+namespace Swarm.Agent.Snapshots;
 
 /// <summary>
-/// The archive of finished campaigns. Each checkpoint adds packs of campaigns. This agent keeps a pack in memory until
-/// a stable checkpoint shows that it is at the broker. Thread-safe.
+/// The archive of finished campaigns. Each snapshot adds packs of campaigns. This agent keeps a pack in memory until
+/// a stable snapshot shows that it is at the broker. Thread-safe.
 /// </summary>
 internal sealed class CampaignArchive(JetStreamEventLog log)
 {
@@ -20,7 +20,7 @@ internal sealed class CampaignArchive(JetStreamEventLog log)
 
     private readonly Lock _gate = new();
     private readonly List<V1.PackReference> _packs = [];
-    private readonly List<(ulong Checkpoint, StateBlob Blob)> _pending = [];
+    private readonly List<(ulong Snapshot, StateBlob Blob)> _pending = [];
     private (Digest Digest, V1.ArchivePack Pack)? _lastRead;
 
     /// <summary>Completes when the campaigns that have left the core are in their packs.</summary>
@@ -38,7 +38,7 @@ internal sealed class CampaignArchive(JetStreamEventLog log)
         }
     }
 
-    /// <summary>Takes the packs of the checkpoint that this agent starts from.</summary>
+    /// <summary>Takes the packs of the snapshot that this agent starts from.</summary>
     internal void Load(IEnumerable<V1.PackReference> packs)
     {
         lock (_gate)
@@ -47,10 +47,10 @@ internal sealed class CampaignArchive(JetStreamEventLog log)
         }
     }
 
-    /// <summary>Adds the campaigns of a checkpoint, and drops the packs of which no campaign is left.</summary>
-    /// <returns>The packs that the checkpoint refers to.</returns>
+    /// <summary>Adds the campaigns of a snapshot, and drops the packs of which no campaign is left.</summary>
+    /// <returns>The packs that the snapshot refers to.</returns>
     internal V1.PackReference[] Add(
-        ulong checkpoint, IReadOnlyList<SavedCampaign> campaigns, IReadOnlyList<ArchiveLocation> released)
+        ulong snapshot, IReadOnlyList<SavedCampaign> campaigns, IReadOnlyList<ArchiveLocation> released)
     {
         V1.ArchivePack pack = new();
         long sizeBytes = 0;
@@ -59,7 +59,7 @@ internal sealed class CampaignArchive(JetStreamEventLog log)
             byte[] bytes = SavedCampaignCodec.Write(campaigns[i]).ToByteArray();
             if (sizeBytes > 0 && sizeBytes + bytes.Length > PackBytes)
             {
-                Add(checkpoint, i, pack);
+                Add(snapshot, i, pack);
                 (pack, sizeBytes) = (new(), 0);
             }
 
@@ -69,7 +69,7 @@ internal sealed class CampaignArchive(JetStreamEventLog log)
 
         if (sizeBytes > 0)
         {
-            Add(checkpoint, campaigns.Count, pack);
+            Add(snapshot, campaigns.Count, pack);
         }
 
         lock (_gate)
@@ -84,12 +84,12 @@ internal sealed class CampaignArchive(JetStreamEventLog log)
         }
     }
 
-    /// <summary>Releases the packs that a stable checkpoint covers.</summary>
-    internal void OnStable(ulong checkpoint)
+    /// <summary>Releases the packs that a stable snapshot covers.</summary>
+    internal void OnStable(ulong snapshot)
     {
         lock (_gate)
         {
-            _pending.RemoveAll(pending => pending.Checkpoint <= checkpoint);
+            _pending.RemoveAll(pending => pending.Snapshot <= snapshot);
         }
     }
 
@@ -147,16 +147,16 @@ internal sealed class CampaignArchive(JetStreamEventLog log)
         return pack;
     }
 
-    private void Add(ulong checkpoint, int end, V1.ArchivePack pack)
+    private void Add(ulong snapshot, int end, V1.ArchivePack pack)
     {
         StateBlob blob = StateBlob.Of(pack.ToByteArray());
         lock (_gate)
         {
-            _pending.Add((checkpoint, blob));
+            _pending.Add((snapshot, blob));
             _packs.Add(new V1.PackReference
             {
                 Digest = ModelCodec.Encode(blob.Digest),
-                Checkpoint = checkpoint,
+                Checkpoint = snapshot,
                 First = end - pack.Campaigns.Count,
                 Live = pack.Campaigns.Count,
             });
@@ -164,5 +164,5 @@ internal sealed class CampaignArchive(JetStreamEventLog log)
     }
 
     private V1.PackReference? PackOf(ArchiveLocation location) =>
-        _packs.FindLast(pack => pack.Checkpoint == location.Checkpoint && pack.First <= location.Index);
+        _packs.FindLast(pack => pack.Checkpoint == location.Snapshot && pack.First <= location.Index);
 }

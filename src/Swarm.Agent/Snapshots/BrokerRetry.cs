@@ -2,7 +2,7 @@ using Polly;
 using Polly.Retry;
 using Swarm.Agent.EventLog.Connection;
 
-namespace Swarm.Agent.Checkpoints;
+namespace Swarm.Agent.Snapshots;
 
 /// <summary>Repeats a request to the broker for as long as the broker is unavailable.</summary>
 internal static class BrokerRetry

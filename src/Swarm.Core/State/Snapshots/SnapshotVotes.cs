@@ -3,9 +3,9 @@ using Swarm.Core.Views;
 namespace Swarm.Core.State.Snapshots;
 
 /// <summary>
-/// Counts the signatures of one checkpoint. The caller has verified each, and that it is its author's.
+/// Counts the signatures of one snapshot. The caller has verified each, and that it is its author's.
 /// </summary>
-public sealed class CheckpointVotes
+public sealed class SnapshotVotes
 {
     // An agent has one vote, so a Byzantine one cannot fill the table.
     private readonly Dictionary<AgentId, Digest> _votes = [];
@@ -29,7 +29,7 @@ public sealed class CheckpointVotes
 
     public bool HasVoted(AgentId signer) => _votes.ContainsKey(signer);
 
-    /// <summary>Whether a quorum of a checkpoint's signers has signed a digest.</summary>
+    /// <summary>Whether a quorum of a snapshot's signers has signed a digest.</summary>
     public bool IsStable(Digest digest, IReadOnlyList<AgentId> signers) => signers.Count > 0
         && signers.Distinct().Count(signer => _votes.GetValueOrDefault(signer) == digest)
             >= new Quorum(signers.Count).Size;

@@ -5,18 +5,18 @@ using Swarm.Agent.EventLog.Connection;
 using Swarm.Agent.Replication;
 using Swarm.Protocol;
 
-namespace Swarm.Agent.Checkpoints;
+namespace Swarm.Agent.Snapshots;
 
 /// <summary>
-/// Trims the log below a stable checkpoint that is older than <c>pool.retention</c>, and removes the parts that only
-/// earlier checkpoints used. The newest checkpoint is never the first entry, so that there is one to fall back on.
+/// Trims the log below a stable snapshot that is older than <c>pool.retention</c>, and removes the parts that only
+/// earlier snapshots used. The newest snapshot is never the first entry, so that there is one to fall back on.
 /// </summary>
 internal sealed class LogTrimmer(
     AgentOptions options,
     JetStreamEventLog log,
     LogHosting hosting,
-    StableCheckpoints stable,
-    CheckpointLoader loader,
+    StableSnapshots stable,
+    SnapshotLoader loader,
     TimeProvider time,
     ILogger<LogTrimmer> logger)
 {
@@ -26,7 +26,7 @@ internal sealed class LogTrimmer(
     /// <summary>Runs until it is canceled.</summary>
     internal async Task RunAsync(TimeSpan retention, CancellationToken cancellationToken)
     {
-        for (StableCheckpoint? done = null; ;)
+        for (StableSnapshot? done = null; ;)
         {
             await Task.Delay(s_interval, time, cancellationToken);
             long beforeMicros = (long)((time.GetUtcNow() - DateTimeOffset.UnixEpoch) - retention).TotalMicroseconds;
@@ -60,8 +60,8 @@ internal sealed class LogTrimmer(
         : hosting.Standalone is not null || options.Pool.Url is not null ? new JetStreamAdmin(log.Connection)
         : null;
 
-    private async Task<StableCheckpoint> TrimAsync(
-        JetStreamAdmin admin, StableCheckpoint target, CancellationToken cancellationToken)
+    private async Task<StableSnapshot> TrimAsync(
+        JetStreamAdmin admin, StableSnapshot target, CancellationToken cancellationToken)
     {
         // Another replica may have trimmed further, or a backup may have replaced the log.
         if (await loader.FindRequestAsync(target.Sequence, cancellationToken) != target.BrokerMicros)
@@ -90,8 +90,8 @@ internal sealed class LogTrimmer(
         return target;
     }
 
-    // Null unless an agent could start from the checkpoint.
-    private async Task<HashSet<Digest>?> FindPartsAsync(StableCheckpoint target, CancellationToken cancellationToken)
+    // Null unless an agent could start from the snapshot.
+    private async Task<HashSet<Digest>?> FindPartsAsync(StableSnapshot target, CancellationToken cancellationToken)
     {
         if (await loader.ReadRootAsync(target.Digest, cancellationToken) is not { } root)
         {

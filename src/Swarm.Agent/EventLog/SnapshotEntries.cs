@@ -4,9 +4,9 @@ using Swarm.Core.Messages;
 
 namespace Swarm.Agent.EventLog;
 
-/// <summary>Finds the entries about checkpoints without reading the rest of the log.</summary>
+/// <summary>Finds the entries about snapshots without reading the rest of the log.</summary>
 /// <remarks>Every method throws <c>NatsException</c> if the broker refuses or does not reply.</remarks>
-internal sealed class CheckpointEntries(BrokerConnection broker, LogStreams streams, LogSubjects subjects)
+internal sealed class SnapshotEntries(BrokerConnection broker, LogStreams streams, LogSubjects subjects)
 {
     private const int MaxEntries = 4_096;
 
@@ -14,14 +14,14 @@ internal sealed class CheckpointEntries(BrokerConnection broker, LogStreams stre
     internal async Task<ulong> FirstSequenceAsync(CancellationToken cancellationToken) =>
         await streams.StateAsync(cancellationToken) is { Messages: > 0 } state ? state.FirstSeq : 0;
 
-    /// <summary>The first requests for checkpoints from a sequence on.</summary>
+    /// <summary>The first requests for snapshots from a sequence on.</summary>
     internal Task<List<AgentInput.LogEntryRead>> RequestsAsync(
         ulong from, int count, CancellationToken cancellationToken) =>
-        ReadAsync(subjects.Checkpoints, from - 1, count, cancellationToken);
+        ReadAsync(subjects.Snapshots, from - 1, count, cancellationToken);
 
-    /// <summary>The first signatures of checkpoints after a sequence.</summary>
+    /// <summary>The first signatures of snapshots after a sequence.</summary>
     internal Task<List<AgentInput.LogEntryRead>> SignaturesAsync(ulong after, CancellationToken cancellationToken) =>
-        ReadAsync(subjects.CheckpointSignatures, after, MaxEntries, cancellationToken);
+        ReadAsync(subjects.SnapshotSignatures, after, MaxEntries, cancellationToken);
 
     private async Task<List<AgentInput.LogEntryRead>> ReadAsync(
         string filter, ulong after, int count, CancellationToken cancellationToken)

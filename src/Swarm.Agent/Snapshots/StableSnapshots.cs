@@ -2,31 +2,31 @@ using Microsoft.Extensions.Logging;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Platform;
 
-namespace Swarm.Agent.Checkpoints;
+namespace Swarm.Agent.Snapshots;
 
 /// <summary>
-/// The stable checkpoints that this agent has verified. They are kept in the state folder, one on each line. Without
+/// The stable snapshots that this agent has verified. They are kept in the state folder, one on each line. Without
 /// the file an agent asks a peer or reads more of the log. Thread-safe.
 /// </summary>
-internal sealed class StableCheckpoints
+internal sealed class StableSnapshots
 {
     private const int Recent = 4;
 
-    // Older checkpoints only serve as points to trim at, so four a day are enough.
+    // Older snapshots only serve as points to trim at, so four a day are enough.
     private const long SpacingMicros = 6 * 3_600_000_000L;
     private const int MaxCount = 8_192;
 
     private readonly Lock _gate = new();
     private readonly string _path;
     private readonly ILogger _log;
-    private volatile StableCheckpoint[] _all = [];
+    private volatile StableSnapshot[] _all = [];
 
-    public StableCheckpoints(AgentOptions options, ILogger<StableCheckpoints> log)
+    public StableSnapshots(AgentOptions options, ILogger<StableSnapshots> log)
     {
         (_path, _log) = (Path.Combine(options.State, "checkpoints"), log);
         try
         {
-            _all = File.Exists(_path) ? [.. File.ReadLines(_path).Select(Parse).OfType<StableCheckpoint>()] : [];
+            _all = File.Exists(_path) ? [.. File.ReadLines(_path).Select(Parse).OfType<StableSnapshot>()] : [];
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -35,19 +35,19 @@ internal sealed class StableCheckpoints
     }
 
     /// <summary>All of them, oldest first.</summary>
-    internal IReadOnlyList<StableCheckpoint> All => _all;
+    internal IReadOnlyList<StableSnapshot> All => _all;
 
     /// <summary>The sequence numbers of the newest few.</summary>
     internal IReadOnlyList<ulong> Newest => [.. _all.TakeLast(Recent).Select(one => one.Sequence)];
 
     /// <summary>
-    /// Records the newest checkpoint. Any at or after its position belong to a log that was replaced.
+    /// Records the newest snapshot. Any at or after its position belong to a log that was replaced.
     /// </summary>
-    internal void Add(StableCheckpoint checkpoint)
+    internal void Add(StableSnapshot snapshot)
     {
         lock (_gate)
         {
-            StableCheckpoint[] all = [.. _all.Where(one => one.Sequence < checkpoint.Sequence), checkpoint];
+            StableSnapshot[] all = [.. _all.Where(one => one.Sequence < snapshot.Sequence), snapshot];
             _all =
             [
                 .. all.SkipLast(Recent).DistinctBy(one => one.BrokerMicros / SpacingMicros).TakeLast(MaxCount),
@@ -65,7 +65,7 @@ internal sealed class StableCheckpoints
         }
     }
 
-    /// <summary>Forgets a checkpoint that the log does not have.</summary>
+    /// <summary>Forgets a snapshot that the log does not have.</summary>
     internal void Remove(ulong sequence)
     {
         lock (_gate)
@@ -74,8 +74,8 @@ internal sealed class StableCheckpoints
         }
     }
 
-    private static StableCheckpoint? Parse(string line) =>
+    private static StableSnapshot? Parse(string line) =>
         line.Split(' ') is [var position, var time, var name] && ulong.TryParse(position, out ulong sequence)
         && sequence > 1 && long.TryParse(time, out long micros) && Digest.TryParse(name, out Digest digest)
-            ? new StableCheckpoint(sequence, micros, digest) : null;
+            ? new StableSnapshot(sequence, micros, digest) : null;
 }

@@ -1,6 +1,6 @@
 using V1 = Swarm.Protocol.V1;
 
-namespace Swarm.Agent.Checkpoints;
+namespace Swarm.Agent.Snapshots;
 
 /// <summary>The part of the replicated state that is kept outside the core.</summary>
 /// <param name="Trust">The trust list by which user requests are verified; empty if they need no signature.</param>
