@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Swarm.Cli.Pegasus;
-using Swarm.Cli.Pegasus.Planning;
+using Swarm.Formats.Pegasus.Planning;
 using Swarm.Sdk;
 using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Formats;

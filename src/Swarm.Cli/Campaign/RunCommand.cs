@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Swarm.Cli.Output;
 using Swarm.Cli.Pegasus;
-using Swarm.Cli.Pegasus.Planning;
+using Swarm.Formats.Pegasus.Planning;
 using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Authoring;
@@ -216,7 +216,7 @@ internal static class RunCommand
         open.Add(id);
         open.IdleMessage = "Interrupted; the campaign had ended.";
         CampaignNotice notice = new(id, frozen.Graph.Name, "", 0) { Warnings = [.. frozen.Warnings, .. warnings] };
-        await using StageOut? stageOut = options.Results is { } folder && PegasusImporter.IsWorkflow(options.File.Name)
+        await using StageOut? stageOut = options.Results is { } folder && PegasusFlags.IsWorkflow(options.File.Name)
             ? new StageOut(client, frozen.Graph, folder, cancellationToken) : null;
         return await FollowAsync(notice, options, open, client, stageOut, context, cancellationToken);
     }
@@ -251,7 +251,7 @@ internal static class RunCommand
             Arguments = options.Arguments,
             Flags =
                 stageOut is null ? options.Pegasus.Flags : [.. options.Pegasus.Flags, "--results", options.Results!],
-            FetchesFlat = PegasusImporter.IsWorkflow(options.File.Name),
+            FetchesFlat = PegasusFlags.IsWorkflow(options.File.Name),
         };
         if (context.Form == OutputForm.Table)
         {

@@ -1,6 +1,7 @@
 using System.Text;
 using Swarm.Cli.Pegasus;
-using Swarm.Cli.Pegasus.Planning;
+using Swarm.Formats.Pegasus;
+using Swarm.Formats.Pegasus.Planning;
 using Swarm.Model;
 using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Formats;
@@ -21,7 +22,7 @@ internal static class WorkflowFileImporter
     internal static bool IsDocument(FileInfo file) =>
         file.Exists
         && (file.Extension.Equals(Extension, StringComparison.OrdinalIgnoreCase)
-            || PegasusImporter.IsWorkflow(file.Name));
+            || PegasusFlags.IsWorkflow(file.Name));
 
     /// <summary>Imports the document and prints the import notes.</summary>
     /// <exception cref="FormatException">The format is unknown.</exception>
@@ -33,7 +34,7 @@ internal static class WorkflowFileImporter
         CommandContext context,
         CancellationToken cancellationToken)
     {
-        if (PegasusImporter.IsWorkflow(file.Name))
+        if (PegasusFlags.IsWorkflow(file.Name))
         {
             return await Task.Run(() => ReadPegasus(file, options.Id, pegasus, context, cancellationToken));
         }

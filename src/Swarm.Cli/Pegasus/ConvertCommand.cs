@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json;
-using Swarm.Cli.Pegasus.Planning;
+using Swarm.Formats.Pegasus;
+using Swarm.Formats.Pegasus.Planning;
 using Swarm.Model;
 using Swarm.Plugins.Pegasus;
 using Swarm.Sdk;

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Swarm.Cli.Pegasus.Planning;
+using Swarm.Formats.Pegasus.Planning;
 using Swarm.Model;
 
 namespace Swarm.Cli.Pegasus;
@@ -39,12 +39,15 @@ internal sealed class PegasusFlags
     private Option[] All =>
         [_replicas, _transformations, _siteCatalogs, _properties, _inputs, _sites, _images, _arguments, _strict];
 
+    /// <summary>Whether a file's name is that of a Pegasus workflow.</summary>
+    internal static bool IsWorkflow(string file) => Path.GetExtension(file).ToLowerInvariant() is ".yml" or ".yaml";
+
     /// <summary>Removes these options if the command line names a C# program, which then receives them.</summary>
     internal static RootCommand LeaveToProgram(RootCommand root, string[] args)
     {
         string[] own = [.. args.TakeWhile(argument => argument != "--")];
-        if (own.FirstOrDefault(one => PegasusImporter.IsWorkflow(one) || Path.GetExtension(one) == ".cs") is { } file
-            && !PegasusImporter.IsWorkflow(file))
+        if (own.FirstOrDefault(one => IsWorkflow(one) || Path.GetExtension(one) == ".cs") is { } file
+            && !IsWorkflow(file))
         {
             foreach (Command command in root.Subcommands.SelectMany(noun => noun.Subcommands))
             {
@@ -68,7 +71,7 @@ internal sealed class PegasusFlags
     /// <exception cref="FormatException">An option is malformed, or does not apply to the file.</exception>
     internal PegasusOptions Read(ParseResult parsed, FileInfo? file, IReadOnlyList<string> programArguments)
     {
-        bool isWorkflow = file is not null && PegasusImporter.IsWorkflow(file.Name);
+        bool isWorkflow = file is not null && IsWorkflow(file.Name);
         if (!isWorkflow && All.FirstOrDefault(flag => parsed.GetResult(flag) is { Implicit: false }) is { } given)
         {
             throw new FormatException($"{given.Name} applies only to a Pegasus workflow (.yml). Leave it out.");

@@ -1,6 +1,6 @@
 using System.Globalization;
 using Swarm.Cli.Configuration;
-using Swarm.Cli.Pegasus.Documents;
+using Swarm.Formats.Yaml;
 using Swarm.Lab.Experiments;
 using Swarm.Model;
 

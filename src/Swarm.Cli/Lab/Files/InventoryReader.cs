@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text.RegularExpressions;
-using Swarm.Cli.Pegasus.Documents;
+using Swarm.Formats.Yaml;
 using Swarm.Lab.Backends.Daemons;
 using Swarm.Lab.Experiments;
 

@@ -1,5 +1,5 @@
 using Swarm.Cli.Campaign;
-using Swarm.Cli.Pegasus.Planning;
+using Swarm.Formats.Pegasus.Planning;
 using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Wire;
 

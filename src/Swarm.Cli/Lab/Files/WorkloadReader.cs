@@ -1,4 +1,4 @@
-using Swarm.Cli.Pegasus.Documents;
+using Swarm.Formats.Yaml;
 using Swarm.Lab.Experiments;
 using Swarm.Sdk.Formats;
 

@@ -4,11 +4,11 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Swarm.UnitTests.Architecture.Rules;
 
-/// <summary>The folders of the daemon's projects are layers: their dependencies form no cycle.</summary>
+/// <summary>The folders of these projects are layers: their dependencies form no cycle.</summary>
 internal static class FolderRules
 {
     private static readonly string[] s_layered =
-        ["src/Swarm.Core", "src/Swarm.Overlay", "src/Swarm.Agent", "src/Swarm.Analysis"];
+        ["src/Swarm.Core", "src/Swarm.Overlay", "src/Swarm.Agent", "src/Swarm.Analysis", "src/Swarm.Formats"];
 
     public static IReadOnlyList<ArchitectureRule> All { get; } =
     [

@@ -1,4 +1,0 @@
-namespace Swarm.Cli.Pegasus.Definitions;
-
-/// <summary>A container of the transformation catalog.</summary>
-internal sealed record Container(string Name, Replica Image, Annotations Annotations);

@@ -1,4 +1,0 @@
-namespace Swarm.Cli.Pegasus.Documents;
-
-/// <summary>One key of a YAML mapping, with its line and value.</summary>
-internal readonly record struct YamlEntry(string Key, int Line, YamlValue Value);

@@ -1,6 +1,0 @@
-namespace Swarm.Cli.Pegasus.Planning;
-
-/// <summary>What later jobs need to know of a job.</summary>
-/// <param name="Name">The activity that completes when the job has.</param>
-/// <param name="SourceOf">Finds a file that it writes; null after an error.</param>
-internal sealed record PlannedJob(string Name, Func<string, FileSource?> SourceOf);

@@ -1,0 +1,177 @@
+using System.Text.RegularExpressions;
+using Swarm.Formats.Yaml;
+using Swarm.Model;
+
+namespace Swarm.Formats.Pegasus.Definitions;
+
+/// <summary>Reads replica, transformation and site catalogs, inline or from files of their own.</summary>
+internal sealed class CatalogReader(Catalog catalog)
+{
+    private const string NoPlatforms = "agents are chosen by --site and by resources";
+    private const string NoBypass = "agents always fetch files directly";
+    private static readonly string[] s_platformKeys = ["arch", "os.type", "os.release", "os.version"];
+    private static readonly TimeSpan s_matchTimeout = TimeSpan.FromSeconds(1);
+
+    /// <summary>Whether a mapping has the list of some catalog.</summary>
+    internal static bool IsCatalog(YamlSection root) =>
+        root.Has("replicas") || root.Has("transformations") || root.Has("containers") || root.Has("sites");
+
+    /// <summary>The regular expression of a replica, with a time limit.</summary>
+    internal static Regex PatternOf(string text) => new(text, RegexOptions.CultureInvariant, s_matchTimeout);
+
+    /// <summary>Checks the key <c>pegasus</c>, if there is one.</summary>
+    internal static void CheckVersion(YamlSection root)
+    {
+        // The development versions of Pegasus 6 write the same format.
+        if (root.Text("pegasus") is { } version && version.Split('.')[0] is not ("5" or "6"))
+        {
+            root.File.Diagnostics.Error(
+                root.PositionOf("pegasus"), $"the format's version is {Diagnostics.Quote(version)}",
+                "generate the file with the API of Pegasus 5");
+        }
+    }
+
+    /// <summary>Adds the entries of a catalog of any kind.</summary>
+    internal void Read(YamlSection root)
+    {
+        CheckVersion(root);
+        root.Ignore("$ref", "download the catalog and name it with --site-catalog");
+        ReadEach(root, "replicas", ReadReplica);
+        ReadEach(root, "transformations", ReadTransformation);
+        ReadEach(root, "containers", ReadContainer);
+        ReadEach(root, "sites", ReadSite);
+        root.ReportUnread();
+    }
+
+    private static void ReadEach(YamlSection owner, string key, Action<YamlSection> read)
+    {
+        foreach (YamlSection item in owner.Sections(key))
+        {
+            read(item);
+            item.ReportUnread();
+        }
+    }
+
+    private static Digest? ReadChecksum(YamlSection owner)
+    {
+        YamlSection? checksum = owner.Section("checksum");
+        string? text = checksum?.Text("sha256");
+        checksum?.ReportUnread();
+        if (text is null)
+        {
+            return null;
+        }
+
+        if (Digest.TryParse(text, out Digest digest))
+        {
+            return digest;
+        }
+
+        owner.File.Diagnostics.Error(
+            checksum!.At, $"the checksum is {Diagnostics.Quote(text)}", "write the 64 hexadecimal digits of sha256sum");
+        return null;
+    }
+
+    private static PhysicalFile? ReadFile(YamlSection owner, string siteKey, string pfnKey)
+    {
+        string site = owner.Text(siteKey) ?? PhysicalFile.LocalSite;
+        return owner.RequiredText(pfnKey) is { } pfn ? new PhysicalFile(site, pfn, owner.File.Folder) : null;
+    }
+
+    private static void IgnorePlatform(YamlSection owner) =>
+        Array.ForEach(s_platformKeys, key => owner.Ignore(key, NoPlatforms));
+
+    private static TransformationSite? ReadProgram(YamlSection site, Digest? checksum, Annotations shared)
+    {
+        IgnorePlatform(site);
+        site.Ignore("bypass", NoBypass);
+        string? type = site.Text("type")?.ToLowerInvariant();
+        if (type is not (null or "installed" or "stageable"))
+        {
+            site.File.Diagnostics.Error(
+                site.PositionOf("type"), $"'type' is {Diagnostics.Quote(type)}", "write installed or stageable");
+        }
+
+        (string? container, Annotations own) = (site.Text("container"), Annotations.Read(site));
+        return ReadFile(site, "name", "pfn") is { } file
+            ? new TransformationSite(file, type == "stageable", container, checksum, own.Over(shared), site.At) : null;
+    }
+
+    private void ReadReplica(YamlSection entry)
+    {
+        List<PhysicalFile> copies = [];
+        ReadEach(entry, "pfns", copy => copies.AddRange(ReadFile(copy, "site", "pfn") is { } file ? [file] : []));
+        Replica replica = new(copies, ReadChecksum(entry), entry.At) { Metadata = MetadataReader.Read(entry) };
+        bool isPattern = entry.Flag("regex") == true;
+        if (entry.RequiredText("lfn") is not { } lfn)
+        {
+            return;
+        }
+
+        if (!isPattern)
+        {
+            lfn = WorkflowReader.Normalize(lfn) ?? lfn;
+            catalog.Replicas[lfn] = catalog.Replicas.TryGetValue(lfn, out Replica? earlier)
+                ? earlier with { Copies = [.. earlier.Copies, .. copies] } : replica;
+            return;
+        }
+
+        try
+        {
+            catalog.Patterns.Add(new(PatternOf($@"\A(?:{lfn})\z"), replica));
+        }
+        catch (RegexParseException invalid)
+        {
+            entry.File.Diagnostics.Error(
+                entry.At, $"{Diagnostics.Quote(lfn)} is not a regular expression ({invalid.Error})", "correct it");
+        }
+    }
+
+    private void ReadTransformation(YamlSection entry)
+    {
+        (Digest? checksum, Annotations shared) = (ReadChecksum(entry), Annotations.Read(entry));
+        TransformationName[] requires =
+            [.. entry.Texts("requires").Order(StringComparer.Ordinal).Select(TransformationName.Parse)];
+        List<TransformationSite> sites = [];
+        ReadEach(entry, "sites", site => sites.AddRange(ReadProgram(site, checksum, shared) is { } one ? [one] : []));
+        if (TransformationName.Read(entry) is not { } name)
+        {
+            return;
+        }
+
+        catalog.Transformations.TryAdd(name.Name, []);
+        if (catalog.Transformations[name.Name].Find(other => other.Name == name) is { } earlier)
+        {
+            earlier.Sites.AddRange(sites);
+        }
+        else
+        {
+            catalog.Transformations[name.Name].Add(new Transformation(name, requires, sites, entry.At));
+        }
+    }
+
+    private void ReadContainer(YamlSection entry)
+    {
+        // The agent's runtime takes both kinds of image.
+        _ = entry.Text("type");
+        entry.Ignore("mounts", "a container sees only the files that its job uses");
+        entry.Ignore("bypass", NoBypass);
+        (Digest? checksum, Annotations annotations) = (ReadChecksum(entry), Annotations.Read(entry));
+        if ((entry.RequiredText("name"), ReadFile(entry, "image.site", "image")) is ({ } name, { } image))
+        {
+            catalog.Containers.TryAdd(name, new Container(name, new Replica([image], checksum, entry.At), annotations));
+        }
+    }
+
+    private void ReadSite(YamlSection entry)
+    {
+        IgnorePlatform(entry);
+        entry.Ignore("directories", "agents manage their own storage, and results go to --results");
+        entry.Ignore("grids", "jobs run on agents");
+        Profiles profiles = ProfileReader.Read(entry);
+        if (entry.RequiredText("name") is { } name)
+        {
+            catalog.Sites.TryAdd(name, profiles);
+        }
+    }
+}

@@ -1,0 +1,63 @@
+using System.Collections.ObjectModel;
+
+namespace Swarm.Formats.Pegasus.Definitions;
+
+/// <summary>The profiles of one job or catalog entry that have a meaning in Swarm. Null means not set.</summary>
+internal sealed record Profiles
+{
+    internal static Profiles None { get; } = new();
+
+    public IReadOnlyDictionary<string, string> Environment { get; init; } = ReadOnlyDictionary<string, string>.Empty;
+
+    /// <summary>The most jobs that run at a time, by category; the empty category stands for all jobs.</summary>
+    public IReadOnlyDictionary<string, int> MaxJobs { get; init; } = ReadOnlyDictionary<string, int>.Empty;
+
+    public int? MilliCores { get; init; }
+
+    public long? MemoryBytes { get; init; }
+
+    public int? Gpus { get; init; }
+
+    public TimeSpan? Runtime { get; init; }
+
+    public TimeSpan? WallTime { get; init; }
+
+    /// <summary>When the job is told to write its checkpoint and stop.</summary>
+    public TimeSpan? CheckpointTime { get; init; }
+
+    public int? Retries { get; init; }
+
+    public int? Priority { get; init; }
+
+    public string? Category { get; init; }
+
+    public string? Site { get; init; }
+
+    /// <summary>An installed program that replaces the one in the catalog.</summary>
+    public string? Pfn { get; init; }
+
+    public string? FailureMessage { get; init; }
+
+    public string? SuccessMessage { get; init; }
+
+    /// <summary>Both together; where they differ, this one takes precedence.</summary>
+    internal Profiles Over(Profiles lower) =>
+        ReferenceEquals(lower, None) ? this : ReferenceEquals(this, None) ? lower : new()
+        {
+            Environment = Maps.Merge(Environment, lower.Environment),
+            MaxJobs = Maps.Merge(MaxJobs, lower.MaxJobs),
+            MilliCores = MilliCores ?? lower.MilliCores,
+            MemoryBytes = MemoryBytes ?? lower.MemoryBytes,
+            Gpus = Gpus ?? lower.Gpus,
+            Runtime = Runtime ?? lower.Runtime,
+            WallTime = WallTime ?? lower.WallTime,
+            CheckpointTime = CheckpointTime ?? lower.CheckpointTime,
+            Retries = Retries ?? lower.Retries,
+            Priority = Priority ?? lower.Priority,
+            Category = Category ?? lower.Category,
+            Site = Site ?? lower.Site,
+            Pfn = Pfn ?? lower.Pfn,
+            FailureMessage = FailureMessage ?? lower.FailureMessage,
+            SuccessMessage = SuccessMessage ?? lower.SuccessMessage,
+        };
+}

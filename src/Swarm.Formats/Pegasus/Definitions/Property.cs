@@ -1,0 +1,6 @@
+using Swarm.Formats.Yaml;
+
+namespace Swarm.Formats.Pegasus.Definitions;
+
+/// <summary>One Pegasus property, and the folder against which a path in its value is resolved.</summary>
+internal sealed record Property(string Key, string Value, Position At, string Folder);

@@ -1,0 +1,11 @@
+using Swarm.Formats.Yaml;
+
+namespace Swarm.Formats.Pegasus.Definitions;
+
+/// <summary>A program of the transformation catalog.</summary>
+/// <param name="Name">Its logical name.</param>
+/// <param name="Requires">The programs that it calls.</param>
+/// <param name="Sites">Where it is.</param>
+/// <param name="At">Where it is defined.</param>
+internal sealed record Transformation(
+    TransformationName Name, IReadOnlyList<TransformationName> Requires, List<TransformationSite> Sites, Position At);

@@ -1,0 +1,163 @@
+using Swarm.Formats.Pegasus.Definitions;
+using Swarm.Formats.Pegasus.Planning;
+using Swarm.Formats.Yaml;
+using Swarm.Model;
+using Swarm.Sdk.Authoring;
+using Swarm.Sdk.Formats;
+using Swarm.Sdk.Wire;
+
+namespace Swarm.Formats.Pegasus;
+
+/// <summary>Imports a Pegasus 5 abstract workflow with its catalogs as a campaign that runs its programs.</summary>
+/// <param name="options">The command line's options.</param>
+/// <param name="environment">Reads the variables that <c>${NAME}</c> refers to.</param>
+internal sealed class PegasusImporter(PegasusOptions options, Func<string, string?> environment)
+{
+    private readonly Diagnostics _diagnostics = new();
+
+    /// <summary>What was ignored or reinterpreted, also if the import failed.</summary>
+    internal IEnumerable<ImportNote> Warnings => _diagnostics.Warnings;
+
+    /// <summary>Imports a workflow and hashes the files that travel with it.</summary>
+    /// <exception cref="CampaignInvalidException">All errors, each with its file and line.</exception>
+    internal FrozenCampaign Import(string file, CampaignId id, CancellationToken cancellationToken)
+    {
+        BundledFiles files = new(cancellationToken);
+        ImportContext context = new(options, files, new(environment, _diagnostics), _diagnostics, cancellationToken);
+        WorkflowScope scope = Open(context, Path.GetFullPath(file)) ?? throw _diagnostics.ToException();
+        new WorkflowPlanner(context, scope).Run();
+        new HookPlanner(context, scope).Add(scope.Workflow.Annotations.Hooks, null);
+        ReportUnusedFlags(scope, context);
+        Workflow workflow = scope.Workflow;
+        CampaignSettings settings = new()
+        {
+            Metadata = MetadataReader.Limit(workflow.Annotations.Metadata, workflow.At, _diagnostics),
+            InputMetadata = [.. context.InputMetadata.Select(input => new FileMetadata(input.Key, input.Value))],
+        };
+        if (context.Activities.IsFull)
+        {
+            _diagnostics.Error(
+                workflow.At, $"the workflow needs more than {CampaignGraph.MaxActivities} activities", "split it");
+        }
+
+        if (options.IsStrict)
+        {
+            _diagnostics.Escalate();
+        }
+
+        return (_diagnostics.HasErrors ? null : Freeze(id, workflow, context.Activities, files, settings))
+            ?? throw _diagnostics.ToException();
+    }
+
+    /// <summary>Imports a sub-workflow that a job has written.</summary>
+    /// <param name="outer">What it inherits.</param>
+    /// <param name="folder">The folder that holds its files.</param>
+    /// <param name="cancellationToken">Cancels the import.</param>
+    /// <exception cref="CampaignInvalidException">All errors, each with its file and line.</exception>
+    internal SubCampaign ImportGenerated(Inheritance outer, string folder, CancellationToken cancellationToken)
+    {
+        Dictionary<DataRef, string> staged = outer.Staged.DistinctBy(lfn => outer.Inputs[lfn].Ref)
+            .ToDictionary(lfn => outer.Inputs[lfn].Ref, lfn => Path.Combine(folder, lfn));
+        InheritedFiles files = new(folder, outer.LocalFiles, staged);
+        ImportContext context = new(options, files, new(environment, _diagnostics), _diagnostics, cancellationToken)
+        {
+            Activities = new ActivityList(outer.MaxNameLength),
+        };
+        Job job = outer.Job;
+        foreach (string name in outer.OuterActivities.Append(Expansion.Plugin))
+        {
+            context.Activities.Exclude(name, job.At);
+        }
+
+        Workflow enclosing = new(outer.RootName, job.At, [job], [], new Catalog(), Annotations.None);
+        WorkflowScope scope = new(enclosing, Path.Combine(folder, BundledFiles.PrivateFolder), outer.Catalogs)
+        {
+            Sites = outer.Sites,
+            ErrorHooks = outer.ErrorHooks,
+        };
+        JobLinks links = new(
+            job,
+            [.. job.Uses.Where(use => outer.Inputs.ContainsKey(use.Lfn)).Select(use => (use, outer.Inputs[use.Lfn]))],
+            outer.Outputs,
+            []);
+        PlannedJob planned =
+            new SubWorkflowPlanner(context, scope).Inline(links, context.Activities.Reserve("end", job.At), "");
+        if (options.IsStrict)
+        {
+            _diagnostics.Escalate();
+        }
+
+        return _diagnostics.HasErrors ? throw _diagnostics.ToException() : new SubCampaign(
+            context.Activities.Specs,
+            [.. outer.Outputs.Select(use => planned.SourceOf(use.Lfn)?.As(use.Lfn)).OfType<ActivityInput>()]);
+    }
+
+    private WorkflowScope? Open(ImportContext context, string file)
+    {
+        DocumentLoader loader = context.Loader;
+        if (loader.ReadWorkflow(file) is not { } workflow)
+        {
+            return null;
+        }
+
+        string folder = Path.GetDirectoryName(file)!;
+        CatalogSet catalogs = loader.Assemble(
+            [.. options.Catalogs.Select(loader.ReadCatalog), workflow.Catalog],
+            folder,
+            loader.ReadProperties(options.Properties, folder),
+            CatalogSet.Empty with { InputFolders = options.InputFolders },
+            _ => null);
+
+        // Without a catalog, every job would seem to lack its program or its inputs.
+        return loader.HasFailed ? null : new WorkflowScope(workflow, file, catalogs);
+    }
+
+    private void ReportUnusedFlags(WorkflowScope scope, ImportContext context)
+    {
+        Catalog[] catalogs = [.. context.Loader.AllCatalogs];
+        IEnumerable<string> sites = catalogs.SelectMany(catalog => catalog.Sites.Keys
+            .Concat(catalog.Transformations.Values.SelectMany(same => same).SelectMany(program => program.Sites)
+                .Select(entry => entry.File.Site))
+            .Concat(catalog.Replicas.Values.SelectMany(replica => replica.Copies).Select(copy => copy.Site)))
+            .Concat(scope.Workflow.Jobs.Select(job => job.Annotations.Profiles.Site).OfType<string>());
+        foreach (string site in options.Sites.Keys.Except([PhysicalFile.LocalSite, ProgramResolver.DefaultSite])
+            .Where(site => !sites.Contains(site)))
+        {
+            _diagnostics.Warn(new Position("--site", 0), $"no catalog has the site {Diagnostics.Quote(site)}");
+        }
+
+        foreach (string image in options.Images.Keys.Except(catalogs.SelectMany(catalog => catalog.Containers.Values)
+            .SelectMany(container => new[] { container.Name, container.Image.Copies[0].Pfn })))
+        {
+            _diagnostics.Warn(
+                new Position("--image", 0), $"no container has the name or image {Diagnostics.Quote(image)}");
+        }
+    }
+
+    private FrozenCampaign? Freeze(
+        CampaignId id, Workflow workflow, ActivityList activities, BundledFiles bundled, CampaignSettings settings)
+    {
+        LocalFile[] files = bundled.Select(
+            activities.Specs.SelectMany(spec => spec.Inputs).Select(input => input.Ref).Concat(
+                activities.Specs.SelectMany(spec => spec.Expansion?.Bounds?.Data ?? []).Select(DataRef.Parse)));
+        try
+        {
+            CampaignGraph graph = CampaignGraph.Create(
+                id, ActivityList.Fit(workflow.Name), activities.Specs, [.. files.Select(file => file.Carried)],
+                settings);
+            return new FrozenCampaign(graph, CampaignBytes.Encode(graph), files);
+        }
+        catch (CampaignInvalidException invalid)
+        {
+            foreach (CampaignProblem problem in invalid.Problems)
+            {
+                _diagnostics.Error(
+                    activities.PositionOf(problem.Activity) ?? workflow.At,
+                    (problem with { Remedy = "" }).ToString(),
+                    problem.Remedy);
+            }
+
+            return null;
+        }
+    }
+}

@@ -1,0 +1,34 @@
+using Swarm.Formats.Yaml;
+
+namespace Swarm.Formats.Pegasus.Planning;
+
+/// <summary>What all workflows of one import share.</summary>
+internal sealed class ImportContext(
+    PegasusOptions options,
+    ILocalFiles files,
+    Variables variables,
+    Diagnostics diagnostics,
+    CancellationToken cancellationToken)
+{
+    internal PegasusOptions Options => options;
+
+    internal ILocalFiles Files => files;
+
+    internal Diagnostics Diagnostics => diagnostics;
+
+    internal CancellationToken Cancellation => cancellationToken;
+
+    internal DocumentLoader Loader { get; } =
+        new((files as InheritedFiles)?.Folder ?? "", variables, diagnostics, cancellationToken);
+
+    internal SourceResolver Sources { get; } = new(options, files, diagnostics);
+
+    internal ActivityList Activities { get; init; } = new();
+
+    /// <summary>Whether an agent imports a sub-workflow that a job has written.</summary>
+    internal bool IsGenerated => files is InheritedFiles;
+
+    /// <summary>The metadata of the replicas that jobs read, by their reference.</summary>
+    internal SortedDictionary<string, IReadOnlyDictionary<string, string>> InputMetadata { get; } =
+        new(StringComparer.Ordinal);
+}

@@ -1,0 +1,116 @@
+using System.Buffers;
+using Swarm.Formats.Pegasus.Definitions;
+using Swarm.Formats.Yaml;
+using Swarm.Model;
+using Swarm.Sdk;
+
+namespace Swarm.Formats.Pegasus.Planning;
+
+/// <summary>Builds a job's command: its program alone, or a shell script if there is more to do.</summary>
+internal sealed class JobCommand(Job job, string program, bool usesShell)
+{
+    private const string CapturedOutput = BundledFiles.PrivateFolder + "/stdout";
+    private const string CapturedError = BundledFiles.PrivateFolder + "/stderr";
+
+    private static readonly SearchValues<char> s_shellSyntax = SearchValues.Create(" \t\n'\"\\;|&<>$`*?(){}[]");
+    private static readonly string[] s_folders = ["@agentdir", "@workingdir", "@outputdir"];
+
+    private readonly List<string> _before = [];
+    private readonly List<string> _after = [];
+
+    /// <summary>Text that the program must print; null for none.</summary>
+    internal string? SuccessMessage { get; init; }
+
+    /// <summary>Gives the program a writable copy of a file.</summary>
+    /// <param name="use">The file.</param>
+    /// <returns>The name under which to stage the original, which is read-only.</returns>
+    internal string CopyIn(FileUse use)
+    {
+        string original = $"{BundledFiles.PrivateFolder}/inputs/{use.Lfn}";
+        string file = Quote(use.Lfn);
+
+        // A restored checkpoint is newer than the original, and an optional original may be missing.
+        _before.Add(
+            $"if [ ! -e {file} ] && [ -e {Quote(original)} ]; then cp {Quote(original)} {file} && chmod u+w {file} "
+            + "|| exit; fi");
+        return original;
+    }
+
+    /// <summary>Does for files in declared folders what the agent does for declared files.</summary>
+    internal void Expect(IReadOnlyList<FileUse> files)
+    {
+        if (files.Count == 0)
+        {
+            return;
+        }
+
+        IEnumerable<string> folders = files.Select(file => file.Lfn[..file.Lfn.LastIndexOf('/')]).Distinct();
+        _before.Insert(0, $"mkdir -p {string.Join(' ', folders.Select(Quote))} || exit");
+        IEnumerable<string> required = files.Where(file => !file.IsOptional).Select(file => Quote(file.Lfn));
+        _after.Add(
+            $"for file in {string.Join(' ', required)}; do "
+            + "[ -e \"$file\" ] || { printf 'the job did not create %s\\n' \"$file\" >&2; exit 1; }; done");
+    }
+
+    /// <summary>Warns of the first argument that a shell would change.</summary>
+    internal void ReportShellSyntax(Diagnostics diagnostics)
+    {
+        if (!usesShell && job.Arguments.FirstOrDefault(one => one.AsSpan().ContainsAny(s_shellSyntax)) is { } argument)
+        {
+            diagnostics.Warn(
+                job.At,
+                $"the argument {Diagnostics.Quote(argument)} of the job {Diagnostics.Quote(job.Id)} is passed as one "
+                + "word; with '--args shell' a shell splits and expands it, as in Pegasus",
+                "shell syntax");
+        }
+    }
+
+    /// <summary>The activity with this command. It must have its inputs and options.</summary>
+    internal ActivitySpec ApplyTo(ActivitySpec activity)
+    {
+        if (_before.Count + _after.Count == 0 && !usesShell && SuccessMessage is null && !WouldBeExpanded(activity))
+        {
+            return activity with { Arguments = [program, .. job.Arguments] };
+        }
+
+        return activity with
+        {
+            Arguments = [string.Join('\n', [.. _before, .. RunLines(), .. _after])],
+            Options = new Dictionary<string, string>(activity.Options) { [Sdk.Campaign.ShellOption] = "/bin/sh" },
+        };
+    }
+
+    private static string Quote(string path) => ShellWords.Quote("./" + path);
+
+    // Agents replace references in arguments by paths, but not in a shell's command line.
+    private bool WouldBeExpanded(ActivitySpec activity)
+    {
+        bool hasUrl = job.Arguments.Any(argument => argument.Contains("://", StringComparison.Ordinal));
+        return activity.Inputs
+            .Where(input => input.Ref is DataRef.Relative bundled ? bundled.Path != input.Name : hasUrl)
+            .Select(input => input.Ref.ToString()).Concat(s_folders)
+            .Any(reference => job.Arguments.Any(one => one.Contains(reference, StringComparison.OrdinalIgnoreCase)));
+    }
+
+    private IEnumerable<string> RunLines()
+    {
+        string line = ShellWords.Quote(program) + " "
+            + (usesShell ? string.Join(' ', job.Arguments) : ShellWords.Join(job.Arguments));
+        if (!usesShell && SuccessMessage is null && _after.Count == 0)
+        {
+            return ["exec " + line];
+        }
+
+        // The shell outlives SIGTERM, so that the program has its grace period.
+        string[] run = ["trap : TERM", "{ " + line];
+        return SuccessMessage is null ? [.. run, "} || exit"] :
+        [
+            $"mkdir -p {BundledFiles.PrivateFolder}",
+            .. run,
+            $"}} >{CapturedOutput} 2>{CapturedError}",
+            $"status=$?; cat {CapturedOutput}; cat {CapturedError} >&2; [ $status = 0 ] || exit $status",
+            $"grep -qF -e {ShellWords.Quote(SuccessMessage)} {CapturedOutput} {CapturedError} "
+                + "|| { echo 'the job did not print its success message' >&2; exit 1; }",
+        ];
+    }
+}

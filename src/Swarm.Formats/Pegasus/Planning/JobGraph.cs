@@ -1,0 +1,250 @@
+using System.Runtime.InteropServices;
+using Swarm.Formats.Pegasus.Definitions;
+using Swarm.Formats.Yaml;
+
+namespace Swarm.Formats.Pegasus.Planning;
+
+/// <summary>Orders the jobs of one workflow, and decides which job's version of a file each job reads.</summary>
+internal sealed class JobGraph
+{
+    private const int MaxNamedInCycle = 20;
+
+    private readonly IReadOnlyList<Job> _jobs;
+    private readonly Diagnostics _diagnostics;
+    private readonly List<int>?[] _explicit;
+    private readonly List<int>?[] _children;
+
+    // The jobs that write each file: the one that creates it, and then those that change it.
+    private readonly Dictionary<string, List<int>> _writers = [];
+    private readonly Dictionary<(int Reader, string Lfn), int> _versions = [];
+
+    internal JobGraph(Workflow workflow, Diagnostics diagnostics)
+    {
+        (_jobs, _diagnostics) = (workflow.Jobs, diagnostics);
+        (_explicit, _children) = (new List<int>?[_jobs.Count], new List<int>?[_jobs.Count]);
+        AddExplicitEdges(workflow);
+        AddProducers();
+        foreach ((int job, FileUse use) in Uses(use => use.IsRead))
+        {
+            if (_writers.TryGetValue(use.Lfn, out List<int>? writers))
+            {
+                AddEdge(writers[0], job);
+            }
+        }
+
+        Order = Sort();
+        if (!HasCycle && Uses(use => use.Link == LinkType.InOut).Any())
+        {
+            ChainVersions();
+            Order = Sort();
+        }
+    }
+
+    /// <summary>All jobs, each after those that it depends on, and otherwise in the order of the file.</summary>
+    internal IReadOnlyList<int> Order { get; }
+
+    internal bool HasCycle { get; private set; }
+
+    /// <summary>The files that some job writes.</summary>
+    internal IEnumerable<string> Written => _writers.Keys;
+
+    /// <summary>The jobs that <c>jobDependencies</c> puts before a job.</summary>
+    internal IReadOnlyList<int> ExplicitParents(int job) => _explicit[job] ?? (IReadOnlyList<int>)[];
+
+    internal bool HasChildren(int job) => _children[job] is not null;
+
+    /// <summary>The job whose version of a file a job reads; null if it reads the file from outside.</summary>
+    internal int? WriterFor(int reader, string lfn) =>
+        _versions.TryGetValue((reader, lfn), out int writer) ? writer < 0 ? null : writer : LastWriter(lfn);
+
+    /// <summary>The job that writes the final version of a file; null for none.</summary>
+    internal int? LastWriter(string lfn) => _writers.TryGetValue(lfn, out List<int>? writers) ? writers[^1] : null;
+
+    private IEnumerable<(int Job, FileUse Use)> Uses(Func<FileUse, bool> filter)
+    {
+        for (int job = 0; job < _jobs.Count; job++)
+        {
+            IReadOnlyList<FileUse> uses = _jobs[job].Uses;
+            for (int i = 0; i < uses.Count; i++)
+            {
+                if (filter(uses[i]))
+                {
+                    yield return (job, uses[i]);
+                }
+            }
+        }
+    }
+
+    private void AddEdge(int parent, int child) => (_children[parent] ??= []).Add(child);
+
+    private void AddExplicitEdges(Workflow workflow)
+    {
+        Dictionary<string, int> indexes = new(_jobs.Count);
+        foreach ((int index, Job job) in _jobs.Index().Where(job => !indexes.TryAdd(job.Item.Id, job.Index)))
+        {
+            _diagnostics.Error(
+                job.At,
+                $"the id {Diagnostics.Quote(job.Id)} is also that of the job on line {_jobs[indexes[job.Id]].At.Line}",
+                "give each job its own id");
+        }
+
+        foreach ((string parent, string child, int line) in workflow.Dependencies)
+        {
+            if ((Find(parent, line), Find(child, line)) is ({ } before, { } after))
+            {
+                AddEdge(before, after);
+                (_explicit[after] ??= []).Add(before);
+            }
+        }
+
+        int? Find(string id, int line)
+        {
+            if (indexes.TryGetValue(id, out int index))
+            {
+                return index;
+            }
+
+            _diagnostics.Error(
+                workflow.At with { Line = line }, $"there is no job {Diagnostics.Quote(id)}",
+                _diagnostics.Suggest(id, indexes.Keys) + "remove the dependency");
+            return null;
+        }
+    }
+
+    private void AddProducers()
+    {
+        foreach ((int job, FileUse use) in Uses(use => use.Link == LinkType.Output))
+        {
+            if (!_writers.TryAdd(use.Lfn, [job]) && _jobs[_writers[use.Lfn][0]] is var first)
+            {
+                _diagnostics.Error(
+                    _jobs[job].At with { Line = use.Line },
+                    $"{Diagnostics.Quote(use.Lfn)} is also an output of the job {Diagnostics.Quote(first.Id)} on line "
+                    + first.At.Line,
+                    "rename one, or give the later one the type inout");
+            }
+        }
+
+        // A checkpoint belongs to its job, but other jobs can read it if its name is unique.
+        foreach (var same in Uses(use => use.Link == LinkType.Checkpoint).GroupBy(one => one.Use.Lfn, one => one.Job))
+        {
+            if (same.ToList() is [_] only)
+            {
+                _writers.TryAdd(same.Key, only);
+            }
+        }
+    }
+
+    // Jobs that change a file take turns. A reader gets the last version that does not have to wait for it.
+    private void ChainVersions()
+    {
+        int[] rank = new int[_jobs.Count];
+        foreach ((int position, int job) in Order.Index())
+        {
+            rank[job] = position;
+        }
+
+        HashSet<string> changed = [];
+        foreach ((int job, FileUse use) in Uses(use => use.Link == LinkType.InOut).OrderBy(one => rank[one.Job]))
+        {
+            _writers.TryAdd(use.Lfn, []);
+            AddVersion(job, use.Lfn, _writers[use.Lfn].LastOrDefault(-1));
+            _writers[use.Lfn].Add(job);
+            changed.Add(use.Lfn);
+        }
+
+        foreach ((int job, FileUse use) in Uses(use => use.Link == LinkType.Input && changed.Contains(use.Lfn)))
+        {
+            HashSet<int> later = rank[job] > rank[_writers[use.Lfn][^1]] ? [] : Descendants(job);
+            AddVersion(job, use.Lfn, _writers[use.Lfn].LastOrDefault(writer => !later.Contains(writer), -1));
+        }
+    }
+
+    private void AddVersion(int reader, string lfn, int writer)
+    {
+        _versions[(reader, lfn)] = writer;
+        if (writer >= 0)
+        {
+            AddEdge(writer, reader);
+        }
+    }
+
+    private HashSet<int> Descendants(int job)
+    {
+        HashSet<int> seen = [];
+        for (Stack<int> open = new([job]); open.TryPop(out int next);)
+        {
+            foreach (int child in _children[next]?.Where(seen.Add) ?? [])
+            {
+                open.Push(child);
+            }
+        }
+
+        return seen;
+    }
+
+    private List<int> Sort()
+    {
+        int[] waiting = new int[_jobs.Count];
+        foreach (int child in _children.SelectMany(children => children ?? Enumerable.Empty<int>()))
+        {
+            waiting[child]++;
+        }
+
+        IEnumerable<int> all = Enumerable.Range(0, _jobs.Count);
+        PriorityQueue<int, int> ready = new(all.Where(job => waiting[job] == 0).Select(job => (job, job)));
+        List<int> order = new(_jobs.Count);
+        while (ready.TryDequeue(out int job, out _))
+        {
+            order.Add(job);
+            foreach (int child in CollectionsMarshal.AsSpan(_children[job]))
+            {
+                if (--waiting[child] == 0)
+                {
+                    ready.Enqueue(child, child);
+                }
+            }
+        }
+
+        if (order.Count < _jobs.Count)
+        {
+            int[] blocked = [.. all.Where(job => waiting[job] > 0)];
+            ReportCycle(blocked);
+            order.AddRange(blocked);
+        }
+
+        return order;
+    }
+
+    // Every blocked job has a blocked parent, so following parents ends in a cycle.
+    private void ReportCycle(int[] blocked)
+    {
+        Dictionary<int, int> parents = [];
+        foreach (int job in blocked)
+        {
+            _children[job]?.ForEach(child => parents.TryAdd(child, job));
+        }
+
+        int start = blocked[0];
+        for (HashSet<int> seen = []; seen.Add(start);)
+        {
+            start = parents[start];
+        }
+
+        List<int> cycle = [start];
+        do
+        {
+            cycle.Add(parents[cycle[^1]]);
+        }
+        while (cycle[^1] != start);
+
+        cycle.Reverse();
+        HasCycle = true;
+        _diagnostics.Error(
+            _jobs[start].At,
+            "the dependencies form a cycle: "
+            + string.Join(" -> ", cycle.Take(MaxNamedInCycle).Select(job => Diagnostics.Quote(_jobs[job].Id)))
+            + (cycle.Count > MaxNamedInCycle ? " -> …" : ""),
+            "remove one of them");
+    }
+}

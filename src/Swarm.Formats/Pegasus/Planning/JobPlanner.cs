@@ -1,0 +1,124 @@
+using Swarm.Formats.Pegasus.Definitions;
+using Swarm.Formats.Yaml;
+using Swarm.Model;
+
+namespace Swarm.Formats.Pegasus.Planning;
+
+/// <summary>Converts the jobs that run a program to activities.</summary>
+/// <remarks>
+/// The outputs of an activity are either all intermediate or all results under their logical names. If those of a job
+/// are neither, they are intermediate, and a second activity publishes the staged-out ones.
+/// </remarks>
+internal sealed class JobPlanner(ImportContext context, WorkflowScope scope)
+{
+    private static readonly Resources s_stageOutNeeds = new(MilliCores: 100);
+
+    private readonly ProgramResolver _programs = new(context, scope.Catalogs, scope.Sites);
+    private readonly Annotations _defaults = Annotations.None with { Profiles = scope.Defaults };
+
+    /// <summary>Adds the activities of a job.</summary>
+    internal PlannedJob Add(JobLinks links)
+    {
+        Job job = links.Job;
+        string name = context.Activities.Reserve($"{job.Program?.Name}_{job.Id}{scope.Suffix}", job.At);
+        OutputLayout outputs = OutputLayout.Of(links.Writes);
+        PlannedJob planned = new(name, lfn => new FileSource(new DataRef.Output(name, outputs.PathOf(lfn))));
+        Annotations own = job.Annotations.Over(_defaults);
+        if (job.Program is null || _programs.Resolve(job, own.Profiles) is not { } program)
+        {
+            return planned;
+        }
+
+        Annotations all = program.Annotations.Over(own);
+        ActivitySpec activity = Build(name, links, program, outputs, all);
+        FileUse[] results = [.. links.Writes.Where(file => file.IsStagedOut)];
+        bool isDirect = results.Length == links.Writes.Count && !results.Any(file => file.Lfn.Contains('/'));
+        context.Activities.Specs.Add(isDirect ? activity : activity with { IsIntermediate = true });
+        if (!isDirect && results.Length > 0)
+        {
+            AddStageOut(planned, results, program.Placement, job.At);
+        }
+
+        if (all.Hooks.Count + scope.ErrorHooks.Count > 0)
+        {
+            new HookPlanner(context, scope).Add(all.Hooks.Concat(scope.ErrorHooks), name);
+        }
+
+        return planned;
+    }
+
+    private ActivitySpec Build(
+        string name, JobLinks links, ResolvedProgram program, OutputLayout outputs, Annotations annotations)
+    {
+        Job job = links.Job;
+        JobCommand command = new(job, program.Path, context.Options.UsesShell)
+        {
+            SuccessMessage = annotations.Profiles.SuccessMessage,
+        };
+        command.ReportShellSyntax(context.Diagnostics);
+        ActivityInput[] inputs =
+        [
+            .. links.Reads.Select(read => read.Source.As(read.Use.IsWritten ? command.CopyIn(read.Use) : read.Use.Lfn)),
+            .. program.Inputs,
+        ];
+        command.Expect([.. outputs.InFolders]);
+        string[] checkpoints = [.. job.Uses.Where(use => use.Link == LinkType.Checkpoint).Select(use => use.Lfn)];
+        ActivitySpec activity = new()
+        {
+            Name = name,
+            Plugin = "shell",
+            Inputs = program.Inputs.Count == 0 ? inputs : WithoutRepeatedPrograms(inputs, job),
+            After = links.After,
+            Placement = program.Placement,
+            StandardInput = links.Reads.Any(read => read.Use.Lfn == job.Stdin) ? job.Stdin : null,
+            StandardOutput = job.Stdout,
+            StandardError = job.Stderr,
+            Checkpoint = checkpoints.Length > 0 ? new CheckpointPolicy(checkpoints) : null,
+            Metadata = MetadataReader.Limit(annotations.Metadata, job.At, context.Diagnostics),
+        };
+        if (program.Image is { } image)
+        {
+            activity = activity with
+            {
+                Options = new Dictionary<string, string> { [CommonOptions.Container] = image.ToString() },
+            };
+        }
+
+        activity = outputs.ApplyTo(command.ApplyTo(activity), job.At, context.Diagnostics);
+        return ProfileMapping.Apply(activity, annotations.Profiles, scope.RootName);
+    }
+
+    // A job may also list a program among its inputs.
+    private ActivityInput[] WithoutRepeatedPrograms(ActivityInput[] inputs, Job job)
+    {
+        OrderedDictionary<string, ActivityInput> named = new(inputs.Length);
+        foreach (ActivityInput input in inputs)
+        {
+            if (named.TryGetValue(input.Name, out ActivityInput? other) && other.Ref != input.Ref)
+            {
+                context.Diagnostics.Error(
+                    job.At, $"{Diagnostics.Quote(input.Name)} is the name of a program and of another file of the job",
+                    "rename one of them");
+            }
+
+            named[input.Name] = input;
+        }
+
+        return [.. named.Values];
+    }
+
+    private void AddStageOut(PlannedJob job, FileUse[] results, Placement placement, Position at)
+    {
+        ActivitySpec activity = new()
+        {
+            Name = context.Activities.Reserve("stage_out_" + job.Name, at),
+            Plugin = "shell",
+            Arguments = ["/bin/sh", "-c", ":"],
+            Inputs = [.. results.Select(file => job.SourceOf(file.Lfn)!.As(file.Lfn))],
+            Placement = placement,
+            Resources = s_stageOutNeeds,
+        };
+        context.Activities.Specs.Add(
+            new OutputLayout(results, byFolder: true).ApplyTo(activity, at, context.Diagnostics));
+    }
+}

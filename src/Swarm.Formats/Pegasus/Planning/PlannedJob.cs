@@ -1,0 +1,6 @@
+namespace Swarm.Formats.Pegasus.Planning;
+
+/// <summary>What later jobs need to know of a job.</summary>
+/// <param name="Name">The activity that completes when the job has.</param>
+/// <param name="SourceOf">Finds a file that it writes; null after an error.</param>
+internal sealed record PlannedJob(string Name, Func<string, FileSource?> SourceOf);

@@ -1,0 +1,51 @@
+using Swarm.Formats.Pegasus.Definitions;
+using Swarm.Formats.Yaml;
+
+namespace Swarm.Formats.Pegasus.Planning;
+
+/// <summary>The options of <c>pegasus-plan</c> in the arguments of a sub-workflow job.</summary>
+internal sealed class PlannerArguments
+{
+    /// <summary>Reads a job's arguments, and warns of each option that is ignored.</summary>
+    internal PlannerArguments(Job job, string folder, Diagnostics diagnostics)
+    {
+        // Pegasus joins the arguments and splits them again.
+        Queue<string> words =
+            new(job.Arguments.SelectMany(one => one.Split(' ', StringSplitOptions.RemoveEmptyEntries)));
+        while (words.TryDequeue(out string? word))
+        {
+            if (word is ['-', 'D', _, ..] && word[2..].Split('=', 2) is [{ } key, { } text])
+            {
+                Properties.Add(new Property(key, text, job.At, folder));
+                continue;
+            }
+
+            string[] option = word.Split('=', 2);
+            string? value = option.Length > 1 ? option[1]
+                : words.TryPeek(out string? next) && next[0] != '-' ? words.Dequeue() : null;
+            switch (option[0])
+            {
+                case "--conf" when value is not null:
+                    PropertiesFile = value;
+                    break;
+                case "--sites" or "-s" when value is not null:
+                    Sites.AddRange(value.Split(','));
+                    break;
+                case "--input-dir" or "-I" when value is not null:
+                    InputFolders.AddRange(value.Split(',').Select(path => Path.GetFullPath(path, folder)));
+                    break;
+                default:
+                    diagnostics.Warn(job.At, $"the planner option {Diagnostics.Quote(option[0])} is ignored");
+                    break;
+            }
+        }
+    }
+
+    internal string? PropertiesFile { get; }
+
+    internal List<Property> Properties { get; } = [];
+
+    internal List<string> Sites { get; } = [];
+
+    internal List<string> InputFolders { get; } = [];
+}

@@ -1,0 +1,13 @@
+using Swarm.Formats.Pegasus.Definitions;
+using Swarm.Model;
+
+namespace Swarm.Formats.Pegasus.Planning;
+
+/// <summary>A transformation at the site where a job runs.</summary>
+/// <param name="Path">The path that starts it.</param>
+/// <param name="Inputs">Its stageable files and its image.</param>
+/// <param name="Image">The input that is its image; null without a container.</param>
+/// <param name="Placement">The agents that stand for the site.</param>
+/// <param name="Annotations">Those of the transformation, its container and the site.</param>
+internal sealed record ResolvedProgram(
+    string Path, IReadOnlyList<ActivityInput> Inputs, DataRef? Image, Placement Placement, Annotations Annotations);

@@ -1,0 +1,151 @@
+using Swarm.Formats.Pegasus.Definitions;
+using Swarm.Formats.Yaml;
+using Swarm.Model;
+
+namespace Swarm.Formats.Pegasus.Planning;
+
+/// <summary>Adds the jobs of sub-workflows to the campaign, between two activities that do nothing.</summary>
+internal sealed class SubWorkflowPlanner(ImportContext context, WorkflowScope scope)
+{
+    internal const int MaxDepth = 16;
+
+    private static readonly Resources s_markerNeeds = new(MilliCores: 100);
+
+    private string Folder => Path.GetDirectoryName(scope.File)!;
+
+    /// <summary>The error hooks of a sub-workflow, which has no activity of its own that could fail.</summary>
+    internal static Hook[] ErrorHooksOf(IEnumerable<Hook> hooks, ImportContext context)
+    {
+        Hook[] selected = HookPlanner.Select(hooks, HookEvents.Error);
+        foreach (Hook hook in selected)
+        {
+            context.Diagnostics.Warn(hook.At, "the error hook of a sub-workflow runs for each of its jobs that fails");
+        }
+
+        return selected;
+    }
+
+    /// <summary>Adds the activities of a sub-workflow job.</summary>
+    internal PlannedJob Add(JobLinks links)
+    {
+        Job job = links.Job;
+        string name = context.Activities.Reserve($"subworkflow_{job.Id}{scope.Suffix}", job.At);
+        if (links.Reads.Any(read => read.Use.IsForPlanning && context.Files.PathOf(read.Source.Ref) is null))
+        {
+            return new GeneratedWorkflowPlanner(context, scope).Add(links, name);
+        }
+
+        if (job.Annotations.Profiles != Profiles.None)
+        {
+            context.Diagnostics.Warn(
+                job.At, "the profiles of a sub-workflow job are ignored: they are for its planner");
+        }
+
+        return Inline(links, name, $"{scope.Suffix}.{job.Id}");
+    }
+
+    /// <summary>Adds the jobs of a sub-workflow whose files can be read now.</summary>
+    /// <param name="links">The sub-workflow job.</param>
+    /// <param name="name">The name of the activity that ends it.</param>
+    /// <param name="suffix">What follows the names of its jobs.</param>
+    internal PlannedJob Inline(JobLinks links, string name, string suffix)
+    {
+        Job job = links.Job;
+        if (Enter(links) is not { } inner)
+        {
+            return new PlannedJob(name, _ => null);
+        }
+
+        Hook[] hooks = [.. job.Annotations.Hooks, .. inner.Workflow.Annotations.Hooks];
+        Hook[] atStart = HookPlanner.Select(hooks, HookEvents.Start);
+        inner = inner with { Suffix = suffix, ErrorHooks = [.. scope.ErrorHooks, .. ErrorHooksOf(hooks, context)] };
+        if (links.After.Count + atStart.Length > 0)
+        {
+            inner = inner with { Start = context.Activities.Reserve("start_" + name, job.At) };
+            context.Activities.Specs.Add(Marker(inner.Start, links.After));
+            new HookPlanner(context, scope).Add(atStart, inner.Start);
+        }
+
+        WorkflowPlanner planner = new(context, inner);
+        planner.Run();
+        context.Activities.Specs.Add(Marker(name, [.. planner.Last]) with
+        {
+            Metadata = MetadataReader.Limit(
+                Maps.Merge(job.Annotations.Metadata, inner.Workflow.Annotations.Metadata), job.At, context.Diagnostics),
+        });
+        new HookPlanner(context, scope).Add(HookPlanner.Select(hooks, HookEvents.Success), name);
+        foreach (FileUse use in links.Writes.Where(use => !use.IsOptional && planner.SourceOf(use.Lfn) is null))
+        {
+            context.Diagnostics.Error(
+                job.At with { Line = use.Line },
+                $"no job of {Diagnostics.Quote(job.WorkflowFile!)} writes {Diagnostics.Quote(use.Lfn)}",
+                "correct the name");
+        }
+
+        return new PlannedJob(name, planner.SourceOf);
+    }
+
+    private static ActivitySpec Marker(string name, IReadOnlyList<string> after) =>
+        new() { Name = name, Plugin = "noop", After = after, Resources = s_markerNeeds };
+
+    private WorkflowScope? Enter(JobLinks links)
+    {
+        Job job = links.Job;
+        Dictionary<string, FileSource> inputs = links.Reads.ToDictionary(read => read.Use.Lfn, read => read.Source);
+        if (Locate(job.WorkflowFile!, job, inputs) is not { } file
+            || context.Loader.ReadWorkflow(file) is not { } workflow)
+        {
+            return null;
+        }
+
+        if (scope.Ancestry.Any(outer => outer.File == file) || scope.Ancestry.Count() > MaxDepth)
+        {
+            context.Diagnostics.Error(
+                job.At,
+                $"{Diagnostics.Quote(job.WorkflowFile!)} includes itself, or is nested more than {MaxDepth} deep",
+                "remove the recursion");
+            return null;
+        }
+
+        PlannerArguments arguments = new(job, Folder, context.Diagnostics);
+        IReadOnlyList<Property> properties =
+            arguments.PropertiesFile is { } conf && Locate(conf, job, inputs) is { } path
+                ? context.Loader.ReadProperties(path) : [];
+        CatalogSet catalogs = context.Loader.Assemble(
+            [.. context.Options.Catalogs.Select(context.Loader.ReadCatalog), workflow.Catalog],
+            Path.GetDirectoryName(file)!,
+            [.. properties, .. arguments.Properties],
+            scope.Catalogs with { InputFolders = [.. arguments.InputFolders, .. scope.Catalogs.InputFolders] },
+            named => inputs.TryGetValue(named, out FileSource? source) ? context.Files.PathOf(source.Ref) : null);
+        return new WorkflowScope(workflow, file, catalogs)
+        {
+            Parent = scope,
+            Sites = arguments.Sites.Count > 0 ? arguments.Sites : scope.Sites,
+            Inputs = inputs,
+            StagedOut = links.Writes.Where(use => use.IsStagedOut).Select(use => use.Lfn).ToHashSet(),
+        };
+    }
+
+    // A file for planning is an input of the job, has a replica, or is beside the enclosing workflow.
+    private string? Locate(string name, Job job, Dictionary<string, FileSource> inputs)
+    {
+        if (!inputs.TryGetValue(name, out FileSource? source)
+            && job.Uses.Any(use => use.Lfn == name && !use.IsOptional))
+        {
+            // The input has been reported as missing.
+            return null;
+        }
+
+        string? path = source is not null ? context.Files.PathOf(source.Ref)
+            : (scope.Catalogs.FindReplica(name, job.At, context.Diagnostics)?.Copies ?? [])
+                .Select(SourceResolver.PathOf).Append(Path.GetFullPath(name, Folder)).FirstOrDefault(File.Exists);
+        if (path is null)
+        {
+            context.Diagnostics.Error(
+                job.At, $"the file {Diagnostics.Quote(name)} of the sub-workflow is not on this machine",
+                "give it a replica at the site local, and list it in the job's 'uses'");
+        }
+
+        return path;
+    }
+}
