@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using Swarm.Agent.Security.Certificates;
-using Swarm.Cli.Configuration;
 using Swarm.Cli.Output;
 using Swarm.Model;
 

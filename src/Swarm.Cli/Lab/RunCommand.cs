@@ -1,11 +1,11 @@
 using System.CommandLine;
-using Swarm.Cli.Lab.Files;
 using Swarm.Cli.Output;
 using Swarm.Lab;
 using Swarm.Lab.Backends;
 using Swarm.Lab.Backends.Daemons;
 using Swarm.Lab.Backends.Sim;
 using Swarm.Lab.Experiments;
+using Swarm.Lab.Files;
 using Swarm.Lab.Reports;
 using Swarm.Lab.Results;
 using Swarm.Sdk;
@@ -31,8 +31,6 @@ internal static class RunCommand
         internal bool OnlyChecks { get; init; }
     }
 
-    internal static string[] Backends => ["sim", "local", "netns", "ssh"];
-
     internal static Command Create(CommandBinder binder)
     {
         Argument<string> file =
@@ -42,7 +40,7 @@ internal static class RunCommand
             Description = "Where to run: the simulator, real agents here, the same with real packets (needs root), or "
                 + "your hosts (default: the file's, or sim)",
         };
-        backend.AcceptOnlyFromAmong(Backends);
+        backend.AcceptOnlyFromAmong(ExperimentReader.BackendNames.Split(','));
         Option<string?> inventory =
             new("--inventory") { Description = "Your hosts; implies --backend ssh", HelpName = "FILE" };
         Option<string?> to = new("--to")
@@ -83,8 +81,12 @@ internal static class RunCommand
     internal static async Task<int> RunAsync(
         Options options, CommandContext context, CancellationToken cancellationToken)
     {
-        Experiment experiment =
-            await ExperimentReader.ReadAsync(options.File, options.Overrides, context, cancellationToken);
+        Experiment experiment = await ExperimentReader.ReadAsync(
+            options.File,
+            options.Overrides,
+            context.Variable,
+            new WorkloadImporter(context).ImportAsync,
+            cancellationToken);
         await using IBackend backend = BackendOf(options, experiment.Backend, context, cancellationToken);
         ResultFolder folder = new(
             options.Folder

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Swarm.Cli.Configuration;
 using Swarm.Model;
 using Swarm.Sdk.Views;
 

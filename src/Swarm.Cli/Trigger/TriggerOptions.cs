@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
 using Swarm.Cli.Ca;
-using Swarm.Cli.Configuration;
 using Swarm.Model;
 using Swarm.Sdk.Views;
 

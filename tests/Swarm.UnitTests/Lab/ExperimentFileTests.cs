@@ -1,7 +1,7 @@
 using System.Text;
-using Swarm.Cli.Lab.Files;
 using Swarm.Lab.Backends.Daemons;
 using Swarm.Lab.Experiments;
+using Swarm.Lab.Files;
 using Swarm.Sdk;
 using Swarm.UnitTests.Architecture;
 using Xunit;

@@ -1,7 +1,6 @@
 using Swarm.Formats.Yaml;
-using Swarm.Lab.Experiments;
 
-namespace Swarm.Cli.Lab.Files;
+namespace Swarm.Lab.Files;
 
 /// <summary>Reads one fault of an experiment's timeline.</summary>
 internal static class FaultReader

@@ -1,13 +1,14 @@
 using Swarm.Formats.Yaml;
-using Swarm.Lab.Experiments;
-using Swarm.Lab.Results;
-using Swarm.Model;
+using Swarm.Sdk.Authoring;
 
-namespace Swarm.Cli.Lab.Files;
+namespace Swarm.Lab.Files;
 
 /// <summary>Reads an experiment file, and expands its cases and its sweep.</summary>
 internal static class ExperimentReader
 {
+    /// <summary>The backends' names. It is a constant so that the command's help does not load the lab.</summary>
+    internal const string BackendNames = "sim,local,netns,ssh";
+
     private const int MaxCases = 200;
     private const int MaxSeeds = 1000;
 
@@ -15,13 +16,19 @@ internal static class ExperimentReader
         ["name", "description", "backend", "seeds", "sweep", "cases", "published", "differences"];
 
     /// <param name="overrides">Changes to the file, as <c>PATH=VALUE</c>.</param>
+    /// <param name="variable">Reads the variables that <c>${NAME}</c> refers to.</param>
+    /// <param name="import">Turns a workload file into a campaign.</param>
     /// <exception cref="FormatException">
     /// The file is invalid; the message lists the problems with their lines.
     /// </exception>
     internal static async Task<Experiment> ReadAsync(
-        string path, IReadOnlyList<string> overrides, CommandContext context, CancellationToken cancellationToken)
+        string path,
+        IReadOnlyList<string> overrides,
+        Func<string, string?> variable,
+        Func<WorkloadFile, CancellationToken, Task<FrozenCampaign>> import,
+        CancellationToken cancellationToken)
     {
-        (YamlSection root, string text) = Fields.Open(path, "an experiment", context.Variable, cancellationToken);
+        (YamlSection root, string text) = Fields.Open(path, "an experiment", variable, cancellationToken);
         root = overrides.Aggregate(root, Override);
         root.Allow([.. s_keys, .. SetupReader.Keys]);
         (Parameter[] Parameters, Setup Setup, WorkloadFile? File)[] cases =
@@ -32,7 +39,7 @@ internal static class ExperimentReader
         ];
         Experiment experiment = new(
             root.Text("name") ?? Path.GetFileNameWithoutExtension(path),
-            root.Choice("backend", RunCommand.Backends) ?? "sim", [], SeedsOf(root))
+            root.Choice("backend", BackendNames.Split(',')) ?? "sim", [], SeedsOf(root))
         {
             Description = root.Text("description")?.Trim() ?? "",
             Differences = root.Texts("differences"),
@@ -42,13 +49,12 @@ internal static class ExperimentReader
         };
         Fields.ThrowIfInvalid(root.File);
 
-        WorkloadImporter importer = new(context);
         List<ExperimentCase> imported = [];
         foreach ((Parameter[] parameters, Setup setup, WorkloadFile? file) in cases)
         {
             imported.Add(new ExperimentCase(parameters, file is null ? setup : setup with
             {
-                Workload = setup.Workload with { Campaign = await importer.ImportAsync(file, cancellationToken) },
+                Workload = setup.Workload with { Campaign = await import(file, cancellationToken) },
             }));
         }
 

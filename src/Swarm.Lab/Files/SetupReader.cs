@@ -1,8 +1,6 @@
 using Swarm.Formats.Yaml;
-using Swarm.Lab.Experiments;
-using Swarm.Model;
 
-namespace Swarm.Cli.Lab.Files;
+namespace Swarm.Lab.Files;
 
 /// <summary>Reads the set-up of one case.</summary>
 internal static class SetupReader

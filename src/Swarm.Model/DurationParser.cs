@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 
-namespace Swarm.Cli.Configuration;
+namespace Swarm.Model;
 
 /// <summary>
 /// Reads durations as people and Slurm write them. A bare number and <c>A:B</c> are refused, because programs disagree

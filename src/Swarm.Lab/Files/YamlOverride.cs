@@ -1,6 +1,6 @@
 using Swarm.Formats.Yaml;
 
-namespace Swarm.Cli.Lab.Files;
+namespace Swarm.Lab.Files;
 
 /// <summary>Replaces values of a document by their paths, such as <c>agents.count</c> or <c>faults.0.at</c>.</summary>
 internal static class YamlOverride

@@ -1,8 +1,6 @@
 using Swarm.Formats.Yaml;
-using Swarm.Lab.Experiments;
-using Swarm.Model;
 
-namespace Swarm.Cli.Lab.Files;
+namespace Swarm.Lab.Files;
 
 /// <summary>Reads the sites of an experiment and their latencies.</summary>
 internal static class SitesReader

@@ -1,10 +1,7 @@
 using System.Globalization;
-using Swarm.Cli.Configuration;
 using Swarm.Formats.Yaml;
-using Swarm.Lab.Experiments;
-using Swarm.Model;
 
-namespace Swarm.Cli.Lab.Files;
+namespace Swarm.Lab.Files;
 
 /// <summary>Reads typed values of a mapping. An invalid value is reported, and read as absent.</summary>
 internal static class Fields

@@ -1,6 +1,6 @@
 using Swarm.Sdk.Formats;
 
-namespace Swarm.Cli.Lab.Files;
+namespace Swarm.Lab.Files;
 
 /// <summary>A campaign program, Pegasus workflow or WfFormat instance that an experiment names.</summary>
 /// <param name="Arguments">The arguments of a program.</param>

@@ -2,9 +2,8 @@ using System.Net;
 using System.Text.RegularExpressions;
 using Swarm.Formats.Yaml;
 using Swarm.Lab.Backends.Daemons;
-using Swarm.Lab.Experiments;
 
-namespace Swarm.Cli.Lab.Files;
+namespace Swarm.Lab.Files;
 
 /// <summary>Reads the inventory of the ssh backend.</summary>
 internal static partial class InventoryReader

@@ -1,8 +1,7 @@
 using Swarm.Formats.Yaml;
-using Swarm.Lab.Experiments;
 using Swarm.Sdk.Formats;
 
-namespace Swarm.Cli.Lab.Files;
+namespace Swarm.Lab.Files;
 
 /// <summary>Reads the workload of an experiment.</summary>
 internal static class WorkloadReader

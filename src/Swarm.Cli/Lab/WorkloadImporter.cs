@@ -1,9 +1,10 @@
 using Swarm.Cli.Campaign;
 using Swarm.Formats.Pegasus.Planning;
+using Swarm.Lab.Files;
 using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Wire;
 
-namespace Swarm.Cli.Lab.Files;
+namespace Swarm.Cli.Lab;
 
 /// <summary>Turns the workload files of an experiment into campaigns, each once.</summary>
 internal sealed class WorkloadImporter(CommandContext context)
