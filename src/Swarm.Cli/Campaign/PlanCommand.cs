@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Swarm.Cli.Pegasus;
-using Swarm.Formats.Pegasus.Planning;
 using Swarm.Sdk;
 using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Formats;
@@ -19,7 +18,7 @@ internal static class PlanCommand
     internal sealed record Options(FileInfo File, WfFormatOptions Replay, IReadOnlyList<string> Arguments)
     {
         /// <summary>How a Pegasus workflow is imported.</summary>
-        internal PegasusOptions Pegasus { get; init; } = new();
+        internal PegasusImport Pegasus { get; init; } = new();
 
         /// <summary>Warnings about the command line.</summary>
         internal IReadOnlyList<string> Warnings { get; init; } = [];

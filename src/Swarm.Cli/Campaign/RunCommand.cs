@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Swarm.Cli.Output;
 using Swarm.Cli.Pegasus;
-using Swarm.Formats.Pegasus.Planning;
 using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Authoring;
@@ -35,7 +34,7 @@ internal static class RunCommand
         internal string? Results { get; init; }
 
         /// <summary>How a Pegasus workflow is imported.</summary>
-        internal PegasusOptions Pegasus { get; init; } = new();
+        internal PegasusImport Pegasus { get; init; } = new();
 
         /// <summary>Warnings about the command line.</summary>
         internal IReadOnlyList<string> Warnings { get; init; } = [];

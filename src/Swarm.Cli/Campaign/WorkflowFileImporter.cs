@@ -1,7 +1,5 @@
 using System.Text;
 using Swarm.Cli.Pegasus;
-using Swarm.Formats.Pegasus;
-using Swarm.Formats.Pegasus.Planning;
 using Swarm.Model;
 using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Formats;
@@ -30,13 +28,13 @@ internal static class WorkflowFileImporter
     internal static async Task<FrozenCampaign> ReadAsync(
         FileInfo file,
         WfFormatOptions options,
-        PegasusOptions pegasus,
+        PegasusImport pegasus,
         CommandContext context,
         CancellationToken cancellationToken)
     {
         if (PegasusFlags.IsWorkflow(file.Name))
         {
-            return await Task.Run(() => ReadPegasus(file, options.Id, pegasus, context, cancellationToken));
+            return await Task.Run(() => pegasus.Run(file, options.Id, context, cancellationToken));
         }
 
         byte[] document = await Task.Run(() => AsUtf8(file), cancellationToken);
@@ -52,21 +50,6 @@ internal static class WorkflowFileImporter
         }
 
         return await report.Campaign.FreezeAsync(cancellationToken);
-    }
-
-    private static FrozenCampaign ReadPegasus(
-        FileInfo file, string? id, PegasusOptions options, CommandContext context, CancellationToken cancellationToken)
-    {
-        PegasusImporter importer = new(options, context.Variable);
-        try
-        {
-            return importer.Import(
-                file.FullName, id is null ? CampaignId.New() : CampaignId.Parse(id), cancellationToken);
-        }
-        finally
-        {
-            context.Terminal.Warn(importer.Warnings.Select(warning => warning.ToString()));
-        }
     }
 
     // PowerShell saves redirected output as UTF-16.

@@ -6,7 +6,6 @@ using Swarm.Cli.Output;
 using Swarm.Cli.Pegasus;
 using Swarm.Dashboard;
 using Swarm.Dashboard.Graphs;
-using Swarm.Formats.Pegasus.Planning;
 using Swarm.Sdk;
 using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Formats;
@@ -27,7 +26,7 @@ internal static class GraphCommand
         string Campaign, FileInfo? File, string Format, FileInfo? To, bool Collapse, IReadOnlyList<string> Arguments)
     {
         /// <summary>How a Pegasus workflow is imported.</summary>
-        internal PegasusOptions Pegasus { get; init; } = new();
+        internal PegasusImport Pegasus { get; init; } = new();
 
         /// <summary>Warnings about the command line.</summary>
         internal IReadOnlyList<string> Warnings { get; init; } = [];

@@ -1,5 +1,5 @@
 using Swarm.Cli.Campaign;
-using Swarm.Formats.Pegasus.Planning;
+using Swarm.Cli.Pegasus;
 using Swarm.Lab.Files;
 using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Wire;
@@ -20,7 +20,7 @@ internal sealed class WorkloadImporter(CommandContext context)
         FileInfo info = CampaignLaunch.Checked(new FileInfo(file.Path), Id);
         return _imported[key] = _imported.GetValueOrDefault(key) ?? (WorkflowFileImporter.IsDocument(info)
             ? await WorkflowFileImporter.ReadAsync(
-                info, file.Replay with { Id = Id }, new PegasusOptions(), context, cancellationToken)
+                info, file.Replay with { Id = Id }, new PegasusImport(), context, cancellationToken)
             : await PlanAsync(info, file.Arguments, cancellationToken));
     }
 

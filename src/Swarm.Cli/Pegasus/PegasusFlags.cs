@@ -69,7 +69,7 @@ internal sealed class PegasusFlags
 
     /// <summary>The options for a campaign file.</summary>
     /// <exception cref="FormatException">An option is malformed, or does not apply to the file.</exception>
-    internal PegasusOptions Read(ParseResult parsed, FileInfo? file, IReadOnlyList<string> programArguments)
+    internal PegasusImport Read(ParseResult parsed, FileInfo? file, IReadOnlyList<string> programArguments)
     {
         bool isWorkflow = file is not null && IsWorkflow(file.Name);
         if (!isWorkflow && All.FirstOrDefault(flag => parsed.GetResult(flag) is { Implicit: false }) is { } given)
@@ -83,21 +83,7 @@ internal sealed class PegasusFlags
                 $"'{Printable.Of(extra, 60)}' is not an option for a Pegasus workflow. --help lists the options.");
         }
 
-        return !isWorkflow ? new PegasusOptions() : new PegasusOptions
-        {
-            Catalogs = [.. new[] { _replicas, _transformations, _siteCatalogs }.SelectMany(one => Paths(parsed, one))],
-            Properties = parsed.GetValue(_properties) is { } named ? Existing(_properties, named) : null,
-            InputFolders = [.. Paths(parsed, _inputs)],
-            Sites = Pairs(parsed, _sites).ToDictionary(pair => pair.Key, pair => Placement.Parse(pair.Value)),
-            Images = Pairs(parsed, _images).ToDictionary(pair => pair.Key, pair => Existing(_images, pair.Value)),
-            UsesShell = parsed.GetValue(_arguments) == "shell",
-            IsStrict = parsed.GetValue(_strict),
-            Flags =
-            [
-                .. All.Where(flag => flag != _strict).SelectMany(flag =>
-                    parsed.GetResult(flag)?.Tokens.SelectMany(token => new[] { flag.Name, token.Value }) ?? []),
-            ],
-        };
+        return isWorkflow ? ReadGiven(parsed) : new PegasusImport();
     }
 
     private static Option<string[]> Repeatable(string name, string value, string description) =>
@@ -117,6 +103,25 @@ internal sealed class PegasusFlags
 
         return pairs;
     }
+
+    private PegasusImport ReadGiven(ParseResult parsed) => new()
+    {
+        Options = new PegasusOptions
+        {
+            Catalogs = [.. new[] { _replicas, _transformations, _siteCatalogs }.SelectMany(one => Paths(parsed, one))],
+            Properties = parsed.GetValue(_properties) is { } named ? Existing(_properties, named) : null,
+            InputFolders = [.. Paths(parsed, _inputs)],
+            Sites = Pairs(parsed, _sites).ToDictionary(pair => pair.Key, pair => Placement.Parse(pair.Value)),
+            Images = Pairs(parsed, _images).ToDictionary(pair => pair.Key, pair => Existing(_images, pair.Value)),
+            UsesShell = parsed.GetValue(_arguments) == "shell",
+            IsStrict = parsed.GetValue(_strict),
+        },
+        Flags =
+        [
+            .. All.Where(flag => flag != _strict).SelectMany(flag =>
+                parsed.GetResult(flag)?.Tokens.SelectMany(token => new[] { flag.Name, token.Value }) ?? []),
+        ],
+    };
 
     private IEnumerable<string> Paths(ParseResult parsed, Option<string[]> option) =>
         (parsed.GetValue(option) ?? []).Select(path => Existing(option, path));

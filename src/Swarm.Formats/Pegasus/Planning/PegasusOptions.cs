@@ -26,7 +26,4 @@ internal sealed record PegasusOptions
 
     /// <summary>Whether warnings are errors.</summary>
     public bool IsStrict { get; init; }
-
-    /// <summary>These options as they were typed, for a suggested command.</summary>
-    internal IReadOnlyList<string> Flags { get; init; } = [];
 }

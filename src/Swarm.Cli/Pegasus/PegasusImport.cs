@@ -1,0 +1,33 @@
+using Swarm.Formats.Pegasus;
+using Swarm.Formats.Pegasus.Planning;
+using Swarm.Model;
+using Swarm.Sdk.Authoring;
+
+namespace Swarm.Cli.Pegasus;
+
+/// <summary>The import of a Pegasus workflow, as a command line asks for it.</summary>
+/// <remarks>Commands name this type and none of Swarm.Formats, so that other campaigns do not load it.</remarks>
+internal sealed class PegasusImport
+{
+    /// <summary>The importer's options; null for the defaults.</summary>
+    internal PegasusOptions? Options { get; init; }
+
+    /// <summary>The options as they were typed, for a suggested command.</summary>
+    internal IReadOnlyList<string> Flags { get; init; } = [];
+
+    /// <summary>Imports a workflow and prints the warnings.</summary>
+    /// <exception cref="CampaignInvalidException">All errors, each with its file and line.</exception>
+    internal FrozenCampaign Run(FileInfo file, string? id, CommandContext context, CancellationToken cancellationToken)
+    {
+        PegasusImporter importer = new(Options ?? new PegasusOptions(), context.Variable);
+        try
+        {
+            return importer.Import(
+                file.FullName, id is null ? CampaignId.New() : CampaignId.Parse(id), cancellationToken);
+        }
+        finally
+        {
+            context.Terminal.Warn(importer.Warnings.Select(warning => warning.ToString()));
+        }
+    }
+}
