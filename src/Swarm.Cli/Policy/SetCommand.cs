@@ -27,11 +27,11 @@ internal static class SetCommand
         Option<string?> objectives = new("--objectives") { Description = "For llm: what to achieve, in plain words" };
         Option<string?> adviser = new("--adviser")
         {
-            Description = "For llm: the agent that calls the model; at first the one that this command uses",
+            Description = "For llm: the agent that calls the model (default: the one that this command uses)",
         };
         Option<int?> calls = new("--calls-per-hour")
         {
-            Description = "For llm: the most calls to the model in any hour; at first 60",
+            Description = "For llm: the most calls to the model in any hour (default: 60)",
         };
         return binder.Bind(
             new Command("set", "Change the scheduling policy of all agents; what is not named keeps its value")

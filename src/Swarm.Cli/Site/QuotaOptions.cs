@@ -18,26 +18,26 @@ internal sealed class QuotaOptions(string addressHelp)
 
     private readonly Option<double?> _cores = new("--cores")
     {
-        Description = "Cores that the other site's unfinished activities may request (at first 0: nothing is accepted)",
+        Description = "Cores that the other site's unfinished activities may request (default: 0, which accepts none)",
         HelpName = "N",
     };
 
     private readonly Option<int?> _perHour = new("--per-hour")
     {
-        Description = $"Most activities that it may delegate in an hour (at first {SiteQuota.Default.PerHour})",
+        Description = $"Most activities that it may delegate in an hour (default: {SiteQuota.Default.PerHour})",
         HelpName = "N",
     };
 
     private readonly Option<long?> _inputMib = new("--input-mib")
     {
         Description =
-            $"Most data that it may send for its unfinished activities (at first {SiteQuota.Default.InputBytes >> 20})",
+            $"Most data that it may send for its unfinished activities (default: {SiteQuota.Default.InputBytes >> 20})",
         HelpName = "MIB",
     };
 
     private readonly Option<string?> _reclaim = new("--reclaim-after")
     {
-        Description = "Take back the work that it holds when it has been unreachable for this long (at first 30m)",
+        Description = "Take back the work that it holds when it has been unreachable for this long (default: 30m)",
         HelpName = "15m|2h|7d",
     };
 
