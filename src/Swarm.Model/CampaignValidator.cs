@@ -221,12 +221,12 @@ internal sealed class CampaignValidator(
     private void CheckCycles(AdjacencyList parents)
     {
         AdjacencyList children = parents.Reversed();
-        if (CriticalPath.Order(parents, children).Count == parents.Count)
+        List<int> cycle = CriticalPath.FindCycle(parents, children);
+        if (cycle.Count == 0)
         {
             return;
         }
 
-        List<int> cycle = CriticalPath.FindCycle(parents, children);
         string members =
             string.Join(" -> ", cycle.Append(cycle[0]).Select(i => $"'{Printable.Of(activities[i].Name, 40)}'"));
         Add(null, $"the dependencies form a cycle: {members}", "remove one of them");

@@ -4,6 +4,7 @@ namespace Swarm.Model;
 internal static class CriticalPath
 {
     private const long UnknownMicros = 1_000_000;
+    private const int MaxNamedInCycle = 20;
 
     /// <summary>
     /// A topological order by Kahn's algorithm (Communications of the ACM 5, 1962); it is shorter than the graph when
@@ -38,10 +39,16 @@ internal static class CriticalPath
         return order;
     }
 
-    /// <summary>One cycle of a graph that has one, each member depending on the one before it.</summary>
+    /// <summary>One cycle, each member depending on the one before it; empty if there is none.</summary>
     internal static List<int> FindCycle(AdjacencyList parents, AdjacencyList children)
     {
-        HashSet<int> ordered = [.. Order(parents, children)];
+        List<int> order = Order(parents, children);
+        if (order.Count == parents.Count)
+        {
+            return [];
+        }
+
+        HashSet<int> ordered = [.. order];
         int node = Enumerable.Range(0, parents.Count).First(i => !ordered.Contains(i));
         List<int> path = [];
         Dictionary<int, int> seen = [];
@@ -55,6 +62,11 @@ internal static class CriticalPath
         cycle.Reverse();
         return cycle;
     }
+
+    /// <summary>A cycle for a message, from its last member back to it, such as <c>c -> a -> b -> c</c>.</summary>
+    internal static string DescribeCycle(List<int> cycle, Func<int, string> name) =>
+        string.Join(" -> ", cycle.Prepend(cycle[^1]).Take(MaxNamedInCycle).Select(name))
+        + (cycle.Count >= MaxNamedInCycle ? " -> …" : "");
 
     /// <summary>The longest path from each activity to the end, in microseconds of expected time.</summary>
     internal static long[] Ranks(IReadOnlyList<ActivitySpec> activities, AdjacencyList parents, AdjacencyList children)

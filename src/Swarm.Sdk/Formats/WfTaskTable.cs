@@ -155,20 +155,28 @@ internal sealed class WfTaskTable(DocumentDiagnostics diagnostics)
             _tasks[task.Id] = _tasks[task.Id] with { Parents = [.. ParentsOf(task.Id)] };
         }
 
-        if (WfCycleDetector.FindCycle(_tasks) is { } cycle)
-        {
-            diagnostics.AddProblem(
-                workflow.Location,
-                "tasks depend on each other in a cycle: "
-                    + string.Join(" -> ", cycle.Select(id => $"'{Printable.Of(id, 40)}'")),
-                "break it");
-        }
-
+        ReportCycle(workflow);
         return instance with
         {
             Tasks = [.. _tasks.Values],
             Files = [.. _files.Select(file => new WfFile(file.Key, file.Value ?? 0))],
         };
+    }
+
+    private void ReportCycle(DocumentNode workflow)
+    {
+        WfTask[] tasks = [.. _tasks.Values];
+        Dictionary<string, int> indexes = tasks.Index().ToDictionary(task => task.Item.Id, task => task.Index);
+        AdjacencyList parents =
+            AdjacencyList.From([.. tasks.Select(task => task.Parents.Select(id => indexes[id]).ToArray())]);
+        if (CriticalPath.FindCycle(parents, parents.Reversed()) is [_, ..] cycle)
+        {
+            diagnostics.AddProblem(
+                workflow.Location,
+                "tasks depend on each other in a cycle: "
+                    + CriticalPath.DescribeCycle(cycle, task => $"'{Printable.Of(tasks[task].Id, 40)}'"),
+                "break it");
+        }
     }
 
     private void CompleteFiles(WfTask task, DocumentNode workflow)

@@ -1,14 +1,13 @@
 using System.Runtime.InteropServices;
 using Swarm.Formats.Pegasus.Definitions;
 using Swarm.Formats.Yaml;
+using Swarm.Model;
 
 namespace Swarm.Formats.Pegasus.Planning;
 
 /// <summary>Orders the jobs of one workflow, and decides which job's version of a file each job reads.</summary>
 internal sealed class JobGraph
 {
-    private const int MaxNamedInCycle = 20;
-
     private readonly IReadOnlyList<Job> _jobs;
     private readonly Diagnostics _diagnostics;
     private readonly List<int>?[] _explicit;
@@ -183,6 +182,7 @@ internal sealed class JobGraph
         return seen;
     }
 
+    // Unlike CriticalPath.Order, this keeps the order of the file, which decides the versions of a changed file.
     private List<int> Sort()
     {
         int[] waiting = new int[_jobs.Count];
@@ -208,43 +208,22 @@ internal sealed class JobGraph
 
         if (order.Count < _jobs.Count)
         {
-            int[] blocked = [.. all.Where(job => waiting[job] > 0)];
-            ReportCycle(blocked);
-            order.AddRange(blocked);
+            ReportCycle();
+            order.AddRange(all.Where(job => waiting[job] > 0));
         }
 
         return order;
     }
 
-    // Every blocked job has a blocked parent, so following parents ends in a cycle.
-    private void ReportCycle(int[] blocked)
+    private void ReportCycle()
     {
-        Dictionary<int, int> parents = [];
-        foreach (int job in blocked)
-        {
-            _children[job]?.ForEach(child => parents.TryAdd(child, job));
-        }
-
-        int start = blocked[0];
-        for (HashSet<int> seen = []; seen.Add(start);)
-        {
-            start = parents[start];
-        }
-
-        List<int> cycle = [start];
-        do
-        {
-            cycle.Add(parents[cycle[^1]]);
-        }
-        while (cycle[^1] != start);
-
-        cycle.Reverse();
+        AdjacencyList children = AdjacencyList.From([.. _children.Select(jobs => jobs ?? [])]);
+        List<int> cycle = CriticalPath.FindCycle(children.Reversed(), children);
         HasCycle = true;
         _diagnostics.Error(
-            _jobs[start].At,
+            _jobs[cycle[^1]].At,
             "the dependencies form a cycle: "
-            + string.Join(" -> ", cycle.Take(MaxNamedInCycle).Select(job => Diagnostics.Quote(_jobs[job].Id)))
-            + (cycle.Count > MaxNamedInCycle ? " -> …" : ""),
+            + CriticalPath.DescribeCycle(cycle, job => Diagnostics.Quote(_jobs[job].Id)),
             "remove one of them");
     }
 }
