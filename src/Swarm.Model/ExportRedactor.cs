@@ -6,10 +6,10 @@ namespace Swarm.Model;
 internal static class ExportRedactor
 {
     private const string Hidden = "***";
-    private const string SecretName =
-        @"[a-z0-9_.-]*(?:token|secret|passw(?:or)?d|passphrase|credentials?|(?:api|access|private)[_-]?key)";
-
     private const string Value = @"(?:""[^""]*""|'[^']*'|[^\s;&|""']+)";
+
+    // A flag that another one follows has no value, and the other one may have a secret.
+    private const string FlagValue = @"(?:""[^""]*""|'[^']*'|-?[^\s;&|""'-][^\s;&|""']*)";
 
     // Shorter values, such as a thread count or a sample's name, occur in commands by chance.
     private const int MinVariableLength = 8;
@@ -20,15 +20,15 @@ internal static class ExportRedactor
 
     private static readonly Regex s_userInfo = new(@"(://)[^\s/?]*@", Options);
     private static readonly Regex s_query = new(@"(://[^\s?""]*\?)[^\s'""]+(?:'+[^\s'"":;,.)][^\s'""]*)*", Options);
-    private static readonly Regex s_assignment =
-        new($@"({SecretName}(?:[_-][a-z0-9_.-]*)?[""']?\s*[=:]\s*){Value}", Options);
-    private static readonly Regex s_flag = new($@"((?:^|\s)-{SecretName}\s+){Value}", Options);
+    private static readonly Regex s_assignment = new($@"({SecretPatterns.Name}[""']?\s*[=:]\s*){Value}", Options);
+    private static readonly Regex s_flag = new($@"((?:^|\s)-{SecretPatterns.Name}\s+){FlagValue}", Options);
     private static readonly Regex s_login =
         new(@"((?:^|\s)(?:-u|--user|--proxy-user)[\s=]*[""']?[a-z0-9_.@-]+:)[^\s""']+", Options);
     private static readonly Regex s_header = new(@"((?:authorization|cookie):\s*|\bbearer\s+)[^""'\n]+", Options);
-    private static readonly Regex s_secretFlag = new($"^-{SecretName}$", Options);
+    private static readonly Regex s_name = new($"^{SecretPatterns.Name}$", Options);
+    private static readonly Regex s_token = new(SecretPatterns.Token, Options & ~RegexOptions.IgnoreCase);
 
-    /// <summary>A reference without its user name, password and query.</summary>
+    /// <summary>A reference without its user name, password, query and tokens.</summary>
     internal static string Reference(string text)
     {
         // In a path, '?' and '@' are ordinary characters.
@@ -39,20 +39,21 @@ internal static class ExportRedactor
         }
 
         int query = text.IndexOf('?', StringComparison.Ordinal);
-        return s_userInfo.Replace(query < 0 ? text : $"{text[..query]}?{Hidden}", "$1");
+        return s_token.Replace(s_userInfo.Replace(query < 0 ? text : $"{text[..query]}?{Hidden}", "$1"), Hidden);
     }
 
-    /// <summary>A text without the credentials and queries of its URLs.</summary>
-    internal static string Urls(string text) => text.Contains("://", StringComparison.Ordinal)
-        ? s_query.Replace(s_userInfo.Replace(text, "$1"), "$1" + Hidden) : text;
+    /// <summary>A value of metadata without tokens and the secrets of URLs; hidden if its key names a secret.</summary>
+    internal static string Metadata(string key, string value) =>
+        IsSecret(key, value) ? Hidden : s_token.Replace(Urls(value), Hidden);
 
-    /// <summary>The same, and without values that are named as secret.</summary>
+    /// <summary>A text without tokens, the secrets of its URLs, and the values that are named as secret.</summary>
     internal static string Text(string text)
     {
-        text = Urls(text);
+        text = s_token.Replace(Urls(text), Hidden);
         foreach (Regex secret in (ReadOnlySpan<Regex>)[s_header, s_assignment, s_flag, s_login])
         {
-            text = secret.Replace(text, "$1" + Hidden);
+            text = secret.Replace(
+                text, match => SecretPatterns.IsHarmless(match.ValueSpan) ? match.Value : match.Groups[1] + Hidden);
         }
 
         return text;
@@ -67,7 +68,8 @@ internal static class ExportRedactor
         string previous = "";
         foreach (string argument in arguments)
         {
-            bool isSecret = previous.StartsWith('-') && (s_secretFlag.IsMatch(previous)
+            bool isValue = previous.StartsWith('-') && !argument.StartsWith("--", StringComparison.Ordinal);
+            bool isSecret = isValue && (IsSecret(previous, argument)
                 || (previous is "-u" or "--user" or "--proxy-user"
                     && argument.Contains(':', StringComparison.Ordinal)));
             yield return isSecret ? Hidden
@@ -76,4 +78,10 @@ internal static class ExportRedactor
             previous = argument;
         }
     }
+
+    private static bool IsSecret(string name, string value) =>
+        s_name.IsMatch(name) && !SecretPatterns.IsHarmless($"{name}={value}");
+
+    private static string Urls(string text) => text.Contains("://", StringComparison.Ordinal)
+        ? s_query.Replace(s_userInfo.Replace(text, "$1"), "$1" + Hidden) : text;
 }

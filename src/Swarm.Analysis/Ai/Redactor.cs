@@ -16,10 +16,7 @@ public sealed partial class Redactor(IEnumerable<string> users, IEnumerable<stri
     private const string User = "<user>";
     private const int MinSecretLength = 4;
     private const RegexOptions Options = RegexOptions.IgnoreCase | RegexOptions.CultureInvariant;
-    private const string SecretName =
-        @"[\w.-]*(?:passw(?:or)?d|passphrase|pwd|secret|token|credential|cookie|signature|api[_-]?key|[_-]key"
-        + @"|[_-]pass\b|\bpass\b|\bauth\b)[\w.-]*";
-
+    private const string SecretName = SecretPatterns.PossibleName;
     private const string PathPart = """[^\s/'":;,)]+""";
     private const string Value = """(?:"[^"]*"?|'[^']*'?|\S+)""";
 
@@ -47,12 +44,12 @@ public sealed partial class Redactor(IEnumerable<string> users, IEnumerable<stri
     {
         Learn(text);
         text = _secrets.Aggregate(text, (rest, secret) => rest.Replace(secret, Secret, StringComparison.Ordinal));
-        text = PrivateKey().Replace(text, Secret);
+        text = KnownToken().Replace(text, Secret);
         text = UrlUser().Replace(text, $"{User}@");
         text = UrlQuery().Replace(text, "?<query>");
         text = Header().Replace(text, $"$1$2{Secret}");
-        text = Assignment().Replace(text, $"$1{Secret}");
-        text = KnownToken().Replace(text, Secret);
+        text = Assignment().Replace(
+            text, match => SecretPatterns.IsHarmless(match.ValueSpan) ? match.Value : match.Groups[1] + Secret);
         text = Login().Replace(text, $"{User}@<host>");
         text = _homes.Aggregate(text, (rest, home) => Regex.Replace(
             rest, $@"{Regex.Escape(home)}(?![\w-])", "/home/-", RegexOptions.CultureInvariant));
@@ -81,9 +78,6 @@ public sealed partial class Redactor(IEnumerable<string> users, IEnumerable<stri
         return changes >= 6 || !word.ContainsAnyExcept(s_hexadecimal);
     }
 
-    [GeneratedRegex("-----BEGIN [A-Z ]+-----.*")]
-    private static partial Regex PrivateKey();
-
     [GeneratedRegex(@"(?<=://)[^\s/]+@")]
     private static partial Regex UrlUser();
 
@@ -95,14 +89,12 @@ public sealed partial class Redactor(IEnumerable<string> users, IEnumerable<stri
 
     // NAME=VALUE, --name VALUE, a name followed by something that is not a word, and curl's -u USER:PASSWORD.
     [GeneratedRegex(
-        $@"((?<![\w.-])(?:{SecretName}[""']?\s*[:=]\s*|--?{SecretName}\s+|{SecretName}\s+(?:is\s+)?(?=[""']|\S*\d)"
-        + $@"|(?:-u|--user)\s+(?=\S+:))){Value}",
+        $@"((?<![\w.-])(?:{SecretName}[""']?\s*[:=]\s*|--?{SecretName}\s+(?!--|\s)"
+        + $@"|{SecretName}\s+(?:is\s+)?(?=[""']|\S*\d)|(?:-u|--user)\s+(?=\S+:))){Value}",
         Options)]
     private static partial Regex Assignment();
 
-    [GeneratedRegex(
-        @"\b(?:(?:AKIA|ASIA)[A-Z0-9]{12,}|eyJ[\w-]{8,}[\w.-]*"
-        + @"|(?:gh[pousr]_|github_pat_|glpat-|sk-|hf_|xox[a-z]-|swarm-join-)[\w-]{8,})")]
+    [GeneratedRegex(SecretPatterns.Token)]
     private static partial Regex KnownToken();
 
     [GeneratedRegex(@"(?<![\w.+-])(?<user>[\w.+-]+)@[\w-]+(?:\.[\w-]+)*")]

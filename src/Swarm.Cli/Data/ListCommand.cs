@@ -87,9 +87,10 @@ internal static class ListCommand
         return ExitCode.Done;
     }
 
-    // Agents remove the secrets of URLs from the values that they return.
+    // Agents remove secrets from the values that they return.
     private static (string Key, string Value) ParseCondition(string text) =>
-        text.Split('=', 2) is [var key, var value] && MetadataLimits.IsKey(key) ? (key, ExportRedactor.Urls(value))
+        text.Split('=', 2) is [var key, var value] && MetadataLimits.IsKey(key)
+            ? (key, ExportRedactor.Metadata(key, value))
             : throw new FormatException(
                 $"'{Printable.Of(text)}' is not a condition on metadata. Write --where KEY=VALUE, as in tissue=liver.");
 

@@ -5,6 +5,7 @@ using Swarm.Analysis.Client;
 using Swarm.Analysis.Prediction;
 using Swarm.Analysis.Provenance;
 using Swarm.Core.Authorisation;
+using Swarm.Dashboard;
 using Swarm.IntegrationTests.Execution;
 using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
@@ -204,6 +205,36 @@ public sealed class ProvenanceTests
                 "a b.bam additionalProperty format BAM", "ref é.fa additionalProperty build 38",
             },
             await PythonAsync(ReadCrate, crate));
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task No_export_has_a_named_secret_or_a_token()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        using SwarmClient client = Connect(swarm["alpha"]);
+        using TempFolder folder = new();
+        string token = "ghp_" + "hunter".PadRight(36, 'x');
+        Campaign campaign = new Campaign("study", file: folder.Below("campaign.cs"))
+            .Metadata("source", token).Metadata("DB_PASS", "hunter1");
+        Swarm.Sdk.Activity load = campaign.Bash("load", $"DB_PASS=hunter2 PASSES=3 echo {token} --keyframes 9")
+            .Stdout("a").OutputMetadata("a", "note", token);
+        campaign.Bash("push", $"echo \"error: DB_PASS=hunter3 PASSES=3 {token} refused\" >&2; exit 1")
+            .Reads(load.Output);
+        await DispatchAsync(campaign, client);
+        Lineage lineage = await client.ReadProvenanceAsync("last", s_none);
+        WfInstance instance = await WfRecording.ReadAsync(client, "last");
+
+        string[] documents =
+        [
+            Write(folder.Below("prov.json"), stream => ProvJsonWriter.Write(lineage, stream)),
+            Write(folder.Below("crate.json"), stream => RoCrateWriter.Write(lineage, DateTimeOffset.UnixEpoch, stream)),
+            Write(folder.Below("wf.json"), stream => WfFormatWriter.Write(instance, WfVersion.V15, stream)),
+            await Documents.ReportAsync(client, await client.ReadTraceAsync("last", s_none), "", s_none),
+            string.Join(' ', lineage.Runs.Select(run => $"{run.Kind} {run.CommandLine}")),
+        ];
+
+        Assert.All(documents, document => Assert.DoesNotContain("hunter", document, StringComparison.Ordinal));
+        Assert.All(documents, document => Assert.Contains("PASSES=3", document, StringComparison.Ordinal));
     }
 
     // Only the metadata differs between two runs, so the second reuses the results of the first.

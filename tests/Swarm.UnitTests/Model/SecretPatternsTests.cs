@@ -1,0 +1,110 @@
+using Swarm.Analysis.Ai;
+using Swarm.Model;
+using Xunit;
+
+namespace Swarm.UnitTests.Model;
+
+/// <summary>Exports and the prompts of language models lose the same secrets, and keep the same harmless text.</summary>
+public sealed class SecretPatternsTests
+{
+    // Tokens are put together here, so that no scanner takes this file for a leak.
+    private const string Filler = "abcdefghijklmnopqrstuvwx";
+
+    [Theory]
+    [InlineData("DB_PASS=# run")]
+    [InlineData("db.pass: # run")]
+    [InlineData("PASS=# run")]
+    [InlineData("SSHPASS=# run")]
+    [InlineData("PGPASSWORD=# run")]
+    [InlineData("MYSQL_PWD=# run")]
+    [InlineData("Uid=a;Pwd=#")]
+    [InlineData("STRIPE_KEY=# run")]
+    [InlineData("AWS_SECRET_ACCESS_KEY=# run")]
+    [InlineData("GITHUB_TOKEN_2=# run")]
+    [InlineData("PASSWORD1=# run")]
+    [InlineData("passwordHash=# run")]
+    [InlineData("SESSION_COOKIE=#")]
+    [InlineData("run --db-pass # -v")]
+    [InlineData("run --pass=# -v")]
+    [InlineData("run --no-auth --password # -v")]
+    [InlineData("run --auth # -v")]
+    [InlineData("run --license-key # -v")]
+    [InlineData("run --set=DB_PASS=# -v")]
+    [InlineData("{\"clientSecret\": # }")]
+    public void The_value_of_a_secret_name_is_removed(string template) => AssertRemoved(template, "hunter");
+
+    [Theory]
+    [InlineData("ghp_")]
+    [InlineData("ghs_")]
+    [InlineData("github_pat_")]
+    [InlineData("glpat-")]
+    [InlineData("sk-")]
+    [InlineData("sk-proj-")]
+    [InlineData("hf_")]
+    [InlineData("xoxb-")]
+    [InlineData("AIza")]
+    [InlineData("eyJ")]
+    [InlineData("swarm-join-")]
+    [InlineData("swarm-site-")]
+    public void A_token_is_removed_wherever_it_is(string prefix)
+    {
+        AssertRemoved("echo # | login", prefix + Filler);
+        Assert.Equal("https://example.org/***/a", ExportRedactor.Reference($"https://example.org/{prefix}{Filler}/a"));
+        Assert.Equal("by ***", ExportRedactor.Metadata("note", $"by {prefix}{Filler}"));
+    }
+
+    [Fact]
+    public void Access_key_ids_and_private_keys_are_removed()
+    {
+        AssertRemoved("id # end", "AKIA" + Filler[..16].ToUpperInvariant());
+        AssertRemoved("echo '#' > a", $"-----BEGIN {"PRIVATE"} KEY-----\n{Filler}\n-----END {"PRIVATE"} KEY-----");
+    }
+
+    [Theory]
+    [InlineData("PASSES=3 run")]
+    [InlineData("run --bypass cache bypass=all compass: north")]
+    [InlineData("ffmpeg --keyframes 250 -pass 2 --two-pass=true")]
+    [InlineData("MONKEY=rhesus KEYS=a sort")]
+    [InlineData("run --tokenizer bert --secretome list.txt --author ann pass_rate=0.95")]
+    [InlineData("run --token-file a.txt --token-length=512 --password-stdin registry")]
+    [InlineData("bcftools view -f PASS a.vcf")]
+    [InlineData("docker run -v $PWD:/data image")]
+    [InlineData("pip install sk-learn-extra hf_transfer")]
+    public void Harmless_text_is_kept(string text)
+    {
+        Assert.Equal(text, ExportRedactor.Text(text));
+        Assert.Equal(text.Split(' '), ExportRedactor.Arguments(text.Split(' '), []));
+        Assert.Equal(text, new Redactor([], [], []).Redact(text));
+    }
+
+    [Theory]
+    [InlineData("run --batch-key sample")]
+    [InlineData("sort --key=2")]
+    [InlineData("run --signature=SBS1")]
+    public void Only_a_prompt_loses_the_value_of_a_doubtful_name(string text)
+    {
+        Assert.Equal(text, ExportRedactor.Text(text));
+        Assert.EndsWith("<secret>", new Redactor([], [], []).Redact(text), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("DB_PASS", "hunter", "***")]
+    [InlineData("pass", "2", "2")]
+    [InlineData("tissue", "liver", "liver")]
+    public void Metadata_loses_the_value_of_a_secret_key(string key, string value, string expected) =>
+        Assert.Equal(expected, ExportRedactor.Metadata(key, value));
+
+    private static void AssertRemoved(string template, string secret)
+    {
+        string text = template.Replace("#", secret, StringComparison.Ordinal);
+        string hidden = template.Replace("#", "***", StringComparison.Ordinal);
+
+        Assert.Equal(hidden, ExportRedactor.Text(text));
+        Assert.Equal(
+            template.Replace("#", "<secret>", StringComparison.Ordinal), new Redactor([], [], []).Redact(text));
+        if (!template.Contains(": ", StringComparison.Ordinal) && !secret.Contains(' ', StringComparison.Ordinal))
+        {
+            Assert.Equal(hidden.Split(' '), ExportRedactor.Arguments(text.Split(' '), []));
+        }
+    }
+}
