@@ -2,29 +2,54 @@ using System.Globalization;
 
 namespace Swarm.Analysis.Statistics;
 
-/// <summary>Formats quantities for use in sentences.</summary>
-internal static class Quantities
+/// <summary>Formats sizes, durations, times and counts, for the terminal, the dashboard and the findings.</summary>
+public static class Quantities
 {
-    private static readonly string[] s_units = ["B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"];
+    private const long Second = 1_000_000;
+    private const long Minute = 60 * Second;
+    private const long Hour = 60 * Minute;
+    private const long Day = 24 * Hour;
 
-    internal static string Bytes(long bytes)
+    private static readonly string[] s_units = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"];
+
+    /// <summary>A size, such as <c>1.5 MiB</c>.</summary>
+    public static string Bytes(long sizeBytes)
     {
-        int unit = bytes < 1024 ? 0 : (int)(long.Log2(bytes) / 10);
-        return string.Create(CultureInfo.InvariantCulture, $"{bytes / Math.Pow(1024, unit):0.#} {s_units[unit]}");
+        int unit = Math.Min(s_units.Length - 1, (int)long.Log2(Math.Max(1, sizeBytes)) / 10);
+        return string.Create(
+            CultureInfo.InvariantCulture, $"{Math.Round(sizeBytes / Math.Pow(1024, unit), 1)} {s_units[unit]}");
     }
 
-    internal static string Duration(long micros) => FormattableString.Invariant(micros switch
+    /// <inheritdoc cref="Duration(long)"/>
+    public static string Duration(TimeSpan span) => Duration(span.Ticks / TimeSpan.TicksPerMicrosecond);
+
+    /// <summary>A duration in at most two units, such as <c>250 ms</c>, <c>1.2 s</c> or <c>1 min 30 s</c>.</summary>
+    public static string Duration(long micros) => micros switch
     {
-        < 1_000_000 => (FormattableString)$"{micros / 1e3:0} ms",
-        < 120_000_000 => $"{micros / 1e6:0.#} s",
-        < 7_200_000_000 => $"{micros / 60e6:0.#} min",
-        _ => $"{micros / 3600e6:0.#} h",
-    });
+        <= 0 => "0 s",
+        < 1000 => string.Create(CultureInfo.InvariantCulture, $"{micros} µs"),
+        < 10_000 => string.Create(CultureInfo.InvariantCulture, $"{micros / 1e3:0.#} ms"),
+        < 999_500 => string.Create(CultureInfo.InvariantCulture, $"{micros / 1e3:0} ms"),
+        < 59_950_000 => string.Create(CultureInfo.InvariantCulture, $"{micros / 1e6:0.#} s"),
+        < Minute => "1 min",
+        < Hour => Pair(micros / Minute, "min", micros % Minute / Second, "s"),
+        < 2 * Day => Pair(micros / Hour, "h", micros % Hour / Minute, "min"),
+        _ => Pair(micros / Day, "d", micros % Day / Hour, "h"),
+    };
+
+    /// <summary>A timestamp in the local time zone.</summary>
+    public static string Time(DateTimeOffset time) =>
+        time.ToLocalTime().ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture);
+
+    /// <summary>A count with its noun, such as <c>1 agent</c> or <c>2,000 activities</c>.</summary>
+    public static string Count(long count, string singular, string? plural = null) =>
+        string.Create(CultureInfo.InvariantCulture, $"{count:N0} {(count == 1 ? singular : plural ?? singular + "s")}");
+
+    public static string Activities(long count) => Count(count, "activity", "activities");
 
     internal static string Times(double ratio) => string.Create(CultureInfo.InvariantCulture, $"{ratio:0.#} times");
 
-    internal static string Count(int count, string singular, string? plural = null) =>
-        string.Create(CultureInfo.InvariantCulture, $"{count:N0} {(count == 1 ? singular : plural ?? singular + "s")}");
-
-    internal static string Activities(int count) => Count(count, "activity", "activities");
+    private static string Pair(long major, string majorUnit, long minor, string minorUnit) => minor == 0
+        ? string.Create(CultureInfo.InvariantCulture, $"{major} {majorUnit}")
+        : string.Create(CultureInfo.InvariantCulture, $"{major} {majorUnit} {minor} {minorUnit}");
 }

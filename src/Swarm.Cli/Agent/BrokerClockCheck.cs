@@ -1,4 +1,5 @@
 using Swarm.Agent.EventLog;
+using Swarm.Analysis.Statistics;
 using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
@@ -32,12 +33,12 @@ internal sealed class BrokerClockCheck(ResolvedAgentConfig config, CommandContex
     internal static DoctorFinding Evaluate(TimeSpan? ahead) => ahead is not { } apart
         ? DoctorFinding.Ok(Name, "no broker to compare with yet")
         : !BrokerClock.IsSkewed(apart)
-            ? DoctorFinding.Ok(Name, $"{Units.Span(apart.Duration())} apart from this host's")
+            ? DoctorFinding.Ok(Name, $"{Quantities.Duration(apart.Duration())} apart from this host's")
             : DoctorFinding.Note(
                 Name,
-                $"{Units.Span(apart.Duration())} {(apart > TimeSpan.Zero ? "ahead of" : "behind")} this host's, and "
-                + "the swarm uses the broker's time: run a time service on both hosts (Debian: apt-get install "
-                + "chrony)");
+                $"{Quantities.Duration(apart.Duration())} {(apart > TimeSpan.Zero ? "ahead of" : "behind")} "
+                + "this host's, and the swarm uses the broker's time: run a time service on both hosts (Debian: "
+                + "apt-get install chrony)");
 
     private async Task<TimeSpan?> AskAgentAsync(CancellationToken cancellationToken)
     {

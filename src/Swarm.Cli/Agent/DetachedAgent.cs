@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Swarm.Analysis.Statistics;
 using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
@@ -42,7 +43,8 @@ internal sealed class DetachedAgent(ResolvedAgentConfig config, CommandContext c
         }
 
         context.Terminal.WriteMessage(
-            $"Agent '{config.Name}' runs as process {process.Id} but is not ready after {Units.Span(ReadyTimeout)}. "
+            $"Agent '{config.Name}' runs as process {process.Id} but is not ready after "
+            + $"{Quantities.Duration(ReadyTimeout)}. "
             + $"See 'swarm agent logs {config.Name}'; stop it with 'swarm agent stop {config.Name}'.");
         return ExitCode.Unreachable;
     }

@@ -5,6 +5,7 @@ using Swarm.Agent.Configuration;
 using Swarm.Agent.EventLog.Connection;
 using Swarm.Agent.Execution.Cgroups;
 using Swarm.Agent.Execution.Isolation;
+using Swarm.Analysis.Statistics;
 using Swarm.Cli.Output;
 using Swarm.Plugins;
 
@@ -91,8 +92,8 @@ internal sealed class HostChecks(ResolvedAgentConfig config, CommandContext cont
         {
             long free = new DriveInfo(config.StateFolder).AvailableFreeSpace;
             return free >= LittleSpaceBytes
-                ? DoctorFinding.Ok("disk", $"{Units.Bytes(free)} free")
-                : DoctorFinding.Note("disk", $"only {Units.Bytes(free)} free; outputs may not fit");
+                ? DoctorFinding.Ok("disk", $"{Quantities.Bytes(free)} free")
+                : DoctorFinding.Note("disk", $"only {Quantities.Bytes(free)} free; outputs may not fit");
         }
         catch (Exception unknown) when (unknown is IOException or ArgumentException or UnauthorizedAccessException)
         {
@@ -161,8 +162,8 @@ internal sealed class HostChecks(ResolvedAgentConfig config, CommandContext cont
     {
         DateTimeOffset now = context.Time.GetUtcNow();
         return now >= s_plausible
-            ? DoctorFinding.Ok("clock", Units.Time(now))
-            : DoctorFinding.Error("clock", $"{Units.Time(now)} is implausible; set the clock");
+            ? DoctorFinding.Ok("clock", Quantities.Time(now))
+            : DoctorFinding.Error("clock", $"{Quantities.Time(now)} is implausible; set the clock");
     }
 
     private static async Task<DoctorFinding> OptionalAsync(

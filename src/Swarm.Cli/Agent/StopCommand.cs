@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Diagnostics;
 using Swarm.Agent.EventLog.Broker;
+using Swarm.Analysis.Statistics;
 using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
@@ -60,7 +61,7 @@ internal static class StopCommand
             if (!options.Now || process is null)
             {
                 context.Terminal.WriteMessage(
-                    $"Agent '{address}' (process {processId}) is still running after {Units.Span(timeout)}. "
+                    $"Agent '{address}' (process {processId}) is still running after {Quantities.Duration(timeout)}. "
                     + (options.Now ? "Kill that process on its own host."
                         : $"Force it with 'swarm agent stop {ArgumentFor(address, context)} --now'."));
                 return ExitCode.Failed;

@@ -1,3 +1,4 @@
+using Swarm.Analysis.Statistics;
 using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
@@ -113,7 +114,7 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
     {
         int shown = IsSummary ? MaxOutputs : report.Published.Count;
         IEnumerable<string> lines = report.Published.Take(shown).Select(file =>
-            $"{Printable.Of(file.Path, 4096)}  ({Units.Bytes(file.File.SizeBytes)} on {Printable.Of(file.Agent)}"
+            $"{Printable.Of(file.Path, 4096)}  ({Quantities.Bytes(file.File.SizeBytes)} on {Printable.Of(file.Agent)}"
             + (IsSummary ? ")" : $", SHA-256 {file.File.Digest})"));
         return report.Published.Count > shown
             ? [.. lines, $"and more: swarm data ls {report.Summary.Id}{context.AgentFlag}"]

@@ -1,5 +1,6 @@
 using Spectre.Console;
 using Spectre.Console.Rendering;
+using Swarm.Analysis.Statistics;
 using Swarm.Cli.Output;
 using Swarm.Model;
 using Grid = Swarm.Cli.Output.Grid;
@@ -64,7 +65,8 @@ internal static class ProgressBoard
         TimeSpan elapsed = now > progress.Submitted ? now - progress.Submitted : TimeSpan.Zero;
         string end = RemainingTime.Describe(progress.ExpectedEnd, now) is { } left ? $"  {left}" : "";
         return new Text(
-            $"{Printable.Of(progress.Name)}  {progress.Id}  {Units.Span(elapsed)}{end}", Terminal.StyleOf(Tone.Strong));
+            $"{Printable.Of(progress.Name)}  {progress.Id}  {Quantities.Duration(elapsed)}{end}",
+            Terminal.StyleOf(Tone.Strong));
     }
 
     private static BreakdownChart Bar(CampaignDisplayState progress)

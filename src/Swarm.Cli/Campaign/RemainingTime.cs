@@ -1,4 +1,5 @@
 using Swarm.Analysis.Client;
+using Swarm.Analysis.Statistics;
 using Swarm.Analysis.Traces;
 using Swarm.Cli.Output;
 using Swarm.Model;
@@ -23,7 +24,7 @@ internal sealed class RemainingTime(SwarmClient client, string campaign, TimePro
     /// <summary>The time left and the end, as text; null if the end is unknown or less than a second away.</summary>
     internal static string? Describe(DateTimeOffset? end, DateTimeOffset now) =>
         end - now is { TotalSeconds: >= 1 } left
-        ? $"about {Units.Span(TimeSpan.FromSeconds(Math.Round(left.TotalSeconds)))} left, until "
+        ? $"about {Quantities.Duration(TimeSpan.FromSeconds(Math.Round(left.TotalSeconds)))} left, until "
             + $"{end!.Value.ToLocalTime():HH:mm}"
         : null;
 

@@ -1,4 +1,5 @@
 using Swarm.Analysis.Provenance;
+using Swarm.Analysis.Statistics;
 using Swarm.Cli.Output;
 using Swarm.Model;
 
@@ -40,7 +41,7 @@ internal static class LineageReports
 
     private static string Describe(Lineage lineage, LineageFile file) => Join(
         lineage.ReferenceOf(file),
-        file.SizeBytes is { } size ? Units.Bytes(size) : "",
+        file.SizeBytes is { } size ? Quantities.Bytes(size) : "",
         file.Digest is { } digest ? $"SHA-256 {digest.Short}" : "",
         file.Producer is not null ? "" : file.IsBundled ? "bundled" : "outside",
         Describe(file.Metadata));
@@ -57,7 +58,7 @@ internal static class LineageReports
                 : run.IsReused ? $"reused from the cache of {run.Agent}"
                 : run.State != ActivityState.Completed ? $"now {run.State.ToString().ToLowerInvariant()}"
                 : $"on {run.Agent}{(run.Attempt > 1 ? $", attempt {run.Attempt}" : "")}",
-            TimeOf(run.EndedMicros) is { } ended ? Units.Time(ended) : "",
+            TimeOf(run.EndedMicros) is { } ended ? Quantities.Time(ended) : "",
             Describe(run.Metadata));
         if (run.ReusedFrom is null && run.Arguments.Count > 0)
         {

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Swarm.Agent.EventLog.Broker;
+using Swarm.Analysis.Statistics;
 using Swarm.Cli.Agent;
 using Swarm.Cli.Output;
 using Swarm.Model;
@@ -51,8 +52,9 @@ internal sealed class LocalLease : IAsyncDisposable
             await AcquireTransitionLockAsync(folder, StartTimeout + s_stopTimeout, context, cancellationToken)
             ?? throw new SwarmException(
                 ErrorCode.NotReady,
-                $"Another command has been starting or stopping the local agent for {Units.Span(StartTimeout)}. Stop "
-                + $"the process that has locked '{folder.TransitionLock}', then try again.");
+                "Another command has been starting or stopping the local agent for "
+                + $"{Quantities.Duration(StartTimeout)}. "
+                + $"Stop the process that has locked '{folder.TransitionLock}', then try again.");
         FileLock use = FileLock.TryShared(folder.UsersLock)
             ?? throw new HostConfigurationException(
                 $"Another program has locked '{folder.UsersLock}'. Stop it, then try again.");
@@ -176,8 +178,8 @@ internal sealed class LocalLease : IAsyncDisposable
 
             throw new SwarmException(
                 ErrorCode.NotReady,
-                $"The local agent is not ready after {Units.Span(StartTimeout)}. See 'swarm agent logs --local'; stop "
-                + "it with 'swarm agent stop --local --now'.");
+                $"The local agent is not ready after {Quantities.Duration(StartTimeout)}. "
+                + "See 'swarm agent logs --local'; stop it with 'swarm agent stop --local --now'.");
         }
         catch (OperationCanceledException) when (child is { HasExited: false })
         {

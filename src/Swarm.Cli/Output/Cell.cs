@@ -1,4 +1,5 @@
 using System.Globalization;
+using Swarm.Analysis.Statistics;
 using Swarm.Model;
 
 namespace Swarm.Cli.Output;
@@ -28,16 +29,16 @@ internal readonly record struct Cell(object? Value, string Text, Tone Tone = Ton
     /// <summary>A duration; microseconds in JSON.</summary>
     internal static Cell Of(TimeSpan span) => span == TimeSpan.Zero
         ? new(0L, "-", Tone.Faint)
-        : new((long)span.TotalMicroseconds, Units.Span(span));
+        : new((long)span.TotalMicroseconds, Quantities.Duration(span));
 
     /// <summary>A timestamp; microseconds since 1970 in JSON.</summary>
     internal static Cell Of(DateTimeOffset? time) => time is not { } at || at == DateTimeOffset.UnixEpoch
         ? new(null, "-", Tone.Faint)
-        : new((at - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond, Units.Time(at));
+        : new((at - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond, Quantities.Time(at));
 
     /// <summary>An amount of bytes.</summary>
     internal static Cell Bytes(long sizeBytes) =>
-        sizeBytes == 0 ? new(0L, "-", Tone.Faint) : new(sizeBytes, Units.Bytes(sizeBytes));
+        sizeBytes == 0 ? new(0L, "-", Tone.Faint) : new(sizeBytes, Quantities.Bytes(sizeBytes));
 
     /// <summary>The state of a campaign or activity.</summary>
     internal static Cell Of(ActivityState state) => new(state.ToString(), state.ToString(), ToneOf(state));
@@ -45,7 +46,7 @@ internal readonly record struct Cell(object? Value, string Text, Tone Tone = Ton
     /// <summary>Requested or offered resources.</summary>
     internal static Cell Of(Resources amount)
     {
-        string memory = amount.MemoryBytes > 0 ? $", {Units.Bytes(amount.MemoryBytes)}" : "";
+        string memory = amount.MemoryBytes > 0 ? $", {Quantities.Bytes(amount.MemoryBytes)}" : "";
         string gpus = amount.Gpus > 0 ? $", {amount.Gpus} GPU" : "";
         string cores = amount.Cores == 1 ? "core" : "cores";
         string text = $"{amount.Cores.ToString("0.###", CultureInfo.InvariantCulture)} {cores}{memory}{gpus}";

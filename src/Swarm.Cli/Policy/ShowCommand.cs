@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Swarm.Analysis.Statistics;
 using Swarm.Cli.Output;
 using Swarm.Sdk;
 using Swarm.Sdk.Views;
@@ -56,7 +57,7 @@ internal static class ShowCommand
         .Field("adviser", "adviser", policy.Current.Adviser)
         .Field("callsPerHour", "calls per hour", Cell.Of(policy.Current.CallsPerHour))
         .Field("nextCallMicros", "budget allows a call", policy.NextCall > TimeSpan.Zero
-            ? new Cell((long)policy.NextCall.TotalMicroseconds, $"in {Units.Span(policy.NextCall)}")
+            ? new Cell((long)policy.NextCall.TotalMicroseconds, $"in {Quantities.Duration(policy.NextCall)}")
             : new Cell(0L, "now"))
         .Field("answers", "answers", Cell.Of(policy.Answers))
         .Field("fallbacks", "fallbacks", Cell.Of(policy.Fallbacks))

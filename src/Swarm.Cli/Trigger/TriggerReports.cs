@@ -1,3 +1,4 @@
+using Swarm.Analysis.Statistics;
 using Swarm.Cli.Output;
 using Swarm.Sdk.Views;
 
@@ -23,7 +24,8 @@ internal static class TriggerReports
         ("settleMicros", "settle", false, one => OfFolder(one, Cell.Of(one.Settings.Settle))),
         ("concurrency", "concurrency", false, one => Cell.Of(one.Settings.Concurrency)),
         ("rateCount", "rate", false, one => new Cell(
-            (long)one.Settings.RateCount, $"{one.Settings.RateCount} in {Units.Span(one.Settings.RatePeriod)}")),
+            (long)one.Settings.RateCount,
+            $"{one.Settings.RateCount} in {Quantities.Duration(one.Settings.RatePeriod)}")),
         ("ratePeriodMicros", "", false, one => Cell.Of(one.Settings.RatePeriod) with { Text = "" }),
         ("started", "started", true, one => Cell.Count(one.Fired)),
         ("running", "running", true, one => Cell.Count(one.Running)),

@@ -35,7 +35,7 @@ public sealed class AnomalyFindingTests
 
         Finding finding = Assert.Single(_campaign.Findings(ActivityState.Running));
 
-        Assert.Equal("'work-slow' has run for 60 s, 6 times the median of 10 s over 8 runs", finding.Evidence);
+        Assert.Equal("'work-slow' has run for 1 min, 6 times the median of 10 s over 8 runs", finding.Evidence);
         Assert.Equal((Severity.Warning, 1), (finding.Severity, finding.Blocked));
     }
 

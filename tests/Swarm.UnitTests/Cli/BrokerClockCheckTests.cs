@@ -8,9 +8,9 @@ namespace Swarm.UnitTests.Cli;
 public sealed class BrokerClockCheckTests
 {
     [Theory]
-    [InlineData(0, "0 µs apart")]
-    [InlineData(2, "2.0 s apart")]
-    [InlineData(-2, "2.0 s apart")]
+    [InlineData(0, "0 s apart")]
+    [InlineData(2, "2 s apart")]
+    [InlineData(-2, "2 s apart")]
     public void Clocks_up_to_two_seconds_apart_are_fine(int seconds, string words)
     {
         DoctorFinding finding = BrokerClockCheck.Evaluate(TimeSpan.FromSeconds(seconds));
@@ -20,7 +20,7 @@ public sealed class BrokerClockCheckTests
     }
 
     [Theory]
-    [InlineData(3_600, "1:00:00 ahead of")]
+    [InlineData(3_600, "1 h ahead of")]
     [InlineData(-2.1, "2.1 s behind")]
     public void Larger_skew_gives_a_note_with_the_remedy(double seconds, string words)
     {

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Swarm.Analysis.Statistics;
 using Swarm.Cli.Campaign;
 using Swarm.Cli.Output;
 using Swarm.Model;
@@ -103,7 +104,7 @@ public sealed class CampaignOverviewTests
 
         Assert.Null(RemainingTime.Describe(display.ExpectedEnd, s_start.AddSeconds(20)));
         Assert.Contains(
-            $"about {Units.Span(TimeSpan.FromSeconds(15))} left", output.ToString(), StringComparison.Ordinal);
+            $"about {Quantities.Duration(TimeSpan.FromSeconds(15))} left", output.ToString(), StringComparison.Ordinal);
         Assert.Matches("bad .*Failed.* exit code 3", output.ToString());
         Assert.Contains("Completed (reused)", output.ToString(), StringComparison.Ordinal);
     }

@@ -39,7 +39,8 @@ public sealed class LoadedAssemblyTests
 
         public Task<int> RunAsync(params string[] args)
         {
-            Type type = LoadFromAssemblyName(typeof(CliRunner).Assembly.GetName()).GetType(typeof(CliRunner).FullName!)!;
+            Assembly tests = LoadFromAssemblyName(typeof(CliRunner).Assembly.GetName());
+            Type type = tests.GetType(typeof(CliRunner).FullName!)!;
             object runner = Activator.CreateInstance(type, [Array.Empty<(string, string)>()])!;
             return (Task<int>)type.GetMethod(nameof(CliRunner.RunAsync))!.Invoke(runner, [args])!;
         }

@@ -107,21 +107,4 @@ public sealed class OutputTests
 
         Assert.Equal("c1\nrender\ntrain \u001b[31m\n", _written.ToString());
     }
-
-    [Theory]
-    [InlineData(0L, "0 B")]
-    [InlineData(1023L, "1023 B")]
-    [InlineData(1536L, "1.5 KiB")]
-    [InlineData(long.MaxValue, "8192 PiB")]
-    public void Bytes_have_their_unit(long sizeBytes, string text) => Assert.Equal(text, Units.Bytes(sizeBytes));
-
-    [Theory]
-    [InlineData(12, "12 µs")]
-    [InlineData(12_000, "12 ms")]
-    [InlineData(1_500_000, "1.5 s")]
-    [InlineData(62_000_000, "1:02")]
-    [InlineData(3_723_000_000, "1:02:03")]
-    [InlineData(90_000_000_000, "1d 1:00")]
-    public void Spans_have_their_unit(long micros, string text) =>
-        Assert.Equal(text, Units.Span(TimeSpan.FromMicroseconds(micros)));
 }

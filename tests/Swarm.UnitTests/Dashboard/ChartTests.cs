@@ -1,4 +1,5 @@
 using Swarm.Analysis.Findings;
+using Swarm.Analysis.Statistics;
 using Swarm.Analysis.Traces;
 using Swarm.Dashboard.Campaigns;
 using Swarm.Dashboard.Charts;
@@ -73,20 +74,10 @@ public sealed class ChartTests
         CampaignView view = new(Batch(activities, agents), isLinked: false);
         string html = await Html.RenderDocumentAsync<ReportPage>(
             new Overview(view, new(), CampaignAnalyzer.Analyze(view.Trace, AnalysisContext.Empty), []));
-        Assert.Contains($"of {Format.Activities(activities)}", html);
+        Assert.Contains($"of {Quantities.Activities(activities)}", html);
         Assert.InRange(html.Length, 1, 800_000);
         Assert.DoesNotContain("NaN", html);
     }
-
-    [Theory]
-    [InlineData(0, "0 s")]
-    [InlineData(250, "250 µs")]
-    [InlineData(999_600, "1 s")]
-    [InlineData(12_340_000, "12.3 s")]
-    [InlineData(120_000_000, "2 min")]
-    [InlineData(3_900_000_000, "1 h 5 min")]
-    public void Durations_have_at_most_two_units(long micros, string text) =>
-        Assert.Equal(text, Format.Duration(micros));
 
     [Theory]
     [InlineData("89504e470d0a1a0a00", "image/png")]
