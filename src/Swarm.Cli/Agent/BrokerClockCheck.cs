@@ -1,6 +1,5 @@
 using Swarm.Agent.EventLog;
 using Swarm.Analysis.Statistics;
-using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
 

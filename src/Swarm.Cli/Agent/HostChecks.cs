@@ -6,7 +6,6 @@ using Swarm.Agent.EventLog.Connection;
 using Swarm.Agent.Execution.Cgroups;
 using Swarm.Agent.Execution.Isolation;
 using Swarm.Analysis.Statistics;
-using Swarm.Cli.Output;
 using Swarm.Plugins;
 
 namespace Swarm.Cli.Agent;

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using Swarm.Agent.EventLog.Broker;
 using Swarm.Analysis.Statistics;
 using Swarm.Cli.Agent;
-using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Views;
