@@ -16,10 +16,10 @@ internal sealed class ReplicaDirectory
     private static readonly JsonParser s_parser = new(JsonParser.Settings.Default.WithIgnoreUnknownFields(true));
 
     private readonly Lock _gate = new();
+    private readonly Signal _changed = new();
     private readonly string _path;
     private volatile ReplicaSet _current;
     private ReplicaSet _saved;
-    private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <exception cref="SwarmException">The file is damaged.</exception>
     public ReplicaDirectory(AgentOptions options)
@@ -42,7 +42,7 @@ internal sealed class ReplicaDirectory
     internal ReplicaSet Current => _current;
 
     /// <summary>Completes at the next change. Read it before <see cref="Current"/>.</summary>
-    internal Task Changed => Volatile.Read(ref _changed).Task;
+    internal Task Changed => _changed.Next;
 
     internal void Apply(AgentInput.LogEntryRead entry) => Update(set => set.Apply(entry));
 
@@ -83,7 +83,7 @@ internal sealed class ReplicaDirectory
             if (!ReferenceEquals(next, _current))
             {
                 _current = next;
-                Interlocked.Exchange(ref _changed, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
+                _changed.Raise();
             }
         }
     }

@@ -1,3 +1,4 @@
+using Swarm.Agent.Platform;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Storage.Content;
 using Swarm.Agent.Wire;

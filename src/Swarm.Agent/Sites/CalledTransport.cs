@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Grpc.Core;
+using Swarm.Agent.Platform;
 using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Sites;

@@ -1,4 +1,5 @@
 using Swarm.Agent.Peers.Contracts;
+using Swarm.Agent.Platform;
 using Swarm.Core;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;

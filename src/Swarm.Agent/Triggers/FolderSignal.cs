@@ -1,14 +1,20 @@
+using Swarm.Agent.Platform;
+
 namespace Swarm.Agent.Triggers;
 
 /// <summary>
 /// Ends a wait early when the kernel reports a new name directly in a folder. It is only a hint: where inotify is
 /// silent or exhausted, the wait runs its full time.
 /// </summary>
-internal sealed class FolderSignal(TimeProvider time) : IDisposable
+internal sealed class FolderSignal : IDisposable
 {
+    private readonly Signal _signal = new();
+    private readonly TimeProvider _time;
     private string? _folder;
     private FileSystemWatcher? _watcher;
-    private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private Task _changed;
+
+    internal FolderSignal(TimeProvider time) => (_time, _changed) = (time, _signal.Next);
 
     /// <summary>Follows this folder from now on; null for none.</summary>
     internal void Follow(string? folder)
@@ -41,15 +47,13 @@ internal sealed class FolderSignal(TimeProvider time) : IDisposable
     /// <summary>Waits for a change since the last one that it returned; false if the limit passed first.</summary>
     internal async Task<bool> WaitAsync(TimeSpan limit, CancellationToken cancellationToken)
     {
-        Task changed = _changed.Task;
-        await changed.WaitAsync(limit, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        cancellationToken.ThrowIfCancellationRequested();
-        if (!changed.IsCompleted)
+        await Signal.WaitAsync([_changed], limit, _time, cancellationToken);
+        if (!_changed.IsCompleted)
         {
             return false;
         }
 
-        Volatile.Write(ref _changed, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        _changed = _signal.Next;
         return true;
     }
 
@@ -60,5 +64,5 @@ internal sealed class FolderSignal(TimeProvider time) : IDisposable
         _watcher = null;
     }
 
-    private void OnChange(object sender, FileSystemEventArgs change) => Volatile.Read(ref _changed).TrySetResult();
+    private void OnChange(object sender, FileSystemEventArgs change) => _signal.Raise();
 }

@@ -1,5 +1,6 @@
 using Swarm.Agent.Control.Campaigns;
 using Swarm.Agent.Peers.Contracts;
+using Swarm.Agent.Platform;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Security.Sites;
 using Swarm.Agent.Sites;

@@ -1,4 +1,4 @@
-namespace Swarm.Agent.Sites;
+namespace Swarm.Agent.Platform;
 
 /// <summary>Wakes those who wait for the next change of something. Thread-safe.</summary>
 internal sealed class Signal
