@@ -1,8 +1,9 @@
 namespace Swarm.Agent.Platform;
 
 /// <summary>Writes owner-only files atomically and durably.</summary>
-internal static class DurableFile
+public static class DurableFile
 {
+    private const string DraftSuffix = ".draft";
     private const UnixFileMode Owner = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     /// <summary>Creates or replaces a file.</summary>
@@ -19,6 +20,43 @@ internal static class DurableFile
                 ErrorCode.DiskFull,
                 $"'{path}' cannot be written ({e.Message}): free space, or make it writable for this user",
                 e);
+        }
+    }
+
+    /// <summary>Creates or replaces a large file in an existing folder. A failure keeps the old one.</summary>
+    /// <param name="path">The file.</param>
+    /// <param name="write">Writes the content to a draft beside the file, and leaves the draft open.</param>
+    /// <exception cref="IOException">It cannot be written.</exception>
+    public static async Task ReplaceAsync(string path, Func<FileStream, Task> write)
+    {
+        string draft = $"{path}.{RandomBytes.NewHex(4)}{DraftSuffix}";
+        try
+        {
+            await using (FileStream file = Create(draft))
+            {
+                await write(file);
+                await file.FlushAsync();
+                Libc.FlushToDisk(file);
+            }
+
+            File.Move(draft, path, overwrite: true);
+        }
+        catch
+        {
+            File.Delete(draft);
+            throw;
+        }
+
+        TrySyncFolder(Path.GetDirectoryName(Path.GetFullPath(path))!);
+    }
+
+    /// <summary>Deletes the drafts of a file that a crash has left. Nothing may be writing that file.</summary>
+    internal static void DeleteDrafts(string path)
+    {
+        string folder = Path.GetDirectoryName(Path.GetFullPath(path))!;
+        foreach (string draft in Directory.GetFiles(folder, $"{Path.GetFileName(path)}*{DraftSuffix}"))
+        {
+            File.Delete(draft);
         }
     }
 
@@ -64,14 +102,15 @@ internal static class DurableFile
 
     private static void Write(string path, ReadOnlySpan<byte> content)
     {
-        FileStreamOptions options = new()
-        {
-            Mode = FileMode.CreateNew,
-            Access = FileAccess.Write,
-            UnixCreateMode = Owner,
-        };
-        using FileStream file = new(path, options);
+        using FileStream file = Create(path);
         file.Write(content);
         Libc.FlushToDisk(file);
     }
+
+    private static FileStream Create(string path) => new(path, new FileStreamOptions
+    {
+        Mode = FileMode.CreateNew,
+        Access = FileAccess.Write,
+        UnixCreateMode = Owner,
+    });
 }

@@ -41,30 +41,25 @@ internal sealed class LogBackup
         JsonArray streams = [];
         JsonObject manifest =
             new() { ["format"] = Format, ["swarm"] = swarm, ["created"] = time.GetUtcNow(), ["streams"] = streams };
-        await using (FileStream file = CreatePrivately(path + ".draft", FileOptions.None))
+        DurableFile.DeleteDrafts(path);
+        await DurableFile.ReplaceAsync(path, async file =>
         {
-            await using (TarWriter tar = new(file, leaveOpen: true))
-            {
-                // The log goes first: blobs are stored before the entries that name them.
-                foreach (string stream in (string[])[subjects.Stream, subjects.BlobStream])
-                {
-                    await using FileStream part = CreatePrivately(path + ".part", FileOptions.DeleteOnClose);
-                    JsonNode description = await admin.SnapshotAsync(stream, part, cancellationToken);
-                    part.Position = 0;
-                    description["sha256"] = await HashAsync(part, cancellationToken);
-                    streams.Add(description);
-                    await AddAsync(tar, stream, part, cancellationToken);
-                }
+            await using TarWriter tar = new(file, leaveOpen: true);
 
-                using MemoryStream text = new(JsonSerializer.SerializeToUtf8Bytes(manifest));
-                await AddAsync(tar, ManifestName, text, cancellationToken);
+            // The log goes first: blobs are stored before the entries that name them.
+            foreach (string stream in (string[])[subjects.Stream, subjects.BlobStream])
+            {
+                await using FileStream part = CreatePrivately(path + ".part", FileOptions.DeleteOnClose);
+                JsonNode description = await admin.SnapshotAsync(stream, part, cancellationToken);
+                part.Position = 0;
+                description["sha256"] = await HashAsync(part, cancellationToken);
+                streams.Add(description);
+                await AddAsync(tar, stream, part, cancellationToken);
             }
 
-            await file.FlushAsync(cancellationToken);
-            Libc.FlushToDisk(file);
-        }
-
-        File.Move(path + ".draft", path, overwrite: true);
+            using MemoryStream text = new(JsonSerializer.SerializeToUtf8Bytes(manifest));
+            await AddAsync(tar, ManifestName, text, cancellationToken);
+        });
         return new LogBackup(path, JsonNode.Parse(manifest.ToJsonString())!);
     }
 

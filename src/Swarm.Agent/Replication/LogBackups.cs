@@ -48,26 +48,14 @@ internal sealed class LogBackups(
         async () =>
         {
             JetStreamAdmin admin = AdminOf(log);
-            string upload = _stagedFile + ".draft";
-            try
+            DurableFile.DeleteDrafts(_stagedFile);
+            await DurableFile.ReplaceAsync(_stagedFile, async upload =>
             {
-                bool mayDiscard;
-                await using (FileStream file = LogBackup.CreatePrivately(upload, FileOptions.None))
-                {
-                    mayDiscard = await receive(file);
-                    await file.FlushAsync(cancellationToken);
-                    Libc.FlushToDisk(file);
-                }
-
-                Require(await LogBackup.OpenAsync(upload, cancellationToken), log.Subjects, mayDiscard);
+                bool mayDiscard = await receive(upload);
+                await upload.FlushAsync(cancellationToken);
+                Require(await LogBackup.OpenAsync(upload.Name, cancellationToken), log.Subjects, mayDiscard);
                 await LogBackup.CreateAsync(SafetyFile, admin, log.Subjects, Swarm, time, cancellationToken);
-                File.Move(upload, _stagedFile, overwrite: true);
-            }
-            finally
-            {
-                File.Delete(upload);
-            }
-
+            });
             return await FinishRestoreAsync(log, CancellationToken.None);
         },
         cancellationToken);

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Swarm.Agent.Platform;
 using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
@@ -47,28 +48,7 @@ internal static class BackupCommand
         using SwarmClient client = context.Connect();
 
         // An earlier backup of the same name is replaced only by a complete one.
-        string draft = $"{file.FullName}.{Environment.ProcessId}.draft";
-        try
-        {
-            FileStreamOptions options = new()
-            {
-                Mode = FileMode.CreateNew,
-                Access = FileAccess.Write,
-                UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
-            };
-            await using (FileStream destination = new(draft, options))
-            {
-                await client.Pool.BackupAsync(destination, cancellationToken);
-                destination.Flush(flushToDisk: true);
-            }
-
-            File.Move(draft, file.FullName, overwrite: true);
-        }
-        finally
-        {
-            File.Delete(draft);
-        }
-
+        await DurableFile.ReplaceAsync(file.FullName, draft => client.Pool.BackupAsync(draft, cancellationToken));
         context.Output.Write(new Report()
             .Field("file", "backup", file.FullName)
             .Field("sizeBytes", "size", Cell.Bytes(new FileInfo(file.FullName).Length))
