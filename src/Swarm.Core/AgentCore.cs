@@ -61,7 +61,12 @@ public sealed class AgentCore
     /// <param name="settings">The tuning parameters.</param>
     /// <param name="self">The agent's name.</param>
     /// <param name="seed">The random seed, which differs for each process.</param>
-    public AgentCore(CoreSettings settings, AgentId self, ulong seed)
+    /// <param name="findArchived">
+    /// Gives queries an archived campaign, or null if the host has not opened it. Without it, a query that needs such a
+    /// campaign fails.
+    /// </param>
+    public AgentCore(
+        CoreSettings settings, AgentId self, ulong seed, Func<CampaignHeader, CampaignQueries?>? findArchived = null)
     {
         _agent = self;
         _state = new ReplicatedState(settings);
@@ -87,7 +92,7 @@ public sealed class AgentCore
         _snapshots = new SnapshotRequester(settings, _state, _appends);
         _sizes = costs.Sizes;
         _delegations = new DelegationPlanner(settings, _state, costs.Sites, permit, _appends, _sizes.Want);
-        Queries = new CoreQueries(_state, _detector, _runs, _consensus, costs, _scheduler, permit)
+        Queries = new CoreQueries(_state, _detector, _runs, _consensus, costs, _scheduler, permit, findArchived)
         {
             Policy = new PolicyQueries(_state, _planner, settings.Policy),
         };

@@ -134,20 +134,13 @@ internal static class AgentComponents
             return new ManifestFormat(() => protocols.Active);
         })
         .AddSingleton<DataFabric>()
-        .AddSingleton(provider => CreateRunner(provider, options));
+        .AddSingleton(provider => CreateRunner(provider, options))
+        .AddAlias<IAgentEventListener, ActivityRunner>();
 
     private static void AddCore(IServiceCollection services, AgentOptions options) => services
         .AddSingleton(provider => CreateCore(provider, options))
-        .AddSingleton<MembershipObserver>()
-        .AddSingleton(provider => new AgentEventObserver(
-            provider.Get<CampaignWatch>(), provider.Get<SwarmTelemetry>(), provider.Logger<AgentEventObserver>())
-        {
-            RosterChanged = provider.Get<MembershipObserver>().OnMembershipChanged,
-            RoundDecided = provider.Get<MembershipObserver>().OnRoundDecided,
-            MemberBanned = provider.Get<MembershipObserver>().OnMemberBanned,
-            SitesChanged = provider.Get<SiteLog>().Changed.Raise,
-            ActivityChanged = provider.Get<ActivityRunner>().OnChange,
-        })
+        .AddSingleton<IAgentEventListener, MembershipObserver>()
+        .AddSingleton<AgentEventObserver>()
         .AddSingleton<EffectRunner>()
         .AddSingleton<AgentLoop>()
         .AddSingleton<LogFeed>();
@@ -160,6 +153,10 @@ internal static class AgentComponents
         .AddSingleton<SnapshotLoader>()
         .AddSingleton<LogTrimmer>()
         .AddSingleton<ArchiveCache>()
+        .AddLazy<IArchiveOpener, ArchiveCache>()
+        .AddSingleton<ArchiveObserver>()
+        .AddAlias<ISnapshotSink, ArchiveObserver>()
+        .AddAlias<IAgentEventListener, ArchiveObserver>()
         .AddSingleton<DeletedCampaigns>()
         .AddSingleton<GarbageCollector>()
         .AddSingleton<DeletionRequestHandler>()
@@ -168,10 +165,12 @@ internal static class AgentComponents
 
     private static void AddSites(IServiceCollection services) => services
         .AddSingleton<SiteLog>()
+        .AddAlias<IAgentEventListener, SiteLog>()
         .AddSingleton<SiteAuthority>()
         .AddSingleton<SiteSessions>()
         .AddSingleton<SiteImporter>()
         .AddSingleton<SiteContent>()
+        .AddLazy<ISiteContent, SiteContent>()
         .AddSingleton<IHostedRuns, HostedRuns>()
         .AddSingleton<SiteContext>()
         .AddSingleton<SiteDialer>()
@@ -301,7 +300,7 @@ internal static class AgentComponents
             Log.Recording(logger, path);
         }
 
-        return new RecordedCore(new AgentCore(settings, options.Id, seed), recorder);
+        return new RecordedCore(new AgentCore(settings, options.Id, seed, provider.Get<ArchiveCache>().Find), recorder);
     }
 
     private static AgentProcessState CreateProcessState(IServiceProvider provider, AgentOptions options)
@@ -347,6 +346,11 @@ internal static class AgentComponents
         where TService : class
         where TImplementation : class, TService =>
         services.AddSingleton<TService>(provider => provider.Get<TImplementation>());
+
+    // For an implementation that itself needs the component that uses it.
+    private static IServiceCollection AddLazy<TService, TImplementation>(this IServiceCollection services)
+        where TImplementation : class, TService => services.AddSingleton(provider =>
+            new Lazy<TService>(() => provider.Get<TImplementation>(), LazyThreadSafetyMode.PublicationOnly));
 
     private static T Get<T>(this IServiceProvider provider)
         where T : notnull => provider.GetRequiredService<T>();

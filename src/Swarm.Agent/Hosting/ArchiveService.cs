@@ -2,24 +2,17 @@ using Microsoft.Extensions.Hosting;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Control.Campaigns;
 using Swarm.Agent.Control.Data;
-using Swarm.Agent.Loop;
 using Swarm.Agent.Platform;
-using Swarm.Agent.Runtime;
 using Swarm.Agent.Snapshots;
 
 namespace Swarm.Agent.Hosting;
 
-/// <summary>Connects the core to the archive, closes unused campaigns, and trims the log.</summary>
+/// <summary>Closes the archived campaigns that are no longer used, and trims the log.</summary>
 internal sealed class ArchiveService(
     AgentOptions options,
-    RecordedCore recorded,
-    CoreQueryQueue queries,
-    EffectRunner effects,
-    AgentEventObserver observer,
-    CampaignWatch watch,
     ArchiveCache cache,
     DeletedCampaigns deleted,
-    SnapshotSaver writer,
+    SnapshotSaver saver,
     LogTrimmer trimmer,
     AgentLifetime lifetime) : IHostedService, IAsyncDisposable
 {
@@ -28,19 +21,6 @@ internal sealed class ArchiveService(
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
-        recorded.Core.Queries.OpenArchived = cache.Find;
-        queries.OpenArchivedAsync = cache.OpenAsync;
-        effects.SaveSnapshot = snapshot =>
-        {
-            writer.Save(snapshot, watch.ChangesOf);
-            cache.OnArchived(snapshot);
-        };
-        observer.CampaignRestored = cache.OnRestored;
-        observer.CampaignDeleted = campaign =>
-        {
-            cache.OnDeleted(campaign.Header.Id);
-            deleted.OnDeleted(campaign);
-        };
         _tasks.Start(() => cache.SweepAsync(_stopping.Token));
         if (options.Pool.Retention is { } retention)
         {
@@ -48,7 +28,7 @@ internal sealed class ArchiveService(
         }
 
         lifetime.CrashWhen(_tasks.Failed);
-        lifetime.CrashWhen(writer.Failed);
+        lifetime.CrashWhen(saver.Failed);
         return Task.CompletedTask;
     }
 
@@ -63,7 +43,7 @@ internal sealed class ArchiveService(
 
         await _stopping.CancelAsync();
         await _tasks.WhenAllAsync();
-        await writer.DisposeAsync();
+        await saver.DisposeAsync();
         await deleted.DisposeAsync();
         _stopping.Dispose();
     }

@@ -1,20 +1,14 @@
 using Swarm.Agent.Sites;
-using Swarm.Agent.Staging;
 
 namespace Swarm.Agent.Hosting;
 
 /// <summary>
 /// Lets this agent be the gateway to linked sites. It starts before the first attempt, which may need their data.
 /// </summary>
-internal sealed class GatewayService(
-    SiteRunner runner, SiteService service, SiteContent content, DataFabric fabric, AgentLifetime lifetime)
+internal sealed class GatewayService(SiteRunner runner, SiteService service, AgentLifetime lifetime)
     : LoopService(lifetime)
 {
-    protected override Task RunAsync(CancellationToken cancellationToken)
-    {
-        fabric.Sites = content;
-        return runner.RunAsync(cancellationToken);
-    }
+    protected override Task RunAsync(CancellationToken cancellationToken) => runner.RunAsync(cancellationToken);
 
     protected override Task OnStoppingAsync() => service.StopAsync();
 }

@@ -6,6 +6,7 @@ using Swarm.Agent.Peers;
 using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Runtime;
 using Swarm.Core;
+using Swarm.Core.Messages;
 using Swarm.Core.Views;
 
 namespace Swarm.Agent.Hosting;
@@ -19,10 +20,28 @@ internal sealed class MembershipObserver(
     ActivityRunner runner,
     CampaignWatch watch,
     SwarmJournal journal,
-    ICoreReader reader)
+    ICoreReader reader) : IAgentEventListener
 {
-    /// <summary>Runs on the event loop. A member that advertises a malformed address gets no link.</summary>
-    internal void OnMembershipChanged()
+    public void OnEvent(AgentEvent agentEvent)
+    {
+        switch (agentEvent)
+        {
+            case AgentEvent.ViewChanged or AgentEvent.MemberJoining or AgentEvent.ProtocolChanged:
+                OnMembershipChanged();
+                break;
+            case AgentEvent.MemberBanned:
+                journal.OnMembershipChanged(recorded.Core.Queries);
+                break;
+            case AgentEvent.RoundDecided decided:
+                journal.OnRoundDecided(recorded.Core.Queries.EstimateBrokerMicros(reader.Now), decided.Micros);
+                break;
+            default:
+                break;
+        }
+    }
+
+    // A member that advertises a malformed address gets no link.
+    private void OnMembershipChanged()
     {
         AgentCore core = recorded.Core;
         identity.Protocols.Active = core.Queries.Protocol;
@@ -38,9 +57,4 @@ internal sealed class MembershipObserver(
         peers.Link(reachable);
         journal.OnMembershipChanged(core.Queries);
     }
-
-    internal void OnMemberBanned() => journal.OnMembershipChanged(recorded.Core.Queries);
-
-    internal void OnRoundDecided(long latencyMicros) =>
-        journal.OnRoundDecided(recorded.Core.Queries.EstimateBrokerMicros(reader.Now), latencyMicros);
 }

@@ -11,7 +11,7 @@ using Swarm.Core.Messages;
 namespace Swarm.Agent.Hosting;
 
 /// <summary>
-/// The part of reading the log that concerns snapshots: where to start, and what the core and the writer of
+/// The part of reading the log that concerns snapshots: where to start, and what the core and the saver of
 /// snapshots need along with an entry.
 /// </summary>
 internal sealed class SnapshotFeed(
@@ -20,7 +20,7 @@ internal sealed class SnapshotFeed(
     AgentMailbox mailbox,
     ICoreReader reader,
     SnapshotLoader loader,
-    SnapshotSaver writer,
+    SnapshotSaver saver,
     ArchiveCache archive,
     CampaignWatch watch,
     SwarmJournal journal,
@@ -83,7 +83,7 @@ internal sealed class SnapshotFeed(
 
         if (entry.Event is LogEntry.SnapshotSigned signed)
         {
-            writer.OnSigned(entry, signed);
+            saver.OnSigned(entry, signed);
         }
 
         return PostAsync(entry, cancellationToken);
@@ -95,7 +95,7 @@ internal sealed class SnapshotFeed(
         await WhenAppliedAsync(cancellationToken);
         await leftovers.SettleAsync(cancellationToken);
         await mailbox.PostAsync(caughtUp, cancellationToken);
-        writer.OnCaughtUp();
+        saver.OnCaughtUp();
     }
 
     private ValueTask PostAsync(AgentInput.LogEntryRead entry, CancellationToken cancellationToken)
@@ -104,10 +104,10 @@ internal sealed class SnapshotFeed(
         return mailbox.PostAsync(entry, cancellationToken);
     }
 
-    // The writer must know the snapshot before its signatures are read.
+    // The saver must know the snapshot before its signatures are read.
     private async ValueTask PostSnapshotAsync(AgentInput.LogEntryRead entry, CancellationToken cancellationToken)
     {
-        await writer.PrepareAsync(entry.BrokerMicros, replication.Save(logTrust.TrustList), cancellationToken);
+        await saver.PrepareAsync(entry.BrokerMicros, replication.Save(logTrust.TrustList), cancellationToken);
         await PostAsync(entry, cancellationToken);
         await WhenAppliedAsync(cancellationToken);
     }

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Control.Campaigns;
+using Swarm.Agent.Runtime;
 using Swarm.Agent.Telemetry;
 using Swarm.Core.Messages;
 using Swarm.Core.Views;
@@ -7,36 +8,30 @@ using Swarm.Core.Views;
 namespace Swarm.Agent.Loop;
 
 /// <summary>
-/// Handles the core's events: logs them, updates the metrics, and forwards them to watchers and peer links.
+/// Handles the core's events: logs them, updates the metrics, and forwards them to watchers and listeners.
 /// </summary>
 internal sealed class AgentEventObserver(
-    CampaignWatch watch, SwarmTelemetry telemetry, ILogger<AgentEventObserver> logger)
+    CampaignWatch watch,
+    IEnumerable<IAgentEventListener> listeners,
+    SwarmTelemetry telemetry,
+    ILogger<AgentEventObserver> logger)
 {
+    private readonly IAgentEventListener[] _listeners = [.. listeners];
     private long _ignored;
 
     /// <summary>The number of log entries that were ignored.</summary>
     internal long EntriesIgnored => Interlocked.Read(ref _ignored);
 
-    /// <summary>Called when the membership or protocol changes, so that peer links can follow.</summary>
-    internal Action? RosterChanged { get; set; }
-
-    /// <summary>Called for each state change of an activity.</summary>
-    internal Action<CampaignChange>? ActivityChanged { get; set; }
-
-    /// <summary>Called with the latency of each round that this agent decided, in microseconds.</summary>
-    internal Action<long>? RoundDecided { get; set; }
-
-    internal Action? MemberBanned { get; set; }
-
-    /// <summary>Called when a link to a site, or the work on one, has changed.</summary>
-    internal Action? SitesChanged { get; set; }
-
-    /// <summary>Called when an archived campaign is back in memory, before its next change.</summary>
-    internal Action<CampaignId>? CampaignRestored { get; set; }
-
-    internal Action<AgentEvent.CampaignDeleted>? CampaignDeleted { get; set; }
-
     internal void OnEvent(AgentEvent agentEvent)
+    {
+        Record(agentEvent);
+        foreach (IAgentEventListener listener in _listeners)
+        {
+            listener.OnEvent(agentEvent);
+        }
+    }
+
+    private void Record(AgentEvent agentEvent)
     {
         switch (agentEvent)
         {
@@ -53,31 +48,20 @@ internal sealed class AgentEventObserver(
                 watch.Add(changed.Change);
                 OnChange(changed.Change);
                 break;
-            case AgentEvent.SitesChanged:
-                SitesChanged?.Invoke();
-                break;
-            case AgentEvent.CampaignRestored restored:
-                CampaignRestored?.Invoke(restored.Campaign);
-                break;
-            case AgentEvent.CampaignDeleted deleted:
-                CampaignDeleted?.Invoke(deleted);
+            case AgentEvent.SitesChanged or AgentEvent.CampaignRestored or AgentEvent.CampaignDeleted:
                 break;
             case AgentEvent.ViewChanged changed:
                 telemetry.ViewChanges.Add(1);
                 Log.ViewChanged(logger, changed.View.Epoch, Names(changed.View));
-                RosterChanged?.Invoke();
                 break;
             case AgentEvent.MemberJoining joining:
                 Log.MemberJoining(logger, joining.Member.Key.ToString(), Printable.Of(joining.Member.Endpoint));
-                RosterChanged?.Invoke();
                 break;
             case AgentEvent.ProtocolChanged changed:
                 Log.ProtocolChanged(logger, changed.Protocol);
-                RosterChanged?.Invoke();
                 break;
             case AgentEvent.RoundDecided decided:
                 telemetry.RoundDuration.Record(decided.Micros / 1e6);
-                RoundDecided?.Invoke(decided.Micros);
                 SwarmTelemetry.Decided(decided.Slot, decided.Items, decided.Micros);
                 Log.RoundDecided(logger, decided.Slot, decided.Ballot, decided.Items, decided.Micros);
                 break;
@@ -113,7 +97,6 @@ internal sealed class AgentEventObserver(
                 Log.PeerMisbehaved(logger, misbehaved.Peer.ToString(), misbehaved.Why);
                 break;
             case AgentEvent.MemberBanned barred:
-                MemberBanned?.Invoke();
                 Log.MemberBarred(
                     logger, barred.Proof.First.Voter.ToString(), barred.Proof.First.Slot, barred.Proof.First.Ballot);
                 break;
@@ -146,7 +129,6 @@ internal sealed class AgentEventObserver(
             telemetry.ActivityDuration.Record((change.Figures?.RunMicros ?? 0) / 1e6);
         }
 
-        ActivityChanged?.Invoke(change);
         Log.ActivityChanged(logger, change);
     }
 

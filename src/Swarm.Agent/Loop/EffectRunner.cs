@@ -15,6 +15,7 @@ internal sealed class EffectRunner(
     VoteSigner signer,
     ActivityRunner runner,
     DataFabric fabric,
+    ISnapshotSink snapshots,
     AgentEventObserver observer,
     AgentMailbox mailbox) : IAsyncDisposable
 {
@@ -31,9 +32,6 @@ internal sealed class EffectRunner(
 
     /// <summary>Completes with the first unexpected exception.</summary>
     internal Task<Exception> Failed => _tasks.Failed;
-
-    /// <summary>Starts to store a snapshot. It is set before the loop starts.</summary>
-    internal Action<Effect.SaveSnapshot> SaveSnapshot { get; set; } = effect => throw Invariant.Unreachable(effect);
 
     internal void Dispatch(Effect effect)
     {
@@ -77,7 +75,7 @@ internal sealed class EffectRunner(
                 _tasks.Start(() => ArrangeAsync(arrange));
                 break;
             case Effect.SaveSnapshot snapshot:
-                SaveSnapshot(snapshot);
+                snapshots.Save(snapshot);
                 break;
             case Effect.Observe observe:
                 observer.OnEvent(observe.Event);

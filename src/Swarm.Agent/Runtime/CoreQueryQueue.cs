@@ -7,16 +7,14 @@ using Swarm.Core.Queries;
 namespace Swarm.Agent.Runtime;
 
 /// <summary>Holds queries until the event loop runs them. Callers wait while it is full.</summary>
-internal sealed class CoreQueryQueue(AgentMailbox mailbox, TimeProvider time) : ICoreReader
+internal sealed class CoreQueryQueue(AgentMailbox mailbox, Lazy<IArchiveOpener> archive, TimeProvider time)
+    : ICoreReader
 {
     private const int Capacity = 1024;
 
     private readonly Channel<Action<AgentCore>> _pending = Channel.CreateBounded<Action<AgentCore>>(Capacity);
     private long _startedAt;
     private volatile bool _isRunning;
-
-    /// <summary>Opens an archived campaign that a query needs.</summary>
-    internal Func<CampaignHeader, CancellationToken, Task>? OpenArchivedAsync { get; set; }
 
     /// <inheritdoc/>
     public bool IsRunning => _isRunning;
@@ -33,9 +31,9 @@ internal sealed class CoreQueryQueue(AgentMailbox mailbox, TimeProvider time) : 
             {
                 return await RunAsync(query, cancellationToken);
             }
-            catch (CampaignArchivedException archived) when (OpenArchivedAsync is not null)
+            catch (CampaignArchivedException archived)
             {
-                await OpenArchivedAsync(archived.Header, cancellationToken);
+                await archive.Value.OpenAsync(archived.Header, cancellationToken);
             }
         }
     }

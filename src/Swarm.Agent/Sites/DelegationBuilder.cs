@@ -76,7 +76,7 @@ internal sealed class DelegationBuilder(SiteContext context, SiteLink link, Dele
         {
             if (holder.IsSite && manifest.Files is null)
             {
-                await context.Fabric.Sites!.ImportAsync(
+                await context.Fabric.Sites.ImportAsync(
                     producer, [(manifest.Digest, BlobReceiver.UnknownSize)], cancellationToken);
             }
 
@@ -101,7 +101,7 @@ internal sealed class DelegationBuilder(SiteContext context, SiteLink link, Dele
 
             if (holder.IsSite)
             {
-                await context.Fabric.Sites!.ImportAsync(
+                await context.Fabric.Sites.ImportAsync(
                     producer, files.Select(file => (file.Digest, file.SizeBytes)), cancellationToken);
             }
 
@@ -122,7 +122,7 @@ internal sealed class DelegationBuilder(SiteContext context, SiteLink link, Dele
             cancellationToken);
         IReadOnlyList<OutputFile> files = refusal is not null ? throw new SwarmException(ErrorCode.NotAllowed, refusal)
             : at.Place.Site is null ? await context.Fabric.ListAsync(at, cancellationToken)
-            : await context.Fabric.Sites!.ImportAsync(
+            : await context.Fabric.Sites.ImportAsync(
                 at, _order.Owner, _order.Activity.Campaign.Text, cancellationToken);
         if (files is [{ Path: "" } single] && at.WhyNot(single.Digest) is { } why)
         {

@@ -7,7 +7,7 @@ using Swarm.Core.State.Sites;
 namespace Swarm.Agent.Sites;
 
 /// <summary>This site's log, as its gateways use it.</summary>
-internal sealed class SiteLog(ICoreReader reader, IEventLog eventLog, TimeProvider time)
+internal sealed class SiteLog(ICoreReader reader, IEventLog eventLog, TimeProvider time) : IAgentEventListener
 {
     private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan s_retryDelay = TimeSpan.FromMilliseconds(500);
@@ -17,6 +17,14 @@ internal sealed class SiteLog(ICoreReader reader, IEventLog eventLog, TimeProvid
 
     /// <summary>Whether this process is a member. Before that it may not have read the whole log.</summary>
     internal static bool IsMember(AgentCore core) => core.Self != default && core.Queries.View.Has(core.Self);
+
+    public void OnEvent(AgentEvent agentEvent)
+    {
+        if (agentEvent is AgentEvent.SitesChanged)
+        {
+            Changed.Raise();
+        }
+    }
 
     internal Task<T> QueryAsync<T>(Func<AgentCore, T> query, CancellationToken cancellationToken) =>
         reader.QueryAsync((core, _) => query(core), cancellationToken);

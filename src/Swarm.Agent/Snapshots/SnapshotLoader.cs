@@ -19,7 +19,7 @@ namespace Swarm.Agent.Snapshots;
 internal sealed class SnapshotLoader(
     JetStreamEventLog log,
     CampaignArchive archive,
-    SnapshotSaver writer,
+    SnapshotSaver saver,
     SnapshotSignatures signatures,
     StableSnapshots stable,
     TimeProvider time,
@@ -27,7 +27,7 @@ internal sealed class SnapshotLoader(
 {
     private const int MaxCandidates = 16;
 
-    /// <summary>Loads a snapshot, and prepares the archive and the writer to continue from it.</summary>
+    /// <summary>Loads a snapshot, and prepares the archive and the saver to continue from it.</summary>
     /// <param name="reported">The positions that a member reported.</param>
     /// <param name="cancellationToken">Ends the search, which waits while the broker is unavailable.</param>
     /// <returns>Null if the log has to be replayed from its start.</returns>
@@ -76,7 +76,7 @@ internal sealed class SnapshotLoader(
             (V1.StateCheckpoint root, Digest digest) = await VerifyAsync(sequence, cancellationToken);
             LoadedSnapshot loaded = await DecodeAsync(root, cancellationToken);
             archive.Load(root.Packs);
-            writer.OnLoaded(root.Catalog.Select(ModelCodec.Decode));
+            saver.OnLoaded(root.Catalog.Select(ModelCodec.Decode));
             if (stable.All is not [.., var newest] || newest.Digest != digest)
             {
                 stable.Add(new StableSnapshot(sequence, root.BrokerMicros, digest));

@@ -31,6 +31,7 @@ internal sealed class DataFabric : IAsyncDisposable
     private readonly LocalAgentInfo _self;
     private readonly DiskContentStore _store;
     private readonly IBlobSource _peers;
+    private readonly Lazy<ISiteContent> _sites;
     private readonly AgentMailbox _mailbox;
     private readonly MoverCatalog _movers;
     private readonly ManifestFormat _format;
@@ -57,6 +58,7 @@ internal sealed class DataFabric : IAsyncDisposable
         DiskContentStore store,
         IEventLog eventLog,
         IBlobSource peers,
+        Lazy<ISiteContent> sites,
         AgentMailbox mailbox,
         MoverCatalog movers,
         ManifestFormat format,
@@ -66,6 +68,7 @@ internal sealed class DataFabric : IAsyncDisposable
         _self = facts;
         _store = store;
         _peers = peers;
+        _sites = sites;
         _mailbox = mailbox;
         _movers = movers;
         _format = format;
@@ -96,8 +99,8 @@ internal sealed class DataFabric : IAsyncDisposable
     /// <summary>The movers for external locations.</summary>
     internal IReadOnlyList<IDataMover> Movers => _movers.Movers;
 
-    /// <summary>Imports content from linked sites. It is set before the loop starts.</summary>
-    internal ISiteContent? Sites { get; set; }
+    /// <summary>Imports content from linked sites.</summary>
+    internal ISiteContent Sites => _sites.Value;
 
     /// <summary>Starts the pin scope of an attempt.</summary>
     internal ContentPins.Scope BeginPinScope() => _store.BeginPinScope();
@@ -122,10 +125,7 @@ internal sealed class DataFabric : IAsyncDisposable
             MayFindByDigest = order.Owner.Site is null,
         };
         return new InputPlanner(
-            order, _self, _local, _store, _fetcher, _small, remote, _mailbox, transfers, workspace.Pins)
-        {
-            Sites = Sites,
-        };
+            order, _self, _local, _store, _fetcher, _small, remote, Sites, _mailbox, transfers, workspace.Pins);
     }
 
     /// <summary>Creates the fetcher of a manifest and its files for an attempt.</summary>

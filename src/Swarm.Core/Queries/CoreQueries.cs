@@ -23,6 +23,7 @@ public sealed class CoreQueries
     private readonly CostModel _costs;
     private readonly AuctionScheduler _scheduler;
     private readonly WorkAuthorizer _authorizer;
+    private readonly Func<CampaignHeader, CampaignQueries?>? _findArchived;
 
     internal CoreQueries(
         ReplicatedState fold,
@@ -31,8 +32,10 @@ public sealed class CoreQueries
         ConsensusReplica consensus,
         CostModel costs,
         AuctionScheduler market,
-        WorkAuthorizer permit)
+        WorkAuthorizer permit,
+        Func<CampaignHeader, CampaignQueries?>? findArchived)
     {
+        _findArchived = findArchived;
         _state = fold;
         _detector = detector;
         _runs = runs;
@@ -180,9 +183,6 @@ public sealed class CoreQueries
     public IEnumerable<CampaignId> Deleted =>
         _state.Ledger.Archive.Catalog.Headers.Where(header => header.IsDeleted).Select(header => header.Id);
 
-    /// <summary>Provides an archived campaign to <see cref="Find"/>, or null if the host has not opened it.</summary>
-    public Func<CampaignHeader, CampaignQueries?> OpenArchived { get; set; } = _ => null;
-
     /// <summary>The header of a campaign, even of a deleted one; null if the id is free.</summary>
     public CampaignHeader? HeaderOf(CampaignId id) => _state.Ledger.Archive.HeaderOf(id);
 
@@ -198,7 +198,7 @@ public sealed class CoreQueries
     public CampaignQueries? Find(CampaignId id) =>
         _state.Ledger.Find(id) is { } campaign ? new CampaignQueries(campaign)
         : HeaderOf(id) is not { IsDeleted: false } header ? null
-        : OpenArchived(header) ?? throw new CampaignArchivedException(header);
+        : _findArchived?.Invoke(header) ?? throw new CampaignArchivedException(header);
 
     /// <summary>
     /// Estimates the cost of an activity at each member, best first. The campaign need not have been submitted.

@@ -1,4 +1,3 @@
-using Swarm.Core;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.Queries;
@@ -29,13 +28,15 @@ internal sealed class SimSnapshots(Rng rng, InvariantMonitor monitor)
     internal int Restored { get; private set; }
 
     /// <summary>The snapshot that a new process of an agent starts from, or null.</summary>
-    internal StateImage? StartOf(SimAgent agent, AgentCore core, CoreSettings settings)
+    internal StateImage? StartOf(SimAgent agent, CoreSettings settings)
     {
         _settings[agent.Id] = settings;
-        core.Queries.OpenArchived = header => new CampaignQueries(_archive[header.Location]);
         Starts += agent.Index > 0 && _stable is not null ? 1 : 0;
         return agent.Index > 0 ? _stable : null;
     }
+
+    /// <summary>An archived campaign, for a query.</summary>
+    internal CampaignQueries Open(CampaignHeader header) => new(_archive[header.Location]);
 
     /// <summary>An entry with the archived campaigns that it needs.</summary>
     internal AgentInput.LogEntryRead Complete(SimProcess process, AgentInput.LogEntryRead entry)

@@ -179,8 +179,8 @@ internal sealed class SimWorld
             SnapshotWork = Snapshots?.Work ?? 0,
             SnapshotIdleMicros = 500_000,
         };
-        AgentCore core = new(settings, agent.Id, _rng.Next());
-        StateImage? start = Snapshots?.StartOf(agent, core, settings);
+        AgentCore core = new(settings, agent.Id, _rng.Next(), header => Snapshots?.Open(header));
+        StateImage? start = Snapshots?.StartOf(agent, settings);
         SimProcess process = new(agent, core, new SimTicks(_busyTickMicros), Clock, Step)
         {
             Filter = new SimInputFilter(

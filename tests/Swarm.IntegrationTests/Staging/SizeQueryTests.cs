@@ -35,6 +35,7 @@ public sealed class SizeQueryTests : IAsyncLifetime
             holder.Store,
             _net.Pool,
             _net,
+            NoSites.Instance,
             mailbox,
             MoverCatalog.None,
             new ManifestFormat(() => ProtocolVersion.Oldest),

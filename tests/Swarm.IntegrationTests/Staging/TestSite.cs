@@ -60,6 +60,7 @@ internal sealed class TestSite : IAsyncDisposable
             Store,
             net.Pool,
             net,
+            NoSites.Instance,
             Mailbox,
             new MoverCatalog(
                 [.. net.Movers is { } options ? BuiltInMovers.All(options, movers) : [], .. net.ExtraMovers]),

@@ -41,11 +41,11 @@ public sealed class AgentLoopTests : IDisposable
         LoopbackEventLog eventLog = new(process.Agent, mailbox);
         using NoMeters meters = new();
         using SwarmTelemetry telemetry = new(meters);
-        AgentEventObserver observer = new(new CampaignWatch(), telemetry, NullLogger<AgentEventObserver>.Instance);
+        AgentEventObserver observer = new(new CampaignWatch(), [], telemetry, NullLogger<AgentEventObserver>.Instance);
         using AgentKey key = AgentKey.New();
         VoteSigner signer = new(key, new CachingVerifier(), _ => { });
-        await using EffectRunner effects = new(eventLog, null!, signer, null!, null!, observer, mailbox);
-        CoreQueryQueue queries = new(mailbox, time);
+        await using EffectRunner effects = new(eventLog, null!, signer, null!, null!, null!, observer, mailbox);
+        CoreQueryQueue queries = new(mailbox, null!, time);
         await using (AgentLoop loop = new(
             new RecordedCore(core, recorder), mailbox, queries, effects, time, NullLogger<AgentLoop>.Instance))
         {

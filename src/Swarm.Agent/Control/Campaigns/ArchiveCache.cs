@@ -15,6 +15,7 @@ namespace Swarm.Agent.Control.Campaigns;
 /// </summary>
 internal sealed class ArchiveCache(
     ICoreReader reader, CampaignArchive archive, CampaignWatch watch, UserAuthenticator users, TimeProvider time)
+    : IArchiveOpener
 {
     private const long MaxWeight = 300_000;
 
@@ -46,9 +47,8 @@ internal sealed class ArchiveCache(
         return entry?.Campaign?.Value;
     }
 
-    /// <summary>Opens a campaign, so that a query finds it.</summary>
-    /// <exception cref="SwarmException">The broker is unreachable, or has lost the campaign.</exception>
-    internal Task OpenAsync(CampaignHeader header, CancellationToken cancellationToken) =>
+    /// <inheritdoc/>
+    public Task OpenAsync(CampaignHeader header, CancellationToken cancellationToken) =>
         _opening.GetAsync(header.Location, () => ReadAsync(header), cancellationToken);
 
     /// <summary>

@@ -148,7 +148,7 @@ internal sealed class OutputPageReader(
             return false;
         }
 
-        await fabric.Sites!.ImportAsync(file.Producer, [(digest, file.SizeBytes)], cancellationToken);
+        await fabric.Sites.ImportAsync(file.Producer, [(digest, file.SizeBytes)], cancellationToken);
         return true;
     }
 
@@ -168,7 +168,7 @@ internal sealed class OutputPageReader(
         if (activity is { Agent.IsSite: true, Outputs: { Files: null } outputs } && store.SizeOf(outputs.Digest) is null
             && await fabric.FetchAsync(outputs.Digest, 0, cancellationToken) is { Succeeded: false })
         {
-            await fabric.Sites!.ImportAsync(
+            await fabric.Sites.ImportAsync(
                 activity.Id, [(outputs.Digest, BlobReceiver.UnknownSize)], cancellationToken);
         }
     }

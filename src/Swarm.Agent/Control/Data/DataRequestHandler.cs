@@ -247,7 +247,7 @@ internal sealed class DataRequestHandler(
     private async Task<OutputFile> ImportAsync(DataRef.At at, CampaignOwner caller, CancellationToken cancellationToken)
     {
         IReadOnlyList<OutputFile> files = caller is { IsNamed: true, VerificationError: null }
-            ? await fabric.Sites!.ImportAsync(at, caller, "", cancellationToken)
+            ? await fabric.Sites.ImportAsync(at, caller, "", cancellationToken)
             : throw new SwarmException(ErrorCode.NotAllowed, "reading at another site needs a user's certificate");
         Digest digest = files is [{ Path: "" } single]
             ? single.Digest : await store.ImportAsync(FolderList.Encode(files), cancellationToken);

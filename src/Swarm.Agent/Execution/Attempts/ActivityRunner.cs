@@ -21,7 +21,7 @@ namespace Swarm.Agent.Execution.Attempts;
 /// Runs the attempts assigned to this agent, each as its own task, and reports their outcomes to the core. Outputs are
 /// published if the log accepts the result and deleted otherwise.
 /// </summary>
-internal sealed class ActivityRunner : IAsyncDisposable
+internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
 {
     private static readonly ActivityOutcome s_done =
         new ActivityOutcome.Succeeded(OutputManifest.Empty, RunFigures.None);
@@ -177,6 +177,15 @@ internal sealed class ActivityRunner : IAsyncDisposable
         if (_runs.TryGetValue((activity, attempt), out RunState? state))
         {
             _tasks.Start(state.PreemptAsync);
+        }
+    }
+
+    /// <inheritdoc/>
+    public void OnEvent(AgentEvent agentEvent)
+    {
+        if (agentEvent is AgentEvent.CampaignChanged { Change: { Activity: >= 0 } change })
+        {
+            OnChange(change);
         }
     }
 

@@ -21,6 +21,7 @@ internal sealed class InputPlanner(
     ContentFetcher fetcher,
     SmallBlobFetcher small,
     RemoteInputs remoteInputs,
+    ISiteContent sites,
     AgentMailbox mailbox,
     TransferTracker travel,
     ContentPins.Scope pins)
@@ -30,9 +31,6 @@ internal sealed class InputPlanner(
     private readonly CampaignGraph _graph = order.Graph;
     private readonly string _campaign = order.Activity.Campaign.Text;
     private readonly TransferTracker _transfers = travel;
-
-    /// <summary>Imports inputs from linked sites.</summary>
-    internal ISiteContent? Sites { get; init; }
 
     /// <summary>The files of an input; those named by a digest are in the store.</summary>
     internal Task<IReadOnlyList<PlannedFile>> PlanAsync(ActivityInput input, CancellationToken cancellationToken) =>
@@ -322,7 +320,7 @@ internal sealed class InputPlanner(
         try
         {
             _transfers.Add(
-                await Sites!.ImportAsync(order.Activity with { Index = producer }, files, cancellationToken));
+                await sites.ImportAsync(order.Activity with { Index = producer }, files, cancellationToken));
         }
         catch (SwarmException failure)
         {
@@ -337,7 +335,7 @@ internal sealed class InputPlanner(
         DataRef.At at, ActivityInput input, CancellationToken cancellationToken)
     {
         await _transfers.BeginAsync();
-        IReadOnlyList<OutputFile> files = await Sites!.ImportAsync(at, order.Owner, _campaign, cancellationToken);
+        IReadOnlyList<OutputFile> files = await sites.ImportAsync(at, order.Owner, _campaign, cancellationToken);
         return await PlanListedAsync(files, at, input, cancellationToken);
     }
 
