@@ -5,6 +5,7 @@ using NATS.Client.JetStream.Models;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.EventLog.Broker;
 using Swarm.Agent.EventLog.Connection;
+using Swarm.Agent.Security.Ca;
 using Swarm.Agent.Security.Identity;
 using Swarm.Agent.Security.Tls;
 
@@ -109,6 +110,7 @@ public static class BrokerClock
     private static AgentIdentity? IdentityOf(AgentOptions options, TimeProvider time)
     {
         IdentityFolder folder = IdentityFolder.OfAgent(options.State);
-        return folder.Exists ? AgentIdentity.Load(folder, options.Id, NullLogger.Instance, time) : null;
+        return folder.Exists
+            ? AgentIdentity.Load(folder, options.Id, OfflineIssuance.Rules, NullLogger.Instance, time) : null;
     }
 }

@@ -19,6 +19,7 @@ using Swarm.Agent.Platform;
 using Swarm.Agent.Programs;
 using Swarm.Agent.Replication;
 using Swarm.Agent.Runtime;
+using Swarm.Agent.Security.Ca;
 using Swarm.Agent.Security.Identity;
 using Swarm.Agent.Security.Signing;
 using Swarm.Agent.Security.Sites;
@@ -36,6 +37,7 @@ using Swarm.Agent.Wire;
 using Swarm.Core;
 using Swarm.Core.Messages;
 using Swarm.Core.Settings;
+using Swarm.Core.Verification;
 using Swarm.Plugins;
 
 namespace Swarm.Agent.Hosting;
@@ -63,6 +65,7 @@ internal static class AgentComponents
         .AddSingleton<AgentMailbox>()
         .AddSingleton<CoreQueryQueue>()
         .AddAlias<ICoreReader, CoreQueryQueue>()
+        .AddAlias<ITaskSupervisor, AgentLifetime>()
         .AddSingleton<SwarmDirectory>()
         .AddSingleton(new AgentFolders(options.Fabric.Root));
 
@@ -71,6 +74,8 @@ internal static class AgentComponents
         .AddSingleton(provider =>
             AgentKey.LoadOrCreate(Path.Combine(options.State, "agent.key"), provider.Logger<AgentKey>()))
         .AddSingleton<CachingVerifier>()
+        .AddSingleton(provider => new LogEntryVerifier(provider.Get<CachingVerifier>()))
+        .AddSingleton<IIssuanceRules, SwarmIssuance>()
         .AddSingleton(
             provider =>
                 new UserAuthenticator(provider.Credentials(), provider.Logger<UserAuthenticator>(), provider.Time()))

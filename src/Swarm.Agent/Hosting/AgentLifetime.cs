@@ -1,10 +1,11 @@
 using Swarm.Agent.Control.Administration;
 using Swarm.Agent.Platform;
+using Swarm.Agent.Runtime;
 
 namespace Swarm.Agent.Hosting;
 
 /// <summary>Decides when the agent ends: on a signal, on request, or when a supervised task ends.</summary>
-internal sealed class AgentLifetime(TimeProvider time) : IDisposable
+internal sealed class AgentLifetime(TimeProvider time) : ITaskSupervisor, IDisposable
 {
     private const string InterruptedReason = "interrupted";
 
@@ -44,8 +45,8 @@ internal sealed class AgentLifetime(TimeProvider time) : IDisposable
     /// <summary>Ends the agent when a task that should run forever ends.</summary>
     internal void Supervise(Task task) => EndAfter(task, () => Task.FromResult(InterruptedReason));
 
-    /// <summary>The same for a task that is canceled when it is no longer needed.</summary>
-    internal void SuperviseUntilCanceled(Task task) => _watchers.Start(async () =>
+    /// <inheritdoc/>
+    public void SuperviseUntilCanceled(Task task) => _watchers.Start(async () =>
     {
         await task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (task.Exception is { } failure)

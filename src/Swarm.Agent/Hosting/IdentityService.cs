@@ -14,8 +14,8 @@ namespace Swarm.Agent.Hosting;
 /// Loads the agent's certificate. An agent without one enrols first: on a single host the founder creates a throwaway
 /// CA, which enrols every agent that knows the swarm's secret.
 /// </summary>
-internal sealed class IdentityService(AgentOptions options, ILoggerFactory loggers, TimeProvider time)
-    : IHostedService, IDisposable
+internal sealed class IdentityService(
+    AgentOptions options, IIssuanceRules rules, ILoggerFactory loggers, TimeProvider time) : IHostedService, IDisposable
 {
     private const string SecretName = "swarm.secret";
 
@@ -56,10 +56,10 @@ internal sealed class IdentityService(AgentOptions options, ILoggerFactory logge
                 : EnrolAsync(seeds, cancellationToken));
         }
 
-        AgentIdentity identity = AgentIdentity.Load(_folder, options.Id, _log, time);
+        AgentIdentity identity = AgentIdentity.Load(_folder, options.Id, rules, _log, time);
         if (authority is not null)
         {
-            identity.UseAuthority(authority.OpenIssuer());
+            identity.UseAuthority(authority);
         }
 
         bool isThrowaway = identity.Trust.Bundle.IsThrowaway;

@@ -1,8 +1,6 @@
 using Swarm.Agent.Control.History;
 using Swarm.Agent.EventLog;
 using Swarm.Agent.Peers;
-using Swarm.Agent.Peers.Contracts;
-using Swarm.Agent.Security.Signing;
 using Swarm.Agent.Security.Sites;
 using Swarm.Agent.Security.Users;
 using Swarm.Core.Messages;
@@ -14,20 +12,15 @@ namespace Swarm.Agent.Hosting;
 internal sealed class LogFeed(
     JetStreamEventLog eventLog,
     SnapshotFeed snapshots,
-    PeerIdentity identity,
-    CachingVerifier signatures,
+    LogEntryVerifier entries,
     PeerMessageFilter peerMessages,
     RequestAuthenticator logTrust,
     UserAuthenticator users,
     SwarmJournal journal,
     ReplicationFeed replication)
 {
-    private readonly LogEntryVerifier _entries = new(signatures);
-
     internal async Task RunAsync(CancellationToken cancellationToken)
     {
-        identity.Credentials.RegisteredKeyOf = name =>
-            AgentId.TryParse(name, out AgentId agent) ? _entries.Keys.NewestKeyOf(agent)?.Fingerprint : null;
         ulong after = await snapshots.StartAsync(Load, cancellationToken);
         await foreach (AgentInput input in eventLog.ReadAsync(after, cancellationToken))
         {
@@ -35,8 +28,8 @@ internal sealed class LogFeed(
             {
                 entry = Verify(entry);
                 replication.OnEntry(entry);
-                eventLog.SetLastSnapshot(_entries.LastSnapshot);
-                await snapshots.PostAsync(entry, _entries.LastSnapshot, cancellationToken);
+                eventLog.SetLastSnapshot(entries.LastSnapshot);
+                await snapshots.PostAsync(entry, entries.LastSnapshot, cancellationToken);
             }
             else
             {
@@ -48,20 +41,20 @@ internal sealed class LogFeed(
 
     private void Load(StateImage image)
     {
-        _entries.Load(image);
-        peerMessages.SetKeys(_entries.Keys);
+        entries.Load(image);
+        peerMessages.SetKeys(entries.Keys);
         eventLog.SetLastSnapshot(image.Sequence);
     }
 
     // The keys of a new view are installed before the core sees the view, so the first replies in it can be verified.
     private AgentInput.LogEntryRead Verify(AgentInput.LogEntryRead entry)
     {
-        KeyTable before = _entries.Keys;
+        KeyTable before = entries.Keys;
         LogEntry signed = logTrust.Check(SiteAuthority.Check(entry.Event), entry.BrokerMicros);
-        AgentInput.LogEntryRead verified = _entries.Check(entry with { Event = signed });
-        if (_entries.Keys != before)
+        AgentInput.LogEntryRead verified = entries.Check(entry with { Event = signed });
+        if (entries.Keys != before)
         {
-            peerMessages.SetKeys(_entries.Keys);
+            peerMessages.SetKeys(entries.Keys);
         }
 
         journal.OnEntry(verified);

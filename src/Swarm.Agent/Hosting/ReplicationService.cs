@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Hosting;
-using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Replication;
 
 namespace Swarm.Agent.Hosting;
@@ -8,21 +7,14 @@ namespace Swarm.Agent.Hosting;
 /// Starts this agent's replica of the log, if it has one, and runs the controller that follows the replica set. It
 /// stops last, and stops the agent's servers.
 /// </summary>
-internal sealed class ReplicationService(
-    PeerIdentity identity,
-    ReplicaDirectory directory,
-    LogHosting hosting,
-    ReplicationController controller,
-    AgentLifetime lifetime) : IHostedService, IAsyncDisposable
+internal sealed class ReplicationService(LogHosting hosting, ReplicationController controller, AgentLifetime lifetime)
+    : IHostedService, IAsyncDisposable
 {
     private readonly CancellationTokenSource _stopping = new();
     private Task _running = Task.CompletedTask;
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        identity.Credentials.SharesIssuanceWith = issuer => directory.Current is { } set
-            && set.HasReplica(identity.Self.Text) && (set.HasReplica(issuer) || set.Former.Contains(issuer));
-        hosting.ServerStarted = lifetime.SuperviseUntilCanceled;
         await hosting.ReconcileAsync(cancellationToken);
         _running = controller.RunAsync(_stopping.Token);
         lifetime.SuperviseUntilCanceled(_running);

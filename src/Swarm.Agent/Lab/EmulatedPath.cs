@@ -32,7 +32,7 @@ internal sealed class EmulatedPath(TimeSpan latency, double jitter, Func<double>
     private TimeSpan _last;
 
     /// <summary>Returns the current rule, for its cut, delay and jitter.</summary>
-    internal Func<LabRule> Rule { get; init; } = () => default;
+    internal required Func<LabRule> Rule { get; init; }
 
     internal LabCounters Counters { get; init; } = new();
 

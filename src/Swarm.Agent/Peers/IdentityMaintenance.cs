@@ -26,7 +26,7 @@ internal sealed class IdentityMaintenance(
     private long? _tried;
 
     /// <summary>Runs after each check.</summary>
-    internal Func<CancellationToken, Task> AfterCheck { get; init; } = _ => Task.CompletedTask;
+    internal required Func<CancellationToken, Task> AfterCheck { get; init; }
 
     /// <summary>Runs until canceled.</summary>
     internal async Task RunAsync(CancellationToken cancellationToken)

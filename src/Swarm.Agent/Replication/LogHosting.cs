@@ -4,6 +4,7 @@ using Swarm.Agent.EventLog;
 using Swarm.Agent.EventLog.Broker;
 using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Platform;
+using Swarm.Agent.Runtime;
 using Swarm.Agent.Security.Certificates;
 using Swarm.Protocol.V1;
 
@@ -14,8 +15,12 @@ namespace Swarm.Agent.Replication;
 /// from one to the other, or neither.
 /// </summary>
 internal sealed class LogHosting(
-    AgentOptions options, PeerIdentity identity, ReplicaDirectory directory, ILoggerFactory loggers, TimeProvider time)
-    : IAsyncDisposable
+    AgentOptions options,
+    PeerIdentity identity,
+    ReplicaDirectory directory,
+    ITaskSupervisor supervisor,
+    ILoggerFactory loggers,
+    TimeProvider time) : IAsyncDisposable
 {
     private readonly string _movedFile = Path.Combine(options.State, "broker", "replicated");
     private readonly string _nameFile = Path.Combine(options.State, "log.name");
@@ -38,11 +43,6 @@ internal sealed class LogHosting(
 
     /// <summary>Whether the log is on the cluster, as far as this agent knows.</summary>
     internal bool IsReplicated => directory.Current.Replicas.Count > 0 || HasMovedLog || Replica?.IsOpen == true;
-
-    /// <summary>
-    /// Called with the supervision loop of a server that has started; it faults only because of a bug.
-    /// </summary>
-    internal Action<Task>? ServerStarted { get; set; }
 
     /// <summary>The point of no return of replication. The single broker is never started again.</summary>
     internal void CommitMove() => DurableFile.Replace(_movedFile, "The log is on the replicas; this store is stale.\n");
@@ -87,7 +87,7 @@ internal sealed class LogHosting(
         }
 
         _replica = server;
-        ServerStarted?.Invoke(server.Process.Watching);
+        supervisor.SuperviseUntilCanceled(server.Process.Watching);
     }
 
     /// <summary>Lets an authenticated agent connect to this agent's servers.</summary>

@@ -153,6 +153,7 @@ public sealed class ReleasedStateTests(TestPrograms programs, ITestOutputHelper 
         using CertificateIssuer issuer = new(
             new CertificateAuthority(released.Swarm, root.CopyWithPrivateKey(key), isRoot: true, time),
             new IssuanceStore(issuerFolder, time),
+            OfflineIssuance.Rules,
             () => trust.Text,
             NullLogger.Instance,
             time);

@@ -57,7 +57,8 @@ public sealed class CheckpointTests
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta");
         (CampaignGraph graph, LiveAgent first, LiveAgent other) = await StartAsync(swarm, traps: false);
-        LedgerContentNeeds needs = new(other.Name, other.Get<ICoreReader>(), TimeProvider.System);
+        LedgerContentNeeds needs =
+            new(other.Name, other.Get<ICoreReader>(), TimeProvider.System) { RecentlyArchived = () => [] };
 
         Assert.True(other.Holds(s_first));
         Assert.Contains(

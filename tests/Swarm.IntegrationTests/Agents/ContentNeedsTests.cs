@@ -122,7 +122,8 @@ public sealed class ContentNeedsTests
 
     private static async Task<IEnumerable<Digest>> NeedsOf(LiveAgent agent)
     {
-        LedgerContentNeeds ledger = new(agent.Name, agent.Get<ICoreReader>(), TimeProvider.System);
+        LedgerContentNeeds ledger =
+            new(agent.Name, agent.Get<ICoreReader>(), TimeProvider.System) { RecentlyArchived = () => [] };
         ContentNeeds? needed = await ledger.GetAsync(CancellationToken.None);
         Assert.NotNull(needed);
         return needed.Manifests.SelectMany(manifest => manifest.Files!).Select(file => file.Digest);

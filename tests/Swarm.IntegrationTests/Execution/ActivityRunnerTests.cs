@@ -93,7 +93,13 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
             _site.Fabric,
             _site.Mailbox,
             TimeProvider.System,
-            Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance);
+            Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance)
+        {
+            CheckpointPeers = null!,
+            CheckGenerated = null!,
+            GetRevocationReason = null!,
+            GetOwnerError = null!,
+        };
 
         later.Publish(order.Activity, order.Attempt);
         await later.DisposeAsync();

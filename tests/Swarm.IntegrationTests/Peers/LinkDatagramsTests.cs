@@ -74,13 +74,14 @@ public sealed class LinkDatagramsTests : IDisposable
             return received.Count <= 2 ? 1 : 0;
         }
 
-        receiver.Filter = new EmulatedPath(TimeSpan.Zero, 0, LoseTwo, TimeProvider.System).ForwardAsync;
+        DatagramFilter path =
+            new EmulatedPath(TimeSpan.Zero, 0, LoseTwo, TimeProvider.System) { Rule = () => default }.ForwardAsync;
         foreach (ulong datagram in (ulong[])[1, 2, 3])
         {
             sender.Send(new PeerFrame { Incarnation = datagram });
         }
 
-        Assert.Equal(3UL, (await NextAsync(receiver))?.Incarnation);
+        Assert.Equal(3UL, (await NextAsync(receiver, path))?.Incarnation);
         Assert.Equal([0L, 0, 0], received);
         Assert.Equal(3, receiver.Number);
     }
@@ -103,9 +104,10 @@ public sealed class LinkDatagramsTests : IDisposable
     private LinkDatagrams Open(IPEndPoint at) =>
         LinkDatagrams.TryOpen(at, _key) ?? throw new InvalidOperationException("there is no port");
 
-    private async Task<PeerFrame?> NextAsync(LinkDatagrams from)
+    private async Task<PeerFrame?> NextAsync(LinkDatagrams from, DatagramFilter? filter = null)
     {
-        await using IAsyncEnumerator<PeerFrame?> all = from.ReadAsync(_limit.Token).GetAsyncEnumerator(_limit.Token);
+        await using IAsyncEnumerator<PeerFrame?> all =
+            from.ReadAsync(filter, _limit.Token).GetAsyncEnumerator(_limit.Token);
         Assert.True(await all.MoveNextAsync());
         return all.Current;
     }

@@ -84,6 +84,10 @@ internal sealed class PeerNode : IAsyncDisposable
             OpenSmall = _ => [],
             StoreReplica = (_, _, _) => ValueTask.CompletedTask,
             OpenLogs = (_, _) => null,
+            AdmitAsync = (_, _) => Task.CompletedTask,
+            ReadBids = (_, _) => throw new NotSupportedException(),
+            Import = (_, _) => throw new NotSupportedException(),
+            Collect = (_, _) => throw new NotSupportedException(),
         };
         PeerService service = new(
             identity,

@@ -97,7 +97,10 @@ public sealed class PeerTransportTests : TlsTestBase
         ConnectionDelegate link = bob.Link;
         bob.Link = connection =>
         {
-            EmulatedPath blocked = new(TimeSpan.Zero, 0, () => Interlocked.Increment(ref lost), TimeProvider.System);
+            EmulatedPath blocked = new(TimeSpan.Zero, 0, () => Interlocked.Increment(ref lost), TimeProvider.System)
+            {
+                Rule = () => default,
+            };
             connection.Features.Set<DatagramFilter>(blocked.ForwardAsync);
             return link(connection);
         };

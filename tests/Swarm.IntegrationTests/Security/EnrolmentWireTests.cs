@@ -240,7 +240,7 @@ public sealed class EnrolmentWireTests : TlsTestBase
     private async Task<PeerNode> FounderAsync(TestAuthority selfSigned)
     {
         PeerIdentity alice = await selfSigned.PeerAsync("alice", new() { Secret = selfSigned.Secret });
-        alice.Credentials.UseAuthority(selfSigned.Authority.OpenIssuer());
+        alice.Credentials.UseAuthority(selfSigned.Authority);
         return await PeerNode.StartAsync(alice, log: _log);
     }
 

@@ -59,7 +59,8 @@ internal sealed class TestAuthority : IDisposable
     internal AgentIdentity Load(string name, IdentityFolder folder, EnrolmentSettings settings)
     {
         AgentIdentity identity = AgentIdentity.Load(
-            folder, AgentId.Parse(name), settings.Log ?? (Microsoft.Extensions.Logging.ILogger)NullLogger.Instance,
+            folder, AgentId.Parse(name), OfflineIssuance.Rules,
+            settings.Log ?? (Microsoft.Extensions.Logging.ILogger)NullLogger.Instance,
             settings.Time ?? TimeProvider.System);
         _made.Add(identity);
         return identity;

@@ -82,6 +82,10 @@ internal sealed class TestSite : IAsyncDisposable
         Runner = new ActivityRunner(
             execution, Agent, _plugins, _processes, Fabric, Mailbox, net.RunTime, NullLogger.Instance)
         {
+            CheckpointPeers = (_, _) => Task.FromResult<Member[]>([]),
+            CheckGenerated = (_, _, _) => Task.FromResult<CampaignProblem[]>([]),
+            GetRevocationReason = _ => null,
+            GetOwnerError = (_, _) => Task.FromResult<string?>(null),
             HiddenPaths = [Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), .. net.HiddenPaths],
         };
         _pump = PumpAsync();

@@ -103,8 +103,9 @@ public sealed class EmulatedPathTests : IAsyncDisposable
     public async Task Datagrams_are_delayed_and_lost_ones_never_arrive()
     {
         TaskCompletionSource sent = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        await using IAsyncEnumerator<ReadOnlyMemory<byte>> all = new EmulatedPath(s_latency, 0, () => _loss, _time)
-            .ForwardAsync(SignalAsync(sent), _stop.Token).GetAsyncEnumerator(_limit.Token);
+        await using IAsyncEnumerator<ReadOnlyMemory<byte>> all =
+            new EmulatedPath(s_latency, 0, () => _loss, _time) { Rule = () => default }
+                .ForwardAsync(SignalAsync(sent), _stop.Token).GetAsyncEnumerator(_limit.Token);
         Task<bool> one = all.MoveNextAsync().AsTask();
         await sent.Task.WaitAsync(_limit.Token);
         _time.Advance(TimeSpan.FromMilliseconds(29));

@@ -63,7 +63,8 @@ internal sealed class AuthorityFixture : IDisposable
             new TokenRequest(kind, name, TimeSpan.FromMinutes(1), valid, Ca), default);
         await HostEnrolment.JoinAsync(new HostEnrolmentRequest(token, name, state), Time, default);
         AgentIdentity identity = AgentIdentity.Load(
-            IdentityFolder.OfAgent(state), AgentId.Parse(name), NullLogger.Instance, Time);
+            IdentityFolder.OfAgent(state), AgentId.Parse(name), OfflineIssuance.Rules,
+            NullLogger.Instance, Time);
         _made.Add(identity);
         return identity;
     }

@@ -52,7 +52,8 @@ public sealed class EnrolmentTests : IDisposable
         await JoinAsync(await TokenAsync("alice", PrincipalKind.Issuer), "alice");
         IdentityFolder alice = IdentityFolder.OfAgent(State("alice"));
         TrustStore trust = TrustStore.Load(alice.TrustFile, NullLogger.Instance, _swarm.Time);
-        using CertificateIssuer issuer = alice.OpenIssuer(trust, NullLogger.Instance, _swarm.Time)!;
+        using CertificateIssuer issuer =
+            alice.OpenIssuer(trust, OfflineIssuance.Rules, NullLogger.Instance, _swarm.Time)!;
         EnrolmentAdmin seen = EnrolmentAdmin.OfAgent(State("alice"), _swarm.Time)!;
         string text = await seen.NewTokenAsync(TokenRequestFor("hpc", PrincipalKind.Agent, "127.0.0.1:7411"), default);
         Assert.True(EnrolmentToken.TryParse(text, out EnrolmentToken? token));
@@ -156,7 +157,8 @@ public sealed class EnrolmentTests : IDisposable
         using EnrolmentKeys keys = new(folder, isIssuer: true, NullLogger.Instance, _swarm.Time);
         keys.Save(
             await root.AdmitAsync(keys.Request("alice"), default), TrustBundle.FingerprintOf(founder.Bundle.Roots[^1]));
-        using CertificateIssuer alice = folder.OpenIssuer(trust, NullLogger.Instance, _swarm.Time)!;
+        using CertificateIssuer alice =
+            folder.OpenIssuer(trust, OfflineIssuance.Rules, NullLogger.Instance, _swarm.Time)!;
         _swarm.Time.Advance(TimeSpan.FromDays(28));
         CertificateVerdict cut = Validate(await alice.RenewAsync(first, CertificateKeys.Request(key), default), trust);
 
@@ -279,13 +281,12 @@ public sealed class EnrolmentTests : IDisposable
         await JoinAsync(await TokenAsync("alice", PrincipalKind.Issuer), "alice");
         await JoinAsync(await TokenAsync("bob", PrincipalKind.Issuer), "bob");
         using AgentIdentity alice = Load("alice");
-        using AgentIdentity bob = Load("bob");
         using ECDsa one = CertificateKeys.New();
         using ECDsa other = CertificateKeys.New();
         await alice.Issuer!.AdmitAsync(Request("edge", one), default);
 
         // The agent has joined, so every agent knows its key from the log.
-        bob.RegisteredKeyOf = name => name == "edge" ? CertificateKeys.DigestOf(one) : null;
+        using AgentIdentity bob = Load("bob", new OneRegistered("edge", CertificateKeys.DigestOf(one)));
         SwarmException refused = await Assert.ThrowsAsync<SwarmException>(
             () => bob.Issuer!.AdmitAsync(Request("edge", other), default));
 
@@ -400,8 +401,9 @@ public sealed class EnrolmentTests : IDisposable
     private static TokenRequest TokenRequestFor(string? name, PrincipalKind kind, string place, int days = 7) =>
         new(kind, name, TimeSpan.FromMinutes(15), TimeSpan.FromDays(days), place);
 
-    private AgentIdentity Load(string name) => AgentIdentity.Load(
-        IdentityFolder.OfAgent(State(name)), AgentId.Parse(name), NullLogger.Instance, _swarm.Time);
+    private AgentIdentity Load(string name, IIssuanceRules? rules = null) => AgentIdentity.Load(
+        IdentityFolder.OfAgent(State(name)), AgentId.Parse(name), rules ?? OfflineIssuance.Rules,
+            NullLogger.Instance, _swarm.Time);
 
     private string State(string name) => Path.Combine(_swarm.Folder, "state", name);
 
@@ -411,4 +413,11 @@ public sealed class EnrolmentTests : IDisposable
 
     private Task<EnrolmentReport> JoinAsync(string token, string name, string? state = null) =>
         HostEnrolment.JoinAsync(new HostEnrolmentRequest(token, name, state ?? State(name)), _swarm.Time, default);
+
+    private sealed class OneRegistered(string name, Digest key) : IIssuanceRules
+    {
+        public Digest? RegisteredKeyOf(string agent) => agent == name ? key : null;
+
+        public bool SharesIssuanceWith(string issuer) => false;
+    }
 }

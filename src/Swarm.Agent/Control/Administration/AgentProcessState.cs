@@ -33,10 +33,10 @@ internal sealed class AgentProcessState
     internal required string Lab { get; init; }
 
     /// <summary>What the lab's rules have affected, for each reason listed in control.proto.</summary>
-    internal Func<(string Reason, long Count)[]> LabImpaired { get; init; } = () => [];
+    internal required Func<(string Reason, long Count)[]> LabImpaired { get; init; }
 
     /// <summary>The number of messages sent to peers.</summary>
-    internal Func<long> PeerMessagesSent { get; init; } = () => 0;
+    internal required Func<long> PeerMessagesSent { get; init; }
 
     /// <summary>How far the broker's clock is ahead of this host's; null while the broker is unreachable.</summary>
     internal required Func<CancellationToken, Task<TimeSpan?>> ClockAhead { get; init; }

@@ -71,32 +71,28 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         InputDigests digests = new(fabric.Outside);
         _resume = new ResumeServices(
             digests,
-            new ReuseChecker(fabric, digests, agent, (campaign, token) => GetOwnerError(campaign, token), time),
-            (order, token) => CheckpointPeers(order, token));
+            new ReuseChecker(fabric, digests, agent, (campaign, token) => GetOwnerError!(campaign, token), time),
+            (order, token) => CheckpointPeers!(order, token));
         _prefetcher = new InputPrefetcher(fabric, _tasks, _stopToken);
         _detached = new DetachedJobs(fabric.Folders);
         _detached.Stale.ForEach(Abandon);
     }
 
     /// <summary>Lists the agents that may keep a copy of an attempt's checkpoint, best first.</summary>
-    internal Func<RunOrder, CancellationToken, Task<Member[]>> CheckpointPeers { get; init; } =
-        (_, _) => Task.FromResult<Member[]>([]);
+    internal required Func<RunOrder, CancellationToken, Task<Member[]>> CheckpointPeers { get; init; }
 
     /// <summary>Finds the generated activities of an owner that no agent may run.</summary>
-    internal Func<CampaignOwner, IEnumerable<ActivitySpec>, CancellationToken, Task<CampaignProblem[]>> CheckGenerated
-    {
-        get;
-        init;
-    } = (_, _, _) => Task.FromResult<CampaignProblem[]>([]);
+    internal required Func<CampaignOwner, IEnumerable<ActivitySpec>, CancellationToken, Task<CampaignProblem[]>>
+        CheckGenerated
+    { get; init; }
 
     /// <summary>Returns why an accepted campaign may no longer run, or null if it may.</summary>
-    internal Func<CampaignId, string?> GetRevocationReason { get; init; } = _ => null;
+    internal required Func<CampaignId, string?> GetRevocationReason { get; init; }
 
     /// <summary>
     /// Why this agent could not verify the owner of a campaign whose result would be reused; null if it could.
     /// </summary>
-    internal Func<CampaignId, CancellationToken, Task<string?>> GetOwnerError { get; init; } =
-        (_, _) => Task.FromResult<string?>(null);
+    internal required Func<CampaignId, CancellationToken, Task<string?>> GetOwnerError { get; init; }
 
     /// <summary>
     /// Canceled when the batch system ends the job in which this agent runs, and with it all programs. It is never

@@ -14,8 +14,7 @@ internal sealed record PeerHandlers
     internal required Func<PeerWelcome?> Welcome { get; init; }
 
     /// <summary>Grants a peer access to the broker, if this agent hosts it.</summary>
-    internal Func<CertificateVerdict, CancellationToken, Task> AdmitAsync { get; init; } =
-        (_, _) => Task.CompletedTask;
+    internal required Func<CertificateVerdict, CancellationToken, Task> AdmitAsync { get; init; }
 
     /// <summary>
     /// Opens a blob positioned at an offset; the stream's length is the whole blob's. Null if it is not stored.
@@ -32,14 +31,13 @@ internal sealed record PeerHandlers
     internal required Func<PeerLogQuery, CancellationToken, IAsyncEnumerable<TaskOutputChunk>?> OpenLogs { get; init; }
 
     /// <summary>Returns the bids that this agent had as the proposer of an attempt.</summary>
-    internal Func<V1.BidsRequest, CancellationToken, Task<V1.BidsReply>> ReadBids { get; init; } =
-        (_, _) => Task.FromResult(new V1.BidsReply());
+    internal required Func<V1.BidsRequest, CancellationToken, Task<V1.BidsReply>> ReadBids { get; init; }
 
     /// <summary>Brings content from a linked site to this agent, as its gateway.</summary>
-    internal Func<V1.SiteImportRequest, CancellationToken, Task<V1.SiteImportReply>> Import { get; init; } =
-        (_, _) => throw new SwarmException(ErrorCode.PeerUnreachable, "this agent is no gateway");
+    internal required Func<V1.SiteImportRequest, CancellationToken, Task<V1.SiteImportReply>> Import { get; init; }
 
     /// <summary>Collects garbage here for the user who signed the request.</summary>
-    internal Func<V1.CollectGarbageRequest, CancellationToken, Task<V1.CollectGarbageReply.Types.Agent>> Collect
-    { get; init; } = (_, _) => Task.FromResult(new V1.CollectGarbageReply.Types.Agent());
+    internal required Func<V1.CollectGarbageRequest, CancellationToken, Task<V1.CollectGarbageReply.Types.Agent>>
+        Collect
+    { get; init; }
 }

@@ -30,9 +30,6 @@ internal sealed class LinkDatagrams : IDisposable
     /// <summary>The local UDP port.</summary>
     internal int Port => ((IPEndPoint)_socket.LocalEndPoint!).Port;
 
-    /// <summary>An optional filter for incoming datagrams.</summary>
-    internal DatagramFilter? Filter { get; set; }
-
     /// <summary>The highest sequence number sent or received.</summary>
     internal long Number => _cipher.Number;
 
@@ -78,10 +75,13 @@ internal sealed class LinkDatagrams : IDisposable
     }
 
     /// <summary>Receives frames until canceled. Yields null for an invalid datagram.</summary>
-    internal async IAsyncEnumerable<PeerFrame?> ReadAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    /// <param name="filter">The lab's filter for incoming datagrams; null outside a lab.</param>
+    /// <param name="cancellationToken">Ends the reading.</param>
+    internal async IAsyncEnumerable<PeerFrame?> ReadAsync(
+        DatagramFilter? filter, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         IAsyncEnumerable<ReadOnlyMemory<byte>> sent = ReceiveAsync(cancellationToken);
-        await foreach (ReadOnlyMemory<byte> datagram in Filter?.Invoke(sent, cancellationToken) ?? sent)
+        await foreach (ReadOnlyMemory<byte> datagram in filter?.Invoke(sent, cancellationToken) ?? sent)
         {
             yield return Open(datagram.Span);
         }

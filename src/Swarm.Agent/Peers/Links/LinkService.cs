@@ -89,7 +89,8 @@ internal sealed class LinkService(
             await LinkFraming.WriteAsync(connection.Transport.Output, welcome, session.Token);
             Log.PeerLinked(log, caller);
             using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(session.Token);
-            Task receiving = ReceiveDatagramsAsync(caller, datagrams, over.Token);
+            Task receiving =
+                ReceiveDatagramsAsync(caller, datagrams, connection.Features.Get<DatagramFilter>(), over.Token);
             try
             {
                 IAsyncEnumerable<PeerFrame> frames = FramesAsync(connection.Transport, datagrams, session.Token);
@@ -126,12 +127,11 @@ internal sealed class LinkService(
 
         LinkDatagrams? datagrams = LinkDatagrams.TryOpen(local, enter.DatagramKey.Span);
         datagrams?.Connect(remote.Address, enter.DatagramPort);
-        datagrams?.Filter = connection.Features.Get<DatagramFilter>();
         return datagrams;
     }
 
     private async Task ReceiveDatagramsAsync(
-        AgentId caller, LinkDatagrams? datagrams, CancellationToken cancellationToken)
+        AgentId caller, LinkDatagrams? datagrams, DatagramFilter? filter, CancellationToken cancellationToken)
     {
         if (datagrams is null)
         {
@@ -140,7 +140,7 @@ internal sealed class LinkService(
 
         try
         {
-            await foreach (PeerFrame? frame in datagrams.ReadAsync(cancellationToken))
+            await foreach (PeerFrame? frame in datagrams.ReadAsync(filter, cancellationToken))
             {
                 inbox.ReceiveDatagram(caller, frame);
             }

@@ -125,12 +125,15 @@ internal sealed class AuthorityFolder : IDisposable
         }
     }
 
+    /// <summary>Opens an issuer that signs with the newest key, for use outside a running agent.</summary>
+    internal CertificateIssuer OpenIssuer() => OpenIssuer(OfflineIssuance.Rules);
+
     /// <summary>Opens an issuer that signs with the newest key.</summary>
-    internal CertificateIssuer OpenIssuer()
+    internal CertificateIssuer OpenIssuer(IIssuanceRules rules)
     {
         X509Certificate2 signer = Bundle.Roots[^1].CopyWithPrivateKey(_keys[^1]);
         CertificateAuthority authority = new(Bundle.Swarm, signer, isRoot: true, _time);
-        return new CertificateIssuer(authority, Issuances, () => TrustText, _log, _time);
+        return new CertificateIssuer(authority, Issuances, rules, () => TrustText, _log, _time);
     }
 
     /// <summary>Adds a revocation to the trust list.</summary>

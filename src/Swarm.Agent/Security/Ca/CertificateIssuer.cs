@@ -9,23 +9,20 @@ namespace Swarm.Agent.Security.Ca;
 /// <summary>Issues certificates in exchange for a token and a signing request. It never sees the private key.</summary>
 /// <param name="authority">Signs the certificates.</param>
 /// <param name="issuances">Records tokens and certificates.</param>
+/// <param name="rules">What the swarm knows of other issuers.</param>
 /// <param name="trust">Returns the current serialized trust list.</param>
 /// <param name="log">The logger.</param>
 /// <param name="time">The clock.</param>
 internal sealed class CertificateIssuer(
-    CertificateAuthority authority, IssuanceStore issuances, Func<string> trust, ILogger log, TimeProvider time)
-        : IDisposable
+    CertificateAuthority authority,
+    IssuanceStore issuances,
+    IIssuanceRules rules,
+    Func<string> trust,
+    ILogger log,
+    TimeProvider time) : IDisposable
 {
     /// <summary>The certificate validity unless the token specifies one. Agents renew automatically.</summary>
     internal static readonly TimeSpan DefaultValidity = TimeSpan.FromDays(30);
-
-    /// <summary>
-    /// Looks up the key that the swarm has on record for an agent name, which another issuer may have enrolled.
-    /// </summary>
-    internal Func<string, Digest?> RegisteredKeyOf { get; set; } = _ => null;
-
-    /// <summary>Whether this issuer may renew the certificates of another agent's issuer grant.</summary>
-    internal Func<string, bool> SharesIssuanceWith { get; set; } = _ => false;
 
     internal bool CanGrant => authority.IsRoot;
 
@@ -106,7 +103,7 @@ internal sealed class CertificateIssuer(
         return above is not null
             && above != authority.Grantee
             && above != presented.Who!.Name
-            && !SharesIssuanceWith(above)
+            && (authority.IsRoot || !rules.SharesIssuanceWith(above))
             && !SignedTrust.Parse(trust()).Bundle.IsThrowaway;
     }
 
@@ -213,7 +210,7 @@ internal sealed class CertificateIssuer(
         issuances.ReadCertificates().Any(one => one.Kind == kind && one.Name == name && one.Key != key)
         || issuances.ReadTokens().Any(token => KindOf(token) == kind
             && token.Bearers.Any(bearer => bearer.Name == name && bearer.Key != key))
-        || (kind == PrincipalKind.Agent && RegisteredKeyOf(name) is { } known && known.ToString() != key);
+        || (kind == PrincipalKind.Agent && rules.RegisteredKeyOf(name) is { } known && known.ToString() != key);
 
     private static PublicKey KeyOf(byte[] request)
     {

@@ -19,6 +19,7 @@ internal sealed class AgentIdentity : IDisposable
 {
     private const double RenewAtShare = 2.0 / 3;
 
+    private readonly IIssuanceRules _rules;
     private readonly ILogger _log;
     private readonly TimeProvider _time;
     private readonly Lock _gate = new();
@@ -27,11 +28,17 @@ internal sealed class AgentIdentity : IDisposable
     private volatile CertificateIssuer? _authority;
 
     private AgentIdentity(
-        IdentityFolder folder, TrustStore trust, LoadedCertificate current, ILogger log, TimeProvider time)
+        IdentityFolder folder,
+        TrustStore trust,
+        LoadedCertificate current,
+        IIssuanceRules rules,
+        ILogger log,
+        TimeProvider time)
     {
         Folder = folder;
         Trust = trust;
         _current = current;
+        _rules = rules;
         _log = log;
         _time = time;
         Callers = new CertificateMonitor(trust);
@@ -64,12 +71,6 @@ internal sealed class AgentIdentity : IDisposable
     /// <summary>Issues certificates to others; null if this agent may not.</summary>
     internal CertificateIssuer? Issuer => _authority ?? _issuerGrant?.Issuer;
 
-    /// <summary>Looks up the key that the swarm has on record for an agent name. Used during enrolment.</summary>
-    internal Func<string, Digest?> RegisteredKeyOf { get; set; } = _ => null;
-
-    /// <summary>Whether this agent may renew the certificates that another agent issued.</summary>
-    internal Func<string, bool> SharesIssuanceWith { get; set; } = _ => false;
-
     /// <summary>Whether the certificate is due for renewal.</summary>
     internal bool IsRenewalDue => _time.GetUtcNow() >= _current.RenewAt;
 
@@ -77,7 +78,8 @@ internal sealed class AgentIdentity : IDisposable
     /// <exception cref="SwarmException">
     /// It is unreadable, belongs to another agent, has expired or was revoked.
     /// </exception>
-    internal static AgentIdentity Load(IdentityFolder folder, AgentId agent, ILogger log, TimeProvider time)
+    internal static AgentIdentity Load(
+        IdentityFolder folder, AgentId agent, IIssuanceRules rules, ILogger log, TimeProvider time)
     {
         TrustStore trust = TrustStore.Load(folder.TrustFile, log, time);
         LoadedCertificate current = Read(folder, trust, log);
@@ -90,15 +92,11 @@ internal sealed class AgentIdentity : IDisposable
         }
 
         Log.Identified(log, who.ToString(), trust.Bundle.Title, current.Verdict.Chain[0].NotAfter);
-        return new AgentIdentity(folder, trust, current, log, time);
+        return new AgentIdentity(folder, trust, current, rules, log, time);
     }
 
     /// <summary>Makes this agent issue certificates with its own CA.</summary>
-    internal void UseAuthority(CertificateIssuer authority)
-    {
-        authority.RegisteredKeyOf = name => RegisteredKeyOf(name);
-        _authority = authority;
-    }
+    internal void UseAuthority(AuthorityFolder authority) => _authority = authority.OpenIssuer(_rules);
 
     /// <summary>Creates a certificate signing request for renewal.</summary>
     internal byte[] RequestRenewal() => WithKey(CertificateKeys.Request);
@@ -182,9 +180,7 @@ internal sealed class AgentIdentity : IDisposable
 
         try
         {
-            CertificateIssuer? issuer = Folder.OpenIssuer(Trust, _log, _time);
-            issuer?.RegisteredKeyOf = name => RegisteredKeyOf(name);
-            issuer?.SharesIssuanceWith = name => SharesIssuanceWith(name);
+            CertificateIssuer? issuer = Folder.OpenIssuer(Trust, _rules, _log, _time);
             _issuerGrant = new IssuerGrant(issuer, stamp);
         }
         catch (SwarmException e)

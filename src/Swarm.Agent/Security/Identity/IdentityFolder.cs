@@ -97,7 +97,7 @@ internal sealed record IdentityFolder(string Folder, string KeyFile)
 
     /// <summary>Opens the issuer grant; null when there is none.</summary>
     /// <exception cref="SwarmException">It cannot be read.</exception>
-    internal CertificateIssuer? OpenIssuer(TrustStore trust, ILogger log, TimeProvider time)
+    internal CertificateIssuer? OpenIssuer(TrustStore trust, IIssuanceRules rules, ILogger log, TimeProvider time)
     {
         if (!HasIssuerGrant)
         {
@@ -110,7 +110,8 @@ internal sealed record IdentityFolder(string Folder, string KeyFile)
             using X509Certificate2 bare = X509Certificate2.CreateFromPem(File.ReadAllText(IssuerGrantFile));
             CertificateAuthority authority =
                 new(trust.Bundle.Swarm, bare.CopyWithPrivateKey(key), isRoot: false, time);
-            return new CertificateIssuer(authority, new IssuanceStore(Folder, time), () => trust.Text, log, time);
+            return new CertificateIssuer(
+                authority, new IssuanceStore(Folder, time), rules, () => trust.Text, log, time);
         }
         catch (Exception e) when (e is CryptographicException or ArgumentException or IOException)
         {

@@ -16,7 +16,7 @@ internal sealed class LedgerContentNeeds(AgentId self, ICoreReader reader, TimeP
     /// <summary>
     /// The archived campaigns that are still open, whose intermediate outputs may be left. Called on the event loop.
     /// </summary>
-    internal Func<IEnumerable<CampaignQueries>> RecentlyArchived { get; init; } = () => [];
+    internal required Func<IEnumerable<CampaignQueries>> RecentlyArchived { get; init; }
 
     /// <summary>Whether an activity's outputs are intermediate and all their readers have completed.</summary>
     internal static bool IsSpentIntermediate(CampaignQueries campaign, int activity) =>
