@@ -21,6 +21,9 @@ internal sealed class HostingSide(
 {
     private const int MaxStatuses = 64;
 
+    // A quarter of the limit of a message.
+    private const int MaxStatusBytes = 1 << 20;
+
     private readonly Dictionary<CampaignId, Hosted> _hosted = [];
     private readonly Lock _gate = new();
     private volatile HashSet<CampaignId>? _wanted;
@@ -69,7 +72,7 @@ internal sealed class HostingSide(
             await context.Log.AppendAsync(new LogEntry.HostingCanceled(reader.Link.Site, unwanted), cancellationToken);
         }
 
-        List<V1.DelegationStatus> news = [];
+        List<(Hosted Hosted, V1.DelegationStatus Status)> due = [];
         foreach ((CampaignId id, V1.DelegationStatus? logged) in open.Zip(statuses))
         {
             Hosted hosted = _hosted.GetValueOrDefault(id) ?? (_hosted[id] = new Hosted(closed));
@@ -81,21 +84,43 @@ internal sealed class HostingSide(
                 tasks.Start(() => AdmitAsync(id, hosted, dropped));
             }
 
-            if ((logged ?? hosted.Unlogged) is not { } status || status.Equals(hosted.Sent))
+            if ((logged ?? hosted.Unlogged) is { } status && !status.Equals(hosted.Sent))
             {
-                continue;
+                due.Add((hosted, status));
             }
+        }
 
-            if (news.Count == MaxStatuses)
-            {
-                changed.Raise();
-                break;
-            }
+        List<V1.DelegationStatus> news = TakeMessage(due.Select(one => one.Status));
+        foreach ((Hosted hosted, V1.DelegationStatus status) in due.Take(news.Count))
+        {
+            hosted.Sent = status;
+        }
 
-            news.Add(hosted.Sent = status);
+        if (news.Count < due.Count)
+        {
+            changed.Raise();
         }
 
         return news;
+    }
+
+    /// <summary>The first statuses that fit into one message; at least one, if there is any.</summary>
+    internal static List<V1.DelegationStatus> TakeMessage(IEnumerable<V1.DelegationStatus> statuses)
+    {
+        List<V1.DelegationStatus> taken = [];
+        int bytes = 0;
+        foreach (V1.DelegationStatus status in statuses.Take(MaxStatuses))
+        {
+            bytes += status.CalculateSize();
+            if (taken.Count > 0 && bytes > MaxStatusBytes)
+            {
+                break;
+            }
+
+            taken.Add(status);
+        }
+
+        return taken;
     }
 
     private V1.DelegationStatus? StatusOf(AgentCore core, SiteLink link, CampaignId id)

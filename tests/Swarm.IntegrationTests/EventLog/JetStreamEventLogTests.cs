@@ -176,7 +176,7 @@ public sealed class JetStreamEventLogTests : EventLogContract
 
         AppendOutcome refused = await pool.AppendAsync(large, Ct);
 
-        Assert.Equal(ErrorCode.BrokerRefused, Assert.IsType<AppendOutcome.Refused>(refused).Code);
+        Assert.True(Assert.IsType<AppendOutcome.Refused>(refused).IsTooLarge);
         Assert.IsType<AppendOutcome.Stored>(await pool.AppendAsync(TestEntries.Numbered(1), Ct));
     }
 

@@ -66,6 +66,12 @@ internal sealed class SoloSwarm
     /// <summary>Whether the core's appends are lost.</summary>
     internal bool IsMute { get; set; }
 
+    /// <summary>The size above which the log refuses an entry; null for no limit.</summary>
+    internal int? MaxPayloadBytes { get; set; }
+
+    /// <summary>The entries that were too large.</summary>
+    internal List<LogEntry> Refused { get; } = [];
+
     /// <summary>Whether the broker's clock stands still.</summary>
     internal bool IsClockStopped { get; set; }
 
@@ -162,6 +168,8 @@ internal sealed class SoloSwarm
         }
     }
 
+    internal void Post(AgentInput input) => _inputs.Enqueue(input);
+
     private void Step(AgentInput input)
     {
         Decide(input);
@@ -179,9 +187,7 @@ internal sealed class SoloSwarm
             switch (effect)
             {
                 case Effect.Append append:
-                    AppendOutcome outcome = IsMute
-                        ? new AppendOutcome.Unknown("no answer") : new AppendOutcome.Stored(Append(append.Event));
-                    _inputs.Enqueue(new AgentInput.AppendCompleted(append.Number, outcome));
+                    _inputs.Enqueue(new AgentInput.AppendCompleted(append.Number, Answer(append.Event)));
                     break;
                 case Effect.Sign sign:
                     _inputs.Enqueue(new AgentInput.Signed(sign.Draft, FakeSignatures.Sign(_id, sign.Statement)));
@@ -199,6 +205,17 @@ internal sealed class SoloSwarm
                     break;
             }
         }
+    }
+
+    private AppendOutcome Answer(LogEntry entry)
+    {
+        if (MaxPayloadBytes is { } limit && LogEntryCodec.Encode(entry).Length > limit)
+        {
+            Refused.Add(entry);
+            return new AppendOutcome.Refused(ErrorCode.CampaignTooLarge, "it is too large");
+        }
+
+        return IsMute ? new AppendOutcome.Unknown("no answer") : new AppendOutcome.Stored(Append(entry));
     }
 
     private ulong Append(LogEntry entry, AgentId? author = null)

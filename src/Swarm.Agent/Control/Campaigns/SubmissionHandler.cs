@@ -182,7 +182,7 @@ internal sealed class SubmissionHandler(
         switch (await untilKnown.ExecuteAsync(_ => append(), cancellationToken))
         {
             case AppendOutcome.Refused refused:
-                throw new SwarmException(refused.Code, refused.Message);
+                throw new SwarmException(refused.IsTooLarge ? ErrorCode.BrokerRefused : refused.Code, refused.Message);
             case AppendOutcome.Unknown unknown:
                 throw new SwarmException(
                     ErrorCode.BrokerUnavailable,

@@ -37,7 +37,9 @@ internal static class BrokerErrors
     {
         NatsJSApiException refused when IsTransient(refused) => new AppendOutcome.Unknown(refused.Message),
         NatsJSApiException refused => new AppendOutcome.Refused(CodeOf(refused), Describe(refused)),
-        NatsPayloadTooLargeException large => new AppendOutcome.Refused(ErrorCode.BrokerRefused, large.Message),
+        NatsPayloadTooLargeException large => new AppendOutcome.Refused(
+            ErrorCode.CampaignTooLarge,
+            $"the entry is too large for the broker ({large.Message}): raise its max_payload to 1 MiB or more"),
         _ => new AppendOutcome.Unknown(error.Message),
     };
 

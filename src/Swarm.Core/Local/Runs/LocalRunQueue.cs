@@ -26,6 +26,7 @@ internal sealed class LocalRunQueue(
     private const long MaxBackfillMicros = 30_000_000;
 
     private readonly SortedDictionary<ActivityId, Run> _runs = [];
+    private readonly RunBatcher _batcher = new();
     private readonly List<Run> _queue = [];
     private readonly List<RunResult> _results = [];
     private readonly SortedDictionary<long, List<RunResult>> _sent = [];
@@ -38,6 +39,7 @@ internal sealed class LocalRunQueue(
     private long _meanMicros = settings.UnknownRunMicros;
     private Resources _reserved = new(0);
     private Instant _lingersUntil;
+    private (long Number, List<RunReport> Reports)? _lastProgress;
 
     /// <summary>Whether the moving average of recent run times is within the prefetch time.</summary>
     internal bool AreRunsBrief => _meanMicros <= settings.AheadMicros;
@@ -299,11 +301,7 @@ internal sealed class LocalRunQueue(
         if (_results.Count > 0 && !MayLinger(now) && !appends.IsInFlight(new AppendKey(AppendPurpose.Results), now))
         {
             _lingersUntil = now.Plus(LingerMicros);
-
-            // The result of a generator can fill an entry.
-            List<RunResult> batch = _results[0].Expansion is not null
-                ? [_results[0]]
-                : [.. _results.TakeWhile(result => result.Expansion is null).Take(MaxResults)];
+            List<RunResult> batch = _batcher.Take(_results.Take(MaxResults));
             long number = appends.TryAppend(
                 new AppendKey(AppendPurpose.Results), new LogEntry.Finished(self, [.. batch]), now, outbox);
             if (number > 0)
@@ -319,8 +317,15 @@ internal sealed class LocalRunQueue(
     /// <summary>Handles the broker's response. Results that were not stored are sent again.</summary>
     internal void OnAppendCompleted(long number, AppendOutcome outcome)
     {
+        bool isTooLarge = outcome is AppendOutcome.Refused { IsTooLarge: true };
+        if (isTooLarge && _lastProgress is var (last, reports) && last == number)
+        {
+            OnProgressTooLarge(reports);
+        }
+
         if (outcome is not AppendOutcome.Stored && _sent.Remove(number, out List<RunResult>? results))
         {
+            results = isTooLarge ? [.. _batcher.OnTooLarge(results, [])] : results;
             _results.InsertRange(0, results);
         }
     }
@@ -377,29 +382,49 @@ internal sealed class LocalRunQueue(
             return;
         }
 
-        List<RunReport> reports = [];
+        List<RunReport> due = [];
         foreach (Run run in _runs.Values)
         {
             bool hasChanged = run.Reported < run.State && now.Since(run.Since) >= settings.ReportAfterMicros;
             long silent = now.Since(run.ReportedAt);
             hasChanged |= run.ReportedNote != run.Note && silent >= settings.NoteMicros;
             hasChanged |= !ReferenceEquals(run.Checkpoint, run.ReportedCheckpoint);
-            if (reports.Count < MaxResults && (hasChanged || silent >= settings.ProgressMicros))
+            if (due.Count < MaxResults && (hasChanged || silent >= settings.ProgressMicros))
             {
-                run.Reported = run.State;
-                run.ReportedNote = run.Note;
-                run.ReportedAt = now;
-                run.ReportedCheckpoint = run.Checkpoint;
-                reports.Add(new RunReport(run.Order.Activity, run.Order.Attempt, run.State, run.Note)
+                due.Add(new RunReport(run.Order.Activity, run.Order.Attempt, run.State, run.Note)
                 {
                     Checkpoint = run.Checkpoint,
                 });
             }
         }
 
-        if (reports.Count > 0)
+        if (due.Count == 0)
         {
-            appends.TryAppend(new AppendKey(AppendPurpose.Progress), new LogEntry.Running(self, reports), now, outbox);
+            return;
+        }
+
+        List<RunReport> reports = _batcher.Take(due, []);
+        foreach (Run run in reports.Select(report => _runs[report.Activity]))
+        {
+            run.Reported = run.State;
+            run.ReportedNote = run.Note;
+            run.ReportedAt = now;
+            run.ReportedCheckpoint = run.Checkpoint;
+        }
+
+        LogEntry.Running entry = new(self, reports);
+        _lastProgress = (appends.TryAppend(new AppendKey(AppendPurpose.Progress), entry, now, outbox), reports);
+    }
+
+    // The reports are sent again in smaller entries. A single one is sent without its checkpoint.
+    private void OnProgressTooLarge(List<RunReport> reports)
+    {
+        _batcher.OnTooLarge([], reports);
+        foreach (Run run in reports.Select(report => Find(report.Activity, report.Attempt)).OfType<Run>())
+        {
+            run.ReportedAt = default;
+            run.ReportedCheckpoint = null;
+            run.Checkpoint = reports.Count > 1 ? run.Checkpoint : null;
         }
     }
 
