@@ -11,9 +11,10 @@ namespace Swarm.Agent.Advising;
 /// log before the next begins, because the log keeps the budget.
 /// </summary>
 internal sealed class AdviserRunner(
-    AgentOptions options, ICoreReader reader, IEventLog eventLog, TimeProvider time, ILogger<AdviserRunner> logger)
+    AgentOptions options, ICoreReader reader, LogWriter log, TimeProvider time, ILogger<AdviserRunner> logger)
 {
     private static readonly TimeSpan s_period = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_writeLimit = TimeSpan.FromSeconds(5);
 
     /// <summary>Advises until it is canceled.</summary>
     internal async Task RunAsync(CancellationToken cancellationToken)
@@ -46,14 +47,16 @@ internal sealed class AdviserRunner(
         }
     }
 
+    // Returns the sequence number that this agent has yet to apply, or 0.
     private async Task<ulong> AppendAsync(
         LogEntry.QueueAdvised entry, PeriodicTimer timer, CancellationToken cancellationToken)
     {
         while (true)
         {
-            if (await eventLog.AppendAsync(entry, cancellationToken) is AppendOutcome.Stored stored)
+            WriteOutcome outcome = await log.WriteAsync(entry, s_writeLimit, cancellationToken);
+            if (outcome is not (WriteOutcome.Refused or WriteOutcome.Unknown { Sequence: 0 }))
             {
-                return stored.Sequence;
+                return (outcome as WriteOutcome.Unknown)?.Sequence ?? 0;
             }
 
             // By the time that the log is back the advice may be stale, but the call still counts.

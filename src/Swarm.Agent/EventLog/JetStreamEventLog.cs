@@ -156,9 +156,14 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
         PublishAsync(_subjects.Of(_location.Self, entry), LogEntryCodec.Encode(entry), id: null, cancellationToken);
 
     /// <inheritdoc/>
+    public ValueTask<AppendOutcome> AppendAsync(
+        LogEntry entry, string messageId, CancellationToken cancellationToken) =>
+        PublishAsync(_subjects.Of(_location.Self, entry), LogEntryCodec.Encode(entry), messageId, cancellationToken);
+
+    /// <inheritdoc/>
     public async ValueTask<AppendOutcome> SubmitAsync(CampaignDocument campaign, CancellationToken cancellationToken)
     {
-        string id = $"{campaign.Graph.Id}:{campaign.Digest}:{campaign.Owner.Name}";
+        string id = $"{campaign.Graph.Id}:{campaign.Digest}:{campaign.Owner.Name}:{campaign.MessageId}";
         string subject = _subjects.OfSubmission(_location.Self);
         if (campaign.Bytes.Length <= LogEntryCodec.MaxPartBytes)
         {

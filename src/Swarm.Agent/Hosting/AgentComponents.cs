@@ -65,6 +65,8 @@ internal static class AgentComponents
         .AddSingleton<AgentMailbox>()
         .AddSingleton<CoreQueryQueue>()
         .AddAlias<ICoreReader, CoreQueryQueue>()
+        .AddSingleton<EntryOutcomes>()
+        .AddSingleton<LogWriter>()
         .AddAlias<ITaskSupervisor, AgentLifetime>()
         .AddSingleton<SwarmDirectory>()
         .AddSingleton(new AgentFolders(options.Fabric.Root));

@@ -5,7 +5,6 @@ using Swarm.Agent.Pilots;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Staging;
 using Swarm.Agent.Storage.Content;
-using Swarm.Core;
 using Swarm.Core.Messages;
 
 namespace Swarm.Agent.Hosting;
@@ -29,7 +28,6 @@ internal sealed class DepartureService(
 {
     private static readonly TimeSpan s_leaveTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_evacuationTimeout = TimeSpan.FromSeconds(90);
-    private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly CancellationTokenSource _disposing = new();
     private Task _shift = Task.CompletedTask;
@@ -73,7 +71,7 @@ internal sealed class DepartureService(
         try
         {
             await mailbox.PostAsync(new AgentInput.Operator(OperatorCommand.Drain), timeout.Token);
-            await WaitAsync(state => state.Queries.IsIdle, grace, timeout.Token);
+            await reader.WaitAsync(state => state.Queries.IsIdle, grace, timeout.Token);
             await new OutputEvacuator(reader, store, peers, logger).RunAsync(parent, timeout.Token);
         }
         catch (OperationCanceledException)
@@ -82,28 +80,19 @@ internal sealed class DepartureService(
         }
     }
 
+    // The core appends the departure itself, since it must stop bidding at the same moment.
     private async Task LeaveAsync(TimeSpan grace)
     {
         await mailbox.PostAsync(new AgentInput.Operator(OperatorCommand.Leave), CancellationToken.None);
         using CancellationTokenSource timeout = new(grace + s_leaveTimeout, time);
         try
         {
-            await WaitAsync(state => state.Queries.Running + state.Queries.Queued == 0, grace, timeout.Token);
-            await WaitAsync(state => state.HasLeft, s_leaveTimeout, timeout.Token);
+            await reader.WaitAsync(state => state.Queries.Running + state.Queries.Queued == 0, grace, timeout.Token);
+            await reader.WaitAsync(state => state.HasLeft, s_leaveTimeout, timeout.Token);
         }
         catch (OperationCanceledException)
         {
             // The runner ends what still runs, and the other members detect the missing heartbeats.
-        }
-    }
-
-    private async Task WaitAsync(Func<AgentCore, bool> condition, TimeSpan limit, CancellationToken cancellationToken)
-    {
-        long start = time.GetTimestamp();
-        while (time.GetElapsedTime(start) < limit
-            && !await reader.QueryAsync((state, _) => condition(state), cancellationToken))
-        {
-            await Task.Delay(s_pollInterval, time, cancellationToken);
         }
     }
 }

@@ -26,6 +26,7 @@ internal sealed class AgentLoop : IAsyncDisposable
     private readonly InputRecorder? _recorder;
     private readonly CancellationTokenSource _ending = new();
     private readonly CoreQueryQueue _queries;
+    private readonly EntryOutcomes _outcomes;
     private readonly ITimer _ticker;
     private TimeSpan _tick = s_idleTick;
     private Instant _tickedAt;
@@ -35,6 +36,7 @@ internal sealed class AgentLoop : IAsyncDisposable
         RecordedCore deciding,
         AgentMailbox mailbox,
         CoreQueryQueue queries,
+        EntryOutcomes outcomes,
         EffectRunner effects,
         TimeProvider time,
         ILogger<AgentLoop> logger)
@@ -44,6 +46,7 @@ internal sealed class AgentLoop : IAsyncDisposable
         _effects = effects;
         _logger = logger;
         _queries = queries;
+        _outcomes = outcomes;
         _ticker = time.CreateTimer(_ => _mailbox.PostTick(), null, Timeout.InfiniteTimeSpan, s_idleTick);
     }
 
@@ -70,6 +73,7 @@ internal sealed class AgentLoop : IAsyncDisposable
         _mailbox.Close();
         await _ending.CancelAsync();
         await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _queries.Close();
         _recorder?.Dispose();
         _ending.Dispose();
     }
@@ -112,6 +116,7 @@ internal sealed class AgentLoop : IAsyncDisposable
         _outbox.Clear();
         _core.Step(input, now, _outbox);
         _recorder?.SetEffectCount(_outbox.Effects.Count);
+        _outcomes.OnStep(input, _outbox.Effects);
         foreach (Effect effect in _outbox.Effects)
         {
             _effects.Dispatch(effect);

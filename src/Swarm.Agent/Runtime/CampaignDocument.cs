@@ -7,4 +7,7 @@ public sealed record CampaignDocument(ReadOnlyMemory<byte> Bytes, Digest Digest,
 {
     /// <summary>The campaign's owner, with the proof of ownership.</summary>
     public CampaignOwner Owner { get; init; } = CampaignOwner.Anonymous;
+
+    /// <summary>The broker stores a campaign once for each of these ids, within its duplicate window.</summary>
+    public string MessageId { get; init; } = "";
 }

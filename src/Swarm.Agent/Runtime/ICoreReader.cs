@@ -17,4 +17,11 @@ internal interface ICoreReader
     /// campaign, that is opened and the query runs again.
     /// </summary>
     Task<T> QueryAsync<T>(Func<AgentCore, Instant, T> query, CancellationToken cancellationToken);
+
+    /// <summary>
+    /// Waits until a condition holds. The event loop evaluates it after each batch of inputs, so it must be cheap.
+    /// </summary>
+    /// <returns>False if the limit has passed first.</returns>
+    /// <exception cref="System.Threading.Channels.ChannelClosedException">The event loop has ended.</exception>
+    Task<bool> WaitAsync(Func<AgentCore, bool> condition, TimeSpan limit, CancellationToken cancellationToken);
 }

@@ -17,6 +17,12 @@ public interface IEventLog
     /// <summary>Appends an entry. The entry takes effect only when it is read back.</summary>
     ValueTask<AppendOutcome> AppendAsync(LogEntry entry, CancellationToken cancellationToken);
 
+    /// <summary>
+    /// Appends an entry once for each message id: a repeat within the broker's duplicate window gets the sequence
+    /// number of the first.
+    /// </summary>
+    ValueTask<AppendOutcome> AppendAsync(LogEntry entry, string messageId, CancellationToken cancellationToken);
+
     /// <summary>Appends a campaign; a large one takes several entries.</summary>
     ValueTask<AppendOutcome> SubmitAsync(CampaignDocument campaign, CancellationToken cancellationToken);
 

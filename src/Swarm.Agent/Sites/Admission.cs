@@ -58,14 +58,15 @@ internal sealed class Admission(
                 return;
             }
 
-            if (delay is null)
-            {
-                await context.Log.SubmitAsync(document, cancellationToken);
-            }
-            else
+            if (delay is not null)
             {
                 note(delay);
                 await Signal.WaitAsync([changed], s_recheck, context.Time, cancellationToken);
+            }
+            else if (await context.Log.SubmitAsync(document, cancellationToken) is WriteOutcome.Ignored ignored)
+            {
+                // Another admission may have taken the rest of the quota.
+                note(ignored.Reason);
             }
         }
     }

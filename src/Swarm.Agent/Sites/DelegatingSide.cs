@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Swarm.Agent.Platform;
+using Swarm.Agent.Runtime;
 using Swarm.Agent.Staging.Inputs;
 using Swarm.Agent.Storage.Content;
 using Swarm.Core.Messages;
@@ -27,6 +28,7 @@ internal sealed class DelegatingSide(
     private static readonly TimeSpan s_noteInterval = TimeSpan.FromSeconds(2);
 
     private readonly ConcurrentDictionary<CampaignId, Open> _open = [];
+    private readonly RunBatcher _batcher = new();
     private bool _hasSent;
 
     /// <summary>Takes a status from the other site. One for an attempt that it does not hold is ignored.</summary>
@@ -152,27 +154,41 @@ internal sealed class DelegatingSide(
     // A result is appended again until its attempt is closed, and only the first counts.
     private async Task ReportAsync(CancellationToken cancellationToken)
     {
-        RunResult[] results = [.. _open.Values.Select(open => open.Result).OfType<RunResult>().Take(MaxResults)];
-        List<RunReport> reports = [];
-        foreach (Open open in _open.Values.Where(open => !open.HasEnded).TakeWhile(_ => reports.Count < MaxReports))
+        Dictionary<ActivityId, Open> all = _open.Values.ToDictionary(open => open.Order.Activity);
+        List<RunResult> results =
+            _batcher.Take(all.Values.Select(open => open.Result).OfType<RunResult>().Take(MaxResults));
+        List<RunReport> reports =
+            _batcher.Take(all.Values.Select(DueReportOf).OfType<RunReport>().Take(MaxReports), results);
+        if (results.Count + reports.Count == 0)
         {
-            if (open.Progress is RunReport report
-                && (report.State > open.Reported.State || report.Note != open.Reported.Note)
-                && (report.State > open.Reported.State
-                    || context.Time.GetElapsedTime(open.ReportedAt) > s_noteInterval))
-            {
-                reports.Add(report);
-                ActivityState furthest = (ActivityState)Math.Max((int)report.State, (int)open.Reported.State);
-                open.Reported = report with { State = furthest };
-                open.ReportedAt = context.Time.GetTimestamp();
-            }
+            return;
         }
 
-        if (results.Length + reports.Count > 0)
+        WriteOutcome outcome = await context.Log.TryAppendAsync(
+            new LogEntry.DelegationsReported(reader.Link.Site, reports, results), cancellationToken);
+        if (outcome is WriteOutcome.Refused { IsTooLarge: true })
         {
-            await context.Log.AppendAsync(
-                new LogEntry.DelegationsReported(reader.Link.Site, reports, results), cancellationToken);
+            foreach (RunResult result in _batcher.OnTooLarge(results, reports))
+            {
+                all[result.Activity].Result = result;
+            }
         }
+        else if (outcome is WriteOutcome.Applied)
+        {
+            reports.ForEach(report => all[report.Activity].OnReported(report, context.Time.GetTimestamp()));
+        }
+    }
+
+    private RunReport? DueReportOf(Open open)
+    {
+        if (open.HasEnded || open.Progress is not RunReport report)
+        {
+            return null;
+        }
+
+        bool isNoteDue =
+            report.Note != open.Reported.Note && context.Time.GetElapsedTime(open.ReportedAt) > s_noteInterval;
+        return report.State > open.Reported.State || isNoteDue ? report : null;
     }
 
     /// <summary>An attempt that the other site holds.</summary>
@@ -191,13 +207,19 @@ internal sealed class DelegatingSide(
         /// <summary>Its latest <see cref="RunReport"/>, boxed so that it is replaced atomically.</summary>
         internal object? Progress { get; set; }
 
-        internal RunReport Reported { get; set; }
+        internal RunReport Reported { get; private set; }
 
-        internal long ReportedAt { get; set; }
+        internal long ReportedAt { get; private set; }
 
         internal bool HasEnded { get; set; }
 
         internal RunResult? Result { get; set; }
+
+        internal void OnReported(RunReport report, long timestamp)
+        {
+            Reported = report with { State = (ActivityState)Math.Max((int)report.State, (int)Reported.State) };
+            ReportedAt = timestamp;
+        }
 
         /// <summary>Builds its offer, once.</summary>
         internal Task<OfferedDelegation> OfferAsync() =>

@@ -7,9 +7,9 @@ using Swarm.Core.State.Sites;
 namespace Swarm.Agent.Sites;
 
 /// <summary>This site's log, as its gateways use it.</summary>
-internal sealed class SiteLog(ICoreReader reader, IEventLog eventLog, TimeProvider time) : IAgentEventListener
+internal sealed class SiteLog(ICoreReader reader, LogWriter writer, TimeProvider time) : IAgentEventListener
 {
-    private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan s_writeLimit = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_retryDelay = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Raised when an entry changes a link or the work on one, and when a connection ends.</summary>
@@ -40,32 +40,37 @@ internal sealed class SiteLog(ICoreReader reader, IEventLog eventLog, TimeProvid
             cancellationToken);
 
     /// <summary>
-    /// Appends an entry, and waits until it is applied. Callers compare the state afterwards and append again, so a
-    /// failure only delays them.
+    /// Appends an entry, and waits until it is applied. Callers compare the state afterwards and append again, so this
+    /// pauses before it returns any other outcome.
     /// </summary>
-    internal async Task AppendAsync(LogEntry entry, CancellationToken cancellationToken) =>
-        await WhenAppliedAsync(await eventLog.AppendAsync(entry, cancellationToken), cancellationToken);
+    /// <exception cref="SwarmException">The entry is too large, so it must not be sent again.</exception>
+    internal async Task<WriteOutcome> AppendAsync(LogEntry entry, CancellationToken cancellationToken)
+    {
+        WriteOutcome outcome = await TryAppendAsync(entry, cancellationToken);
+        return outcome is WriteOutcome.Refused { IsTooLarge: true } refused
+            ? throw new SwarmException(refused.Code, refused.Message) : outcome;
+    }
+
+    /// <summary>The same for a caller that can make the entry smaller.</summary>
+    internal async Task<WriteOutcome> TryAppendAsync(LogEntry entry, CancellationToken cancellationToken) =>
+        await PauseAsync(await writer.WriteAsync(entry, s_writeLimit, cancellationToken), cancellationToken);
 
     /// <summary>The same for a campaign.</summary>
     /// <exception cref="SwarmException">The broker refuses it.</exception>
-    internal async Task SubmitAsync(CampaignDocument campaign, CancellationToken cancellationToken)
+    internal async Task<WriteOutcome> SubmitAsync(CampaignDocument campaign, CancellationToken cancellationToken)
     {
-        AppendOutcome outcome = await eventLog.SubmitAsync(campaign, cancellationToken);
-        await (outcome is AppendOutcome.Refused refused
-            ? throw new SwarmException(refused.Code, refused.Message) : WhenAppliedAsync(outcome, cancellationToken));
+        WriteOutcome outcome = await writer.WriteAsync(campaign, s_writeLimit, cancellationToken);
+        return outcome is WriteOutcome.Refused refused
+            ? throw new SwarmException(refused.Code, refused.Message) : await PauseAsync(outcome, cancellationToken);
     }
 
-    private async Task WhenAppliedAsync(AppendOutcome outcome, CancellationToken cancellationToken)
+    private async Task<WriteOutcome> PauseAsync(WriteOutcome outcome, CancellationToken cancellationToken)
     {
-        if (outcome is not AppendOutcome.Stored stored)
+        if (outcome is not WriteOutcome.Applied)
         {
             await Task.Delay(s_retryDelay, time, cancellationToken);
-            return;
         }
 
-        while (await QueryAsync(core => core.Queries.AppliedSequence, cancellationToken) < stored.Sequence)
-        {
-            await Task.Delay(s_pollInterval, time, cancellationToken);
-        }
+        return outcome;
     }
 }

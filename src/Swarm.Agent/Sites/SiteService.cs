@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Rpc;
+using Swarm.Agent.Runtime;
 using Swarm.Agent.Security.Certificates;
 using Swarm.Agent.Security.Sites;
 using Swarm.Agent.Security.Tls;
@@ -43,14 +44,23 @@ internal sealed class SiteService(SiteContext agent, SiteSessions sessions) : V1
         HandleAsync(async () =>
         {
             Digest secret = ModelCodec.Decode(request.Secret);
-            while (!await RequireInvitedAsync(context, Digest.Of(secret.ToArray())))
+            Digest pin = Digest.Of(secret.ToArray());
+            if (await RequireInvitedAsync(context, pin))
             {
-                SiteTrust trust =
-                    (request.Trust.Length <= SiteCodec.MaxSummaryBytes ? SiteAuthority.Describe(request.Trust) : null)
-                    ?? throw new FormatException("its trust list is invalid or too large");
-                Require(agent.Authority.Authenticate(ConnectionOf(context), trust));
-                await agent.Log.AppendAsync(
-                    new LogEntry.SiteJoined(SiteOf(context), secret, trust), context.CancellationToken);
+                return new V1.SiteIdentity();
+            }
+
+            SiteTrust trust =
+                (request.Trust.Length <= SiteCodec.MaxSummaryBytes ? SiteAuthority.Describe(request.Trust) : null)
+                ?? throw new FormatException("its trust list is invalid or too large");
+            Require(agent.Authority.Authenticate(ConnectionOf(context), trust));
+            WriteOutcome outcome = await agent.Log.AppendAsync(
+                new LogEntry.SiteJoined(SiteOf(context), secret, trust), context.CancellationToken);
+            if (!await RequireInvitedAsync(context, pin))
+            {
+                throw outcome is WriteOutcome.Ignored ignored
+                    ? new SwarmException(ErrorCode.PeerRefused, $"its log has ignored the link: {ignored.Reason}")
+                    : new SwarmException(ErrorCode.PeerUnreachable, "its log has not taken the link: try again");
             }
 
             return new V1.SiteIdentity();

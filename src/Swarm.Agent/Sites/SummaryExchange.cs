@@ -1,3 +1,4 @@
+using Swarm.Agent.Runtime;
 using Swarm.Agent.Security.Sites;
 using Swarm.Agent.Wire;
 using Swarm.Core.Messages;
@@ -89,13 +90,18 @@ internal sealed class SummaryExchange(SiteContext context, SiteReader reader)
             _nextMicros.Offer =
                 isNew ? now + SecondMicros + (offer.CalculateSize() * MicrosPerByte) : _nextMicros.Offer;
             long bandwidth = reader.BytesPerSecond > 0 ? reader.BytesPerSecond : link.Load.BytesPerSecond;
-            await context.Log.AppendAsync(
+            WriteOutcome outcome = await context.Log.AppendAsync(
                 new LogEntry.SiteReported(link.Site, isClaim ? SiteEvent.Connected : SiteEvent.Heard)
                 {
                     Load = new SiteLoad(_free, RoundTripMicros, bandwidth),
                     Offer = isNew ? SiteCodec.Read(offer) : null,
                 },
                 cancellationToken);
+            if (isClaim && outcome is WriteOutcome.Unknown unknown)
+            {
+                throw new SwarmException(
+                    ErrorCode.PeerUnreachable, $"this agent could not claim the link: {unknown.Reason}");
+            }
         }
     }
 }

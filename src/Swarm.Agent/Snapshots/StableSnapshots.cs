@@ -19,6 +19,7 @@ internal sealed class StableSnapshots
     private readonly Lock _gate = new();
     private readonly string _path;
     private readonly ILogger _log;
+    private readonly Signal _changed = new();
     private volatile StableSnapshot[] _all = [];
 
     public StableSnapshots(AgentOptions options, ILogger<StableSnapshots> log)
@@ -36,6 +37,9 @@ internal sealed class StableSnapshots
 
     /// <summary>All of them, oldest first.</summary>
     internal IReadOnlyList<StableSnapshot> All => _all;
+
+    /// <summary>Completes when the next one is added. Read it before <see cref="All"/>.</summary>
+    internal Task Changed => _changed.Next;
 
     /// <summary>The sequence numbers of the newest few.</summary>
     internal IReadOnlyList<ulong> Newest => [.. _all.TakeLast(Recent).Select(one => one.Sequence)];
@@ -63,6 +67,8 @@ internal sealed class StableSnapshots
                 Log.RecordUnusable(_log, _path, e.Message);
             }
         }
+
+        _changed.Raise();
     }
 
     /// <summary>Forgets a snapshot that the log does not have.</summary>

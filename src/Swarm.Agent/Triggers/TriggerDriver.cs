@@ -18,7 +18,7 @@ namespace Swarm.Agent.Triggers;
 /// <param name="first">The trigger, when this agent began to follow it.</param>
 /// <param name="watcher">The watcher of its folder; null for a schedule.</param>
 /// <param name="reader">Reads the replicated state.</param>
-/// <param name="eventLog">Takes the firings.</param>
+/// <param name="log">Takes the firings.</param>
 /// <param name="users">Checks that the owner is not revoked.</param>
 /// <param name="time">The clock.</param>
 /// <param name="logger">The log.</param>
@@ -26,7 +26,7 @@ internal sealed class TriggerDriver(
     TriggerRecord first,
     FolderWatcher? watcher,
     ICoreReader reader,
-    IEventLog eventLog,
+    LogWriter log,
     UserAuthenticator users,
     TimeProvider time,
     ILogger logger)
@@ -35,16 +35,20 @@ internal sealed class TriggerDriver(
     private const long RankMicros = 2_000_000;
     private const int MaxRank = 15;
 
+    // The pause doubles with each firing in a row that the log ignores, since each one is an entry.
+    private const int MaxDoublings = 6;
+
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(500);
 
     // A folder that changes all the time is not examined more often than this.
     private static readonly TimeSpan s_minPause = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan s_readBackPoll = TimeSpan.FromMilliseconds(10);
-    private static readonly TimeSpan s_readBackLimit = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan s_writeLimit = TimeSpan.FromSeconds(10);
 
     private CampaignGraph? _template;
     private CronSchedule? _schedule;
     private volatile string? _problem;
+    private int _ignored;
+    private (TriggerRecord Trigger, IReadOnlyList<TriggerFile> Files, string Problem)? _tooLarge;
 
     /// <summary>What keeps the trigger from firing at this agent, apart from its terms; null if nothing does.</summary>
     internal string? Problem => _problem;
@@ -56,6 +60,7 @@ internal sealed class TriggerDriver(
         while (await reader.QueryAsync(Read, cancellationToken) is { } turn)
         {
             (bool hasFired, string? problem) = (false, null);
+            int ignoredBefore = _ignored;
             try
             {
                 (hasFired, problem) = turn.MayFire ? await TryFireAsync(turn, cancellationToken) : (false, null);
@@ -72,9 +77,20 @@ internal sealed class TriggerDriver(
             }
 
             _problem = problem;
-            await (hasFired ? Task.CompletedTask
-                : watcher is null || !turn.MayFire || problem is not null ? Task.Delay(s_pause, time, cancellationToken)
-                : WaitForFilesAsync(watcher, signal, cancellationToken));
+            _ignored = _ignored > ignoredBefore ? _ignored : 0;
+            if (hasFired)
+            {
+                continue;
+            }
+
+            if (watcher is null || !turn.MayFire || problem is not null || _ignored > 0)
+            {
+                await Task.Delay(s_pause * (1 << Math.Min(_ignored, MaxDoublings)), time, cancellationToken);
+            }
+            else
+            {
+                await WaitForFilesAsync(watcher, signal, cancellationToken);
+            }
         }
     }
 
@@ -121,9 +137,24 @@ internal sealed class TriggerDriver(
             firing = firing with { Files = await next.WaitAsync(cancellationToken) };
         }
 
-        return firing is { DueMicros: 0, Files.Count: 0 } ? (false, watcher?.Problem)
-            : users.GetVerificationError(trigger) is { } error ? (false, $"its owner is not trusted: {error}")
-            : await AppendAsync(trigger, firing, cancellationToken);
+        if (firing is { DueMicros: 0, Files.Count: 0 })
+        {
+            return (false, watcher?.Problem);
+        }
+
+        if (users.GetVerificationError(trigger) is { } error)
+        {
+            return (false, $"its owner is not trusted: {error}");
+        }
+
+        // Pausing and resuming the trigger replaces its record, and so tries again.
+        if (_tooLarge is var (refused, files, problem) && ReferenceEquals(refused, trigger)
+            && files.SequenceEqual(firing.Files))
+        {
+            return (false, problem);
+        }
+
+        return await AppendAsync(trigger, firing, cancellationToken);
     }
 
     private async Task<(bool HasFired, string? Problem)> AppendAsync(
@@ -136,28 +167,25 @@ internal sealed class TriggerDriver(
                 Owner = trigger.Owner,
                 Firing = firing,
             };
-        if (await eventLog.AppendAsync(entry, cancellationToken) is AppendOutcome.Refused refused)
+        switch (await log.WriteAsync(entry, s_writeLimit, cancellationToken))
         {
-            return (false, refused.Message);
-        }
-
-        for (long began = time.GetTimestamp(); time.GetElapsedTime(began) < s_readBackLimit;)
-        {
-            TriggerRecord? after = (await reader.QueryAsync(Read, cancellationToken))?.Trigger;
-            if (after?.Fired != trigger.Fired)
-            {
-                if (after?.Campaigns.Contains(entry.Graph.Id) == true)
-                {
-                    Log.Fired(logger, trigger.Terms.Name, entry.Graph.Id, firing.Files.Count);
-                }
-
+            case WriteOutcome.Applied:
+                Log.Fired(logger, trigger.Terms.Name, entry.Graph.Id, firing.Files.Count);
                 return (true, null);
-            }
-
-            await Task.Delay(s_readBackPoll, time, cancellationToken);
+            case WriteOutcome.Refused { IsTooLarge: true } refused:
+                _tooLarge = (trigger, firing.Files, $"{refused.Message}; then pause and resume the trigger");
+                return (false, _tooLarge.Value.Problem);
+            case WriteOutcome.Refused refused:
+                return (false, refused.Message);
+            case WriteOutcome.Ignored ignored
+                when (await reader.QueryAsync(Read, cancellationToken))?.Trigger.Fired == trigger.Fired:
+                // A single one is no problem: it may have met a pause, or have come a moment too early.
+                _ignored++;
+                return (false, _ignored > 1 ? $"the log ignores its firing: {ignored.Reason}" : null);
+            default:
+                // Another agent has fired first, or the state will show the outcome.
+                return (false, null);
         }
-
-        return (false, null);
     }
 
     /// <summary>The trigger now, whether this agent may fire it, and up to which time of a schedule.</summary>

@@ -15,7 +15,7 @@ internal sealed class TriggerRunner(
     AgentOptions options,
     AgentFolders folders,
     ICoreReader reader,
-    IEventLog eventLog,
+    LogWriter log,
     UserAuthenticator users,
     TimeProvider time,
     ILogger<TriggerRunner> logger)
@@ -56,7 +56,7 @@ internal sealed class TriggerRunner(
 
                 foreach (TriggerRecord trigger in triggers.Where(trigger => !_drivers.ContainsKey(KeyOf(trigger))))
                 {
-                    TriggerDriver driver = new(trigger, WatcherOf(trigger), reader, eventLog, users, time, logger);
+                    TriggerDriver driver = new(trigger, WatcherOf(trigger), reader, log, users, time, logger);
                     _drivers[KeyOf(trigger)] = (driver, driver.RunAsync(ending.Token));
                 }
 

@@ -46,5 +46,9 @@ public sealed class AgentHealthTests
 
         public Task<T> QueryAsync<T>(Func<AgentCore, Instant, T> query, CancellationToken cancellationToken) =>
             new TaskCompletionSource<T>().Task.WaitAsync(cancellationToken);
+
+        public Task<bool> WaitAsync(
+            Func<AgentCore, bool> condition, TimeSpan limit, CancellationToken cancellationToken) =>
+            throw new NotSupportedException();
     }
 }

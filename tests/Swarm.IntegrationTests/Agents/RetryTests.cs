@@ -1,5 +1,5 @@
 using Swarm.Agent.Control.Campaigns;
-using Swarm.Agent.EventLog;
+using Swarm.Agent.Control.Data;
 using Swarm.Agent.Runtime;
 using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Staging;
@@ -8,10 +8,11 @@ using Swarm.Protocol.V1;
 using Xunit;
 using CampaignOwner = Swarm.Core.Authorisation.CampaignOwner;
 using Digest = Swarm.Model.Digest;
+using Placement = Swarm.Model.Placement;
 
 namespace Swarm.IntegrationTests.Agents;
 
-/// <summary>After a retry is acknowledged, the client no longer sees the campaign's previous end.</summary>
+/// <summary>A user's request is answered with what the log made of it.</summary>
 public sealed class RetryTests
 {
     [RequiresTool("nats-server")]
@@ -23,50 +24,73 @@ public sealed class RetryTests
         long end = (await alpha.RunAsync(graph)).LastChange;
         RetryCampaignRequest request = new() { Campaign = graph.Id.Text };
 
-        DelayedEventLog pool = new(alpha.Get<JetStreamEventLog>());
-
-        RetryCampaignReply reply =
-            await alpha.Create<CampaignRequestHandler>(alpha.Create<SubmissionHandler>(pool)).RetryAsync(
-            request, CampaignOwner.Local, CancellationToken.None);
+        // The event loop is busy when the entry is acknowledged.
+        using ManualResetEventSlim never = new();
+        Task busy = Task.CompletedTask;
+        SubmissionHandler submissions = Intercepted(alpha, async () =>
+        {
+            TaskCompletionSource begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            busy = alpha.QueryAsync(_ => begun.TrySetResult() && never.Wait(TimeSpan.FromMilliseconds(500)));
+            await begun.Task;
+        });
+        RetryCampaignReply reply = await alpha.Create<CampaignRequestHandler>(submissions)
+            .RetryAsync(request, CampaignOwner.Local, CancellationToken.None);
 
         Assert.Equal(1, reply.Reopened);
-        Assert.True(await alpha.QueryAsync(core => core.Queries.Find(graph.Id)!.LastChange) > end);
-        await pool.Appended;
+        Assert.NotEmpty(alpha.Get<CampaignWatch>().Slice(graph.Id, end, 1));
+        await busy;
     }
 
-    /// <summary>A log whose entries become readable some time after they are acknowledged.</summary>
-    private sealed class DelayedEventLog(IEventLog pool) : IEventLog
+    [RequiresTool("nats-server")]
+    public async Task A_request_that_another_overtakes_gets_the_reason_or_is_found_done()
     {
-        private static readonly TimeSpan s_delay = TimeSpan.FromMilliseconds(500);
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        LiveAgent alpha = swarm["alpha"];
+        CampaignGraph graph = Orders.Graph([], Orders.Sh("a", "true") with { Placement = Placement.Parse("absent") });
+        await alpha.SubmitAsync(graph, allowUnplaceable: true);
+        SubmissionHandler After(LogEntry rival) =>
+            Intercepted(alpha, () => alpha.Get<IEventLog>().AppendAsync(rival, CancellationToken.None).AsTask());
 
-        /// <summary>Completes when the last entry can be read.</summary>
-        internal Task Appended { get; private set; } = Task.CompletedTask;
+        CancelCampaignReply canceled =
+            await alpha.Create<CampaignRequestHandler>(After(new LogEntry.CampaignCanceled(graph.Id, "first")))
+                .CancelAsync(new() { Campaign = graph.Id.Text }, CampaignOwner.Local, CancellationToken.None);
+        SwarmException refused = await Assert.ThrowsAsync<SwarmException>(() =>
+            alpha.Create<DeletionRequestHandler>(After(new LogEntry.CampaignRetried(graph.Id, [])))
+                .DeleteAsync(new() { Campaign = graph.Id.Text }, CampaignOwner.Local, CancellationToken.None));
 
-        public bool IsConnected => pool.IsConnected;
+        Assert.False(canceled.Canceled);
+        Assert.Equal($"campaign {graph.Id} is not deleted: it has not ended; cancel it first", refused.Message);
+    }
+
+    private static SubmissionHandler Intercepted(LiveAgent agent, Func<Task> beforeAppend) =>
+        agent.Create<SubmissionHandler>(
+            agent.Create<LogWriter>(new InterceptedLog(agent.Get<IEventLog>(), beforeAppend)));
+
+    /// <summary>A log that lets something happen just before each request is appended.</summary>
+    private sealed class InterceptedLog(IEventLog log, Func<Task> beforeAppend) : IEventLog
+    {
+        public bool IsConnected => log.IsConnected;
+
+        public async ValueTask<AppendOutcome> AppendAsync(
+            LogEntry entry, string messageId, CancellationToken cancellationToken)
+        {
+            await beforeAppend();
+            return await log.AppendAsync(entry, messageId, cancellationToken);
+        }
+
+        public ValueTask<AppendOutcome> AppendAsync(LogEntry entry, CancellationToken cancellationToken) =>
+            log.AppendAsync(entry, cancellationToken);
 
         public IAsyncEnumerable<AgentInput> ReadAsync(ulong after, CancellationToken cancellationToken) =>
-            pool.ReadAsync(after, cancellationToken);
-
-        public ValueTask<AppendOutcome> AppendAsync(LogEntry entry, CancellationToken cancellationToken)
-        {
-            Appended = AppendLateAsync(entry, cancellationToken);
-            return ValueTask.FromResult<AppendOutcome>(new AppendOutcome.Stored(1));
-        }
+            log.ReadAsync(after, cancellationToken);
 
         public ValueTask<AppendOutcome> SubmitAsync(CampaignDocument campaign, CancellationToken cancellationToken) =>
-            pool.SubmitAsync(campaign, cancellationToken);
+            log.SubmitAsync(campaign, cancellationToken);
 
         public ValueTask PutAsync(Digest digest, Stream content, CancellationToken cancellationToken) =>
-            pool.PutAsync(digest, content, cancellationToken);
+            log.PutAsync(digest, content, cancellationToken);
 
         public ValueTask<Stream?> OpenAsync(Digest digest, CancellationToken cancellationToken) =>
-            pool.OpenAsync(digest, cancellationToken);
-
-        private async Task AppendLateAsync(LogEntry entry, CancellationToken cancellationToken)
-        {
-            using PeriodicTimer late = new(s_delay);
-            await late.WaitForNextTickAsync(cancellationToken);
-            await pool.AppendAsync(entry, cancellationToken);
-        }
+            log.OpenAsync(digest, cancellationToken);
     }
 }

@@ -157,6 +157,23 @@ public abstract class EventLogContract : IAsyncLifetime, IDisposable
     }
 
     [SkippableFact]
+    public async Task An_entry_or_a_campaign_is_stored_once_for_each_message_id()
+    {
+        IEventLog pool = await OpenLogAsync(Alice);
+        CampaignDocument campaign = TestEntries.Campaign("c1", 1);
+        List<AppendOutcome> outcomes = [];
+
+        foreach (string id in (string[])["first", "first", "second"])
+        {
+            outcomes.Add(await pool.AppendAsync(TestEntries.Numbered(7), id, Ct));
+            outcomes.Add(await pool.SubmitAsync(campaign with { MessageId = id }, Ct));
+        }
+
+        ulong[] sequences = [.. outcomes.Select(outcome => Assert.IsType<AppendOutcome.Stored>(outcome).Sequence)];
+        Assert.Equal([0UL, 1, 0, 1, 2, 3], sequences.Select(sequence => sequence - sequences[0]));
+    }
+
+    [SkippableFact]
     public async Task A_blob_is_stored_under_its_digest_idempotently()
     {
         IEventLog alice = await OpenLogAsync(Alice);

@@ -107,9 +107,13 @@ internal sealed class InMemoryEventLog(InMemoryLog log, AgentId self) : IEventLo
     public ValueTask<AppendOutcome> AppendAsync(LogEntry entry, CancellationToken cancellationToken) =>
         new(new AppendOutcome.Stored(log.Append(self, entry)));
 
+    public ValueTask<AppendOutcome> AppendAsync(
+        LogEntry entry, string messageId, CancellationToken cancellationToken) =>
+        new(new AppendOutcome.Stored(log.AppendOnce(messageId, self, entry)));
+
     public ValueTask<AppendOutcome> SubmitAsync(CampaignDocument campaign, CancellationToken cancellationToken) =>
         new(new AppendOutcome.Stored(log.AppendOnce(
-            $"{campaign.Graph.Id}:{campaign.Digest}",
+            $"{campaign.Graph.Id}:{campaign.Digest}:{campaign.MessageId}",
             self,
             new LogEntry.CampaignSubmitted(campaign.Graph, campaign.Digest) { Owner = campaign.Owner })));
 

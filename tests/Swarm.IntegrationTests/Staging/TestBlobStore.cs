@@ -30,6 +30,10 @@ internal sealed class TestBlobStore : IEventLog
     public ValueTask<AppendOutcome> AppendAsync(LogEntry entry, CancellationToken cancellationToken) =>
         throw new NotSupportedException();
 
+    public ValueTask<AppendOutcome> AppendAsync(
+        LogEntry entry, string messageId, CancellationToken cancellationToken) =>
+        throw new NotSupportedException();
+
     public ValueTask<AppendOutcome> SubmitAsync(CampaignDocument campaign, CancellationToken cancellationToken) =>
         throw new NotSupportedException();
 

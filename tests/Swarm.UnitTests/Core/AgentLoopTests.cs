@@ -47,7 +47,8 @@ public sealed class AgentLoopTests : IDisposable
         await using EffectRunner effects = new(eventLog, null!, signer, null!, null!, null!, observer, mailbox);
         CoreQueryQueue queries = new(mailbox, null!, time);
         await using (AgentLoop loop = new(
-            new RecordedCore(core, recorder), mailbox, queries, effects, time, NullLogger<AgentLoop>.Instance))
+            new RecordedCore(core, recorder), mailbox, queries, new EntryOutcomes(), effects, time,
+            NullLogger<AgentLoop>.Instance))
         {
             loop.Start();
             await mailbox.PostAsync(new AgentInput.CaughtUp(), _limit.Token);
@@ -80,6 +81,10 @@ public sealed class AgentLoopTests : IDisposable
         }
 
         public IAsyncEnumerable<AgentInput> ReadAsync(ulong after, CancellationToken cancellationToken) =>
+            throw new NotSupportedException();
+
+        public ValueTask<AppendOutcome> AppendAsync(
+            LogEntry entry, string messageId, CancellationToken cancellationToken) =>
             throw new NotSupportedException();
 
         public ValueTask<AppendOutcome> SubmitAsync(CampaignDocument campaign, CancellationToken cancellationToken) =>

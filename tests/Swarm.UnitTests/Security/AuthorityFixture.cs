@@ -18,10 +18,10 @@ internal sealed class AuthorityFixture : IDisposable
 {
     private readonly List<IDisposable> _made = [];
 
-    internal AuthorityFixture(string title = "test")
+    internal AuthorityFixture(string title = "test", bool isThrowaway = false)
     {
         Folder = Directory.CreateTempSubdirectory("swarm-ca-").FullName;
-        Authority = AuthorityFolder.Create(Ca, title, isThrowaway: false, NullLogger.Instance, Time);
+        Authority = AuthorityFolder.Create(Ca, title, isThrowaway, NullLogger.Instance, Time);
     }
 
     internal ObservedTimeProvider Time { get; } = new(new DateTimeOffset(2026, 5, 1, 12, 0, 0, TimeSpan.Zero));

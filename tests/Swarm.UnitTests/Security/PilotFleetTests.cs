@@ -111,5 +111,9 @@ public sealed class PilotFleetTests : IDisposable
 
         public Task<T> QueryAsync<T>(Func<AgentCore, Instant, T> query, CancellationToken cancellationToken) =>
             Task.FromResult(default(T)!);
+
+        public Task<bool> WaitAsync(
+            Func<AgentCore, bool> condition, TimeSpan limit, CancellationToken cancellationToken) =>
+            throw new NotSupportedException();
     }
 }

@@ -11,13 +11,9 @@ using V1 = Swarm.Protocol.V1;
 namespace Swarm.Agent.Control.Administration;
 
 /// <summary>Shows and sets the swarm's scheduling policy.</summary>
-internal sealed class PolicyRequestHandler(
-    AgentOptions options, ICoreReader reader, SubmissionHandler submissions, TimeProvider time)
+internal sealed class PolicyRequestHandler(AgentOptions options, ICoreReader reader, SubmissionHandler submissions)
 {
     private const int MaxEstimates = 50;
-
-    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(20);
 
     internal Task<V1.PolicyStatus> ShowAsync(CancellationToken cancellationToken) =>
         reader.QueryAsync((core, now) => StatusOf(core.Queries, now), cancellationToken);
@@ -27,22 +23,15 @@ internal sealed class PolicyRequestHandler(
     {
         PolicySettings settings = PolicyCodec.Read(request.Settings);
         ulong before = await reader.QueryAsync((core, _) => Check(core.Queries, settings), cancellationToken);
-        await submissions.AppendAsync(new LogEntry.PolicyChanged(settings), request.Order, cancellationToken);
-        for (long began = time.GetTimestamp(); time.GetElapsedTime(began) < s_timeout;)
-        {
-            V1.PolicyStatus status = await ShowAsync(cancellationToken);
-            if (status.Revision > before && status.Settings.Equals(request.Settings))
-            {
-                return status;
-            }
-
-            await Task.Delay(s_pollInterval, time, cancellationToken);
-        }
-
-        throw new SwarmException(
-            ErrorCode.PeerRefused,
-            "the policy was not set: another operator's request is newer, or the swarm ignores requests from agent "
-            + $"{options.Name}; 'swarm policy show' has the policy in force");
+        await submissions.RequestAsync(
+            new LogEntry.PolicyChanged(settings),
+            request.Order,
+            queries => StatusOf(queries, reader.Now) is var status
+                && status.Revision > before && status.Settings.Equals(request.Settings),
+            why => new SwarmException(
+                ErrorCode.PeerRefused, $"the policy was not set: {why}; 'swarm policy show' has the policy in force"),
+            cancellationToken);
+        return await ShowAsync(cancellationToken);
     }
 
     // Returns the current revision.

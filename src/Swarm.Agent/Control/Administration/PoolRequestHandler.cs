@@ -3,6 +3,7 @@ using Google.Protobuf;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Control.Campaigns;
 using Swarm.Agent.EventLog;
+using Swarm.Agent.Platform;
 using Swarm.Agent.Replication;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Snapshots;
@@ -29,9 +30,7 @@ internal sealed class PoolRequestHandler(
     private const int ChunkBytes = 256 << 10;
     private const int MaxIssuerGrantLength = 8192;
 
-    private static readonly TimeSpan s_applyTimeout = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan s_snapshotTimeout = TimeSpan.FromSeconds(50);
-    private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(50);
 
     internal async Task<V1.PoolStatusReply> StatusAsync(CancellationToken cancellationToken)
     {
@@ -86,28 +85,21 @@ internal sealed class PoolRequestHandler(
             throw new SwarmException(ErrorCode.BadReference, problem);
         }
 
-        await submissions.AppendAsync(
-            new LogEntry.ReplicasRequested([.. request.Agents.Select(name => AgentId.Parse(name))]), request.Order,
+        // The directory has seen the entry before the core, which leaves such entries to the host.
+        await submissions.RequestAsync(
+            new LogEntry.ReplicasRequested([.. request.Agents.Select(name => AgentId.Parse(name))]),
+            request.Order,
+            _ => false,
+            Ignored,
             cancellationToken);
-        using CancellationTokenSource timeout = new(s_applyTimeout, time);
-        using CancellationTokenRegistration link = cancellationToken.Register(timeout.Cancel);
-        for (Task changed = directory.Changed; ; changed = directory.Changed)
-        {
-            V1.ReplicaSet set = directory.Current;
-            if (set.AsOfMicros > before.AsOfMicros && set.Change?.RequestMicros is var id
-                && (id is null || id != before.Change?.RequestMicros))
-            {
-                return set;
-            }
+        V1.ReplicaSet set = directory.Current;
+        bool isNew = set.AsOfMicros > before.AsOfMicros
+            && (set.Change is null || set.Change.RequestMicros != before.Change?.RequestMicros);
+        return isNew ? set
+            : throw Ignored(set.GetRefusalReason(request.Agents) ?? "a newer request was already applied");
 
-            await changed.WaitAsync(timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            cancellationToken.ThrowIfCancellationRequested();
-            if (timeout.IsCancellationRequested)
-            {
-                throw new SwarmException(
-                    ErrorCode.BrokerRefused, "the request had no effect; 'swarm pool status' shows the current state");
-            }
-        }
+        static SwarmException Ignored(string why) => new(
+            ErrorCode.BrokerRefused, $"the request had no effect: {why}; 'swarm pool status' shows the current state");
     }
 
     /// <summary>
@@ -115,31 +107,32 @@ internal sealed class PoolRequestHandler(
     /// </summary>
     internal async Task<V1.StableCheckpoint> TakeSnapshotAsync(CancellationToken cancellationToken)
     {
+        long began = time.GetTimestamp();
         ulong end = await log.EndOfLogAsync(cancellationToken);
-        ulong? requestedAfter = null;
-        for (long began = time.GetTimestamp(); time.GetElapsedTime(began) < s_snapshotTimeout;)
+        (ulong last, ulong applied) = await reader.QueryAsync(
+            (core, _) =>
+            {
+                CampaignPreconditions.RequireProtocol(core.Queries, "checkpoints", ProtocolVersion.Snapshots);
+                return (core.Queries.LastSnapshot, core.Queries.AppliedSequence);
+            },
+            cancellationToken);
+        end = Math.Max(end, applied);
+        while (s_snapshotTimeout - time.GetElapsedTime(began) is { Ticks: > 0 } left)
         {
-            (ulong last, ulong applied) = await reader.QueryAsync(
-                (core, _) =>
-                {
-                    CampaignPreconditions.RequireProtocol(
-                        core.Queries, "checkpoints", ProtocolVersion.Snapshots);
-                    return (core.Queries.LastSnapshot, core.Queries.AppliedSequence);
-                },
-                cancellationToken);
-            end = requestedAfter is null ? Math.Max(end, applied) : end;
+            Task changed = snapshots.Changed;
             if (snapshots.All is [.., var newest] && newest.Sequence > end)
             {
                 return Encode(newest);
             }
 
-            if (last <= end && last != requestedAfter)
+            if (last <= end)
             {
-                requestedAfter = last;
-                await submissions.AppendAsync(new LogEntry.SnapshotRequested(last), cancellationToken);
+                last = await RequestSnapshotAsync(last, cancellationToken);
             }
-
-            await Task.Delay(s_pollInterval, time, cancellationToken);
+            else
+            {
+                await Signal.WaitAsync([changed], left, time, cancellationToken);
+            }
         }
 
         throw new SwarmException(
@@ -200,6 +193,15 @@ internal sealed class PoolRequestHandler(
             LastSequence = restored.Streams[0].LastSequence,
             PreviousLog = backups.SafetyFile
         };
+    }
+
+    // Returns the position of a later snapshot, which another agent may have requested first.
+    private async Task<ulong> RequestSnapshotAsync(ulong previous, CancellationToken cancellationToken)
+    {
+        string? reason = await submissions.AppendAsync(new LogEntry.SnapshotRequested(previous), cancellationToken);
+        ulong last = await reader.QueryAsync((core, _) => core.Queries.LastSnapshot, cancellationToken);
+        return last > previous ? last : throw new SwarmException(
+            ErrorCode.NotReady, $"the request for a checkpoint was ignored: {reason}; use an agent that is a member");
     }
 
     private static V1.StableCheckpoint Encode(StableSnapshot snapshot) => new()

@@ -1,6 +1,5 @@
 using Swarm.Agent.Control.Campaigns;
 using Swarm.Agent.Peers.Contracts;
-using Swarm.Agent.Platform;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Security.Sites;
 using Swarm.Agent.Sites;
@@ -19,12 +18,10 @@ internal sealed class SiteRequestHandler(
     ICoreReader reader,
     PeerIdentity identity,
     SubmissionHandler submissions,
-    SiteLog log,
     SiteDialer dialer,
-    SiteSessions sessions,
-    TimeProvider time)
+    SiteSessions sessions)
 {
-    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan s_connectTimeout = TimeSpan.FromSeconds(15);
 
     internal async Task<V1.OrderSiteReply> ChangeAsync(V1.OrderSiteRequest request, CancellationToken cancellationToken)
     {
@@ -51,18 +48,19 @@ internal sealed class SiteRequestHandler(
             entry = entry with { Trust = await dialer.JoinAsync(wanted, secret, cancellationToken) };
         }
 
-        await submissions.AppendAsync(entry, request.Order, cancellationToken);
-        if (!await WhenAsync(sites => IsApplied(wanted, sites), cancellationToken))
-        {
-            throw new SwarmException(
-                ErrorCode.NotReady,
-                "the request has had no effect yet: another one may have come first, or this agent is behind; "
-                + "'swarm site list' shows the result");
-        }
-
+        await submissions.RequestAsync(
+            entry,
+            request.Order,
+            queries => IsApplied(wanted, queries.Sites),
+            why => new SwarmException(
+                ErrorCode.BadReference, $"the request had no effect: {why}; 'swarm site list' shows the links"),
+            cancellationToken);
         if (wanted.Verb == SiteVerb.Link)
         {
-            await WhenAsync(sites => sites.Find(wanted.Site)?.State != LinkState.Unreachable, cancellationToken);
+            await reader.WaitAsync(
+                core => core.Queries.Sites.Find(wanted.Site)?.State != LinkState.Unreachable,
+                s_connectTimeout,
+                cancellationToken);
         }
 
         return await reader.QueryAsync(
@@ -91,22 +89,6 @@ internal sealed class SiteRequestHandler(
         _ => sites.Find(wanted.Site) is { } link && link.Terms == wanted.Terms
             && link.Addresses.SequenceEqual(wanted.Addresses),
     };
-
-    private async Task<bool> WhenAsync(Func<SiteQueries, bool> condition, CancellationToken cancellationToken)
-    {
-        for (long began = time.GetTimestamp(); time.GetElapsedTime(began) < s_timeout;)
-        {
-            Task changed = log.Changed.Next;
-            if (await log.QueryAsync(core => condition(core.Queries.Sites), cancellationToken))
-            {
-                return true;
-            }
-
-            await Signal.WaitAsync([changed], TimeSpan.FromSeconds(1), time, cancellationToken);
-        }
-
-        return false;
-    }
 
     private V1.ListSitesReply Describe(CoreQueries queries, Instant now)
     {

@@ -12,33 +12,27 @@ internal sealed class ApprovalRequestHandler(ICoreReader reader, SubmissionHandl
     internal async Task<V1.DecideApprovalReply> DecideAsync(
         V1.DecideApprovalRequest request, CampaignOwner caller, CancellationToken cancellationToken)
     {
-        (CampaignId id, string name, bool isDecided, long lastChange) = await ReadAsync();
-        if (!isDecided)
-        {
-            string reason = $"{(request.Approved ? "approved" : "rejected")} by {caller}"
-                + (request.Reason.Length > 0 ? $": {Printable.Of(request.Reason, 500)}" : "");
-            await submissions.ChangeAsync(
-                new LogEntry.ApprovalDecided(id, name, request.Approved, reason),
-                id,
-                lastChange,
-                request.Order,
-                cancellationToken);
-        }
-
-        return new V1.DecideApprovalReply { CampaignId = id.Text, Decided = !isDecided };
-
-        Task<(CampaignId, string, bool, long)> ReadAsync() => reader.QueryAsync(
+        (CampaignId id, int index, string name, bool isDecided) = await reader.QueryAsync(
             (core, _) =>
             {
                 CampaignQueries campaign = CampaignSelector.Campaign(core.Queries, request.Campaign);
-                int index = CampaignSelector.Activity(campaign, request.Activity);
+                int found = CampaignSelector.Activity(campaign, request.Activity);
                 return (
                     campaign.Graph.Id,
-                    campaign.Graph.Activities[index].Name,
-                    IsDecided(campaign, index, request.Approved, caller),
-                    campaign.LastChange);
+                    found,
+                    campaign.Graph.Activities[found].Name,
+                    IsDecided(campaign, found, request.Approved, caller));
             },
             cancellationToken);
+        string reason = $"{(request.Approved ? "approved" : "rejected")} by {caller}"
+            + (request.Reason.Length > 0 ? $": {Printable.Of(request.Reason, 500)}" : "");
+        bool hasDecided = !isDecided && await submissions.RequestAsync(
+            new LogEntry.ApprovalDecided(id, name, request.Approved, reason),
+            request.Order,
+            queries => IsDecided(CampaignSelector.Campaign(queries, id.Text), index, request.Approved, caller),
+            why => new SwarmException(ErrorCode.CampaignConflict, $"the decision had no effect: {why}"),
+            cancellationToken);
+        return new V1.DecideApprovalReply { CampaignId = id.Text, Decided = hasDecided };
     }
 
     /// <summary>Whether the same decision was made before.</summary>

@@ -93,21 +93,26 @@ internal sealed class CampaignRequestHandler(
                 return (found.Graph.Id, found.State.IsFinal());
             },
             cancellationToken);
+        bool isCanceled = false;
         if (!isFinal)
         {
             string who = caller.IsNamed ? $"{caller}" : "its user";
             string reason = request.Reason.Length > 0 ? request.Reason : $"canceled by {who}";
-            await submissions.AppendAsync(
-                new LogEntry.CampaignCanceled(id, Printable.Of(reason, 500)), request.Order, cancellationToken);
+            isCanceled = await submissions.RequestAsync(
+                new LogEntry.CampaignCanceled(id, Printable.Of(reason, 500)),
+                request.Order,
+                queries => queries.HeaderOf(id)!.State.IsFinal(),
+                why => new SwarmException(ErrorCode.CampaignConflict, $"campaign {id} was not canceled: {why}"),
+                cancellationToken);
         }
 
-        return new V1.CancelCampaignReply { CampaignId = id.Text, Canceled = !isFinal };
+        return new V1.CancelCampaignReply { CampaignId = id.Text, Canceled = isCanceled };
     }
 
     internal async Task<V1.CancelActivitiesReply> CancelActivitiesAsync(
         V1.CancelActivitiesRequest request, CampaignOwner caller, CancellationToken cancellationToken)
     {
-        (CampaignId id, int[] open, long lastChange) = await reader.QueryAsync(
+        (CampaignId id, int[] open) = await reader.QueryAsync(
             (core, _) =>
             {
                 CampaignQueries found = CampaignSelector.Campaign(core.Queries, request.Campaign);
@@ -116,40 +121,38 @@ internal sealed class CampaignRequestHandler(
                 int[] named = request.Activities.Count > 0
                     ? [.. request.Activities.Select(name => CampaignSelector.Activity(found, name)).Distinct()]
                     : throw new SwarmException(ErrorCode.BadReference, "name at least one activity to cancel");
-                return (found.Graph.Id, Array.FindAll(named, index => !found.Activity(index).State.IsFinal()),
-                    found.LastChange);
+                return (found.Graph.Id, Array.FindAll(named, index => !found.Activity(index).State.IsFinal()));
             },
             cancellationToken);
-        if (open.Length > 0)
-        {
-            string reason = request.Reason.Length > 0 ? request.Reason : $"canceled by {caller}";
-            await submissions.ChangeAsync(
-                new LogEntry.ActivitiesCanceled(id, open, Printable.Of(reason, 500)), id, lastChange, request.Order,
-                cancellationToken);
-        }
-
-        return new V1.CancelActivitiesReply { CampaignId = id.Text, Canceled = open.Length };
+        string reason = request.Reason.Length > 0 ? request.Reason : $"canceled by {caller}";
+        bool isCanceled = open.Length > 0 && await submissions.RequestAsync(
+            new LogEntry.ActivitiesCanceled(id, open, Printable.Of(reason, 500)),
+            request.Order,
+            queries => queries.Find(id) is not { } found || open.All(index => found.Activity(index).State.IsFinal()),
+            why => new SwarmException(ErrorCode.CampaignConflict, $"the activities were not canceled: {why}"),
+            cancellationToken);
+        return new V1.CancelActivitiesReply { CampaignId = id.Text, Canceled = isCanceled ? open.Length : 0 };
     }
 
     internal async Task<V1.RetryCampaignReply> RetryAsync(
         V1.RetryCampaignRequest request, CampaignOwner caller, CancellationToken cancellationToken)
     {
-        (CampaignId id, int[] chosen, int retried, long lastChange) = await reader.QueryAsync(
+        (CampaignId id, int[] chosen, int retried) = await reader.QueryAsync(
             (core, _) =>
             {
                 CampaignQueries found = CampaignSelector.Campaign(core.Queries, request.Campaign);
                 CampaignAccess.Require(caller, found, "retry it");
                 int[] named = [.. request.Activities.Select(name => CampaignSelector.Activity(found, name))];
-                return (found.Graph.Id, named, found.CountRetried(named), found.LastChange);
+                return (found.Graph.Id, named, found.CountRetried(named));
             },
             cancellationToken);
-        if (retried > 0)
-        {
-            await submissions.ChangeAsync(
-                new LogEntry.CampaignRetried(id, chosen), id, lastChange, request.Order, cancellationToken);
-        }
-
-        return new V1.RetryCampaignReply { CampaignId = id.Text, Reopened = retried };
+        bool isRetried = retried > 0 && await submissions.RequestAsync(
+            new LogEntry.CampaignRetried(id, chosen),
+            request.Order,
+            queries => CampaignSelector.Campaign(queries, id.Text).CountRetried(chosen) == 0,
+            why => new SwarmException(ErrorCode.CampaignConflict, $"campaign {id} was not retried: {why}"),
+            cancellationToken);
+        return new V1.RetryCampaignReply { CampaignId = id.Text, Reopened = isRetried ? retried : 0 };
     }
 
     private (V1.ShowCampaignReply Reply, OutputPage? Published) Show(

@@ -13,7 +13,6 @@ internal sealed class CampaignWatch
     private const int MaxSlice = 256;
 
     private readonly ConcurrentDictionary<CampaignId, ChangeHistory> _histories = new();
-    private TaskCompletionSource _begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Registers an accepted campaign.</summary>
     internal void Begin(CampaignGraph graph) => Open(graph, []);
@@ -31,9 +30,6 @@ internal sealed class CampaignWatch
 
             _histories[graph.Id] = history;
         }
-
-        Interlocked.Exchange(ref _begun, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously))
-            .SetResult();
     }
 
     /// <summary>
@@ -43,39 +39,6 @@ internal sealed class CampaignWatch
 
     /// <summary>All changes of a campaign so far.</summary>
     internal IReadOnlyList<CampaignChange> ChangesOf(CampaignId campaign) => Slice(campaign, 0, int.MaxValue);
-
-    /// <summary>Waits until a campaign's log entry has been applied.</summary>
-    internal async Task WhenBegunAsync(CampaignId campaign, CancellationToken cancellationToken)
-    {
-        while (true)
-        {
-            Task begun = Volatile.Read(ref _begun).Task;
-            if (_histories.ContainsKey(campaign))
-            {
-                return;
-            }
-
-            await begun.WaitAsync(cancellationToken);
-        }
-    }
-
-    /// <summary>Waits until a campaign has a change with a higher number.</summary>
-    internal async Task WhenPastAsync(CampaignId campaign, long number, CancellationToken cancellationToken)
-    {
-        while (true)
-        {
-            // An archived campaign is registered again when it is retried.
-            Task begun = Volatile.Read(ref _begun).Task;
-            (IReadOnlyList<CampaignChange> slice, _, Task more) =
-                _histories.GetValueOrDefault(campaign)?.From(number, 1) ?? ([], false, begun);
-            if (slice.Count > 0)
-            {
-                return;
-            }
-
-            await Task.WhenAny(more, begun).WaitAsync(cancellationToken);
-        }
-    }
 
     /// <summary>Registers the activities that were added to a campaign, before their changes.</summary>
     internal void Grow(CampaignGraph graph) => _histories[graph.Id].Grow(graph);

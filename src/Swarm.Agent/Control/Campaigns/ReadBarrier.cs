@@ -10,7 +10,6 @@ internal sealed class ReadBarrier(
     ICoreReader reader, CampaignWatch watch, TimeProvider time, Func<CancellationToken, Task<ulong>> endOfLog)
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan s_poll = TimeSpan.FromMilliseconds(10);
 
     /// <summary>
     /// Waits until the entries that are in the log now have been applied, unless the selector is a known id. After
@@ -29,10 +28,7 @@ internal sealed class ReadBarrier(
         try
         {
             ulong end = await endOfLog(either.Token);
-            while (await reader.QueryAsync((core, _) => core.Queries.AppliedSequence, either.Token) < end)
-            {
-                await Task.Delay(s_poll, time, either.Token);
-            }
+            await reader.WaitAsync(core => core.Queries.AppliedSequence >= end, Timeout.InfiniteTimeSpan, either.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

@@ -1,5 +1,3 @@
-using Polly;
-using Polly.Retry;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Security.Users;
 using Swarm.Agent.Staging;
@@ -9,6 +7,7 @@ using Swarm.Agent.Telemetry;
 using Swarm.Agent.Wire;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
+using Swarm.Core.Queries;
 using Swarm.Core.Views;
 using Swarm.Protocol;
 using V1 = Swarm.Protocol.V1;
@@ -22,8 +21,7 @@ namespace Swarm.Agent.Control.Campaigns;
 internal sealed class SubmissionHandler(
     LocalAgentInfo facts,
     ICoreReader reader,
-    IEventLog eventLog,
-    CampaignWatch watch,
+    LogWriter log,
     DataFabric fabric,
     DiskContentStore store,
     UserAuthenticator users,
@@ -35,7 +33,6 @@ internal sealed class SubmissionHandler(
 
     // Clients time out after a minute. Fail earlier, so that they get the reason.
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(45);
-    private static readonly TimeSpan s_retryDelay = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Decodes and validates a submission.</summary>
     /// <exception cref="SwarmException">It is invalid, too large, or was not uploaded.</exception>
@@ -69,87 +66,66 @@ internal sealed class SubmissionHandler(
     internal async Task<V1.SubmitReply> SubmitAsync(
         V1.SubmitRequest request, CampaignOwner caller, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource limit = new(s_timeout, time);
+        long began = time.GetTimestamp();
         CampaignDocument document = await ReadAsync(request, cancellationToken);
         document = document with { Owner = OwnerOf(request.Proof, caller, document.Digest) };
         CampaignId id = document.Graph.Id;
         using SwarmTelemetry.Span span = SwarmTelemetry.Dispatch(id);
-        (Digest Body, string Owner)? known = await KnownBodyAsync(id, cancellationToken);
+        (Digest Body, string Owner)? accepted = await KnownBodyAsync(id, cancellationToken);
         IReadOnlyList<string> warnings = [];
-        if (known is null)
+        bool isKnown = accepted is not null;
+        if (!isKnown)
         {
             await RequireReadyAsync(document, request.AllowUnplaceable, cancellationToken);
             warnings = await replicator.EnsureAsync(document.Graph, cancellationToken);
-            await AppendAsync(
-                () => eventLog.SubmitAsync(document, cancellationToken), limit.Token, cancellationToken);
-            await WhenAppliedAsync(
-                end => watch.WhenBegunAsync(id, end),
-                $"campaign {id} is in the log, but this agent has not caught up yet: it is safe to send it again with "
-                + "the same id",
-                limit.Token,
-                cancellationToken);
+            string? reason = IgnoreReasonOf(
+                await log.WriteAsync(document, s_timeout - time.GetElapsedTime(began), cancellationToken),
+                $"campaign {id}",
+                "it is safe to send it again with the same id");
+            isKnown = reason is not null;
+            accepted = await KnownBodyAsync(id, cancellationToken)
+                ?? throw new SwarmException(ErrorCode.CampaignInvalid, $"campaign {id} was not accepted: {reason}");
         }
 
-        (Digest Body, string Owner)? accepted = known ?? await KnownBodyAsync(id, cancellationToken);
         return accepted == (document.Digest, document.Owner.Name)
-            ? new V1.SubmitReply { CampaignId = id.Text, AlreadyKnown = known is not null, Warnings = { warnings } }
+            ? new V1.SubmitReply { CampaignId = id.Text, AlreadyKnown = isKnown, Warnings = { warnings } }
             : throw new SwarmException(
                 ErrorCode.CampaignConflict,
                 $"campaign id {id} is taken by another campaign; 'swarm campaign show {id}' shows it, use another id");
     }
 
     /// <summary>
-    /// Appends a request and waits for the campaign's next change, so that a later watch does not end at the old state.
+    /// Appends a user's request with the signature that lets other agents verify it, and waits until it is applied.
     /// </summary>
-    /// <param name="request">The retry or cancellation.</param>
-    /// <param name="campaign">The campaign that it changes.</param>
-    /// <param name="lastChange">The number of the campaign's last change before the request.</param>
+    /// <param name="request">The request.</param>
     /// <param name="signed">The user's signature.</param>
+    /// <param name="isDone">Whether another request has had the wanted effect. Asked if this one is ignored.</param>
+    /// <param name="failure">The error for a request that is ignored otherwise, from the reason.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    internal async Task ChangeAsync(
+    /// <returns>True if this request took effect, and false if another one came first.</returns>
+    /// <exception cref="SwarmException">It is unverified, refused or ignored, or its outcome is unknown.</exception>
+    internal async Task<bool> RequestAsync(
         LogEntry.UserRequest request,
-        CampaignId campaign,
-        long lastChange,
         V1.SignedOrder? signed,
+        Func<CoreQueries, bool> isDone,
+        Func<string, SwarmException> failure,
         CancellationToken cancellationToken)
     {
-        using CancellationTokenSource limit = new(s_timeout, time);
-        await AppendAsync(request, signed, cancellationToken);
-        await WhenAppliedAsync(
-            end => watch.WhenPastAsync(campaign, lastChange, end),
-            $"the request for {campaign} is in the log, but this agent has not caught up yet: "
-            + $"'swarm campaign show {campaign}' shows when it is applied",
-            limit.Token,
-            cancellationToken);
-    }
-
-    private static async Task WhenAppliedAsync(
-        Func<CancellationToken, Task> read, string late, CancellationToken limit, CancellationToken cancellationToken)
-    {
-        using CancellationTokenSource end = CancellationTokenSource.CreateLinkedTokenSource(limit, cancellationToken);
-        try
+        LogEntry entry = request with { Requester = Authenticate(request.SignedText, signed) };
+        if (await AppendAsync(entry, cancellationToken) is not { } reason)
         {
-            await read(end.Token);
+            return true;
         }
-        catch (OperationCanceledException over) when (!cancellationToken.IsCancellationRequested)
-        {
-            throw new SwarmException(ErrorCode.NotReady, late, over);
-        }
+
+        return await reader.QueryAsync((core, _) => isDone(core.Queries), cancellationToken)
+            ? false : throw failure(reason);
     }
 
-    /// <summary>Appends an entry, retrying while the broker is unreachable.</summary>
-    internal async Task AppendAsync(LogEntry entry, CancellationToken cancellationToken)
-    {
-        using CancellationTokenSource limit = new(s_timeout, time);
-        await AppendAsync(
-            () => eventLog.AppendAsync(entry, cancellationToken), limit.Token, cancellationToken);
-    }
-
-    /// <summary>Appends a user's request with the signature that lets other agents verify it.</summary>
-    /// <exception cref="SwarmException">The signature is missing or invalid.</exception>
-    internal Task AppendAsync(
-        LogEntry.UserRequest request, V1.SignedOrder? signed, CancellationToken cancellationToken) =>
-        AppendAsync(request with { Requester = Authenticate(request.SignedText, signed) }, cancellationToken);
+    /// <summary>Appends an entry, and waits until it is applied.</summary>
+    /// <returns>Why it was ignored; null if it took effect.</returns>
+    /// <exception cref="SwarmException">It is refused, or its outcome is unknown.</exception>
+    internal async Task<string?> AppendAsync(LogEntry entry, CancellationToken cancellationToken) => IgnoreReasonOf(
+        await log.WriteAsync(entry, s_timeout, cancellationToken), "the request", "it is safe to send it again");
 
     /// <summary>Identifies the user who signed a request, as every agent would.</summary>
     /// <exception cref="SwarmException">The signature is missing or invalid.</exception>
@@ -165,31 +141,17 @@ internal sealed class SubmissionHandler(
             : asker;
     }
 
-    private async Task AppendAsync(
-        Func<ValueTask<AppendOutcome>> append, CancellationToken limit, CancellationToken cancellationToken)
+    private static string? IgnoreReasonOf(WriteOutcome outcome, string what, string remedy) => outcome switch
     {
-        // The delay prevents a busy loop: some failures return at once, such as from a server that is starting.
-        ResiliencePipeline<AppendOutcome> untilKnown = new ResiliencePipelineBuilder<AppendOutcome>
-        {
-            TimeProvider = time,
-        }.AddRetry(new RetryStrategyOptions<AppendOutcome>
-        {
-            ShouldHandle = attempt =>
-                new(attempt.Outcome.Result is AppendOutcome.Unknown && !limit.IsCancellationRequested),
-            MaxRetryAttempts = int.MaxValue,
-            Delay = s_retryDelay,
-        }).Build();
-        switch (await untilKnown.ExecuteAsync(_ => append(), cancellationToken))
-        {
-            case AppendOutcome.Refused refused:
-                throw new SwarmException(refused.IsTooLarge ? ErrorCode.BrokerRefused : refused.Code, refused.Message);
-            case AppendOutcome.Unknown unknown:
-                throw new SwarmException(
-                    ErrorCode.BrokerUnavailable,
-                    $"the broker did not answer in time ({unknown.Message}); it is safe to send it again with the same "
-                    + "id");
-        }
-    }
+        WriteOutcome.Applied => null,
+        WriteOutcome.Ignored ignored => ignored.Reason,
+        WriteOutcome.Refused refused => throw new SwarmException(refused.Code, refused.Message),
+        WriteOutcome.Unknown { Sequence: 0 } lost =>
+            throw new SwarmException(ErrorCode.BrokerUnavailable, $"{lost.Reason}; {remedy}"),
+        WriteOutcome.Unknown late =>
+            throw new SwarmException(ErrorCode.NotReady, $"{what} is in the log, but {late.Reason}: {remedy}"),
+        _ => throw Invariant.Unreachable(outcome),
+    };
 
     /// <summary>The verified signer of a campaign's or trigger's digest.</summary>
     /// <exception cref="SwarmException">The signature is missing or invalid.</exception>

@@ -23,9 +23,6 @@ internal sealed class TriggerRequestHandler(
     TriggerRunner runner,
     TimeProvider time)
 {
-    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(20);
-
     internal async Task<V1.AddTriggerReply> AddAsync(
         V1.AddTriggerRequest request, CampaignOwner caller, CancellationToken cancellationToken)
     {
@@ -42,12 +39,17 @@ internal sealed class TriggerRequestHandler(
             await submissions.RequireReadyAsync(
                 new CampaignDocument(default, definition.Digest, sample) { Owner = owner }, false, cancellationToken);
             warnings = [.. CheckFolder(definition.Terms), .. await replicator.EnsureAsync(sample, cancellationToken)];
-            await submissions.AppendAsync(
-                new LogEntry.TriggerAdded(definition, owner), request.Order, cancellationToken);
+            await submissions.RequestAsync(
+                new LogEntry.TriggerAdded(definition, owner),
+                request.Order,
+                queries => IsAdded(queries.Triggers.Find(name)),
+                why => new SwarmException(ErrorCode.CampaignConflict, $"trigger '{name}' was not added: {why}"),
+                cancellationToken);
         }
 
-        Status? added = await WhenAsync(name, IsAdded, cancellationToken);
-        return new V1.AddTriggerReply { Trigger = Describe(added!), Warnings = { warnings } };
+        Status added = await FindAsync(name, cancellationToken) ?? throw new SwarmException(
+            ErrorCode.CampaignConflict, $"trigger '{name}' was added, but another request has removed it since");
+        return new V1.AddTriggerReply { Trigger = Describe(added), Warnings = { warnings } };
     }
 
     internal async Task<V1.ListTriggersReply> ListAsync(CampaignOwner caller, CancellationToken cancellationToken)
@@ -68,13 +70,14 @@ internal sealed class TriggerRequestHandler(
             ErrorCode.UnknownCampaign,
             $"there is no trigger '{Printable.Of(request.Name, 60)}'; 'swarm trigger list' shows the names");
         Require(TriggerQueries.GetRefusalReason(caller, before.Trigger), ErrorCode.NotAllowed);
-        await submissions.AppendAsync(
-            new LogEntry.TriggerRequested(request.Name, action), request.Order, cancellationToken);
-        Status? after = await WhenAsync(
-            request.Name,
-            found => found is null
+        await submissions.RequestAsync(
+            new LogEntry.TriggerRequested(request.Name, action),
+            request.Order,
+            queries => queries.Triggers.Find(request.Name) is not { } found
                 || (action != TriggerAction.Remove && found.IsPaused == (action == TriggerAction.Pause)),
+            why => new SwarmException(ErrorCode.CampaignConflict, $"trigger '{request.Name}' was not changed: {why}"),
             cancellationToken);
+        Status? after = await FindAsync(request.Name, cancellationToken);
         V1.TriggerEntry entry = Describe(after ?? before);
         if (after is null)
         {
@@ -149,27 +152,6 @@ internal sealed class TriggerRequestHandler(
     private Task<Status?> FindAsync(string name, CancellationToken cancellationToken) => reader.QueryAsync(
         (core, now) => core.Queries.Triggers.Find(name) is { } trigger ? StatusOf(trigger, core, now) : null,
         cancellationToken);
-
-    // The entry is stored, but only takes effect once it is applied, and only if it is valid.
-    private async Task<Status?> WhenAsync(
-        string name, Func<TriggerRecord?, bool> condition, CancellationToken cancellationToken)
-    {
-        for (long began = time.GetTimestamp(); time.GetElapsedTime(began) < s_timeout;)
-        {
-            Status? status = await FindAsync(name, cancellationToken);
-            if (condition(status?.Trigger))
-            {
-                return status;
-            }
-
-            await Task.Delay(s_pollInterval, time, cancellationToken);
-        }
-
-        throw new SwarmException(
-            ErrorCode.NotReady,
-            $"the request for trigger '{name}' has had no effect yet: another one may have come first, or this agent "
-            + "is behind; 'swarm trigger list' shows the result");
-    }
 
     private static Status StatusOf(TriggerRecord trigger, AgentCore core, Instant now) => new(
         trigger,

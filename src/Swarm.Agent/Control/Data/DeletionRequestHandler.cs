@@ -19,13 +19,9 @@ internal sealed class DeletionRequestHandler(
     ReadBarrier barrier,
     SubmissionHandler submissions,
     GarbageCollector collector,
-    GrpcPeerTransport peers,
-    TimeProvider time)
+    GrpcPeerTransport peers)
 {
     private const int MaxParallelism = 16;
-
-    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(20);
-    private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(20);
 
     internal async Task<V1.DeleteCampaignReply> DeleteAsync(
         V1.DeleteCampaignRequest request, CampaignOwner caller, CancellationToken cancellationToken)
@@ -34,8 +30,13 @@ internal sealed class DeletionRequestHandler(
             (core, _) => RequireDeletable(core.Queries, request.Campaign, caller), cancellationToken);
         if (!request.DryRun)
         {
-            await submissions.AppendAsync(new LogEntry.CampaignDeleted(header.Id), request.Order, cancellationToken);
-            await WhenDeletedAsync(header.Id, caller, cancellationToken);
+            // The campaign may be retried or resumed before the entry is appended.
+            await submissions.RequestAsync(
+                new LogEntry.CampaignDeleted(header.Id),
+                request.Order,
+                queries => queries.HeaderOf(header.Id)!.IsDeleted,
+                why => new SwarmException(ErrorCode.CampaignConflict, $"campaign {header.Id} is not deleted: {why}"),
+                cancellationToken);
         }
 
         return new V1.DeleteCampaignReply
@@ -108,24 +109,4 @@ internal sealed class DeletionRequestHandler(
 
     private CampaignOwner Authenticate(V1.CollectGarbageRequest request) =>
         submissions.Authenticate(request.DryRun ? "gc dry-run" : "gc", request.Order).User;
-
-    // The campaign may have been retried or resumed before the entry was appended.
-    private async Task WhenDeletedAsync(CampaignId id, CampaignOwner caller, CancellationToken cancellationToken)
-    {
-        long began = time.GetTimestamp();
-        while (!await reader.QueryAsync(
-            (core, _) => core.Queries.HeaderOf(id)!.IsDeleted
-                || RequireDeletable(core.Queries, id.Text, caller).IsDeleted,
-            cancellationToken))
-        {
-            if (time.GetElapsedTime(began) > s_timeout)
-            {
-                throw new SwarmException(
-                    ErrorCode.NotReady,
-                    $"the deletion of {id} is in the log but has had no effect yet; 'swarm campaign list' shows it");
-            }
-
-            await Task.Delay(s_pollInterval, time, cancellationToken);
-        }
-    }
 }
