@@ -29,17 +29,20 @@ internal static class ExportRedactor
     private static readonly Regex s_token = new(SecretPatterns.Token, Options & ~RegexOptions.IgnoreCase);
 
     /// <summary>A reference without its user name, password, query and tokens.</summary>
-    internal static string Reference(string text)
+    internal static string Reference(string text) =>
+        IsRemote(text) ? s_token.Replace(WithoutLogin(text), Hidden) : text;
+
+    /// <summary>A reference without its user name, password and query.</summary>
+    /// <remarks>The log's messages have it, so a change to its results is a new replicated rule.</remarks>
+    internal static string WithoutLogin(string text)
     {
-        // In a path, '?' and '@' are ordinary characters.
-        if (text.Split("://", 2) is not [var scheme, _] || !DataRef.IsReservedScheme(scheme)
-            || scheme is "file" or "local" or DataRef.ActivityScheme)
+        if (!IsRemote(text))
         {
             return text;
         }
 
         int query = text.IndexOf('?', StringComparison.Ordinal);
-        return s_token.Replace(s_userInfo.Replace(query < 0 ? text : $"{text[..query]}?{Hidden}", "$1"), Hidden);
+        return s_userInfo.Replace(query < 0 ? text : $"{text[..query]}?{Hidden}", "$1");
     }
 
     /// <summary>A value of metadata without tokens and the secrets of URLs; hidden if its key names a secret.</summary>
@@ -78,6 +81,10 @@ internal static class ExportRedactor
             previous = argument;
         }
     }
+
+    // In a path, '?' and '@' are ordinary characters.
+    private static bool IsRemote(string text) => text.Split("://", 2) is [var scheme, _]
+        && DataRef.IsReservedScheme(scheme) && scheme is not ("file" or "local" or DataRef.ActivityScheme);
 
     private static bool IsSecret(string name, string value) =>
         s_name.IsMatch(name) && !SecretPatterns.IsHarmless($"{name}={value}");

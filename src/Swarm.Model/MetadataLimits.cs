@@ -51,7 +51,7 @@ internal static class MetadataLimits
 
         foreach (FileMetadata file in files)
         {
-            string name = Printable.Of(ExportRedactor.Reference(file.Path), 60);
+            string name = Printable.Of(ExportRedactor.WithoutLogin(file.Path), 60);
             Check(activity, $"the metadata of '{name}'", file.Values, problems);
         }
     }
