@@ -58,6 +58,13 @@ internal sealed class YamlSettings(string file)
                     + Printable.Of(malformed.InnerException?.Message ?? malformed.Message, 300),
                 malformed);
         }
+        catch (Exception bad) when (bad is ArgumentException or OverflowException)
+        {
+            throw new HostConfigurationException(
+                $"{file}: invalid YAML: a tag (!) or an escape in double quotes is malformed. Put single quotes around "
+                + "that value.",
+                bad);
+        }
         catch (InvalidOperationException lost)
         {
             // The parser gives no position for a list that is not closed.

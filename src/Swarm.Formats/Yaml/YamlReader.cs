@@ -16,7 +16,7 @@ internal sealed class YamlReader(SourceFile file, Variables variables, Cancellat
 
     private readonly Dictionary<AnchorName, (YamlValue Value, long Values, long Characters)> _anchors = [];
     private readonly HashSet<string> _shared = [];
-    private Parser _parser = null!;
+    private CheckedParser _parser = null!;
     private long _values;
     private long _characters;
 
@@ -35,7 +35,7 @@ internal sealed class YamlReader(SourceFile file, Variables variables, Cancellat
     internal YamlSection? Read(string text)
     {
         using StringReader reader = new(Variables.Mask(text));
-        _parser = new Parser(reader);
+        _parser = new CheckedParser(new Parser(reader));
         try
         {
             _parser.Consume<StreamStart>();
@@ -197,7 +197,7 @@ internal sealed class YamlReader(SourceFile file, Variables variables, Cancellat
             YamlValue value = ReadValue(depth + 1, depth == 0 && key == Streamed?.Key ? Streamed?.Receive : null);
             if (key == "<<")
             {
-                merged = value.Items ?? [value];
+                (merged ??= []).AddRange(value.Items ?? [value]);
                 continue;
             }
 
@@ -215,17 +215,57 @@ internal sealed class YamlReader(SourceFile file, Variables variables, Cancellat
         }
 
         _parser.MoveNext();
-        foreach (YamlEntry entry in merged?.SelectMany(source => source.Entries ?? []) ?? [])
+        if (merged is not null)
         {
-            if (YamlSection.IndexOf(entries, entry.Key) < 0)
-            {
-                Add(entries, entry);
-            }
+            Merge(entries, merged);
         }
 
         return entries;
     }
 
+    // The mapping's own keys take precedence, and then those of the earlier source.
+    private void Merge(List<YamlEntry> entries, List<YamlValue> sources)
+    {
+        HashSet<string> keys = [.. entries.Select(entry => entry.Key)];
+        foreach (YamlValue source in sources)
+        {
+            if (source is { Entries: null, IsNull: false })
+            {
+                file.Diagnostics.Error(
+                    file.At(source.Line),
+                    $"'<<' merges {source.Describe()}",
+                    "write the alias of a mapping, as in '<<: *name'");
+            }
+
+            foreach (YamlEntry entry in source.Entries ?? [])
+            {
+                if (keys.Add(entry.Key))
+                {
+                    Add(entries, entry);
+                }
+            }
+        }
+    }
+
     private static void Add(List<YamlEntry> entries, YamlEntry entry) => entries.Add(
         entries.Count < MaxKeys ? entry : throw new InvalidDataException($"has a mapping of more than {MaxKeys} keys"));
+
+    /// <summary>For some bad tags and escapes, the library throws what its helpers threw.</summary>
+    private sealed class CheckedParser(Parser parser) : IParser
+    {
+        public ParsingEvent? Current => parser.Current;
+
+        public bool MoveNext()
+        {
+            Mark at = parser.Current?.End ?? Mark.Empty;
+            try
+            {
+                return parser.MoveNext();
+            }
+            catch (Exception bad) when (bad is ArgumentException or OverflowException)
+            {
+                throw new YamlException(at, at, "a tag (!) or an escape in double quotes is malformed", bad);
+            }
+        }
+    }
 }

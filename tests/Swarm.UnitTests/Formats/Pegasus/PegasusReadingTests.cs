@@ -16,6 +16,20 @@ public sealed class PegasusReadingTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    public void Every_merge_key_counts_and_one_without_a_mapping_is_an_error()
+    {
+        CampaignGraph graph = _folder.Import("""
+            x-first: &first {arguments: [one], stdout: out}
+            x-second: &second {name: tool, stdout: other}
+            jobs: [{<<: *first, <<: *second, id: a}]
+            """);
+
+        Assert.Equal(["/bin/tool", "one"], graph.Activities[0].Arguments);
+        Assert.Equal("out", graph.Activities[0].StandardOutput);
+        _folder.AssertErrors("jobs: [{<<: first, id: a, name: tool}]", "workflow.yml:3: '<<' merges 'first'");
+    }
+
+    [Fact]
     public void Files_that_fail_the_schema_but_not_the_parser_are_accepted()
     {
         _folder.Write("in", "text");
