@@ -67,8 +67,11 @@ internal static class SnapshotValues
             .AddEach(view.Barred, agent => to.Add(agent))
             .Add(view.BucketBits);
 
-    internal static MemberView View(this SnapshotReader from, Dictionary<MemberKey, Member> read) =>
-        new(from.Int64(), from.List(() => from.MemberOnce(read)), from.List(from.Agent), from.Int32());
+    internal static MemberView View(this SnapshotReader from, Dictionary<MemberKey, Member> read) => new(
+        from.Int64(),
+        from.List(() => from.MemberOnce(read)),
+        from.List(from.Agent),
+        from.UpTo(MemberView.MaxBucketBits));
 
     internal static SnapshotWriter AddMemberOnce(this SnapshotWriter to, Member member, HashSet<MemberKey> written) =>
         written.Add(member.Key) ? to.Add(true).AddMember(member) : to.Add(false).Add(member.Key);

@@ -9,6 +9,23 @@ internal sealed class SnapshotReader(ReadOnlyMemory<byte> bytes)
     private readonly List<string> _texts = [];
     private int _position;
 
+    /// <summary>
+    /// Loads a whole state. Values that are well-formed may still not fit together, such as a key that occurs twice
+    /// or an index beyond its list. The state's own collections and invariants find those.
+    /// </summary>
+    internal static void LoadWhole(Action load)
+    {
+        try
+        {
+            load();
+        }
+        catch (Exception misfit) when (misfit is ArgumentException or KeyNotFoundException or IndexOutOfRangeException
+            or InvalidOperationException or ArithmeticException or InvariantViolationException)
+        {
+            throw new FormatException("the saved state contradicts itself, or has another format", misfit);
+        }
+    }
+
     internal long Int64()
     {
         ReadOnlySpan<byte> span = bytes.Span;
@@ -30,6 +47,9 @@ internal sealed class SnapshotReader(ReadOnlyMemory<byte> bytes)
 
     internal int Int32() =>
         Int64() is >= int.MinValue and <= int.MaxValue and var number ? (int)number : throw Malformed();
+
+    /// <summary>A number from 0 to a limit, such as one that decides how much memory is taken.</summary>
+    internal int UpTo(int max) => Int32() is >= 0 and var number && number <= max ? number : throw Malformed();
 
     internal bool Flag() => Int64() != 0;
 

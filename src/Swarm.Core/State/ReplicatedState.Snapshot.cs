@@ -13,15 +13,24 @@ internal sealed partial class ReplicatedState
     internal static long LoadAgreement(SnapshotReader from, MembershipState views, DecisionState decisions)
     {
         long brokerMicros = from.Int64();
-        views.Load(from);
-        decisions.Load(from, views);
+        SnapshotReader.LoadWhole(() =>
+        {
+            views.Load(from);
+            decisions.Load(from, views);
+        });
         return brokerMicros;
     }
 
     /// <summary>Takes the state of a snapshot, before any entry is applied.</summary>
+    /// <exception cref="FormatException">The image is malformed.</exception>
     internal void Load(StateImage image)
     {
         Invariant.That(AppliedSequence == 0, "a checkpoint is loaded before the log is read");
+        SnapshotReader.LoadWhole(() => LoadParts(image));
+    }
+
+    private void LoadParts(StateImage image)
+    {
         SnapshotReader from = new(image.State);
         AppliedSequence = image.Sequence;
         BrokerMicros = LoadAgreement(from, Views, _decisions);

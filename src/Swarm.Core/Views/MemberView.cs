@@ -13,7 +13,8 @@ namespace Swarm.Core.Views;
 public sealed record MemberView(
     long Epoch, IReadOnlyList<Member> Members, IReadOnlyList<AgentId> Barred, int BucketBits)
 {
-    private const int MaxBucketBits = 6;
+    /// <summary>The largest <see cref="BucketBits"/>.</summary>
+    internal const int MaxBucketBits = 6;
 
     /// <summary>The empty view, before the log has been read.</summary>
     public static MemberView None { get; } = new(0, [], [], 0);

@@ -18,7 +18,7 @@ internal sealed partial class CampaignRecord
             RootCause = from.Int32(),
             RootCauseMessage = from.Text(),
         };
-        campaign.LoadActivities(from);
+        SnapshotReader.LoadWhole(() => campaign.LoadActivities(from));
         from.End();
         return campaign;
     }
