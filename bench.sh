@@ -11,6 +11,8 @@
 #                                   also on the measured latencies of a folder (docs/design/overlay.md)
 #   ./bench.sh faults [--seeds N] [--only NAME,...] [--jobs N] [--within SECONDS] [--again] [--json FILE]
 #                                   harms real daemons (docs/design/fault-testing.md); goes on where it was interrupted
+#   ./bench.sh fuzz [--seconds N] [--seed N] [--only TEXT]
+#                                   gives each parser's property tests random inputs for N seconds (default: 20), in 2 GiB
 #
 # Exit codes: 0 measured · 1 the build or a measurement failed · 2 wrong usage, or something is missing
 set -euo pipefail
@@ -18,12 +20,12 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 cd "$root"
 
 case ${1:-} in
-  "" | activities | analysis | archive | core | disasters | expansion | faults | lab | objectives | overlay | pegasus | policies | prediction | selection | sites) ;;
-  *) sed -n '2,15s/^# \{0,1\}//p' bench.sh >&2; exit 2 ;;
+  "" | activities | analysis | archive | core | disasters | expansion | faults | fuzz | lab | objectives | overlay | pegasus | policies | prediction | selection | sites) ;;
+  *) sed -n '2,17s/^# \{0,1\}//p' bench.sh >&2; exit 2 ;;
 esac
-# What faults, lab, overlay, selection and sites are told, their programs check.
-if ! [[ ${1:-} =~ ^(activities|archive|faults|lab|objectives|overlay|selection|sites)$ ]] && [ -n "${2:-}" ] && { [ "$2" != --json ] || [ $# -ne 3 ]; }; then
-  sed -n '2,15s/^# \{0,1\}//p' bench.sh >&2; exit 2
+# What faults, fuzz, lab, overlay, selection and sites are told, their programs check.
+if ! [[ ${1:-} =~ ^(activities|archive|faults|fuzz|lab|objectives|overlay|selection|sites)$ ]] && [ -n "${2:-}" ] && { [ "$2" != --json ] || [ $# -ne 3 ]; }; then
+  sed -n '2,17s/^# \{0,1\}//p' bench.sh >&2; exit 2
 fi
 
 command -v dotnet >/dev/null || { echo "bench.sh: the .NET SDK is missing; global.json names the version" >&2; exit 2; }
@@ -39,6 +41,7 @@ esac
 # Both make a build two to four times slower.
 unset MSBUILDDISABLENODEREUSE UseSharedCompilation
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
+if [ "${1:-}" = fuzz ]; then shift; exec tests/fuzz.sh "$@"; fi
 program=Swarm.Benchmarks
 if [ "${1:-}" = faults ]; then program=Swarm.Faults; export SWARM_PUBLISHED=$root/artifacts/swarm; shift; fi
 # Measured and harmed is what people use, which is compiled ahead.
@@ -50,5 +53,8 @@ if [ "${1:-}" = objectives ]; then
   dotnet build tests/Swarm.Optimum -c Release -nologo -v quiet -clp:NoSummary >&2 || { echo "bench.sh: building OR-Tools' solver failed" >&2; exit 1; }
 fi
 echo "$(nproc) cores, $(awk '/MemTotal/ {printf "%.0f GiB", $2 / 1048576}' /proc/meminfo), $(uname -sr), .NET $(dotnet --version)" >&2
-[ -n "${1:-}" ] || [ $program = Swarm.Faults ] || echo "faults       real daemons under kills, partitions, disk and clock faults, with the invariants checked"
+if [ -z "${1:-}" ] && [ $program != Swarm.Faults ]; then
+  echo "faults       real daemons under kills, partitions, disk and clock faults, with the invariants checked"
+  echo "fuzz         the parsers and codecs with random and damaged inputs, under a limit on memory"
+fi
 exec dotnet exec "artifacts/bin/$program/release/$program.dll" "$@"

@@ -1,4 +1,5 @@
 using System.Text;
+using Swarm.Core.Messages;
 using Swarm.Core.Policies;
 using Swarm.Simulation.Checkers;
 using Swarm.Simulation.Faults;
@@ -86,6 +87,9 @@ public sealed class Simulator
 
     /// <summary>How many campaigns were brought back from the archive, summed over all processes.</summary>
     public int Restored => _world.Snapshots?.Restored ?? 0;
+
+    /// <summary>The newest snapshot that a quorum has taken; null if there is none.</summary>
+    public StateImage? StableSnapshot => _world.Snapshots?.Stable;
 
     /// <summary>How many activities were generated.</summary>
     public int Generated => _monitor.Dynamic?.Generated ?? 0;

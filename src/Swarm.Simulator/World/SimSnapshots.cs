@@ -16,7 +16,6 @@ internal sealed class SimSnapshots(Rng rng, InvariantMonitor monitor)
     private readonly SortedDictionary<ulong, (Digest Digest, SnapshotVotes Votes)> _taken = [];
     private readonly Dictionary<ArchiveLocation, CampaignImage> _archive = [];
     private readonly Dictionary<AgentId, CoreSettings> _settings = [];
-    private StateImage? _stable;
 
     /// <summary>How much work makes an agent request a snapshot.</summary>
     internal long Work { get; } = 40 + rng.Below(400);
@@ -27,12 +26,15 @@ internal sealed class SimSnapshots(Rng rng, InvariantMonitor monitor)
     /// <summary>How many campaigns were brought back from the archive, summed over all processes.</summary>
     internal int Restored { get; private set; }
 
+    /// <summary>The newest snapshot that a quorum has taken; null before the first.</summary>
+    internal StateImage? Stable { get; private set; }
+
     /// <summary>The snapshot that a new process of an agent starts from, or null.</summary>
     internal StateImage? StartOf(SimAgent agent, CoreSettings settings)
     {
         _settings[agent.Id] = settings;
-        Starts += agent.Index > 0 && _stable is not null ? 1 : 0;
-        return agent.Index > 0 ? _stable : null;
+        Starts += agent.Index > 0 && Stable is not null ? 1 : 0;
+        return agent.Index > 0 ? Stable : null;
     }
 
     /// <summary>An archived campaign, for a query.</summary>
@@ -79,9 +81,9 @@ internal sealed class SimSnapshots(Rng rng, InvariantMonitor monitor)
         }
 
         votes.Add(process.Agent.Id, digest);
-        if (votes.IsStable(digest, snapshot.Signers) && image.Sequence > (_stable?.Sequence ?? 0))
+        if (votes.IsStable(digest, snapshot.Signers) && image.Sequence > (Stable?.Sequence ?? 0))
         {
-            _stable = image;
+            Stable = image;
         }
     }
 
