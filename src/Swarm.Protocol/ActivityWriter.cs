@@ -6,14 +6,25 @@ namespace Swarm.Protocol;
 /// <summary>Encodes activities and bundled files in the wire format, omitting default values.</summary>
 internal static class ActivityWriter
 {
+    /// <summary>The text that parses to a reference; empty for none.</summary>
+    internal static string TextOf(DataRef? reference) => reference switch
+    {
+        null => "",
+
+        // Without the prefix, a file named '@x' would be read as a folder, and one named ' ' as nothing.
+        DataRef.Relative { Path: [var first, ..] path } when first == '@' || string.IsNullOrWhiteSpace(path) =>
+            $"./{reference}",
+        _ => reference.ToString()!,
+    };
+
     internal static V1.Activity Write(ActivitySpec activity)
     {
         V1.Activity wire = new()
         {
             Name = activity.Name,
             Plugin = activity.Plugin,
-            WorkingDirectory = activity.WorkingDirectory?.ToString() ?? "",
-            OutputDirectory = activity.OutputDirectory?.ToString() ?? "",
+            WorkingDirectory = TextOf(activity.WorkingDirectory),
+            OutputDirectory = TextOf(activity.OutputDirectory),
             Placement = activity.Placement.ToString(),
             Resources = activity.Resources == Resources.OneCore ? null : ModelCodec.Encode(activity.Resources),
             Retries = activity.Retries,
@@ -42,11 +53,11 @@ internal static class ActivityWriter
         WritePairs(activity.Options, wire.Options);
         WritePairs(activity.Environment, wire.Environment);
         wire.Inputs.AddRange(activity.Inputs.Select(Write));
-        wire.Outputs.AddRange(activity.Outputs.Select(output => output.ToString()));
+        wire.Outputs.AddRange(activity.Outputs.Select(TextOf));
         wire.After.AddRange(activity.After);
         wire.Limits.AddRange(
             activity.Limits.Select(limit => new V1.ConcurrencyLimit { Name = limit.Name, Max = limit.Max }));
-        wire.OptionalOutputs.AddRange(activity.OptionalOutputs.Select(output => output.ToString()));
+        wire.OptionalOutputs.AddRange(activity.OptionalOutputs.Select(TextOf));
         wire.OutputPatterns.AddRange(activity.OutputPatterns.Select(
             pattern => new V1.OutputPattern { Glob = pattern.Glob, IsOptional = pattern.IsOptional }));
         wire.FailurePatterns.AddRange(activity.FailurePatterns);
@@ -77,7 +88,7 @@ internal static class ActivityWriter
 
     internal static V1.Input Write(ActivityInput input) => new()
     {
-        Reference = input.Ref.ToString(),
+        Reference = TextOf(input.Ref),
         Name = input.Name,
         Executable = input.Executable,
         ReadOnly = input.IsReadOnly,

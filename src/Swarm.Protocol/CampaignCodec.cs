@@ -65,7 +65,7 @@ public static class CampaignCodec
         ActivityWriter.WritePairs(graph.Settings.Metadata, piece.Metadata);
         piece.InputMetadata.AddRange(graph.Settings.InputMetadata.Select(ActivityWriter.Write));
         piece.StaysAtSite = graph.Settings.StaysAtSite;
-        piece.KeptAtSite.AddRange(graph.Settings.KeptAtSite.Select(data => data.ToString()));
+        piece.KeptAtSite.AddRange(graph.Settings.KeptAtSite.Select(ActivityWriter.TextOf));
         piece.WriteTo(bytes);
         CampaignLimits.RequireEncodedSize(bytes.WrittenCount);
         return bytes.WrittenMemory;

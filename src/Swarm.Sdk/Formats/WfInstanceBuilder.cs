@@ -65,7 +65,7 @@ internal sealed class WfInstanceBuilder(IReadOnlyList<ActivityReport> reports, A
     // An activity reference means that activity's output files. Any other input is an external file of unknown size.
     private IEnumerable<string> FilesOf(string input)
     {
-        if (DataRef.Parse(input) is DataRef.Output output)
+        if (input.Contains("://", StringComparison.Ordinal) && DataRef.Parse(input) is DataRef.Output output)
         {
             return RefPath.Meant(_written.GetValueOrDefault(output.Activity, []), file => file.Path, output.Path)
                 .Select(file => file.Id);

@@ -1,12 +1,12 @@
 using System.Globalization;
 using System.IO.Enumeration;
-using FsCheck;
 using FsCheck.Fluent;
 using Swarm.Agent.Staging.Outputs;
 using Swarm.Agent.Triggers;
 using Swarm.Analysis.Ai;
 using Swarm.Cli.Policy;
 using Swarm.Model;
+using Swarm.Protocol;
 using Swarm.Sdk.Authoring;
 using Xunit;
 
@@ -91,8 +91,9 @@ public sealed class ValueProperties
         "DataRef",
         2000,
         Mutations.OfText(
-            "data/a b.txt", "activity://a%2Fb/o", "hpc:///data/x", "tag:gpu://x", "file:///a", "local://a/../b",
-            "s3://bucket/key", "sftp://ann@example.org:22/a", $"https://example.org/a?b=c#sha256={Digest.Of([])}"),
+            "./a b.txt", "@agentdir/a", "activity://a%2Fb/o", "hpc:///data/x", "tag:gpu://x", "file:///a",
+            "local:///a/../b", "s3://bucket/key", "sftp://ann@example.org:22/a",
+            $"https://example.org/a?b=c#sha256={Digest.Of([])}"),
         text =>
         {
             DataRef? reference = null;
@@ -104,10 +105,22 @@ public sealed class ValueProperties
                 return false;
             }
 
-            Assert.Equal(reference, DataRef.Parse(reference!.ToString()!));
-            Assert.NotNull(reference.Redacted);
+            Assert.Equal(reference, DataRef.Parse(ActivityWriter.TextOf(reference)));
+            Assert.NotNull(reference!.Redacted);
             return true;
         });
+
+    [Theory]
+    [InlineData("./@x")]
+    [InlineData("./@workingdir/x")]
+    [InlineData("./ ")]
+    public void A_file_whose_name_looks_like_another_reference_survives_the_encoding_of_its_campaign(string text)
+    {
+        ActivitySpec activity = new() { Name = "a", Plugin = "noop", Outputs = [DataRef.Parse(text)] };
+        CampaignGraph graph = CampaignGraph.Create(CampaignId.Parse("c"), "c", [activity], []);
+
+        Assert.Equal(activity.Outputs, CampaignCodec.Decode(CampaignCodec.Encode(graph)).Activities[0].Outputs);
+    }
 
     [Fact]
     public Task Weights_survive_a_round_trip_or_are_refused() =>
