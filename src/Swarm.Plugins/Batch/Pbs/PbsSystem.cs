@@ -100,7 +100,7 @@ internal sealed partial class PbsSystem : IBatchSystem
         // An empty line ends each job. A finished one that is cut before its Exit_status would read as canceled.
         bool isWhole = string.IsNullOrWhiteSpace(output)
             || (jobs.Length > 0 && output.EndsWith("\n\n", StringComparison.Ordinal));
-        return isAnswer && isWhole ? jobs : null;
+        return isAnswer && isWhole && jobs.All(job => job.Id.Length > 0) ? jobs : null;
     }
 
     /// <inheritdoc/>

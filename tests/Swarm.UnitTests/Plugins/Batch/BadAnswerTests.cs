@@ -17,6 +17,7 @@ public sealed class BadAnswerTests : IDisposable
     [
         "<html>503 Service Unavailable</html>\n", "\0\u0001\ufffd\n", "||||||||||\n", "a|b|c|d|e|f|g|h\n", "[1, 2]\n",
         "{}\n", "[{\"ClusterId\": \"x\"}]\n", "failed\u001b[0m to fork\n", "502 Bad Gateway\n", new('[', 100_000),
+        "Job Id: \n    job_state = F\n\n",
     ];
 
     private static readonly Dictionary<string, Answers> s_answers = new()
