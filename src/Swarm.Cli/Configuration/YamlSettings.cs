@@ -61,8 +61,8 @@ internal sealed class YamlSettings(string file)
         catch (Exception bad) when (bad is ArgumentException or OverflowException)
         {
             throw new HostConfigurationException(
-                $"{file}: invalid YAML: a tag (!) or an escape in double quotes is malformed. Put single quotes around "
-                + "that value.",
+                $"{file}: invalid YAML: a ':' has no key, or a tag (!) or an escape in double quotes is malformed. Add "
+                + "the key, or put single quotes around the value.",
                 bad);
         }
         catch (InvalidOperationException lost)

@@ -66,6 +66,14 @@ public sealed class YamlProperties : IDisposable
     }
 
     [Fact]
+    public void A_setting_without_a_key_is_a_syntax_error()
+    {
+        string file = _folder.Write("agent.yaml", "broker:\n   : 1m\n\nfabric:\n  transferSlots: 4"u8.ToArray());
+
+        Assert.Contains("has no key", Assert.Throws<HostConfigurationException>(() => YamlSettings.Read(file)).Message);
+    }
+
+    [Fact]
     public async Task YamlReader_reads_what_a_serializer_wrote()
     {
         ISerializer serializer =
