@@ -13,7 +13,7 @@ using Swarm.Benchmarks.Policies;
 using Swarm.Benchmarks.Prediction;
 using Swarm.Benchmarks.Selection;
 using Swarm.Benchmarks.Sites;
-using Swarm.Simulation.Disasters;
+using Swarm.Simulation.FaultScenarios;
 
 // NAME [--json FILE]: runs a group of benchmarks, prints its table and writes every metric as flat JSON.
 // activities, archive, lab, objectives, selection and sites --only PART,...: only the parts with such names.
@@ -66,7 +66,7 @@ SortedDictionary<string, (string Help, Func<BenchmarkReport, CancellationToken, 
     ["disasters"] =
         ("virtual time: crashes, Byzantine members, loss, latency and pauses, fully checked", (figures, _) =>
     {
-        DisasterCommand.Measure(figures.Add, figures.WriteLine);
+        FaultScenarioCommand.Measure(figures.Add, figures.WriteLine);
         return Task.CompletedTask;
     }
     ),

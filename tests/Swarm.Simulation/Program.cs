@@ -1,5 +1,5 @@
 using Swarm.Simulation.Baselines;
-using Swarm.Simulation.Disasters;
+using Swarm.Simulation.FaultScenarios;
 using Swarm.Simulation.Membership;
 using Swarm.Simulation.ModelChecking;
 using Swarm.Simulation.Mutants;
@@ -27,7 +27,7 @@ using Swarm.Simulation.Sites;
 //   overlay [--agents N] [--seed S]                                            ring agreement
 //   sites [--from N] [--count M]                                               linked sites, and cuts between them
 //   healing [--seeds N]                                                        the end of a total partition
-//   membership [--agents N] [--seed S] [--only HARM] [--trace]                 joins and removals
+//   membership [--agents N] [--seed S] [--only FAULT] [--trace]                joins and removals
 //   rival [--from N] [--schedules M] [--calm]                                  live-majority baseline, same networks
 //   --replay FILE [--quiet]                                                    replay an agent's recording
 //   explore [--ballots 2] [--after-decision] [--restarts] [--seconds S]        every order of one slot's messages
@@ -37,7 +37,7 @@ try
     return args switch
     {
         ["--replay", string file, .. string[] rest] => ReplayCommand.Run(file, rest, Console.WriteLine),
-        ["disasters", .. string[] rest] => DisasterCommand.Run(rest, Console.WriteLine),
+        ["disasters", .. string[] rest] => FaultScenarioCommand.Run(rest, Console.WriteLine),
         ["scheduling", .. string[] rest] => ScenarioCommand.Run(rest, Console.WriteLine),
         ["proposers", .. string[] rest] => ProposerCommand.Run(rest, Console.WriteLine),
         ["overlay", .. string[] rest] => OverlayCommand.Run(rest, Console.WriteLine),

@@ -1,5 +1,5 @@
-using Swarm.Simulation.Disasters;
 using Swarm.Simulation.Faults;
+using Swarm.Simulation.FaultScenarios;
 using Swarm.Simulation.World;
 
 namespace Swarm.Simulation.Baselines;
@@ -28,7 +28,8 @@ public static class Comparison
         from contender in Enum.GetValues<Contender>()
         select Measure(fault, contender, Seeds, onViolation);
 
-    internal static ComparisonResult Measure(Disaster fault, Contender contender, int seeds, Action<string> onViolation)
+    internal static ComparisonResult Measure(
+        FaultScenario fault, Contender contender, int seeds, Action<string> onViolation)
     {
         List<double> selection = [];
         List<double> idle = [];
@@ -56,18 +57,18 @@ public static class Comparison
         return new ComparisonResult(fault.Name, contender, 2 * seeds * Activities, lost, twice, selection, idle);
     }
 
-    internal static IEnumerable<Disaster> Faults()
+    internal static IEnumerable<FaultScenario> Faults()
     {
         yield return Scenario("nothing", _ => []);
         foreach (int millis in (int[])[25, 50])
         {
-            yield return Scenario($"delay_{millis}_ms", _ => DisasterList.FarApart(Agents, millis * 1000L));
+            yield return Scenario($"delay_{millis}_ms", _ => FaultScenarioList.FarApart(Agents, millis * 1000L));
         }
 
         foreach (int percent in (int[])[1, 5, 20])
         {
             yield return Scenario(
-                $"loss_{percent}_percent", _ => [new LinkFaults.Loss(0, Disaster.Forever, percent * 10)]);
+                $"loss_{percent}_percent", _ => [new LinkFaults.Loss(0, FaultScenario.Forever, percent * 10)]);
         }
 
         yield return Scenario("killed_3_of_10", seed =>
@@ -78,14 +79,14 @@ public static class Comparison
             [new LinkFaults.Partition(FaultMicros, PartitionMicros, 0b11111, false)]);
     }
 
-    private static Disaster Scenario(string name, Func<ulong, IReadOnlyList<Fault>> faults) =>
+    private static FaultScenario Scenario(string name, Func<ulong, IReadOnlyList<Fault>> faults) =>
         new(name, Agents, Activities, (_, seed) => faults(seed));
 
     private static IEnumerable<int> Three(ulong seed) =>
         Enumerable.Range(0, 3).Select(i => (int)((seed + (ulong)(i * 3)) % Agents));
 
     private static (SimWorld World, IReadOnlyList<CompletedRun> Endings, IReadOnlyList<long> SelectionMicros) Run(
-        Disaster fault, Contender contender, ulong seed, Action<string> onViolation)
+        FaultScenario fault, Contender contender, ulong seed, Action<string> onViolation)
     {
         if (contender != Contender.Swarm)
         {

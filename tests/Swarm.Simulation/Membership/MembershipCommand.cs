@@ -23,10 +23,10 @@ public static class MembershipCommand
             in Enum.GetValues<MembershipFault>().Where(fault => only.Length == 0 || $"{fault}" == only))
         {
             Stopwatch watch = Stopwatch.StartNew();
-            int faulty = fault is MembershipFault.Death or MembershipFault.NoVoice or MembershipFault.NoEars
+            int faulty = fault is MembershipFault.Death or MembershipFault.SendLoss or MembershipFault.ReceiveLoss
                 ? agents / 10 : Math.Max(1, agents / 100);
             MembershipFigures figures =
-                new MembershipRun(seed, agents, trace) { Harm = fault, FaultyCount = faulty }.Run();
+                new MembershipRun(seed, agents, trace) { Fault = fault, FaultyCount = faulty }.Run();
             string name = $"membership.{agents}.{fault}".ToLowerInvariant();
             write($"{name}.joined_s", figures.JoinedMicros / 1e6, "s until all are members");
             write($"{name}.sizes", figures.Sizes, "sizes of views until then");

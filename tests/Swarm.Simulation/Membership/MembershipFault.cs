@@ -7,17 +7,17 @@ public enum MembershipFault
     Death,
 
     /// <summary>80 % of their outgoing messages are lost.</summary>
-    PoorVoice,
+    PartialSendLoss,
 
     /// <summary>80 % of their incoming messages are lost.</summary>
-    PoorEars,
+    PartialReceiveLoss,
 
     /// <summary>All their outgoing messages are lost for 20 s, then delivered for 20 s, and so on.</summary>
     FlipFlop,
 
     /// <summary>All their outgoing messages are lost.</summary>
-    NoVoice,
+    SendLoss,
 
     /// <summary>All their incoming messages are lost.</summary>
-    NoEars,
+    ReceiveLoss,
 }

@@ -18,7 +18,7 @@ public sealed class MembershipRun(ulong seed, int agents, Action<string>? trace 
     private readonly IdleSwarm _swarm = new(seed, agents, trace);
 
     /// <summary>The fault to apply.</summary>
-    public required MembershipFault Harm { get; init; }
+    public required MembershipFault Fault { get; init; }
 
     /// <summary>The number of faulty agents.</summary>
     public required int FaultyCount { get; init; }
@@ -46,7 +46,7 @@ public sealed class MembershipRun(ulong seed, int agents, Action<string>? trace 
             ApplyFault(agent);
         }
 
-        _swarm.Until($"is rid of {Harm}", () => !faulty.Any(
+        _swarm.Until($"is rid of {Fault}", () => !faulty.Any(
             agent => _swarm.Views[^1].View.Find(agent.Id) is not null));
         long outAt = World.Clock.Now;
         int viewsUntilOut = _swarm.Views.Count;
@@ -63,18 +63,18 @@ public sealed class MembershipRun(ulong seed, int agents, Action<string>? trace 
     private void ApplyFault(SimAgent agent)
     {
         agent.Faults.Begin(World.Clock.Now);
-        switch (Harm)
+        switch (Fault)
         {
             case MembershipFault.Death:
                 World.TakeDown(agent);
                 break;
-            case MembershipFault.PoorVoice:
+            case MembershipFault.PartialSendLoss:
                 ForEach(agent, peer => World.Network.Link(agent.Index, peer).LossPermille += MostPermille);
                 break;
-            case MembershipFault.PoorEars:
+            case MembershipFault.PartialReceiveLoss:
                 ForEach(agent, peer => World.Network.Link(peer, agent.Index).LossPermille += MostPermille);
                 break;
-            case MembershipFault.NoEars:
+            case MembershipFault.ReceiveLoss:
                 ForEach(agent, peer => World.Network.Link(peer, agent.Index).Cut(1, World.Clock.Now));
                 break;
             case MembershipFault.FlipFlop:

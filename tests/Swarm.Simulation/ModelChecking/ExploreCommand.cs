@@ -7,11 +7,12 @@ namespace Swarm.Simulation.ModelChecking;
 /// <summary>Explores one slot with four members, making each Byzantine in turn, and prints the coverage.</summary>
 internal static class ExploreCommand
 {
-    private static readonly string[] s_options = ["--ballots", "--depth", "--states", "--seconds", "--liar"];
+    private static readonly string[] s_options = ["--ballots", "--depth", "--states", "--seconds", "--byzantine"];
 
     internal static int Run(IReadOnlyList<string> args, Action<string> write)
     {
-        Arguments arguments = Arguments.Parse(args, ["--after-decision", "--collector", "--restarts"], s_options);
+        string[] current = [.. args.Select(word => word == "--liar" ? "--byzantine" : word)]; // its former name
+        Arguments arguments = Arguments.Parse(current, ["--after-decision", "--collector", "--restarts"], s_options);
         ExplorerOptions options = new()
         {
             LastBallot = (int)arguments.Number("--ballots", 2) - 1,
@@ -21,7 +22,7 @@ internal static class ExploreCommand
             States = (int)arguments.Number("--states", 2_000_000),
             Limit = TimeSpan.FromSeconds(arguments.Number("--seconds", 60)),
         };
-        int[] ranks = arguments.Has("--liar") ? [(int)arguments.Number("--liar", 0)]
+        int[] ranks = arguments.Has("--byzantine") ? [(int)arguments.Number("--byzantine", 0)]
             : options.IsAfterDecision ? [-1, 1, 2, 3] : [-1, 0, 1, 3];
         bool restarts = options.IsAfterDecision || arguments.Has("--restarts");
         return ranks.All(rank => Explore(options with { ByzantineRank = rank, Restarts = restarts || rank < 0 }, write))

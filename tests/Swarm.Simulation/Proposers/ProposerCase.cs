@@ -1,21 +1,21 @@
-using Swarm.Simulation.Disasters;
+using Swarm.Simulation.FaultScenarios;
 using Swarm.Simulation.World;
 
 namespace Swarm.Simulation.Proposers;
 
 /// <summary>A workload on which proposer rotation is checked and measured.</summary>
-/// <param name="Disaster">The swarm, its work and its faults.</param>
+/// <param name="FaultScenario">The swarm, its work and its faults.</param>
 /// <param name="Check">Describes what is wrong with a run under protocol 7, or returns null.</param>
-internal sealed record ProposerCase(Disaster Disaster, Func<ProposerFigures, string?> Check)
+internal sealed record ProposerCase(FaultScenario FaultScenario, Func<ProposerFigures, string?> Check)
 {
-    /// <summary>Fixed agents and campaigns instead of the disaster's bag; may be null.</summary>
+    /// <summary>Fixed agents and campaigns instead of the scenario's bag; may be null.</summary>
     internal Scenarios.Scenario? Scenario { get; init; }
 
     /// <summary>Runs it under all checkers.</summary>
     /// <exception cref="SimulationException">An invariant was violated.</exception>
     internal ProposerFigures Run(ulong seed, int protocol)
     {
-        Simulator run = new(seed, Disaster.OptionsFor(seed) with { Protocol = protocol, Scenario = Scenario });
+        Simulator run = new(seed, FaultScenario.OptionsFor(seed) with { Protocol = protocol, Scenario = Scenario });
         run.Run();
         SimWorld world = run.World;
         SimAgent? byzantine = world.Agents.FirstOrDefault(agent => agent.IsByzantine);

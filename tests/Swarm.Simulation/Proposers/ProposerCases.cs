@@ -1,7 +1,7 @@
 using Swarm.Core.Messages;
 using Swarm.Core.Views;
-using Swarm.Simulation.Disasters;
 using Swarm.Simulation.Faults;
+using Swarm.Simulation.FaultScenarios;
 using Swarm.Simulation.Scenarios;
 
 namespace Swarm.Simulation.Proposers;
@@ -35,27 +35,28 @@ internal static class ProposerCases
         // It behaves correctly for two rounds of terms, and so has earned credit that it did not use.
         yield return Greedy("greedy_late", s_queue, 0) with
         {
-            Disaster = new("greedy_late", 4, 800, (_, seed) =>
-                [new ByzantineFaults.Greed(32_000_000, Disaster.Forever, (int)(seed % 4), 0)])
+            FaultScenario = new("greedy_late", 4, 800, (_, seed) =>
+                [new ByzantineFaults.Greed(32_000_000, FaultScenario.Forever, (int)(seed % 4), 0)])
             {
                 Bag = s_queue,
             },
         };
-        Fault unnamed = new ByzantineFaults.UnnamedFirstProposer(FaultMicros, Disaster.Forever);
-        yield return new(new Disaster("greedy_unnamed", 4, 200, (_, _) => [unnamed]) { Bag = s_queue }, AtMostTwice);
+        Fault unnamed = new ByzantineFaults.UnnamedFirstProposer(FaultMicros, FaultScenario.Forever);
+        yield return new(
+            new FaultScenario("greedy_unnamed", 4, 200, (_, _) => [unnamed]) { Bag = s_queue }, AtMostTwice);
 
         // The victim is the second of many campaigns, which keep the proposer's batches effective for 20 s.
         Fault starving = new ByzantineFaults.StarvingFirstProposer(
-            FaultMicros, Disaster.Forever, CampaignId.Parse("bag1"));
+            FaultMicros, FaultScenario.Forever, CampaignId.Parse("bag1"));
         yield return new(
-            new Disaster("starving", 4, 400, (_, _) => [starving]) { Bag = s_stream },
+            new FaultScenario("starving", 4, 400, (_, _) => [starving]) { Bag = s_stream },
             run => run.WaitMicros.Max() > 3_000_000 ? $"an activity waited {run.WaitMicros.Max() / 1000} ms" : null);
     }
 
     // The seed selects the agent, so that it is the first, a later or the last proposer, and wins or loses ties.
     private static ProposerCase Greedy(string name, SimBag bag, long delayMicros, int activities = 400) => new(
-        new Disaster(name, 4, activities, (_, seed) =>
-            [new ByzantineFaults.Greed(FaultMicros, Disaster.Forever, (int)(seed % 4), delayMicros)])
+        new FaultScenario(name, 4, activities, (_, seed) =>
+            [new ByzantineFaults.Greed(FaultMicros, FaultScenario.Forever, (int)(seed % 4), delayMicros)])
         {
             Bag = bag,
         },
@@ -83,10 +84,10 @@ internal static class ProposerCases
         // Open slots, repeated ballots and late readers make the proposer's own count differ most from the log's.
         yield return large with
         {
-            Disaster = new("favoured_on_a_bad_network", 4, 1, (n, seed) =>
+            FaultScenario = new("favoured_on_a_bad_network", 4, 1, (n, seed) =>
             [
-                .. DisasterList.FarApart(n, 30_000),
-                new LinkFaults.Loss(0, Disaster.Forever, 100),
+                .. FaultScenarioList.FarApart(n, 30_000),
+                new LinkFaults.Loss(0, FaultScenario.Forever, 100),
                 new AgentFaults.Crash(15_000_000, 2_000_000, 1 + (int)(seed % 3)),
             ]),
             Check = _ => null,
@@ -106,7 +107,7 @@ internal static class ProposerCases
         Capabilities small = new(["noop"], [], [], new Resources(1000), 1000);
         Capabilities[] agents = [small with { Resources = new Resources(cores * 1000) }, small, small, small];
         return new(
-            new Disaster($"favoured_by_{name}", 4, 1, (_, _) => []),
+            new FaultScenario($"favoured_by_{name}", 4, 1, (_, _) => []),
             run => run.Share < share ? $"the favoured agent ran only {run.Share:P0} of the work" : NoTimeout(run))
         {
             Scenario = new Scenario(name, agents, [.. campaigns])
@@ -120,18 +121,18 @@ internal static class ProposerCases
     private static IEnumerable<ProposerCase> FaultFree()
     {
         SimBag one = new(50, StartMicros, 64, EveryMicros: 100_000);
-        yield return new(new Disaster("latency_4_one_by_one", 4, 256, (_, _) => []) { Bag = one }, NoTimeout);
-        yield return new(new Disaster("latency_4_stream", 4, 400, (_, _) => []) { Bag = s_stream }, NoTimeout);
-        yield return new(new Disaster("latency_7_one_by_one", 7, 256, (_, _) => []) { Bag = one }, NoTimeout);
-        yield return new(new Disaster("latency_40_one_by_one", 40, 256, (_, _) => []) { Bag = one }, NoTimeout);
+        yield return new(new FaultScenario("latency_4_one_by_one", 4, 256, (_, _) => []) { Bag = one }, NoTimeout);
+        yield return new(new FaultScenario("latency_4_stream", 4, 400, (_, _) => []) { Bag = s_stream }, NoTimeout);
+        yield return new(new FaultScenario("latency_7_one_by_one", 7, 256, (_, _) => []) { Bag = one }, NoTimeout);
+        yield return new(new FaultScenario("latency_40_one_by_one", 40, 256, (_, _) => []) { Bag = one }, NoTimeout);
         yield return new(
-            new Disaster("latency_7_pipelined_25_ms", 7, 400, (n, _) => DisasterList.FarApart(n, 25_000))
+            new FaultScenario("latency_7_pipelined_25_ms", 7, 400, (n, _) => FaultScenarioList.FarApart(n, 25_000))
             {
                 Bag = one with { EveryMicros = 30_000 },
             },
             _ => null);
         yield return new(
-            new Disaster("short_runs_4", 4, 5_000, (_, _) => []) { Bag = s_queue with { Millis = 1 } }, NoTimeout);
+            new FaultScenario("short_runs_4", 4, 5_000, (_, _) => []) { Bag = s_queue with { Millis = 1 } }, NoTimeout);
     }
 
     private static string? NoTimeout(ProposerFigures run) =>

@@ -16,7 +16,7 @@ internal static class ProposerCommand
         try
         {
             foreach (ProposerCase one in ProposerCases.All.Where(
-                one => one.Disaster.Name.StartsWith(only, StringComparison.Ordinal)))
+                one => one.FaultScenario.Name.StartsWith(only, StringComparison.Ordinal)))
             {
                 Measure(one, ProtocolVersion.RotatingProposer, seeds, write);
                 Measure(one, ProtocolVersion.CampaignControls, seeds, write);
@@ -39,14 +39,14 @@ internal static class ProposerCommand
             runs.Add(one.Run(seed, protocol));
             if (protocol >= ProtocolVersion.RotatingProposer && one.Check(runs[^1]) is { } wrong)
             {
-                throw new SimulationException(seed, "", $"{one.Disaster.Name}: {wrong}");
+                throw new SimulationException(seed, "", $"{one.FaultScenario.Name}: {wrong}");
             }
         }
 
         double[] waits = [.. runs.SelectMany(run => run.WaitMicros).Order().Select(micros => micros / 1000.0)];
         if (waits.Length > 0)
         {
-            write($"| {one.Disaster.Name} | {protocol} | {runs.Max(run => run.Share):P1} "
+            write($"| {one.FaultScenario.Name} | {protocol} | {runs.Max(run => run.Share):P1} "
                 + $"| {runs.Count(run => run.IsReported)} of {runs.Count} | {waits.Average():F2} ms "
                 + $"| {waits[(waits.Length - 1) * 95 / 100]:F2} ms | {waits[^1]:F0} ms "
                 + $"| {runs.Average(run => run.MessagesPerActivity):F1} | {runs.Sum(run => run.Timeouts)} |");

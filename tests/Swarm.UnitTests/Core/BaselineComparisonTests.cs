@@ -1,7 +1,7 @@
 using Swarm.Simulation;
 using Swarm.Simulation.Baselines;
-using Swarm.Simulation.Disasters;
 using Swarm.Simulation.Faults;
+using Swarm.Simulation.FaultScenarios;
 using Xunit;
 
 namespace Swarm.UnitTests.Core;
@@ -87,7 +87,7 @@ public sealed class BaselineComparisonTests
     // Five groups of six; all work is submitted after ten seconds.
     private static LiveMajorityWorld Run(Contender rules, params Fault[] faults)
     {
-        LiveMajorityWorld world = new(1, new Disaster("", 30, 300, (_, _) => faults).OptionsFor(1), rules);
+        LiveMajorityWorld world = new(1, new FaultScenario("", 30, 300, (_, _) => faults).OptionsFor(1), rules);
         world.Run();
         return world;
     }

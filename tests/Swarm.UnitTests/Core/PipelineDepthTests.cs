@@ -1,7 +1,7 @@
 using Swarm.Core.Messages;
 using Swarm.Model;
 using Swarm.Simulation;
-using Swarm.Simulation.Disasters;
+using Swarm.Simulation.FaultScenarios;
 using Xunit;
 
 namespace Swarm.UnitTests.Core;
@@ -93,7 +93,8 @@ public sealed class PipelineDepthTests
 
     private static (int Early, long Micros) RunWithHighLatency(int depth)
     {
-        Disaster far = DisasterList.All.Single(one => one.Disaster.Name == $"depth_{depth}_at_50_ms").Disaster;
+        FaultScenario far =
+            FaultScenarioList.All.Single(one => one.FaultScenario.Name == $"depth_{depth}_at_50_ms").FaultScenario;
         Simulator run = new(1, far.OptionsFor(1));
         run.Run();
         return (run.Early, run.ElapsedMicros - far.Bag.AtMicros);

@@ -1,7 +1,7 @@
 using Swarm.Core.Messages;
 using Swarm.Simulation;
-using Swarm.Simulation.Disasters;
 using Swarm.Simulation.Faults;
+using Swarm.Simulation.FaultScenarios;
 using Xunit;
 
 namespace Swarm.UnitTests.Core;
@@ -94,7 +94,7 @@ public sealed class PoisonActivitySimulationTests
         IsUserSteady = true,
         Plan = new FaultPlan(
             [
-                .. poison.Select(index => new RunFaults.DeadlyRuns(0, Disaster.Forever, index, restartMicros)),
+                .. poison.Select(index => new RunFaults.DeadlyRuns(0, FaultScenario.Forever, index, restartMicros)),
                 .. hasOtherFaults ? OtherFaults(agents) : [],
             ],
             AtMicros),

@@ -12,7 +12,7 @@ namespace Swarm.UnitTests.Core;
 public sealed class ProposerRotationTests
 {
     public static TheoryData<string> Cases =>
-        [.. ProposerCases.All.Select(one => one.Disaster).Where(one => one.Agents == 4).Select(one => one.Name)];
+        [.. ProposerCases.All.Select(one => one.FaultScenario).Where(one => one.Agents == 4).Select(one => one.Name)];
 
     [Theory]
     [MemberData(nameof(Cases))]
@@ -81,7 +81,7 @@ public sealed class ProposerRotationTests
         Assert.Null(log.LastResult.ShareExceeded);
     }
 
-    private static ProposerCase Case(string name) => ProposerCases.All.Single(one => one.Disaster.Name == name);
+    private static ProposerCase Case(string name) => ProposerCases.All.Single(one => one.FaultScenario.Name == name);
 
     private static (LogBuilder Log, MemberKey[] Members) Swarm(int protocol)
     {

@@ -1,6 +1,6 @@
 using Swarm.Simulation;
-using Swarm.Simulation.Disasters;
 using Swarm.Simulation.Faults;
+using Swarm.Simulation.FaultScenarios;
 using Xunit;
 
 namespace Swarm.UnitTests.Core.Membership;
@@ -16,7 +16,7 @@ public sealed class LossyLinkTests
     [InlineData(2)]
     public void An_hour_of_30_percent_message_loss_removes_no_member(ulong seed)
     {
-        Disaster poor = new("poor_links", Agents, 20, (_, _) => [new LinkFaults.Loss(0, HourMicros, 300)])
+        FaultScenario poor = new("poor_links", Agents, 20, (_, _) => [new LinkFaults.Loss(0, HourMicros, 300)])
         {
             LastsMicros = HourMicros,
         };

@@ -17,19 +17,19 @@ public sealed class MembershipRunTests
 
     [Theory]
     [InlineData(MembershipFault.Death, 3, SoonMicros)]
-    [InlineData(MembershipFault.NoVoice, 3, SoonMicros)]
-    [InlineData(MembershipFault.NoEars, 3, TwiceMicros)]
+    [InlineData(MembershipFault.SendLoss, 3, SoonMicros)]
+    [InlineData(MembershipFault.ReceiveLoss, 3, TwiceMicros)]
     [InlineData(MembershipFault.FlipFlop, 1, SoonMicros)]
-    [InlineData(MembershipFault.PoorVoice, 1, SlowlyMicros)]
-    [InlineData(MembershipFault.PoorEars, 1, SlowlyMicros)]
+    [InlineData(MembershipFault.PartialSendLoss, 1, SlowlyMicros)]
+    [InlineData(MembershipFault.PartialReceiveLoss, 1, SlowlyMicros)]
     public void One_view_removes_the_faulty_members_and_no_healthy_one(
-        MembershipFault harm, int harmed, long soonMicros)
+        MembershipFault fault, int faulty, long soonMicros)
     {
-        // Random losses make the time vary by seed: 10.4 to 15.4 s in twelve seeds of PoorEars.
+        // Random losses make the time vary by seed: 10.4 to 15.4 s in twelve seeds of PartialReceiveLoss.
         MembershipFigures[] runs =
         [
-            .. Enumerable.Range(1, harm == MembershipFault.PoorEars ? 3 : 1)
-                .Select(seed => new MembershipRun((ulong)seed, Agents) { Harm = harm, FaultyCount = harmed }.Run()),
+            .. Enumerable.Range(1, fault == MembershipFault.PartialReceiveLoss ? 3 : 1)
+                .Select(seed => new MembershipRun((ulong)seed, Agents) { Fault = fault, FaultyCount = faulty }.Run()),
         ];
 
         Assert.InRange(runs.Average(figures => figures.OutMicros), 1, soonMicros);

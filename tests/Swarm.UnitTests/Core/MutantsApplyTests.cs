@@ -4,8 +4,8 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core;
 
-/// <summary>Checks that the mutants still match the source of the core.</summary>
-public sealed class MutantTests
+/// <summary>The mutants still apply to the core's source. The simulator's <c>mutants</c> runs them.</summary>
+public sealed class MutantsApplyTests
 {
     private static readonly IReadOnlyList<Mutant> s_mutants =
         Mutant.Read(SourceTree.Repository.Files.Single(file => file.Path.EndsWith("mutants.txt")).Text);

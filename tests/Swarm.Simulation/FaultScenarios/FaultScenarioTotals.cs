@@ -2,10 +2,10 @@ using Swarm.Simulation.Checkers;
 using Swarm.Simulation.Faults;
 using Swarm.Simulation.World;
 
-namespace Swarm.Simulation.Disasters;
+namespace Swarm.Simulation.FaultScenarios;
 
-/// <summary>The totals over the seeds of a disaster.</summary>
-internal sealed class DisasterTotals
+/// <summary>The totals over the seeds of a scenario.</summary>
+internal sealed class FaultScenarioTotals
 {
     private readonly List<long> _selection = [];
     private readonly List<long> _detection = [];
@@ -34,14 +34,14 @@ internal sealed class DisasterTotals
     internal long Entries { get; private set; }
 
     /// <summary>Runs one seed and adds it.</summary>
-    internal void Run(Disaster disaster, ulong seed, Action<string>? trace = null)
+    internal void Run(FaultScenario scenario, ulong seed, Action<string>? trace = null)
     {
-        Simulator run = new(seed, disaster.OptionsFor(seed) with { Trace = trace, TracesMessages = trace is not null });
+        Simulator run = new(seed, scenario.OptionsFor(seed) with { Trace = trace, TracesMessages = trace is not null });
         Runs++;
         try
         {
             run.Run();
-            Add(run, disaster);
+            Add(run, scenario);
         }
         catch (SimulationException violation)
         {
@@ -50,9 +50,9 @@ internal sealed class DisasterTotals
     }
 
     /// <summary>Writes the metrics.</summary>
-    internal void Write(Disaster disaster, Action<string, double, string> write)
+    internal void Write(FaultScenario scenario, Action<string, double, string> write)
     {
-        string name = $"disasters.{disaster.Name}";
+        string name = $"disasters.{scenario.Name}";
         write($"{name}.runs", Runs, "runs");
         write($"{name}.rules_broken", Violations.Count, "runs");
         write($"{name}.complete_percent", 100.0 * Complete / Runs, "% of the runs");
@@ -86,7 +86,7 @@ internal sealed class DisasterTotals
         }
     }
 
-    private void Add(Simulator run, Disaster disaster)
+    private void Add(Simulator run, FaultScenario scenario)
     {
         SimWorld world = run.World;
         TimingRecorder times = world.Monitor.Times;
@@ -97,7 +97,7 @@ internal sealed class DisasterTotals
         Activities += run.Activities;
         Entries += run.Entries;
         _selection.AddRange(times.SelectionMicros);
-        _ends.Add(run.ElapsedMicros - disaster.Bag.AtMicros);
+        _ends.Add(run.ElapsedMicros - scenario.Bag.AtMicros);
         foreach (Fault fault in run.Plan.Faults)
         {
             foreach (SimAgent agent in fault.Killed(world))

@@ -1,16 +1,16 @@
 using Swarm.Core.Views;
 using Swarm.Simulation.Faults;
 
-namespace Swarm.Simulation.Disasters;
+namespace Swarm.Simulation.FaultScenarios;
 
-/// <summary>The disaster scenarios, in the order in which they are measured.</summary>
-internal static class DisasterList
+/// <summary>The fault scenarios, in the order in which they are measured.</summary>
+internal static class FaultScenarioList
 {
     private const long KillMicros = 11_000_000;
     private const int Seats = 7;
     private const long Hour = 3_600_000_000;
 
-    internal static IEnumerable<(Disaster Disaster, int Seeds)> All =>
+    internal static IEnumerable<(FaultScenario FaultScenario, int Seeds)> All =>
     [
         .. ByzantineMembers(), .. Kills(), .. Losses(), .. Sizes(), .. Distances(), .. Depths(), .. Stalls(),
         .. FastFailing(),
@@ -20,21 +20,22 @@ internal static class DisasterList
     /// <summary>Adds latency between the agents and to the log.</summary>
     internal static IReadOnlyList<Fault> FarApart(int agents, long micros) =>
     [
-        new LinkFaults.Delay(0, Disaster.Forever, micros),
-        new BrokerFaults.SlowAppends(0, Disaster.Forever, micros),
-        .. Enumerable.Range(0, agents).Select(i => new BrokerFaults.ReadLag(0, Disaster.Forever, i, micros)),
+        new LinkFaults.Delay(0, FaultScenario.Forever, micros),
+        new BrokerFaults.SlowAppends(0, FaultScenario.Forever, micros),
+        .. Enumerable.Range(0, agents).Select(i => new BrokerFaults.ReadLag(0, FaultScenario.Forever, i, micros)),
     ];
 
     // The maximum tolerated number of Byzantine members in a committee of all agents, each with several permanent
     // misbehaviours.
-    private static IEnumerable<(Disaster, int)> ByzantineMembers()
+    private static IEnumerable<(FaultScenario, int)> ByzantineMembers()
     {
         foreach (int agents in (int[])[4, 7, 10])
         {
-            Disaster disaster = new($"liars_{agents}", agents, 60, (n, seed) => [.. ByzantineFaultsOf(n, seed)]);
+            FaultScenario scenario =
+                new($"byzantine_{agents}", agents, 60, (n, seed) => [.. ByzantineFaultsOf(n, seed)]);
             foreach (AgreementMode mode in Enum.GetValues<AgreementMode>())
             {
-                yield return (disaster.By(mode, agents), 40);
+                yield return (scenario.By(mode, agents), 40);
             }
         }
     }
@@ -44,7 +45,7 @@ internal static class DisasterList
         for (int i = 0; i < (agents - 1) / 3; i++)
         {
             int byzantine = (int)((seed * 7 + (ulong)i) % (ulong)agents);
-            long ever = Disaster.Forever;
+            long ever = FaultScenario.Forever;
             yield return new ByzantineFaults.LyingBids(0, ever, byzantine);
             yield return new ByzantineFaults.Replay(0, ever, byzantine);
             yield return new BrokerFaults.Forgery(3_000_000, ever, byzantine);
@@ -59,7 +60,7 @@ internal static class DisasterList
     }
 
     // Some of thirty agents, or one of three racks, fail permanently in the middle of the work.
-    private static IEnumerable<(Disaster, int)> Kills()
+    private static IEnumerable<(FaultScenario, int)> Kills()
     {
         foreach (int killed in (int[])[1, 8, 15])
         {
@@ -75,21 +76,21 @@ internal static class DisasterList
     }
 
     // The first proposer is silent, so each activity, submitted one at a time, waits for the next ballot.
-    private static IEnumerable<(Disaster, int)> Silence()
+    private static IEnumerable<(FaultScenario, int)> Silence()
     {
         foreach (int millis in (int[])[0, 25])
         {
             yield return (new($"silent_proposer_{millis}_ms", 7, 100, (_, _) =>
             [
-                new LinkFaults.Delay(0, Disaster.Forever, millis * 1000L),
-                new ByzantineFaults.SilentFirstProposer(9_000_000, Disaster.Forever),
+                new LinkFaults.Delay(0, FaultScenario.Forever, millis * 1000L),
+                new ByzantineFaults.SilentFirstProposer(9_000_000, FaultScenario.Forever),
             ])
             { Bag = Wide(7) with { EveryMicros = 500_000 } }, 20);
         }
 
         // The first proposer keeps proposing activities that are already completed.
         yield return (new("stale_proposals", 7, 100, (_, _) =>
-            [new ByzantineFaults.StaleFirstProposer(9_000_000, Disaster.Forever)])
+            [new ByzantineFaults.StaleFirstProposer(9_000_000, FaultScenario.Forever)])
         {
             Bag = Wide(7) with { EveryMicros = 500_000 },
             Rules = new SwarmRules(AgreementMode.AllToAll, Seats),
@@ -98,7 +99,7 @@ internal static class DisasterList
         // A silent proposer with work that only one agent can run, in the committee or not, so that no other agent is
         // waiting.
         yield return (new("silent_proposer_for_one", 10, 20, (_, _) =>
-            [new ByzantineFaults.SilentFirstProposer(9_000_000, Disaster.Forever)])
+            [new ByzantineFaults.SilentFirstProposer(9_000_000, FaultScenario.Forever)])
         {
             Bag = Wide(10) with { EveryMicros = 2_000_000, Placement = new Placement("agent-3") },
             Rules = new SwarmRules(AgreementMode.AllToAll, Seats),
@@ -106,7 +107,7 @@ internal static class DisasterList
     }
 
     // Situations that random schedules reach only rarely.
-    private static IEnumerable<(Disaster, int)> NarrowRaces()
+    private static IEnumerable<(FaultScenario, int)> NarrowRaces()
     {
         // An agent cannot append until about its deadline, so its report and the revocation are in flight together.
         yield return (new("late_report", 4, 8, (n, seed) =>
@@ -117,39 +118,39 @@ internal static class DisasterList
         { Bag = new SimBag(20_000, 10_000_000, 2) { LimitMillis = 60_000 } }, 20);
 
         // The collector deceives so few members that its true batch is prepared too, and forges their prepares.
-        Disaster forged = new("forged_prepares", 4, 200, (_, seed) =>
-            [new ByzantineFaults.Equivocation(9_000_000, Disaster.Forever, (int)(seed % 4), 1, false)]);
+        FaultScenario forged = new("forged_prepares", 4, 200, (_, seed) =>
+            [new ByzantineFaults.Equivocation(9_000_000, FaultScenario.Forever, (int)(seed % 4), 1, false)]);
         yield return (forged.By(AgreementMode.Collector, Seats), 8);
     }
 
-    private static IEnumerable<(Disaster, int)> Losses()
+    private static IEnumerable<(FaultScenario, int)> Losses()
     {
         foreach (int permille in (int[])[0, 10, 50, 200])
         {
             yield return (new($"loss_{permille / 10}_percent", 10, 200, (_, _) =>
-                [new LinkFaults.Loss(0, Disaster.Forever, permille)])
+                [new LinkFaults.Loss(0, FaultScenario.Forever, permille)])
             { Bag = Wide(10) }, 20);
         }
     }
 
-    private static IEnumerable<(Disaster, int)> Sizes()
+    private static IEnumerable<(FaultScenario, int)> Sizes()
     {
         foreach (int agents in (int[])[10, 30, 110, 250])
         {
-            Disaster all = new($"agents_{agents}", agents, 20 * agents, (_, _) => []) { Bag = Wide(agents) };
+            FaultScenario all = new($"agents_{agents}", agents, 20 * agents, (_, _) => []) { Bag = Wide(agents) };
             yield return (all.By(AgreementMode.AllToAll, Seats), 1);
             yield return (all.By(AgreementMode.Collector, Seats), 1);
             yield return (OneByOne(agents, Wide(agents)), 1);
         }
 
-        Disaster most = new("agents_990", 990, 20 * 990, (_, _) => []) { Bag = new SimBag(500, 10_000_000, 64) };
+        FaultScenario most = new("agents_990", 990, 20 * 990, (_, _) => []) { Bag = new SimBag(500, 10_000_000, 64) };
         yield return (most.By(AgreementMode.Collector, Seats), 1);
         yield return (OneByOne(990, most.Bag), 1);
 
         // One activity per agent, up to a thousand agents: every agent reads the entries of all.
         foreach (int agents in (int[])[30, 110, 250, 990])
         {
-            Disaster each = new($"agents_{agents}_one_each", agents, agents, (_, _) => [])
+            FaultScenario each = new($"agents_{agents}_one_each", agents, agents, (_, _) => [])
             {
                 Bag = new SimBag(500, 10_000_000, 2),
             };
@@ -157,16 +158,16 @@ internal static class DisasterList
         }
     }
 
-    private static Disaster OneByOne(int agents, SimBag bag)
+    private static FaultScenario OneByOne(int agents, SimBag bag)
     {
-        Disaster one = new($"agents_{agents}_one_by_one", agents, 100, (_, _) => [])
+        FaultScenario one = new($"agents_{agents}_one_by_one", agents, 100, (_, _) => [])
         {
             Bag = bag with { EveryMicros = 100_000 },
         };
         return one.By(AgreementMode.Collector, Seats);
     }
 
-    private static IEnumerable<(Disaster, int)> Distances()
+    private static IEnumerable<(FaultScenario, int)> Distances()
     {
         foreach (int millis in (int[])[25, 50])
         {
@@ -177,7 +178,7 @@ internal static class DisasterList
 
 
     // Successive small batches of one bucket, with high latency to the peers and to the log.
-    private static IEnumerable<(Disaster, int)> Depths()
+    private static IEnumerable<(FaultScenario, int)> Depths()
     {
         foreach (int depth in (int[])[1, 4, 16])
         {
@@ -191,7 +192,7 @@ internal static class DisasterList
     }
 
     // An hour of message loss, with one process pausing for 0.7 s every five seconds.
-    private static IEnumerable<(Disaster, int)> Stalls()
+    private static IEnumerable<(FaultScenario, int)> Stalls()
     {
         yield return (new("stalls_for_an_hour", 10, 200, (n, seed) =>
         [
@@ -202,7 +203,7 @@ internal static class DisasterList
         { LastsMicros = Hour }, 1);
     }
 
-    private static IEnumerable<(Disaster, int)> FastFailing()
+    private static IEnumerable<(FaultScenario, int)> FastFailing()
     {
         ActivityOutcome failed = new ActivityOutcome.Failed(ErrorCode.ExitCode, "exit code 1", RunFigures.None);
         foreach (bool isControl in (bool[])[true, false])
@@ -210,23 +211,23 @@ internal static class DisasterList
             yield return (new(isControl ? "fast_failing_control" : "fast_failing", 8, 400, (_, seed) =>
             [
                 .. Enumerable.Range(0, 2).Select(i => new RunFaults.FastFailing(
-                    0, isControl ? 1 : Disaster.Forever, (int)((seed + (ulong)(i * 3)) % 8), failed)),
+                    0, isControl ? 1 : FaultScenario.Forever, (int)((seed + (ulong)(i * 3)) % 8), failed)),
             ]), 20);
         }
     }
 
     // Two of eight agents bid zero cost and claim unlimited or no capacity, under overload and under light load.
-    private static IEnumerable<(Disaster, int)> FalseBids()
+    private static IEnumerable<(FaultScenario, int)> FalseBids()
     {
         (string Name, Func<int, Fault> Lie)[] variants =
         [
-            ("zero_bids", agent => new ByzantineFaults.LyingBids(0, Disaster.Forever, agent)),
-            ("hoarding_bids", agent => new ByzantineFaults.Hoarding(0, Disaster.Forever, agent)),
-            ("complaining_bids", agent => new ByzantineFaults.Complaining(0, Disaster.Forever, agent)),
+            ("zero_bids", agent => new ByzantineFaults.LyingBids(0, FaultScenario.Forever, agent)),
+            ("hoarding_bids", agent => new ByzantineFaults.Hoarding(0, FaultScenario.Forever, agent)),
+            ("complaining_bids", agent => new ByzantineFaults.Complaining(0, FaultScenario.Forever, agent)),
         ];
         foreach ((string name, Func<int, Fault> createFault) in variants)
         {
-            Disaster many = new(name, 8, 400, (_, seed) =>
+            FaultScenario many = new(name, 8, 400, (_, seed) =>
                 [.. Enumerable.Range(0, 2).Select(i => createFault((int)((seed + (ulong)(i * 3)) % 8)))]);
             yield return (many, 20);
             yield return (many with

@@ -1,14 +1,14 @@
 using Swarm.Core.Views;
 using Swarm.Simulation.Faults;
 
-namespace Swarm.Simulation.Disasters;
+namespace Swarm.Simulation.FaultScenarios;
 
 /// <summary>A fault scenario that is run with many seeds.</summary>
 /// <param name="Name">Its name in the metrics.</param>
 /// <param name="Agents">The number of agents.</param>
 /// <param name="Activities">The number of activities, in one campaign.</param>
 /// <param name="Faults">Creates the faults from the number of agents and the seed.</param>
-internal sealed record Disaster(
+internal sealed record FaultScenario(
     string Name, int Agents, int Activities, Func<int, ulong, IReadOnlyList<Fault>> Faults)
 {
     /// <summary>How long after the last fault that ends everything must have ended.</summary>
@@ -30,7 +30,7 @@ internal sealed record Disaster(
     internal long LastsMicros { get; init; } = SettledMicros;
 
     /// <summary>A copy with another agreement mode and committee size.</summary>
-    internal Disaster By(AgreementMode mode, int seats) => this with
+    internal FaultScenario By(AgreementMode mode, int seats) => this with
     {
         Name = $"{Name}.{mode.ToString().ToLowerInvariant()}",
         Rules = new SwarmRules(mode, seats),

@@ -1,18 +1,18 @@
 using Swarm.Simulation;
-using Swarm.Simulation.Disasters;
 using Swarm.Simulation.Faults;
+using Swarm.Simulation.FaultScenarios;
 using Xunit;
 
 namespace Swarm.UnitTests.Core;
 
-/// <summary>Runs one seed of each small-swarm disaster: no work is lost and every equivocator is identified.</summary>
-public sealed class DisasterTests
+/// <summary>Runs one seed of each small-swarm scenario: no work is lost and every equivocator is identified.</summary>
+public sealed class FaultScenarioTests
 {
     private const int Small = 10;
 
-    public static TheoryData<string> Names => [.. DisasterList.All
-        .Where(one => one.Disaster.Agents <= Small && one.Disaster.LastsMicros <= Disaster.SettledMicros)
-        .Select(one => one.Disaster.Name)];
+    public static TheoryData<string> Names => [.. FaultScenarioList.All
+        .Where(one => one.FaultScenario.Agents <= Small && one.FaultScenario.LastsMicros <= FaultScenario.SettledMicros)
+        .Select(one => one.FaultScenario.Name)];
 
     [Theory]
     [MemberData(nameof(Names))]
@@ -20,7 +20,7 @@ public sealed class DisasterTests
 
     // Regression: a proposer of empty batches blocked all work indefinitely.
     [Fact]
-    public void Work_proceeds_despite_a_proposer_of_empty_batches() => AssertSurvives("liars_4.alltoall", 29);
+    public void Work_proceeds_despite_a_proposer_of_empty_batches() => AssertSurvives("byzantine_4.alltoall", 29);
 
     // Regression: in a full mesh, heartbeats sent only to other agents counted as lost, so every agent assumed inbound
     // loss.
@@ -32,9 +32,10 @@ public sealed class DisasterTests
     [Fact]
     public void A_flapping_observer_cannot_block_the_removal_of_failed_members()
     {
-        Disaster disaster = new("blamed", 20, 40, (_, _) =>
-            [new ByzantineFaults.Flicker(9_000_000, Disaster.Forever, 1), new AgentFaults.Death(11_000_000, 0, 2)]);
-        Simulator run = new(1, disaster.OptionsFor(1));
+        FaultScenario scenario = new("blamed", 20, 40, (_, _) =>
+            [new ByzantineFaults.Flicker(9_000_000, FaultScenario.Forever, 1),
+                new AgentFaults.Death(11_000_000, 0, 2)]);
+        Simulator run = new(1, scenario.OptionsFor(1));
         run.Run();
 
         run.Rest(10_000_000);
@@ -46,20 +47,21 @@ public sealed class DisasterTests
     [Fact]
     public void No_activity_waits_while_there_is_enough_capacity()
     {
-        Disaster disaster = DisasterList.All.Single(one => one.Disaster.Name == "agents_110.alltoall").Disaster;
-        Simulator run = new(1, disaster.OptionsFor(1));
+        FaultScenario scenario =
+            FaultScenarioList.All.Single(one => one.FaultScenario.Name == "agents_110.alltoall").FaultScenario;
+        Simulator run = new(1, scenario.OptionsFor(1));
 
         run.Run();
 
-        Assert.InRange(run.ElapsedMicros - disaster.Bag.AtMicros, disaster.Bag.Millis * 1000, 700_000);
+        Assert.InRange(run.ElapsedMicros - scenario.Bag.AtMicros, scenario.Bag.Millis * 1000, 700_000);
     }
 
     private static void AssertSurvives(string name, ulong seed)
     {
-        Disaster disaster = DisasterList.All.Single(one => one.Disaster.Name == name).Disaster;
-        DisasterTotals sums = new();
+        FaultScenario scenario = FaultScenarioList.All.Single(one => one.FaultScenario.Name == name).FaultScenario;
+        FaultScenarioTotals sums = new();
 
-        sums.Run(disaster, seed);
+        sums.Run(scenario, seed);
 
         Assert.Empty(sums.Violations);
         Assert.Equal((1, 0), (sums.Complete, sums.Lost));

@@ -1,14 +1,14 @@
 using System.Diagnostics;
 using Swarm.Simulation.Runs;
 
-namespace Swarm.Simulation.Disasters;
+namespace Swarm.Simulation.FaultScenarios;
 
-/// <summary>Runs the disaster scenarios in virtual time and reports their metrics.</summary>
-public static class DisasterCommand
+/// <summary>Runs the fault scenarios in virtual time and reports their metrics.</summary>
+public static class FaultScenarioCommand
 {
     private static readonly string[] s_options = ["--only", "--from", "--seeds"];
 
-    /// <summary>Measures all disasters.</summary>
+    /// <summary>Measures all fault scenarios.</summary>
     /// <param name="write">Receives each metric's name, value and unit.</param>
     /// <param name="onViolation">Receives each invariant violation.</param>
     public static void Measure(Action<string, double, string> write, Action<string> onViolation) =>
@@ -33,19 +33,19 @@ public static class DisasterCommand
         Action<string> onViolation)
     {
         int violations = 0;
-        foreach ((Disaster disaster, int usual) in DisasterList.All)
+        foreach ((FaultScenario scenario, int usual) in FaultScenarioList.All)
         {
-            if (disaster.Name.StartsWith(only, StringComparison.Ordinal))
+            if (scenario.Name.StartsWith(only, StringComparison.Ordinal))
             {
                 Stopwatch watch = Stopwatch.StartNew();
-                DisasterTotals sums = new();
+                FaultScenarioTotals sums = new();
                 for (int i = 0; i < (seeds.Count > 0 ? seeds.Count : usual); i++)
                 {
-                    sums.Run(disaster, (ulong)(seeds.From + i), trace);
+                    sums.Run(scenario, (ulong)(seeds.From + i), trace);
                 }
 
-                sums.Write(disaster, write);
-                write($"disasters.{disaster.Name}.wall_seconds", watch.Elapsed.TotalSeconds, "s");
+                sums.Write(scenario, write);
+                write($"disasters.{scenario.Name}.wall_seconds", watch.Elapsed.TotalSeconds, "s");
                 sums.Violations.ForEach(onViolation);
                 violations += sums.Violations.Count;
             }
