@@ -29,8 +29,9 @@ internal static class ProposerCases
         yield return Greedy("greedy_stream", s_stream, 0) with { Check = AtMostTwice };
         yield return Greedy("greedy_slow_stream", s_stream, 100_000);
 
-        // Brief activities are assigned in large batches, so it takes this many until every agent has had a term.
-        yield return Greedy("greedy_short_runs", s_queue with { Millis = 5 }, 0, activities: 4000);
+        // Brief activities are assigned in large batches, so only with many does every agent get a term and a report.
+        yield return Greedy("greedy_short_runs", s_queue with { Millis = 5 }, 0) with { Check = AtMostTwice };
+        yield return Greedy("greedy_many_short_runs", s_queue with { Millis = 5 }, 0, activities: 4000);
 
         // It behaves correctly for two rounds of terms, and so has earned credit that it did not use.
         yield return Greedy("greedy_late", s_queue, 0) with

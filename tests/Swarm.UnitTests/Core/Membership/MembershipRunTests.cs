@@ -32,9 +32,9 @@ public sealed class MembershipRunTests
                 .Select(seed => new MembershipRun((ulong)seed, Agents) { Fault = fault, FaultyCount = faulty }.Run()),
         ];
 
-        Assert.InRange(runs.Average(figures => figures.OutMicros), 1, soonMicros);
         Assert.All(runs, figures =>
         {
+            Assert.InRange(figures.OutMicros, 1, soonMicros);
             Assert.InRange(figures.Sizes, 2, 8);
             Assert.Equal(1, figures.Views);
             Assert.Equal(0, figures.Healthy);
