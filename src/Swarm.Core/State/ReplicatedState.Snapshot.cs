@@ -76,7 +76,8 @@ internal sealed partial class ReplicatedState
         };
     }
 
-    private StateImage Save()
+    /// <summary>The state in its canonical form.</summary>
+    internal StateImage Save()
     {
         SnapshotWriter to = new();
         Views.Save(to.Add(BrokerMicros));

@@ -41,8 +41,12 @@ internal sealed class StateComparer
     {
         ReplicatedState loaded = new(settings);
         loaded.Load(image);
-        return new StateComparer().Differ(typeof(AgentCore).GetField("_state", Fields)!.GetValue(core), loaded);
+        return Compare((ReplicatedState)typeof(AgentCore).GetField("_state", Fields)!.GetValue(core)!, loaded);
     }
+
+    /// <summary>The path of the first field that differs, or null.</summary>
+    internal static string? Compare(ReplicatedState original, ReplicatedState loaded) =>
+        new StateComparer().Differ(original, loaded);
 
     private static object? Normalize(object? value) => value switch
     {

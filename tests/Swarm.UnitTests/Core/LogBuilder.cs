@@ -17,6 +17,7 @@ internal sealed class LogBuilder
     private const long Epoch = 1_700_000_000_000_000;
 
     private readonly Capabilities _offer;
+    private long _waitedMicros;
 
     /// <summary>Starts a log whose agents all have the same capabilities.</summary>
     internal LogBuilder(int cores = 1, long memoryBytes = 0)
@@ -122,8 +123,14 @@ internal sealed class LogBuilder
     {
         ActivityId activity = new(graph.Id, index);
         Attempt attempt = State.Ledger.Find(graph.Id)!.Activities[index].Attempt;
+        Decide(new Batch([new BatchItem(activity, attempt, winner)]));
+        return (activity, attempt);
+    }
+
+    /// <summary>Appends the decision of a batch with a quorum certificate.</summary>
+    internal void Decide(Batch batch)
+    {
         Slot slot = State.NextSlot(0);
-        Batch batch = new([new BatchItem(activity, attempt, winner)]);
         Digest digest = batch.DigestIn(State.Views.Swarm, slot);
         SignedVote[] votes =
         [
@@ -132,16 +139,18 @@ internal sealed class LogBuilder
         ];
         Read("a", new LogEntry.Assigned(slot, batch, new Certificate(slot, 0, digest, votes)));
         Assert.Null(LastResult.IgnoreReason);
-        return (activity, attempt);
     }
 
     /// <summary>Appends and applies an entry, one second after the previous one.</summary>
     internal void Read(string author, LogEntry entry)
     {
         Log.Add(new AgentInput.LogEntryRead(
-            (ulong)Log.Count + 1, AgentId.Parse(author), Epoch + (Log.Count * 1_000_000), entry));
+            (ulong)Log.Count + 1, AgentId.Parse(author), Epoch + (Log.Count * 1_000_000) + _waitedMicros, entry));
         State.Apply(Log[^1], LastResult);
     }
+
+    /// <summary>Delays the next entry.</summary>
+    internal void Wait(long micros) => _waitedMicros += micros;
 
     private MemberKey AppendArrival(string name, Func<Digest, LogEntry> entry)
     {
