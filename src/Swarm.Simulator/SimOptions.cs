@@ -61,6 +61,9 @@ public sealed record SimOptions
     /// <summary>The sites of the agents; null to draw them.</summary>
     internal World.SimMap? Map { get; init; }
 
+    /// <summary>How often an activity may be requeued before it fails.</summary>
+    internal int MaxReleases { get; init; } = ReplayLimits.Default.MaxReleases;
+
     /// <summary>The protocol version that all agents start with.</summary>
     public int Protocol { get; init; } = Core.Primitives.ProtocolVersion.Latest;
 

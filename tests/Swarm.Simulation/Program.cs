@@ -25,7 +25,7 @@ using Swarm.Simulation.Sites;
 //   scheduling [--only NAME] [--seeds N] [--trace]                             idle cores, reservations, fair share
 //   proposers [--only NAME] [--seeds N]                                        shares and latency, protocol 6 and 7
 //   overlay [--agents N] [--seed S]                                            ring agreement
-//   sites [--from N] [--count M]                                               linked sites, and cuts between them
+//   sites [--from N] [--count M] [--stranded]                                  linked sites, and cuts between them
 //   healing [--seeds N]                                                        the end of a total partition
 //   membership [--agents N] [--seed S] [--only FAULT] [--trace]                joins and removals
 //   rival [--from N] [--schedules M] [--calm]                                  live-majority baseline, same networks

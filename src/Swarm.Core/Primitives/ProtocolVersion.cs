@@ -41,6 +41,9 @@ public static class ProtocolVersion
     /// <summary>An operator sets the scheduling policy through the log, and an adviser can reorder the queue.</summary>
     public const int SchedulingObjectives = 8;
 
+    /// <summary>A campaign ends with the entry that makes its last activity final, by any transition.</summary>
+    public const int CampaignEnds = 9;
+
     /// <summary>The highest version that this build supports.</summary>
-    public const int Latest = 8;
+    public const int Latest = 9;
 }

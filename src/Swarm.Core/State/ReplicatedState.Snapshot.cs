@@ -37,8 +37,7 @@ internal sealed partial class ReplicatedState
         WorkMicros = from.Int64();
         Snapshots.Load(image);
         Rings.Load(from);
-        Ledger.BeginEntry(AppliedSequence, BrokerMicros, WorkMicros, Views.Protocol);
-        Ledger.Ready.BeginEntry(AppliedSequence, BrokerMicros, Views.Protocol);
+        BeginEntry();
         Ledger.Load(from, image, View);
         ProposerShares.Load(from);
         History.Load(from);

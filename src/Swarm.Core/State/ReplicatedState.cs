@@ -156,8 +156,7 @@ internal sealed partial class ReplicatedState
         AppliedSequence = entry.Sequence;
         if (entry.Event is LogEntry.ProtocolActivated)
         {
-            // Older agents skip an entry of a kind that they do not know, so it must not move the log's time either.
-            result.IgnoreReason = Views.Apply(entry, BrokerMicros);
+            Activate(entry, result);
             return;
         }
 
@@ -174,8 +173,7 @@ internal sealed partial class ReplicatedState
 
         WorkMicros += Math.Clamp(entry.BrokerMicros - BrokerMicros, 0, Limits.MaxSilenceMicros);
         BrokerMicros = Math.Max(BrokerMicros, entry.BrokerMicros);
-        Ledger.BeginEntry(entry.Sequence, BrokerMicros, WorkMicros, Views.Protocol);
-        Ledger.Ready.BeginEntry(entry.Sequence, BrokerMicros, Views.Protocol);
+        BeginEntry();
         Ledger.OnEntryFrom(entry.Author);
         Ledger.Archive.Restore(entry, result);
         if (MembershipState.IsMembershipEntry(entry.Event))
@@ -187,6 +185,36 @@ internal sealed partial class ReplicatedState
             ApplyWork(entry, result);
         }
 
+        EndEntry(entry, result);
+        if (entry.Event is LogEntry.SnapshotRequested request)
+        {
+            result.IgnoreReason = Snapshots.Apply(entry, request, Views);
+            result.Snapshot = result.IgnoreReason is null ? TakeSnapshot() : null;
+        }
+    }
+
+    private void Activate(AgentInput.LogEntryRead entry, ApplyResult result)
+    {
+        // Older agents skip an entry of a kind that they do not know, so it must not move the log's time either.
+        result.IgnoreReason = Views.Apply(entry, BrokerMicros);
+        if (result.IgnoreReason is null && Views.Protocol >= ProtocolVersion.CampaignEnds)
+        {
+            // The older rules may have left a campaign running with nothing to run.
+            BeginEntry();
+            HookTransitions.SettleAll(Ledger, result);
+            EndEntry(entry, result);
+        }
+    }
+
+    private void BeginEntry()
+    {
+        Ledger.BeginEntry(AppliedSequence, BrokerMicros, WorkMicros, Views.Protocol);
+        Ledger.Ready.BeginEntry(AppliedSequence, BrokerMicros, Views.Protocol);
+    }
+
+    // The steps that follow from the changes of any entry.
+    private void EndEntry(AgentInput.LogEntryRead entry, ApplyResult result)
+    {
         HookTransitions.Settle(Ledger, result);
         UpdateStatistics(result);
         Sites.Track(result);
@@ -196,14 +224,29 @@ internal sealed partial class ReplicatedState
         }
 
         // After the statistics, because a reuse check says nothing about an agent's load or speed.
+        int settled = result.Changes.Count;
         Ledger.AssignChecks(result);
+        if (Views.Protocol >= ProtocolVersion.CampaignEnds)
+        {
+            EndCampaigns(settled, result);
+        }
+
         ApprovalTransitions.Announce(Ledger, result);
         Snapshots.Count(entry.Event, result, Ledger);
-        if (entry.Event is LogEntry.SnapshotRequested request)
+    }
+
+    // A check that no agent can take may skip activities, which concerns hooks, and a hook may need further checks.
+    // Each hook is decided once, so this ends.
+    private void EndCampaigns(int settled, ApplyResult result)
+    {
+        while (settled < result.Changes.Count)
         {
-            result.IgnoreReason = Snapshots.Apply(entry, request, Views);
-            result.Snapshot = result.IgnoreReason is null ? TakeSnapshot() : null;
+            HookTransitions.Settle(Ledger, result);
+            settled = result.Changes.Count;
+            Ledger.AssignChecks(result);
         }
+
+        Ledger.EndChanged(result);
     }
 
     private void UpdateStatistics(ApplyResult result)

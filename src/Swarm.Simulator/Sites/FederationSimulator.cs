@@ -16,13 +16,18 @@ public sealed class FederationSimulator
 {
     private const long StepMicros = 100_000;
     private const long GraceMicros = 240_000_000;
+    private const long CancelMicros = 60_000_000;
 
     private readonly ulong _seed;
     private readonly Simulator[] _sites;
     private readonly List<SimSiteLink> _links = [];
 
     /// <summary>Draws the sites, their work and their faults.</summary>
-    public FederationSimulator(ulong seed)
+    /// <param name="seed">The random seed.</param>
+    /// <param name="isStranding">
+    /// Whether results stay unread at other sites, and are computed again only once when those are unreachable.
+    /// </param>
+    public FederationSimulator(ulong seed, bool isStranding = false)
     {
         _seed = seed;
         Rng rng = SimWorld.Stream(seed, 70);
@@ -33,11 +38,15 @@ public sealed class FederationSimulator
         _sites =
         [
             .. names.Select((name, index) => Draw(rng, index, isMortal ? [] : [.. names.Except([name])], names))
+                .Select((scenario, index) =>
+                    isStranding ? Strand(scenario, names[(index + 1) % names.Length]) : scenario)
                 .Select((scenario, index) => new Simulator(Rng.Mix(seed) + (ulong)index, new SimOptions
                 {
                     Scenario = scenario,
                     Scale = new SimScale(scenario.Agents.Count, scenario.Agents.Count, 1, 1, MinFaultKinds: 0),
                     HasSnapshots = seed % 2 == 0,
+                    MaxReleases = isStranding ? 1 : ReplayLimits.Default.MaxReleases,
+                    IsUserSteady = isStranding,
                 })),
         ];
         for (int one = 0; one < names.Length; one++)
@@ -56,6 +65,10 @@ public sealed class FederationSimulator
         {
             site.World.Runs.Import = (process, order, producer) => order.Owner.Site is not null ? ErrorCode.None
                 : EndOf(name, order.Inputs[producer].Holder.Site!).Import(process);
+            for (int number = 0; isStranding && number < 2; number++)
+            {
+                site.World.User.Cancel(StrandedId(number), CancelMicros);
+            }
         }
     }
 
@@ -142,6 +155,39 @@ public sealed class FederationSimulator
                 Owner = CampaignOwner.Local,
             };
         }
+    }
+
+    private static CampaignId StrandedId(int number) => CampaignId.Parse($"stranded{number}");
+
+    // No agent can run the reader, so the campaign ends only if the producer fails or the user cancels it.
+    private static Scenario Strand(Scenario scenario, string other)
+    {
+        ActivitySpec producer = new()
+        {
+            Name = "a0",
+            Plugin = "noop",
+            Outputs = [new DataRef.Relative("xa0")],
+            Placement = new() { Site = other },
+            ExpectedTime = TimeSpan.FromMilliseconds(100),
+            TimeLimit = TimeSpan.FromSeconds(5),
+        };
+        ActivitySpec reader = new()
+        {
+            Name = "a1",
+            Plugin = "absent",
+            Inputs = [new ActivityInput(new DataRef.Output("a0", "xa0"), "a0")],
+            StaysAtSite = true,
+        };
+        return scenario with
+        {
+            Campaigns =
+            [
+                .. scenario.Campaigns.Select((one, number) => (one.AtSeconds, one.Entry with
+                {
+                    Graph = CampaignGraph.Create(StrandedId(number), "stranded", [producer, reader], []),
+                })),
+            ],
+        };
     }
 
     private SimGateway EndOf(string own, string other) =>

@@ -45,12 +45,13 @@ internal sealed class SimUser(SimWorld world, Rng rng, bool isSteady)
 
         if (rng.Below(8) == 0 && !isSteady)
         {
-            Request(
-                atMicros + 1_000_000 + rng.Below(5_000_000),
-                new LogEntry.CampaignCanceled(id, "no longer wanted"),
-                () => _ended.Contains(id));
+            Cancel(id, atMicros + 1_000_000 + rng.Below(5_000_000));
         }
     }
+
+    /// <summary>Plans to cancel a campaign that has not ended by then.</summary>
+    internal void Cancel(CampaignId id, long atMicros) =>
+        Request(atMicros, new LogEntry.CampaignCanceled(id, "no longer wanted"), () => _ended.Contains(id));
 
     /// <summary>Records a campaign's new state.</summary>
     internal void OnChanged(CampaignId campaign, ActivityState state)

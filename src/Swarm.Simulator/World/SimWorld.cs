@@ -90,6 +90,7 @@ internal sealed class SimWorld
                 MaxSilenceMicros = MaxSilenceMicros,
                 ProgressWaitMicros = ProgressWaitMicros,
                 LimitGraceMicros = LimitGraceMicros,
+                MaxReleases = options.MaxReleases,
             },
         };
         Network = new SimNetwork(Clock, Map, Stream(seed, 3));

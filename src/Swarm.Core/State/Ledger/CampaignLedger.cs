@@ -913,7 +913,22 @@ internal sealed partial class CampaignLedger
         }
     }
 
-    /// <summary>Ends the campaign if all its activities are final.</summary>
+    /// <summary>Ends each campaign whose last activities an entry made final.</summary>
+    internal void EndChanged(ApplyResult applied)
+    {
+        for (int i = 0; i < applied.Changes.Count; i++)
+        {
+            if (applied.Changes[i].State.IsFinal())
+            {
+                EndIfFinal(Find(applied.Changes[i].Campaign)!, applied);
+            }
+        }
+    }
+
+    /// <summary>
+    /// Ends the campaign if all its activities are final. A new transition leaves that to <see cref="EndChanged"/>; the
+    /// others keep their calls, because those determine how the changes of an old log are numbered.
+    /// </summary>
     internal void EndIfFinal(CampaignRecord campaign, ApplyResult applied)
     {
         if (campaign.IsFinal || campaign.FinalCount < campaign.Activities.Length)

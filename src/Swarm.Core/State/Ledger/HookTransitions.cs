@@ -49,6 +49,23 @@ internal static class HookTransitions
         changed?.ForEach(one => SettleForCampaign(ledger, one, applied));
     }
 
+    /// <summary>Decides the hooks of all unfinished campaigns, and ends those that have nothing left to run.</summary>
+    internal static void SettleAll(CampaignLedger ledger, ApplyResult applied)
+    {
+        foreach (CampaignRecord campaign in ledger.Campaigns.Where(campaign => !campaign.IsFinal))
+        {
+            for (int target = 0; target < campaign.Activities.Length; target++)
+            {
+                foreach (int hook in campaign.Graph.Hooks[target])
+                {
+                    SettleForActivity(ledger, campaign, hook, target, applied);
+                }
+            }
+
+            SettleForCampaign(ledger, campaign, applied);
+        }
+    }
+
     /// <summary>The hooks that have ended and get another event because some activities are retried.</summary>
     internal static int[] RearmedBy(CampaignRecord campaign, SortedSet<int> retried)
     {

@@ -18,4 +18,15 @@ public sealed class FederationSimulationTests
         Assert.NotEqual(0, federations.Sum(federation => federation.Reclaimed));
         Assert.NotEqual(0, federations.Sum(federation => federation.Fenced));
     }
+
+    [Fact]
+    public void A_campaign_ends_when_a_result_at_an_unreachable_site_cannot_be_computed_again()
+    {
+        // Under protocol 8 this seed leaves a campaign running.
+        FederationSimulator federation = new(3, isStranding: true);
+
+        federation.Run();
+
+        Assert.InRange(federation.Results, 2, int.MaxValue);
+    }
 }
