@@ -5,42 +5,48 @@ using Xunit;
 
 namespace Swarm.Tests;
 
-/// <summary>
-/// The files that the first release left for the compatibility tests (tests/Compatibility/README.md).
-/// </summary>
+/// <summary>The files that the releases left for the compatibility tests (tests/Compatibility/README.md).</summary>
 internal static class ReleasedFixture
 {
-    private static readonly string s_folder = Path.Combine(AppContext.BaseDirectory, "v1");
+    /// <summary>The folders of the releases, oldest first.</summary>
+    internal static IReadOnlyList<string> Releases { get; } = ["v1", "v2"];
 
-    /// <summary>The gRPC calls of the released SDK, in order.</summary>
+    /// <summary>The gRPC calls of the first released SDK, in order.</summary>
     internal static IReadOnlyList<Call> Calls =>
     [
-        .. File.ReadLines(Path.Combine(s_folder, "requests.jsonl"))
+        .. File.ReadLines(PathOf("v1", "requests.jsonl"))
             .Select(line => JsonSerializer.Deserialize<Call>(line, JsonSerializerOptions.Web)!),
     ];
 
-    /// <summary>Unpacks the state folder <c>alpha</c>, <c>alpha.recording</c> and <c>expected</c>.</summary>
-    internal static void ExtractTo(string folder)
+    /// <summary>Unpacks a release's state folder <c>alpha</c>, and the files that were kept with it.</summary>
+    internal static void ExtractTo(string release, string folder)
     {
-        using GZipStream archive =
-            new(File.OpenRead(Path.Combine(s_folder, "state.tar.gz")), CompressionMode.Decompress);
+        using GZipStream archive = new(File.OpenRead(PathOf(release, "state.tar.gz")), CompressionMode.Decompress);
         TarFile.ExtractToDirectory(archive, folder, overwriteFiles: false);
     }
 
     /// <summary>
-    /// Fails if a line of a golden file is not in today's listing. The listing is left beside the test assembly, as the
-    /// golden file for the next release.
+    /// Fails if a line of any release's golden file is not in today's listing. The listing is left beside the test
+    /// assembly, as the golden file for the next release.
     /// </summary>
     internal static void AssertStillOffers(string goldenFile, IEnumerable<string> listing)
     {
         string[] today = [.. listing.Distinct().Order(StringComparer.Ordinal)];
         File.WriteAllLines(Path.Combine(AppContext.BaseDirectory, goldenFile), today);
-        string[] released = File.ReadAllLines(Path.Combine(s_folder, goldenFile));
+
+        // A listing that began with a later release has no file in the earlier ones.
+        string[] released =
+        [
+            .. Releases.Select(release => PathOf(release, goldenFile)).SkipWhile(path => !File.Exists(path))
+                .SelectMany(File.ReadAllLines),
+        ];
         string[] missing = [.. released.Except(today)];
 
         Assert.NotEmpty(released);
         Assert.True(missing.Length == 0, $"Released, and now removed or changed:\n{string.Join('\n', missing)}");
     }
+
+    private static string PathOf(string release, string file) => Path.Combine(AppContext.BaseDirectory, release, file);
 
     /// <summary>One call: its route, its request messages and the status code that it ended with.</summary>
     internal sealed record Call(string Method, byte[][] Messages, int Status);

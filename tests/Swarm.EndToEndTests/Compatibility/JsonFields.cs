@@ -12,17 +12,26 @@ internal sealed class JsonFields(TestHome home)
 
     internal IReadOnlyCollection<string> Lines => _lines;
 
+    /// <summary>The agent of the commands that name none; null for the default.</summary>
+    internal string? Agent { get; init; }
+
     /// <summary>Runs a command, whose first two words name it. Returns its last JSON document.</summary>
     internal async Task<JsonElement> RunAsync(params string[] arguments)
     {
-        await using ChildProgram program = home.Start([.. arguments, "--output", "json"]);
+        await using ChildProgram program =
+            home.Start([.. arguments, "--output", "json"], KeyValuePair.Create("SWARM_AGENT", Agent));
         return Add(arguments, await program.WaitAsync(TimeSpan.FromMinutes(2)));
     }
 
     internal JsonElement Add(string[] arguments, CommandResult result)
     {
         Xunit.Assert.True(result.Output.Length > 0, $"swarm {string.Join(' ', arguments)}: {result.Error}");
-        Utf8JsonReader reader = new(Encoding.UTF8.GetBytes(result.Output), new() { AllowMultipleValues = true });
+        return Add(arguments, result.Output);
+    }
+
+    internal JsonElement Add(string[] arguments, string documents)
+    {
+        Utf8JsonReader reader = new(Encoding.UTF8.GetBytes(documents), new() { AllowMultipleValues = true });
         JsonElement document = default;
         while (reader.Read())
         {

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Compatibility;
 
-/// <summary>Campaign bytes and recordings of the first release.</summary>
+/// <summary>Campaign bytes and recordings of the releases.</summary>
 public sealed class ReleasedFormatTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("swarm-released-").FullName;
@@ -28,25 +28,29 @@ public sealed class ReleasedFormatTests : IDisposable
         Assert.Equal(released, today);
     }
 
-    [Fact]
-    public void A_released_recording_is_decoded_and_printed_to_its_end()
+    [Theory]
+    [InlineData(
+        "v1", "found the swarm", "campaign completed of 3", "campaign half-done of 3", "half-done/0#1 succeeded")]
+    [InlineData("v2", "campaign review of 3", "campaign growing of 6", "tail/1#1 succeeded")]
+    public void A_released_recording_is_decoded_and_printed_to_its_end(string release, params string[] expected)
     {
-        ReleasedFixture.ExtractTo(_folder);
+        ReleasedFixture.ExtractTo(release, _folder);
         using FileStream recording = File.OpenRead(Path.Combine(_folder, "alpha.recording"));
         List<string> lines = [];
 
         Assert.Null(new Replay(recording, lines.Add).Run());
 
         Assert.Equal(recording.Length, recording.Position);
-        Assert.All(
-            ["found the swarm", "campaign completed of 3", "campaign half-done of 3", "half-done/0#1 succeeded"],
-            text => Assert.Contains(lines, line => line.Contains(text, StringComparison.Ordinal)));
+        Assert.All(expected, text => Assert.Contains(lines, line => line.Contains(text, StringComparison.Ordinal)));
     }
 
     [Fact]
-    public void The_fixture_holds_no_private_key()
+    public void No_fixture_holds_a_private_key()
     {
-        ReleasedFixture.ExtractTo(_folder);
+        foreach (string release in ReleasedFixture.Releases)
+        {
+            ReleasedFixture.ExtractTo(release, Directory.CreateDirectory(Path.Combine(_folder, release)).FullName);
+        }
 
         Assert.DoesNotContain(
             Directory.EnumerateFiles(_folder, "*", SearchOption.AllDirectories),

@@ -14,14 +14,12 @@ using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.UnitTests.Compatibility;
 
-/// <summary>Commands, flags, exit codes, keys, variables and proto fields of the release still exist.</summary>
+/// <summary>Commands, flags, exit codes, keys, variables, log events and proto fields of the releases.</summary>
 public sealed class SurfaceTests
 {
-    private static readonly FileDescriptor[] s_protos =
-    [
-        V1.AgreementReflection.Descriptor, V1.ControlReflection.Descriptor, V1.ModelReflection.Descriptor,
-        V1.PeerReflection.Descriptor, V1.PoolReflection.Descriptor, V1.RecordingReflection.Descriptor,
-    ];
+    // The generated code has a class with a FileDescriptor for each file.
+    private static IEnumerable<FileDescriptor> Protos => typeof(V1.ModelReflection).Assembly.GetExportedTypes()
+        .Select(type => type.GetProperty("Descriptor")?.GetValue(null)).OfType<FileDescriptor>();
 
     [Fact]
     public void Nothing_released_is_removed_or_changed()
@@ -36,11 +34,13 @@ public sealed class SurfaceTests
                 .. Enum.GetValues<ErrorCode>().Select(code => $"exit {code} {ExitCode.Of(code)}"),
                 .. new KnownKeys(typeof(AgentOptions)).Patterns.Select(key => $"key {KnownKeys.YamlOf(key)}"),
                 .. InSources("src", @"""(SWARM_[A-Z_]*[A-Z])\b").Select(name => $"variable {name}"),
+                .. InSources("src", @"\[LoggerMessage\(\s*(?:EventId = )?(\d+),")
+                    .Select(number => $"log-event {number}"),
 
                 // The end-to-end tests check where each field is. This also covers those that only rare states show.
                 .. InSources("src/Swarm.Cli", @"(?:Field|Table|Lines|new|Column<[^(]+>)\(\s*""([a-z]\w*)"",\s*[$""]")
                     .Select(name => $"json-key {name}"),
-                .. s_protos.SelectMany(Proto),
+                .. Protos.SelectMany(Proto),
             ]);
     }
 
@@ -48,8 +48,8 @@ public sealed class SurfaceTests
     [
         $"command {path}",
         .. command.Options.SelectMany(option => option.Aliases.Append(option.Name).Select(name =>
-            $"flag {path} "
-            + $"{name}{(option.ValueType == typeof(bool) || option.Arity.MaximumNumberOfValues == 0 ? "" : " VALUE")}")),
+            $"flag {path} {name}"
+            + $"{(option.ValueType == typeof(bool) || option.Arity.MaximumNumberOfValues == 0 ? "" : " VALUE")}")),
         .. command.Arguments.Select((_, position) => $"argument {path} {position}"),
 
         // A new required flag or argument would break existing command lines, so what is optional is recorded too.

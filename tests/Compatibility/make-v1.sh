@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Makes the compatibility fixture of a release with that release's own binary. See README.md.
+# Makes the state folder and the recorded calls of 0.1.0 with that release's own binary. See README.md.
 #
-#   tests/Compatibility/make-fixture.sh PUBLISHED_SWARM_FOLDER OUTPUT_FOLDER
+#   tests/Compatibility/make-v1.sh PUBLISHED_SWARM_FOLDER OUTPUT_FOLDER
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 PATH=$(cd "${1:?the folder of the published swarm}" && pwd):$PATH

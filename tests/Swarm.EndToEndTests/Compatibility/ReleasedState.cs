@@ -1,0 +1,78 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Microsoft.Extensions.Logging.Abstractions;
+using Swarm.Agent.Security.Ca;
+using Swarm.Agent.Security.Certificates;
+using Swarm.Agent.Security.Identity;
+using Swarm.Agent.Security.Trust;
+using Xunit;
+
+namespace Swarm.EndToEndTests.Compatibility;
+
+/// <summary>Opens the state folder of a release, and compares the output of commands with that release's.</summary>
+internal static class ReleasedState
+{
+    /// <summary>Asserts that today's JSON has every value of the released JSON.</summary>
+    internal static void AssertContains(string released, JsonElement today, string name) =>
+        AssertContains(Parse(released), Parse(today.GetRawText()), name);
+
+    // The state folder was unpacked in another place, and paths of published files say where it is now.
+    private static JsonNode? Parse(string json) => JsonNode.Parse(Regex.Replace(json, "/[^\" ]*/alpha/data/", "DATA/"));
+
+    // Fields may be added. Every released one keeps its value, including the timestamps.
+    private static void AssertContains(JsonNode? released, JsonNode? today, string path)
+    {
+        switch (released)
+        {
+            case JsonObject fields:
+                Assert.All(fields, field => AssertContains(field.Value, today?[field.Key], $"{path}.{field.Key}"));
+                break;
+            case JsonArray items:
+                Assert.True(items.Count == today?.AsArray().Count, $"{path} was {released} and is {today}");
+                Assert.All(items, (item, index) => AssertContains(item, today![index], $"{path}[{index}]"));
+                break;
+            default:
+                Assert.True(JsonNode.DeepEquals(released, today), $"{path} was {released} and is {today}");
+                break;
+        }
+    }
+
+    internal static async Task<string> FetchAsync(TestSwarm swarm, string reference)
+    {
+        string file = swarm.Home.File(Path.GetRandomFileName());
+        (await swarm.RunAsync("data", "get", reference, file)).AssertSuccess();
+        return File.ReadAllText(file);
+    }
+
+    // The fixture has no private keys. The agent gets a new key under a second root, as during 'swarm ca rotate'; the
+    // released root stays trusted, so the signatures in the log are really checked against it.
+    internal static async Task IssueNewCertificateAsync(string state, string issuerFolder, params string[] others)
+    {
+        TimeProvider time = TimeProvider.System;
+        IdentityFolder folder = IdentityFolder.OfAgent(state);
+        TrustBundle released = SignedTrust.Parse(File.ReadAllText(folder.TrustFile)).Bundle;
+        using ECDsa key = CertificateKeys.New();
+        X509Certificate2 root = CertificateAuthority.NewRoot(key, released.Swarm, time);
+        SignedTrust trust = SignedTrust.Sign(
+            released with { Version = released.Version + 1, Roots = [.. released.Roots, root] }, [key]);
+        Directory.CreateDirectory(issuerFolder);
+        using CertificateIssuer issuer = new(
+            new CertificateAuthority(released.Swarm, root.CopyWithPrivateKey(key), isRoot: true, time),
+            new IssuanceStore(issuerFolder, time),
+            OfflineIssuance.Rules,
+            () => trust.Text,
+            NullLogger.Instance,
+            time);
+        foreach (string agent in (string[])[state, .. others])
+        {
+            Directory.CreateDirectory(agent, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+            using EnrolmentKeys keys = new(IdentityFolder.OfAgent(agent), isIssuer: false, NullLogger.Instance, time);
+            keys.Save(
+                await issuer.AdmitAsync(keys.Request(Path.GetFileName(agent)), default),
+                TrustBundle.FingerprintOf(root));
+        }
+    }
+}
