@@ -1,6 +1,5 @@
 using Microsoft.Playwright;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace Swarm.BrowserTests;
 
@@ -34,7 +33,7 @@ public sealed class DashboardFixture : IAsyncLifetime
         }
 
         await Programs.InitializeAsync();
-        Swarm = await TestSwarm.StartAsync(Programs, new NoOutput(), "solo");
+        Swarm = await TestSwarm.StartAsync(Programs, output: null, "solo");
         Campaign = await Swarm.DispatchAsync(
             "solo",
             "survey " + Markup,
@@ -65,16 +64,5 @@ public sealed class DashboardFixture : IAsyncLifetime
 
         _playwright?.Dispose();
         await Programs.DisposeAsync();
-    }
-
-    private sealed class NoOutput : ITestOutputHelper
-    {
-        public void WriteLine(string message)
-        {
-        }
-
-        public void WriteLine(string format, params object[] args)
-        {
-        }
     }
 }

@@ -22,8 +22,7 @@ internal sealed class FaultRun : IAsyncDisposable
         (_programs, Seed) = (programs, seed);
         Random = new Random(seed);
         Swarm = TestSwarm.Empty(programs, Log);
-        Observer = new Observer(Swarm.Home, Artifacts);
-        Swarm.GetMembersAsync = Observer.GetMembersAsync;
+        Observer = new Observer(Swarm.Queries, Artifacts);
     }
 
     internal int Seed { get; }

@@ -5,7 +5,7 @@ namespace Swarm.Tests;
 
 /// <summary>
 /// A swarm of agent daemons on this host; the first runs the broker. Disposal kills them and writes the tails of their
-/// logs to the test output.
+/// logs to the test output, if there is one.
 /// </summary>
 internal sealed class TestSwarm : IAsyncDisposable
 {
@@ -15,23 +15,21 @@ internal sealed class TestSwarm : IAsyncDisposable
     private static readonly TimeSpan s_campaignTimeout = TimeSpan.FromSeconds(90);
 
     private readonly TestPrograms _programs;
-    private readonly ITestOutputHelper _output;
+    private readonly ITestOutputHelper? _output;
     private readonly List<TestAgent> _agents = [];
     private readonly List<CampaignWatcher> _watchers = [];
-    private readonly string? _observer;
 
-    private TestSwarm(TestPrograms programs, ITestOutputHelper output, string? observer = null)
+    private TestSwarm(TestPrograms programs, ITestOutputHelper? output, string? observer = null)
     {
         _programs = programs;
         _output = output;
-        _observer = observer;
-        GetMembersAsync = ListedByAsync;
+        Queries = new AgentQueries(Home, observer);
     }
 
     internal TestHome Home { get; } = new();
 
-    /// <summary>Returns the members in an agent's view. By default it runs <c>swarm agent list</c>.</summary>
-    internal Func<string, Task<HashSet<string>>> GetMembersAsync { get; set; }
+    /// <summary>The client through which the test waits for views and campaigns.</summary>
+    internal AgentQueries Queries { get; }
 
     /// <summary>The agent that founded the swarm and runs its broker.</summary>
     internal TestAgent Founder => _agents[0];
@@ -61,7 +59,7 @@ internal sealed class TestSwarm : IAsyncDisposable
 
     /// <summary>Starts a swarm and waits until every agent sees all of them.</summary>
     internal static Task<TestSwarm> StartAsync(
-        TestPrograms programs, ITestOutputHelper output, params string[] names) =>
+        TestPrograms programs, ITestOutputHelper? output, params string[] names) =>
         StartAsync(new TestSwarm(programs, output), [.. names.Select(name => (name, (string?)null))]);
 
     /// <summary>Starts one agent for each configuration file, named after the file.</summary>
@@ -116,6 +114,9 @@ internal sealed class TestSwarm : IAsyncDisposable
     internal string[] JoinFlags => File.Exists(Path.Combine(Founder.StateFolder, "swarm.secret"))
         ? ["--join", Founder.Endpoint, "--secret-file", SecretFile]
         : ["--join", Founder.Endpoint];
+
+    /// <summary>The members in an agent's view; empty if it does not respond.</summary>
+    internal Task<HashSet<string>> GetMembersAsync(string agent) => Queries.GetMembersAsync(agent);
 
     /// <summary>Waits until the view of each of these agents holds exactly these agents.</summary>
     internal async Task WaitForCommonViewAsync(params string[] names)
@@ -175,16 +176,13 @@ internal sealed class TestSwarm : IAsyncDisposable
     /// <summary>
     /// Waits until an agent has applied the submission. Only the accepting agent is sure to have done so.
     /// </summary>
-    internal Task WaitUntilKnownAsync(string campaign, string agent) => Until.HoldsAsync(
-        async () => (await RunAsync("campaign", "show", campaign, "--agent", agent)).ExitCode == 0,
-        s_campaignTimeout,
-        $"{agent} knows campaign {campaign}");
+    internal Task WaitUntilKnownAsync(string campaign, string agent) =>
+        Queries.WaitUntilKnownAsync(campaign, agent, s_campaignTimeout);
 
     /// <summary>Waits until a campaign ends and returns its final state.</summary>
     internal async Task<CampaignJson> WaitForEndAsync(string campaign, string agent)
     {
-        await WaitUntilKnownAsync(campaign, agent);
-        await Watch(campaign, agent).WaitForExitAsync(s_campaignTimeout);
+        await Queries.FollowAsync(campaign, agent, s_campaignTimeout, _ => true);
         return new CampaignJson(
             (await Home.RunAsync("campaign", "show", campaign, "--agent", agent, "--output", "json")).AssertSuccess()
                 .Json);
@@ -211,15 +209,24 @@ internal sealed class TestSwarm : IAsyncDisposable
         return Runs()[count - 1].Split(' ')[2];
     }
 
-    public async ValueTask DisposeAsync()
+    /// <summary>Writes the tail of each agent's log.</summary>
+    internal void WriteLogs(ITestOutputHelper output)
     {
         foreach (TestAgent agent in _agents)
         {
-            _output.WriteLine($"--- {agent.Name}");
+            output.WriteLine($"--- {agent.Name}");
             foreach (string line in agent.Log.TakeLast(TailLines))
             {
-                _output.WriteLine(line);
+                output.WriteLine(line);
             }
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_output is not null)
+        {
+            WriteLogs(_output);
         }
 
         try
@@ -244,16 +251,4 @@ internal sealed class TestSwarm : IAsyncDisposable
     internal async Task<string?> StateOfAsync(string name) =>
         (await JsonAsync("agent", "list", "--agent", Founder.Name)).EnumerateArray()
             .Single(entry => entry.GetProperty("agent").GetString() == name).GetProperty("state").GetString();
-
-    private async Task<HashSet<string>> ListedByAsync(string name)
-    {
-        string[] arguments = ["agent", "list", "--agent", name, "--output", "json"];
-        CommandResult list =
-            await (_observer is null ? Home.RunAsync(arguments) : Home.RunAsAsync(_observer, arguments));
-        return list.ExitCode != 0
-            ? []
-            : [.. list.Json.EnumerateArray()
-                .Where(agent => agent.GetProperty("state").GetString() is "self" or "member")
-                .Select(agent => agent.GetProperty("agent").GetString()!)];
-    }
 }
