@@ -139,6 +139,27 @@ public sealed class LocalAgentTests : IAsyncLifetime
         }
     }
 
+    [RequiresTool("nats-server")]
+    public async Task A_file_in_the_current_folder_is_not_run_in_place_of_a_tool()
+    {
+        foreach (string tool in (string[])["dotnet", "setsid", "nats-server", "rm", "sh"])
+        {
+            File.SetUnixFileMode(
+                Home.File(tool, $"#!/bin/sh\necho {tool} >> {Home.File("ran")}\n"),
+                UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        }
+
+        string hello = Path.Combine(SwarmBinary.Repository, "campaigns", "hello", "campaign.cs");
+        await using ChildProgram run = Home.Start(
+            ["campaign", "run", hello, "--local", "--results", "out"],
+            [new("DOTNET_HOST_PATH", null), .. TestPrograms.NoServers]);
+        (await run.WaitAsync(TimeSpan.FromMinutes(2))).AssertSuccess();
+        await Home.RunAsync("agent", "doctor", "--port", "0");
+
+        Assert.Equal("HELLO, SWARM\n", File.ReadAllText(Home.File("out/shout/loud.txt")));
+        Assert.False(File.Exists(Home.File("ran")));
+    }
+
     [Fact]
     public async Task A_missing_broker_is_named_with_its_package()
     {

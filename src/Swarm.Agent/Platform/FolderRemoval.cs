@@ -31,7 +31,7 @@ internal static class FolderRemoval
             MakeAccessible(folder);
 
             // .NET cannot delete names that are not valid UTF-8, but rm can.
-            using Process remove = Process.Start("rm", ["-rf", "--", folder]);
+            using Process remove = HostProgram.Start(new ProcessStartInfo("rm", ["-rf", "--", folder]));
             remove.WaitForExit();
             return remove.ExitCode == 0;
         }

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using Swarm.Agent.Platform;
 using Swarm.Plugins;
 
 namespace Swarm.Cli.Agent;
@@ -23,7 +24,7 @@ internal sealed class HostProcessRunner : IProcessRunner
         Process? running = null;
         try
         {
-            running = Process.Start(start)!;
+            running = HostProgram.Start(start);
             Task<string> error = running.StandardError.ReadToEndAsync(limit.Token);
             string output = await running.StandardOutput.ReadToEndAsync(limit.Token);
             await running.WaitForExitAsync(limit.Token);

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net.Sockets;
+using Swarm.Agent.Platform;
 using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
@@ -48,6 +49,7 @@ internal sealed class CampaignProgram : IDisposable
 
         try
         {
+            program._process.StartInfo.FileName = HostProgram.Locate(program._process.StartInfo.FileName);
             program._process.Start();
             return program;
         }

@@ -30,7 +30,9 @@ internal sealed class ChildProgram : IAsyncDisposable
         string? folder = null,
         string? input = null)
     {
-        ProcessStartInfo start = new(command[0], command.Skip(1))
+        // For a bare name the runtime would prefer a file in the current folder.
+        string file = command[0].Contains('/') ? command[0] : SystemTool.Find(command[0]) ?? command[0];
+        ProcessStartInfo start = new(file, command.Skip(1))
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using Swarm.Agent.Configuration;
+using Swarm.Agent.Platform;
 
 namespace Swarm.Agent.EventLog.Broker;
 
@@ -79,7 +80,7 @@ internal sealed record BrokerExecutable(string Path, Version Version)
     {
         try
         {
-            return Process.Start(start)!;
+            return HostProgram.Start(start);
         }
         catch (Win32Exception e)
         {

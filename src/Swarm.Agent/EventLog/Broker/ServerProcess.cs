@@ -56,7 +56,7 @@ internal sealed class ServerProcess : IDisposable
 
         try
         {
-            Process child = Process.Start(start)!;
+            Process child = HostProgram.Start(start);
             return new ServerProcess(child.Id, StartOf(child.Id), child);
         }
         catch (Win32Exception e)
