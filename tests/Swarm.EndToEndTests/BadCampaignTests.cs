@@ -1,18 +1,21 @@
+using Swarm.EndToEndTests.Support;
 using Xunit;
 using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
 /// <summary>Fault 8, second half: an invalid campaign is refused as a whole, with the remedy.</summary>
-public sealed class BadCampaignTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
+public sealed class BadCampaignTests(SoloSwarm solo, ITestOutputHelper output) : IClassFixture<SoloSwarm>, IDisposable
 {
     private const int Usage = 2;
     private const int NotFound = 4;
 
+    public void Dispose() => solo.WriteLogs(output);
+
     [RequiresTool("nats-server")]
     public async Task Wrong_campaigns_are_refused_and_leave_no_trace()
     {
-        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "solo");
+        TestSwarm swarm = await solo.UseAsync();
 
         await RefusedAsync(swarm, Usage, "'../up'|short name", "--noop", "../up");
         await RefusedAsync(swarm, Usage, "'two\\x0alines'|short name", "--noop", "two\nlines");
@@ -36,7 +39,7 @@ public sealed class BadCampaignTests(TestPrograms programs, ITestOutputHelper ou
     [RequiresTool("nats-server")]
     public async Task A_campaign_with_an_invalid_name_or_id_is_refused()
     {
-        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "solo");
+        TestSwarm swarm = await solo.UseAsync();
         foreach (string name in new[] { "two\nlines", "nul\\0l", "" })
         {
             (await swarm.TryDispatchAsync("solo", null, name, "--noop", "one"))
@@ -54,7 +57,7 @@ public sealed class BadCampaignTests(TestPrograms programs, ITestOutputHelper ou
     [RequiresTool("nats-server")]
     public async Task An_oversize_campaign_is_refused()
     {
-        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "solo");
+        TestSwarm swarm = await solo.UseAsync();
         await RefusedAsync(swarm, Usage, "256 MiB|split it", "--heavy", "300");
         Assert.Empty((await swarm.JsonAsync("campaign", "list")).EnumerateArray());
         Assert.False(swarm.Founder.HasExited);
@@ -63,7 +66,7 @@ public sealed class BadCampaignTests(TestPrograms programs, ITestOutputHelper ou
     [RequiresTool("nats-server")]
     public async Task A_campaign_that_no_agent_can_run_names_what_is_missing()
     {
-        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "solo");
+        TestSwarm swarm = await solo.UseAsync();
         await RefusedAsync(swarm, NotFound, "nowhere|start a suitable agent", "--noop", "lost", "--on", "nowhere");
         await RefusedAsync(swarm, NotFound, "tag:gpu|start a suitable agent", "--noop", "lost", "--on", "tag:gpu");
         await RefusedAsync(swarm, NotFound, "cores|start a suitable agent", "--noop", "vast", "--cores", "4096");
@@ -73,7 +76,7 @@ public sealed class BadCampaignTests(TestPrograms programs, ITestOutputHelper ou
     [RequiresTool("nats-server")]
     public async Task Unknown_campaigns_and_uncompilable_programs_are_reported()
     {
-        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "solo");
+        TestSwarm swarm = await solo.UseAsync();
         (await swarm.RunAsync("campaign", "show", "none")).AssertRefused(NotFound, "campaign");
         (await swarm.RunAsync("campaign", "watch", "none")).AssertRefused(NotFound, "campaign");
         (await swarm.RunAsync("campaign", "cancel", "none")).AssertRefused(NotFound, "campaign");
