@@ -1,0 +1,61 @@
+using Swarm.EndToEndTests.Support;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Swarm.EndToEndTests;
+
+/// <summary>What a user sees in a terminal of 80 by 24.</summary>
+public sealed class TerminalTests(SoloSwarm solo, ITestOutputHelper output) : IClassFixture<SoloSwarm>, IDisposable
+{
+    public void Dispose() => solo.WriteLogs(output);
+
+    [RequiresTool("tmux")]
+    public async Task The_terminal_has_its_size_wraps_scrolls_and_takes_keys()
+    {
+        await using TestHome home = new();
+        await using TestTerminal terminal = await TestTerminal.StartAsync(
+            home, "sh", "-c", "seq 30; stty size; printf '%085d\\n' 0; printf 'name? '; read -r n; echo hi $n; exit 7");
+
+        await terminal.WaitForTextAsync("name?");
+        await terminal.PressAsync("ann", "Enter");
+
+        Assert.Equal(7, await terminal.WaitForExitAsync());
+        string[] screen = await terminal.ReadScreenAsync();
+        Assert.Equal(TestTerminal.Rows, screen.Length);
+        Assert.Equal(["30", "24 80", new string('0', 80), "00000", "name? ann", "hi ann", ""], screen[^7..]);
+        Assert.Equal("1", (await terminal.ReadScrollbackAsync())[0]);
+    }
+
+    [RequiresTool("nats-server", "tmux")]
+    public async Task A_watch_replaces_its_live_display_with_one_summary()
+    {
+        TestSwarm swarm = await solo.UseAsync();
+        string id = await swarm.DispatchAsync(
+            "solo", "live", "--bash", "align", swarm.WaitFor("aligned"), "--noop", "report", "--after", "align");
+        await using TestTerminal terminal = await TestTerminal.StartSwarmAsync(swarm.Home, "campaign", "watch", id);
+
+        string[] live = await terminal.WaitForTextAsync("running 1");
+        swarm.Open("aligned");
+
+        Assert.Equal(0, await terminal.WaitForExitAsync());
+        string[] rows = await terminal.ReadScrollbackAsync();
+        Assert.DoesNotContain(live, row => row.Contains("2 done", StringComparison.Ordinal));
+        Assert.Single(rows, row => row.Contains("2 done", StringComparison.Ordinal));
+        Assert.DoesNotContain(rows, row => row.Contains("Running", StringComparison.Ordinal));
+    }
+
+    [RequiresTool("nats-server", "tmux")]
+    public async Task Ctrl_C_ends_a_watch_and_the_campaign_goes_on()
+    {
+        TestSwarm swarm = await solo.UseAsync();
+        string id = await swarm.DispatchAsync("solo", "left", "--bash", "scan", swarm.WaitFor("scanned"));
+        await using TestTerminal terminal = await TestTerminal.StartSwarmAsync(swarm.Home, "campaign", "watch", id);
+        await terminal.WaitForTextAsync("scan");
+
+        await terminal.PressAsync("C-c");
+
+        Assert.Equal(130, await terminal.WaitForExitAsync());
+        swarm.Open("scanned");
+        Assert.Equal("Completed", (await swarm.WaitForEndAsync(id, "solo")).State);
+    }
+}
