@@ -18,7 +18,7 @@ internal static class FailureReporter
             terminal.WriteMessage(code == ExitCode.Bug
                 ? $"swarm has a bug: {failure.GetType().Name}: {Printable.Of(failure.Message, 400)} "
                     + "Please report it, with the output that you get with SWARM_DEBUG=1."
-                : $"swarm: {failure.Message}");
+                : $"swarm: {MessageOf(failure)}");
         }
 
         return code;
@@ -32,4 +32,7 @@ internal static class FailureReporter
         AggregateException { InnerExceptions: [{ } only] } => CodeOf(only),
         _ => ExitCode.Of(failure),
     };
+
+    private static string MessageOf(Exception failure) =>
+        failure is UnauthorizedAccessException denied ? DeniedAccess.Describe(denied) : failure.Message;
 }
