@@ -1,9 +1,21 @@
 #!/usr/bin/env bash
-# Adds up the results in a folder of .trx files: prints each failed test with its message, then one line with the sum.
+# Adds up the results in a folder of .trx files: prints the twenty slowest classes, each failed test with its message,
+# and one line with the sum.
 # BROKEN counts what failed without being a test. Exit code 0 only if at least one test passed and nothing failed.
 set -euo pipefail
 shopt -s nullglob
 files=("${1:?usage: sum-trx.sh FOLDER [BROKEN]}"/*.trx)
+
+# A class's time is the sum of its tests' times, without that of its fixtures.
+awk '
+  /<UnitTestResult / && match($0, / testName="[A-Za-z0-9_.+]*/) {
+    class = substr($0, RSTART + 11, RLENGTH - 11); sub(/\.[^.]*$/, "", class); sub(/^Swarm\./, "", class)
+    if (!match($0, / duration="[0-9:.]*"/)) next
+    split(substr($0, RSTART + 11, RLENGTH - 12), time, ":")
+    seconds[class] += time[1] * 3600 + time[2] * 60 + time[3]; tests[class]++
+  }
+  END { for (class in seconds) printf "%7.1f s %4d tests  %s\n", seconds[class], tests[class], class }
+' "${files[@]:-/dev/null}" | LC_ALL=C sort -rn | awk 'NR == 1 { print "The slowest classes:" } NR <= 20'
 
 awk -v broken="${2:-0}" '
   function attribute(line, name,   found) {
