@@ -2,10 +2,11 @@
 # The demo: installs missing tools, builds Swarm, starts three agents on this machine, runs the microscopy campaign on
 # them, lists its results, writes its report, and stops everything that it started.
 #
-#   ./demo.sh [--dashboard] [--kill-founder] [ARGUMENTS of the campaign, such as --models 24 --seed 11]
+#   ./demo.sh [--dashboard] [--kill-founder] [--build-only] [ARGUMENTS of the campaign, such as --models 24 --seed 11]
 #
 # --dashboard shows the campaign live in a browser, and keeps the agents and the dashboard running until Ctrl-C.
 # --kill-founder replicates the log, and kills the founding agent and its broker during the campaign.
+# --build-only installs and builds, and starts nothing.
 #
 # Exit codes: 0 success · 1 failure · 2 a tool is missing and cannot be installed · 78 the state cannot be stored here
 #             · 130 interrupted. All files are written below .swarm/demo.
@@ -22,11 +23,13 @@ child=""    # the process that this script is waiting for
 dashboard=""    # the pid of the dashboard
 with_dashboard=false
 kill_founder=false
+build_only=false
 arguments=()
 for argument in "$@"; do
   case $argument in
     --dashboard) with_dashboard=true ;;
     --kill-founder) kill_founder=true ;;
+    --build-only) build_only=true ;;
     *) arguments+=("$argument") ;;
   esac
 done
@@ -115,6 +118,7 @@ if [ ! -e "$built/stamp" ] || [ ! -x "$swarm" ] || [ ! -x "$built/microscopy" ] 
   done
   mv "$built/began" "$built/stamp"
 fi
+if $build_only; then exit 0; fi
 
 # 3. Three agents
 
