@@ -20,7 +20,7 @@ declare -A PROOF=(
   [environment-modules]=/etc/profile.d/modules.sh [shellcheck]=shellcheck [git]=git [debootstrap]=debootstrap
   [slurmctld]=slurmctld [slurmd]=slurmd [slurm-client]=sbatch [munge]=munged
   [slurm-wlm-basic-plugins]=/usr/share/doc/slurm-wlm-basic-plugins
-  [socat]=socat [chromium]=chromium [prometheus]=promtool [slurmdbd]=slurmdbd [mariadb-server-core]=mariadbd
+  [socat]=socat [tmux]=tmux [chromium]=chromium [prometheus]=promtool [slurmdbd]=slurmdbd [mariadb-server-core]=mariadbd
 )
 RUN="nats-server rsync openssh-client e2fsprogs"
 SLURM="slurmctld slurmd slurm-client slurm-wlm-basic-plugins munge"
@@ -28,7 +28,7 @@ ACCOUNTS="slurmdbd mariadb-server-core"
 CAMPAIGNS="bowtie2 bowtie2-examples samtools bcftools imagemagick montage"
 FLOWS="podman runc bubblewrap python3-distributed snakemake cwltool environment-modules"
 TEST="$RUN openssh-server $CAMPAIGNS $SLURM $ACCOUNTS $FLOWS strace iptables iproute2 gcc time xfsprogs"
-TEST="$TEST python3-grpcio python3-grpc-tools shellcheck git debootstrap chromium prometheus socat"
+TEST="$TEST python3-grpcio python3-grpc-tools shellcheck git debootstrap chromium prometheus socat tmux"
 FAULTS="$RUN strace iptables iproute2 faketime socat"
 BENCH="$RUN $SLURM bubblewrap time iproute2 openssh-server gcc parallel snakemake python3-distributed etcd-server"
 
@@ -86,6 +86,13 @@ if [ "$list" = no ] && { [ "$tests" = yes ] || [ "$peers" = yes ]; }; then
   mkdir -p artifacts
   scripts/install-nats.sh artifacts/tools/nats >artifacts/nats.log 2>&1 \
     || { tail -n 5 artifacts/nats.log >&2; echo "install.sh: nats-server 2.10 was not installed; see artifacts/nats.log" >&2; }
+fi
+
+# Root's end-to-end tests run as this account (scripts/as-user.sh). It has no password, and its shell serves their sshd.
+if [ "$list" = no ] && [ "$tests" = yes ] && [ "$(id -u)" = 0 ] && ! getent passwd swarm-test >/dev/null; then
+  echo "Creating the account swarm-test for the end-to-end tests (to remove it: userdel -r swarm-test)" >&2
+  PATH="$PATH:/usr/sbin:/sbin" useradd --system --user-group --create-home --home-dir /var/lib/swarm-test \
+    --shell /bin/bash --password '*' swarm-test
 fi
 
 # HTCondor's daemons are neither in Debian 12 nor in conda-forge. Only root can unpack them from Debian 13.

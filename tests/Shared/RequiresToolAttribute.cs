@@ -21,9 +21,28 @@ public sealed class RequiresToolAttribute : FactAttribute
     /// <summary>Whether the test needs root, for example to mount a small disk.</summary>
     public bool AsRoot
     {
-        get => false;
-        set => Skip ??= value && !Environment.IsPrivilegedProcess ? "injecting this fault needs root" : null;
+        get;
+        set
+        {
+            field = value;
+            Skip ??= value && !Environment.IsPrivilegedProcess ? "injecting this fault needs root" : null;
+        }
     }
+
+    /// <summary>Whether the test needs a user who is bound by file modes. In CI it fails for root.</summary>
+    public bool AsOrdinaryUser
+    {
+        get;
+        set
+        {
+            field = value;
+            Skip ??= value && Environment.IsPrivilegedProcess && !AreToolsRequired
+                ? "root ignores file modes (scripts/as-user.sh)"
+                : null;
+        }
+    }
+
+    private static bool AreToolsRequired => Environment.GetEnvironmentVariable("SWARM_REQUIRE_TOOLS") == "1";
 
     // Debian does not package these. scripts/install.sh installs them below the build output if micromamba is
     // available; otherwise they are optional.
@@ -38,7 +57,7 @@ public sealed class RequiresToolAttribute : FactAttribute
     public static string? GetSkipReason(params string[] tools)
     {
         string[] missing = [.. tools.Where(tool => Find(tool) is null)];
-        bool isRequired = Environment.GetEnvironmentVariable("SWARM_REQUIRE_TOOLS") == "1"
+        bool isRequired = AreToolsRequired
             && missing.Any(tool => s_condaForgeTools.Contains(tool) ? Find("micromamba") is not null
                 : !s_condorTools.Contains(tool) || Environment.IsPrivilegedProcess);
         return missing.Length > 0 && !isRequired

@@ -98,6 +98,7 @@ public sealed class BadAgentTests : IAsyncLifetime, IAsyncDisposable
     }
 
     [RequiresTool("nats-server", "unshare", "mount", AsRoot = true)]
+    [Trait("User", "Root")]
     public async Task A_missing_broker_is_named_with_the_package_to_install_and_then_it_starts()
     {
         // Debian installs it in /usr/sbin, which is searched even with an empty PATH. Only this process sees the empty

@@ -31,6 +31,7 @@ public sealed class DialOutTests(TestPrograms programs, ITestOutputHelper output
     }
 
     [RequiresTool("nats-server", "ip", "iptables", AsRoot = true)]
+    [Trait("User", "Root")]
     public async Task Data_moves_to_and_from_an_agent_with_an_unreachable_port()
     {
         await MakeHostAsync();

@@ -12,6 +12,7 @@ public sealed class DiskFullTests(TestPrograms programs, ITestOutputHelper outpu
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(60);
 
     [RequiresTool("nats-server", "mount", AsRoot = true)]
+    [Trait("User", "Root")]
     public async Task Fault_7_a_full_output_disk_fails_the_attempt_and_the_agent_continues()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a");
@@ -33,6 +34,7 @@ public sealed class DiskFullTests(TestPrograms programs, ITestOutputHelper outpu
     }
 
     [RequiresTool("nats-server", "mount", AsRoot = true)]
+    [Trait("User", "Root")]
     public async Task Fault_7_an_attempt_that_fills_a_disk_is_retried_elsewhere()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a");
@@ -65,6 +67,7 @@ public sealed class DiskFullTests(TestPrograms programs, ITestOutputHelper outpu
     }
 
     [SkippableFact]
+    [Trait("User", "Root")]
     public async Task Fault_7_a_full_log_refuses_submissions_and_recovers_when_space_is_freed()
     {
         Skip.If(LoopDiskRequirements.GetSkipReason() is not null, LoopDiskRequirements.GetSkipReason());

@@ -51,6 +51,7 @@ public sealed class FaultTests(TestPrograms programs, ITestOutputHelper output) 
     }
 
     [RequiresTool("nats-server", "iptables", "ss", AsRoot = true)]
+    [Trait("User", "Root")]
     public async Task Fault_2_a_late_result_that_reaches_the_log_is_refused_by_every_agent()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a", "b", "c");

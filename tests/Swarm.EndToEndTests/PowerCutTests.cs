@@ -11,6 +11,7 @@ public sealed class PowerCutTests(TestPrograms programs, ITestOutputHelper outpu
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(60);
 
     [SkippableFact]
+    [Trait("User", "Root")]
     public async Task Fault_7_acknowledged_work_survives_a_power_cut_and_the_campaigns_complete()
     {
         Skip.If(LoopDiskRequirements.GetSkipReason() is not null, LoopDiskRequirements.GetSkipReason());

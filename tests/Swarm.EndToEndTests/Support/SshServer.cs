@@ -27,7 +27,12 @@ internal sealed class SshServer : IAsyncDisposable
     {
         string folder = home.File("ssh");
         Directory.CreateDirectory(Path.Combine(folder, "files"));
-        Directory.CreateDirectory("/run/sshd");
+        if (Environment.IsPrivilegedProcess)
+        {
+            // Only root's sshd separates privileges.
+            Directory.CreateDirectory("/run/sshd");
+        }
+
         foreach (string key in new[] { "host", "user" })
         {
             await using ChildProgram keygen = ChildProgram.Start(

@@ -1,0 +1,94 @@
+using System.Reflection;
+using Swarm.EndToEndTests.Support;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Swarm.EndToEndTests;
+
+/// <summary>
+/// The end-to-end tests run without privileges, so they meet the file modes and the shared inputs that users meet.
+/// </summary>
+public sealed class OrdinaryUserTests(SoloSwarm solo, ITestOutputHelper output) : IClassFixture<SoloSwarm>, IDisposable
+{
+    public void Dispose() => solo.WriteLogs(output);
+
+    // Without the trait, test.sh would run it as the ordinary user, and it would always be skipped.
+    [Fact]
+    public void A_test_that_needs_root_has_the_trait_by_which_it_gets_root() => Assert.Empty(
+        from type in typeof(OrdinaryUserTests).Assembly.GetTypes()
+        from test in type.GetMethods()
+        where test.GetCustomAttribute<RequiresToolAttribute>() is { AsRoot: true }
+        where !test.CustomAttributes.Concat(type.CustomAttributes).Any(attribute =>
+            attribute.AttributeType == typeof(TraitAttribute)
+            && attribute.ConstructorArguments is [{ Value: "User" }, { Value: "Root" }])
+        select $"{type.Name}.{test.Name}");
+
+    [RequiresTool("nats-server", AsOrdinaryUser = true)]
+    public async Task An_activity_cannot_change_an_input_that_it_shares_with_others()
+    {
+        TestSwarm swarm = await solo.UseAsync();
+
+        string id = await swarm.DispatchAsync(
+            "solo", "shared",
+            "--bash", "make", "id -u > uid.txt; echo made > made.txt", "--writes", "uid.txt", "--writes", "made.txt",
+            "--bash", "change", "echo changed >> made.txt", "--reads", "make");
+
+        CampaignJson facts = await swarm.WaitForEndAsync(id, "solo");
+        Assert.Equal("Failed", facts.StateOf("change"));
+        Assert.Contains("Permission denied", facts.RootCause, StringComparison.Ordinal);
+        (await swarm.RunAsync("data", "get", $"{id}/make", "made")).AssertSuccess();
+        Assert.Equal("made\n", File.ReadAllText(swarm.Home.File("made/made.txt")));
+        Assert.NotEqual("0\n", File.ReadAllText(swarm.Home.File("made/uid.txt")));
+    }
+
+    [RequiresTool("nats-server", AsOrdinaryUser = true)]
+    public async Task Read_only_folders_of_an_activity_are_collected_read_and_removed()
+    {
+        TestSwarm swarm = await solo.UseAsync();
+        const string Litter =
+            "mkdir -p cache/deep closed; touch cache/deep/x closed/x; chmod -R a-w cache; chmod 0 closed";
+
+        string id = await swarm.DispatchAsync(
+            "solo", "modes",
+            "--bash", "make", $"mkdir -p out/sub; echo 1 > out/sub/a; chmod -R a-w out; {Litter}", "--writes", "out/",
+            "--bash", "use", $"cat out/sub/a > b; chmod 400 b; {Litter}", "--reads", "make", "--writes", "b");
+
+        CampaignJson facts = await swarm.WaitForEndAsync(id, "solo");
+        Assert.True(facts.State == "Completed", $"{facts.State}: {facts.RootCause}");
+        for (int round = 0; round < 2; round++)
+        {
+            (await swarm.RunAsync("data", "get", id, "modes", "--all")).AssertSuccess();
+            Assert.Equal("1\n", File.ReadAllText(swarm.Home.File("modes/use/b")));
+        }
+
+        string runs = Path.Combine(swarm.Founder.StateFolder, "data", ".swarm", "runs", id);
+        await Until.HoldsAsync(
+            () => !Directory.Exists(runs) || Directory.GetFileSystemEntries(runs).Length == 0,
+            TestHome.CommandTimeout,
+            "the workspaces are removed");
+    }
+
+    [RequiresTool("nats-server", AsOrdinaryUser = true)]
+    public async Task An_unwritable_folder_or_an_unreadable_file_is_named_with_the_remedy()
+    {
+        TestSwarm swarm = await solo.UseAsync();
+        string id = await swarm.DispatchAsync("solo", "denied", "--bash", "make", "echo 1 > x", "--writes", "x");
+        await swarm.WaitForEndAsync(id, "solo");
+        string closed = Directory.CreateDirectory(
+            swarm.Home.File("closed"), UnixFileMode.UserRead | UnixFileMode.UserExecute).FullName;
+        string hidden = swarm.Home.File("unreadable.json", WorkflowText.Waiting("one", 0));
+        File.SetUnixFileMode(hidden, UnixFileMode.None);
+        string[][] commands =
+        [
+            ["data", "get", $"{id}/make/x", $"{closed}/x"], ["data", "get", id, closed],
+            ["campaign", "export", id, "--to", $"{closed}/x"], ["campaign", "report", id, "--to", $"{closed}/x"],
+            ["pool", "backup", $"{closed}/x"], ["data", "put", hidden], ["campaign", "run", hidden],
+        ];
+
+        foreach (string[] command in commands)
+        {
+            (await swarm.RunAsync(command)).AssertRefused(
+                74, "Permission denied", command[^1] == hidden ? $"file '{hidden}'" : $"folder '{closed}'", "ls -l");
+        }
+    }
+}
