@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# Installs what the tests need, builds once in Release, and runs the linters and every test.
+# Installs what the tests need, builds once in Release, and runs the linters and the tests.
 #
-#   ./test.sh            everything
+#   ./test.sh            all but the slow tests, which have the trait Tier=Full; it says what it left out
+#   ./test.sh --all      everything, and builds the benchmarks and the fault suite too
 #   ./test.sh --fast     the unit tests alone: no analyzers, no external tools, nothing installed
 #
 # The last line is the sum: "N passed, N failed", and ", N skipped" when some were. The exit code is 0 only if something
@@ -10,13 +11,14 @@ set -uo pipefail
 cd "$(dirname "$0")" || exit
 
 case ${1:-} in
-  "") fast=no ;;
-  --fast) fast=yes ;;
-  *) sed -n '2,8s/^# \{0,1\}//p' "$0" >&2; exit 2 ;;
+  "") tier=default ;;
+  --all) tier=all ;;
+  --fast) tier=fast ;;
+  *) sed -n '2,9s/^# \{0,1\}//p' "$0" >&2; exit 2 ;;
 esac
 
 command -v dotnet >/dev/null || { echo "test.sh: the .NET SDK is missing; global.json names the version" >&2; exit 2; }
-[ $fast = yes ] || scripts/install.sh test || exit $?
+[ $tier = fast ] || scripts/install.sh test || exit $?
 SECONDS=0
 
 # Both make a build two to four times slower.
@@ -30,6 +32,7 @@ lanes=$(nproc)             # test classes that run at a time
 results=$PWD/artifacts/test-results
 rm -rf "$results"; mkdir -p "$results"
 declare -A running=()   # name -> process id, which is also the id of its process group
+as=""
 broken=0                # failures that no failed test accounts for
 
 # A job writes its exit code to a file. Its id alone says nothing once it has ended, because a long run reuses ids.
@@ -58,10 +61,12 @@ start() {
   set +m
 }
 
-# start_tests NAME NICENESS PROJECT PARALLEL_CLASSES [FILTER]
+# start_tests NAME NICENESS PROJECT PARALLEL_CLASSES [FILTER]: as an ordinary user if $as names scripts/as-user.sh.
 start_tests() {
-  start "$1" "$2" dotnet test "artifacts/bin/Swarm.$3/release/Swarm.$3.dll" ${5:+--filter "$5"} \
-    --results-directory "$results" --logger "trx;LogFileName=$1.trx" --logger "console;verbosity=normal" \
+  local filter=${5:-}
+  [ $tier = all ] || filter+="${filter:+&}Tier!=Full"
+  start "$1" "$2" ${as:-} dotnet test "artifacts/bin/Swarm.$3/release/Swarm.$3.dll" ${filter:+--filter "$filter"} \
+    --results-directory artifacts/test-results --logger "trx;LogFileName=$1.trx" --logger "console;verbosity=normal" \
     -- "xUnit.MaxParallelThreads=$4"
 }
 
@@ -99,39 +104,73 @@ finish() {
 }
 
 build() {
-  if [ $fast = yes ]; then
-    dotnet build tests/Swarm.UnitTests -c Release -p:RunAnalyzers=false -nologo -v quiet -clp:NoSummary
-  else
-    # The end-to-end tests drive the precompiled command that users get.
-    export SWARM_PUBLISHED=$PWD/artifacts/swarm
-    dotnet build Swarm.sln -c Release -nologo -v quiet -clp:NoSummary &&
-      dotnet publish src/Swarm.Cli -o "$SWARM_PUBLISHED" -p:RunAnalyzers=false -nologo -v quiet
+  local quiet=(-nologo -v quiet -clp:NoSummary)
+  if [ $tier = fast ]; then
+    dotnet build tests/Swarm.UnitTests -c Release -p:RunAnalyzers=false "${quiet[@]}"
+    return
   fi
+
+  # The end-to-end tests drive the precompiled command that users get.
+  export SWARM_PUBLISHED=$PWD/artifacts/swarm
+  dotnet build "$([ $tier = all ] && echo Swarm.sln || echo tests/default.slnf)" -c Release "${quiet[@]}" &&
+    dotnet publish src/Swarm.Cli -o "$SWARM_PUBLISHED" -p:RunAnalyzers=false "${quiet[@]}" &&
+    { [ $tier != all ] || RunAnalyzers=false ./demo.sh --build-only >/dev/null; }
+}
+
+# Lists the tests that the default run leaves out.
+start_listing() {
+  local project libraries=()
+  for project in UnitTests IntegrationTests EndToEndTests BrowserTests; do
+    libraries+=("artifacts/bin/Swarm.$project/release/Swarm.$project.dll")
+  done
+  start left-out 19 dotnet test "${libraries[@]}" --list-tests --filter Tier=Full
+}
+
+say_left_out() {
+  local tests classes
+  tests=$(sed -n 's/^ *Swarm\.\([A-Za-z0-9_.+]*\).*/\1/p' "$results/left-out.log")
+  classes=$(sed 's/\.[^.]*$//; s/.*\.//; s/Tests$//' <<<"$tests" | sort -u | paste -sd ' ' | sed 's/ /, /g')
+  {
+    echo "Left out: $(grep -c . <<<"$tests") slow tests (of $classes), and the build of the benchmarks and the fault suite."
+    echo "./test.sh --all runs everything; artifacts/test-results/left-out.log names each test."
+  } | fold -s -w 80
 }
 
 say building
 build || { echo "the build failed, nothing was tested"; echo "0 passed, 1 failed"; exit 1; }
 say built
 
-if [ $fast = yes ]; then
+if [ $tier = fast ]; then
   DOTNET_GCgen0size=$simulator_gen0 start_tests UnitTests 0 UnitTests "$lanes"
   finish UnitTests
+  echo "Left out: the linters, the slow unit tests, and all tests with real tools; see ./test.sh --help."
 else
   # An agent takes two seconds of CPU to start, and the agents' timeouts are real. So the end-to-end tests share the
   # machine with work of the lowest priority, which fills the time in which they wait: the simulations, the linters and
   # the builds of the installation tests. None of these has a deadline.
-  start_tests EndToEndTests 0 EndToEndTests "$lanes" 'FullyQualifiedName!~EndToEndTests.Installation.'
-  start_tests InstallationTests 0 EndToEndTests 1 'FullyQualifiedName~EndToEndTests.Installation.'
+  user=scripts/as-user.sh
+  as=$user start_tests EndToEndTests 0 EndToEndTests "$lanes" 'FullyQualifiedName!~EndToEndTests.Installation.&User!=Root'
   DOTNET_GCgen0size=$simulator_gen0 start_tests CoreTests 19 UnitTests 1 'FullyQualifiedName~UnitTests.Core.'
   start lint 19 scripts/lint.sh
+  if [ $tier = all ]; then
+    as=$user start_tests InstallationTests 0 EndToEndTests 1 'FullyQualifiedName~EndToEndTests.Installation.'
+  else
+    start_listing
+  fi
   finish EndToEndTests
-  start_tests BrowserTests 0 BrowserTests 1
-  finish BrowserTests
+  start_tests RootTests 0 EndToEndTests "$lanes" 'User=Root'
+  finish RootTests
+  if [ $tier = all ]; then
+    as=$user start_tests BrowserTests 0 BrowserTests 1
+    finish BrowserTests
+  fi
 
   # Many integration tests wait for Slurm or a server, so more of them run at a time.
   start_tests IntegrationTests 0 IntegrationTests $((lanes + 1))
   start_tests UnitTests 0 UnitTests 1 'FullyQualifiedName!~UnitTests.Core.'
-  finish IntegrationTests UnitTests CoreTests InstallationTests lint
+  finish IntegrationTests UnitTests
+  finish "${!running[@]}"
+  [ $tier = all ] || say_left_out
 fi
 
 scripts/sum-trx.sh "$results" "$broken"

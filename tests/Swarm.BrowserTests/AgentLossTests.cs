@@ -5,6 +5,7 @@ namespace Swarm.BrowserTests;
 
 /// <summary>What an open page shows when agents fail.</summary>
 [Collection(DashboardCollection.Name)]
+[Trait("Tier", "Full")]
 public sealed class AgentLossTests(DashboardFixture fixture, ITestOutputHelper output)
 {
     [RequiresTool("nats-server", "chromium")]

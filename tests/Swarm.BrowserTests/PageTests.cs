@@ -5,6 +5,7 @@ namespace Swarm.BrowserTests;
 
 /// <summary>The dashboard's views and the report in Chromium.</summary>
 [Collection(DashboardCollection.Name)]
+[Trait("Tier", "Full")]
 public sealed class PageTests(DashboardFixture fixture)
 {
     private string Campaign => $"/campaigns/{fixture.Campaign}";

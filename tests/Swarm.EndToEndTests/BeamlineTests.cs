@@ -7,6 +7,7 @@ namespace Swarm.EndToEndTests;
 
 /// <summary>The facility and federated campaigns, through the scripts that their READMEs name.</summary>
 [Collection(CheckoutBuildCollection.Name)]
+[Trait("Tier", "Full")]
 public sealed class BeamlineTests
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(8);

@@ -6,6 +6,7 @@ namespace Swarm.EndToEndTests;
 
 /// <summary>The campaigns of this repository at sites of several kinds, with the same results everywhere.</summary>
 [Collection(CheckoutBuildCollection.Name)]
+[Trait("Tier", "Full")]
 public sealed class CampaignTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(4);

@@ -8,6 +8,7 @@ namespace Swarm.EndToEndTests;
 
 /// <summary>Runs demo.sh in a temporary folder with the binaries under test.</summary>
 [Collection(CheckoutBuildCollection.Name)]
+[Trait("Tier", "Full")]
 public sealed partial class DemoTests(ITestOutputHelper output) : IAsyncLifetime, IAsyncDisposable
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(4);

@@ -4,11 +4,13 @@ using Xunit;
 namespace Swarm.EndToEndTests;
 
 /// <summary><c>swarm lab run</c> on real agents. The ssh hosts are network namespaces of the test.</summary>
+[Trait("Tier", "Full")]
 public sealed class ExperimentTests
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(8);
 
     [RequiresTool("nats-server", "ip", "strace", AsRoot = true)]
+    [Trait("User", "Root")]
     public async Task Faults_take_effect_on_real_packets_and_disks_and_the_bytes_of_each_link_are_recorded()
     {
         await using TestHome home = new();
@@ -30,6 +32,7 @@ public sealed class ExperimentTests
     }
 
     [RequiresTool("nats-server", "ip", "ssh", "ssh-keygen", "sshd", AsRoot = true)]
+    [Trait("User", "Root")]
     public async Task Hosts_of_an_inventory_are_deployed_to_and_left_clean()
     {
         await using NamespaceHosts hosts = await NamespaceHosts.CreateAsync(["user", "one", "two"], seed: 1);

@@ -7,6 +7,7 @@ namespace Swarm.EndToEndTests;
 
 /// <summary>The microscopy campaign on three linked sites, each with one agent and its own authority.</summary>
 [Collection(CheckoutBuildCollection.Name)]
+[Trait("Tier", "Full")]
 public sealed class LinkedCampaignTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(4);

@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 namespace Swarm.EndToEndTests;
 
 /// <summary>An agent that launches pilots on a real cluster.</summary>
+[Trait("Tier", "Full")]
 public sealed class PilotTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(3);

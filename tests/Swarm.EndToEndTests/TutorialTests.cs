@@ -17,12 +17,15 @@ public sealed partial class TutorialTests
     public Task First_campaign() => FollowAsync("first-campaign");
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public Task Sample_sheet() => FollowAsync("sample-sheet");
 
     [Fact]
+    [Trait("Tier", "Full")]
     public Task Experiment() => FollowAsync("experiment");
 
     [RequiresTool(RequiresToolAttribute.ReplicatingNats)]
+    [Trait("Tier", "Full")]
     public Task Three_hosts() => FollowAsync(
         "three-hosts",
         new KeyValuePair<string, string?>(
@@ -31,9 +34,11 @@ public sealed partial class TutorialTests
             + Environment.GetEnvironmentVariable("PATH")));
 
     [RequiresTool("nats-server", "socat")]
+    [Trait("Tier", "Full")]
     public Task Two_sites() => FollowAsync("two-sites");
 
     [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
+    [Trait("Tier", "Full")]
     public async Task Slurm_site()
     {
         await using SlurmCluster cluster = await SlurmCluster.StartAsync(nodes: 1);

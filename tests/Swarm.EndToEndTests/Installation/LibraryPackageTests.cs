@@ -5,6 +5,7 @@ namespace Swarm.EndToEndTests.Installation;
 
 /// <summary>Authors of campaigns and plugins who use the packages from a folder, without the network.</summary>
 [Collection(InstallationCollection.Name)]
+[Trait("Tier", "Full")]
 public sealed class LibraryPackageTests(SourceBuild build)
 {
     private const string Plugin = """

@@ -6,6 +6,7 @@ namespace Swarm.EndToEndTests.Installation;
 
 /// <summary>The self-contained tarball on a host without .NET.</summary>
 [Collection(InstallationCollection.Name)]
+[Trait("Tier", "Full")]
 public sealed class TarballTests(SourceBuild build)
 {
     [RequiresTool("nats-server")]

@@ -4,6 +4,7 @@ namespace Swarm.EndToEndTests.Installation;
 
 /// <summary>The tool package, installed from a folder, and the starter campaign that it writes.</summary>
 [Collection(InstallationCollection.Name)]
+[Trait("Tier", "Full")]
 public sealed class ToolPackageTests(SourceBuild build)
 {
     [Fact]

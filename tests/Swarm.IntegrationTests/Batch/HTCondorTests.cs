@@ -9,6 +9,7 @@ using Xunit;
 namespace Swarm.IntegrationTests.Batch;
 
 /// <summary>Attempts and pilots as jobs of a real HTCondor pool.</summary>
+[Trait("Tier", "Full")]
 public sealed class HTCondorTests(HTCondorFixture fixture) : IClassFixture<HTCondorFixture>, IAsyncLifetime, IDisposable
 {
     private readonly TestNet _net = TestNet.Create();

@@ -158,6 +158,7 @@ public sealed class SlurmEnclosureTests(SlurmFixture slurm) : IClassFixture<Slur
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch", "podman", "runc")]
+    [Trait("Tier", "Full")]
     public async Task A_job_runs_in_its_podman_container_and_leaves_none_behind()
     {
         using TempFolder folder = new();
@@ -165,6 +166,7 @@ public sealed class SlurmEnclosureTests(SlurmFixture slurm) : IClassFixture<Slur
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch", "apptainer")]
+    [Trait("Tier", "Full")]
     public async Task A_job_runs_in_its_Apptainer_container()
     {
         using TempFolder folder = new();

@@ -9,6 +9,7 @@ using static Swarm.IntegrationTests.Staging.Orders;
 namespace Swarm.IntegrationTests.Execution;
 
 /// <summary>Where podman and Apptainer differ: entry points, memory limits, GPUs, mounts and streams.</summary>
+[Trait("Tier", "Full")]
 public sealed class ContainerRuntimeTests : IAsyncLifetime, IDisposable
 {
     private const string Image = "alpha://image.tar";

@@ -176,6 +176,7 @@ public sealed class EnclosureTests : IAsyncLifetime
     }
 
     [RequiresTool("podman", "runc")]
+    [Trait("Tier", "Full")]
     public async Task A_podman_container_has_its_image_workspace_and_limits_and_leaves_nothing()
     {
         using TempFolder folder = new();
@@ -183,6 +184,7 @@ public sealed class EnclosureTests : IAsyncLifetime
     }
 
     [RequiresTool("apptainer")]
+    [Trait("Tier", "Full")]
     public async Task An_Apptainer_container_has_its_image_workspace_and_limits_and_leaves_nothing()
     {
         using TempFolder folder = new();
@@ -190,6 +192,7 @@ public sealed class EnclosureTests : IAsyncLifetime
     }
 
     [RequiresTool("podman", "runc")]
+    [Trait("Tier", "Full")]
     public async Task Usage_in_a_podman_container_is_measured_for_every_kind_of_failure()
     {
         using TempFolder folder = new();
@@ -233,6 +236,7 @@ public sealed class EnclosureTests : IAsyncLifetime
 
     // An image that could claim one of the agent's tags would replace another user's image.
     [RequiresTool("podman", "runc")]
+    [Trait("Tier", "Full")]
     public async Task An_image_cannot_use_the_tags_reserved_for_agents()
     {
         using TempFolder folder = new();
@@ -248,6 +252,7 @@ public sealed class EnclosureTests : IAsyncLifetime
     }
 
     [RequiresTool("apptainer", "podman", "runc")]
+    [Trait("Tier", "Full")]
     public async Task Apptainer_unpacks_a_podman_archive_once_and_refuses_other_files()
     {
         using TempFolder folder = new();

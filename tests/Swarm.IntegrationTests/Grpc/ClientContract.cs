@@ -7,6 +7,7 @@ using Xunit;
 namespace Swarm.IntegrationTests.Grpc;
 
 /// <summary>The behaviour of our client against any gRPC server, run against ours and against stock ones.</summary>
+[Trait("Tier", "Full")]
 public abstract class ClientContract : IDisposable
 {
     private static readonly GrpcCallOptions Plain = GrpcCallOptions.Default;

@@ -8,6 +8,7 @@ using Xunit;
 namespace Swarm.IntegrationTests.Grpc;
 
 /// <summary>The errors for an absent, untrusted or unresponsive server.</summary>
+[Trait("Tier", "Full")]
 public sealed class ConnectionTests(OwnTcpServer tcp, OwnTlsServer tls, OwnUnixServer unix)
     : IClassFixture<OwnTcpServer>, IClassFixture<OwnTlsServer>, IClassFixture<OwnUnixServer>
 {

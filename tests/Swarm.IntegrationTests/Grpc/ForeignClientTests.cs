@@ -4,6 +4,7 @@ using Xunit;
 namespace Swarm.IntegrationTests.Grpc;
 
 /// <summary>Stock gRPC clients get from our server what they would get from their own.</summary>
+[Trait("Tier", "Full")]
 public abstract class ForeignClientTests(OwnServer server, string wire)
 {
     // What the scripts check, in their order.

@@ -12,6 +12,7 @@ using Xunit;
 namespace Swarm.IntegrationTests.Grpc;
 
 /// <summary>How each side of a call observes the other's start and end.</summary>
+[Trait("Tier", "Full")]
 public sealed class LifecycleTests : IAsyncLifetime
 {
     private static readonly GrpcCallOptions Plain = GrpcCallOptions.Default;

@@ -8,6 +8,7 @@ using Xunit;
 namespace Swarm.IntegrationTests.Grpc;
 
 /// <summary>What our server answers to requests no gRPC library would send, seen as plain HTTP/2.</summary>
+[Trait("Tier", "Full")]
 public sealed class ServerWireTests(OwnTcpServer server) : IClassFixture<OwnTcpServer>
 {
     private static readonly byte[] Hello = Frame(new Echo { Text = "hello" });

@@ -6,6 +6,7 @@ using Xunit;
 namespace Swarm.IntegrationTests.Nats;
 
 /// <summary>Base class for tests against a real server, with connection cleanup and a timeout.</summary>
+[Trait("Tier", "Full")]
 public abstract class NatsServerTest : IAsyncLifetime, IDisposable
 {
     private readonly CancellationTokenSource _limit = new(TimeSpan.FromSeconds(60));

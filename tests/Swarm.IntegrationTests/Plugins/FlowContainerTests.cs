@@ -10,6 +10,7 @@ using static Swarm.IntegrationTests.Staging.Orders;
 namespace Swarm.IntegrationTests.Plugins;
 
 /// <summary>Workflow engines in containers, which see only their image.</summary>
+[Trait("Tier", "Full")]
 public sealed class FlowContainerTests : IAsyncLifetime, IDisposable
 {
     private const string Image = "alpha://image.tar";
