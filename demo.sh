@@ -16,8 +16,8 @@ cd "$(dirname "$0")" || exit
 
 home=${DEMO_HOME:-$PWD/.swarm/demo}
 configuration=${DEMO_CONFIGURATION:-Release}
-swarm=$PWD/artifacts/bin/Swarm.Cli/${configuration,,}/swarm
-built=artifacts/demo/${configuration,,}    # the campaign's tool, and the stamp of the last successful build
+built=artifacts/demo/${configuration,,}    # the command, the campaign's tool, and the stamp of the last successful build
+swarm=$PWD/$built/swarm/swarm
 began=$SECONDS
 child=""    # the process that this script is waiting for
 dashboard=""    # the pid of the dashboard
@@ -110,10 +110,10 @@ if [ ! -e "$built/stamp" ] || [ ! -x "$swarm" ] || [ ! -x "$built/microscopy" ] 
   step "Building (once)"
   mkdir -p "$built"; touch "$built/began"
   log=$built/build.log; : >"$log"
-  for order in "build src/Swarm.Cli -c $configuration" "publish campaigns/microscopy/tool -c $configuration -o $built"; do
+  for order in "publish src/Swarm.Cli -c $configuration -o $built/swarm" "publish campaigns/microscopy/tool -c $configuration -o $built"; do
     read -ra words <<<"$order"
     echo "dotnet $order"
-    attend dotnet "${words[@]}" -nodeReuse:false -nologo -v quiet -clp:NoSummary >>"$log" 2>&1 || {
+    attend dotnet "${words[@]}" -p:RunAnalyzers=false -nodeReuse:false -nologo -v quiet -clp:NoSummary >>"$log" 2>&1 || {
       tail -n 20 "$log" >&2; die 1 "the build failed, see $log"; }
   done
   mv "$built/began" "$built/stamp"
@@ -196,9 +196,8 @@ if $kill_founder; then
   # The pid file of a replica is written by its server.
   server=$(cat "$home/state/swarm/$first"/replica-*/nats.pid)
   {
-    until "$swarm" activity list last --state completed --agent instrument -o json 2>/dev/null | grep -q 'train model'; do
-      sleep 0.2
-    done
+    until grep -q "'microscopy' was accepted" "$home/state/instrument.log"; do sleep 0.1; done
+    grep -qm 1 'train model.* Completed' < <("$swarm" campaign watch last --agent instrument 2>&1) || exit
     kill -KILL "${agents[0]}" "$server"
     printf '\n== Killed the founder, %s, and its broker\n\n' "$first"
   } </dev/null 9>&- &
