@@ -55,13 +55,15 @@ start() {
   set -m
   (
     nice -n "$2" env --default-signal=INT "${@:3}"
-    echo $? >"$results/$1.part" && mv "$results/$1.part" "$results/$1.code"
+    code=$?
+    times >"$results/$1.times"
+    echo $code >"$results/$1.part" && mv "$results/$1.part" "$results/$1.code"
   ) >"$results/$1.log" 2>&1 </dev/null &
   running[$1]=$!
   set +m
 }
 
-# start_tests NAME NICENESS PROJECT PARALLEL_CLASSES [FILTER]: as an ordinary user if $as names scripts/as-user.sh.
+# start_tests NAME NICENESS PROJECT PARALLEL_CLASSES [FILTER]: $as names the scripts that wrap it, if any.
 start_tests() {
   local filter=${5:-}
   [ $tier = all ] || filter+="${filter:+&}Tier!=Full"
@@ -86,7 +88,7 @@ progress() {
 
 # finish NAME...: waits for these, and reports on everything that runs twice a minute.
 finish() {
-  local name code reported=$SECONDS
+  local name code cpu reported=$SECONDS
   for name in "$@"; do
     while is_running "$name"; do
       sleep 1
@@ -94,7 +96,8 @@ finish() {
     done
     code=$(cat "$results/$name.code" 2>/dev/null || echo 137)   # without the file, it was killed
     unset "running[$name]"
-    say "$name: $([ "$code" -eq 0 ] && echo passed || echo FAILED)"
+    cpu=$(awk -F '[ms ]' 'NR == 2 { printf ", %d s of CPU time", ($1 + $4) * 60 + $2 + $5 }' "$results/$name.times" 2>/dev/null)
+    say "$name: $([ "$code" -eq 0 ] && echo passed || echo FAILED)$cpu"
     if [ "$code" -ne 0 ] && ! grep -qs 'outcome="Failed" testListId' "$results/$name.trx"; then
       tail -n 30 "$results/$name.log"
       echo "$name ended with code $code: see artifacts/test-results/$name.log"
@@ -114,7 +117,7 @@ build() {
   export SWARM_PUBLISHED=$PWD/artifacts/swarm
   dotnet build "$([ $tier = all ] && echo Swarm.sln || echo tests/default.slnf)" -c Release "${quiet[@]}" &&
     dotnet publish src/Swarm.Cli -o "$SWARM_PUBLISHED" -p:RunAnalyzers=false "${quiet[@]}" &&
-    { [ $tier != all ] || RunAnalyzers=false ./demo.sh --build-only >/dev/null; }
+    { [ $tier != all ] || ./demo.sh --build-only >/dev/null; }
 }
 
 # Lists the tests that the default run leaves out.
@@ -148,12 +151,12 @@ else
   # An agent takes two seconds of CPU to start, and the agents' timeouts are real. So the end-to-end tests share the
   # machine with work of the lowest priority, which fills the time in which they wait: the simulations, the linters and
   # the builds of the installation tests. None of these has a deadline.
-  user=scripts/as-user.sh
+  user="scripts/as-user.sh scripts/with-compiler.sh"
   as=$user start_tests EndToEndTests 0 EndToEndTests "$lanes" 'FullyQualifiedName!~EndToEndTests.Installation.&User!=Root'
   DOTNET_GCgen0size=$simulator_gen0 start_tests CoreTests 19 UnitTests 1 'FullyQualifiedName~UnitTests.Core.'
   start lint 19 scripts/lint.sh
   if [ $tier = all ]; then
-    as=$user start_tests InstallationTests 0 EndToEndTests 1 'FullyQualifiedName~EndToEndTests.Installation.'
+    as=scripts/as-user.sh start_tests InstallationTests 0 EndToEndTests 1 'FullyQualifiedName~EndToEndTests.Installation.'
   else
     start_listing
   fi
@@ -161,7 +164,7 @@ else
   start_tests RootTests 0 EndToEndTests "$lanes" 'User=Root'
   finish RootTests
   if [ $tier = all ]; then
-    as=$user start_tests BrowserTests 0 BrowserTests 1
+    as=scripts/as-user.sh start_tests BrowserTests 0 BrowserTests 1
     finish BrowserTests
   fi
 

@@ -62,7 +62,7 @@ public sealed class BeamlineTests
         await using ChildProgram run = ChildProgram.Start(
             [Path.Combine(SwarmBinary.Repository, "campaigns", campaign, "run.sh"), .. arguments],
             [
-                .. home.Variables, .. TestPrograms.NoServers, new("RUN_HOME", home.File("example")),
+                .. home.Variables, .. TestPrograms.BuildVariables, new("RUN_HOME", home.File("example")),
                 new("SWARM", Path.Combine(SwarmBinary.Folder, "swarm")),
             ]);
         return (await run.WaitAsync(s_limit)).AssertSuccess();

@@ -24,7 +24,7 @@ public sealed class CampaignTests(TestPrograms programs, ITestOutputHelper outpu
                 "dotnet", "publish", "campaigns/microscopy/tool", "-c", "Release", "-o",
                 Path.Combine(swarm["instrument"].StateFolder, "data", "bin"),
             ],
-            [.. AmbientEnvironment.Variables, .. TestPrograms.NoServers],
+            [.. AmbientEnvironment.Variables, .. TestPrograms.BuildVariables],
             SwarmBinary.Repository);
         (await publish.WaitAsync(s_limit)).AssertSuccess();
 
@@ -86,7 +86,7 @@ public sealed class CampaignTests(TestPrograms programs, ITestOutputHelper outpu
     {
         string program = Path.Combine(SwarmBinary.Repository, "campaigns", campaign, "campaign.cs");
         await using ChildProgram run = swarm.Home.Start(
-            ["campaign", "run", program, "--agent", "instrument", "--", .. arguments], TestPrograms.NoServers);
+            ["campaign", "run", program, "--agent", "instrument", "--", .. arguments], TestPrograms.BuildVariables);
         (await run.WaitAsync(s_limit)).AssertSuccess();
     }
 

@@ -23,7 +23,7 @@ public sealed class EverydayTests(TestPrograms programs, ITestOutputHelper outpu
         async Task<CommandResult> RunAsync(params string[] options)
         {
             await using ChildProgram run =
-                swarm.Home.Start(["campaign", "run", "campaign.cs", .. options], TestPrograms.NoServers);
+                swarm.Home.Start(["campaign", "run", "campaign.cs", .. options], TestPrograms.BuildVariables);
             return await run.WaitAsync(s_limit);
         }
 

@@ -83,7 +83,7 @@ public sealed class LinkedCampaignTests(TestPrograms programs, ITestOutputHelper
     {
         await using ChildProgram publish = ChildProgram.Start(
             ["dotnet", "publish", "campaigns/microscopy/tool", "-c", "Release", "-o", DataOf(first, "bin")],
-            [.. AmbientEnvironment.Variables, .. TestPrograms.NoServers],
+            [.. AmbientEnvironment.Variables, .. TestPrograms.BuildVariables],
             SwarmBinary.Repository);
         (await publish.WaitAsync(s_limit)).AssertSuccess();
         Directory.CreateDirectory(DataOf(second, "bin"));
@@ -95,7 +95,7 @@ public sealed class LinkedCampaignTests(TestPrograms programs, ITestOutputHelper
         string program = Path.Combine(SwarmBinary.Repository, "campaigns", "microscopy", "campaign.cs");
         await using ChildProgram run = site.Home.Start(
             ["campaign", "run", program, "--agent", "instrument", "--", "--models", "2", .. arguments],
-            TestPrograms.NoServers);
+            TestPrograms.BuildVariables);
         (await run.WaitAsync(s_limit)).AssertSuccess();
     }
 }

@@ -152,7 +152,7 @@ public sealed class LocalAgentTests : IAsyncLifetime
         string hello = Path.Combine(SwarmBinary.Repository, "campaigns", "hello", "campaign.cs");
         await using ChildProgram run = Home.Start(
             ["campaign", "run", hello, "--local", "--results", "out"],
-            [new("DOTNET_HOST_PATH", null), .. TestPrograms.NoServers]);
+            [new("DOTNET_HOST_PATH", null), .. TestPrograms.BuildVariables]);
         (await run.WaitAsync(TimeSpan.FromMinutes(2))).AssertSuccess();
         await Home.RunAsync("agent", "doctor", "--port", "0");
 

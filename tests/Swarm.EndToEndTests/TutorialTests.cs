@@ -20,9 +20,11 @@ public sealed partial class TutorialTests
     [Trait("Tier", "Full")]
     public Task Sample_sheet() => FollowAsync("sample-sheet");
 
+    // The simulator runs long enough for recompiling its hot code to pay.
     [Fact]
     [Trait("Tier", "Full")]
-    public Task Experiment() => FollowAsync("experiment");
+    public Task Experiment() =>
+        FollowAsync("experiment", new KeyValuePair<string, string?>("DOTNET_TC_CallCounting", null));
 
     [RequiresTool(RequiresToolAttribute.ReplicatingNats)]
     [Trait("Tier", "Full")]

@@ -5,10 +5,12 @@ namespace Swarm.Tests;
 /// <summary>The campaign program of these tests (Swarm.TestCampaign); its arguments describe the campaign.</summary>
 public sealed class TestPrograms : IAsyncLifetime
 {
-    // A build server would outlive the build and hold its output open. The solution's build has run the analyzers.
-    internal static readonly KeyValuePair<string, string?>[] NoServers =
+    // A server that a build starts would outlive it and hold its output open, so builds use only the one of
+    // scripts/with-compiler.sh. The solution's build has run the analyzers.
+    internal static readonly KeyValuePair<string, string?>[] BuildVariables =
     [
-        new("MSBUILDDISABLENODEREUSE", "1"), new("UseSharedCompilation", "false"), new("RunAnalyzers", "false"),
+        new("MSBUILDDISABLENODEREUSE", "1"), new("RunAnalyzers", "false"),
+        new("UseSharedCompilation", $"{Environment.GetEnvironmentVariable("SharedCompilationId") is not null}"),
     ];
 
     private readonly string _folder = Directory.CreateTempSubdirectory("swarm-shape-").FullName;
