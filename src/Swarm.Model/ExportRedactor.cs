@@ -47,7 +47,10 @@ internal static class ExportRedactor
 
     /// <summary>A value of metadata without tokens and the secrets of URLs; hidden if its key names a secret.</summary>
     internal static string Metadata(string key, string value) =>
-        IsSecret(key, value) ? Hidden : s_token.Replace(Urls(value), Hidden);
+        IsSecret(key, value) ? Hidden : MetadataValue(value);
+
+    /// <summary>A value of metadata without tokens and the secrets of URLs, whatever its key.</summary>
+    internal static string MetadataValue(string value) => s_token.Replace(Urls(value), Hidden);
 
     /// <summary>A text without tokens, the secrets of its URLs, and the values that are named as secret.</summary>
     internal static string Text(string text)

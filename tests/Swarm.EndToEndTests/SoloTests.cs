@@ -160,6 +160,25 @@ public sealed class SoloTests(SoloSwarm solo, ITestOutputHelper output) : IClass
         Assert.Equal("TimedOut", (await swarm.WaitForEndAsync(id, "solo")).CodeOf("slow"));
     }
 
+    [RequiresTool("nats-server")]
+    public async Task Outputs_are_found_by_metadata_that_the_lineage_hides_as_a_possible_secret()
+    {
+        TestSwarm swarm = await solo.UseAsync();
+        string id = await swarm.DispatchAsync(
+            "solo", "orbit",
+            "--bash", "up", "echo 1 > x", "--writes", "x", "--metadata", "pass", "ascending",
+            "--bash", "down", "echo 2 > x", "--writes", "x", "--metadata", "pass", "descending");
+        await swarm.WaitForEndAsync(id, "solo");
+
+        JsonElement found = await swarm.JsonAsync("data", "ls", id, "--where", "pass=ascending");
+        JsonElement lineage = await swarm.JsonAsync("data", "lineage", $"{id}/up");
+        CommandResult vague = await swarm.RunAsync("data", "ls", id, "--where", "url=https://example.org/?scene=1");
+
+        Assert.Equal("up", Assert.Single(found.EnumerateArray()).GetProperty("activity").GetString());
+        Assert.DoesNotContain("ascending", lineage.GetRawText(), StringComparison.Ordinal);
+        Assert.Contains("compared without its secret parts", vague.Error, StringComparison.Ordinal);
+    }
+
     private static async Task<JsonElement[]> ListAsync(TestSwarm swarm) =>
         [.. (await swarm.JsonAsync("campaign", "list")).EnumerateArray()];
 }

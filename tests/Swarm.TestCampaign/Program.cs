@@ -31,6 +31,7 @@ while (arguments.TryDequeue(out string? verb))
         case "--memory": activity!.Needs(memory: value); break;
         case "--takes": activity!.Takes(TimeSpan.FromSeconds(double.Parse(value))); break;
         case "--within": activity!.Within(TimeSpan.FromSeconds(double.Parse(value))); break;
+        case "--metadata": activity!.Metadata(value, arguments.Dequeue()); break;
         case "--with": activity!.With(value[..value.IndexOf('=')], value[(value.IndexOf('=') + 1)..]); break;
         default: throw new FormatException($"there is no verb '{verb}'");
     }

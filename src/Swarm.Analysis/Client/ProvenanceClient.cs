@@ -17,16 +17,24 @@ public static class ProvenanceClient
     /// <exception cref="SwarmException">It names no output, or the user may not read it.</exception>
     public static Task<Lineage> ReadLineageAsync(
         this SwarmClient client, string reference, CancellationToken cancellationToken) =>
-        ReadAsync(client, new V1.ProvenanceRequest { Reference = reference }, cancellationToken);
+        ReadAsync(client, new V1.ProvenanceRequest { Reference = reference }, hidesByKey: true, cancellationToken);
 
     /// <summary>Reads all activities of a campaign, and the earlier runs whose results they reused.</summary>
     /// <exception cref="SwarmException">There is no such campaign, or the user may not read it.</exception>
     public static Task<Lineage> ReadProvenanceAsync(
         this SwarmClient client, string campaign, CancellationToken cancellationToken) =>
-        ReadAsync(client, new V1.ProvenanceRequest { Campaign = campaign }, cancellationToken);
+        ReadAsync(client, new V1.ProvenanceRequest { Campaign = campaign }, hidesByKey: true, cancellationToken);
+
+    /// <summary>
+    /// The same for comparing metadata, never for showing it: a value stays even if its key, such as <c>pass</c>, may
+    /// name a secret.
+    /// </summary>
+    public static Task<Lineage> ReadForSearchAsync(
+        this SwarmClient client, string campaign, CancellationToken cancellationToken) =>
+        ReadAsync(client, new V1.ProvenanceRequest { Campaign = campaign }, hidesByKey: false, cancellationToken);
 
     private static async Task<Lineage> ReadAsync(
-        SwarmClient client, V1.ProvenanceRequest request, CancellationToken cancellationToken)
+        SwarmClient client, V1.ProvenanceRequest request, bool hidesByKey, CancellationToken cancellationToken)
     {
         (List<LineageCampaign> campaigns, List<LineageRun> runs, List<string> warnings) = ([], [], []);
         (List<LineageFile> targets, List<LineageFile> inputs, List<LineageFile> outputs) = ([], [], []);
@@ -36,6 +44,11 @@ public static class ProvenanceClient
                 (control, asked, options) => control.ReadProvenance(asked, options), request, cancellationToken)
             .SelectMany(page => page.Records))
         {
+            if (hidesByKey)
+            {
+                HideByKey(record);
+            }
+
             switch (record)
             {
                 case { Campaign: { } campaign }:
@@ -63,6 +76,16 @@ public static class ProvenanceClient
         }
 
         return new Lineage(campaigns, runs) { Targets = targets, Warnings = warnings };
+    }
+
+    private static void HideByKey(V1.ProvenanceRecord record)
+    {
+        MapField<string, string>? metadata = record.Campaign?.Metadata ?? record.Run?.Metadata
+            ?? (record.Input ?? record.Output ?? record.Target)?.Metadata;
+        foreach ((string key, string value) in metadata?.ToArray() ?? [])
+        {
+            metadata![key] = ExportRedactor.Metadata(key, value);
+        }
     }
 
     private static LineageCampaign Decode(V1.ProvenanceCampaign wire) =>

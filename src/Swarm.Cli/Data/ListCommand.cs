@@ -56,7 +56,7 @@ internal static class ListCommand
             ? client.ListActivitiesAsync(id, new ActivityFilter { Outputs = options.Scope }, cancellationToken)
             : new[] { (await client.ShowActivityAsync(id, parts[1], cancellationToken)).Summary }.ToAsyncEnumerable();
         Dictionary<int, HashSet<string>>? selected = conditions.Length == 0
-            ? null : Select(await client.ReadProvenanceAsync(id, cancellationToken), id, conditions, context);
+            ? null : Select(await client.ReadForSearchAsync(id, cancellationToken), id, conditions, context);
         List<Row> rows = [];
         await foreach (ActivitySummary activity in activities.Where(one => selected?.ContainsKey(one.Index) ?? true))
         {
@@ -87,10 +87,9 @@ internal static class ListCommand
         return ExitCode.Done;
     }
 
-    // Agents remove secrets from the values that they return.
     private static (string Key, string Value) ParseCondition(string text) =>
         text.Split('=', 2) is [var key, var value] && MetadataLimits.IsKey(key)
-            ? (key, ExportRedactor.Metadata(key, value))
+            ? (key, value)
             : throw new FormatException(
                 $"'{Printable.Of(text)}' is not a condition on metadata. Write --where KEY=VALUE, as in tissue=liver.");
 
@@ -99,8 +98,15 @@ internal static class ListCommand
         Lineage lineage, string campaign, (string Key, string Value)[] conditions, CommandContext context)
     {
         context.Terminal.Warn(lineage.Warnings.Select(warning => Printable.Of(warning, 500)));
+
+        // Agents remove tokens, and the logins and queries of URLs, from the values that they return.
+        (string Key, string Value)[] compared =
+            [.. conditions.Select(wanted => (wanted.Key, ExportRedactor.MetadataValue(wanted.Value)))];
+        context.Terminal.Warn(compared.Except(conditions).Select(wanted =>
+            $"'{wanted.Key}' is compared without its secret parts, as '{Printable.Of(wanted.Value)}', so outputs "
+            + "that differ only there match too."));
         return lineage.Runs.Where(run => run.Id.Campaign == campaign).SelectMany(run => run.Outputs)
-            .Where(file => conditions.All(wanted => lineage.ValueOf(file, wanted.Key) == wanted.Value))
+            .Where(file => compared.All(wanted => lineage.ValueOf(file, wanted.Key) == wanted.Value))
             .GroupBy(file => file.Producer!.Value.Index, file => file.Path)
             .ToDictionary(paths => paths.Key, paths => paths.ToHashSet());
     }

@@ -116,7 +116,7 @@ internal static class ProvenanceEncoder
         // An agent that predates metadata may have accepted any key.
         foreach ((string key, string value) in values.Where(pair => MetadataLimits.IsKey(pair.Key)))
         {
-            wire[key] = ExportRedactor.Metadata(key, value);
+            wire[key] = ExportRedactor.MetadataValue(value);
         }
     }
 
