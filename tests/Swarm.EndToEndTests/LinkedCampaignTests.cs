@@ -20,10 +20,10 @@ public sealed class LinkedCampaignTests(TestPrograms programs, ITestOutputHelper
         await using TestSwarm centre = TestSwarm.Empty(programs, output);
         await using TestSwarm archive = TestSwarm.Empty(programs, output);
         await Task.WhenAll(
-            one.AddAsync("instrument", "--set", "aliases.0=repository"), FoundAsync(lab, "instrument"),
-            FoundAsync(centre, "hpc"), FoundAsync(archive, "repository"));
-        await LinkAsync(lab, centre, "centre");
-        await LinkAsync(lab, archive, "archive");
+            one.AddAsync("instrument", "--set", "aliases.0=repository"), lab.FoundSiteAsync("instrument"),
+            centre.FoundSiteAsync("hpc"), archive.FoundSiteAsync("repository"));
+        await lab.LinkAsync(centre, "centre");
+        await lab.LinkAsync(archive, "archive");
         await InstallToolAsync(one, lab);
 
         await RunAsync(one);
@@ -57,27 +57,6 @@ public sealed class LinkedCampaignTests(TestPrograms programs, ITestOutputHelper
 
     private static async Task<string> OutputAsync(TestSwarm site, params string[] arguments) =>
         (await site.RunAsync(arguments)).AssertSuccess().Output;
-
-    private static async Task FoundAsync(TestSwarm site, string agent)
-    {
-        TestHome home = site.Home;
-        (await home.RunAsync("ca", "init")).AssertSuccess();
-        string token =
-            (await home.RunAsync("ca", "token", "--issuer", "--for", agent, "-o", "quiet")).AssertSuccess().Output;
-        (await home.RunWithInputAsync(token, "ca", "join", "-", "--state", home.StateOf(agent))).AssertSuccess();
-        await site.AddAsync(agent, "--set", "allow.0.owners.0=@founder", "--set", "allow.0.owners.1=*@lab");
-    }
-
-    private static async Task LinkAsync(TestSwarm lab, TestSwarm site, string name)
-    {
-        string token = await OutputAsync(site, "site", "invite", "lab", "--as", name, "--cores", "2");
-        (await lab.Home.RunWithInputAsync(token, "site", "link", "-", "--agent", lab.Founder.Name)).AssertSuccess();
-        await Until.HoldsAsync(
-            async () => (await lab.JsonAsync("site", "list")).EnumerateArray()
-                .All(row => Text(row, "state") == "connected"),
-            s_limit,
-            $"{name} is connected");
-    }
 
     private static async Task InstallToolAsync(TestSwarm first, TestSwarm second)
     {
