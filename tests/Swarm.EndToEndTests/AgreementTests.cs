@@ -4,6 +4,7 @@ using Xunit.Abstractions;
 namespace Swarm.EndToEndTests;
 
 /// <summary>Real daemons reach agreement in the non-default modes and with the non-default policies.</summary>
+[Trait("Tier", "Full")]
 public sealed class AgreementTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private const int Activities = 24;

@@ -94,6 +94,7 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task Another_user_cannot_read_an_output_by_its_published_path()
     {
         TestAgent a = await FoundAsync("allow: [{ owners: ['*'] }]");
@@ -116,6 +117,7 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task Uploads_need_an_allow_rule_and_obey_its_quota()
     {
         await FoundAsync("allow: [{ owners: ['@lab'], keepMib: 1 }]");
@@ -132,6 +134,7 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task Another_user_cannot_cancel_a_campaign_but_an_operator_can()
     {
         await FoundAsync();
@@ -152,6 +155,7 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task After_a_start_from_a_checkpoint_only_the_owner_frees_a_campaign()
     {
         TestAgent a = await FoundAsync("allow: [{ owners: ['*'] }]");
@@ -174,6 +178,7 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task A_revoked_or_expired_user_is_refused_and_the_agent_logs_why()
     {
         TestAgent a = await FoundAsync("allow: [{ owners: ['*'] }]");
@@ -199,6 +204,7 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task Only_the_owner_approves_and_revoking_her_stops_generated_work()
     {
         TestAgent a = await FoundAsync("allow: [{ owners: ['*'] }]");
@@ -250,6 +256,7 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
 
     // Olga is the founder and operator, Ann is in the group lab, and Bob has no group.
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task A_trigger_needs_access_to_its_folder_and_stops_when_its_owner_is_revoked()
     {
         TestAgent a = await FoundAsync("allow: [{ owners: ['*'], data: [in] }]");

@@ -70,6 +70,7 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task A_foreign_or_expired_certificate_is_refused_and_both_sides_say_why()
     {
         TestAgent a = await FoundAsync();
@@ -97,6 +98,7 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task An_issuing_agent_enrols_others_while_the_CA_is_offline()
     {
         await FoundAsync();
@@ -130,6 +132,7 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task The_CA_key_is_rotated_in_a_running_swarm()
     {
         await FoundAsync();
@@ -218,6 +221,7 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task No_secret_is_in_a_log_an_argument_list_a_message_or_a_campaign()
     {
         List<string> shown = [];

@@ -3,6 +3,7 @@ using Xunit;
 namespace Swarm.EndToEndTests;
 
 /// <summary>How an agent, its broker and its log follower behave when the other side is gone.</summary>
+[Trait("Tier", "Full")]
 public sealed class DaemonTests : IAsyncLifetime, IAsyncDisposable
 {
     private const UnixFileMode Program = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;

@@ -6,6 +6,7 @@ using Xunit.Abstractions;
 namespace Swarm.EndToEndTests;
 
 /// <summary>An agent behind a firewall that blocks incoming connections works through a relay.</summary>
+[Trait("Tier", "Full")]
 public sealed class DialOutTests(TestPrograms programs, ITestOutputHelper output)
     : IClassFixture<TestPrograms>, IAsyncLifetime, IAsyncDisposable
 {

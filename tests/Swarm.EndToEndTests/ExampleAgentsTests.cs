@@ -6,6 +6,7 @@ using Xunit.Abstractions;
 namespace Swarm.EndToEndTests;
 
 /// <summary>The example agent configurations, used as in the README and the demo.</summary>
+[Trait("Tier", "Full")]
 public sealed partial class ExampleAgentsTests(TestPrograms programs, ITestOutputHelper output)
     : IClassFixture<TestPrograms>
 {

@@ -6,6 +6,7 @@ using Xunit.Abstractions;
 namespace Swarm.EndToEndTests;
 
 /// <summary>An external broker, configured with the permissions that the operations guide lists.</summary>
+[Trait("Tier", "Full")]
 public sealed partial class ExternalBrokerTests(TestPrograms programs, ITestOutputHelper output)
     : IClassFixture<TestPrograms>
 {

@@ -27,6 +27,7 @@ public sealed class FaultTests(TestPrograms programs, ITestOutputHelper output) 
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task Fault_2_a_frozen_agent_wakes_up_and_its_late_result_is_refused()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a", "b", "c");
@@ -52,6 +53,7 @@ public sealed class FaultTests(TestPrograms programs, ITestOutputHelper output) 
 
     [RequiresTool("nats-server", "iptables", "ss", AsRoot = true)]
     [Trait("User", "Root")]
+    [Trait("Tier", "Full")]
     public async Task Fault_2_a_late_result_that_reaches_the_log_is_refused_by_every_agent()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a", "b", "c");
@@ -80,6 +82,7 @@ public sealed class FaultTests(TestPrograms programs, ITestOutputHelper output) 
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task Fault_3_the_broker_is_killed_and_nothing_acknowledged_is_lost()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a", "b", "c");
@@ -102,6 +105,7 @@ public sealed class FaultTests(TestPrograms programs, ITestOutputHelper output) 
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task Fault_4_the_accepting_agent_is_killed_and_the_watch_resumes_without_a_gap()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a", "b", "c");
@@ -126,6 +130,7 @@ public sealed class FaultTests(TestPrograms programs, ITestOutputHelper output) 
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task Fault_5_a_failing_activity_is_retried_and_then_its_dependants_are_skipped()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a", "b", "c");

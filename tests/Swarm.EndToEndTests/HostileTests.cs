@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 namespace Swarm.EndToEndTests;
 
 /// <summary>A Byzantine member sends invalid messages. The others drop and log them and keep working.</summary>
+[Trait("Tier", "Full")]
 public sealed class HostileTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private const int Seed = 20;

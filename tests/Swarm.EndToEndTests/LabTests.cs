@@ -4,6 +4,7 @@ using Xunit;
 namespace Swarm.EndToEndTests;
 
 /// <summary>The agents of a lab measure the emulated latencies.</summary>
+[Trait("Tier", "Full")]
 public sealed class LabTests : IAsyncLifetime, IAsyncDisposable
 {
     private static readonly string[] s_agents = ["oslo-1", "lima-1", "perth-1", "rome-1"];

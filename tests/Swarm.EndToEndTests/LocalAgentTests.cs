@@ -54,6 +54,7 @@ public sealed class LocalAgentTests : IAsyncLifetime
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task Concurrent_runs_share_one_hidden_agent_that_a_detached_campaign_keeps_running()
     {
         await using ChildProgram slow = Start("campaign", "run", Campaign("slow", 3600), "--local", "--id", "slow-1");
@@ -82,6 +83,7 @@ public sealed class LocalAgentTests : IAsyncLifetime
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task The_agent_of_a_killed_command_finishes_the_campaign_and_stops_by_itself()
     {
         await using ChildProgram run = Start("campaign", "run", Campaign("orphan", 3), "--local");
@@ -95,6 +97,7 @@ public sealed class LocalAgentTests : IAsyncLifetime
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task The_next_command_recovers_from_a_killed_agent_and_stop_leaves_a_campaign_for_later()
     {
         await using ChildProgram run = Start("campaign", "run", Campaign("slow", 3600), "--local");
@@ -115,6 +118,7 @@ public sealed class LocalAgentTests : IAsyncLifetime
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task State_in_memory_under_a_path_too_long_for_a_socket_gives_a_warning_and_a_result()
     {
         string memory = $"/dev/shm/{Path.GetFileName(Home.Folder)}";

@@ -18,6 +18,7 @@ public sealed class MonitoringTests : IDisposable
     public void Dispose() => _http.Dispose();
 
     [RequiresTool("nats-server", "prometheus", "promtool")]
+    [Trait("Tier", "Full")]
     public async Task Prometheus_scrapes_every_metric_that_the_rules_and_the_manual_name()
     {
         await using TestHome home = new();

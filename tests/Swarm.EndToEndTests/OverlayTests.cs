@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 namespace Swarm.EndToEndTests;
 
 /// <summary>Real agents measure their latencies and agree on rings.</summary>
+[Trait("Tier", "Full")]
 public sealed class OverlayTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(60);

@@ -30,6 +30,7 @@ public sealed class PegasusTests(TestPrograms programs, ITestOutputHelper output
     }
 
     [RequiresTool("nats-server", RequiresToolAttribute.ForgePython)]
+    [Trait("Tier", "Full")]
     public async Task A_workflow_on_three_agents_survives_the_loss_of_one()
     {
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
@@ -106,6 +107,7 @@ public sealed class PegasusTests(TestPrograms programs, ITestOutputHelper output
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task A_replica_that_is_missing_or_wrong_is_fetched_from_its_next_source()
     {
         string server = $"http://127.0.0.1:{LoopbackPort.Reserve()}/";

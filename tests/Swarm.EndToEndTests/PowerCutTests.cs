@@ -4,6 +4,7 @@ using Xunit.Abstractions;
 namespace Swarm.EndToEndTests;
 
 /// <summary>Fault 7: the host of the founder and its broker loses power during a campaign.</summary>
+[Trait("Tier", "Full")]
 public sealed class PowerCutTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private const int Tasks = 60;

@@ -46,6 +46,7 @@ public sealed class ReplicationTests(TestPrograms programs, ITestOutputHelper ou
     }
 
     [RequiresTool(RequiresToolAttribute.ReplicatingNats)]
+    [Trait("Tier", "Full")]
     public async Task Without_the_founder_and_the_CA_agents_enrol_renew_and_replace_it()
     {
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
@@ -86,6 +87,7 @@ public sealed class ReplicationTests(TestPrograms programs, ITestOutputHelper ou
     }
 
     [RequiresTool(RequiresToolAttribute.ReplicatingNats)]
+    [Trait("Tier", "Full")]
     public async Task A_backup_of_the_single_broker_is_restored_on_it_and_on_the_cluster()
     {
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
@@ -119,6 +121,7 @@ public sealed class ReplicationTests(TestPrograms programs, ITestOutputHelper ou
     }
 
     [RequiresTool(RequiresToolAttribute.ReplicatingNats)]
+    [Trait("Tier", "Full")]
     public async Task Invalid_requests_and_an_old_server_are_refused_and_the_swarm_goes_on()
     {
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
@@ -141,6 +144,7 @@ public sealed class ReplicationTests(TestPrograms programs, ITestOutputHelper ou
     }
 
     [RequiresTool(RequiresToolAttribute.ReplicatingNats)]
+    [Trait("Tier", "Full")]
     public async Task The_archive_and_a_trimmed_log_survive_the_founder_and_a_restore()
     {
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);

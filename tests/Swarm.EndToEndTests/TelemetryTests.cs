@@ -24,6 +24,7 @@ public sealed class TelemetryTests
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task Each_signal_has_its_own_endpoint_protocol_and_headers_and_can_be_turned_off()
     {
         await using OtlpReceiver http = await OtlpReceiver.StartAsync(grpc: false);
@@ -50,6 +51,7 @@ public sealed class TelemetryTests
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task A_parent_based_sampler_applies_to_the_spans_of_campaigns()
     {
         await using OtlpReceiver collector = await OtlpReceiver.StartAsync(grpc: false);
@@ -64,6 +66,7 @@ public sealed class TelemetryTests
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task Traces_can_be_turned_off_alone()
     {
         await using OtlpReceiver collector = await OtlpReceiver.StartAsync(grpc: true);
@@ -74,6 +77,7 @@ public sealed class TelemetryTests
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task A_disabled_sdk_is_not_loaded()
     {
         await using OtlpReceiver collector = await OtlpReceiver.StartAsync(grpc: true);

@@ -48,6 +48,7 @@ public sealed class TriggerTests(TestPrograms programs, ITestOutputHelper output
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task A_schedule_continues_when_the_agent_that_fires_it_is_killed()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "z", "a", "b");

@@ -38,6 +38,7 @@ public sealed class TrioTests(TestPrograms programs, ITestOutputHelper output) :
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task Agents_leave_rejoin_are_evicted_and_pardoned_and_a_wrong_secret_is_refused()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a", "b", "c");
@@ -70,6 +71,7 @@ public sealed class TrioTests(TestPrograms programs, ITestOutputHelper output) :
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task The_simulator_replays_an_agents_recording()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a", "b");

@@ -39,6 +39,7 @@ public sealed class ReleasedStateTests(TestPrograms programs, ITestOutputHelper 
     }
 
     [RequiresTool("nats-server", RequiresToolAttribute.ReplicatingNats)]
+    [Trait("Tier", "Full")]
     public async Task The_log_is_replicated_with_its_sequences_and_timestamps()
     {
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
@@ -64,6 +65,7 @@ public sealed class ReleasedStateTests(TestPrograms programs, ITestOutputHelper 
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task The_campaigns_are_archived_and_the_log_is_trimmed_without_a_change_to_them()
     {
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
