@@ -106,21 +106,25 @@ finish() {
   done
 }
 
-build() {
-  local quiet=(-nologo -v quiet -clp:NoSummary)
-  if [ $tier = fast ]; then
-    dotnet build tests/Swarm.UnitTests -c Release -p:RunAnalyzers=false "${quiet[@]}"
-    return
-  fi
+quiet=(-nologo -v quiet -clp:NoSummary)
 
-  # The end-to-end tests drive the precompiled command that users get.
+build() {
+  case $tier in
+    fast) dotnet build tests/Swarm.UnitTests -c Release -p:RunAnalyzers=false "${quiet[@]}" ;;
+    default) dotnet build tests/default.slnf -c Release -p:AnalyzeOnlyReleased=true "${quiet[@]}" ;;
+    all) dotnet build Swarm.sln -c Release "${quiet[@]}" ;;
+  esac
+}
+
+# The end-to-end tests drive the precompiled command that users get.
+publish() {
   export SWARM_PUBLISHED=$PWD/artifacts/swarm
-  dotnet build "$([ $tier = all ] && echo Swarm.sln || echo tests/default.slnf)" -c Release "${quiet[@]}" &&
-    dotnet publish src/Swarm.Cli -o "$SWARM_PUBLISHED" -p:RunAnalyzers=false "${quiet[@]}" &&
+  dotnet publish src/Swarm.Cli -o "$SWARM_PUBLISHED" -p:RunAnalyzers=false "${quiet[@]}" &&
     { [ $tier != all ] || ./demo.sh --build-only >/dev/null; }
 }
 
-# Lists the tests that the default run leaves out.
+give_up() { echo "the build failed, nothing was tested"; echo "0 passed, 1 failed"; exit 1; }
+
 start_listing() {
   local project libraries=()
   for project in UnitTests IntegrationTests EndToEndTests BrowserTests; do
@@ -130,18 +134,16 @@ start_listing() {
 }
 
 say_left_out() {
-  local tests classes
-  tests=$(sed -n 's/^ *Swarm\.\([A-Za-z0-9_.+]*\).*/\1/p' "$results/left-out.log")
-  classes=$(sed 's/\.[^.]*$//; s/.*\.//; s/Tests$//' <<<"$tests" | sort -u | paste -sd ' ' | sed 's/ /, /g')
-  {
-    echo "Left out: $(grep -c . <<<"$tests") slow tests (of $classes), and the build of the benchmarks and the fault suite."
-    echo "./test.sh --all runs everything; artifacts/test-results/left-out.log names each test."
-  } | fold -s -w 80
+  echo "Left out, and run by ./test.sh --all:"
+  sed -n 's/^ *Swarm\.\([A-Za-z]*Tests\)\..*/\1/p' "$results/left-out.log" | sort | uniq -c |
+    awk '{ printf "  %d slow tests of Swarm.%s\n", $1, $2 }'
+  echo "  the analyzers, except those of the released libraries"
+  echo "  the build of the benchmarks and the fault suite"
+  echo "artifacts/test-results/left-out.log names these tests."
 }
 
 say building
-build || { echo "the build failed, nothing was tested"; echo "0 passed, 1 failed"; exit 1; }
-say built
+build || give_up
 
 if [ $tier = fast ]; then
   DOTNET_GCgen0size=$simulator_gen0 start_tests UnitTests 0 UnitTests "$lanes"
@@ -151,19 +153,21 @@ else
   # An agent takes two seconds of CPU to start, and the agents' timeouts are real. So the end-to-end tests share the
   # machine with work of the lowest priority, which fills the time in which they wait: the simulations, the linters and
   # the builds of the installation tests. None of these has a deadline.
-  user="scripts/as-user.sh scripts/with-compiler.sh"
-  as=$user start_tests EndToEndTests 0 EndToEndTests "$lanes" 'FullyQualifiedName!~EndToEndTests.Installation.&User!=Root'
   DOTNET_GCgen0size=$simulator_gen0 start_tests CoreTests 19 UnitTests 1 'FullyQualifiedName~UnitTests.Core.'
   start lint 19 scripts/lint.sh
+  [ $tier = all ] || start_listing
+  publish || give_up
+  say built
+
+  as="scripts/as-user.sh scripts/with-compiler.sh" start_tests EndToEndTests 0 EndToEndTests "$lanes" \
+    'FullyQualifiedName!~EndToEndTests.Installation.&User!=Root'
   if [ $tier = all ]; then
     as=scripts/as-user.sh start_tests InstallationTests 0 EndToEndTests 1 'FullyQualifiedName~EndToEndTests.Installation.'
-  else
-    start_listing
   fi
   finish EndToEndTests
-  start_tests RootTests 0 EndToEndTests "$lanes" 'User=Root'
-  finish RootTests
   if [ $tier = all ]; then
+    start_tests RootTests 0 EndToEndTests "$lanes" 'User=Root'
+    finish RootTests
     as=scripts/as-user.sh start_tests BrowserTests 0 BrowserTests 1
     finish BrowserTests
   fi

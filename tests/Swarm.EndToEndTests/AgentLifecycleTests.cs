@@ -10,6 +10,7 @@ public sealed class AgentLifecycleTests(TestPrograms programs, ITestOutputHelper
 
     // Some daemons ignore SIGCHLD, and their children inherit that.
     [RequiresTool("nats-server", "env")]
+    [Trait("Tier", "Full")]
     public async Task A_failure_is_detected_when_the_agent_inherits_an_ignored_SIGCHLD()
     {
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
@@ -22,6 +23,7 @@ public sealed class AgentLifecycleTests(TestPrograms programs, ITestOutputHelper
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task An_agent_drains_and_takes_work_again()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "solo");
@@ -38,6 +40,7 @@ public sealed class AgentLifecycleTests(TestPrograms programs, ITestOutputHelper
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task An_agent_name_is_unique_and_a_stopped_agent_leaves_nothing_behind()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "solo");
@@ -73,6 +76,7 @@ public sealed class AgentLifecycleTests(TestPrograms programs, ITestOutputHelper
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task A_detached_agent_writes_its_log_and_stops_when_asked()
     {
         await using TestHome home = new();

@@ -39,6 +39,7 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
     public ValueTask DisposeAsync() => _swarm.DisposeAsync();
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task An_agent_runs_only_what_it_allows_and_only_owners_and_operators_access_a_campaign()
     {
         TestAgent a = await FoundAsync();

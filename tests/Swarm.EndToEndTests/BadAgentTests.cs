@@ -99,6 +99,7 @@ public sealed class BadAgentTests : IAsyncLifetime, IAsyncDisposable
 
     [RequiresTool("nats-server", "unshare", "mount", AsRoot = true)]
     [Trait("User", "Root")]
+    [Trait("Tier", "Full")]
     public async Task A_missing_broker_is_named_with_the_package_to_install_and_then_it_starts()
     {
         // Debian installs it in /usr/sbin, which is searched even with an empty PATH. Only this process sees the empty
@@ -166,6 +167,7 @@ public sealed class BadAgentTests : IAsyncLifetime, IAsyncDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
     public async Task A_swarm_that_does_not_answer_is_named()
     {
         string secret = _home.File("secret", new string('x', 32));

@@ -13,6 +13,7 @@ public sealed class BadCampaignTests(SoloSwarm solo, ITestOutputHelper output) :
     public void Dispose() => solo.WriteLogs(output);
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task Wrong_campaigns_are_refused_and_leave_no_trace()
     {
         TestSwarm swarm = await solo.UseAsync();
@@ -37,6 +38,7 @@ public sealed class BadCampaignTests(SoloSwarm solo, ITestOutputHelper output) :
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task A_campaign_with_an_invalid_name_or_id_is_refused()
     {
         TestSwarm swarm = await solo.UseAsync();

@@ -32,6 +32,7 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
     public ValueTask DisposeAsync() => _swarm.DisposeAsync();
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task An_operator_enrols_agents_and_users_and_revokes_an_agent()
     {
         TestAgent a = await FoundAsync();
@@ -175,6 +176,7 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
     public async Task Token_and_folder_errors_name_the_remedy()
     {
         (await Home.RunAsync("ca", "token", "--for", "a")).AssertRefused(HostConfiguration, "swarm ca init");

@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 namespace Swarm.EndToEndTests;
 
 /// <summary>The commands of docs/authors/running.md, on the sample sheet example.</summary>
+[Trait("Tier", "Full")]
 public sealed class EverydayTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(3);

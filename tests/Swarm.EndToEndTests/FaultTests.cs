@@ -156,6 +156,7 @@ public sealed class FaultTests(TestPrograms programs, ITestOutputHelper output) 
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task Fault_6_the_only_holder_dies_and_its_activity_is_run_again()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a");

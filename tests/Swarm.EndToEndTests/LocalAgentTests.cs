@@ -144,6 +144,7 @@ public sealed class LocalAgentTests : IAsyncLifetime
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task A_file_in_the_current_folder_is_not_run_in_place_of_a_tool()
     {
         foreach (string tool in (string[])["dotnet", "setsid", "nats-server", "rm", "sh"])

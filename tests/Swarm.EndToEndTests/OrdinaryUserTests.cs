@@ -12,15 +12,16 @@ public sealed class OrdinaryUserTests(SoloSwarm solo, ITestOutputHelper output) 
 {
     public void Dispose() => solo.WriteLogs(output);
 
-    // Without the trait, test.sh would run it as the ordinary user, and it would always be skipped.
+    // Otherwise test.sh would run it as the ordinary user, who skips it, or leave it out without counting it.
     [Fact]
-    public void A_test_that_needs_root_has_the_trait_by_which_it_gets_root() => Assert.Empty(
+    public void A_test_that_needs_root_has_the_traits_by_which_it_gets_root() => Assert.Empty(
         from type in typeof(OrdinaryUserTests).Assembly.GetTypes()
         from test in type.GetMethods()
         where test.GetCustomAttribute<RequiresToolAttribute>() is { AsRoot: true }
-        where !test.CustomAttributes.Concat(type.CustomAttributes).Any(attribute =>
-            attribute.AttributeType == typeof(TraitAttribute)
-            && attribute.ConstructorArguments is [{ Value: "User" }, { Value: "Root" }])
+        let traits = test.CustomAttributes.Concat(type.CustomAttributes)
+            .Where(attribute => attribute.AttributeType == typeof(TraitAttribute))
+            .Select(trait => $"{trait.ConstructorArguments[0].Value}={trait.ConstructorArguments[1].Value}")
+        where !traits.Contains("User=Root") || !traits.Contains("Tier=Full")
         select $"{type.Name}.{test.Name}");
 
     [RequiresTool("nats-server", AsOrdinaryUser = true)]

@@ -11,6 +11,7 @@ public sealed class PegasusTests(TestPrograms programs, ITestOutputHelper output
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(3);
 
     [RequiresTool("nats-server", RequiresToolAttribute.ForgePython)]
+    [Trait("Tier", "Full")]
     public async Task Workflows_from_the_python_api_give_the_results_of_their_commands()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "solo");

@@ -4,6 +4,7 @@ using Xunit.Abstractions;
 namespace Swarm.EndToEndTests;
 
 /// <summary>A site's program plugin whose jobs outlive the agent.</summary>
+[Trait("Tier", "Full")]
 public sealed class SitePluginTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     [RequiresTool("nats-server", "setsid")]

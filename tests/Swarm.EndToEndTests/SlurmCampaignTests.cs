@@ -46,6 +46,7 @@ public sealed class SlurmCampaignTests(TestPrograms programs, ITestOutputHelper 
     }
 
     [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
+    [Trait("Tier", "Full")]
     public async Task A_canceled_campaign_leaves_no_job()
     {
         await using SlurmCluster cluster = await SlurmCluster.StartAsync(nodes: 1);

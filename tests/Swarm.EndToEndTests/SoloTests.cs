@@ -13,6 +13,7 @@ public sealed class SoloTests(SoloSwarm solo, ITestOutputHelper output) : IClass
     public void Dispose() => solo.WriteLogs(output);
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task The_campaign_of_the_readme_runs_from_its_file()
     {
         TestSwarm swarm = await solo.UseAsync();

@@ -4,6 +4,7 @@ using Xunit;
 namespace Swarm.EndToEndTests;
 
 /// <summary>What an agent exports under the standard <c>OTEL_*</c> variables.</summary>
+[Trait("Tier", "Full")]
 public sealed class TelemetryTests
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(2);
@@ -24,7 +25,6 @@ public sealed class TelemetryTests
     }
 
     [RequiresTool("nats-server")]
-    [Trait("Tier", "Full")]
     public async Task Each_signal_has_its_own_endpoint_protocol_and_headers_and_can_be_turned_off()
     {
         await using OtlpReceiver http = await OtlpReceiver.StartAsync(grpc: false);
@@ -51,7 +51,6 @@ public sealed class TelemetryTests
     }
 
     [RequiresTool("nats-server")]
-    [Trait("Tier", "Full")]
     public async Task A_parent_based_sampler_applies_to_the_spans_of_campaigns()
     {
         await using OtlpReceiver collector = await OtlpReceiver.StartAsync(grpc: false);
@@ -66,7 +65,6 @@ public sealed class TelemetryTests
     }
 
     [RequiresTool("nats-server")]
-    [Trait("Tier", "Full")]
     public async Task Traces_can_be_turned_off_alone()
     {
         await using OtlpReceiver collector = await OtlpReceiver.StartAsync(grpc: true);
@@ -77,7 +75,6 @@ public sealed class TelemetryTests
     }
 
     [RequiresTool("nats-server")]
-    [Trait("Tier", "Full")]
     public async Task A_disabled_sdk_is_not_loaded()
     {
         await using OtlpReceiver collector = await OtlpReceiver.StartAsync(grpc: true);

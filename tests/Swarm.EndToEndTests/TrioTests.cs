@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 namespace Swarm.EndToEndTests;
 
 /// <summary>Three agents without faults.</summary>
+[Trait("Tier", "Full")]
 public sealed class TrioTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(30);
@@ -38,7 +39,6 @@ public sealed class TrioTests(TestPrograms programs, ITestOutputHelper output) :
     }
 
     [RequiresTool("nats-server")]
-    [Trait("Tier", "Full")]
     public async Task Agents_leave_rejoin_are_evicted_and_pardoned_and_a_wrong_secret_is_refused()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a", "b", "c");
@@ -71,7 +71,6 @@ public sealed class TrioTests(TestPrograms programs, ITestOutputHelper output) :
     }
 
     [RequiresTool("nats-server")]
-    [Trait("Tier", "Full")]
     public async Task The_simulator_replays_an_agents_recording()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a", "b");

@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 namespace Swarm.EndToEndTests;
 
 /// <summary>Real agents run a WfFormat instance, export it and run the export.</summary>
+[Trait("Tier", "Full")]
 public sealed class WorkflowFileTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private const string Diamond =

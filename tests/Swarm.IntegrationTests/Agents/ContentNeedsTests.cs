@@ -102,6 +102,7 @@ public sealed class ContentNeedsTests
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task A_campaign_that_needs_more_than_the_store_may_keep_fails_naming_the_remedy()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync();

@@ -45,6 +45,7 @@ public sealed class HostileControlTests
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task Every_mutated_request_is_answered_or_refused_and_the_agent_survives()
     {
         foreach (int seed in Enumerable.Range(0, MessageMutator.Seeds))

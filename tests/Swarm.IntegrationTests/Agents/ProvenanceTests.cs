@@ -162,6 +162,7 @@ public sealed class ProvenanceTests
     }
 
     [RequiresTool("nats-server", "prov-convert")]
+    [Trait("Tier", "Full")]
     public async Task The_prov_and_rocrate_packages_read_the_exports_which_have_metadata_and_no_secrets()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");

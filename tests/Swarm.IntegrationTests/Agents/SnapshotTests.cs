@@ -137,6 +137,7 @@ public sealed class SnapshotTests : IDisposable
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task After_a_trim_an_agent_that_was_away_catches_up_from_a_snapshot()
     {
         await using LiveSwarm swarm =

@@ -18,6 +18,7 @@ public sealed class UploadTests
     private const int LargeBytes = (64 << 20) + 1;
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task A_large_file_is_stored_on_two_agents_and_survives_the_loss_of_the_first()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta", "gamma");
@@ -42,6 +43,7 @@ public sealed class UploadTests
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task A_campaign_uploaded_to_a_failed_agent_can_be_submitted_to_another()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta");
@@ -57,6 +59,7 @@ public sealed class UploadTests
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task A_repeated_upload_reuses_the_existing_replica()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta", "gamma");

@@ -14,6 +14,7 @@ using Xunit;
 namespace Swarm.IntegrationTests.Agents;
 
 /// <summary>Webhooks of a full agent, which reach only the two loopback listeners of the test.</summary>
+[Trait("Tier", "Full")]
 public sealed class WebhookTests
 {
     private readonly ConcurrentQueue<(string Path, string Key, string Token, JsonNode Body)> _requests = new();

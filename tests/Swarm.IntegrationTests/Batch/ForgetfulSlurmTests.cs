@@ -13,6 +13,7 @@ namespace Swarm.IntegrationTests.Batch;
 /// A controller that forgets jobs or responds late or never. Scripted commands come first on PATH, and each listing
 /// returns the test's next response.
 /// </summary>
+[Trait("Tier", "Full")]
 public sealed class ForgetfulSlurmTests : IAsyncLifetime, IDisposable
 {
     private const string Forgotten = "true";

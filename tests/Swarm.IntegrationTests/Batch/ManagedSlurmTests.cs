@@ -7,6 +7,7 @@ using Xunit;
 namespace Swarm.IntegrationTests.Batch;
 
 /// <summary>Site policies: accounts, limits, GPUs, licences and preemption.</summary>
+[Trait("Tier", "Full")]
 public sealed class ManagedSlurmTests(ManagedSlurmFixture slurm)
     : SlurmTestBase(slurm), IClassFixture<ManagedSlurmFixture>
 {

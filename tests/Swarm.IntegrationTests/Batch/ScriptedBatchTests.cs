@@ -70,6 +70,7 @@ public sealed class ScriptedBatchTests : IAsyncLifetime, IDisposable
     [InlineData("lsf")]
     [InlineData("pbs")]
     [InlineData("flux")]
+    [Trait("Tier", "Full")]
     public async Task Elements_share_one_submission_and_a_retry_runs_only_the_failed_one(string plugin)
     {
         TestSite site = _net.Add("alpha");

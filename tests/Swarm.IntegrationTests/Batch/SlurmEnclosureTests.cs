@@ -8,6 +8,7 @@ using Xunit;
 namespace Swarm.IntegrationTests.Batch;
 
 /// <summary>Sandboxes, containers and resource usage of jobs on a real cluster.</summary>
+[Trait("Tier", "Full")]
 public sealed class SlurmEnclosureTests(SlurmFixture slurm) : IClassFixture<SlurmFixture>, IAsyncLifetime
 {
     private readonly TestNet _net = TestNet.Create();
@@ -158,7 +159,6 @@ public sealed class SlurmEnclosureTests(SlurmFixture slurm) : IClassFixture<Slur
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch", "podman", "runc")]
-    [Trait("Tier", "Full")]
     public async Task A_job_runs_in_its_podman_container_and_leaves_none_behind()
     {
         using TempFolder folder = new();
@@ -166,7 +166,6 @@ public sealed class SlurmEnclosureTests(SlurmFixture slurm) : IClassFixture<Slur
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch", "apptainer")]
-    [Trait("Tier", "Full")]
     public async Task A_job_runs_in_its_Apptainer_container()
     {
         using TempFolder folder = new();

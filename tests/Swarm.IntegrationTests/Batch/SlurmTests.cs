@@ -241,6 +241,7 @@ public sealed class SlurmTests(SlurmFixture slurm) : SlurmTestBase(slurm), IClas
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
+    [Trait("Tier", "Full")]
     public async Task A_controller_that_logs_much_still_answers()
     {
         await using SlurmCluster cluster = await SlurmCluster.StartAsync(nodes: 1);
@@ -258,6 +259,7 @@ public sealed class SlurmTests(SlurmFixture slurm) : SlurmTestBase(slurm), IClas
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
+    [Trait("Tier", "Full")]
     public async Task A_job_outlives_its_controller()
     {
         // A separate cluster: a killed controller may reuse job ids that its nodes remember.

@@ -264,6 +264,7 @@ public sealed class BrokerProcessTests
     }
 
     [RequiresTool("nats-server", "setsid")]
+    [Trait("Tier", "Full")]
     public async Task A_frozen_server_is_replaced()
     {
         await using StateFolder state = new();

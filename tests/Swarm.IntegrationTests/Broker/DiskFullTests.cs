@@ -14,6 +14,7 @@ namespace Swarm.IntegrationTests.Broker;
 /// The broker's disk fills up: appends are refused with the reason, nothing is lost, and writes resume once space is
 /// freed.
 /// </summary>
+[Trait("Tier", "Full")]
 public sealed class DiskFullTests
 {
     private static readonly CancellationToken None = CancellationToken.None;

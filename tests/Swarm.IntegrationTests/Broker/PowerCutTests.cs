@@ -16,6 +16,7 @@ namespace Swarm.IntegrationTests.Broker;
 /// <summary>
 /// Cuts the power of the broker's disk during writes, and checks for acknowledged entries that are lost.
 /// </summary>
+[Trait("Tier", "Full")]
 public sealed class PowerCutTests
 {
     private const int Cuts = 3;

@@ -101,6 +101,7 @@ public sealed class StreamTests : IAsyncLifetime, IDisposable
     }
 
     [RequiresTool("podman", "runc")]
+    [Trait("Tier", "Full")]
     public async Task A_job_in_a_container_gets_its_standard_input()
     {
         using TempFolder folder = new();

@@ -12,6 +12,7 @@ using Xunit;
 namespace Swarm.IntegrationTests.Movers;
 
 /// <summary>Transfers with real rsync and ssh servers, and their faults.</summary>
+[Trait("Tier", "Full")]
 public sealed class MoverTests
 {
     // An interrupted ssh loses up to its 2 MiB window, which must be well within the allowed retransmission.

@@ -6,6 +6,7 @@ using Xunit;
 namespace Swarm.IntegrationTests.Movers;
 
 /// <summary>Keys that may only run the real rrsync, or only sftp.</summary>
+[Trait("Tier", "Full")]
 public sealed class RestrictedSshTests
 {
     [RequiresTool("rsync", "rrsync", "sshd", "ssh")]

@@ -20,6 +20,7 @@ public sealed class S3MoverTests : TestWithPrograms
 
     // One server for all steps: it takes seconds to start.
     [RequiresTool("weed")]
+    [Trait("Tier", "Full")]
     public async Task Objects_and_prefixes_go_to_a_real_server_and_come_back()
     {
         int port = LoopbackPort.Reserve();

@@ -11,6 +11,7 @@ using static Swarm.IntegrationTests.Staging.Orders;
 namespace Swarm.IntegrationTests.Plugins;
 
 /// <summary>No process of a Dask cluster outlives its activity, however that ends.</summary>
+[Trait("Tier", "Full")]
 public sealed class DaskCleanupTests : IAsyncLifetime
 {
     private const string Package = "/usr/lib/python3/dist-packages/distributed/__init__.py";

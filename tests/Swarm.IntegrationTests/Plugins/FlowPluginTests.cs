@@ -12,6 +12,7 @@ using static Swarm.IntegrationTests.Staging.Orders;
 
 namespace Swarm.IntegrationTests.Plugins;
 
+[Trait("Tier", "Full")]
 public sealed class FlowPluginTests : IAsyncLifetime
 {
     // The interpreter that has Debian's packages; another may come first on PATH.

@@ -80,6 +80,7 @@ public sealed class FunctionPluginTests : IAsyncLifetime
     }
 
     [RequiresTool("dotnet", "podman", "runc")]
+    [Trait("Tier", "Full")]
     public async Task A_function_runs_in_a_container_that_has_nothing_but_dotnet()
     {
         using TempFolder folder = new();

@@ -13,6 +13,7 @@ using static Swarm.IntegrationTests.Staging.Orders;
 namespace Swarm.IntegrationTests.Plugins;
 
 /// <summary>Scripts and maps on the real Parsl. Starting it takes seconds, so each test checks much.</summary>
+[Trait("Tier", "Full")]
 public sealed class ParslPluginTests : IAsyncLifetime
 {
     private const string Tool = "parsl-perf";

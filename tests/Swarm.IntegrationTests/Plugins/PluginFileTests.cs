@@ -24,6 +24,7 @@ public sealed class PluginFileTests : IAsyncLifetime, IDisposable
     public void Dispose() => _files.Dispose();
 
     [Fact]
+    [Trait("Tier", "Full")]
     public async Task The_documented_example_is_a_working_plugin()
     {
         TestSite site = Add("greet", DocExample.Of("greet"));
@@ -46,6 +47,7 @@ public sealed class PluginFileTests : IAsyncLifetime, IDisposable
     [InlineData("echo '{\"failed\":\"no beam\",\"code\":\"TransferFailed\"}'", ErrorCode.TransferFailed, "no beam")]
     [InlineData("echo '[1]'; echo '{\"failed\":\"no beam\",\"code\":\"None\"}'", ErrorCode.PluginFailed, "no beam")]
     [InlineData("trap '' TERM; while :; do sleep 1; done", ErrorCode.TimedOut, "limit of 1 s")]
+    [Trait("Tier", "Full")]
     public async Task A_misbehaving_program_fails_only_its_attempt(string line, ErrorCode code, string expected)
     {
         TestSite site = Add("bad", $"#!/bin/bash\n{line}\n");
@@ -97,6 +99,7 @@ public sealed class PluginFileTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
     public async Task The_documented_project_builds_a_plugin_assembly()
     {
         const string Page = "src/Swarm.Plugins/README.md";

@@ -50,6 +50,7 @@ public sealed class PythonEnvironmentTests : IAsyncLifetime
     }
 
     [RequiresTool(Python, "conda")]
+    [Trait("Tier", "Full")]
     public async Task A_script_runs_in_the_conda_environment_of_a_name_or_a_path()
     {
         string conda = RequiresToolAttribute.Find("conda")!;

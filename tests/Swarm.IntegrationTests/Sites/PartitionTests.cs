@@ -63,6 +63,7 @@ public sealed class PartitionTests : IAsyncLifetime
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task Work_that_was_taken_back_runs_again_and_its_late_result_is_not_used()
     {
         CampaignGraph graph = await DelegateAsync(["scope"], ["node"]);
@@ -81,6 +82,7 @@ public sealed class PartitionTests : IAsyncLifetime
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task Another_agent_takes_over_as_gateway_and_nothing_runs_twice()
     {
         CampaignGraph graph = await DelegateAsync(["a", "b", "c"], ["node"]);

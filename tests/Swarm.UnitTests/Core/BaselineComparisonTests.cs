@@ -9,6 +9,7 @@ namespace Swarm.UnitTests.Core;
 /// <summary>
 /// Checks that the live-majority baselines are fair comparisons: without faults they run nearly every job once.
 /// </summary>
+[Trait("Tier", "Full")]
 public sealed class BaselineComparisonTests
 {
     [Fact]

@@ -31,6 +31,7 @@ public sealed class ExplorerTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
+    [Trait("Tier", "Full")]
     public void An_unannounced_decision_survives_two_ballot_changes(int byzantine)
     {
         Explorer explorer = new(new ExplorerOptions

@@ -6,6 +6,7 @@ using Xunit;
 namespace Swarm.UnitTests.Core;
 
 /// <summary>Runs one seed of each small-swarm scenario: no work is lost and every equivocator is identified.</summary>
+[Trait("Tier", "Full")]
 public sealed class FaultScenarioTests
 {
     private const int Small = 10;

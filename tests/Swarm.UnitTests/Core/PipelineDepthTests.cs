@@ -9,6 +9,7 @@ namespace Swarm.UnitTests.Core;
 /// <summary>
 /// Pipelining: later slots of a bucket are decided before earlier ones reach the log, and are applied in order.
 /// </summary>
+[Trait("Tier", "Full")]
 public sealed class PipelineDepthTests
 {
     private const int Activities = 8;

@@ -7,6 +7,7 @@ using Xunit;
 namespace Swarm.UnitTests.Core;
 
 /// <summary>Simulated swarms with a poison activity, which kills the agent that runs it.</summary>
+[Trait("Tier", "Full")]
 public sealed class PoisonActivitySimulationTests
 {
     private const int Activities = 60;

@@ -16,6 +16,7 @@ public sealed class ProposerRotationTests
 
     [Theory]
     [MemberData(nameof(Cases))]
+    [Trait("Tier", "Full")]
     public void A_swarm_of_four_meets_the_expectation(string name)
     {
         ProposerCase one = Case(name);

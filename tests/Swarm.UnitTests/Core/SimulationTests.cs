@@ -62,6 +62,7 @@ public sealed class SimulationTests
 
     [Theory]
     [MemberData(nameof(OtherPolicies))]
+    [Trait("Tier", "Full")]
     public void No_other_policy_violates_an_invariant_under_faults(PolicyKind policy)
     {
         SimOptions options = new() { Scale = SimScale.Schedule };

@@ -34,6 +34,7 @@ public sealed class SimulatedExperimentTests : IDisposable
     [InlineData("byzantine, agents: 1, behaviour: zero-bids", "altered", false)]
     [InlineData("byzantine, agents: 1, behaviour: withhold-votes", "altered", false)]
     [InlineData("byzantine, agents: 1, behaviour: forge-votes", "altered", false)]
+    [Trait("Tier", "Full")]
     public async Task A_fault_takes_effect_and_nothing_is_lost(string fault, string evidence, bool removesAgents)
     {
         await _lab.RunAsync(ExitCode.Done, $"{Base}faults: [{{at: 500ms, kind: {fault}}}]");

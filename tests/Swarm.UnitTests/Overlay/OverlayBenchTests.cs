@@ -19,6 +19,7 @@ public sealed class OverlayBenchTests : IDisposable
     public void Dispose() => File.Delete(_file);
 
     [Fact]
+    [Trait("Tier", "Full")]
     public async Task The_command_compares_all_builders()
     {
         await File.WriteAllTextAsync(_file, Four);

@@ -54,6 +54,7 @@ public sealed class CampaignCodecTests
             }));
 
     [Fact]
+    [Trait("Tier", "Full")]
     public void Out_of_range_fields_throw_only_documented_exceptions() => Check.One(
         Config.QuickThrowOnFailure.WithMaxTest(5000),
         Prop.ForAll(
@@ -86,6 +87,7 @@ public sealed class CampaignCodecTests
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
     public void Too_many_activities_are_refused_as_soon_as_they_are_counted()
     {
         byte[] empty = [0x1A, 0x00];

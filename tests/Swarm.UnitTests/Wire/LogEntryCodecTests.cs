@@ -109,6 +109,7 @@ public sealed class LogEntryCodecTests
             }));
 
     [Fact]
+    [Trait("Tier", "Full")]
     public void Out_of_range_fields_throw_only_documented_exceptions() => Check.One(
         Config.QuickThrowOnFailure.WithMaxTest(5000),
         Prop.ForAll(

@@ -11,6 +11,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Wire;
 
+[Trait("Tier", "Full")]
 public sealed class RecordingCodecTests
 {
     private static readonly RecordedProcess s_process = new(

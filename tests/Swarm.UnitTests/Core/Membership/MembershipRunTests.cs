@@ -4,6 +4,7 @@ using Xunit;
 namespace Swarm.UnitTests.Core.Membership;
 
 /// <summary>Simulated swarms form and remove the members that cannot take part.</summary>
+[Trait("Tier", "Full")]
 public sealed class MembershipRunTests
 {
     private const int Agents = 30;

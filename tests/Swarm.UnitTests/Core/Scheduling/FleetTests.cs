@@ -5,6 +5,7 @@ using Xunit;
 namespace Swarm.UnitTests.Core.Scheduling;
 
 /// <summary>Simulated fleets: every policy finishes the work, and Swarm's policy is competitive.</summary>
+[Trait("Tier", "Full")]
 public sealed class FleetTests
 {
     private const int Tasks = 60;

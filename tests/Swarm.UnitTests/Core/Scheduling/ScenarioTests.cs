@@ -4,6 +4,7 @@ using Xunit;
 namespace Swarm.UnitTests.Core.Scheduling;
 
 /// <summary>The simulator's scheduling scenarios: idle capacity, reservations, fair share and limits.</summary>
+[Trait("Tier", "Full")]
 public sealed class ScenarioTests
 {
     public static TheoryData<string> Names => [.. ScenarioRun.Names];
