@@ -1,6 +1,6 @@
 using Xunit;
 
-namespace Swarm.IntegrationTests.Batch;
+namespace Swarm.Tests;
 
 /// <summary>One cluster of two nodes for all tests of a class, where Slurm is installed.</summary>
 public class SlurmFixture : IAsyncLifetime
