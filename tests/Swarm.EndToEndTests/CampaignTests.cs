@@ -7,14 +7,15 @@ namespace Swarm.EndToEndTests;
 /// <summary>The campaigns of this repository at sites of several kinds, with the same results everywhere.</summary>
 [Collection(CheckoutBuildCollection.Name)]
 [Trait("Tier", "Full")]
-public sealed class CampaignTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
+public sealed class CampaignTests(TestPrograms programs, SlurmFixture slurm, ITestOutputHelper output)
+    : IClassFixture<TestPrograms>, IClassFixture<SlurmFixture>
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(4);
 
     [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch", "dask")]
     public async Task The_microscopy_scores_are_the_same_with_every_engine()
     {
-        await using SlurmCluster cluster = await SlurmCluster.StartAsync(nodes: 2);
+        SlurmCluster cluster = slurm.Cluster;
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
         await swarm.AddAsync("instrument");
         await swarm.AddAsync("hpc", Place(cluster, "cores=4"));
@@ -43,7 +44,7 @@ public sealed class CampaignTests(TestPrograms programs, ITestOutputHelper outpu
         "/usr/share/doc/bowtie2/examples/reads/longreads.fq.gz")]
     public async Task The_variants_match_the_reference_script_across_different_sites()
     {
-        await using SlurmCluster cluster = await SlurmCluster.StartAsync(nodes: 2);
+        SlurmCluster cluster = slurm.Cluster;
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
         await using SshServer archive = await SshServer.StartAsync(swarm.Home);
         await using ChildProgram byHand = ChildProgram.Start(

@@ -1,4 +1,5 @@
 using System.Net;
+using Swarm.EndToEndTests.Support;
 using Swarm.Model;
 using Xunit;
 using Xunit.Abstractions;
@@ -6,15 +7,18 @@ using Xunit.Abstractions;
 namespace Swarm.EndToEndTests;
 
 /// <summary>Real agents run Pegasus workflows, and the results equal those of the same commands run by hand.</summary>
-public sealed class PegasusTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
+public sealed class PegasusTests(TestPrograms programs, SoloSwarm solo, ITestOutputHelper output)
+    : IClassFixture<TestPrograms>, IClassFixture<SoloSwarm>, IDisposable
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(3);
+
+    public void Dispose() => solo.WriteLogs(output);
 
     [RequiresTool("nats-server", RequiresToolAttribute.ForgePython)]
     [Trait("Tier", "Full")]
     public async Task Workflows_from_the_python_api_give_the_results_of_their_commands()
     {
-        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "solo");
+        TestSwarm swarm = await solo.UseAsync();
         foreach (string shape in new[] { "pipeline", "diamond", "split", "merge", "hierarchy", "generated" })
         {
             string folder = await GenerateAsync(swarm, shape);
@@ -58,7 +62,7 @@ public sealed class PegasusTests(TestPrograms programs, ITestOutputHelper output
     [RequiresTool("nats-server")]
     public async Task Special_files_work_and_a_failed_workflow_is_resumed()
     {
-        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "solo");
+        TestSwarm swarm = await solo.UseAsync();
         string folder = Directory.CreateDirectory(swarm.Home.File("special")).FullName;
         swarm.Home.File("special/db", "0\n");
         swarm.Home.File("special/notify", "#!/bin/sh\necho $PEGASUS_EVENT $PEGASUS_JOBID >>\"$1\"\n");
@@ -115,7 +119,7 @@ public sealed class PegasusTests(TestPrograms programs, ITestOutputHelper output
         using HttpListener listener = new() { Prefixes = { server } };
         listener.Start();
         Task serving = ServeAsync(listener);
-        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "solo");
+        TestSwarm swarm = await solo.UseAsync();
         string folder = Directory.CreateDirectory(swarm.Home.File("mirrors")).FullName;
         swarm.Home.File("mirrors/workflow.yml", $$"""
             pegasus: 5.0.4

@@ -6,14 +6,15 @@ namespace Swarm.EndToEndTests;
 
 /// <summary>An agent that launches pilots on a real cluster.</summary>
 [Trait("Tier", "Full")]
-public sealed class PilotTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
+public sealed class PilotTests(TestPrograms programs, SlurmFixture slurm, ITestOutputHelper output)
+    : IClassFixture<TestPrograms>, IClassFixture<SlurmFixture>
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(3);
 
     [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
     public async Task Pilots_start_for_work_and_their_outputs_outlive_them()
     {
-        await using SlurmCluster cluster = await SlurmCluster.StartAsync(nodes: 2);
+        SlurmCluster cluster = slurm.Cluster;
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
         await swarm.AddAsync("login", Login(cluster, "pilots.max=2", "pilots.idle=00:00:03"));
         Assert.Empty(await cluster.JobsAsync());
@@ -36,7 +37,7 @@ public sealed class PilotTests(TestPrograms programs, ITestOutputHelper output) 
     [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
     public async Task A_restarted_agent_recovers_its_pilots_and_a_stopped_one_cancels_them()
     {
-        await using SlurmCluster cluster = await SlurmCluster.StartAsync(nodes: 2);
+        SlurmCluster cluster = slurm.Cluster;
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
         TestAgent agent = await swarm.AddAsync("login", Login(cluster, "pilots.min=1", "pilots.max=1"));
         await Until.HoldsAsync(async () => await PilotsAsync() is [{ State: "working" }], s_limit, "it works");
@@ -61,7 +62,7 @@ public sealed class PilotTests(TestPrograms programs, ITestOutputHelper output) 
     [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
     public async Task Work_on_a_killed_or_expired_pilot_is_rerun_on_another()
     {
-        await using SlurmCluster cluster = await SlurmCluster.StartAsync(nodes: 2);
+        SlurmCluster cluster = slurm.Cluster;
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
         await swarm.AddAsync("login", Login(cluster, "pilots.max=2", "pilots.idle=00:00:10"));
         string line = $"{swarm.RecordExecution}; [ $SWARM_ATTEMPT != 1 ] || exec sleep 300; echo $SWARM_AGENT > out";
