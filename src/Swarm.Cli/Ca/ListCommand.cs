@@ -18,7 +18,7 @@ internal static class ListCommand
         return binder.Bind(
             new Command(
                 "list",
-                "List the certificates, tokens and revocations of the CA or of a issuing agent")
+                "List the certificates, tokens and revocations of the CA or of an issuing agent")
             {
                 folder,
                 by,

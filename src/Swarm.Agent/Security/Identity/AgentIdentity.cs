@@ -121,7 +121,7 @@ internal sealed class AgentIdentity : IDisposable
         {
             throw new SwarmException(
                 ErrorCode.PeerRefused,
-                $"the issuer's issuer grant also expires at {NotAfter:u}: the operator must renew it with 'swarm ca "
+                $"the issuer's grant also expires at {NotAfter:u}: the operator must renew it with 'swarm ca "
                 + "token --issuer'");
         }
 
