@@ -181,6 +181,25 @@ public sealed class FaultTests(TestPrograms programs, ITestOutputHelper output) 
         Assert.Equal(2, swarm.Executions().Count(line => line.StartsWith("make ", StringComparison.Ordinal)));
     }
 
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    public async Task A_watch_continues_at_the_next_agent_when_its_own_is_stopped()
+    {
+        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a", "b");
+        string id = await swarm.DispatchAsync("b", "watched", "--bash", "work", swarm.WaitFor("go"), "--on", "a");
+        CampaignWatcher watcher = swarm.Watch(id, "b,a");
+        await watcher.WaitForChangeAsync(
+            change => change.Activity == "work" && change.State == "Running", s_limit, "the work runs");
+
+        (await swarm.RunAsync("agent", "stop", "b")).AssertSuccess();
+        swarm.Open("go");
+
+        (await watcher.WaitForExitAsync(s_limit)).AssertSuccess();
+        Assert.Equal(
+            Enumerable.Range(1, watcher.Changes.Count).Select(n => (long)n),
+            watcher.Changes.Select(change => change.Number));
+    }
+
     private static Task<string> DispatchGatedAsync(TestSwarm swarm, string name) => swarm.DispatchAsync(
         "a", name,
         "--bash", "work", $"{swarm.RecordExecution}; {swarm.WaitFor("go")}; echo $SWARM_AGENT > by.txt", "--writes",

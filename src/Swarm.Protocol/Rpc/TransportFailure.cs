@@ -10,6 +10,7 @@ namespace Swarm.Protocol.Rpc;
 /// </summary>
 internal static class TransportFailure
 {
+    private const long Http2NoError = 0;
     private const long Http2ProtocolError = 1;
 
     /// <summary>Whether the exception comes from the HTTP layer.</summary>
@@ -26,7 +27,10 @@ internal static class TransportFailure
         {
             switch (cause)
             {
-                case HttpProtocolException { ErrorCode: >= 0 and <= 13 } reset:
+                case HttpProtocolException { ErrorCode: Http2NoError }:
+                    // A server that stops says this to the calls that are still open.
+                    return new Status(StatusCode.Unavailable, $"The server at {address} has stopped.", failure);
+                case HttpProtocolException { ErrorCode: > 0 and <= 13 } reset:
                     // PROTOCOL_ERROR is how .NET reports a peer that answers no pings or does not speak HTTP/2.
                     return new Status(
                         reset.ErrorCode == Http2ProtocolError
