@@ -70,6 +70,30 @@ public sealed class OrdinaryUserTests(SoloSwarm solo, ITestOutputHelper output) 
     }
 
     [RequiresTool("nats-server", AsOrdinaryUser = true)]
+    public async Task An_unreadable_folder_in_an_input_or_an_output_fails_at_once_with_the_remedy()
+    {
+        TestSwarm swarm = await solo.UseAsync();
+        string closed = Directory.CreateDirectory(swarm.Home.File("reads/closed")).FullName;
+        File.SetUnixFileMode(closed, UnixFileMode.None);
+        CommandResult refused = await swarm.TryDispatchAsync(
+            "solo", null, "input", "--bash", "list", "ls reads", "--reads", "reads");
+        Directory.Delete(closed);
+
+        string id = await swarm.DispatchAsync(
+            "solo", "output",
+            "--bash", "make", $"{swarm.RecordExecution}; mkdir -p d/e; touch d/e/f; chmod 0 d/e", "--writes", "d");
+
+        refused.AssertRefused(2, "reads/closed", "make it readable");
+        CampaignJson facts = await swarm.WaitForEndAsync(id, "solo");
+        Assert.Equal("OutputRejected", facts.CodeOf("make"));
+        Assert.Contains("make it readable", facts.RootCause, StringComparison.Ordinal);
+        Assert.Single(swarm.Executions());
+
+        // The workspace of a failure is kept, and the test's home must be removable.
+        await SystemTool.RunAsync("chmod", "-R", "u+rwX", Path.Combine(swarm.Founder.StateFolder, "data"));
+    }
+
+    [RequiresTool("nats-server", AsOrdinaryUser = true)]
     public async Task An_unwritable_folder_or_an_unreadable_file_is_named_with_the_remedy()
     {
         TestSwarm swarm = await solo.UseAsync();

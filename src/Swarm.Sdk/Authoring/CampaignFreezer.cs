@@ -76,6 +76,14 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client)
                     bool hasRemedy = Placeholders.Any.IsMatch(relative.Path);
                     _problems.Add(new CampaignProblem(activity.Name, bad.Message, hasRemedy ? "" : "rename the file"));
                 }
+                catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+                {
+                    _problems.Add(new CampaignProblem(
+                        activity.Name,
+                        $"the folder '{Printable.Of(relative.Path)}' cannot be read: "
+                        + Printable.Of(unreadable.Message.TrimEnd('.'), 400),
+                        "make it readable"));
+                }
             }
         }
     }

@@ -23,8 +23,7 @@ internal sealed class OutputCollector(DiskContentStore store, ManifestFormat for
             return [];
         }
 
-        (FoundFile File, string Path)[] found =
-            [.. new OutputFinder(workspace).Find().Select(one => (one.Value, one.Key))];
+        (FoundFile File, string Path)[] found = Find(workspace);
         foreach ((_, string path) in found)
         {
             RefuseUnusable(path, path);
@@ -79,6 +78,23 @@ internal sealed class OutputCollector(DiskContentStore store, ManifestFormat for
 
         await store.EnsureEmptyBlobAsync(outputs, workspace.Pins, cancellationToken);
         return await BuildManifestAsync(outputs, workspace, cancellationToken);
+    }
+
+    private static (FoundFile File, string Path)[] Find(Workspace workspace)
+    {
+        try
+        {
+            return [.. new OutputFinder(workspace).Find().Select(one => (one.Value, one.Key))];
+        }
+        catch (UnauthorizedAccessException refused)
+        {
+            // Another agent would only run the program again, with the same result.
+            throw new SwarmException(
+                ErrorCode.OutputRejected,
+                $"a folder of its outputs cannot be read ({Printable.Of(refused.Message.TrimEnd('.'), 400)}); let the "
+                + "program make it readable",
+                refused);
+        }
     }
 
     // Check now: consumers and publishing reject such paths, and an accepted result can no longer fail.
