@@ -41,6 +41,24 @@ public sealed class CampaignStatisticsTests
     }
 
     [Fact]
+    public void The_critical_path_goes_on_before_a_closing_hook()
+    {
+        int first = _campaign.Succeed(_campaign.Add("first"), seconds: 10);
+        _campaign.Succeed(_campaign.Add("second", first), seconds: 5);
+        _campaign.Succeed(_campaign.Add("notify"));
+
+        CampaignStatistics stats = CampaignStatistics.Of(_campaign.Trace(ActivityState.Completed));
+
+        Assert.Equal(
+            [
+                new PathStep(0, "first", "a", 0, 0, 0, 10 * Second),
+                new PathStep(1, "second", "a", 0, 0, 0, 5 * Second),
+                new PathStep(2, "notify", "a", 0, 0, 0, Second),
+            ],
+            stats.CriticalPath);
+    }
+
+    [Fact]
     public void The_critical_path_divides_the_wall_time()
     {
         _campaign.Succeed(_campaign.Add("quick"));
