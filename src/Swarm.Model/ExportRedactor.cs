@@ -6,10 +6,15 @@ namespace Swarm.Model;
 internal static class ExportRedactor
 {
     private const string Hidden = "***";
-    private const string Value = @"(?:""[^""]*""|'[^']*'|[^\s;&|""']+)";
+    private const string Quoted = @"""(?:\\[\s\S]|[^""\\])*""|""[^""]*""|'[^']*'";
+    private const string Unquoted = @"(?:\\[^\r\n]|[^\s;&|""'])";
+    private const string Value = $"(?:{Quoted}|{Unquoted}+)";
+
+    // In a shell, a backslash at the end of a line is part of the gap between two words.
+    private const string Gap = @"(?:\s|\\\r?\n)";
 
     // A flag that another one follows has no value, and the other one may have a secret.
-    private const string FlagValue = @"(?:""[^""]*""|'[^']*'|-?[^\s;&|""'-][^\s;&|""']*)";
+    private const string FlagValue = $@"(?:{Quoted}|-?(?:\\[^\r\n]|[^\s;&|""'\\-]){Unquoted}*)";
 
     // Shorter values, such as a thread count or a sample's name, occur in commands by chance.
     private const int MinVariableLength = 8;
@@ -19,9 +24,13 @@ internal static class ExportRedactor
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.NonBacktracking;
 
     private static readonly Regex s_userInfo = new(@"(://)[^\s/?]*@", Options);
+
+    // A password with an unescaped '/'. Only digits before the slash would be a port.
+    private static readonly Regex s_slashedLogin = new(@"(://)[\w.-]+:[0-9]*[^\s@?/0-9][^\s@?]*@", Options);
     private static readonly Regex s_query = new(@"(://[^\s?""]*\?)[^\s'""]+(?:'+[^\s'"":;,.)][^\s'""]*)*", Options);
-    private static readonly Regex s_assignment = new($@"({SecretPatterns.Name}[""']?\s*[=:]\s*){Value}", Options);
-    private static readonly Regex s_flag = new($@"((?:^|\s)-{SecretPatterns.Name}\s+){FlagValue}", Options);
+    private static readonly Regex s_assignment =
+        new($@"({SecretPatterns.Name}[""']?\s*[=:]{Gap}*){Value}", Options);
+    private static readonly Regex s_flag = new($@"((?:^|\s)-{SecretPatterns.Name}{Gap}+){FlagValue}", Options);
     private static readonly Regex s_login =
         new(@"((?:^|\s)(?:-u|--user|--proxy-user)[\s=]*[""']?[a-z0-9_.@-]+:)[^\s""']+", Options);
     private static readonly Regex s_header = new(@"((?:authorization|cookie):\s*|\bbearer\s+)[^""'\n]+", Options);
@@ -45,9 +54,8 @@ internal static class ExportRedactor
         return s_userInfo.Replace(query < 0 ? text : $"{text[..query]}?{Hidden}", "$1");
     }
 
-    /// <summary>A value of metadata without tokens and the secrets of URLs; hidden if its key names a secret.</summary>
-    internal static string Metadata(string key, string value) =>
-        IsSecret(key, value) ? Hidden : MetadataValue(value);
+    /// <summary>A value of metadata as <see cref="Text"/>; hidden if its key names a secret.</summary>
+    internal static string Metadata(string key, string value) => IsSecret(key, value) ? Hidden : Text(value);
 
     /// <summary>A value of metadata without tokens and the secrets of URLs, whatever its key.</summary>
     internal static string MetadataValue(string value) => s_token.Replace(Urls(value), Hidden);
@@ -68,9 +76,7 @@ internal static class ExportRedactor
     /// <summary>A command's arguments as <see cref="Text"/>, and without the values of its variables.</summary>
     internal static IEnumerable<string> Arguments(IEnumerable<string> arguments, IEnumerable<string> variableValues)
     {
-        string[] values =
-            [.. variableValues.Where(value => value.Length >= MinVariableLength)
-                .OrderByDescending(value => value.Length)];
+        string[] values = LongestFirst(variableValues);
         string previous = "";
         foreach (string argument in arguments)
         {
@@ -78,12 +84,26 @@ internal static class ExportRedactor
             bool isSecret = isValue && (IsSecret(previous, argument)
                 || (previous is "-u" or "--user" or "--proxy-user"
                     && argument.Contains(':', StringComparison.Ordinal)));
-            yield return isSecret ? Hidden
-                : Text(
-                    values.Aggregate(argument, (text, value) => text.Replace(value, Hidden, StringComparison.Ordinal)));
+            yield return isSecret ? Hidden : Text(Without(WithoutWholeValue(argument, previous), values));
             previous = argument;
         }
     }
+
+    /// <summary>A program's output without tokens, keys and the values of its variables with secret names.</summary>
+    internal static string Output(string text, IReadOnlyDictionary<string, string> variables) => s_token.Replace(
+        Without(text, LongestFirst(variables.Where(one => IsSecret(one.Key, one.Value)).Select(one => one.Value))),
+        Hidden);
+
+    private static string[] LongestFirst(IEnumerable<string> values) =>
+        [.. values.Where(value => value.Length >= MinVariableLength).OrderByDescending(value => value.Length)];
+
+    private static string Without(string text, string[] values) =>
+        values.Aggregate(text, (rest, value) => rest.Replace(value, Hidden, StringComparison.Ordinal));
+
+    // The value in an argument NAME=VALUE goes to its end, unless the argument is a script: the first, or after -c.
+    private static string WithoutWholeValue(string argument, string previous) =>
+        previous is not ("" or ['-', .., 'c']) && argument.Split('=', 2) is [var name, [_, ..] value]
+        && IsSecret(name, value) ? $"{name}={Hidden}" : argument;
 
     // In a path, '?' and '@' are ordinary characters.
     private static bool IsRemote(string text) => text.Split("://", 2) is [var scheme, _]
@@ -93,5 +113,5 @@ internal static class ExportRedactor
         s_name.IsMatch(name) && !SecretPatterns.IsHarmless($"{name}={value}");
 
     private static string Urls(string text) => text.Contains("://", StringComparison.Ordinal)
-        ? s_query.Replace(s_userInfo.Replace(text, "$1"), "$1" + Hidden) : text;
+        ? s_query.Replace(s_slashedLogin.Replace(s_userInfo.Replace(text, "$1"), "$1"), "$1" + Hidden) : text;
 }

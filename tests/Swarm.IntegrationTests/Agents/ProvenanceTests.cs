@@ -219,8 +219,8 @@ public sealed class ProvenanceTests
             .Metadata("source", token).Metadata("DB_PASS", "hunter1");
         Swarm.Sdk.Activity load = campaign.Bash("load", $"DB_PASS=hunter2 PASSES=3 echo {token} --keyframes 9")
             .Stdout("a").OutputMetadata("a", "note", token);
-        campaign.Bash("push", $"echo \"error: DB_PASS=hunter3 PASSES=3 {token} refused\" >&2; exit 1")
-            .Reads(load.Output);
+        campaign.Bash("push", $"echo \"error: DB_PASS=hunter3 PASSES=3 {token} $MY_TOKEN\" >&2; exit 1")
+            .Reads(load.Output).Env("MY_TOKEN", "hunter-four").Metadata("login", "User=ann;Password=hunter5");
         await DispatchAsync(campaign, client);
         Lineage lineage = await client.ReadProvenanceAsync("last", s_none);
         WfInstance instance = await WfRecording.ReadAsync(client, "last");

@@ -94,6 +94,34 @@ public sealed class SecretPatternsTests
     public void Metadata_loses_the_value_of_a_secret_key(string key, string value, string expected) =>
         Assert.Equal(expected, ExportRedactor.Metadata(key, value));
 
+    [Theory]
+    [InlineData("run --password \\\n  hunter -v", "run --password \\\n  *** -v")]
+    [InlineData("DB_PASS=\\\nhunter run", "DB_PASS=\\\n*** run")]
+    [InlineData("DB_PASS=\"a\\\"hunter\" run", "DB_PASS=*** run")]
+    [InlineData("DB_PASS=hun\\ ter\\;1 run", "DB_PASS=*** run")]
+    [InlineData("run --password hun\\ ter -v", "run --password *** -v")]
+    [InlineData("run --auth \\\n --password hunter", "run --auth \\\n --password ***")]
+    [InlineData("mysql://bob:hun/ter@db/x", "mysql://db/x")]
+    [InlineData("https://example.org:8080/ann@lab", "https://example.org:8080/ann@lab")]
+    [InlineData("Server=db;Password=hunter", "Server=db;Password=***")]
+    public void Commands_and_metadata_lose_the_whole_value(string text, string expected)
+    {
+        Assert.Equal(expected, ExportRedactor.Text(text));
+        Assert.Equal(expected, ExportRedactor.Metadata("note", text));
+    }
+
+    [Fact]
+    public void The_value_in_one_argument_is_hidden_to_its_end_unless_that_is_a_script() => Assert.Equal(
+        ["env", "DB_PASS=***", "--token=***", "sh", "-ec", "DB_PASS=*** run"],
+        ExportRedactor.Arguments(["env", "DB_PASS=hun ter", "--token=hun;ter", "sh", "-ec", "DB_PASS=hunter run"], []));
+
+    [Fact]
+    public void Output_loses_the_values_of_secret_variables_and_the_start_of_a_key() => Assert.Equal(
+        "using *** for NA12878-liver\n***",
+        ExportRedactor.Output(
+            $"using hunter-one for NA12878-liver\n-----BEGIN {"PRIVATE"} KEY-----\n{Filler}",
+            new Dictionary<string, string> { ["MY_TOKEN"] = "hunter-one", ["SAMPLE"] = "NA12878-liver" }));
+
     private static void AssertRemoved(string template, string secret)
     {
         string text = template.Replace("#", secret, StringComparison.Ordinal);

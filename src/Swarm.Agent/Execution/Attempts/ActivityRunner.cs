@@ -338,7 +338,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         await _detached.WhenSettled(order.Activity);
         state.Token.ThrowIfCancellationRequested();
         state.Run.DetachedJob = order.Reuse is null ? _detached.Take(order.Activity) : null;
-        return await state.Run.RunAsync(
+        ActivityOutcome outcome = await state.Run.RunAsync(
             (stage, note) => _mailbox.PostAsync(
                 new AgentInput.RunAdvanced(new RunReport(order.Activity, order.Attempt, stage, note)
                 {
@@ -347,6 +347,10 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
                 state.Token),
             state.Interruption,
             state.Token);
+
+        // The message quotes the program's last output, and goes into the log and into reports.
+        return outcome is ActivityOutcome.Failed failed
+            ? failed with { Message = ExportRedactor.Output(failed.Message, order.Spec.Environment) } : outcome;
     }
 
     private void SettleDetached(AttemptRun run, bool isWanted)
