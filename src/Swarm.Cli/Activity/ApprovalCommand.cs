@@ -36,11 +36,12 @@ internal static class ApprovalCommand
             ? client.ApproveAsync(id, name, options.Reason, cancellationToken)
             : client.RejectAsync(id, name, options.Reason, cancellationToken));
         string decision = options.Approves ? "approved" : "rejected";
+        string earlier = options.Approves ? "approved" : "rejected or canceled";
         context.Output.Write(new Report()
             .Field("campaign", "campaign", id)
             .Field("activity", "activity", name)
             .Field("decision", "decision", decision)
-            .Field("changed", "changed", isNew ? Cell.Of(true) : new Cell(false, $"no, it was {decision} before"))
+            .Field("changed", "changed", isNew ? Cell.Of(true) : new Cell(false, $"no, it was {earlier} before"))
             .WithQuiet(name));
         return ExitCode.Done;
     }

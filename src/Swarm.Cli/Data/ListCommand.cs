@@ -104,7 +104,7 @@ internal static class ListCommand
             [.. conditions.Select(wanted => (wanted.Key, ExportRedactor.MetadataValue(wanted.Value)))];
         context.Terminal.Warn(compared.Except(conditions).Select(wanted =>
             $"'{wanted.Key}' is compared without its secret parts, as '{Printable.Of(wanted.Value)}', so outputs "
-            + "that differ only there match too."));
+            + "that differ only there match too"));
         return lineage.Runs.Where(run => run.Id.Campaign == campaign).SelectMany(run => run.Outputs)
             .Where(file => compared.All(wanted => lineage.ValueOf(file, wanted.Key) == wanted.Value))
             .GroupBy(file => file.Producer!.Value.Index, file => file.Path)

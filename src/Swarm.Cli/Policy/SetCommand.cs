@@ -49,8 +49,14 @@ internal static class SetCommand
     {
         using SwarmClient client = context.Connect();
         PolicyReport before = await client.Policy.ShowAsync(cancellationToken);
-        PolicyReport after = await client.Policy.SetAsync(Merge(options, before), cancellationToken);
+        PolicyReport.Settings wanted = Merge(options, before);
+        PolicyReport after = await client.Policy.SetAsync(wanted, cancellationToken);
         context.Output.Write(ShowCommand.ReportOf(after, context.Form));
+        if (after.Current.Name != wanted.Name)
+        {
+            context.Terminal.Warn([$"another request has already replaced '{wanted.Name}' by '{after.Current.Name}'"]);
+        }
+
         if (after.Current is { Name: "llm", Adviser: var adviser } && adviser != after.Agent
             && (before.Current.Name, before.Current.Adviser) != ("llm", adviser))
         {
