@@ -83,6 +83,12 @@ internal sealed class CampaignValidator(
 
     private ActivitySpec? Find(string other) => Indexes.TryGetValue(other, out int index) ? activities[index] : null;
 
+    /// <summary>The problem of a campaign with this many activities, or null.</summary>
+    internal static CampaignProblem? CheckCount(int count) => count <= CampaignGraph.MaxActivities ? null : new(
+        null,
+        $"the campaign has {count} activities; {CampaignGraph.MaxActivities} are allowed",
+        "split it into several campaigns");
+
     private bool CheckSize()
     {
         if (Names.ProblemOf(name) is { } problem)
@@ -95,12 +101,9 @@ internal sealed class CampaignValidator(
             Add(null, "the campaign has no activities", "add at least one");
         }
 
-        if (activities.Count > CampaignGraph.MaxActivities)
+        if (CheckCount(activities.Count) is { } tooMany)
         {
-            Add(
-                null,
-                $"the campaign has {activities.Count} activities; {CampaignGraph.MaxActivities} are allowed",
-                "split it into several campaigns");
+            Add(null, tooMany.What, tooMany.Remedy);
             return false;
         }
 

@@ -24,6 +24,11 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client)
     /// <exception cref="SwarmException">A file cannot be read, or the campaign exceeds a limit.</exception>
     internal async Task<FrozenCampaign> FreezeAsync(CancellationToken cancellationToken)
     {
+        if (CampaignValidator.CheckCount(campaign.Activities.Count) is { } tooMany)
+        {
+            throw new CampaignInvalidException([tooMany]);
+        }
+
         CampaignId id = ReadId();
         ActivitySpec[] activities = BlockFreezer.FreezeAll(campaign, _problems);
         ActivitySpec[] withBodies = [.. activities.SelectMany(activity => activity.WithBodies())];
