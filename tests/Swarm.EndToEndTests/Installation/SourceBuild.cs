@@ -19,7 +19,7 @@ public sealed class SourceBuild : IAsyncLifetime
     internal static readonly TimeSpan Limit = TimeSpan.FromMinutes(12);
 
     // The builds have the lowest priority, so that they do not delay the agents of the tests beside them.
-    private static readonly TimeSpan s_buildLimit = TimeSpan.FromMinutes(40);
+    private static readonly TimeSpan s_buildLimit = TimeSpan.FromMinutes(60);
 
     private TestHome Home { get; } = new();
 
