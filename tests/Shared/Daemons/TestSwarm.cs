@@ -156,7 +156,10 @@ internal sealed class TestSwarm : IAsyncDisposable
     {
         await using ChildProgram program = ChildProgram.Start(
             [.. _programs.Shape, .. shape],
-            [.. Home.Variables, new("SWARM_AGENT", agent), new("SWARM_CAMPAIGN_ID", id)],
+            [
+                .. Home.Variables, new("SWARM_AGENT", agent), new("SWARM_CAMPAIGN_ID", id),
+                new("SWARM_CAMPAIGN_DIR", Home.Folder),
+            ],
             Home.Folder);
         return await program.WaitAsync(limit);
     }
