@@ -137,7 +137,7 @@ say_left_out() {
   echo "Left out, and run by ./test.sh --all:"
   sed -n 's/^ *Swarm\.\([A-Za-z]*Tests\)\..*/\1/p' "$results/left-out.log" | sort | uniq -c |
     awk '{ printf "  %d slow tests of Swarm.%s\n", $1, $2 }'
-  echo "  the analyzers, except those of the released libraries"
+  echo "  dotnet format, and the analyzers except those of the released libraries"
   echo "  the build of the benchmarks and the fault suite"
   echo "artifacts/test-results/left-out.log names these tests."
 }
@@ -154,8 +154,12 @@ else
   # machine with work of the lowest priority, which fills the time in which they wait: the simulations, the linters and
   # the builds of the installation tests. None of these has a deadline.
   DOTNET_GCgen0size=$simulator_gen0 start_tests CoreTests 19 UnitTests 1 'FullyQualifiedName~UnitTests.Core.'
-  start lint 19 scripts/lint.sh
-  [ $tier = all ] || start_listing
+  if [ $tier = all ]; then
+    start lint 19 scripts/lint.sh
+  else
+    start lint 19 scripts/lint.sh --quick
+    start_listing
+  fi
   publish || give_up
   say built
 
@@ -172,6 +176,8 @@ else
     finish BrowserTests
   fi
 
+  # These test hosts spend a sixth of their CPU time on spinning, and on optimising code that seldom runs again.
+  export DOTNET_TC_CallCountThreshold=0x1000 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
   # Many integration tests wait for Slurm or a server, so more of them run at a time.
   start_tests IntegrationTests 0 IntegrationTests $((lanes + 1))
   start_tests UnitTests 0 UnitTests 1 'FullyQualifiedName!~UnitTests.Core.'

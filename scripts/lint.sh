@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Runs the linters that the build does not: dotnet format, shellcheck, ruff and mypy, and a strict build of the manual.
+# --quick leaves out dotnet format, which takes longer than the others together.
 # A missing linter is skipped, unless SWARM_REQUIRE_TOOLS=1 and scripts/install.sh could have installed it.
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit
@@ -32,5 +33,5 @@ lint mkdocs build --strict --quiet
 
 # The build has already run the analyzers and the code style rules, with warnings as errors, and an architecture test
 # checks the order of imports. That leaves whitespace, for which no project has to be loaded.
-lint dotnet format whitespace --folder --exclude artifacts --verify-no-changes
+[ "${1:-}" = --quick ] || lint dotnet format whitespace --folder --exclude artifacts --verify-no-changes
 exit $status

@@ -66,6 +66,7 @@ public sealed class BadCampaignTests(SoloSwarm solo, ITestOutputHelper output) :
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task A_campaign_that_no_agent_can_run_names_what_is_missing()
     {
         TestSwarm swarm = await solo.UseAsync();

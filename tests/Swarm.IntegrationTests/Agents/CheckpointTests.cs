@@ -53,6 +53,7 @@ public sealed class CheckpointTests
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task A_periodic_checkpoint_has_a_protected_copy_that_outlives_its_agent()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta");

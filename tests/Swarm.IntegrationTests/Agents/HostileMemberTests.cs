@@ -66,6 +66,7 @@ public sealed class HostileMemberTests
     [SkippableTheory]
     [InlineData(30, 0)]
     [InlineData(2500, 2500)]
+    [Trait("Tier", "Full")]
     public async Task An_unavailable_manifest_does_not_hide_other_outputs(int count, int next)
     {
         Skip.If(RequiresToolAttribute.GetSkipReason("nats-server") is not null,

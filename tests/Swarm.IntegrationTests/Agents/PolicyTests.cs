@@ -10,6 +10,7 @@ using V1 = Swarm.Protocol.V1;
 namespace Swarm.IntegrationTests.Agents;
 
 /// <summary>Setting the policy of real agents, and an adviser that calls a scripted endpoint.</summary>
+[Trait("Tier", "Full")]
 public sealed class PolicyTests
 {
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(60);

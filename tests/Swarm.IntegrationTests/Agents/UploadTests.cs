@@ -90,6 +90,7 @@ public sealed class UploadTests
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task The_warning_says_why_replication_failed()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");

@@ -10,6 +10,7 @@ namespace Swarm.IntegrationTests.Batch;
 /// <summary>
 /// LSF, PBS and Flux through <see cref="ScriptedBatch">scripted commands</see> that come first on PATH.
 /// </summary>
+[Trait("Tier", "Full")]
 public sealed class ScriptedBatchTests : IAsyncLifetime, IDisposable
 {
     private readonly TempFolder _tools = new();

@@ -161,6 +161,7 @@ public sealed class LimitTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
     public async Task A_flood_on_standard_output_is_truncated_and_the_program_continues()
     {
         TestSite site = _net.Add("alpha", new ExecutionOptions { MaxLogBytes = MebiByte });

@@ -11,6 +11,7 @@ using Xunit;
 namespace Swarm.IntegrationTests.Peers;
 
 /// <summary>Agents that can only make outgoing connections are reached through a relay.</summary>
+[Trait("Tier", "Full")]
 public sealed class RelayTests : TlsTestBase
 {
     private const int NotRelayed = 1311;

@@ -58,6 +58,7 @@ public sealed class ProgramPluginTests : IAsyncLifetime, IDisposable
     [InlineData("head -c 300000 /dev/urandom", "exit code 0")]
     [InlineData("kill -9 $$", "signal 9")]
     [InlineData("echo '{\"refused\":[]}'; echo no beam >&2; exit 3", "exit code 3; last output: no beam")]
+    [Trait("Tier", "Full")]
     public async Task A_failed_check_fails_only_its_attempt(string line, string expected)
     {
         TestSite site = await AddAsync(("check", line), ("run", Makes));

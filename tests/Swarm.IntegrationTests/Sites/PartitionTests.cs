@@ -8,6 +8,7 @@ using Xunit;
 namespace Swarm.IntegrationTests.Sites;
 
 /// <summary>What happens to delegated work when a link, a gateway or a site goes away.</summary>
+[Trait("Tier", "Full")]
 public sealed class PartitionTests : IAsyncLifetime
 {
     private LiveSite _lab = null!;

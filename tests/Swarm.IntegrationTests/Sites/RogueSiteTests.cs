@@ -19,6 +19,7 @@ using V1 = Swarm.Protocol.V1;
 namespace Swarm.IntegrationTests.Sites;
 
 /// <summary>A linked site that lies, floods, or asks for what it was not offered.</summary>
+[Trait("Tier", "Full")]
 public sealed class RogueSiteTests : IAsyncLifetime, IAsyncDisposable
 {
     private const string Secret = "the secret\n";

@@ -80,6 +80,7 @@ public sealed class HoldersTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
     public async Task Many_small_files_come_in_a_few_requests()
     {
         CampaignGraph graph = Orders.Graph(

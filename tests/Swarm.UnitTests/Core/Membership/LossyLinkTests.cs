@@ -14,6 +14,7 @@ public sealed class LossyLinkTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
+    [Trait("Tier", "Full")]
     public void An_hour_of_30_percent_message_loss_removes_no_member(ulong seed)
     {
         FaultScenario poor = new("poor_links", Agents, 20, (_, _) => [new LinkFaults.Loss(0, HourMicros, 300)])

@@ -160,6 +160,7 @@ public sealed class MembershipScenarioTests
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
     public void The_end_of_a_total_partition_removes_no_member() => Assert.Equal(0, HealingCommand.CountViews(2));
 
     [Fact]

@@ -22,6 +22,7 @@ public sealed class OverlayRunTests
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
     public void Gossip_takes_little_longer_than_the_rings_predict()
     {
         OverlayFigures figures = new OverlayRun(2, 40).Run();
@@ -67,6 +68,7 @@ public sealed class OverlayRunTests
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
     public void A_member_with_false_latencies_is_identified_and_does_no_harm()
     {
         OverlayFigures figures = new OverlayRun(1, 20) { ByzantineAgent = 7 }.Run();

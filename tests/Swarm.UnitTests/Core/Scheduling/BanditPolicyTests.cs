@@ -35,6 +35,7 @@ public sealed class BanditPolicyTests
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
     public void A_recovered_agent_is_tried_again_and_regains_its_share()
     {
         BatchCluster cluster = Run("bandit", 140, _ => "work", (_, agent, seconds) => agent == 0 && seconds < 30);

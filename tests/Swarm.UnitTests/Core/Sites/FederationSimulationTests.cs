@@ -7,6 +7,7 @@ namespace Swarm.UnitTests.Core.Sites;
 public sealed class FederationSimulationTests
 {
     [Fact]
+    [Trait("Tier", "Full")]
     public void Every_campaign_ends_and_each_attempt_has_one_result_whatever_happens_to_the_links()
     {
         FederationSimulator[] federations =

@@ -34,6 +34,7 @@ public sealed class FuzzTests
     [InlineData(AgreementMode.AllToAll)]
     [InlineData(AgreementMode.Collector)]
     [InlineData(AgreementMode.SingleVote)]
+    [Trait("Tier", "Full")]
     public void Fuzzed_peer_messages_do_not_stop_the_other_members(AgreementMode mode) =>
         WithEachSeed(random => FuzzMessages(mode, random, _ => { }));
 
