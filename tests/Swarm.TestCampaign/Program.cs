@@ -1,7 +1,16 @@
 using Swarm.Sdk;
+using Swarm.TestCampaign;
 
-// Builds a campaign from its arguments: the name, then activities, each followed by its options. Prints the id after
-// dispatching, and exits.
+// Builds a campaign from a file with its description, or from its arguments: the name, then activities, each followed
+// by its options. Prints the id after dispatching, and exits.
+if (args is ["--described", string file])
+{
+    CampaignDescription description = CampaignDescription.Parse(await File.ReadAllTextAsync(file));
+    using CampaignRun described = await new CampaignBuilder(description).Build().DispatchAsync();
+    Console.WriteLine(described.Id);
+    return;
+}
+
 Queue<string> arguments = new(args);
 Campaign campaign = new(Unescape(arguments.Dequeue()));
 Dictionary<string, Activity> activities = [];

@@ -1,0 +1,110 @@
+using Swarm.Sdk;
+
+namespace Swarm.TestCampaign;
+
+/// <summary>Builds a described campaign with the public SDK.</summary>
+internal sealed class CampaignBuilder(CampaignDescription description)
+{
+    private readonly Dictionary<string, Activity> _activities = [];
+    private readonly bool _usesSite =
+        description.Steps.SelectMany(step => step.Flatten()).Any(step => step.Tag == Step.Site);
+
+    internal Campaign Build()
+    {
+        Campaign campaign = new("described");
+        AddAll(campaign, description.Steps, "", null);
+        return campaign;
+    }
+
+    private Activity AddAll(Campaign scope, IReadOnlyList<Step> steps, string item, Output? itemData)
+    {
+        foreach (Step step in steps)
+        {
+            _activities[step.Name] = Configure(Add(scope, step, item, itemData), step);
+        }
+
+        return _activities[steps[^1].Name];
+    }
+
+    private Activity Add(Campaign scope, Step step, string item, Output? itemData)
+    {
+        Output OutputOf(StepInput input)
+        {
+            Output all = input.From == StepInput.Item ? itemData! : _activities[input.From].Output;
+            return input.Path.Length == 0 ? all : all[input.Path];
+        }
+
+        Input InputOf(StepInput input, int index) =>
+            (input.From == StepInput.Bundle ? new Input(input.Path) : OutputOf(input)).As($"in/{index}");
+
+        Activity Program(Activity activity) => activity
+            .Env("OUTSIDE", description.Outside).Reads([.. step.Reads.Select(InputOf)]).Writes([.. step.Writes]);
+
+        return step.Kind switch
+        {
+            StepKind.Bash => Program(scope.Bash(step.Name, $"ITEM={item}\n{step.Command}")),
+            StepKind.Run => Program(scope.Run(step.Name, step.Command)),
+            StepKind.Map => Program(scope.Map(step.Name, "bash -euo pipefail -c 'ITEM=$0; eval \"$SCRIPT\"' {item}"))
+                .Env("SCRIPT", step.Command).ForEach("item", Enumerable.Range(1, step.Count)),
+            StepKind.Transfer => scope.Transfer(step.Name, OutputOf(step.Reads[0]), step.Writes[0]),
+            StepKind.Approval => scope.Approval(step.Name),
+            StepKind.ForEachLine => scope.ForEachLine(
+                step.Name, OutputOf(step.Reads[0]), (body, line) => AddAll(body, step.Body, line.Text, null)),
+            StepKind.ForEachFile => scope.ForEachFile(
+                step.Name, OutputOf(step.Reads[0]), (body, file) => AddAll(body, step.Body, file.Name, file.Content)),
+            StepKind.If => scope.If(
+                step.Name,
+                OutputOf(step.Reads[0]),
+                body => AddAll(body, step.Body, "", null),
+                step.Otherwise.Count == 0 ? null : body => AddAll(body, step.Otherwise, "", null)),
+            StepKind.Repeat => scope.Repeat(
+                step.Name,
+                _activities[step.Reads[0].From],
+                step.Count,
+                (body, round) => AddAll(body, step.Body, round.Number, round.Previous).Output["done"]),
+            _ => throw new FormatException($"there is no kind of step '{step.Kind}'"),
+        };
+    }
+
+    private Activity Configure(Activity activity, Step step)
+    {
+        activity.After([.. step.After.Select(name => _activities[name])]);
+        if (step.Retries > 0)
+        {
+            activity.Retry(step.Retries);
+        }
+
+        if (step.IsRepeatable)
+        {
+            activity.Repeatable();
+        }
+
+        if (step.IsIntermediate)
+        {
+            activity.Intermediate();
+        }
+
+        if (step.Tag is { } tag)
+        {
+            activity.On(tag == Step.Site ? $"site:{tag}" : $"tag:{tag}");
+        }
+
+        // Results of another site are not reused, so the scheduler must not choose what runs there.
+        if (_usesSite && step is { Tag: not Step.Site, Body.Count: 0 })
+        {
+            activity.StayAtSite();
+        }
+
+        if (step.Checkpoint is { } path)
+        {
+            activity.Checkpoint(path);
+        }
+
+        if (step.Hook is { } on)
+        {
+            activity.AsHook(on, step.HookOf is null ? null : _activities[step.HookOf]);
+        }
+
+        return activity;
+    }
+}
