@@ -13,6 +13,8 @@
 #                                   harms real daemons (docs/design/fault-testing.md); goes on where it was interrupted
 #   ./bench.sh fuzz [--seconds N] [--seed N] [--only TEXT]
 #                                   gives each parser's property tests random inputs for N seconds (default: 20), in 2 GiB
+#   ./bench.sh histories [--seeds N] [--from N] [--only FEATURE,...] [--open-faults] [--shrink N] [--replay PARTS]
+#                                   compares random campaigns on real daemons with a reference (docs/design/histories.md)
 #
 # Exit codes: 0 measured · 1 the build or a measurement failed · 2 wrong usage, or something is missing
 set -euo pipefail
@@ -20,12 +22,12 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 cd "$root"
 
 case ${1:-} in
-  "" | activities | analysis | archive | core | disasters | expansion | faults | fuzz | lab | objectives | overlay | pegasus | policies | prediction | selection | sites) ;;
-  *) sed -n '2,17s/^# \{0,1\}//p' bench.sh >&2; exit 2 ;;
+  "" | activities | analysis | archive | core | disasters | expansion | faults | fuzz | histories | lab | objectives | overlay | pegasus | policies | prediction | selection | sites) ;;
+  *) sed -n '2,19s/^# \{0,1\}//p' bench.sh >&2; exit 2 ;;
 esac
-# What faults, fuzz, lab, overlay, selection and sites are told, their programs check.
-if ! [[ ${1:-} =~ ^(activities|archive|faults|fuzz|lab|objectives|overlay|selection|sites)$ ]] && [ -n "${2:-}" ] && { [ "$2" != --json ] || [ $# -ne 3 ]; }; then
-  sed -n '2,17s/^# \{0,1\}//p' bench.sh >&2; exit 2
+# What faults, fuzz, histories, lab, overlay, selection and sites are told, their programs check.
+if ! [[ ${1:-} =~ ^(activities|archive|faults|fuzz|histories|lab|objectives|overlay|selection|sites)$ ]] && [ -n "${2:-}" ] && { [ "$2" != --json ] || [ $# -ne 3 ]; }; then
+  sed -n '2,19s/^# \{0,1\}//p' bench.sh >&2; exit 2
 fi
 
 command -v dotnet >/dev/null || { echo "bench.sh: the .NET SDK is missing; global.json names the version" >&2; exit 2; }
@@ -42,6 +44,7 @@ esac
 unset MSBUILDDISABLENODEREUSE UseSharedCompilation
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 if [ "${1:-}" = fuzz ]; then shift; exec tests/fuzz.sh "$@"; fi
+if [ "${1:-}" = histories ]; then shift; exec tests/histories.sh "$@"; fi
 program=Swarm.Benchmarks
 if [ "${1:-}" = faults ]; then program=Swarm.Faults; export SWARM_PUBLISHED=$root/artifacts/swarm; shift; fi
 # Measured and harmed is what people use, which is compiled ahead.
@@ -56,5 +59,6 @@ echo "$(nproc) cores, $(awk '/MemTotal/ {printf "%.0f GiB", $2 / 1048576}' /proc
 if [ -z "${1:-}" ] && [ $program != Swarm.Faults ]; then
   echo "faults       real daemons under kills, partitions, disk and clock faults, with the invariants checked"
   echo "fuzz         the parsers and codecs with random and damaged inputs, under a limit on memory"
+  echo "histories    random campaigns that are run, edited and resumed on real daemons, against a sequential reference"
 fi
 exec dotnet exec "artifacts/bin/$program/release/$program.dll" "$@"

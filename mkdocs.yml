@@ -100,4 +100,5 @@ nav:
       - design/overlay.md
       - design/simulation.md
       - design/fault-testing.md
+      - design/histories.md
       - design/decisions/README.md

@@ -1,0 +1,22 @@
+namespace Swarm.EndToEndTests.Histories;
+
+/// <summary>The combinations of features that histories leave out, because Swarm is known to get them wrong.</summary>
+internal static class OpenFaults
+{
+    /// <summary>Remove a row with the fix of its fault.</summary>
+    internal static IReadOnlyList<(string[] Features, string Fault)> All { get; } =
+    [
+        (["gather", "lose-during"], "lost inputs are made again one for each attempt, and the ninth fails the reader"),
+        (["blocked-transfer"], "a transfer completes although its files are not at the destination"),
+        (["background-writer"], "a process that outlives its shell is killed, and its partial output is accepted"),
+        (["same-folder"], "a rerun leaves files of the earlier run among the results"),
+        (["upgrade", "resume"], "--resume does not check the program of a repeatable activity"),
+        (["block-hook", "failing"], "the failure hook of a block never runs"),
+        (["item-approval", "add-item"], "the approval of one item counts for another"),
+        (["item-approval", "remove-item"], "the approval of one item counts for another"),
+        (["compiled", "undo"], "a campaign file that is restored with its old time is not compiled again"),
+    ];
+
+    internal static bool AreMetBy(IEnumerable<Part> parts) =>
+        All.Any(open => open.Features.All(feature => parts.Any(part => part.Feature == feature)));
+}

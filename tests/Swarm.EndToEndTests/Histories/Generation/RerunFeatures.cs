@@ -1,0 +1,14 @@
+namespace Swarm.EndToEndTests.Histories;
+
+/// <summary>The features that run a campaign once more. Mostly, the cause of its failures is repaired first.</summary>
+internal static class RerunFeatures
+{
+    internal static IReadOnlyList<Feature> All { get; } =
+        [Of("resume", Verb.Resume), Of("retry", Verb.Retry), Of("rerun", Verb.Run)];
+
+    private static Feature Of(string name, Verb verb) => Feature.Always(name, (draft, part) =>
+    {
+        draft.Next = draft.Next with { IsBroken = draft.Next.IsBroken && part.Roll("repair", 4) == 0 };
+        draft.EndRound(verb);
+    });
+}

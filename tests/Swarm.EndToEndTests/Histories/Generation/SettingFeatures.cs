@@ -1,0 +1,111 @@
+using Swarm.Model;
+using Swarm.TestCampaign;
+
+namespace Swarm.EndToEndTests.Histories;
+
+/// <summary>The features that change how the steps of a campaign run, before its first round.</summary>
+internal static class SettingFeatures
+{
+    private static readonly HookEvent[] s_events =
+        [HookEvent.Success, HookEvent.Failure, HookEvent.End, HookEvent.Start];
+
+    internal static IReadOnlyList<Feature> All { get; } =
+    [
+        new("failing", (draft, part) => draft.ChangeOne(part, draft.Scripts, step => Scripts.Before(
+            step, """if [ -e "$OUTSIDE/broken" ] && { [ -z "$ITEM" ] || ((seen % 2)); }; then exit 3; fi"""))),
+        new("retries", (draft, part) => draft.ChangeOne(part, draft.Scripts, step => Scripts.Before(
+            step with { Retries = step.Retries + 1 },
+            $"""if mkdir "$OUTSIDE/{part.Name}-$seen"; then echo partial > out; exit 4; fi"""))),
+        new("repeatable", (draft, part) =>
+            draft.ChangeOne(part, draft.Scripts, step => step with { IsRepeatable = true })),
+        new("intermediate", (draft, part) => draft.ChangeOne(
+            part,
+            draft.Producers.Where(step => draft.Next.Steps.Any(other => other.Reads.Any(r => r.From == step.Name))),
+            step => step with { IsIntermediate = true })),
+        Feature.Always("campaign-hook", (draft, part) =>
+            draft.Add(Scripts.Effect(part.Name) with { Hook = s_events[part.Roll("event", 4)] })),
+        new("step-hook", (draft, part) => Hooks(draft, part, draft.Next.Steps.Where(HistoryDraft.IsWork), s_events)),
+        new("block-hook", (draft, part) =>
+            Hooks(draft, part, draft.Next.Steps.Where(step => step.Body.Count > 0), s_events[..3])),
+        Feature.Always("same-folder", (draft, _) => draft.Next = draft.Next with { SharesFolders = true }),
+        Feature.Always("compiled", (draft, _) => draft.Next = draft.Next with { IsCompiled = true }) with
+        {
+            IsCostly = true,
+        },
+        Placed("placed", Round.Victim),
+        Placed("linked-site", Step.Site),
+        During("kill-during", Harm.Kill),
+        During("stop-during", Harm.Stop),
+        During("lose-during", Harm.Lose),
+        new("checkpoint", Checkpoint) { IsCostly = true },
+    ];
+
+    private static bool Hooks(HistoryDraft draft, Part part, IEnumerable<Step> targets, HookEvent[] events)
+    {
+        if (part.Shuffle(targets, step => step.Name).FirstOrDefault() is not { } target)
+        {
+            return false;
+        }
+
+        draft.Add(events.Select(on => Scripts.Effect($"{part.Name}-{on}") with { Hook = on, HookOf = target.Name }));
+        return true;
+    }
+
+    private static Feature Placed(string name, string tag) => new(name, (draft, part) =>
+        draft.ChangeOne(part, draft.Scripts.Where(step => step.Tag is null), step => step with { Tag = tag }))
+    {
+        IsCostly = true,
+    };
+
+    // Holds a reader back until the victim has been harmed. Three times in four, the victim made the reader's inputs.
+    // A reader with more inputs is more likely to be chosen.
+    private static Feature During(string name, Harm harm) => new(name, (draft, part) =>
+    {
+        string[] ProducersOf(Step step) =>
+            [.. step.Reads.Select(input => input.From).Where(from => from != StepInput.Bundle)];
+
+        Step? reader = draft.Next.Steps.Where(step => ProducersOf(step).Length > 0)
+            .MaxBy(step => ProducersOf(step).Max(from => part.Roll($"{from} {step.Name}")));
+        if (reader is null)
+        {
+            return false;
+        }
+
+        foreach (string producer in part.Roll("placed", 4) == 0 ? [] : ProducersOf(reader))
+        {
+            draft.Change(producer, step => step with { Tag = step.Tag ?? Round.Victim });
+        }
+
+        Step pause = Scripts.Effect(part.Name, WaitFor(part.Name)) with { After = ProducersOf(reader) };
+        draft.Next = draft.Next with
+        {
+            Steps = draft.Next.Steps.Insert(draft.Next.Steps.FindIndex(step => step.Name == reader.Name), pause),
+            HarmsDuring = draft.Next.HarmsDuring.Add(pause.Name, harm),
+        };
+        draft.Change(reader.Name, step => step with { After = [.. step.After, pause.Name] });
+        return true;
+    })
+    {
+        IsCostly = true,
+    };
+
+    // The agent is stopped between the two halves of a step, and the first half must not run again.
+    private static bool Checkpoint(HistoryDraft draft, Part part)
+    {
+        if (!draft.Next.HarmsDuring.IsEmpty)
+        {
+            return false;
+        }
+
+        string script = $"[ -e state ] || {{ echo $salt $seen > state; witness {Witness.SavedSuffix}; }}\n"
+            + $"{WaitFor(part.Name)}\ncp state out";
+        draft.Add(
+            Scripts.Work(part.Name, draft.PickInputs(part), script) with { Checkpoint = "state", Tag = Round.Victim });
+        draft.Next = draft.Next with { HarmsDuring = draft.Next.HarmsDuring.Add(part.Name, Harm.Stop) };
+        return true;
+    }
+
+    private static string WaitFor(string pause) =>
+        $"""touch "$OUTSIDE/{pause}.reached"; """
+        + $"""for i in $(seq 1200); do [ -e "$OUTSIDE/{pause}.hold" ] || break; sleep 0.2; done""";
+}

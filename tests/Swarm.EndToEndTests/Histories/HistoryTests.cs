@@ -1,0 +1,86 @@
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Swarm.EndToEndTests.Histories;
+
+/// <summary>Random campaigns and histories on real daemons, compared with a sequential reference.</summary>
+public sealed class HistoryTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
+{
+    private const int MaxShown = 6;
+
+    [RequiresTool("nats-server")]
+    public Task A_history_on_one_agent_agrees_with_the_reference()
+    {
+        Feature[] cheap = [.. Features.All.Where(feature => !feature.IsCostly)];
+        HistoryGenerator generator = new(cheap, includesOpenFaults: false);
+        return AssertAgreeAsync(cheap, [("seed 1", generator.Generate(1))], maxTrials: 0);
+    }
+
+    /// <summary>tests/histories.sh passes its options to this test as variables.</summary>
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    public Task Histories_with_all_features_agree_with_the_reference()
+    {
+        static string? Option(string name) => Environment.GetEnvironmentVariable($"SWARM_HISTORIES_{name}");
+
+        IReadOnlyList<Feature> features =
+            Option("ONLY") is { } only ? [.. only.Split(',').Select(Features.Named)] : Features.All;
+        HistoryGenerator generator = new(features, Option("OPEN_FAULTS") is not null);
+        IEnumerable<(string, IReadOnlyList<Part>)> histories = Option("REPLAY") is { } parts
+            ? [("replay", [.. parts.Split(',').Select(Part.Parse)])]
+            : Enumerable.Range(int.Parse(Option("FROM") ?? "1"), int.Parse(Option("SEEDS") ?? "3"))
+                .Select(seed => ($"seed {seed}", generator.Generate(seed)));
+        return AssertAgreeAsync(features, histories, int.Parse(Option("SHRINK") ?? "0"));
+    }
+
+    private async Task AssertAgreeAsync(
+        IReadOnlyList<Feature> features, IEnumerable<(string, IReadOnlyList<Part>)> histories, int maxTrials)
+    {
+        PairCoverage coverage = new(features);
+        List<string> failed = [];
+        foreach ((string name, IReadOnlyList<Part> parts) in histories)
+        {
+            IReadOnlyList<Mismatch> found = await HistoryRun.RunAsync(parts, programs, maxTrials == 0 ? output : null);
+            output.WriteLine($"{name} {(found.Count == 0 ? "passed" : "FAILED")}: {string.Join(',', parts)}");
+            if (found.Count == 0)
+            {
+                coverage.Add(parts);
+            }
+            else
+            {
+                failed.Add($"{name}: {found[0]}");
+                await ReportAsync(parts, found, maxTrials);
+            }
+        }
+
+        Write(coverage.Report());
+        Assert.True(failed.Count == 0, string.Join('\n', failed));
+    }
+
+    private async Task ReportAsync(IReadOnlyList<Part> parts, IReadOnlyList<Mismatch> found, int maxTrials)
+    {
+        Write(found.Take(MaxShown).Select(mismatch => $"  {mismatch}"));
+        string check = found[0].Check;
+        IReadOnlyList<Part> small = await Shrinker.ShrinkAsync(parts, maxTrials, async smaller =>
+        {
+            IReadOnlyList<Mismatch> again = await HistoryRun.RunAsync(smaller, programs, null);
+            bool isSame = again.Count > 0 && again[0].Check == check;
+            found = isSame ? again : found;
+            return isSame;
+        });
+        if (small != parts)
+        {
+            Write(found.Take(MaxShown).Select(mismatch => $"  shrunk: {mismatch}"));
+        }
+
+        Write(HistoryText.Of(small).Select(line => $"    {line}"));
+    }
+
+    private void Write(IEnumerable<string> lines)
+    {
+        foreach (string line in lines.SelectMany(text => text.Split('\n')))
+        {
+            output.WriteLine(line);
+        }
+    }
+}

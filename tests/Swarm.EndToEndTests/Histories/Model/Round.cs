@@ -1,0 +1,52 @@
+using System.Collections.Immutable;
+using Swarm.TestCampaign;
+
+namespace Swarm.EndToEndTests.Histories;
+
+/// <summary>One run, resume or retry in a history, with the state of the user's files at that time.</summary>
+internal sealed record Round
+{
+    /// <summary>The tag of the agent that is harmed.</summary>
+    internal const string Victim = "b";
+
+    /// <summary>The folder beside the campaign file with the items of the fan-outs.</summary>
+    internal const string ListFolder = "lists";
+
+    /// <summary>The destination of transfers that has a file in its way while the round is broken.</summary>
+    internal const string BlockedFolder = "blocked";
+
+    /// <summary>Ends the name of an approval that is rejected while the round is broken.</summary>
+    internal const string RejectedSuffix = "-veto";
+
+    internal Verb Verb { get; init; }
+
+    /// <summary>The campaign. The destination of a transfer is a path below <see cref="FolderOf"/>.</summary>
+    internal ImmutableList<Step> Steps { get; init; } = [];
+
+    /// <summary>The steps, also those in bodies.</summary>
+    internal IEnumerable<Step> AllSteps => Steps.SelectMany(step => step.Flatten());
+
+    /// <summary>The files beside the campaign file.</summary>
+    internal ImmutableDictionary<string, string> Files { get; init; } = ImmutableDictionary<string, string>.Empty;
+
+    internal int ToolVersion { get; init; }
+
+    /// <summary>Whether the cause of failures is still there: for scripts, the file <c>OUTSIDE/broken</c>.</summary>
+    internal bool IsBroken { get; init; } = true;
+
+    /// <summary>Whether all rounds save and publish to the same folders.</summary>
+    internal bool SharesFolders { get; init; }
+
+    /// <summary>Whether the campaign file is really compiled.</summary>
+    internal bool IsCompiled { get; init; }
+
+    internal ImmutableList<Harm> HarmsBefore { get; init; } = [];
+
+    /// <summary>What happens when a step of this name first reaches its pause.</summary>
+    internal ImmutableDictionary<string, Harm> HarmsDuring { get; init; } = ImmutableDictionary<string, Harm>.Empty;
+
+    internal bool Rejects(string approval) => IsBroken && approval.EndsWith(RejectedSuffix, StringComparison.Ordinal);
+
+    /// <summary>The name of the folders for results and transfers, if this is the round of that number.</summary>
+    internal string FolderOf(int number) => SharesFolders ? "all" : $"round{number}";
+}

@@ -1,0 +1,9 @@
+namespace Swarm.EndToEndTests.Histories;
+
+/// <summary>The command that starts a round.</summary>
+internal enum Verb
+{
+    Run,
+    Resume,
+    Retry,
+}

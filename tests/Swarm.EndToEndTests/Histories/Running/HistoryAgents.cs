@@ -1,0 +1,87 @@
+using Swarm.EndToEndTests.Support;
+using Swarm.TestCampaign;
+
+namespace Swarm.EndToEndTests.Histories;
+
+/// <summary>The agents of one history. The first takes the commands and the transfers, and is never harmed.</summary>
+/// <param name="swarm">The user's swarm.</param>
+/// <param name="site">The swarm that is linked to it if a step is placed there.</param>
+internal sealed class HistoryAgents(TestSwarm swarm, TestSwarm site)
+{
+    internal const string Founder = "a";
+
+    private readonly List<string> _living = [];
+    private readonly HashSet<string> _lost = [];
+    private string _victim = Round.Victim;
+
+    /// <summary>The founder's data root.</summary>
+    internal string Root => swarm.Home.File("data-root");
+
+    internal IReadOnlySet<string> Lost => _lost;
+
+    /// <summary>An agent's name begins with its tag.</summary>
+    internal static bool HasTag(string agent, string tag) => agent.StartsWith(tag, StringComparison.Ordinal);
+
+    /// <summary>Starts as few agents as the rounds need: with three, a majority survives a harm.</summary>
+    internal async Task StartAsync(IReadOnlyList<Round> rounds)
+    {
+        bool isHarmed = rounds.Any(round => !round.HarmsBefore.IsEmpty || !round.HarmsDuring.IsEmpty);
+        bool isPlaced = rounds[0].AllSteps.Any(step => step.Tag == Round.Victim);
+        Directory.CreateDirectory(Root);
+        await AddAsync(Founder, "--set", $"fabric.root={Root}");
+        if (isHarmed || isPlaced)
+        {
+            await AddAsync(_victim);
+        }
+
+        if (isHarmed)
+        {
+            await AddAsync("c");
+        }
+
+        await swarm.WaitForCommonViewAsync([.. _living]);
+        if (rounds[0].AllSteps.Any(step => step.Tag == Step.Site))
+        {
+            await site.FoundSiteAsync(Step.Site);
+            await swarm.LinkAsync(site, Step.Site);
+        }
+    }
+
+    /// <summary>Harms the victim, waits until the swarm is whole again, and returns the victim's name.</summary>
+    internal async Task<string> HarmAsync(Harm harm)
+    {
+        TestAgent agent = swarm[_victim];
+        if (harm == Harm.Stop)
+        {
+            (await swarm.RunAsync("agent", "stop", agent.Name, "--grace", "5")).AssertSuccess();
+            await agent.WaitForExitAsync(TestHome.CommandTimeout);
+        }
+        else
+        {
+            await agent.KillAsync();
+        }
+
+        if (harm == Harm.Lose)
+        {
+            _living.Remove(agent.Name);
+            _lost.Add(agent.Name);
+            _victim = $"{Round.Victim}{_lost.Count}";
+            await AddAsync(_victim);
+        }
+        else
+        {
+            await agent.StartAsync(swarm.JoinFlags);
+        }
+
+        await swarm.WaitForCommonViewAsync([.. _living]);
+        return agent.Name;
+    }
+
+    private async Task AddAsync(string name, params string[] flags)
+    {
+        // An agent that is removed for being slow would run activities twice, which the checks report.
+        string[] settings = ["--set", "cores=2", "--set", $"tags.0={name[0]}", "--set", "agreement.deadAfter=8s"];
+        await swarm.AddAsync(name, AgentLaunchOptions.Default with { Flags = [.. settings, .. flags] });
+        _living.Add(name);
+    }
+}

@@ -1,0 +1,234 @@
+using Swarm.Model;
+using Swarm.Sdk;
+using Swarm.Sdk.Views;
+using Swarm.TestCampaign;
+using Xunit.Abstractions;
+
+namespace Swarm.EndToEndTests.Histories;
+
+/// <summary>Plays one history on new daemons and in the reference, until they differ.</summary>
+internal sealed class HistoryRun
+{
+    private const string Founder = HistoryAgents.Founder;
+
+    private static readonly TimeSpan s_roundTimeout = TimeSpan.FromSeconds(240);
+
+    private readonly TestSwarm _swarm;
+    private readonly HistoryAgents _agents;
+    private readonly CampaignFiles _files;
+    private readonly PlainFolders _plain;
+    private readonly ReuseRules _rules = new();
+    private readonly List<Witness> _earlierRuns = [];
+    private readonly List<Witness> _approvals = [];
+    private readonly List<string> _messages = [];
+    private readonly HashSet<string> _interrupted = [];
+
+    // The round that submitted the current campaign, and its number.
+    private Round _submitted = new();
+    private int _submission;
+
+    private HistoryRun(TestSwarm swarm, TestSwarm site, TestPrograms programs)
+    {
+        _swarm = swarm;
+        _agents = new HistoryAgents(swarm, site);
+        _files = new CampaignFiles(swarm.Home, programs);
+        _plain = new PlainFolders(swarm.Home.File("reference"));
+    }
+
+    private string Campaign => $"round{_submission}";
+
+    private string Published => Path.Combine(_agents.Root, _submitted.FolderOf(_submission));
+
+    /// <param name="logs">Receives the agents' logs if there is a mismatch.</param>
+    internal static async Task<IReadOnlyList<Mismatch>> RunAsync(
+        IReadOnlyList<Part> parts, TestPrograms programs, ITestOutputHelper? logs)
+    {
+        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, null);
+        await using TestSwarm site = await TestSwarm.StartAsync(programs, null);
+        IReadOnlyList<Mismatch> mismatches = await new HistoryRun(swarm, site, programs).PlayAsync(parts);
+        if (mismatches.Count > 0 && logs is not null)
+        {
+            swarm.WriteLogs(logs);
+            site.WriteLogs(logs);
+        }
+
+        return mismatches;
+    }
+
+    private async Task<IReadOnlyList<Mismatch>> PlayAsync(IReadOnlyList<Part> parts)
+    {
+        IReadOnlyList<Round> rounds = HistoryDraft.Of(parts, _files.Tool).Rounds;
+        await _agents.StartAsync(rounds);
+        foreach (string pause in rounds[0].HarmsDuring.Keys)
+        {
+            Mark(_files.Outside, $"{pause}.hold", true);
+        }
+
+        foreach ((int index, Round round) in rounds.Index())
+        {
+            Mismatch[] found;
+            try
+            {
+                found = [.. await CompareAsync(round, index + 1)];
+            }
+            catch (TimeoutException late)
+            {
+                found = [new Mismatch("hang", late.Message)];
+            }
+
+            if (found.Length > 0)
+            {
+                return [.. found.Select(mismatch => mismatch with { Round = index + 1 })];
+            }
+        }
+
+        return [];
+    }
+
+    private async Task<IEnumerable<Mismatch>> CompareAsync(Round round, int number)
+    {
+        foreach (Harm harm in round.HarmsBefore)
+        {
+            await _agents.HarmAsync(harm);
+        }
+
+        _approvals.Clear();
+        _interrupted.Clear();
+        string results = _swarm.Home.File($"results/{round.FolderOf(number)}");
+        CommandResult command = await RunCommandAsync(round, number, results);
+        if (await ShowAsync() is not { } report)
+        {
+            return [new Mismatch("refused", command.Error)];
+        }
+
+        Witness[] runs = [.. Witness.Take(_files.Outside), .. _approvals];
+        _messages.Add(command.Error);
+        bool hasCompletedRun = round.Verb != Verb.Retry && report.Summary.State == ActivityState.Completed;
+        Observation actual = new(
+            command, report, await _swarm.JsonAsync("campaign", "analyze", Campaign), runs, FileTree.Read(results),
+            FileTree.Read(Published), _agents.Lost, hasCompletedRun ? string.Join('\n', _messages) : null);
+
+        // An agent that comes back loses the work of the moment, and one that does not also its outputs.
+        _earlierRuns.AddRange(runs);
+        HashSet<string> harmed =
+        [
+            .. runs.Where(run => _interrupted.Contains(run.Agent)).Select(run => run.Activity),
+            .. _earlierRuns.Where(run => _agents.Lost.Contains(run.Agent)).Select(run => run.Activity),
+            .. _agents.Lost,
+        ];
+        Round effective = round with { Steps = _submitted.Steps, Files = _submitted.Files };
+        return new RoundChecks(await new ReferenceRound(effective, _rules, _plain, harmed).RunAsync(), actual).All();
+    }
+
+    private async Task<CommandResult> RunCommandAsync(Round round, int number, string results)
+    {
+        string[] resume = round.Verb == Verb.Resume ? ["--resume", Campaign] : [];
+        if (round.Verb != Verb.Retry)
+        {
+            (_submitted, _submission) = (round, number);
+        }
+
+        KeyValuePair<string, string?>[] variables = _files.Write(round, $"{Founder}://{round.FolderOf(number)}");
+        Mark(_files.Outside, "broken", round.IsBroken);
+        Mark(_plain.Outside, "broken", round.IsBroken);
+        Mark(Published, Round.BlockedFolder, round.IsBroken);
+        if (round.Verb != Verb.Retry)
+        {
+            string[] run = ["campaign", "run", _files.Campaign, "--id", Campaign, "--results", results, .. resume];
+            return await FollowAsync(round, run, variables);
+        }
+
+        (await _swarm.RunAsync("campaign", "retry", Campaign)).AssertSuccess();
+        CommandResult watched = await FollowAsync(round, ["campaign", "watch", Campaign], []);
+        CommandResult saved = await _swarm.RunAsync("data", "get", Campaign, results);
+        bool hasNothingToSave = saved.Error.Contains("no final outputs", StringComparison.OrdinalIgnoreCase);
+        return new CommandResult(
+            saved.ExitCode == 0 || hasNothingToSave ? watched.ExitCode : saved.ExitCode,
+            $"{watched.Output}\n{saved.Output}",
+            $"{watched.Error}\n{saved.Error}");
+    }
+
+    // Decides approvals and harms agents while the command runs.
+    private async Task<CommandResult> FollowAsync(
+        Round round, string[] arguments, KeyValuePair<string, string?>[] variables)
+    {
+        await using ChildProgram program = _swarm.Home.Start([.. arguments, "--agent", Founder], variables);
+        bool hasApprovals = round.AllSteps.Any(step => step.Kind == StepKind.Approval);
+        try
+        {
+            await Until.HoldsAsync(
+                async () =>
+                {
+                    await HarmAtPausesAsync(round);
+                    if (hasApprovals)
+                    {
+                        await DecideApprovalsAsync(round);
+                    }
+
+                    return program.HasExited;
+                },
+                s_roundTimeout,
+                "the command ends");
+        }
+        catch (TimeoutException late)
+        {
+            throw new TimeoutException($"{late.Message}\n{string.Join('\n', program.Error.TakeLast(10))}", late);
+        }
+
+        return await program.WaitAsync(TestHome.CommandTimeout);
+    }
+
+    private async Task HarmAtPausesAsync(Round round)
+    {
+        foreach ((string pause, Harm harm) in round.HarmsDuring)
+        {
+            string path = Path.Combine(_files.Outside, pause);
+            if (File.Exists($"{path}.hold") && File.Exists($"{path}.reached"))
+            {
+                _interrupted.Add(await _agents.HarmAsync(harm));
+                File.Delete($"{path}.hold");
+            }
+        }
+    }
+
+    private async Task DecideApprovalsAsync(Round round)
+    {
+        foreach (ActivitySummary row in (await ShowAsync())?.Activities ?? [])
+        {
+            if (row is { Code: ErrorCode.AwaitsApproval, State: ActivityState.Created }
+                && await _swarm.Queries.QueryAsync(Founder, (client, ct) => round.Rejects(row.Name)
+                    ? client.RejectAsync(Campaign, row.Name, "", ct)
+                    : client.ApproveAsync(Campaign, row.Name, "", ct)))
+            {
+                _approvals.Add(new Witness(row.Name, "", ""));
+            }
+        }
+    }
+
+    // Null until the campaign has been accepted.
+    private async Task<CampaignReport?> ShowAsync()
+    {
+        try
+        {
+            return await _swarm.Queries.QueryAsync(
+                Founder, (client, ct) => client.ShowCampaignAsync(Campaign, null, ct));
+        }
+        catch (SwarmException unknown) when (ExitCode.Of(unknown) == ExitCode.NotFound)
+        {
+            return null;
+        }
+    }
+
+    private static void Mark(string folder, string name, bool exists)
+    {
+        string path = Path.Combine(Directory.CreateDirectory(folder).FullName, name);
+        if (exists)
+        {
+            File.WriteAllText(path, "");
+        }
+        else if (File.Exists(path))
+        {
+            File.Delete(path);
+        }
+    }
+}
