@@ -1,5 +1,6 @@
 using Swarm.Simulation.Baselines;
 using Swarm.Simulation.FaultScenarios;
+using Swarm.Simulation.Losses;
 using Swarm.Simulation.Membership;
 using Swarm.Simulation.ModelChecking;
 using Swarm.Simulation.Mutants;
@@ -26,6 +27,7 @@ using Swarm.Simulation.Sites;
 //   proposers [--only NAME] [--seeds N]                                        shares and latency, protocol 6 and 7
 //   overlay [--agents N] [--seed S]                                            ring agreement
 //   sites [--from N] [--count M] [--stranded]                                  linked sites, and cuts between them
+//   losses [--only NAME] [--seeds N] [--protocol P]                            recomputing the outputs of a lost agent
 //   healing [--seeds N]                                                        the end of a total partition
 //   membership [--agents N] [--seed S] [--only FAULT] [--trace]                joins and removals
 //   rival [--from N] [--schedules M] [--calm]                                  live-majority baseline, same networks
@@ -42,6 +44,7 @@ try
         ["proposers", .. string[] rest] => ProposerCommand.Run(rest, Console.WriteLine),
         ["overlay", .. string[] rest] => OverlayCommand.Run(rest, Console.WriteLine),
         ["sites", .. string[] rest] => FederationCommand.Run(rest, Console.WriteLine),
+        ["losses", .. string[] rest] => LossCommand.Run(rest, Console.WriteLine),
         ["healing", .. string[] rest] => HealingCommand.Run(rest, Console.WriteLine),
         ["membership", .. string[] rest] => MembershipCommand.Run(rest, Console.WriteLine),
         ["rival", .. string[] rest] => BaselineCommand.Run(rest, Console.WriteLine),

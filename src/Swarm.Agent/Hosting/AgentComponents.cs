@@ -141,6 +141,7 @@ internal static class AgentComponents
             return new ManifestFormat(() => protocols.Active);
         })
         .AddSingleton<DataFabric>()
+        .AddSingleton<LostInputFinder>()
         .AddSingleton(provider => CreateRunner(provider, options))
         .AddAlias<IAgentEventListener, ActivityRunner>();
 
@@ -239,6 +240,7 @@ internal static class AgentComponents
             AdmitAsync = provider.Get<LogHosting>().AdmitAsync,
             OpenBlob = fabric.ServeBlob,
             OpenSmall = fabric.ServeSmall,
+            Holds = fabric.Holds,
             StoreReplica = (digest, sizeBytes, token) => fabric.StoreReplicaAsync(digest, sizeBytes, token),
             ReadBids = provider.Get<HistoryRequestHandler>().ReadBidsAsync,
             Collect = provider.Get<DeletionRequestHandler>().CollectHereAsync,
@@ -267,6 +269,7 @@ internal static class AgentComponents
             provider.Logger<ActivityRunner>())
         {
             GetRevocationReason = provider.Get<UserAuthenticator>().GetRevocationReason,
+            FindLostInputs = provider.Get<LostInputFinder>().FindAsync,
             GetOwnerError = (campaign, token) =>
                 reader.QueryAsync((core, _) => core.Queries.Find(campaign)?.Owner.VerificationError, token),
             CheckGenerated = (owner, activities, token) =>

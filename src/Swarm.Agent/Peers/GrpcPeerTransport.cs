@@ -24,6 +24,7 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
 {
     // The minimum throughput of a replication, which determines its timeout.
     private const long SlowestBytesPerSecond = 256 * 1024;
+    private static readonly TimeSpan s_surveyTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_replicationTimeout = TimeSpan.FromMinutes(1);
 
     private readonly PeerIdentity _identity;
@@ -144,6 +145,20 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
                 yield return content.Memory;
             }
         }
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask<IReadOnlyList<bool>> HoldsAsync(
+        AgentId holder, string endpoint, IReadOnlyList<Digest> digests, CancellationToken cancellationToken)
+    {
+        using PeerConnectionPool.Lease lease = _connectionPool.Acquire(holder, endpoint);
+        HoldsRequest request = new() { Digests = { digests.Select(ModelCodec.Encode) } };
+        HoldsReply reply = await PeerCalls.CallAsync(
+            lease.Connection,
+            peer => peer.HoldsAsync(
+                request, deadline: AgentChannel.DeadlineIn(s_surveyTimeout), cancellationToken: cancellationToken),
+            cancellationToken);
+        return reply.IsHeld;
     }
 
     /// <inheritdoc/>

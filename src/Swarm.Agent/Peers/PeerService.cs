@@ -87,6 +87,14 @@ internal sealed class PeerService : Peer.PeerBase
 
     public override Task<KeepReply> Keep(KeepRequest request, ServerCallContext context) => KeepAsync(request, context);
 
+    public override Task<HoldsReply> Holds(HoldsRequest request, ServerCallContext context)
+    {
+        Digest[] digests = ParseOrRefuse(() => request.Digests.Count <= HolderSurvey.MaxBatchSize
+            ? request.Digests.Select(ModelCodec.Decode).ToArray()
+            : throw new FormatException($"at most {HolderSurvey.MaxBatchSize} blobs may be named at once"));
+        return Task.FromResult(new HoldsReply { IsHeld = { digests.Select(_handlers.Holds) } });
+    }
+
     public override Task Logs(
         PeerLogsRequest request, IServerStreamWriter<LogChunk> responseStream, ServerCallContext context) =>
         responseStream.WriteAllAsync(LogsAsync(request, context), context.CancellationToken);

@@ -19,6 +19,11 @@ public interface IBlobSource
     IAsyncEnumerable<ReadOnlyMemory<byte>> OpenSmallAsync(
         DataOffer offer, IReadOnlyList<Digest> digests, CancellationToken cancellationToken);
 
+    /// <summary>Asks another agent, for each of some blobs, whether it holds it.</summary>
+    /// <exception cref="SwarmException">The agent is unreachable, or does not answer within a few seconds.</exception>
+    ValueTask<IReadOnlyList<bool>> HoldsAsync(
+        AgentId holder, string endpoint, IReadOnlyList<Digest> digests, CancellationToken cancellationToken);
+
     /// <summary>Asks another agent to fetch and store a replica, and returns when the replica is complete.</summary>
     /// <param name="holder">The agent that will hold the replica.</param>
     /// <param name="endpoint">Its address, as <c>host:port</c>.</param>

@@ -182,8 +182,7 @@ internal sealed class DataFabric : IAsyncDisposable
         InputPlanner planner = PlannerFor(workspace, transfers);
         try
         {
-            IReadOnlyList<PlannedFile>[] plans =
-                await Task.WhenAll(inputs.Select(input => planner.PlanAsync(input, cancellationToken)));
+            IReadOnlyList<PlannedFile>[] plans = await planner.PlanAllAsync(inputs, cancellationToken);
             workspace.ReuseKey = await _resultCache.KeyOfAsync(workspace.Order.Spec, plans, cancellationToken);
             IReadOnlyList<StagedInput> staged =
                 await new InputPlacer(workspace, _store, plans, _time).PlaceAsync(cancellationToken);
@@ -354,6 +353,20 @@ internal sealed class DataFabric : IAsyncDisposable
         content.Position = offsetBytes;
         Interlocked.Increment(ref _served);
         return new ServedStream(content, _ => Interlocked.Decrement(ref _served));
+    }
+
+    /// <summary>Whether this agent can serve a blob.</summary>
+    internal bool Holds(Digest digest)
+    {
+        try
+        {
+            using Stream? content = _store.TryOpen(digest) ?? _outside.TryOpen(digest);
+            return content is not null;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
     }
 
     /// <summary>Opens those of the given small blobs that are stored here.</summary>

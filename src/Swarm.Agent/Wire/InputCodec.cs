@@ -62,6 +62,7 @@ internal static class InputCodec
                 Provenance = ResumeCodec.Write(run.Result.Provenance),
                 Checkpoint = ResumeCodec.Write(run.Result.Checkpoint),
                 Expansion = ExpansionCodec.Encode(run.Result.Expansion),
+                Lost = LostOutputCodec.Write(run.Result.Lost),
             },
         },
         _ => WriteData(input),
@@ -105,6 +106,7 @@ internal static class InputCodec
             Provenance = ResumeCodec.Read(wire.Ended.Provenance),
             Checkpoint = ResumeCodec.Read(wire.Ended.Checkpoint),
             Expansion = ExpansionCodec.Decode(wire.Ended.Expansion),
+            Lost = LostOutputCodec.Read(wire.Ended.Lost),
         }),
         Kind.Wanted => new InputCase.DataRequested(DataCodec.Read(wire.Wanted) with
         {

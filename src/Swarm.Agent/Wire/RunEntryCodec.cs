@@ -143,6 +143,7 @@ internal static class RunEntryCodec
                 Provenance = ResumeCodec.Write(run.Provenance),
                 Checkpoint = ResumeCodec.Write(run.Checkpoint),
                 Expansion = ExpansionCodec.Encode(run.Expansion),
+                Lost = LostOutputCodec.Write(run.Lost),
             });
         }
 
@@ -166,6 +167,7 @@ internal static class RunEntryCodec
             Provenance = ResumeCodec.Read(run.Provenance),
             Checkpoint = ResumeCodec.Read(run.Checkpoint),
             Expansion = ExpansionCodec.Decode(run.Expansion),
+            Lost = LostOutputCodec.Read(run.Lost),
         };
     }
 

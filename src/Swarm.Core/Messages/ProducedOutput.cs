@@ -3,4 +3,8 @@ namespace Swarm.Core.Messages;
 /// <summary>The outputs of a completed activity.</summary>
 /// <param name="Holder">The agent that produced them.</param>
 /// <param name="Manifest">The output manifest.</param>
-public sealed record ProducedOutput(AgentId Holder, OutputManifest Manifest);
+public sealed record ProducedOutput(AgentId Holder, OutputManifest Manifest)
+{
+    /// <summary>Whether the process that produced them is no longer a member, so that they may be lost.</summary>
+    public bool IsAtRisk { get; init; }
+}

@@ -15,6 +15,7 @@ public sealed class RunBatcher
     private const int ReportBytes = 320;
     private const int ResultBytes = 768;
     private const int FileBytes = 80;
+    private const int LostOutputBytes = 16;
 
     private long _limitBytes = MaxBytes;
 
@@ -24,7 +25,8 @@ public sealed class RunBatcher
         {
             ActivityOutcome.Succeeded succeeded => SizeOf(succeeded.Outputs) + SizeOf(succeeded.Figures.RerunReason),
             ActivityOutcome.Failed failed => SizeOf(failed.Message) + SizeOf(failed.Figures.RerunReason),
-            ActivityOutcome.Released released => SizeOf(released.Message),
+            ActivityOutcome.Released released => SizeOf(released.Message)
+                + ((long)LostOutputBytes * (result.Lost?.Count ?? 0)),
             _ => throw Invariant.Unreachable(result.Outcome),
         };
 

@@ -22,6 +22,9 @@ public sealed record RunOrder(
     /// <summary>The campaign's owner, who decides which of the agent's credentials the attempt may use.</summary>
     public CampaignOwner Owner { get; init; } = CampaignOwner.Anonymous;
 
+    /// <summary>Whether to check that the inputs exist first, because fetching a lost one has to time out.</summary>
+    public bool HasInputAtRisk() => Reuse is null && Inputs.Values.Any(input => input.IsAtRisk);
+
     /// <summary>The checkpoint to continue from, or null.</summary>
     public SavedCheckpoint? Checkpoint { get; init; }
 }

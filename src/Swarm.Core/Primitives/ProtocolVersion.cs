@@ -44,6 +44,12 @@ public static class ProtocolVersion
     /// <summary>A campaign ends with the entry that makes its last activity final, by any transition.</summary>
     public const int CampaignEnds = 9;
 
+    /// <summary>
+    /// All lost results that are still needed are computed again together, after a wait for their holder, and without
+    /// using up their readers' attempts.
+    /// </summary>
+    public const int LostOutputs = 10;
+
     /// <summary>The highest version that this build supports.</summary>
-    public const int Latest = 9;
+    public const int Latest = 10;
 }

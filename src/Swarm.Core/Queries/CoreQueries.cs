@@ -383,7 +383,14 @@ public sealed class CoreQueries
                 + $"{_detector.SilentMicros(member.Agent, now) / 1_000_000} s";
         }
 
-        if (campaign.Activities[index].RemainingBackoffMicros(_state.Clock.EstimateMicros(now)) is > 0 and var rest)
+        long rest = campaign.Activities[index].RemainingBackoffMicros(_state.Clock.EstimateMicros(now));
+        if (rest > 0 && _state.Ledger.WaitOf(campaign, index) is { } wait && wait.UntilMicros > brokerMicros)
+        {
+            yield return $"it needs outputs of {wait.Holder}, which does not answer; they are computed again in "
+                + $"{((wait.UntilMicros - brokerMicros) / 1_000_000) + 1} s, or at once after "
+                + $"'swarm agent evict {wait.Holder}'";
+        }
+        else if (rest > 0)
         {
             yield return campaign.Activities[index].DelayMillis > 0
                 ? $"it failed and is retried in {(rest / 1_000_000) + 1} s"

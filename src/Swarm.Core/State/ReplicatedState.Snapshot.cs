@@ -82,7 +82,7 @@ internal sealed partial class ReplicatedState
         Views.Save(to.Add(BrokerMicros));
         _decisions.Save(to);
         Rings.Save(to.Add(WorkMicros));
-        Ledger.Save(to);
+        Ledger.Save(to, Views.Protocol);
         ProposerShares.Save(to);
         History.Save(to);
         Kinds.Save(to);

@@ -29,7 +29,11 @@ internal sealed partial class ReplicatedState
         PlanningInputs facts = new(() => View.Members, (_, _, _) => 0, (_, _) => settings.UnknownBytesPerSecond);
         _createPolicy = kind => SchedulingPolicies.Of(kind, new Rng(RendezvousHash.Hash(settings.Endpoint)), facts);
         Policy = _createPolicy(settings.Policy);
-        Ledger = new CampaignLedger(() => Limits, Policy, agent => Views.Roster.Find(agent)?.Capabilities);
+        Ledger = new CampaignLedger(
+            () => Limits,
+            Policy,
+            agent => Views.Roster.Find(agent)?.Capabilities,
+            agent => Views.Bans.GetEvictionReason(agent) is not null);
         History = new RunHistory(
             settings.UnknownRunMicros,
             settings.UnknownOutputBytes,
@@ -321,6 +325,11 @@ internal sealed partial class ReplicatedState
             Ledger.OnViewChanged(
                 View, agent => Views.Roster.IsLeaving(agent) || Views.Bans.GetEvictionReason(agent) is not null,
                 result);
+        }
+
+        if (result.IsViewNew || entry.Event is LogEntry.MemberEvicted)
+        {
+            Ledger.EndWaits();
         }
     }
 

@@ -26,6 +26,9 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
     private readonly Dictionary<(ActivityId, Attempt), MemberKey> _winners = [];
     private readonly Dictionary<AgentId, long> _silentUntil = [];
     private readonly HashSet<AgentId> _left = [];
+
+    // When a loss is confirmed, its readers no longer avoid the agents that reported it.
+    private readonly HashSet<AgentId> _witnesses = [];
     private MemberView _view = MemberView.None;
     private long _micros;
     private long _workMicros;
@@ -172,7 +175,7 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
             .Where(item => !item.IsRevocation && _view.Has(item.Winner)
                 && _lifecycles.TryGetValue(item.Activity, out Lifecycle? lifecycle)
                 && lifecycle.State == ActivityState.Queued && lifecycle.Attempt == item.Attempt
-                && lifecycle.AgentsLost < Suspicious && !lifecycle.FailedAt.Contains(item.Winner.Agent))
+                && lifecycle.AgentsLost < Suspicious && !lifecycle.MayAvoid(item.Winner.Agent))
             .Select(item => item.Activity),
         LogEntry.Finished finished when finished.Author.Agent == entry.Author => finished.Runs
             .Where(run => IsHeld(run.Activity, run.Attempt, finished.Author)).Select(run => run.Activity),
@@ -306,7 +309,8 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
         }
 
         if (_micros - lifecycle.ReadyMicros < OthersFirstMicros
-            && lifecycle.FailedAt.Contains(item.Winner.Agent) && AnotherCouldRun(activity, lifecycle))
+            && lifecycle.FailedAt.Contains(item.Winner.Agent) && !_witnesses.Contains(item.Winner.Agent)
+            && AnotherCouldRun(activity, lifecycle))
         {
             return $"it is reassigned to {item.Winner}, which released it, although others could run it";
         }
@@ -368,7 +372,12 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
             result = new ActivityOutcome.Failed(change.Code, "its activities were refused", succeeded.Figures);
         }
 
-        if (result is ActivityOutcome.Failed or ActivityOutcome.Released)
+        if (result is ActivityOutcome.Released { Code: ErrorCode.InputMissing })
+        {
+            lifecycle.MissedAt.Add(lifecycle.Holder.Agent);
+            _witnesses.Add(lifecycle.Holder.Agent);
+        }
+        else if (result is ActivityOutcome.Failed or ActivityOutcome.Released)
         {
             lifecycle.FailedAt.Add(lifecycle.Holder.Agent);
         }
@@ -402,7 +411,7 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
     }
 
     private bool AnotherCouldRun(ActivityId activity, Lifecycle lifecycle) => _view.Members.Any(member =>
-        !lifecycle.FailedAt.Contains(member.Agent) && _silentUntil.GetValueOrDefault(member.Agent) < _micros
+        !lifecycle.MayAvoid(member.Agent) && _silentUntil.GetValueOrDefault(member.Agent) < _micros
         && member.Capabilities.CanRun(member.Agent, _graphs[activity.Campaign].Activities[activity.Index]));
 
     // A run far beyond its time limit is revoked even if it is still reported.
@@ -446,9 +455,14 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
         /// <summary>The agents where it failed; others are preferred.</summary>
         internal HashSet<AgentId> FailedAt { get; } = [];
 
+        /// <summary>The agents that found an input missing. They are avoided only until the loss is confirmed.</summary>
+        internal HashSet<AgentId> MissedAt { get; } = [];
+
         /// <summary>The members lost while holding it, since its last success or retry.</summary>
         internal HashSet<MemberKey> LostWith { get; } = [];
 
         internal int AgentsLost => LostWith.Select(process => process.Agent).Distinct().Count();
+
+        internal bool MayAvoid(AgentId agent) => FailedAt.Contains(agent) || MissedAt.Contains(agent);
     }
 }

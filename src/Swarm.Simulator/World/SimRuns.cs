@@ -1,5 +1,6 @@
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
+using Swarm.Core.Queries;
 
 namespace Swarm.Simulation.World;
 
@@ -9,6 +10,7 @@ namespace Swarm.Simulation.World;
 internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<SimAgent> agents, Rng rng)
 {
     private const long ImportMicros = 100_000;
+    private const long SurveyMicros = 20_000;
     private const long OutputBytes = 1_000_000;
 
     private readonly Dictionary<Digest, ActivityId> _outputs = [];
@@ -94,6 +96,12 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
             return;
         }
 
+        if (order.HasInputAtRisk() && FindLost(process, order, -1) is { } lost)
+        {
+            clock.After(SurveyMicros, () => End(process, order, LostOutput.Release(order, lost), lost));
+            return;
+        }
+
         SimStaging staging = new(order, Needs(order).Where(producer =>
             !process.Agent.Holds.Contains(order.Activity with { Index = producer })));
         foreach (int producer in staging.Missing)
@@ -159,7 +167,10 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
         }
         else
         {
-            End(process, need.Staging.Order, new ActivityOutcome.Released(code, "nobody holds it", need.Producer));
+            RunOrder order = need.Staging.Order;
+            ActivityOutcome released = new ActivityOutcome.Released(code, "nobody holds it", need.Producer);
+            bool isAtSite = order.Inputs[need.Producer].Holder.IsSite;
+            End(process, order, released, isAtSite ? null : FindLost(process, order, need.Producer));
         }
     }
 
@@ -185,6 +196,27 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
         }
 
         return producers;
+    }
+
+    private IReadOnlyList<LostOutput>? FindLost(SimProcess process, RunOrder order, int missed)
+    {
+        CoreQueries queries = process.Core.Queries;
+        SimAgent[] answering = [.. agents.Where(agent => agent == process.Agent
+            || (agent.IsUp && queries.View.Find(agent.Id) is not null && network.IsOpen(process.Agent.Index, agent.Index)))];
+        LossSearch search = new(order, missed);
+        while (search.Next(queries) is { Count: > 0 } level)
+        {
+            foreach (NeededOutput output in level)
+            {
+                bool isHeld = answering.Any(agent => agent.Holds.Contains(output.Producer));
+                if (!isHeld || output.WasMissed)
+                {
+                    search.Add(output, isDenied: !isHeld && answering.Any(agent => agent.Id == output.Holder));
+                }
+            }
+        }
+
+        return search.Report;
     }
 
     private static bool IsRunning(SimProcess process, RunOrder order) =>
@@ -254,7 +286,8 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
         clock.After(figures.RunMicros + figures.KeepMicros, () => End(process, order, outcome));
     }
 
-    private void End(SimProcess process, RunOrder order, ActivityOutcome outcome)
+    private void End(
+        SimProcess process, RunOrder order, ActivityOutcome outcome, IReadOnlyList<LostOutput>? lost = null)
     {
         if (!process.IsUp || !process.Runs.Remove((order.Activity, order.Attempt)))
         {
@@ -268,7 +301,7 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
 
         Witness?.Invoke(process.Agent, order, outcome);
         Ended[(order.Activity, order.Attempt)] = (process, clock.Now);
-        RunResult result = new(order.Activity, order.Attempt, outcome);
+        RunResult result = new(order.Activity, order.Attempt, outcome) { Lost = lost };
         result = Dynamic?.Complete(order, result) ?? result;
         process.Post(new AgentInput.RunEnded(Resume is null ? result : SimResume.Complete(order, result)));
     }

@@ -98,6 +98,7 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
             CheckpointPeers = null!,
             CheckGenerated = null!,
             GetRevocationReason = null!,
+            FindLostInputs = null!,
             GetOwnerError = null!,
         };
 

@@ -83,6 +83,10 @@ internal sealed class TestNet : IBlobSource, IAsyncDisposable
         return site;
     }
 
+    public ValueTask<IReadOnlyList<bool>> HoldsAsync(
+        AgentId holder, string endpoint, IReadOnlyList<Digest> digests, CancellationToken cancellationToken) =>
+        new([.. digests.Select(Sites[holder].Fabric.Holds)]);
+
     public ValueTask KeepAsync(
         AgentId holder, string endpoint, Digest digest, long sizeBytes, CancellationToken cancellationToken) =>
         Sites[holder].Fabric.StoreReplicaAsync(digest, sizeBytes, cancellationToken);

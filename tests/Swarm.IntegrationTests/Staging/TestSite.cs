@@ -85,6 +85,7 @@ internal sealed class TestSite : IAsyncDisposable
             CheckpointPeers = (_, _) => Task.FromResult<Member[]>([]),
             CheckGenerated = (_, _, _) => Task.FromResult<CampaignProblem[]>([]),
             GetRevocationReason = _ => null,
+            FindLostInputs = (_, _, _) => Task.FromResult<IReadOnlyList<LostOutput>?>(null),
             GetOwnerError = (_, _) => Task.FromResult<string?>(null),
             HiddenPaths = [Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), .. net.HiddenPaths],
         };

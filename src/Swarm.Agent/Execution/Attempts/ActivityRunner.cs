@@ -86,6 +86,13 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         CheckGenerated
     { get; init; }
 
+    /// <summary>Finds the results that were lost with an attempt's inputs; see <see cref="LostInputFinder"/>.</summary>
+    internal required Func<RunOrder, int, CancellationToken, Task<IReadOnlyList<LostOutput>?>> FindLostInputs
+    {
+        get;
+        init;
+    }
+
     /// <summary>Returns why an accepted campaign may no longer run, or null if it may.</summary>
     internal required Func<CampaignId, string?> GetRevocationReason { get; init; }
 
@@ -161,7 +168,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
     /// <summary>Begins to fetch the inputs of an attempt that has not started.</summary>
     internal void Prefetch(RunOrder order)
     {
-        if (GetRevocationReason(order.Activity.Campaign) is null)
+        if (GetRevocationReason(order.Activity.Campaign) is null && !order.HasInputAtRisk())
         {
             _prefetcher.Start(order);
         }
@@ -306,6 +313,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
                 Provenance = outcome is ActivityOutcome.Succeeded ? state.Run.Provenance : null,
                 Checkpoint = outcome is ActivityOutcome.Succeeded ? null : state.Run.Checkpoint,
                 Expansion = state.Run.Generated,
+                Lost = state.Lost,
             });
         }
 
@@ -338,6 +346,15 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         await _detached.WhenSettled(order.Activity);
         state.Token.ThrowIfCancellationRequested();
         state.Run.DetachedJob = order.Reuse is null ? _detached.Take(order.Activity) : null;
+        if (state.Run.DetachedJob is null && order.HasInputAtRisk())
+        {
+            state.Lost = await FindLostInputs(order, -1, state.Interruption);
+            if (state.Lost is { } lost)
+            {
+                return LostOutput.Release(order, lost);
+            }
+        }
+
         ActivityOutcome outcome = await state.Run.RunAsync(
             (stage, note) => _mailbox.PostAsync(
                 new AgentInput.RunAdvanced(new RunReport(order.Activity, order.Attempt, stage, note)
@@ -347,6 +364,11 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
                 state.Token),
             state.Interruption,
             state.Token);
+        if (outcome is ActivityOutcome.Released { Code: ErrorCode.InputMissing, MissingProducer: >= 0 and var missed }
+            && order.Inputs.GetValueOrDefault(missed) is { Holder.IsSite: false })
+        {
+            state.Lost = await FindLostInputs(order, missed, state.Interruption);
+        }
 
         // The message quotes the program's last output, and goes into the log and into reports.
         return outcome is ActivityOutcome.Failed failed

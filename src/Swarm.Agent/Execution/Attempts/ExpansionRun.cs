@@ -42,8 +42,7 @@ internal sealed class ExpansionRun(Workspace workspace, DataFabric fabric, Trans
     /// <exception cref="StagingEndedException">An input is unavailable.</exception>
     internal async Task<OutputManifest> GatherAsync(CancellationToken cancellationToken)
     {
-        IReadOnlyList<PlannedFile>[] plans =
-            await Task.WhenAll(_order.Spec.Inputs.Select(input => _planner.PlanAsync(input, cancellationToken)));
+        IReadOnlyList<PlannedFile>[] plans = await _planner.PlanAllAsync(_order.Spec.Inputs, cancellationToken);
         OutputFile[] files =
         [
             .. plans.SelectMany(plan => plan).Select(file =>

@@ -38,9 +38,9 @@ internal sealed class InputPrefetcher(DataFabric fabric, TaskSet tasks, Cancella
         InputPlanner planner = fabric.PlannerFor(new Workspace(fabric.Folders, order, pins), transfers);
         try
         {
-            await Task.WhenAll(order.Spec.Inputs
-                .Where(input => input is { Ref: DataRef.Output or DataRef.Relative, Mirrors.Count: 0 })
-                .Select(input => planner.PlanAsync(input, stopping)));
+            await planner.PlanAllAsync(
+                [.. order.Spec.Inputs.Where(one => one is { Ref: DataRef.Output or DataRef.Relative, Mirrors: [] })],
+                stopping);
         }
         catch (Exception failure) when (failure is StagingEndedException or SwarmException or IOException
             or UnauthorizedAccessException or OperationCanceledException or ChannelClosedException)

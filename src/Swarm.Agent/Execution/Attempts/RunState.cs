@@ -1,3 +1,5 @@
+using Swarm.Core.Messages;
+
 namespace Swarm.Agent.Execution.Attempts;
 
 /// <summary>The lifecycle of a started attempt: running, canceled or ended.</summary>
@@ -20,6 +22,9 @@ internal sealed class RunState : IDisposable
     }
 
     internal AttemptRun Run { get; }
+
+    /// <summary>The results that were found to be lost with its inputs, or null.</summary>
+    internal IReadOnlyList<LostOutput>? Lost { get; set; }
 
     /// <summary>Cancels the attempt.</summary>
     internal CancellationToken Token { get; }

@@ -27,6 +27,7 @@ internal sealed class InputPlanner(
     ContentPins.Scope pins)
 {
     private const int MaxListBytes = 256 << 20;
+    private const int MaxOpenFetches = 64;
 
     private readonly CampaignGraph _graph = order.Graph;
     private readonly string _campaign = order.Activity.Campaign.Text;
@@ -36,6 +37,24 @@ internal sealed class InputPlanner(
     internal Task<IReadOnlyList<PlannedFile>> PlanAsync(ActivityInput input, CancellationToken cancellationToken) =>
         input.Mirrors.Count == 0
             ? PlanSourceAsync(input, cancellationToken) : PlanMirroredAsync(input, cancellationToken);
+
+    /// <summary>The files of each input.</summary>
+    internal async Task<IReadOnlyList<PlannedFile>[]> PlanAllAsync(
+        IReadOnlyList<ActivityInput> inputs, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<PlannedFile>[] plans = new IReadOnlyList<PlannedFile>[inputs.Count];
+        ILookup<bool, int> isOutput = Enumerable.Range(0, inputs.Count).ToLookup(i => inputs[i].Ref is DataRef.Output);
+        await Task.WhenAll([.. isOutput[false].Select(PlanOneAsync), ForEachAsync([.. isOutput[true]], PlanOneAsync)]);
+        return plans;
+
+        async Task PlanOneAsync(int i) => plans[i] = await PlanAsync(inputs[i], cancellationToken);
+    }
+
+    // Starts no more after a failure, because each lost output is only known after a timeout.
+    private static Task ForEachAsync<T>(IReadOnlyList<T> items, Func<T, Task> fetch) => items.Count <= MaxOpenFetches
+        ? Task.WhenAll(items.Select(fetch))
+        : Parallel.ForEachAsync(
+            items, new ParallelOptions { MaxDegreeOfParallelism = MaxOpenFetches }, (item, _) => new(fetch(item)));
 
     // If no source delivers, the attempt ends as the first source would have ended it.
     private async Task<IReadOnlyList<PlannedFile>> PlanMirroredAsync(
@@ -186,9 +205,13 @@ internal sealed class InputPlanner(
             planned.Select(file => (file.Digest!.Value, file.SizeBytes)),
             order.Activity with { Index = producer },
             cancellationToken);
-        fetched |= (await Task.WhenAll(
-            planned.Select(file => EnsureOutputAsync(file, produced, producer, cancellationToken))))
-            .Any(wasFetched => wasFetched);
+        await ForEachAsync(planned, async file =>
+        {
+            if (await EnsureOutputAsync(file, produced, producer, cancellationToken))
+            {
+                fetched = true;
+            }
+        });
         if (fetched && all.All(file => store.SizeOf(file.Digest) is not null))
         {
             await mailbox.PostAsync(

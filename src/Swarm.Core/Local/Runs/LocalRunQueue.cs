@@ -165,7 +165,7 @@ internal sealed class LocalRunQueue(
         CampaignRecord campaign = state.Ledger.Find(activity.Campaign)!;
         long expected =
             state.History.ExpectedMicros(campaign.Graph, activity.Index, settings.Capabilities.SpeedPermille);
-        RunOrder order = campaign.OrderOf(activity.Index, attempt);
+        RunOrder order = campaign.OrderOf(activity.Index, attempt, state.View);
         Run run = new(order, expected) { Since = now, ReportedAt = now };
         _runs[activity] = run;
 

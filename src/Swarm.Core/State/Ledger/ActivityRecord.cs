@@ -57,7 +57,9 @@ internal partial struct ActivityRecord
     /// <summary>The number of attempts that were released or lost.</summary>
     internal ushort Releases;
 
-    /// <summary>How long its retry policy holds it back after it becomes ready, until it is assigned.</summary>
+    /// <summary>
+    /// How long its retry policy, or a wait for the holder of an input, holds it back after it becomes ready.
+    /// </summary>
     internal int DelayMillis;
 
     /// <summary>While it is created: how many of its parents are not completed.</summary>
@@ -76,6 +78,13 @@ internal partial struct ActivityRecord
     /// When it started, in broker time: the time of its first report, or else its end minus its run time.
     /// </summary>
     internal long BeganMicros;
+
+    /// <summary>While it is completed, from protocol 10: how long it ran, which computing it again would cost.</summary>
+    internal int RunMillis
+    {
+        readonly get => DelayMillis;
+        set => DelayMillis = value;
+    }
 
     /// <summary>While it is ready: its urgency under this agent's policy.</summary>
     internal long Urgency

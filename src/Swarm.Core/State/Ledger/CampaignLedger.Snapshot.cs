@@ -7,7 +7,7 @@ namespace Swarm.Core.State.Ledger;
 internal sealed partial class CampaignLedger
 {
     /// <summary>Writes everything except the campaigns and the catalog.</summary>
-    internal void Save(SnapshotWriter to)
+    internal void Save(SnapshotWriter to, int protocol)
     {
         to.AddEach(Silent, agent => to.Add(agent))
             .AddSorted(_missing, (producer, agents) => to.Add(producer).AddEach(agents, agent => to.Add(agent)))
@@ -16,6 +16,11 @@ internal sealed partial class CampaignLedger
         _finder.Repeatable.Save(to);
         Ready.Limits.Save(to);
         Ready.Shares.Save(to);
+        if (protocol >= ProtocolVersion.LostOutputs)
+        {
+            to.AddSorted(
+                _waits, (producer, wait) => to.Add(producer).Add(wait.Holder).Add(wait.UntilMicros).Add(wait.Count));
+        }
     }
 
     /// <summary>Loads the campaigns, rebuilds the indexes of their activities, and reads the rest.</summary>
@@ -41,6 +46,10 @@ internal sealed partial class CampaignLedger
         _finder.Repeatable.Load(from);
         Ready.Limits.Load(from);
         Ready.Shares.Load(from);
+        if (_protocol >= ProtocolVersion.LostOutputs)
+        {
+            from.Each(() => _waits.Add(from.Activity(), new HolderWait(from.Agent(), from.Int64(), from.Int32())));
+        }
     }
 
     private void Index(CampaignRecord campaign, int index)

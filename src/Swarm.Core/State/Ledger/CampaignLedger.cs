@@ -16,6 +16,7 @@ internal sealed partial class CampaignLedger
     private const long MaxAvoidMicros = 900_000_000;
 
     private readonly Func<ReplayLimits> _limits;
+    private readonly Func<AgentId, bool> _isEvicted;
     private readonly SortedDictionary<CampaignId, CampaignRecord> _campaigns = [];
     private readonly Dictionary<CampaignId, CampaignRecord> _byId = [];
     private readonly SortedDictionary<ActivityId, SortedSet<AgentId>> _missing = [];
@@ -29,9 +30,13 @@ internal sealed partial class CampaignLedger
     private int _protocol;
 
     internal CampaignLedger(
-        Func<ReplayLimits> limits, ISchedulingPolicy policy, Func<AgentId, Capabilities?> capabilitiesOf)
+        Func<ReplayLimits> limits,
+        ISchedulingPolicy policy,
+        Func<AgentId, Capabilities?> capabilitiesOf,
+        Func<AgentId, bool> isEvicted)
     {
         _limits = limits;
+        _isEvicted = isEvicted;
         _policy = policy;
         _finder = new ReuseFinder(capabilitiesOf, Find);
         Archive = new ArchiveTransitions(this, _finder);
@@ -177,6 +182,7 @@ internal sealed partial class CampaignLedger
     {
         _losses.Forget(campaign);
         _missing.RemoveWhere((producer, _) => producer.Campaign == campaign.Graph.Id);
+        _waits.RemoveWhere((producer, _) => producer.Campaign == campaign.Graph.Id);
         _campaigns.Remove(campaign.Graph.Id);
         _byId.Remove(campaign.Graph.Id);
     }
@@ -392,6 +398,9 @@ internal sealed partial class CampaignLedger
             case ActivityOutcome.Failed failed:
                 Fail(campaign, index, failed, applied);
                 break;
+            case ActivityOutcome.Released released when LossesIn(campaign, result) is { } lost:
+                OnInputsLost(campaign, index, released.Message, lost, applied);
+                break;
             case ActivityOutcome.Released released:
                 Release(campaign, index, released, applied);
                 break;
@@ -555,6 +564,11 @@ internal sealed partial class CampaignLedger
         record.Outputs = succeeded.Outputs;
         record.BeganMicros = _micros - succeeded.Figures.RunMicros - succeeded.Figures.KeepMicros;
         campaign.Set(index, ActivityState.Completed);
+        if (_protocol >= ProtocolVersion.LostOutputs)
+        {
+            record.RunMillis = RunMillisOf(campaign, index, succeeded.Figures);
+        }
+
         campaign.Checkpoints.Set(index, null);
         _missing.Remove(new ActivityId(campaign.Graph.Id, index));
         if (!campaign.IsReused(index))
@@ -675,11 +689,7 @@ internal sealed partial class CampaignLedger
             return false;
         }
 
-        if (!_missing.TryGetValue(producer, out SortedSet<AgentId>? witnesses))
-        {
-            _missing[producer] = witnesses = [];
-        }
-
+        SortedSet<AgentId> witnesses = WitnessesOf(campaign, producer.Index);
         witnesses.Add(witness);
         return witnesses.Count >= EligibleMembers.RequiredWitnesses(campaign, index, View, _limits().MaxReleases);
     }
@@ -688,6 +698,12 @@ internal sealed partial class CampaignLedger
     internal void Reopen(CampaignRecord campaign, int producer, ApplyResult applied)
     {
         _missing.Remove(new ActivityId(campaign.Graph.Id, producer));
+        _waits.Remove(new ActivityId(campaign.Graph.Id, producer));
+        if (_protocol >= ProtocolVersion.LostOutputs)
+        {
+            campaign.Activities[producer].RunMillis = 0;
+        }
+
         foreach (int child in campaign.Graph.Children(producer))
         {
             ref ActivityRecord record = ref campaign.Activities[child];
@@ -849,6 +865,7 @@ internal sealed partial class CampaignLedger
         record.WasReady = true;
         record.Holder = default;
         record.Urgency = _policy.Urgency(campaign.Work(index));
+        DelayForHolder(campaign, index);
         campaign.Set(index, ActivityState.Queued);
         Ready.Add(campaign, index);
         RecordChange(campaign, index, ActivityState.Queued, applied, ChangeReason.None);

@@ -174,14 +174,18 @@ internal sealed partial class CampaignRecord
     /// <summary>Why an earlier result was not reused; empty if none was considered.</summary>
     internal string RerunReason(int index) => IsReused(index) ? "" : Reuse.RerunReason(index);
 
-    /// <summary>The run order for an activity's open attempt.</summary>
-    internal RunOrder OrderOf(int index, Attempt attempt)
+    /// <summary>The run order for an activity's open attempt. A view tells which inputs are at risk.</summary>
+    internal RunOrder OrderOf(int index, Attempt attempt, MemberView? view = null)
     {
         SortedDictionary<int, ProducedOutput> inputs = [];
         foreach (int parent in Graph.Parents(index))
         {
             ActivityRecord producer = Activities[parent];
-            inputs[parent] = new ProducedOutput(producer.Holder.Agent, producer.Outputs ?? OutputManifest.Empty);
+            inputs[parent] = new ProducedOutput(producer.Holder.Agent, producer.Outputs ?? OutputManifest.Empty)
+            {
+                IsAtRisk = producer is { Outputs.Count: > 0, Holder.Agent.IsSite: false }
+                    && view?.Has(producer.Holder) == false,
+            };
         }
 
         ActivitySpec spec = HookTransitions.WithEvent(this, index, AttemptSpec(index));
@@ -255,6 +259,9 @@ internal sealed partial class CampaignRecord
     }
 
     internal void ClearFailedAt(int index) => _failedAt.Remove(index);
+
+    internal void ClearFailedAt(int index, IEnumerable<AgentId> agents) =>
+        _failedAt.GetValueOrDefault(index)?.ExceptWith(agents);
 
     internal bool HasFailedAt(int index, AgentId agent) =>
         _failedAt.Count > 0 && _failedAt.TryGetValue(index, out SortedSet<AgentId>? agents) && agents.Contains(agent);

@@ -74,6 +74,9 @@ internal sealed partial class ReuseRecord
     /// <summary>Whether some reused intermediate outputs may no longer exist.</summary>
     internal bool HasUnverified => _unverified.Count > 0;
 
+    /// <summary>Whether an activity's intermediate outputs were reused without a check that they exist.</summary>
+    internal bool IsUnverified(int index) => _unverified.Contains(index);
+
     /// <summary>Whether an activity has to read the outputs of this one, so that a check must find them.</summary>
     internal bool IsDemanded(int index) => _demanded.Contains(index);
 

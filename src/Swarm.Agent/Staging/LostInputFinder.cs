@@ -1,0 +1,91 @@
+using Swarm.Agent.Runtime;
+using Swarm.Agent.Staging.Inputs;
+using Swarm.Agent.Staging.Transfers;
+using Swarm.Core.Messages;
+using Swarm.Core.Queries;
+using Swarm.Core.Views;
+
+namespace Swarm.Agent.Staging;
+
+/// <summary>Finds all results of a campaign that were lost together with an input of an attempt.</summary>
+internal sealed class LostInputFinder(LocalAgentInfo self, ICoreReader reader, DataFabric fabric, IBlobSource peers)
+{
+    /// <summary>The lost results; null if the attempt's inputs exist.</summary>
+    /// <param name="order">The attempt.</param>
+    /// <param name="missed">The producer whose output it failed to fetch; -1 before it has tried.</param>
+    /// <param name="cancellationToken">Cancels the search.</param>
+    internal async Task<IReadOnlyList<LostOutput>?> FindAsync(
+        RunOrder order, int missed, CancellationToken cancellationToken)
+    {
+        Member[] others = await reader.QueryAsync(
+            (core, now) => core.Queries.View.Members
+                .Where(one => one.Agent != self.Agent && !core.Queries.IsSuspected(one.Agent, now)).ToArray(),
+            cancellationToken);
+        HolderSurvey survey = new(self.Agent, fabric.Holds, others, peers);
+        LossSearch search = new(order, missed);
+        while (await reader.QueryAsync((core, _) => search.Next(core.Queries), cancellationToken) is { Count: > 0 } level)
+        {
+            HashSet<AgentId> holders = [.. level.Select(one => one.Holder)];
+            OutputManifest[] unlisted = [.. level.Select(one => one.Outputs).Where(outputs => outputs.Files is null)];
+            await survey.FindAsync(unlisted.Select(outputs => outputs.Digest), holders, cancellationToken);
+            Dictionary<Digest, IReadOnlyList<OutputFile>> lists = [];
+            foreach (Digest list in unlisted.Select(outputs => outputs.Digest).Distinct().Where(survey.IsHeld))
+            {
+                lists[list] = await ReadListAsync(list, cancellationToken);
+            }
+
+            Digest[][] needed = [.. level.Select(one => DigestsOf(one, lists, order.Graph))];
+            await survey.FindAsync(needed.SelectMany(digests => digests), holders, cancellationToken);
+            foreach ((NeededOutput output, Digest[] digests) in level.Zip(needed))
+            {
+                bool isHeld = digests.All(survey.IsHeld);
+                if (!isHeld || output.WasMissed)
+                {
+                    search.Add(output, isDenied: !isHeld && survey.Answers(output.Holder));
+                }
+            }
+        }
+
+        return search.Report;
+    }
+
+    private static Digest[] DigestsOf(
+        NeededOutput output, Dictionary<Digest, IReadOnlyList<OutputFile>> lists, CampaignGraph graph)
+    {
+        if ((output.Outputs.Files ?? lists.GetValueOrDefault(output.Outputs.Digest)) is not { } files)
+        {
+            return [output.Outputs.Digest];
+        }
+
+        // The campaign may have grown since the attempt was assigned.
+        if (output.Producer.Index >= graph.Activities.Count)
+        {
+            return [.. files.Where(file => file.SizeBytes > 0).Select(file => file.Digest)];
+        }
+
+        try
+        {
+            List<PlannedFile> read = InputPlanner.SelectFiles(
+                (DataRef.Output)output.Input.Ref, output.Input, files, graph.Activities[output.Producer.Index]);
+            return [.. read.Where(file => file.SizeBytes > 0).Select(file => file.Digest!.Value)];
+        }
+        catch (StagingEndedException)
+        {
+            // The file was never made, which its reader reports.
+            return [];
+        }
+    }
+
+    // A list that exists and cannot be read now is left to its reader.
+    private async Task<IReadOnlyList<OutputFile>> ReadListAsync(Digest digest, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await fabric.ReadListAsync(digest, cancellationToken);
+        }
+        catch (Exception failure) when (failure is SwarmException or IOException)
+        {
+            return [];
+        }
+    }
+}
