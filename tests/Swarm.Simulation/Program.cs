@@ -28,6 +28,7 @@ using Swarm.Simulation.Sites;
 //   overlay [--agents N] [--seed S]                                            ring agreement
 //   sites [--from N] [--count M] [--stranded]                                  linked sites, and cuts between them
 //   losses [--only NAME] [--seeds N] [--protocol P]                            recomputing the outputs of a lost agent
+//   approvals                                                                  after a resume, and after a loss
 //   healing [--seeds N]                                                        the end of a total partition
 //   membership [--agents N] [--seed S] [--only FAULT] [--trace]                joins and removals
 //   rival [--from N] [--schedules M] [--calm]                                  live-majority baseline, same networks
@@ -45,6 +46,7 @@ try
         ["overlay", .. string[] rest] => OverlayCommand.Run(rest, Console.WriteLine),
         ["sites", .. string[] rest] => FederationCommand.Run(rest, Console.WriteLine),
         ["losses", .. string[] rest] => LossCommand.Run(rest, Console.WriteLine),
+        ["approvals"] => ApprovalCommand.Run(Console.WriteLine),
         ["healing", .. string[] rest] => HealingCommand.Run(rest, Console.WriteLine),
         ["membership", .. string[] rest] => MembershipCommand.Run(rest, Console.WriteLine),
         ["rival", .. string[] rest] => BaselineCommand.Run(rest, Console.WriteLine),

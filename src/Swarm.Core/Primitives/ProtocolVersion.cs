@@ -50,6 +50,12 @@ public static class ProtocolVersion
     /// </summary>
     public const int LostOutputs = 10;
 
+    /// <summary>An approval counts only for what was approved, after a resume and after a recomputation.</summary>
+    public const int ExactApprovals = 10;
+
+    /// <summary>The hooks of a block follow all its activities, and not only its join.</summary>
+    public const int BlockHooks = 10;
+
     /// <summary>The highest version that this build supports.</summary>
     public const int Latest = 10;
 }

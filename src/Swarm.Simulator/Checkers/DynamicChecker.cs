@@ -1,5 +1,6 @@
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 using Swarm.Core.Queries;
 
 namespace Swarm.Simulation.Checkers;
@@ -29,7 +30,8 @@ internal sealed class DynamicChecker
         foreach (CampaignChange change in events.OfType<AgentEvent.CampaignChanged>().Select(seen => seen.Change))
         {
             CampaignQueries campaign = queries.Find(change.Campaign)!;
-            wrong ??= change.Activity < 0 ? CheckEnd(campaign, change) : Follow(entry, campaign, change);
+            wrong ??= change.Activity < 0 ? CheckEnd(campaign, change)
+                : CheckBlockHook(campaign, change, queries.Protocol) ?? Follow(entry, campaign, change);
         }
 
         return wrong ?? _sizes.Where(size => queries.Find(size.Key)?.Graph.Activities.Count > size.Value)
@@ -64,6 +66,27 @@ internal sealed class DynamicChecker
                 && HasHappened(campaign, campaign.Graph.Activities[index].Hook!) == (state == ActivityState.Skipped))
             .Select(index => $"the hook {change.Campaign}/{index} is {campaign.Activity(index).State} at the end")
             .FirstOrDefault();
+
+    private static string? CheckBlockHook(CampaignQueries campaign, CampaignChange change, int protocol)
+    {
+        if (protocol < ProtocolVersion.BlockHooks || change.Attempt != Attempt.First
+            || campaign.Graph.Activities[change.Activity].Hook is not { On: HookEvent.Failure, Target: { } block })
+        {
+            return null;
+        }
+
+        ActivityState[] states = [.. IndexesOf(campaign.Graph, spec => spec.Hook is null
+            && (spec.Name == block || spec.Name.StartsWith($"{block}.", StringComparison.Ordinal)))
+            .Select(index => campaign.Activity(index).State)];
+        bool hasFailed = states.Contains(ActivityState.Failed);
+        return change.State switch
+        {
+            ActivityState.Skipped when hasFailed => $"'{block}' of {change.Campaign} failed, and its hook is skipped",
+            ActivityState.Queued when !hasFailed || !states.All(state => state.IsFinal()) =>
+                $"the failure hook of '{block}' in {change.Campaign} is ready without its event",
+            _ => null,
+        };
+    }
 
     private static string? CheckBounds(CampaignGraph graph, ActivitySpec generator)
     {
@@ -105,6 +128,7 @@ internal sealed class DynamicChecker
             ActivityState.Queued when spec.Hook is { Target: null } hook && !HasHappened(campaign, hook) =>
                 $"the hook {id} is ready without its event",
             ActivityState.Queued when spec.Hook is { Target: { } name } && graph.TryFind(name, out int target)
+                && graph.Activities[target].Plugin != Expansion.Plugin
                 && !_completed.Contains(id with { Index = target })
                 && campaign.Activity(target).State != ActivityState.Failed
                 && change.Attempt == Attempt.First => $"the hook {id} is ready before its target has ended",

@@ -51,6 +51,8 @@ internal sealed class SimDynamic(SimWorld world, Rng rng)
             Step("gate") with { NeedsApproval = true, After = [source] },
             Step("last", "each", "if", "loop", "sub") with { After = ["gate"] },
             .. Enum.GetValues<HookEvent>().Select(on => Step($"on-{on}") with { Hook = new(on), Retries = 0 }),
+            Step("began") with { Hook = new(HookEvent.Start, "each") },
+            Step("broke") with { Hook = new(HookEvent.Failure, "each") },
         ];
         return campaign with { Graph = CampaignGraph.Create(graph.Id, graph.Name, specs, []) };
     }
@@ -58,6 +60,8 @@ internal sealed class SimDynamic(SimWorld world, Rng rng)
     /// <summary>A result with what a generator reports.</summary>
     internal RunResult Complete(RunOrder order, RunResult result) =>
         result.Outcome is not ActivityOutcome.Succeeded ? result
+        : order.Spec.Name == "each.two.2" && rng.Below(4) == 0
+            ? result with { Outcome = new ActivityOutcome.Failed(ErrorCode.BadReference, "no file", RunFigures.None) }
         : order.Spec.Name == "on-End" && rng.Below(2) == 0
             ? result with { Outcome = new ActivityOutcome.Failed(ErrorCode.ExitCode, "exit code 1", RunFigures.None) }
 

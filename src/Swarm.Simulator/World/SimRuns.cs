@@ -33,6 +33,9 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
     /// <summary>Called when a run begins, without an outcome, and when it ends.</summary>
     internal Action<SimAgent, RunOrder, ActivityOutcome?>? Witness { get; set; }
 
+    /// <summary>Whether each attempt of an activity gives other outputs.</summary>
+    internal bool VariesOutputs { get; set; }
+
     /// <summary>How many of a thousand runs fail.</summary>
     internal int FailPermille { get; set; }
 
@@ -67,7 +70,8 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
         Witness?.Invoke(process.Agent, order, null);
         if (order.Reuse is { } candidate)
         {
-            clock.After(1_000 + rng.Below(300_000), () => End(process, order, Resume!.Check(candidate)));
+            clock.After(1_000 + rng.Below(300_000), () => End(
+                process, order, Resume?.Check(candidate) ?? new ActivityOutcome.Succeeded(candidate.Outputs, RunFigures.None)));
             return;
         }
 
@@ -280,9 +284,10 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
         {
             Usage = new ProgramUsage(0, Undeclared(order.Spec).PeakMemoryBytes, 0, 0),
         };
+        Digest content = VariesOutputs ? Digest.Of(BitConverter.GetBytes(Started)) : Name(order.Activity);
         ActivityOutcome outcome = hangs ? new ActivityOutcome.Failed(ErrorCode.TimedOut, "it ran too long", figures)
             : rng.Below(1000) < FailPermille ? new ActivityOutcome.Failed(ErrorCode.ExitCode, "exit code 1", figures)
-            : new ActivityOutcome.Succeeded(new OutputManifest(Name(order.Activity), 1, OutputBytes, null), figures);
+            : new ActivityOutcome.Succeeded(new OutputManifest(content, 1, OutputBytes, null), figures);
         clock.After(figures.RunMicros + figures.KeepMicros, () => End(process, order, outcome));
     }
 

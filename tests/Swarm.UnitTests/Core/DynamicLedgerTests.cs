@@ -3,6 +3,7 @@ using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.State.Ledger;
 using Swarm.Model;
+using Swarm.Simulation.Losses;
 using Xunit;
 using static Swarm.Model.ActivityState;
 
@@ -112,6 +113,85 @@ public sealed class DynamicLedgerTests
         Assert.Empty(RetrySelector.Of(campaign, []));
     }
 
+    [Theory]
+    [InlineData(ProtocolVersion.BlockHooks - 1, Created, Skipped, Skipped)]
+    [InlineData(ProtocolVersion.BlockHooks, Queued, Created, Queued)]
+    public void A_block_starts_with_its_generator_and_fails_when_all_items_have_ended(
+        int protocol, ActivityState start, ActivityState meanwhile, ActivityState end)
+    {
+        MemberKey a = _log.Found("a", protocol);
+        CampaignRecord campaign = _log.Submit(
+            s_ann, null, [.. Lines(), .. Enum.GetValues<HookEvent>().Select(on => Hook($"{on}", on, "each"))]);
+        _log.Run(campaign.Graph, 0, s_done);
+
+        Generate(campaign, a, "x", "y");
+        Assert.Equal(start, campaign.Activities[3].State);
+        _log.Run(campaign.Graph, 7, s_failed);
+        Assert.Equal([meanwhile, meanwhile], States(campaign).Take(5..7));
+        _log.Run(campaign.Graph, 8, s_done);
+
+        Assert.Equal([Skipped, end, end], States(campaign).Take(4..7));
+    }
+
+    [Fact]
+    public void A_block_whose_input_failed_has_no_event()
+    {
+        _log.Found("a");
+        CampaignRecord campaign = _log.Submit(
+            s_ann, null, [.. Lines(), .. Enum.GetValues<HookEvent>().Select(on => Hook($"{on}", on, "each"))]);
+
+        _log.Run(campaign.Graph, 0, s_failed);
+
+        Assert.Equal([Skipped], States(campaign).Skip(1).Distinct());
+        Assert.Equal(Failed, campaign.State);
+    }
+
+    [Theory]
+    [InlineData("after", "x", true)]
+    [InlineData("after", "y", false)]
+    [InlineData("later", "x", true)]
+    [InlineData("later", "y", false)]
+    [InlineData("beside", "x", true)]
+    [InlineData("beside", "y", false)]
+    [InlineData("nowhere", "y", false)]
+    public void A_resumed_block_keeps_an_approval_only_for_the_same_item(string where, string first, bool isKept)
+    {
+        MemberKey a = _log.Found("a");
+        string[] item = ["%%1.text%%"];
+        ActivitySpec erase = Step("erase") with { After = ["ok"] };
+        ActivitySpec find = Step("find") with { Arguments = item, Outputs = [DataRef.Parse("f")] };
+        ActivitySpec[] body = where switch
+        {
+            "after" => [erase with { Arguments = item }],
+            "later" => [erase, Step("last") with { After = ["erase"], Arguments = item }],
+            "beside" => [find, erase with { Inputs = [new(new DataRef.Output("find", "f"), "f")] }],
+            _ => [],
+        };
+        ActivitySpec[] specs = Lines([Step("ok") with { NeedsApproval = true }, .. body]);
+        CampaignRecord campaign = _log.Submit(s_ann, null, specs);
+        _log.Run(campaign.Graph, 0, Listing("x"));
+        Generate(campaign, a, "x");
+        _log.Read("a", new LogEntry.ApprovalDecided(campaign.Graph.Id, "each.ok.1", true, ""));
+        _log.Run(campaign.Graph, 3, s_done);
+
+        CampaignRecord resumed = _log.Submit(s_ann, campaign.Graph.Id, [specs[0] with { Arguments = ["more"] }, .. specs[1..]]);
+        _log.Run(resumed.Graph, 0, Listing($"{first} z"));
+        Generate(resumed, a, first, "z");
+
+        Assert.Equal((isKept, !isKept), (resumed.IsReuseCheck(3), ApprovalTransitions.IsWaiting(resumed, 3)));
+    }
+
+    [Theory]
+    [InlineData(true, true, ProtocolVersion.ExactApprovals - 1, 1)]
+    [InlineData(true, true, ProtocolVersion.ExactApprovals, 2)]
+    [InlineData(true, false, ProtocolVersion.ExactApprovals, 1)]
+    [InlineData(false, true, ProtocolVersion.ExactApprovals - 1, 1)]
+    [InlineData(false, true, ProtocolVersion.ExactApprovals, 2)]
+    [InlineData(false, false, ProtocolVersion.ExactApprovals, 1)]
+    public void The_owner_is_asked_again_if_a_resume_or_a_loss_changes_what_was_approved(
+        bool isResumed, bool isChanged, int protocol, int requests) =>
+        Assert.Equal(requests, ApprovalCommand.CountRequests(isResumed, isChanged, protocol));
+
     [Fact]
     public void A_policy_that_lists_plugins_allows_generated_work_only_with_expand()
     {
@@ -128,15 +208,25 @@ public sealed class DynamicLedgerTests
     private static ActivitySpec Hook(string name, HookEvent on, string? target = null) =>
         Step(name) with { Hook = new ActivityHook(on, target) };
 
-    private static ActivitySpec[] Lines() =>
+    private static ActivityOutcome Listing(string text) => new ActivityOutcome.Succeeded(
+        OutputManifest.Of([new("f", 1, Digest.Of(System.Text.Encoding.UTF8.GetBytes(text)), false)]), RunFigures.None);
+
+    private static ActivitySpec[] Lines(ActivitySpec[]? body = null) =>
     [
         Step("list") with { Outputs = [DataRef.Parse("f")] },
         .. new Expansion(ExpansionKind.EachLine, "each")
         {
-            Body = new SubCampaign([Step("job") with { Arguments = ["%%1.text%%"] }], []),
+            Body = new SubCampaign(body ?? [Step("job") with { Arguments = ["%%1.text%%"] }], []),
         }.ToActivities(Step("each"), new DataRef.Output("list", "f")),
     ];
 
     private static IEnumerable<ActivityState> States(CampaignRecord campaign) =>
         campaign.Activities.Select(record => record.State);
+
+    private void Generate(CampaignRecord campaign, MemberKey agent, params string[] items)
+    {
+        (ActivityId activity, Attempt attempt) = _log.Assign(campaign.Graph, 1, agent);
+        RunResult result = new(activity, attempt, s_done) { Expansion = new ExpansionResult(items) };
+        _log.Read("a", new LogEntry.Finished(agent, [result]));
+    }
 }

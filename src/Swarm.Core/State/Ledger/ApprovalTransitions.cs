@@ -1,5 +1,6 @@
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 
 namespace Swarm.Core.State.Ledger;
 
@@ -25,6 +26,57 @@ internal static class ApprovalTransitions
         && campaign.Activities[index] is { State: ActivityState.Created, OpenParents: 0 }
         && !campaign.Gates.ContainsKey(index)
         && !campaign.IsReuseCheck(index);
+
+    /// <summary>Whether an activity is an approval that was given, and that other inputs would make void.</summary>
+    internal static bool IsGiven(CampaignLedger ledger, CampaignRecord campaign, int index) =>
+        ledger.Protocol >= ProtocolVersion.ExactApprovals && campaign.Graph.Activities[index].NeedsApproval
+        && (campaign.Gates.ContainsKey(index) || campaign.Activities[index].State == ActivityState.Completed);
+
+    /// <summary>
+    /// Withdraws the approvals of a result that was just made again with other content, if they still hold work back.
+    /// </summary>
+    internal static int[] WithdrawOutdated(CampaignLedger ledger, CampaignRecord campaign, int producer)
+    {
+        if (campaign.Activities[producer].Attempt == Attempt.First)
+        {
+            return [];
+        }
+
+        OutputManifest outputs = campaign.Activities[producer].Outputs!;
+        int[] outdated = [.. campaign.Graph.Children(producer).ToArray().Where(child => IsGiven(ledger, campaign, child)
+            && campaign.Reuse.ReplacedInput(child, producer) is { } approved
+            && Fingerprint.ProducedDigest(approved, "") != Fingerprint.ProducedDigest(outputs, "")
+            && campaign.Graph.Children(child).ToArray().Any(next => RecomputePlan.NeedsInputs(campaign, next)))];
+        Array.ForEach(outdated, approval => campaign.Gates.Remove(approval));
+        return outdated;
+    }
+
+    /// <summary>Makes withdrawn approvals wait for their owner again.</summary>
+    internal static void AskAgain(
+        CampaignLedger ledger, CampaignRecord campaign, int[] approvals, int producer, ApplyResult applied)
+    {
+        foreach (int approval in approvals)
+        {
+            ActivityState state = campaign.Activities[approval].State;
+            if (state == ActivityState.Completed)
+            {
+                ledger.Reopen(campaign, approval, applied);
+            }
+            else if (state.IsOpen())
+            {
+                ledger.Close(campaign, approval, false, applied);
+            }
+            else
+            {
+                continue;
+            }
+
+            string why = $"'{campaign.Graph.Activities[producer].Name}' was made again, and its outputs differ";
+            campaign.Reuse.MustRun(approval, why);
+            ledger.NextAttempt(campaign, approval, new ChangeReason(ErrorCode.None, why), applied);
+            ledger.AwaitParents(campaign, approval, applied);
+        }
+    }
 
     /// <summary>Tells watchers which activities began to wait. It is their last change in the entry.</summary>
     internal static void Announce(CampaignLedger ledger, ApplyResult applied)

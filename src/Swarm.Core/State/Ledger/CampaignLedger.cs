@@ -38,7 +38,7 @@ internal sealed partial class CampaignLedger
         _limits = limits;
         _isEvicted = isEvicted;
         _policy = policy;
-        _finder = new ReuseFinder(capabilitiesOf, Find);
+        _finder = new ReuseFinder(capabilitiesOf, Find, () => _protocol);
         Archive = new ArchiveTransitions(this, _finder);
         Ready = new ReadySet(policy);
         Reuse = new ReuseTransitions(this, _finder, limits);
@@ -61,6 +61,9 @@ internal sealed partial class CampaignLedger
 
     /// <summary>The archived campaigns, and the transitions into and out of memory.</summary>
     internal ArchiveTransitions Archive { get; }
+
+    /// <summary>The protocol version of the current entry.</summary>
+    internal int Protocol => _protocol;
 
     /// <summary>The current view.</summary>
     internal MemberView View { get; private set; } = MemberView.None;
@@ -593,6 +596,7 @@ internal sealed partial class CampaignLedger
 
         RecordChange(
             campaign, index, ActivityState.Completed, applied, ChangeReason.None with { Figures = succeeded.Figures });
+        int[] outdated = ApprovalTransitions.WithdrawOutdated(this, campaign, index);
         foreach (int child in campaign.Graph.Children(index))
         {
             if (campaign.Activities[child].State == ActivityState.Created
@@ -601,6 +605,8 @@ internal sealed partial class CampaignLedger
                 MakeReady(campaign, child, applied);
             }
         }
+
+        ApprovalTransitions.AskAgain(this, campaign, outdated, index, applied);
     }
 
     /// <summary>Handles a failed attempt, retrying it as far as its policy allows.</summary>
@@ -715,7 +721,7 @@ internal sealed partial class CampaignLedger
             }
 
             record.OpenParents += record.State == ActivityState.Created ? 1 : 0;
-            if (record.State != ActivityState.Created)
+            if (record.State != ActivityState.Created || ApprovalTransitions.IsGiven(this, campaign, child))
             {
                 campaign.Reuse.ReplaceInput(child, producer, campaign.Activities[producer].Outputs!);
             }

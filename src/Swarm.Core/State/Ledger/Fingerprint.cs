@@ -54,6 +54,10 @@ internal sealed class Fingerprint
     internal bool Matches(Fingerprint other) =>
         _unknown.Count + other._unknown.Count == 0 && _parts.SequenceEqual(other._parts);
 
+    /// <summary>Whether a part differs that is known in both.</summary>
+    internal bool DiffersFrom(Fingerprint other) => _parts.Except(other._parts).Concat(other._parts.Except(_parts))
+        .Any(part => !_unknown.Contains(part.Name) && !other._unknown.Contains(part.Name));
+
     /// <summary>What differs from an earlier fingerprint, as a clause; empty if nothing is known to.</summary>
     internal string ChangesSince(Fingerprint earlier)
     {
@@ -138,7 +142,7 @@ internal sealed class Fingerprint
     }
 
     // A reference may leave out the name of the declared output. The files of a large manifest are not in the log.
-    private static Digest ProducedDigest(OutputManifest outputs, string path)
+    internal static Digest ProducedDigest(OutputManifest outputs, string path)
     {
         if (outputs.Files is null)
         {

@@ -1,3 +1,5 @@
+using Swarm.Core.Primitives;
+
 namespace Swarm.Core.State.Ledger;
 
 /// <summary>
@@ -43,6 +45,13 @@ internal static class HookTransitions
             foreach (int hook in index < 0 ? [] : campaign.Graph.Hooks[index])
             {
                 SettleForActivity(ledger, campaign, hook, index, applied);
+            }
+
+            int join = index < 0 || ledger.Protocol < ProtocolVersion.BlockHooks
+                ? -1 : BlockHooks.JoinStartedBy(campaign.Graph, index);
+            foreach (int hook in join < 0 ? [] : campaign.Graph.Hooks[join])
+            {
+                SettleForActivity(ledger, campaign, hook, join, applied);
             }
         }
 
@@ -117,6 +126,20 @@ internal static class HookTransitions
     {
         ActivityState state = campaign.Activities[target].State;
         bool isStart = campaign.Graph.Activities[hook].Hook!.On == HookEvent.Start;
+        if (ledger.Protocol >= ProtocolVersion.BlockHooks && BlockHooks.IsJoin(campaign.Graph.Activities[target]))
+        {
+            string generator = Expansion.GeneratorOf(campaign.Graph.Activities[target].Name);
+            if (isStart && campaign.Graph.TryFind(generator, out int first))
+            {
+                (target, state) = (first, campaign.Activities[first].State);
+            }
+            else if (state == ActivityState.Skipped)
+            {
+                // SettleForBlocks decides it, when the rest of the block has ended.
+                return;
+            }
+        }
+
         if (state.IsFinal() || (isStart && state.IsOpen() && !campaign.IsReuseCheck(target)))
         {
             HookEvent? happened =
@@ -128,8 +151,29 @@ internal static class HookTransitions
         }
     }
 
+    private static void SettleForBlocks(CampaignLedger ledger, CampaignRecord campaign, ApplyResult applied)
+    {
+        foreach (IGrouping<int, int> hooks in campaign.Graph.Hooks.Where(hooks => hooks.Key >= 0
+            && campaign.Activities[hooks.Key].State == ActivityState.Skipped
+            && BlockHooks.IsJoin(campaign.Graph.Activities[hooks.Key])
+            && hooks.Any(hook => campaign.Activities[hook].State == ActivityState.Created)
+            && BlockHooks.HasEnded(campaign, hooks.Key)))
+        {
+            HookEvent? happened = BlockHooks.HasFailed(campaign, hooks.Key) ? HookEvent.Failure : null;
+            foreach (int hook in hooks)
+            {
+                Decide(ledger, campaign, hook, happened, applied);
+            }
+        }
+    }
+
     private static void SettleForCampaign(CampaignLedger ledger, CampaignRecord campaign, ApplyResult applied)
     {
+        if (ledger.Protocol >= ProtocolVersion.BlockHooks && campaign.Count(ActivityState.Skipped) > 0)
+        {
+            SettleForBlocks(ledger, campaign, applied);
+        }
+
         int[] closing = [.. ClosingHooks(campaign).Where(hook => !campaign.Activities[hook].State.IsFinal())];
         foreach (int hook in campaign.Graph.Hooks[-1].Where(hook => !campaign.Graph.Activities[hook].Hook!.IsClosing))
         {

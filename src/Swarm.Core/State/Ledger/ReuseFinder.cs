@@ -1,4 +1,5 @@
 using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 using Swarm.Core.Views;
 
 namespace Swarm.Core.State.Ledger;
@@ -9,7 +10,9 @@ namespace Swarm.Core.State.Ledger;
 /// </summary>
 /// <param name="capabilitiesOf">What an agent offered when it last joined; null for an unknown one.</param>
 /// <param name="find">Finds a campaign that is in memory.</param>
-internal sealed class ReuseFinder(Func<AgentId, Capabilities?> capabilitiesOf, Func<CampaignId, CampaignRecord?> find)
+/// <param name="protocol">The active protocol version.</param>
+internal sealed class ReuseFinder(
+    Func<AgentId, Capabilities?> capabilitiesOf, Func<CampaignId, CampaignRecord?> find, Func<int> protocol)
 {
     /// <summary>How far a chain of resumed campaigns is followed.</summary>
     internal const int MaxResumed = 64;
@@ -100,6 +103,11 @@ internal sealed class ReuseFinder(Func<AgentId, Capabilities?> capabilitiesOf, F
                 ResultOrigin origin = ResultOrigin.Of(earlier, old);
                 bool lacksApproval = spec.NeedsApproval && !earlier.Graph.Activities[old].NeedsApproval;
                 refusal ??= lacksApproval ? "it was not approved" : null;
+                if (spec.NeedsApproval && protocol() >= ProtocolVersion.ExactApprovals)
+                {
+                    refusal ??= ApprovalScope.ChangeSince(earlier, campaign, index);
+                }
+
                 if ((refusal ??= CheckOrigin(origin, spec)) is null)
                 {
                     ActivityRecord source = earlier.Activities[old];

@@ -1,0 +1,97 @@
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Queries;
+using Swarm.Core.Views;
+using Swarm.Simulation.Faults;
+using Swarm.Simulation.Scenarios;
+using Swarm.Simulation.World;
+
+namespace Swarm.Simulation.Losses;
+
+/// <summary>Checks that an owner is asked again exactly if what was approved has changed.</summary>
+public static class ApprovalCommand
+{
+    private const long StepMicros = 500_000;
+    private const long LongestMicros = 120_000_000;
+
+    /// <summary>How often the owner is asked if the approved draft is lost, or the campaign is resumed.</summary>
+    /// <param name="isResumed">Whether a second campaign resumes the first. Otherwise the draft is lost.</param>
+    /// <param name="isChanged">Whether that publishes something else, or the draft is made with other bytes.</param>
+    /// <param name="protocol">The swarm's protocol version.</param>
+    /// <exception cref="SimulationException">A checker failed.</exception>
+    public static int CountRequests(bool isResumed, bool isChanged, int protocol)
+    {
+        Capabilities offer = new(["noop"], [], [], new Resources(1000), 1000);
+        LogEntry.CampaignSubmitted first = Campaign("first", "a", null);
+        LogEntry.CampaignSubmitted second = Campaign("second", isChanged ? "b" : "a", first.Graph.Id);
+        Simulator simulator = new(1, new SimOptions
+        {
+            Scale = new SimScale(1, 1, 1, 1, 0),
+            Scenario = new Scenario("approvals", [offer], isResumed ? [(0, first), (10, second)] : [(0, first)]),
+            IsUserSteady = true,
+            Plan = FaultPlan.None,
+            Protocol = protocol,
+        });
+        SimWorld world = simulator.World;
+        world.Runs.VariesOutputs = isChanged && !isResumed;
+        world.Begin();
+        simulator.Rest(Scenario.StartMicros);
+        SimAgent agent = world.Agents[0];
+        CoreQueries queries = agent.Process!.Core.Queries;
+        int requests = 0;
+        while (world.User.Completed < world.Campaigns)
+        {
+            simulator.Rest(StepMicros);
+            foreach (CampaignId id in queries.Campaigns.Where(id => queries.Find(id)!.AwaitsApproval(1)))
+            {
+                if (requests++ == 0 && !isResumed)
+                {
+                    agent.Holds.Clear();
+                }
+
+                world.EventLog.Append(agent, new LogEntry.ApprovalDecided(id, "review", true, ""), _ => { });
+            }
+
+            if (world.Clock.Now > LongestMicros)
+            {
+                throw world.Monitor.Violation("the campaigns do not complete");
+            }
+        }
+
+        return requests;
+    }
+
+    internal static int Run(Action<string> write)
+    {
+        foreach ((bool isResumed, bool isChanged) in new[] { (false, false), (false, true), (true, false), (true, true) })
+        {
+            int requests = CountRequests(isResumed, isChanged, ProtocolVersion.Latest);
+            if (requests != (isChanged ? 2 : 1))
+            {
+                write($"seed 1: the owner is asked {requests} times (resumed: {isResumed}, changed: {isChanged})");
+                return 1;
+            }
+        }
+
+        write("the owner is asked again exactly after a change");
+        return 0;
+    }
+
+    private static LogEntry.CampaignSubmitted Campaign(string id, string argument, CampaignId? resumes)
+    {
+        ActivitySpec step = new() { Name = "draft", Plugin = "noop", TimeLimit = TimeSpan.FromMinutes(1) };
+        ActivitySpec[] steps =
+        [
+            step with { Outputs = [new DataRef.Relative("x")] },
+            step with { Name = "review", NeedsApproval = true, After = ["draft"] },
+            step with
+            {
+                Name = "publish",
+                Arguments = [argument],
+                After = ["review"],
+                Inputs = [new ActivityInput(new DataRef.Output("draft", "x"), "x")],
+            },
+        ];
+        return new(CampaignGraph.Create(CampaignId.Parse(id), id, steps, [], new() { ResumeFrom = resumes }), Digest.Of([1]));
+    }
+}
