@@ -33,6 +33,34 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
 
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
+    public async Task The_backup_of_a_trimmed_log_restores_after_its_only_signer_was_revoked()
+    {
+        TestAgent a = await FoundAsync("--set", "pool.retention=00:00:00");
+        string id = await RunsOnAsync("a");
+        (await Home.RunAsync("pool", "checkpoint", "--agent", "a")).AssertSuccess();
+        (await Home.RunAsync("pool", "checkpoint", "--agent", "a")).AssertSuccess();
+        await a.WaitForLogAsync("trimmed the log");
+        string backup = Home.File("log.tar");
+        await Until.HoldsAsync(
+            async () => (await Home.RunAsync("pool", "backup", backup, "--agent", "a")).ExitCode == 0, s_limit, "a backup");
+        await a.KillHostAsync();
+        Directory.Delete(a.StateFolder, recursive: true);
+
+        // Revocations and certificates have times in whole seconds.
+        await NextSecondAsync();
+        (await Home.RunAsync("ca", "revoke", "a", "--why", "lost")).AssertSuccess();
+        await NextSecondAsync();
+        (await Home.RunWithInputAsync(await TokenAsync("--issuer", "--for", "a"), "ca", "join", "-")).AssertSuccess();
+        await a.StartAsync();
+        (await Home.RunAsync("pool", "restore", backup, "--force", "--agent", "a")).AssertSuccess();
+        await a.WaitForExitAsync(s_limit);
+        await a.StartAsync();
+
+        Assert.Equal("Completed", (await _swarm.WaitForEndAsync(id, "a")).State);
+    }
+
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task An_operator_enrols_agents_and_users_and_revokes_an_agent()
     {
         TestAgent a = await FoundAsync();
@@ -62,8 +90,7 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
             .AssertRefused(HostConfiguration, "certificate of agent b was revoked", "left the lab");
 
         // A certificate issued in the same second as the revocation is revoked too.
-        long second = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
-        await Until.HoldsAsync(() => TimeProvider.System.GetUtcNow().ToUnixTimeSeconds() > second, s_limit, "a second");
+        await NextSecondAsync();
         (await Home.RunWithInputAsync(await TokenAsync("--for", "b"), "ca", "join", "-")).AssertSuccess();
         await StartAsync("b");
         await _swarm.WaitForViewAsync("a", "a", "b");
@@ -336,7 +363,13 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
 
     /// <summary>Creates a CA and the first agent, which is an issuer and listens on all interfaces.</summary>
     // These tests remove one of two members, which takes lossWait. FaultTests keep the real timeouts.
-    private async Task<TestAgent> FoundAsync()
+    private static Task NextSecondAsync()
+    {
+        long second = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
+        return Until.HoldsAsync(() => TimeProvider.System.GetUtcNow().ToUnixTimeSeconds() > second, s_limit, "a second");
+    }
+
+    private async Task<TestAgent> FoundAsync(params string[] flags)
     {
         (await Home.RunAsync("ca", "init", "--title", "lab")).AssertSuccess();
         string token =
@@ -344,8 +377,11 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
         (await Home.RunWithInputAsync(token, "ca", "join", "-")).AssertSuccess();
         int port = LoopbackPort.Reserve();
         return await StartAsync(
-            "a", "--accept-data-loss", "--set", "listen=0.0.0.0", "--set", $"advertise=127.0.0.1:{port}",
-            "--set", $"port={port}", "--set", "agreement.lossWait=2s");
+            "a",
+            [
+                "--accept-data-loss", "--set", "listen=0.0.0.0", "--set", $"advertise=127.0.0.1:{port}",
+                "--set", $"port={port}", "--set", "agreement.lossWait=2s", .. flags,
+            ]);
     }
 
     // An agent enrolled with a token needs no join flags.

@@ -93,8 +93,22 @@ internal sealed class SnapshotLoader(
         }
     }
 
+    // Signers that are trusted now come first, so that revoking a stolen key still removes its votes.
     private async Task<(V1.StateCheckpoint Root, Digest Digest)> VerifyAsync(
         ulong sequence, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await VerifyAsync(sequence, countsRevokedSince: false, cancellationToken);
+        }
+        catch (FormatException)
+        {
+            return await VerifyAsync(sequence, countsRevokedSince: true, cancellationToken);
+        }
+    }
+
+    private async Task<(V1.StateCheckpoint Root, Digest Digest)> VerifyAsync(
+        ulong sequence, bool countsRevokedSince, CancellationToken cancellationToken)
     {
         long micros = await FindRequestAsync(sequence, cancellationToken)
             ?? throw new FormatException("the log has no checkpoint there");
@@ -102,7 +116,8 @@ internal sealed class SnapshotLoader(
         // This agent verified the signers of its own record when they signed; they may have been revoked since.
         Digest? recorded =
             stable.All.FirstOrDefault(one => (one.Sequence, one.BrokerMicros) == (sequence, micros))?.Digest;
-        SnapshotVotes? votes = recorded is null ? await CountVotesAsync(sequence, cancellationToken) : null;
+        SnapshotVotes? votes =
+            recorded is null ? await CountVotesAsync(sequence, countsRevokedSince, cancellationToken) : null;
         Digest digest = recorded ?? votes!.Leader
             ?? throw new FormatException("no digest has the most valid signatures");
         V1.StateCheckpoint root = await ReadRootAsync(digest, cancellationToken)
@@ -115,7 +130,8 @@ internal sealed class SnapshotLoader(
         return problem is null ? (root, digest) : throw new FormatException(problem);
     }
 
-    private async Task<SnapshotVotes> CountVotesAsync(ulong sequence, CancellationToken cancellationToken)
+    private async Task<SnapshotVotes> CountVotesAsync(
+        ulong sequence, bool countsRevokedSince, CancellationToken cancellationToken)
     {
         SnapshotVotes votes = new();
         foreach (AgentInput.LogEntryRead entry in
@@ -126,7 +142,7 @@ internal sealed class SnapshotLoader(
                 continue;
             }
 
-            if (signatures.GetRefusalReason(entry, signed) is { } reason)
+            if (signatures.GetRefusalReason(entry, signed, countsRevokedSince) is { } reason)
             {
                 Log.SignatureIgnored(logger, entry.Author, sequence, reason);
             }

@@ -81,9 +81,10 @@ internal sealed class TrustStore
     }
 
     /// <summary>
-    /// The reason why a certificate is revoked, directly or because its root was retired; null if it is not.
+    /// The reason why a certificate is revoked, directly or because its root was retired; null if it is not. With
+    /// <paramref name="asOf"/>, later revocations do not count.
     /// </summary>
-    internal string? GetRevocationReason(CertificateVerdict verdict)
+    internal string? GetRevocationReason(CertificateVerdict verdict, DateTimeOffset? asOf = null)
     {
         if (verdict.Root is { } root && !Bundle.Roots.Any(one => TrustBundle.FingerprintOf(one) == root))
         {
@@ -93,7 +94,7 @@ internal sealed class TrustStore
 
         foreach (CertificateFacts one in verdict.Chain)
         {
-            if (Bundle.Revocations.FirstOrDefault(revoked => revoked.Covers(one)) is { } found)
+            if (Bundle.Revocations.FirstOrDefault(revoked => revoked.Covers(one) && !(revoked.At > asOf)) is { } found)
             {
                 return $"the certificate of {one.Who} was revoked at {found.At:u} ({Printable.Of(found.Why, 100)}): "
                     + "ask the swarm's operator for a new token";

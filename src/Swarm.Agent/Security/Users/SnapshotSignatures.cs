@@ -18,9 +18,11 @@ internal sealed class SnapshotSignatures(AgentIdentity identity)
         new(snapshot, digest, identity.Prove(StatementOf(snapshot, digest)));
 
     /// <summary>
-    /// Why a signature does not count; null if it does. Expiry is checked as of the entry, revocation as of now.
+    /// Why a signature does not count; null if it does. Expiry is checked as of the entry. So is revocation
+    /// with <paramref name="isAsOfEntry"/>, and otherwise as of now.
     /// </summary>
-    internal string? GetRefusalReason(AgentInput.LogEntryRead entry, LogEntry.SnapshotSigned signed)
+    internal string? GetRefusalReason(
+        AgentInput.LogEntryRead entry, LogEntry.SnapshotSigned signed, bool isAsOfEntry = false)
     {
         DateTimeOffset at = DateTimeOffset.UnixEpoch.AddMicroseconds(entry.BrokerMicros);
         _verifier.Verify(
@@ -28,7 +30,7 @@ internal sealed class SnapshotSignatures(AgentIdentity identity)
             StatementOf(signed.Snapshot, signed.Digest),
             presented => identity.Trust.ValidateAt(presented.Leaf, presented.Intermediates, at),
             out CertificateVerdict verdict);
-        return verdict.Reason ?? identity.Trust.GetRevocationReason(verdict)
+        return verdict.Reason ?? identity.Trust.GetRevocationReason(verdict, isAsOfEntry ? at : null)
             ?? (verdict.Who is { Kind: PrincipalKind.Agent } who && who.Name == entry.Author.Text
                 ? null : $"the certificate belongs to {verdict.Who}");
     }
