@@ -407,11 +407,17 @@ public sealed class SwarmClient : IDisposable
     /// <summary>
     /// Drains the agent, or lets it accept work again. Returns the number of activities that it still runs.
     /// </summary>
-    public async Task<int> DrainAsync(bool resume = false, CancellationToken cancellationToken = default)
+    public async Task<int> DrainAsync(bool resume = false, CancellationToken cancellationToken = default) =>
+        (await DrainWithWarningAsync(resume, cancellationToken).ConfigureAwait(false)).Running;
+
+    /// <summary>Drains the agent, which also says which outputs only it holds.</summary>
+    internal async Task<(int Running, string Warning)> DrainWithWarningAsync(
+        bool resume, CancellationToken cancellationToken)
     {
         DrainRequest request = new() { Resume = resume };
-        return (await _link.CallAsync(
-            (c, r, o) => c.DrainAsync(r, o), request, cancellationToken).ConfigureAwait(false)).Running;
+        DrainReply reply = await _link.CallAsync(
+            (c, r, o) => c.DrainAsync(r, o), request, cancellationToken).ConfigureAwait(false);
+        return (reply.Running, reply.Warning);
     }
 
     /// <summary>Evicts another agent from the swarm until it is pardoned.</summary>
@@ -437,11 +443,17 @@ public sealed class SwarmClient : IDisposable
     /// <param name="grace">How long running activities may continue before they are terminated.</param>
     /// <param name="withBroker">Whether to stop its broker even if other agents use it.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    public async Task<int> StopAsync(TimeSpan grace, bool withBroker, CancellationToken cancellationToken = default)
+    public async Task<int> StopAsync(TimeSpan grace, bool withBroker, CancellationToken cancellationToken = default) =>
+        (await StopWithWarningAsync(grace, withBroker, cancellationToken).ConfigureAwait(false)).ProcessId;
+
+    /// <summary>Stops the agent, which also says which outputs only it holds.</summary>
+    internal async Task<(int ProcessId, string Warning)> StopWithWarningAsync(
+        TimeSpan grace, bool withBroker, CancellationToken cancellationToken)
     {
         StopRequest request = new() { GraceMicros = (long)grace.TotalMicroseconds, WithBroker = withBroker };
-        return (await _link.CallAsync(
-            (c, r, o) => c.StopAsync(r, o), request, cancellationToken).ConfigureAwait(false)).ProcessId;
+        StopReply reply = await _link.CallAsync(
+            (c, r, o) => c.StopAsync(r, o), request, cancellationToken).ConfigureAwait(false);
+        return (reply.ProcessId, reply.Warning);
     }
 
     /// <summary>

@@ -141,6 +141,7 @@ internal static class AgentComponents
             return new ManifestFormat(() => protocols.Active);
         })
         .AddSingleton<DataFabric>()
+        .AddSingleton<CopyFinder>()
         .AddSingleton<LostInputFinder>()
         .AddSingleton(provider => CreateRunner(provider, options))
         .AddAlias<IAgentEventListener, ActivityRunner>();

@@ -1,9 +1,9 @@
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Runtime;
+using Swarm.Agent.Staging;
 using Swarm.Agent.Storage.Content;
 using Swarm.Core;
 using Swarm.Core.Primitives;
-using Swarm.Core.Queries;
 using Swarm.Core.Views;
 
 namespace Swarm.Agent.Pilots;
@@ -18,7 +18,8 @@ internal sealed class OutputEvacuator(ICoreReader reader, DiskContentStore store
     /// <summary>Replicates the outputs to the preferred agent, or else to another permanent member.</summary>
     internal async Task RunAsync(string first, CancellationToken cancellationToken)
     {
-        List<OutputManifest> manifests = await FindOutputsAsync(cancellationToken);
+        IEnumerable<OutputManifest> manifests =
+            (await OwnResults.ListAsync(reader, cancellationToken)).Select(result => result.Outputs);
         Member[] targets = await reader.QueryAsync(FindTargets, cancellationToken);
         targets = [.. targets.OrderByDescending(target => target.Agent.Text == first)];
         Digest[] blobs = [.. manifests.SelectMany(one => ContentProtection.DigestsOf(one, store.TryOpen)).Distinct()];
@@ -35,34 +36,6 @@ internal sealed class OutputEvacuator(ICoreReader reader, DiskContentStore store
             });
         Log.HandedOver(log, count);
     }
-
-    // One query for each campaign, because those that are archived have to be opened.
-    private async Task<List<OutputManifest>> FindOutputsAsync(CancellationToken cancellationToken)
-    {
-        CampaignId[] campaigns = await reader.QueryAsync(
-            (core, _) => core.Queries.Headers
-                .Where(one => one.Location == default || one.Stored.Any(stored => stored.Agent == core.Self.Agent))
-                .Select(one => one.Id).ToArray(),
-            cancellationToken);
-        List<OutputManifest> manifests = [];
-        foreach (CampaignId id in campaigns)
-        {
-            manifests.AddRange(await reader.QueryAsync(
-                (core, _) => core.Queries.Find(id) is { } campaign ? OutputsAt(core.Self.Agent, campaign) : [],
-                cancellationToken));
-        }
-
-        return manifests;
-    }
-
-    private static OutputManifest[] OutputsAt(AgentId self, CampaignQueries campaign) =>
-    [
-        .. Enumerable.Range(0, campaign.Graph.Activities.Count)
-            .Where(i => !(campaign.State.IsFinal() && campaign.Graph.Activities[i].IsIntermediate))
-            .Select(campaign.Activity)
-            .Where(one => one is { State: ActivityState.Completed, Outputs.Count: > 0 } && one.Agent == self)
-            .Select(one => one.Outputs!),
-    ];
 
     private static Member[] FindTargets(AgentCore core, Instant now) =>
     [

@@ -1,14 +1,12 @@
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Staging.Inputs;
-using Swarm.Agent.Staging.Transfers;
 using Swarm.Core.Messages;
 using Swarm.Core.Queries;
-using Swarm.Core.Views;
 
 namespace Swarm.Agent.Staging;
 
 /// <summary>Finds all results of a campaign that were lost together with an input of an attempt.</summary>
-internal sealed class LostInputFinder(LocalAgentInfo self, ICoreReader reader, DataFabric fabric, IBlobSource peers)
+internal sealed class LostInputFinder(LocalAgentInfo self, ICoreReader reader, DataFabric fabric, CopyFinder copies)
 {
     /// <summary>The lost results; null if the attempt's inputs exist.</summary>
     /// <param name="order">The attempt.</param>
@@ -17,36 +15,44 @@ internal sealed class LostInputFinder(LocalAgentInfo self, ICoreReader reader, D
     internal async Task<IReadOnlyList<LostOutput>?> FindAsync(
         RunOrder order, int missed, CancellationToken cancellationToken)
     {
-        Member[] others = await reader.QueryAsync(
-            (core, now) => core.Queries.View.Members
-                .Where(one => one.Agent != self.Agent && !core.Queries.IsSuspected(one.Agent, now)).ToArray(),
-            cancellationToken);
-        HolderSurvey survey = new(self.Agent, fabric.Holds, others, peers);
+        if (await copies.BeginSurveyAsync(cancellationToken) is not { } survey)
+        {
+            return null;
+        }
+
         LossSearch search = new(order, missed);
-        while (await reader.QueryAsync((core, _) => search.Next(core.Queries), cancellationToken) is { Count: > 0 } level)
+        while (await NextAsync() is { Count: > 0 } level)
         {
             HashSet<AgentId> holders = [.. level.Select(one => one.Holder)];
-            OutputManifest[] unlisted = [.. level.Select(one => one.Outputs).Where(outputs => outputs.Files is null)];
-            await survey.FindAsync(unlisted.Select(outputs => outputs.Digest), holders, cancellationToken);
+            Digest[] unlisted = [.. level.Where(one => one.Outputs.Files is null).Select(one => one.Outputs.Digest)];
+            await survey.FindAsync(unlisted.Where(IsElsewhere), holders, _ => false, cancellationToken);
             Dictionary<Digest, IReadOnlyList<OutputFile>> lists = [];
-            foreach (Digest list in unlisted.Select(outputs => outputs.Digest).Distinct().Where(survey.IsHeld))
+            foreach (Digest list in unlisted.Distinct().Where(Exists))
             {
                 lists[list] = await ReadListAsync(list, cancellationToken);
             }
 
             Digest[][] needed = [.. level.Select(one => DigestsOf(one, lists, order.Graph))];
-            await survey.FindAsync(needed.SelectMany(digests => digests), holders, cancellationToken);
+            await survey.FindAsync(
+                needed.SelectMany(digests => digests).Where(IsElsewhere), holders, _ => false, cancellationToken);
             foreach ((NeededOutput output, Digest[] digests) in level.Zip(needed))
             {
-                bool isHeld = digests.All(survey.IsHeld);
+                bool isHeld = digests.All(Exists);
                 if (!isHeld || output.WasMissed)
                 {
-                    search.Add(output, isDenied: !isHeld && survey.Answers(output.Holder));
+                    search.Add(output, !isHeld && (output.Holder == self.Agent || survey.Answers(output.Holder)));
                 }
             }
         }
 
         return search.Report;
+
+        Task<IReadOnlyList<NeededOutput>> NextAsync() =>
+            reader.QueryAsync((core, _) => search.Next(core.Queries), cancellationToken);
+
+        bool IsElsewhere(Digest digest) => !fabric.Holds(digest);
+
+        bool Exists(Digest digest) => survey.IsHeld(digest) || fabric.Holds(digest);
     }
 
     private static Digest[] DigestsOf(

@@ -27,7 +27,8 @@ internal static class DrainCommand
         Options options, CommandContext context, CancellationToken cancellationToken)
     {
         using SwarmClient client = context.ConnectTo(options.Name);
-        int running = await client.DrainAsync(options.Resume, cancellationToken);
+        (int running, string warning) = await client.DrainWithWarningAsync(options.Resume, cancellationToken);
+        context.Terminal.Warn(warning.Length == 0 ? [] : [warning]);
         context.Output.Write(new Report()
             .Field("agent", "agent", client.Agent)
             .Field("draining", "draining", Cell.Of(!options.Resume))

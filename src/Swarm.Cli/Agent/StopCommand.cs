@@ -118,7 +118,9 @@ internal static class StopCommand
         PidFile? written = StateFolderOf(address, context) is { } folder ? PidFile.Read(folder) : null;
         try
         {
-            int processId = await client.StopAsync(options.Grace, options.WithBroker, cancellationToken);
+            (int processId, string warning) =
+                await client.StopWithWarningAsync(options.Grace, options.WithBroker, cancellationToken);
+            context.Terminal.Warn(warning.Length == 0 ? [] : [warning]);
             return (processId, listener?.ProcessId == processId ? listener : null, true);
         }
         catch (SwarmException unreachable) when (unreachable.Code == ErrorCode.PeerUnreachable)

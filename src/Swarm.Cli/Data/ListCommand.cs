@@ -62,8 +62,9 @@ internal static class ListCommand
         {
             DataPlaces places = await client.LocateAsync(
                 RefPath.Join($"{id}/@{activity.Index}", parts.ElementAtOrDefault(2) ?? ""), cancellationToken);
+            ILookup<Digest, string> holders = places.Locations.ToLookup(copy => copy.Digest, copy => copy.Agent);
             rows.AddRange(places.Files.Where(file => selected?[activity.Index].Contains(file.Path) ?? true)
-                .Select(file => new Row(activity.Name, activity.Agent, file)));
+                .Select(file => new Row(activity.Name, HolderAmong(holders[file.Digest], activity.Agent), file)));
         }
 
         context.Output.Write(Report.OfList(Grid.Of(
@@ -74,6 +75,7 @@ internal static class ListCommand
             new("sizeBytes", "size", row => Cell.Bytes(row.File.SizeBytes), IsNumber: true),
             new("agent", "agent", row => Cell.Of(row.Agent)),
             new("sha256", "", row => Cell.Of(row.File.Digest.ToString())))));
+        context.Terminal.Warn(LocateCommand.WarningsFor(rows.Count(row => row.Agent.Length == 0)));
         if (rows.Count == 0 && options.Scope == OutputScope.Final)
         {
             context.Terminal.WriteMessage(GetCommand.NoResults(id, context));
@@ -86,6 +88,9 @@ internal static class ListCommand
 
         return ExitCode.Done;
     }
+
+    private static string HolderAmong(IEnumerable<string> holders, string producer) =>
+        holders.Contains(producer) ? producer : holders.FirstOrDefault("");
 
     private static (string Key, string Value) ParseCondition(string text) =>
         text.Split('=', 2) is [var key, var value] && MetadataLimits.IsKey(key)

@@ -41,6 +41,13 @@ internal static class LocateCommand
             return ExitCode.NotFound;
         }
 
+        // A folder at an agent is listed without fetching its files, so their holders are unknown.
+        bool isOutput = !options.Reference.Contains("://", StringComparison.Ordinal);
+        context.Terminal.Warn(WarningsFor(places.Files.Count(file => isOutput && !agents.Contains(file.Digest))));
         return ExitCode.Done;
     }
+
+    /// <summary>The warning about a number of files without a holder, if there are any.</summary>
+    internal static string[] WarningsFor(int lost) => lost == 0 ? []
+        : [$"no running agent holds {lost} of these files; start the agent that made them, or run the campaign again"];
 }

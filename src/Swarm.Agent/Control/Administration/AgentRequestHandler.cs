@@ -22,6 +22,7 @@ internal sealed class AgentRequestHandler(
     IEventLog eventLog,
     DataFabric fabric,
     DiskContentStore store,
+    CopyFinder copies,
     PluginCatalog plugins,
     TimeProvider time,
     AgentProcessState state)
@@ -102,7 +103,8 @@ internal sealed class AgentRequestHandler(
         await state.Mailbox.PostAsync(new AgentInput.Operator(command), cancellationToken);
         int running =
             await reader.QueryAsync((core, _) => core.Queries.Running + core.Queries.Queued, cancellationToken);
-        return new V1.DrainReply { Running = running };
+        string warning = request.Resume ? "" : await copies.DescribeSoleCopiesAsync(cancellationToken);
+        return new V1.DrainReply { Running = running, Warning = warning };
     }
 
     internal async Task<V1.StopReply> StopAsync(V1.StopRequest request, CancellationToken cancellationToken)
@@ -112,8 +114,9 @@ internal sealed class AgentRequestHandler(
             throw new SwarmException(ErrorCode.PeerRefused, why);
         }
 
+        string warning = await copies.DescribeSoleCopiesAsync(cancellationToken);
         state.StopRequested(new ShutdownRequest(TimeSpan.FromMicroseconds(request.GraceMicros), request.WithBroker));
-        return new V1.StopReply { ProcessId = Environment.ProcessId };
+        return new V1.StopReply { ProcessId = Environment.ProcessId, Warning = warning };
     }
 
     internal async Task<V1.ListPluginsReply> PluginsAsync(

@@ -22,6 +22,7 @@ internal sealed class DataRequestHandler(
     DataFabric fabric,
     DiskContentStore store,
     OutputPageReader outputPages,
+    CopyFinder copies,
     UploadReplicator replicator)
 {
     private const int MaxNamed = 10;
@@ -113,19 +114,12 @@ internal sealed class DataRequestHandler(
         (AgentId? agent, IReadOnlyList<OutputFile> files) =
             await FindOutputAsync(request.Reference, caller, cancellationToken);
         reply.EmptyDirectories.AddRange(files.Where(file => file.IsDirectory).Select(file => file.Path));
-        foreach (OutputFile file in files.Where(file => !file.IsDirectory))
-        {
-            reply.Files.Add(ModelCodec.Encode(file));
-            if (agent is { } made)
-            {
-                reply.Locations.Add(Location(made, file.Digest, file.SizeBytes));
-            }
-
-            if (agent != facts.Agent && store.SizeOf(file.Digest) is not null)
-            {
-                reply.Locations.Add(Location(facts.Agent, file.Digest, file.SizeBytes));
-            }
-        }
+        files = [.. files.Where(file => !file.IsDirectory)];
+        reply.Files.AddRange(files.Select(ModelCodec.Encode));
+        ILookup<Digest, AgentId> holders =
+            await copies.LocateAsync(files.Select(file => file.Digest), agent ?? facts.Agent, cancellationToken);
+        reply.Locations.AddRange(files.DistinctBy(file => file.Digest)
+            .SelectMany(file => holders[file.Digest].Select(holder => Location(holder, file.Digest, file.SizeBytes))));
 
         return reply;
     }

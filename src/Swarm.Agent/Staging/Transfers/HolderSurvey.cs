@@ -3,49 +3,53 @@ using Swarm.Core.Views;
 
 namespace Swarm.Agent.Staging.Transfers;
 
-/// <summary>Asks members which blobs they hold. One that fails to answer is not asked again.</summary>
-/// <param name="self">This agent.</param>
-/// <param name="holdsHere">Whether this agent holds a blob.</param>
-/// <param name="others">The members to ask.</param>
-/// <param name="peers">Their stores.</param>
-internal sealed class HolderSurvey(
-    AgentId self, Func<Digest, bool> holdsHere, IEnumerable<Member> others, IBlobSource peers)
+/// <summary>Asks other members which blobs they hold. One that fails to answer is not asked again.</summary>
+internal sealed class HolderSurvey(IEnumerable<Member> members, IBlobSource peers)
 {
     /// <summary>The most digests in one request.</summary>
     internal const int MaxBatchSize = 1024;
 
     private const int MaxParallelism = 32;
 
-    private readonly Dictionary<AgentId, Member> _answering = others.ToDictionary(member => member.Agent);
-    private readonly Dictionary<Digest, AgentId> _holders = [];
+    private readonly Dictionary<AgentId, Member> _answering = members.ToDictionary(member => member.Agent);
+    private readonly Dictionary<Digest, SortedSet<AgentId>> _holders = [];
     private readonly HashSet<Digest> _asked = [];
     private readonly Lock _gate = new();
 
-    /// <summary>Whether an agent has answered every request.</summary>
-    internal bool Answers(AgentId agent) => agent == self || _answering.ContainsKey(agent);
+    /// <summary>Whether there is nobody to ask.</summary>
+    internal bool IsEmpty => _answering.Count == 0;
+
+    /// <summary>Whether a member has answered every request.</summary>
+    internal bool Answers(AgentId agent) => _answering.ContainsKey(agent);
 
     /// <summary>Whether a holder of a blob was found.</summary>
     internal bool IsHeld(Digest digest) => _holders.ContainsKey(digest);
 
-    /// <summary>Looks for one holder of each blob: here, then at the likely agents, then at all others.</summary>
+    /// <summary>The holders of a blob that were found.</summary>
+    internal IEnumerable<AgentId> HoldersOf(Digest digest) => _holders.GetValueOrDefault(digest) ?? [];
+
+    /// <summary>Asks the likely holders for some blobs, and then all others for those that are still missing.</summary>
+    /// <param name="digests">The blobs.</param>
+    /// <param name="likely">The agents to ask first.</param>
+    /// <param name="isHere">Whether this agent has a blob, so that it is not missing.</param>
+    /// <param name="cancellationToken">Cancels the requests.</param>
     internal async Task FindAsync(
-        IEnumerable<Digest> digests, IReadOnlySet<AgentId> likely, CancellationToken cancellationToken)
+        IEnumerable<Digest> digests,
+        IReadOnlySet<AgentId> likely,
+        Func<Digest, bool> isHere,
+        CancellationToken cancellationToken)
     {
         Digest[] open = [.. digests.Where(_asked.Add)];
-        foreach (Digest digest in open.Where(holdsHere))
-        {
-            _holders[digest] = self;
-        }
-
-        ParallelOptions bound = new() { MaxDegreeOfParallelism = MaxParallelism, CancellationToken = cancellationToken };
-        foreach (bool isLikely in (bool[])[true, false])
-        {
-            Digest[] wanted = [.. open.Where(digest => !IsHeld(digest))];
-            Member[] asked =
-                [.. _answering.Values.Where(member => wanted.Length > 0 && likely.Contains(member.Agent) == isLikely)];
-            await Parallel.ForEachAsync(asked, bound, (member, token) => AskAsync(member, wanted, token));
-        }
+        await AskAsync(likely.Contains, open, cancellationToken);
+        await AskAsync(
+            agent => !likely.Contains(agent), [.. open.Where(one => !IsHeld(one) && !isHere(one))], cancellationToken);
     }
+
+    private Task AskAsync(Func<AgentId, bool> isAsked, Digest[] digests, CancellationToken cancellationToken) =>
+        Parallel.ForEachAsync(
+            _answering.Values.Where(member => digests.Length > 0 && isAsked(member.Agent)).ToArray(),
+            new ParallelOptions { MaxDegreeOfParallelism = MaxParallelism, CancellationToken = cancellationToken },
+            (member, token) => AskAsync(member, digests, token));
 
     private async ValueTask AskAsync(Member member, Digest[] digests, CancellationToken cancellationToken)
     {
@@ -53,18 +57,21 @@ internal sealed class HolderSurvey(
         {
             foreach (Digest[] batch in digests.Chunk(MaxBatchSize))
             {
-                IReadOnlyList<bool> held = await peers.HoldsAsync(member.Agent, member.Endpoint, batch, cancellationToken);
+                IReadOnlyList<bool> held =
+                    await peers.HoldsAsync(member.Agent, member.Endpoint, batch, cancellationToken);
                 lock (_gate)
                 {
                     foreach ((Digest digest, _) in batch.Zip(held).Where(answer => answer.Second))
                     {
-                        _holders.TryAdd(digest, member.Agent);
+                        _holders.TryAdd(digest, []);
+                        _holders[digest].Add(member.Agent);
                     }
                 }
             }
         }
         catch (SwarmException)
         {
+            cancellationToken.ThrowIfCancellationRequested();
             lock (_gate)
             {
                 _answering.Remove(member.Agent);

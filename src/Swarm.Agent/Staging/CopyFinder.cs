@@ -1,0 +1,94 @@
+using Swarm.Agent.Runtime;
+using Swarm.Agent.Staging.Transfers;
+using Swarm.Agent.Storage.Content;
+using Swarm.Core.Primitives;
+using Swarm.Core.Views;
+
+namespace Swarm.Agent.Staging;
+
+/// <summary>Finds out which copies of results exist now. The log only says where they were made.</summary>
+internal sealed class CopyFinder(
+    LocalAgentInfo self, ICoreReader reader, DataFabric fabric, IBlobSource peers, TimeProvider time)
+{
+    private const int MaxNamed = 3;
+
+    // A drain or a stop must not wait for a large archive.
+    private static readonly TimeSpan s_soleCopiesTimeout = TimeSpan.FromSeconds(3);
+
+    /// <summary>A survey of the other members that are not suspected; null while some may be too old for it.</summary>
+    internal async Task<HolderSurvey?> BeginSurveyAsync(CancellationToken cancellationToken)
+    {
+        Member[]? others = await reader.QueryAsync(
+            (core, now) => core.Queries.Protocol < ProtocolVersion.LostOutputs ? null : core.Queries.View.Members
+                .Where(one => one.Agent != self.Agent && !core.Queries.IsSuspected(one.Agent, now)).ToArray(),
+            cancellationToken);
+        return others is null ? null : new HolderSurvey(others, peers);
+    }
+
+    /// <summary>
+    /// The holders of an activity's files among this agent and their producer, or among all members for a file that
+    /// neither has. A producer that cannot be asked, because of its site or its version, is believed.
+    /// </summary>
+    internal async Task<ILookup<Digest, AgentId>> LocateAsync(
+        IEnumerable<Digest> files, AgentId producer, CancellationToken cancellationToken)
+    {
+        Digest[] digests = [.. files.Distinct()];
+        HashSet<Digest> here = [.. digests.Where(fabric.Holds)];
+        HolderSurvey? survey = producer.IsSite || (producer == self.Agent && here.Count == digests.Length)
+            ? null : await BeginSurveyAsync(cancellationToken);
+        if (survey is not null)
+        {
+            await survey.FindAsync(digests, new HashSet<AgentId> { producer }, here.Contains, cancellationToken);
+        }
+
+        return digests.SelectMany(HoldersOf, (digest, holder) => (digest, holder))
+            .ToLookup(copy => copy.digest, copy => copy.holder);
+
+        IEnumerable<AgentId> HoldersOf(Digest digest) =>
+        [
+            .. survey?.HoldersOf(digest) ?? (producer == self.Agent ? [] : [producer]),
+            .. here.Contains(digest) ? [self.Agent] : Array.Empty<AgentId>(),
+        ];
+    }
+
+    /// <summary>Says which of this agent's results no other member holds; empty if none, or if it is alone.</summary>
+    internal async Task<string> DescribeSoleCopiesAsync(CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource limit = new(s_soleCopiesTimeout, time);
+        using CancellationTokenSource either =
+            CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        const string Remedy = "They cannot be fetched while it is stopped; save what you need with 'swarm data get'";
+        try
+        {
+            string[] sole = await FindSoleCopiesAsync(either.Token);
+            string names = string.Join(", ", sole.Take(MaxNamed).Select(reference => Printable.Of(reference, 100)));
+            string more = sole.Length > MaxNamed ? $" and {sole.Length - MaxNamed} more" : "";
+            return sole.Length == 0 ? "" : $"Only agent '{self.Agent}' holds the outputs of {names}{more}. {Remedy}";
+        }
+        catch (Exception failure) when (!cancellationToken.IsCancellationRequested
+            && failure is OperationCanceledException or SwarmException or IOException or FormatException)
+        {
+            return $"Agent '{self.Agent}' may hold the only copy of some outputs; the check did not finish. {Remedy}";
+        }
+    }
+
+    private async Task<string[]> FindSoleCopiesAsync(CancellationToken cancellationToken)
+    {
+        if (!reader.IsRunning || await BeginSurveyAsync(cancellationToken) is not { IsEmpty: false } survey)
+        {
+            return [];
+        }
+
+        List<(string Reference, Digest[] Digests)> held = [];
+        foreach ((string reference, OutputManifest outputs) in await OwnResults.ListAsync(reader, cancellationToken))
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            IEnumerable<Digest> digests = outputs.Files?.Where(file => file.SizeBytes > 0).Select(file => file.Digest)
+                ?? ContentProtection.DigestsOf(outputs, fabric.Store.TryOpen);
+            held.Add((reference, [.. digests.Where(fabric.Holds)]));
+        }
+
+        await survey.FindAsync(held.SelectMany(one => one.Digests), new HashSet<AgentId>(), _ => false, cancellationToken);
+        return [.. held.Where(one => !one.Digests.All(survey.IsHeld)).Select(one => one.Reference)];
+    }
+}

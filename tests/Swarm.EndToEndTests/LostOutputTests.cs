@@ -1,0 +1,84 @@
+using System.Text.Json;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Swarm.EndToEndTests;
+
+/// <summary>What real agents do and say when outputs are lost, or exist only once.</summary>
+[Trait("Tier", "Full")]
+public sealed class LostOutputTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
+{
+    private const int Chains = 12;
+
+    [RequiresTool("nats-server")]
+    public async Task All_chains_of_a_killed_agent_are_made_again_after_one_attempt_of_their_gather()
+    {
+        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a", "b", "c");
+        await DrainAsync(swarm, "a", "c");
+        int[] chains = [.. Enumerable.Range(10, Chains)];
+        string id = await swarm.DispatchAsync(
+            "a",
+            [
+                "lost",
+                .. chains.SelectMany(i => (string[])
+                [
+                    "--bash", $"first{i}", $"{swarm.RecordExecution}; echo {i} > n", "--writes", "n",
+
+                    // Too many files to be listed in the log.
+                    "--bash", $"second{i}", $"{swarm.RecordExecution}; mkdir d{i}; for f in $(seq {i * 2}); do "
+                        + $"echo $(cat n) $f > d{i}/$f; done", "--reads", $"first{i}", "--writes", $"d{i}",
+                ]),
+                "--bash", "ready", swarm.RecordExecution, .. chains.SelectMany(i => (string[])["--after", $"second{i}"]),
+                "--bash", "gather", "cat d*/1 > all", "--writes", "all", "--after", "ready", "--on", "a",
+                .. chains.SelectMany(i => (string[])["--reads", $"second{i}"]),
+            ]);
+        await swarm.WaitForRunsAsync("ready", 1);
+        await swarm["b"].KillAsync();
+        await swarm.WaitForViewAsync("a", "a", "c");
+
+        await DrainAsync(swarm, "a", "c", "--resume");
+        await swarm.WaitForEndAsync(id, "a");
+
+        (await swarm.RunAsync("data", "get", $"{id}/gather", swarm.Home.File("all"), "--agent", "a")).AssertSuccess();
+        Assert.Equal(chains.Select(i => $"{i} 1"), File.ReadAllLines(swarm.Home.File("all")));
+        Assert.Equal(4 * Chains, swarm.Executions().Count(line => line.Contains("first") || line.Contains("second")));
+        JsonElement gather = await swarm.JsonAsync("activity", "show", $"{id}/gather", "--agent", "a");
+        Assert.Equal(2, gather.GetProperty("attempt").GetInt32());
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task Drain_stop_locate_and_ls_tell_which_copies_exist()
+    {
+        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a", "b");
+        string id = await swarm.DispatchAsync(
+            "a", "copies",
+            "--bash", "only", "echo 1 > x", "--writes", "x", "--on", "b",
+            "--bash", "shared", "echo 2 > y", "--writes", "y", "--on", "b",
+            "--bash", "reader", "cat y", "--reads", "shared", "--on", "a");
+        await swarm.WaitForEndAsync(id, "a");
+        await swarm.WaitForEndAsync(id, "b");
+        Assert.Equal(["b"], await HoldersAsync("only"));
+        Assert.Equal(["b", "a"], await HoldersAsync("shared"));
+
+        foreach (string command in (string[])["drain", "stop"])
+        {
+            CommandResult said = (await swarm.RunAsync("agent", command, "b")).AssertSuccess();
+            Assert.Contains($"Only agent 'b' holds the outputs of {id}/only. ", said.Error, StringComparison.Ordinal);
+        }
+
+        Assert.Empty(await HoldersAsync("only"));
+        Assert.Equal(["a"], await HoldersAsync("shared"));
+        JsonElement listed = await swarm.JsonAsync("data", "ls", id, "--all", "--agent", "a");
+        Assert.Equal(["", "a"], listed.EnumerateArray().Select(row => row.GetProperty("agent").GetString() ?? ""));
+
+        async Task<IEnumerable<string>> HoldersAsync(string activity) =>
+            (await swarm.JsonAsync("data", "locate", $"{id}/{activity}", "--agent", "a"))[0]
+                .GetProperty("agents").EnumerateArray().Select(agent => agent.GetString()!);
+    }
+
+    private static async Task DrainAsync(TestSwarm swarm, string one, string other, params string[] flags)
+    {
+        (await swarm.RunAsync(["agent", "drain", one, .. flags])).AssertSuccess();
+        (await swarm.RunAsync(["agent", "drain", other, .. flags])).AssertSuccess();
+    }
+}
