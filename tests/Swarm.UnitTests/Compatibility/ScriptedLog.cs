@@ -68,6 +68,11 @@ internal sealed class ScriptedLog
             script.AddSites();
         }
 
+        if (protocol >= ProtocolVersion.LostOutputs)
+        {
+            script.AddLoss();
+        }
+
         script.AddMembership();
         return script._log.Log;
     }
@@ -271,6 +276,20 @@ internal sealed class ScriptedLog
             Addresses = { $"{site}.example:7400" },
         };
         Append("a", new LogEntry.SiteRequested(SiteCodec.ReadRequest(wire.ToByteArray()), trust) { Requester = Ann });
+    }
+
+    private void AddLoss()
+    {
+        CampaignRecord campaign = Submit("awaited", null, [Step("idle"), Step("long"), Step("reader", "long")]);
+        _log.Run(campaign.Graph, 1, _b, new ActivityOutcome.Succeeded(Files(1), new RunFigures(RunMicros: DayMicros)));
+        (ActivityId activity, Attempt attempt) = _log.Assign(campaign.Graph, 2, _b);
+        RunResult result = new(activity, attempt, new ActivityOutcome.Released(ErrorCode.InputMissing, "no answer", 1))
+        {
+            Lost = [new LostOutput(1, Attempt.First, IsDenied: false)],
+        };
+        Append("b", new LogEntry.Finished(_b, [result]));
+        Assert.NotNull(_log.State.Ledger.WaitOf(campaign, 2));
+        TakeSnapshot();
     }
 
     private void AddMembership()
