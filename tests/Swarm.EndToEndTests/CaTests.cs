@@ -42,7 +42,9 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
         await a.WaitForLogAsync("trimmed the log");
         string backup = Home.File("log.tar");
         await Until.HoldsAsync(
-            async () => (await Home.RunAsync("pool", "backup", backup, "--agent", "a")).ExitCode == 0, s_limit, "a backup");
+            async () => (await Home.RunAsync("pool", "backup", backup, "--agent", "a")).ExitCode == 0,
+            s_limit,
+            "a backup");
         await a.KillHostAsync();
         Directory.Delete(a.StateFolder, recursive: true);
 
@@ -366,7 +368,8 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
     private static Task NextSecondAsync()
     {
         long second = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
-        return Until.HoldsAsync(() => TimeProvider.System.GetUtcNow().ToUnixTimeSeconds() > second, s_limit, "a second");
+        return Until.HoldsAsync(
+            () => TimeProvider.System.GetUtcNow().ToUnixTimeSeconds() > second, s_limit, "a second");
     }
 
     private async Task<TestAgent> FoundAsync(params string[] flags)

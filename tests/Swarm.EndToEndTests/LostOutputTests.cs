@@ -28,7 +28,8 @@ public sealed class LostOutputTests(TestPrograms programs, ITestOutputHelper out
                     "--bash", $"second{i}", $"{swarm.RecordExecution}; mkdir d{i}; for f in $(seq {i * 2}); do "
                         + $"echo $(cat n) $f > d{i}/$f; done", "--reads", $"first{i}", "--writes", $"d{i}",
                 ]),
-                "--bash", "ready", swarm.RecordExecution, .. chains.SelectMany(i => (string[])["--after", $"second{i}"]),
+                "--bash", "ready", swarm.RecordExecution,
+                .. chains.SelectMany(i => (string[])["--after", $"second{i}"]),
                 "--bash", "gather", "cat d*/1 > all", "--writes", "all", "--after", "ready", "--on", "a",
                 .. chains.SelectMany(i => (string[])["--reads", $"second{i}"]),
             ]);
@@ -43,7 +44,7 @@ public sealed class LostOutputTests(TestPrograms programs, ITestOutputHelper out
         Assert.Equal(chains.Select(i => $"{i} 1"), File.ReadAllLines(swarm.Home.File("all")));
         Assert.Equal(4 * Chains, swarm.Executions().Count(line => line.Contains("first") || line.Contains("second")));
         JsonElement gather = await swarm.JsonAsync("activity", "show", $"{id}/gather", "--agent", "a");
-        Assert.Equal(2, gather.GetProperty("attempt").GetInt32());
+        Assert.Equal(2, gather.GetProperty("attempts").GetInt32());
     }
 
     [RequiresTool("nats-server")]

@@ -88,7 +88,8 @@ internal sealed class CopyFinder(
             held.Add((reference, [.. digests.Where(fabric.Holds)]));
         }
 
-        await survey.FindAsync(held.SelectMany(one => one.Digests), new HashSet<AgentId>(), _ => false, cancellationToken);
+        await survey.FindAsync(
+            held.SelectMany(one => one.Digests), new HashSet<AgentId>(), _ => false, cancellationToken);
         return [.. held.Where(one => !one.Digests.All(survey.IsHeld)).Select(one => one.Reference)];
     }
 }

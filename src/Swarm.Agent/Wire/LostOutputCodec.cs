@@ -24,6 +24,7 @@ internal static class LostOutputCodec
             return null;
         }
 
-        return [.. wire.Index.Select((index, i) => new LostOutput(index, new Attempt(wire.Attempt[i]), wire.IsDenied[i]))];
+        return [.. wire.Index.Select((index, i) =>
+            new LostOutput(index, new Attempt(wire.Attempt[i]), wire.IsDenied[i]))];
     }
 }

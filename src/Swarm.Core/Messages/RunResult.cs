@@ -12,6 +12,6 @@ public sealed record RunResult(ActivityId Activity, Attempt Attempt, ActivityOut
     /// <summary>What a generator that succeeded found in its input, or null.</summary>
     public ExpansionResult? Expansion { get; init; }
 
-    /// <summary>With a missing input, all results of the campaign that were found to be lost with it, or null.</summary>
+    /// <summary>With a missing input, all results of the campaign that were lost with it, or null.</summary>
     public IReadOnlyList<LostOutput>? Lost { get; init; }
 }

@@ -455,7 +455,7 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
         /// <summary>The agents where it failed; others are preferred.</summary>
         internal HashSet<AgentId> FailedAt { get; } = [];
 
-        /// <summary>The agents that found an input missing. They are avoided only until the loss is confirmed.</summary>
+        /// <summary>The agents that found an input missing, and are avoided until the loss is confirmed.</summary>
         internal HashSet<AgentId> MissedAt { get; } = [];
 
         /// <summary>The members lost while holding it, since its last success or retry.</summary>

@@ -71,7 +71,9 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
         if (order.Reuse is { } candidate)
         {
             clock.After(1_000 + rng.Below(300_000), () => End(
-                process, order, Resume?.Check(candidate) ?? new ActivityOutcome.Succeeded(candidate.Outputs, RunFigures.None)));
+                process,
+                order,
+                Resume?.Check(candidate) ?? new ActivityOutcome.Succeeded(candidate.Outputs, RunFigures.None)));
             return;
         }
 
@@ -206,7 +208,8 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
     {
         CoreQueries queries = process.Core.Queries;
         SimAgent[] answering = [.. agents.Where(agent => agent == process.Agent
-            || (agent.IsUp && queries.View.Find(agent.Id) is not null && network.IsOpen(process.Agent.Index, agent.Index)))];
+            || (agent.IsUp && queries.View.Find(agent.Id) is not null
+                && network.IsOpen(process.Agent.Index, agent.Index)))];
         LossSearch search = new(order, missed);
         while (search.Next(queries) is { Count: > 0 } level)
         {

@@ -63,7 +63,8 @@ public static class ApprovalCommand
 
     internal static int Run(Action<string> write)
     {
-        foreach ((bool isResumed, bool isChanged) in new[] { (false, false), (false, true), (true, false), (true, true) })
+        (bool, bool)[] cases = [(false, false), (false, true), (true, false), (true, true)];
+        foreach ((bool isResumed, bool isChanged) in cases)
         {
             int requests = CountRequests(isResumed, isChanged, ProtocolVersion.Latest);
             if (requests != (isChanged ? 2 : 1))
@@ -92,6 +93,7 @@ public static class ApprovalCommand
                 Inputs = [new ActivityInput(new DataRef.Output("draft", "x"), "x")],
             },
         ];
-        return new(CampaignGraph.Create(CampaignId.Parse(id), id, steps, [], new() { ResumeFrom = resumes }), Digest.Of([1]));
+        CampaignGraph graph = CampaignGraph.Create(CampaignId.Parse(id), id, steps, [], new() { ResumeFrom = resumes });
+        return new(graph, Digest.Of([1]));
     }
 }

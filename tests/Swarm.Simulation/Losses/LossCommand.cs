@@ -38,7 +38,7 @@ public static class LossCommand
                 string? wrong = Check(loss, run);
                 isRight &= wrong is null;
                 write(wrong is not null ? $"seed {seed}: {loss.Name}: {wrong}"
-                    : $"{loss.Name}, seed {seed}: {run.Seconds:F1} s, {run.Seconds / loss.IdealSeconds:F2} of the ideal");
+                    : $"{loss.Name}, seed {seed}: {run.Seconds:F1} s, ideally {loss.IdealSeconds:F1} s");
             }
         }
 

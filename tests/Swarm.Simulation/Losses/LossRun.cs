@@ -47,7 +47,8 @@ public sealed record LossRun(ActivityState State, double Seconds, int Repeated)
 
         if (loss.BackAfterSeconds is { } seconds)
         {
-            world.Clock.After(loss.LosesDisk ? 0 : AbsenceMicros + (seconds * 1_000_000L), () => world.BringBack(holder));
+            long micros = loss.LosesDisk ? 0 : AbsenceMicros + (seconds * 1_000_000L);
+            world.Clock.After(micros, () => world.BringBack(holder));
         }
 
         simulator.Rest(AbsenceMicros);
@@ -101,9 +102,10 @@ public sealed record LossRun(ActivityState State, double Seconds, int Repeated)
             After = ["gate"],
             Inputs = [.. chains.Select(chain => InputOf(chain, loss.Depth - 1))],
         };
-        return CampaignGraph.Create(
-            CampaignId.Parse("c"), "c", [.. steps, instant with { Placement = Placement.Parse("agent-0") }, gather], []);
+        ActivitySpec gate = instant with { Placement = Placement.Parse("agent-0") };
+        return CampaignGraph.Create(CampaignId.Parse("c"), "c", [.. steps, gate, gather], []);
 
-        static ActivityInput InputOf(int chain, int step) => new(new DataRef.Output($"c{chain}-{step}", "x"), $"in{chain}");
+        static ActivityInput InputOf(int chain, int step) =>
+            new(new DataRef.Output($"c{chain}-{step}", "x"), $"in{chain}");
     }
 }

@@ -174,7 +174,8 @@ public sealed class DynamicLedgerTests
         _log.Read("a", new LogEntry.ApprovalDecided(campaign.Graph.Id, "each.ok.1", true, ""));
         _log.Run(campaign.Graph, 3, s_done);
 
-        CampaignRecord resumed = _log.Submit(s_ann, campaign.Graph.Id, [specs[0] with { Arguments = ["more"] }, .. specs[1..]]);
+        CampaignRecord resumed =
+            _log.Submit(s_ann, campaign.Graph.Id, [specs[0] with { Arguments = ["more"] }, .. specs[1..]]);
         _log.Run(resumed.Graph, 0, Listing($"{first} z"));
         Generate(resumed, a, first, "z");
 

@@ -197,10 +197,8 @@ public sealed class LostOutputTests
     private void End((ActivityId Activity, Attempt Attempt) run, MemberKey witness, LostOutput[] lost)
     {
         int input = _campaign.Graph.Parents(run.Activity.Index)[0];
-        RunResult result = new(run.Activity, run.Attempt, new ActivityOutcome.Released(ErrorCode.InputMissing, "", input))
-        {
-            Lost = lost,
-        };
+        ActivityOutcome missing = new ActivityOutcome.Released(ErrorCode.InputMissing, "", input);
+        RunResult result = new(run.Activity, run.Attempt, missing) { Lost = lost };
         _log.Read(witness.Agent.Text, new LogEntry.Finished(witness, [result]));
         Assert.Empty(_log.LastResult.Refused);
     }

@@ -21,7 +21,8 @@ public sealed class LostOutputCodecTests
     [Fact]
     public void A_malformed_or_oversize_report_is_absent()
     {
-        LostOutput[] tooMany = [.. Enumerable.Repeat(new LostOutput(1, Attempt.First, false), LostOutput.MaxReported + 1)];
+        LostOutput[] tooMany =
+            [.. Enumerable.Repeat(new LostOutput(1, Attempt.First, false), LostOutput.MaxReported + 1)];
 
         Assert.Null(LostOutputCodec.Read(LostOutputCodec.Write(tooMany)));
         Assert.Null(LostOutputCodec.Read(new Raw.LostOutputs { Index = { 1 }, Attempt = { 1 } }));

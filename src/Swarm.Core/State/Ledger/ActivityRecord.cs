@@ -79,7 +79,7 @@ internal partial struct ActivityRecord
     /// </summary>
     internal long BeganMicros;
 
-    /// <summary>While it is completed, from protocol 10: how long it ran, which computing it again would cost.</summary>
+    /// <summary>While it is completed, from protocol 10: how long it ran.</summary>
     internal int RunMillis
     {
         readonly get => DelayMillis;

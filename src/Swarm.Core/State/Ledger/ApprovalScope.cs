@@ -32,7 +32,8 @@ internal static class ApprovalScope
 
             // The outputs of an unfinished producer are unknown, so its definition stands in for them.
             needsSameItems |= spec.Expansion is not null;
-            IEnumerable<int> sources = BlockHooks.IsJoin(spec) ? graph.Parents(index).ToArray() : campaign.ProducersOf(index);
+            IEnumerable<int> sources =
+                BlockHooks.IsJoin(spec) ? graph.Parents(index).ToArray() : campaign.ProducersOf(index);
             foreach (int next in sources.Where(one => campaign.Activities[one].State != ActivityState.Completed)
                 .Concat(generator is null ? [] : Siblings(graph.Children(index))))
             {

@@ -47,16 +47,18 @@ internal sealed partial class CampaignLedger
         }
     }
 
-    // An attempt that names only one producer is reported by a gateway, or by an agent that has not seen the activation.
+    // A gateway names only one producer, and so does an agent that has not seen the activation.
     private IReadOnlyList<LostOutput>? LossesIn(CampaignRecord campaign, RunResult result)
     {
         if (_protocol < ProtocolVersion.LostOutputs || campaign.Owner.Site is not null
-            || result.Outcome is not ActivityOutcome.Released { Code: ErrorCode.InputMissing, MissingProducer: var one })
+            || result.Outcome is not ActivityOutcome.Released { Code: ErrorCode.InputMissing } released)
         {
             return null;
         }
 
-        if (!campaign.Graph.Parents(result.Activity.Index).Contains(one) || campaign.Activities[one].Holder.Agent.IsSite)
+        int one = released.MissingProducer;
+        if (!campaign.Graph.Parents(result.Activity.Index).Contains(one)
+            || campaign.Activities[one].Holder.Agent.IsSite)
         {
             return null;
         }
@@ -183,7 +185,8 @@ internal sealed partial class CampaignLedger
                 campaign.Reuse.MustRun(producer, "no agent holds its outputs any more");
             }
 
-            string why = $"no reachable agent holds its outputs, made by '{campaign.Activities[producer].Holder.Agent}'";
+            AgentId holder = campaign.Activities[producer].Holder.Agent;
+            string why = $"no reachable agent holds its outputs, made by agent '{holder}'";
             Reopen(campaign, producer, applied);
             Requeue(campaign, producer, new ChangeReason(ErrorCode.InputMissing, why), applied);
         }
