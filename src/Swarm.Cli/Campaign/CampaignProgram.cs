@@ -181,15 +181,15 @@ internal sealed class CampaignProgram : IDisposable
     private string[] CommandFor(string file, string dataFolder)
     {
         string[] build = [.. SdkReference.ArgumentsFor(file)];
-        CompiledProgram? compiled =
-            dataFolder.Length == 0 ? null : CompiledProgram.Of(file, Path.Combine(dataFolder, "swarm-programs"), build);
-        if (compiled?.Find() is { } program)
+        CompiledProgram compiled =
+            new(file, dataFolder.Length == 0 ? null : Path.Combine(dataFolder, "swarm-programs"), build);
+        if (compiled.Find() is { } program)
         {
             return ["exec", program];
         }
 
         _toRemember = compiled;
-        return ["run", "--file", file, .. build, "--"];
+        return ["run", "--file", file, .. build, $"--property:SwarmBuild={compiled.BeginBuild()}", "--"];
     }
 
     private async Task ForwardAsync(StreamReader from, CancellationToken cancellationToken)

@@ -14,12 +14,15 @@ internal static class SdkReference
     /// <summary>The MSBuild file that references the SDK in its own folder.</summary>
     internal static string TargetsFile => Path.Combine(AppContext.BaseDirectory, "campaign.targets");
 
+    private static string TargetsArgument => $"--property:CustomBeforeMicrosoftCommonTargets={TargetsFile}";
+
     /// <summary>The extra <c>dotnet run</c> arguments for a campaign file.</summary>
     internal static IEnumerable<string> ArgumentsFor(string file) => IsNamedIn(File.ReadLines(file))
-        ? []
+        ? [TargetsArgument, "--property:SwarmSdkIsNamed=true"]
         :
         [
-            $"--property:CustomBeforeMicrosoftCommonTargets={TargetsFile}",
+            TargetsArgument,
+
             // Set here, because otherwise 'dotnet run' downloads a 225 MB compiler before it reads the targets.
             "--property:PublishAot=false",
 
