@@ -33,16 +33,28 @@ public sealed class ReuseCheckTests : IAsyncLifetime
         Assert.Equal([first, first], _mover.Sent);
     }
 
-    [Fact]
-    public async Task A_repeatable_result_is_declined_after_its_program_changed()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_repeatable_result_is_declined_after_its_program_changed(bool isResumed)
     {
         string tool = _site.Write("tool", "#!/bin/sh\necho 1 > x\n", executable: true);
         RunOrder check = await RunAsync(Orders.Spec("shell", [tool], "x") with { IsRepeatable = true });
+        check = check with { Reuse = check.Reuse! with { ChecksHost = !isResumed } };
         await _site.Succeed(check);
 
         File.AppendAllText(tool, "# upgraded\n");
 
         Assert.Equal("its program or environment on alpha changed", await DeclineAsync(check));
+    }
+
+    [Fact]
+    public async Task A_repeatable_activity_does_not_adopt_the_result_of_an_unknown_program()
+    {
+        ActivitySpec spec = Orders.Sh("make", "echo 1 > x", "x");
+        RunOrder check = Orders.Single(spec with { IsRepeatable = true }) with { Reuse = (await RunAsync(spec)).Reuse };
+
+        Assert.StartsWith("its program was not recorded", await DeclineAsync(check));
     }
 
     [Fact]

@@ -64,12 +64,26 @@ internal sealed class ReuseChecker(
     }
 
     private async Task<string?> CheckOwnerAndHostAsync(
-        ActivitySpec spec, ReuseCandidate candidate, CancellationToken cancellationToken) =>
-        await getOwnerError(candidate.Activity.Campaign, cancellationToken) is { } error
-            ? $"the owner of {candidate.Activity.Campaign} is not trusted: {error}"
-        : candidate.ChecksHost && InputDigests.HostOf(spec) != candidate.Provenance.Host
-            ? $"its program or environment on {agent} changed"
-        : null;
+        ActivitySpec spec, ReuseCandidate candidate, CancellationToken cancellationToken)
+    {
+        if (await getOwnerError(candidate.Activity.Campaign, cancellationToken) is { } error)
+        {
+            return $"the owner of {candidate.Activity.Campaign} is not trusted: {error}";
+        }
+
+        // The log does not ask for this check if it found the result in a resumed campaign.
+        if (!candidate.ChecksHost && !spec.IsRepeatable)
+        {
+            return null;
+        }
+
+        if (candidate.Provenance.Host is not { } host)
+        {
+            return "its program was not recorded, because the earlier run was not repeatable";
+        }
+
+        return InputDigests.HostOf(spec) == host ? null : $"its program or environment on {agent} changed";
+    }
 
     private async Task<string?> FindChangedInputAsync(
         Workspace workspace, ReuseCandidate candidate, TransferTracker transfers, CancellationToken cancellationToken)
