@@ -46,7 +46,12 @@ internal sealed record CommandContext
     internal CommandContext ForStep => this with { Output = new QuietOutput(TextWriter.Null) };
 
     /// <summary>Creates a client that fails over among the selected agents.</summary>
-    internal SwarmClient Connect() => SwarmClient.Connect(LocateAll());
+    internal SwarmClient Connect()
+    {
+        SwarmClient client = SwarmClient.Connect(LocateAll());
+        client.Connection.OnFallback = Terminal.WriteMessage;
+        return client;
+    }
 
     /// <summary>Creates a client of one specific agent.</summary>
     /// <param name="name">The agent named by the command's own argument; null to use the global selection.</param>

@@ -17,7 +17,8 @@ namespace Swarm.Sdk;
 /// </summary>
 /// <remarks>
 /// Every method throws <see cref="SwarmException"/> if no agent is reachable or the agent refuses, with the agent's
-/// error code and a message that names the remedy.
+/// error code and a message that names the remedy. <c>last</c> and a campaign's name mean the caller's own newest
+/// campaign. If there is none, methods that only read take another user's.
 /// </remarks>
 public sealed class SwarmClient : IDisposable
 {
@@ -53,8 +54,12 @@ public sealed class SwarmClient : IDisposable
     /// Null selects <c>SWARM_AGENT</c>, or else the first local agent.
     /// </param>
     /// <exception cref="SwarmException">No agent runs on this machine, or an address is invalid.</exception>
-    public static SwarmClient Connect(string? agents = null) =>
-        Connect(AgentLocator.Default.Locate(agents, Console.Error.WriteLine));
+    public static SwarmClient Connect(string? agents = null)
+    {
+        SwarmClient client = Connect(AgentLocator.Default.Locate(agents, Console.Error.WriteLine));
+        client.Connection.OnFallback = Console.Error.WriteLine;
+        return client;
+    }
 
     /// <summary>Creates a client for resolved addresses without connecting yet.</summary>
     public static SwarmClient Connect(IReadOnlyList<AgentAddress> agents) => new(agents, TimeProvider.System);
@@ -104,6 +109,15 @@ public sealed class SwarmClient : IDisposable
     /// <summary>Resolves a campaign selector to an id.</summary>
     internal async Task<string> IdOfAsync(string campaign, CancellationToken cancellationToken) =>
         (await SummaryOfAsync(campaign, cancellationToken).ConfigureAwait(false)).Id;
+
+    /// <summary>The same for a change, where <c>last</c> and a name mean only the caller's own campaigns.</summary>
+    internal async Task<string> IdToChangeAsync(string campaign, CancellationToken cancellationToken)
+    {
+        ShowCampaignRequest request = new() { Campaign = campaign, Limit = 1, SkipPublished = -1 };
+        return CampaignMapper.Of(
+            await _link.CallForOwnAsync((c, r, o) => c.ShowCampaignAsync(r, o), request, cancellationToken)
+            .ConfigureAwait(false)).Summary.Id;
+    }
 
     /// <summary>A campaign without its activities and outputs.</summary>
     internal async Task<CampaignSummary> SummaryOfAsync(string campaign, CancellationToken cancellationToken)
@@ -610,7 +624,7 @@ public sealed class SwarmClient : IDisposable
         string campaign, string activity, bool approves, string reason, CancellationToken cancellationToken)
     {
         // The signature covers the activity's name, so that an agent cannot apply it to another.
-        string id = await IdOfAsync(campaign, cancellationToken).ConfigureAwait(false);
+        string id = await IdToChangeAsync(campaign, cancellationToken).ConfigureAwait(false);
         string name = activity.StartsWith('@')
             ? (await ShowActivityAsync(id, activity, cancellationToken).ConfigureAwait(false)).Summary.Name
             : activity;
@@ -628,7 +642,7 @@ public sealed class SwarmClient : IDisposable
 
     // A signed request must name the campaign by its id, not by a selector.
     private async Task<string> IdToSignAsync(string campaign, CancellationToken cancellationToken) =>
-        _link.CanSign ? await IdOfAsync(campaign, cancellationToken).ConfigureAwait(false) : campaign;
+        _link.CanSign ? await IdToChangeAsync(campaign, cancellationToken).ConfigureAwait(false) : campaign;
 
     private async ValueTask<bool> NextAsync<T>(IAsyncEnumerator<T> chunks, CancellationToken cancellationToken)
     {

@@ -157,6 +157,39 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
 
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
+    public async Task Last_and_a_name_mean_the_own_campaign_and_only_a_read_falls_back()
+    {
+        await FoundAsync("allow: [{ owners: ['*'] }]");
+        string anns = (await DispatchAsync("ann", "one")).AssertSuccess().Output.Trim();
+        (await AsAsync("ann", "campaign", "watch", anns, "--agent", "a")).AssertSuccess();
+
+        foreach (string[] change in (string[][])
+            [
+                ["campaign", "cancel", "last"], ["campaign", "retry", "small"], ["campaign", "delete", "last"],
+                ["activity", "cancel", "one"],
+            ])
+        {
+            (await AsAsync("olga", [.. change, "--agent", "a"]))
+                .AssertRefused(NotAllowed, "you have no campaign", $"{anns}, belongs to user ann");
+        }
+
+        CommandResult shown = await AsAsync("olga", "campaign", "show", "--agent", "a", "-o", "json");
+        Assert.Equal("ann", shown.AssertSuccess().Json.GetProperty("owner").GetString());
+        Assert.Contains("belongs to user ann", shown.Error, StringComparison.Ordinal);
+        CommandResult logs = await AsAsync("olga", "activity", "logs", "one", "--agent", "a");
+        Assert.Contains("belongs to user ann", logs.AssertSuccess().Error, StringComparison.Ordinal);
+
+        string olgas = (await DispatchAsync("olga", "one")).AssertSuccess().Output.Trim();
+        (await DispatchAsync("ann", "one")).AssertSuccess();
+        foreach (string selector in (string[])["last", "small"])
+        {
+            CommandResult own = await AsAsync("olga", "campaign", "cancel", selector, "--agent", "a", "-o", "quiet");
+            Assert.Equal((olgas, ""), (own.AssertSuccess().Output.Trim(), own.Error));
+        }
+    }
+
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task After_a_start_from_a_checkpoint_only_the_owner_frees_a_campaign()
     {
         TestAgent a = await FoundAsync("allow: [{ owners: ['*'] }]");

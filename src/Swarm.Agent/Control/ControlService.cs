@@ -8,6 +8,7 @@ using Swarm.Agent.Control.Data;
 using Swarm.Agent.Control.History;
 using Swarm.Agent.Rpc;
 using Swarm.Core.Authorisation;
+using Swarm.Protocol.Rpc;
 using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Control;
@@ -60,73 +61,111 @@ internal sealed class ControlService(
 
     public override Task<V1.ListCampaignsReply> ListCampaigns(
         V1.ListCampaignsRequest request, ServerCallContext context) =>
-        HandleAsync(context, "", (caller, token) => campaigns.ListAsync(request, caller, token));
+        CatchUpAsync(context, (caller, token) => campaigns.ListAsync(request, caller, token));
 
     public override Task<V1.ShowCampaignReply> ShowCampaign(
         V1.ShowCampaignRequest request, ServerCallContext context) =>
-        HandleAsync(context, request.Campaign, (caller, token) => campaigns.ShowAsync(request, caller, token));
+        SelectAsync(
+            context,
+            new(request.Campaign, id => request.Campaign = id),
+            (caller, token) => campaigns.ShowAsync(request, caller, token));
 
     public override Task WatchCampaign(
         V1.WatchCampaignRequest request,
         IServerStreamWriter<V1.CampaignChange> responseStream,
         ServerCallContext context) =>
         StreamAsync(
-            context, request.Campaign, responseStream, (caller, token) =>
-                campaigns.WatchAsync(request, caller, token));
+            context,
+            new(request.Campaign, id => request.Campaign = id),
+            responseStream,
+            (caller, token) => campaigns.WatchAsync(request, caller, token));
 
     public override Task<V1.CancelCampaignReply> CancelCampaign(
         V1.CancelCampaignRequest request, ServerCallContext context) =>
-        HandleAsync(context, request.Campaign, (caller, token) => campaigns.CancelAsync(request, caller, token));
+        SelectAsync(
+            context,
+            new(request.Campaign, id => request.Campaign = id) { IsChanged = true },
+            (caller, token) => campaigns.CancelAsync(request, caller, token));
 
     public override Task<V1.CancelActivitiesReply> CancelActivities(
         V1.CancelActivitiesRequest request, ServerCallContext context) =>
-        HandleAsync(
-            context, request.Campaign, (caller, token) =>
-                campaigns.CancelActivitiesAsync(request, caller, token));
+        SelectAsync(
+            context,
+            new(request.Campaign, id => request.Campaign = id) { IsChanged = true },
+            (caller, token) => campaigns.CancelActivitiesAsync(request, caller, token));
 
     public override Task<V1.DecideApprovalReply> DecideApproval(
         V1.DecideApprovalRequest request, ServerCallContext context) =>
-        HandleAsync(context, request.Campaign, (caller, token) => approvals.DecideAsync(request, caller, token));
+        SelectAsync(
+            context,
+            new(request.Campaign, id => request.Campaign = id) { IsChanged = true },
+            (caller, token) => approvals.DecideAsync(request, caller, token));
 
     public override Task<V1.RetryCampaignReply> RetryCampaign(
         V1.RetryCampaignRequest request, ServerCallContext context) =>
-        HandleAsync(context, request.Campaign, (caller, token) => campaigns.RetryAsync(request, caller, token));
+        SelectAsync(
+            context,
+            new(request.Campaign, id => request.Campaign = id) { IsChanged = true },
+            (caller, token) => campaigns.RetryAsync(request, caller, token));
 
     public override Task<V1.ListActivitiesReply> ListActivities(
         V1.ListActivitiesRequest request, ServerCallContext context) =>
-        HandleAsync(context, request.Campaign, (caller, token) => listing.ListAsync(request, caller, token));
+        SelectAsync(
+            context,
+            new(request.Campaign, id => request.Campaign = id),
+            (caller, token) => listing.ListAsync(request, caller, token));
 
     public override Task<V1.ActivityReply> ShowActivity(V1.ActivityRequest request, ServerCallContext context) =>
-        HandleAsync(context, request.Campaign, (caller, token) => activities.ShowAsync(request, caller, token));
+        SelectAsync(
+            context,
+            new(request.Campaign, id => request.Campaign = id),
+            (caller, token) => activities.ShowAsync(request, caller, token));
 
     public override Task<V1.ExplainReply> ExplainActivity(V1.ActivityRequest request, ServerCallContext context) =>
-        HandleAsync(
-            context, request.Campaign, (caller, token) => activities.ExplainAsync(request, caller, token));
+        SelectAsync(
+            context,
+            new(request.Campaign, id => request.Campaign = id),
+            (caller, token) => activities.ExplainAsync(request, caller, token));
 
     public override Task ActivityLogs(
         V1.LogsRequest request, IServerStreamWriter<V1.LogChunk> responseStream, ServerCallContext context) =>
         StreamAsync(
-            context, request.Campaign, responseStream, (caller, token) =>
-                activities.LogsAsync(request, caller, token));
+            context,
+            new(request.Campaign, id => request.Campaign = id),
+            responseStream,
+            (caller, token) => activities.LogsAsync(request, caller, token));
 
     public override Task Fetch(
         V1.FetchRequest request, IServerStreamWriter<V1.FetchChunk> responseStream, ServerCallContext context) =>
         StreamAsync(
-            context, CampaignOf(request.Reference), responseStream, (caller, token) =>
-                data.FetchAsync(request, caller, token));
+            context,
+            CampaignField.InReference(request.Reference, resolved => request.Reference = resolved),
+            responseStream,
+            (caller, token) => data.FetchAsync(request, caller, token));
 
     public override Task<V1.LocateReply> Locate(V1.LocateRequest request, ServerCallContext context) =>
-        HandleAsync(
-            context, CampaignOf(request.Reference), (caller, token) => data.LocateAsync(request, caller, token));
+        SelectAsync(
+            context,
+            CampaignField.InReference(request.Reference, resolved => request.Reference = resolved),
+            (caller, token) => data.LocateAsync(request, caller, token));
 
     public override Task<V1.TransfersReply> Transfers(V1.TransfersRequest request, ServerCallContext context) =>
-        HandleAsync(context, request.Campaign, (_, token) => data.TransfersAsync(request, token));
+        SelectAsync(
+            context,
+            request.Campaign.Length == 0 ? null : new(request.Campaign, id => request.Campaign = id),
+            (_, token) => data.TransfersAsync(request, token));
 
     public override Task<V1.TraceReply> ReadTrace(V1.TraceRequest request, ServerCallContext context) =>
-        HandleAsync(context, request.Campaign, (caller, token) => history.ReadTraceAsync(request, caller, token));
+        SelectAsync(
+            context,
+            new(request.Campaign, id => request.Campaign = id),
+            (caller, token) => history.ReadTraceAsync(request, caller, token));
 
     public override Task<V1.AssignmentReply> ShowAssignment(V1.AssignmentRequest request, ServerCallContext context) =>
-        HandleAsync(context, request.Campaign, (_, token) => history.ShowAssignmentAsync(request, token));
+        SelectAsync(
+            context,
+            new(request.Campaign, id => request.Campaign = id),
+            (_, token) => history.ShowAssignmentAsync(request, token));
 
     public override Task<V1.SwarmHistoryReply> SwarmHistory(
         V1.SwarmHistoryRequest request, ServerCallContext context) =>
@@ -134,7 +173,10 @@ internal sealed class ControlService(
 
     public override Task<V1.PredictionsReply> ReadPredictions(
         V1.PredictionsRequest request, ServerCallContext context) =>
-        HandleAsync(context, request.Campaign, (_, token) => activities.PredictAsync(request, token));
+        SelectAsync(
+            context,
+            new(request.Campaign, id => request.Campaign = id),
+            (_, token) => activities.PredictAsync(request, token));
 
     public override Task ReadProvenance(
         V1.ProvenanceRequest request,
@@ -142,7 +184,10 @@ internal sealed class ControlService(
         ServerCallContext context) =>
         StreamAsync(
             context,
-            request.Reference.Length == 0 ? request.Campaign : CampaignOf(request.Reference) ?? "",
+            request.Reference.Length == 0
+                ? new(request.Campaign, id => request.Campaign = id)
+                : CampaignField.InReference(request.Reference, resolved => request.Reference = resolved)
+                    ?? CampaignField.None,
             responseStream,
             (caller, token) => activities.ReadProvenanceAsync(request, caller, token));
 
@@ -189,7 +234,10 @@ internal sealed class ControlService(
 
     public override Task<V1.DeleteCampaignReply> DeleteCampaign(
         V1.DeleteCampaignRequest request, ServerCallContext context) =>
-        HandleAsync(context, request.Campaign, (caller, token) => deletions.DeleteAsync(request, caller, token));
+        SelectAsync(
+            context,
+            new(request.Campaign, id => request.Campaign = id) { IsChanged = true },
+            (caller, token) => deletions.DeleteAsync(request, caller, token));
 
     public override Task<V1.CollectGarbageReply> CollectGarbage(
         V1.CollectGarbageRequest request, ServerCallContext context) =>
@@ -202,26 +250,26 @@ internal sealed class ControlService(
         OperateAsync(context, affectsSwarm: true, token => members.PardonAsync(request, token));
 
     public override Task<V1.PolicyStatus> ShowPolicy(V1.ShowPolicyRequest request, ServerCallContext context) =>
-        HandleAsync(context, "", (_, token) => policy.ShowAsync(token));
+        CatchUpAsync(context, (_, token) => policy.ShowAsync(token));
 
     public override Task<V1.PolicyStatus> SetPolicy(V1.SetPolicyRequest request, ServerCallContext context) =>
         OperateAsync(context, affectsSwarm: true, token => policy.SetAsync(request, token));
 
     public override Task<V1.AddTriggerReply> AddTrigger(V1.AddTriggerRequest request, ServerCallContext context) =>
-        HandleAsync(context, "", (caller, token) => triggers.AddAsync(request, caller, token));
+        CatchUpAsync(context, (caller, token) => triggers.AddAsync(request, caller, token));
 
     public override Task<V1.ListTriggersReply> ListTriggers(
         V1.ListTriggersRequest request, ServerCallContext context) =>
-        HandleAsync(context, "", triggers.ListAsync);
+        CatchUpAsync(context, triggers.ListAsync);
 
     public override Task<V1.TriggerEntry> OrderTrigger(V1.OrderTriggerRequest request, ServerCallContext context) =>
-        HandleAsync(context, "", (caller, token) => triggers.ChangeAsync(request, caller, token));
+        CatchUpAsync(context, (caller, token) => triggers.ChangeAsync(request, caller, token));
 
     public override Task<V1.OrderSiteReply> OrderSite(V1.OrderSiteRequest request, ServerCallContext context) =>
         OperateAsync(context, affectsSwarm: true, token => sites.ChangeAsync(request, token));
 
     public override Task<V1.ListSitesReply> ListSites(V1.ListSitesRequest request, ServerCallContext context) =>
-        HandleAsync(context, "", (_, token) => sites.ListAsync(token));
+        CatchUpAsync(context, (_, token) => sites.ListAsync(token));
 
     public override Task<V1.ListPluginsReply> ListPlugins(V1.ListPluginsRequest request, ServerCallContext context) =>
         HandleAsync(context, (_, token) => agents.PluginsAsync(request, token));
@@ -237,31 +285,47 @@ internal sealed class ControlService(
 
     private Task<bool> StreamAsync<T>(
         ServerCallContext context,
-        string? campaign,
+        CampaignField? campaign,
         IServerStreamWriter<T> responses,
         Func<CampaignOwner, CancellationToken, IAsyncEnumerable<T>> handle) =>
-        HandleAsync(context, campaign, async (caller, token) =>
+        SelectAsync(context, campaign, async (caller, token) =>
         {
             await responses.WriteAllAsync(handle(caller, token), token);
             return true;
         });
 
-    // For requests that name a campaign, which another agent may have accepted a moment ago.
-    private Task<T> HandleAsync<T>(
-        ServerCallContext context, string? campaign, Func<CampaignOwner, CancellationToken, Task<T>> handle) =>
+    // For requests about what another agent may have accepted a moment ago.
+    private Task<T> CatchUpAsync<T>(
+        ServerCallContext context, Func<CampaignOwner, CancellationToken, Task<T>> handle) =>
+        SelectAsync(context, CampaignField.None, handle);
+
+    // The same, and the handler gets the id of the campaign that this caller means by 'last' or by a name.
+    private Task<T> SelectAsync<T>(
+        ServerCallContext context, CampaignField? campaign, Func<CampaignOwner, CancellationToken, Task<T>> handle) =>
         HandleAsync(context, async (caller, token) =>
         {
-            if (campaign is not null)
+            if (ReferenceEquals(campaign, CampaignField.None))
             {
-                await barrier.WaitAsync(campaign, token);
+                await barrier.WaitAsync("", token);
+            }
+            else if (campaign is not null)
+            {
+                (string selector, string? fallback) = await barrier.ResolveAsync(campaign.Selector, caller, token);
+                campaign.Replace(selector);
+                if (fallback is not null && campaign.IsChanged)
+                {
+                    throw CampaignFallback.RefusalOf(fallback);
+                }
+
+                if (fallback is not null)
+                {
+                    context.GetHttpContext().Response.Headers[CampaignFallback.Header] =
+                        CampaignFallback.Encode(fallback);
+                }
             }
 
             return await handle(caller, token);
         });
-
-    // Null for a digest and for AGENT://path.
-    private static string? CampaignOf(string reference) =>
-        reference.Split('/', 2) is [var campaign, _] && !campaign.EndsWith(':') ? campaign : null;
 
     private async Task<T> HandleAsync<T>(
         ServerCallContext context, Func<CampaignOwner, CancellationToken, Task<T>> handle)

@@ -30,7 +30,7 @@ internal static class ApprovalCommand
         Options options, CommandContext context, CancellationToken cancellationToken)
     {
         using SwarmClient client = context.Connect();
-        string id = await client.IdOfAsync(options.Activity.Campaign, cancellationToken);
+        string id = await client.IdToChangeAsync(options.Activity.Campaign, cancellationToken);
         string name = options.Activity.Activity;
         bool isNew = await (options.Approves
             ? client.ApproveAsync(id, name, options.Reason, cancellationToken)

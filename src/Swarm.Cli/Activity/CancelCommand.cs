@@ -28,7 +28,7 @@ internal static class CancelCommand
         Options options, CommandContext context, CancellationToken cancellationToken)
     {
         using SwarmClient client = context.Connect();
-        string id = await client.IdOfAsync(options.Activity.Campaign, cancellationToken);
+        string id = await client.IdToChangeAsync(options.Activity.Campaign, cancellationToken);
         bool canceled =
             await client.CancelActivitiesAsync(id, [options.Activity.Activity], options.Reason, cancellationToken) > 0;
         context.Output.Write(new Report()

@@ -28,7 +28,7 @@ internal static class CancelCommand
         Options options, CommandContext context, CancellationToken cancellationToken)
     {
         using SwarmClient client = context.Connect();
-        string id = await client.IdOfAsync(options.Campaign, cancellationToken);
+        string id = await client.IdToChangeAsync(options.Campaign, cancellationToken);
         bool canceled = await client.CancelCampaignAsync(id, options.Reason, cancellationToken);
         context.Output.Write(new Report()
             .Field("campaign", "campaign", id)

@@ -30,7 +30,7 @@ internal static class RetryCommand
         Options options, CommandContext context, CancellationToken cancellationToken)
     {
         using SwarmClient client = context.Connect();
-        string id = await client.IdOfAsync(options.Campaign, cancellationToken);
+        string id = await client.IdToChangeAsync(options.Campaign, cancellationToken);
         int reopened = await client.RetryCampaignAsync(id, options.Activities, cancellationToken);
         context.Output.Write(new Report()
             .Field("campaign", "campaign", id)

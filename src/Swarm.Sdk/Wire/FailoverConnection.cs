@@ -25,6 +25,7 @@ internal sealed class FailoverConnection : IDisposable
     private readonly AgentAddress[] _addresses;
     private readonly AgentChannel?[] _channels;
     private readonly Lazy<UserIdentity?>[] _users;
+    private string? _lastFallback;
     private int _current;
     private long _answeredAt = NoAnswer;
 
@@ -40,6 +41,9 @@ internal sealed class FailoverConnection : IDisposable
     internal TimeProvider Time { get; }
 
     internal FeatureCheck Features { get; }
+
+    /// <summary>Is told when <c>last</c> or a name selected another user's campaign.</summary>
+    internal Action<string>? OnFallback { get; set; }
 
     /// <summary>Whether a unary call succeeded within the last second.</summary>
     internal bool HasJustAnswered =>
@@ -65,7 +69,7 @@ internal sealed class FailoverConnection : IDisposable
         TRequest request,
         TimeSpan? limit,
         CancellationToken cancellationToken) =>
-        CallAsync(method, request, limit, [], cancellationToken);
+        CallAsync(method, request, limit, [], ReportFallback, cancellationToken);
 
     /// <summary>Makes a unary call to an agent that supports the given features.</summary>
     /// <exception cref="SwarmException">
@@ -76,7 +80,16 @@ internal sealed class FailoverConnection : IDisposable
         TRequest request,
         Feature[] needed,
         CancellationToken cancellationToken) =>
-        CallAsync(method, request, s_callTimeout, needed, cancellationToken);
+        CallAsync(method, request, s_callTimeout, needed, ReportFallback, cancellationToken);
+
+    /// <summary>Makes a unary call that must not fall back to another user's campaign.</summary>
+    /// <exception cref="SwarmException">No agent is reachable, the call is refused, or it fell back.</exception>
+    internal Task<TReply> CallForOwnAsync<TRequest, TReply>(
+        Func<ControlClient, TRequest, CallOptions, AsyncUnaryCall<TReply>> method,
+        TRequest request,
+        CancellationToken cancellationToken) =>
+        CallAsync(
+            method, request, s_callTimeout, [], clause => throw CampaignFallback.RefusalOf(clause), cancellationToken);
 
     /// <summary>Checks that the agent supports the features; makes no call if none is needed.</summary>
     /// <exception cref="SwarmException">No agent is reachable, or a feature is missing.</exception>
@@ -118,6 +131,11 @@ internal sealed class FailoverConnection : IDisposable
         await RequireAsync(client, Features.UsedByRequest(request!), cancellationToken).ConfigureAwait(false);
         using AsyncServerStreamingCall<TReply> call =
             method(client, request, new CallOptions(cancellationToken: cancellationToken));
+        if (CampaignFallback.In(await call.ResponseHeadersAsync.ConfigureAwait(false)) is { } clause)
+        {
+            ReportFallback(clause);
+        }
+
         while (await call.ResponseStream.MoveNext(CancellationToken.None).ConfigureAwait(false))
         {
             yield return call.ResponseStream.Current;
@@ -169,6 +187,7 @@ internal sealed class FailoverConnection : IDisposable
         TRequest request,
         TimeSpan? limit,
         Feature[] needed,
+        Action<string> onFallback,
         CancellationToken cancellationToken)
     {
         needed = [.. needed, .. Features.UsedByRequest(request!)];
@@ -183,6 +202,11 @@ internal sealed class FailoverConnection : IDisposable
                 using AsyncUnaryCall<TReply> call = method(client, request, Options(limit, cancellationToken));
                 TReply reply = await call.ResponseAsync.ConfigureAwait(false);
                 Volatile.Write(ref _answeredAt, Time.GetTimestamp());
+                if (CampaignFallback.In(await call.ResponseHeadersAsync.ConfigureAwait(false)) is { } clause)
+                {
+                    onFallback(clause);
+                }
+
                 return reply;
             }
             catch (RpcException failure) when (!cancellationToken.IsCancellationRequested)
@@ -194,6 +218,15 @@ internal sealed class FailoverConnection : IDisposable
 
                 FailOver(used);
             }
+        }
+    }
+
+    // One command makes several calls with the same selector.
+    private void ReportFallback(string clause)
+    {
+        if (Interlocked.Exchange(ref _lastFallback, clause) != clause)
+        {
+            OnFallback?.Invoke($"Note: {clause}.");
         }
     }
 

@@ -1,3 +1,4 @@
+using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
 using Swarm.Core.Queries;
 
@@ -35,11 +36,7 @@ internal static class CampaignSelector
             return newest;
         }
 
-        CampaignHeader[] meant =
-        [
-            .. queries.Headers.Where(
-                known => selector.Length >= MinPrefix && known.Id.Text.StartsWith(selector, StringComparison.Ordinal)),
-        ];
+        CampaignHeader[] meant = BegunBy(queries, selector);
         meant = meant.Length > 0 ? meant : [.. NewestFirst(queries).Where(known => known.Name == selector).Take(1)];
         return meant.Length == 1
             ? meant[0]
@@ -49,6 +46,28 @@ internal static class CampaignSelector
                     ? $"no campaign is called '{Printable.Of(selector, 60)}'{Hint(selector, NamesOf(queries))}"
                     : $"'{Printable.Of(selector, 60)}' is a prefix of {meant.Length} ids; use a longer one")
                 + "; 'swarm campaign list' shows them");
+    }
+
+    /// <summary>
+    /// The campaign that a caller means by <c>last</c> or by a name: the newest of the caller's own, or else the newest
+    /// of all. Null if the selector is an id, begins one, or matches nothing.
+    /// </summary>
+    internal static CampaignHeader? MeantBy(CoreQueries queries, string selector, CampaignOwner caller)
+    {
+        if (CampaignId.TryParse(selector, out CampaignId id) && queries.HeaderOf(id) is not null)
+        {
+            return null;
+        }
+
+        bool isLast = selector is "" or "last";
+        CampaignHeader[] begun = isLast ? [] : BegunBy(queries, selector);
+        CampaignHeader? newest = queries.Headers.Where(known => isLast || known.Name == selector)
+            .MaxBy(known => (known.Owner == caller.Name, known.Accepted));
+
+        // Another user's id must not hide the caller's own name.
+        bool isPrefix = begun.Length > 0
+            && (newest?.Owner != caller.Name || begun.Any(known => known.Owner == caller.Name));
+        return isPrefix ? null : newest;
     }
 
     /// <summary>The headers of all campaigns, the newest first.</summary>
@@ -69,6 +88,12 @@ internal static class CampaignSelector
                 + $"{Hint(selector, campaign.Graph.Activities.Select(activity => activity.Name))}; "
                 + $"'swarm campaign show {campaign.Graph.Id}' lists them");
     }
+
+    private static CampaignHeader[] BegunBy(CoreQueries queries, string selector) =>
+    [
+        .. queries.Headers.Where(
+            known => selector.Length >= MinPrefix && known.Id.Text.StartsWith(selector, StringComparison.Ordinal)),
+    ];
 
     private static IEnumerable<string> NamesOf(CoreQueries queries) =>
         NewestFirst(queries).SelectMany(header => new[] { header.Name, header.Id.Text });
