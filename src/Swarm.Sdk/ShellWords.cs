@@ -15,18 +15,26 @@ public static class ShellWords
 
     /// <summary>Splits a command line into words.</summary>
     /// <exception cref="FormatException">The line needs a shell, or a quote is not closed.</exception>
-    public static IReadOnlyList<string> Split(string line)
+    public static IReadOnlyList<string> Split(string line) => Split(line, isLiteral: false);
+
+    /// <summary>Splits a command line. If it is literal, only blanks, quotes and backslashes have a meaning.</summary>
+    /// <exception cref="FormatException">The line needs a shell, or a quote is not closed.</exception>
+    internal static IReadOnlyList<string> Split(string line, bool isLiteral)
     {
         List<string> words = [];
         StringBuilder word = new();
         int at = 0;
         while (SkipBlanks(line, ref at))
         {
-            RefuseAtStart(line, at, words.Count);
+            if (!isLiteral)
+            {
+                RefuseAtStart(line, at, words.Count);
+            }
+
             word.Clear();
             while (at < line.Length && !IsBlank(line[at]))
             {
-                TakePart(line, ref at, word);
+                TakePart(line, ref at, word, isLiteral);
             }
 
             words.Add(word.ToString());
@@ -35,7 +43,7 @@ public static class ShellWords
         return words;
     }
 
-    /// <summary>Writes a word so that <see cref="Split"/>, and every POSIX shell, reads exactly that word.</summary>
+    /// <summary>Writes a word so that <see cref="Split(string)"/>, and every POSIX shell, reads exactly it.</summary>
     public static string Quote(string word) =>
         word.Length > 0 && word.All(c => char.IsAsciiLetterOrDigit(c) || NeedNoQuotes.Contains(c)) && !IsAssignment(
             word)
@@ -57,7 +65,7 @@ public static class ShellWords
         return at < line.Length;
     }
 
-    private static void TakePart(string line, ref int at, StringBuilder word)
+    private static void TakePart(string line, ref int at, StringBuilder word, bool isLiteral)
     {
         char c = line[at++];
         switch (c)
@@ -66,13 +74,13 @@ public static class ShellWords
                 TakeSingleQuoted(line, ref at, word);
                 break;
             case '"':
-                TakeDoubleQuoted(line, ref at, word);
+                TakeDoubleQuoted(line, ref at, word, isLiteral);
                 break;
             case '\\':
                 TakeEscaped(line, ref at, word);
                 break;
             default:
-                if (Operators.Contains(c))
+                if (!isLiteral && Operators.Contains(c))
                 {
                     throw NeedsShell(c);
                 }
@@ -109,7 +117,7 @@ public static class ShellWords
         at = end + 1;
     }
 
-    private static void TakeDoubleQuoted(string line, ref int at, StringBuilder word)
+    private static void TakeDoubleQuoted(string line, ref int at, StringBuilder word, bool isLiteral)
     {
         while (at < line.Length)
         {
@@ -119,7 +127,7 @@ public static class ShellWords
                 return;
             }
 
-            if (c is '$' or '`')
+            if (!isLiteral && c is '$' or '`')
             {
                 throw NeedsShell(c);
             }

@@ -52,7 +52,7 @@ def pipeline(workflow: Any) -> str:
     workflow.add_jobs(
         Job("sort").set_stdin("words.txt").set_stdout("sorted.txt", stage_out=False),
         Job("uniq").add_args("-c", "sorted.txt", "counts.txt").add_inputs("sorted.txt").add_outputs("counts.txt"),
-        Job("sed").add_args("s/$/ $HOME; @workingdir/", "counts.txt").add_inputs("counts.txt").set_stdout("end.txt"),
+        Job("sed").add_args("'s/$/ $HOME; @workingdir/'", "counts.txt").add_inputs("counts.txt").set_stdout("end.txt"),
     )
     return (
         "sort <words.txt >sorted.txt; uniq -c sorted.txt out/counts.txt\n"

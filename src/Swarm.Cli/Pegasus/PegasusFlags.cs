@@ -31,8 +31,8 @@ internal sealed class PegasusFlags
 
     private readonly Option<string?> _arguments = new Option<string?>("--args")
     {
-        Description = Prefix + "pass each argument unchanged (the default), or let a shell interpret them",
-    }.AcceptOnlyFromAmong("exact", "shell");
+        Description = Prefix + "split arguments as Pegasus does (the default), keep each exact, or use a shell",
+    }.AcceptOnlyFromAmong("pegasus", "exact", "shell");
 
     private readonly Option<bool> _strict = new("--strict") { Description = Prefix + "warnings are errors" };
 
@@ -114,6 +114,7 @@ internal sealed class PegasusFlags
             Sites = Pairs(parsed, _sites).ToDictionary(pair => pair.Key, pair => Placement.Parse(pair.Value)),
             Images = Pairs(parsed, _images).ToDictionary(pair => pair.Key, pair => Existing(_images, pair.Value)),
             UsesShell = parsed.GetValue(_arguments) == "shell",
+            KeepsWords = parsed.GetValue(_arguments) == "exact",
             IsStrict = parsed.GetValue(_strict),
         },
         Flags =

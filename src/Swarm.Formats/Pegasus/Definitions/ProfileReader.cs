@@ -94,8 +94,15 @@ internal sealed partial class ProfileReader(Diagnostics diagnostics)
         "selector.pfn" or "hints.pfn" => to with { Pfn = setting.Text },
         "pegasus.exitcode.failuremsg" => to with { FailureMessage = setting.Text },
         "pegasus.exitcode.successmsg" => to with { SuccessMessage = setting.Text },
+        "pegasus.data.configuration" => WithDataConfiguration(to, setting),
         _ => Ignore(to, setting),
     };
+
+    private Profiles WithDataConfiguration(Profiles to, Setting setting)
+    {
+        diagnostics.Warn(setting.At, $"the setting '{setting.Name}' is ignored, except for the meaning of arguments");
+        return to with { SharesFileSystem = setting.Value.Equals("sharedfs", StringComparison.OrdinalIgnoreCase) };
+    }
 
     private Profiles Ignore(Profiles unchanged, Setting setting)
     {

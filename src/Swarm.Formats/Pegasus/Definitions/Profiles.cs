@@ -40,6 +40,9 @@ internal sealed record Profiles
 
     public string? SuccessMessage { get; init; }
 
+    /// <summary>Whether the data configuration is <c>sharedfs</c>, where Pegasus starts jobs without a shell.</summary>
+    public bool? SharesFileSystem { get; init; }
+
     /// <summary>Both together; where they differ, this one takes precedence.</summary>
     internal Profiles Over(Profiles lower) =>
         ReferenceEquals(lower, None) ? this : ReferenceEquals(this, None) ? lower : new()
@@ -59,5 +62,6 @@ internal sealed record Profiles
             Pfn = Pfn ?? lower.Pfn,
             FailureMessage = FailureMessage ?? lower.FailureMessage,
             SuccessMessage = SuccessMessage ?? lower.SuccessMessage,
+            SharesFileSystem = SharesFileSystem ?? lower.SharesFileSystem,
         };
 }

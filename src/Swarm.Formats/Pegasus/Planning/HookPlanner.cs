@@ -66,7 +66,6 @@ internal sealed class HookPlanner(ImportContext context, WorkflowScope scope)
             program = "./" + name;
         }
 
-        Job job = new("", hook.At) { Arguments = [.. hook.Command.Skip(1)] };
-        return new JobCommand(job, program, usesShell: false).ApplyTo(activity);
+        return new JobCommand(program, JobArguments.Exactly([.. hook.Command.Skip(1)])).ApplyTo(activity);
     }
 }

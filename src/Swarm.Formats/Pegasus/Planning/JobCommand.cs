@@ -1,18 +1,15 @@
-using System.Buffers;
 using Swarm.Formats.Pegasus.Definitions;
-using Swarm.Formats.Yaml;
 using Swarm.Model;
 using Swarm.Sdk;
 
 namespace Swarm.Formats.Pegasus.Planning;
 
 /// <summary>Builds a job's command: its program alone, or a shell script if there is more to do.</summary>
-internal sealed class JobCommand(Job job, string program, bool usesShell)
+internal sealed class JobCommand(string program, JobArguments arguments)
 {
     private const string CapturedOutput = BundledFiles.PrivateFolder + "/stdout";
     private const string CapturedError = BundledFiles.PrivateFolder + "/stderr";
 
-    private static readonly SearchValues<char> s_shellSyntax = SearchValues.Create(" \t\n'\"\\;|&<>$`*?(){}[]");
     private static readonly string[] s_folders = ["@agentdir", "@workingdir", "@outputdir"];
 
     private readonly List<string> _before = [];
@@ -52,51 +49,41 @@ internal sealed class JobCommand(Job job, string program, bool usesShell)
             + "[ -e \"$file\" ] || { printf 'the job did not create %s\\n' \"$file\" >&2; exit 1; }; done");
     }
 
-    /// <summary>Warns of the first argument that a shell would change.</summary>
-    internal void ReportShellSyntax(Diagnostics diagnostics)
-    {
-        if (!usesShell && job.Arguments.FirstOrDefault(one => one.AsSpan().ContainsAny(s_shellSyntax)) is { } argument)
-        {
-            diagnostics.Warn(
-                job.At,
-                $"the argument {Diagnostics.Quote(argument)} of the job {Diagnostics.Quote(job.Id)} is passed as one "
-                + "word; with '--args shell' a shell splits and expands it, as in Pegasus",
-                "shell syntax");
-        }
-    }
-
     /// <summary>The activity with this command. It must have its inputs and options.</summary>
     internal ActivitySpec ApplyTo(ActivitySpec activity)
     {
-        if (_before.Count + _after.Count == 0 && !usesShell && SuccessMessage is null && !WouldBeExpanded(activity))
+        if (_before.Count + _after.Count == 0 && SuccessMessage is null
+            && arguments.Words is { } words && !WouldBeExpanded(activity, words))
         {
-            return activity with { Arguments = [program, .. job.Arguments] };
+            return activity with { Arguments = [program, .. words] };
         }
 
         return activity with
         {
             Arguments = [string.Join('\n', [.. _before, .. RunLines(), .. _after])],
-            Options = new Dictionary<string, string>(activity.Options) { [Sdk.Campaign.ShellOption] = "/bin/sh" },
+            Options = new Dictionary<string, string>(activity.Options)
+            {
+                [Sdk.Campaign.ShellOption] = arguments.Shell,
+            },
         };
     }
 
     private static string Quote(string path) => ShellWords.Quote("./" + path);
 
     // Agents replace references in arguments by paths, but not in a shell's command line.
-    private bool WouldBeExpanded(ActivitySpec activity)
+    private static bool WouldBeExpanded(ActivitySpec activity, IReadOnlyList<string> words)
     {
-        bool hasUrl = job.Arguments.Any(argument => argument.Contains("://", StringComparison.Ordinal));
+        bool hasUrl = words.Any(argument => argument.Contains("://", StringComparison.Ordinal));
         return activity.Inputs
             .Where(input => input.Ref is DataRef.Relative bundled ? bundled.Path != input.Name : hasUrl)
             .Select(input => input.Ref.ToString()).Concat(s_folders)
-            .Any(reference => job.Arguments.Any(one => one.Contains(reference, StringComparison.OrdinalIgnoreCase)));
+            .Any(reference => words.Any(one => one.Contains(reference, StringComparison.OrdinalIgnoreCase)));
     }
 
     private IEnumerable<string> RunLines()
     {
-        string line = ShellWords.Quote(program) + " "
-            + (usesShell ? string.Join(' ', job.Arguments) : ShellWords.Join(job.Arguments));
-        if (!usesShell && SuccessMessage is null && _after.Count == 0)
+        string line = $"{ShellWords.Quote(program)} {arguments.Line}";
+        if (arguments.Words is not null && SuccessMessage is null && _after.Count == 0)
         {
             return ["exec " + line];
         }

@@ -51,11 +51,10 @@ internal sealed class JobPlanner(ImportContext context, WorkflowScope scope)
         string name, JobLinks links, ResolvedProgram program, OutputLayout outputs, Annotations annotations)
     {
         Job job = links.Job;
-        JobCommand command = new(job, program.Path, context.Options.UsesShell)
+        JobCommand command = new(program.Path, JobArguments.Of(job, program.Path, annotations.Profiles, context))
         {
             SuccessMessage = annotations.Profiles.SuccessMessage,
         };
-        command.ReportShellSyntax(context.Diagnostics);
         ActivityInput[] inputs =
         [
             .. links.Reads.Select(read => read.Source.As(read.Use.IsWritten ? command.CopyIn(read.Use) : read.Use.Lfn)),

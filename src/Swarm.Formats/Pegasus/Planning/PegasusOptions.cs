@@ -1,4 +1,5 @@
 using System.Collections.ObjectModel;
+using System.Text.Json.Serialization;
 using Swarm.Model;
 
 namespace Swarm.Formats.Pegasus.Planning;
@@ -21,8 +22,12 @@ internal sealed record PegasusOptions
     /// <summary>Local archives by the name of a container or the URL of its image.</summary>
     public IReadOnlyDictionary<string, string> Images { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
-    /// <summary>Whether a shell interprets the arguments of jobs.</summary>
+    /// <summary>Whether a shell interprets the arguments of all jobs, with nothing quoted for it.</summary>
     public bool UsesShell { get; init; }
+
+    /// <summary>Whether each argument of a job is one word, whatever it contains.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool KeepsWords { get; init; }
 
     /// <summary>Whether warnings are errors.</summary>
     public bool IsStrict { get; init; }

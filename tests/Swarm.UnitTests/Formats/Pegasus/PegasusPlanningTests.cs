@@ -215,12 +215,61 @@ public sealed class PegasusPlanningTests : IDisposable
         Assert.Equal(Bytes("x", "y"), Bytes("y", "x"));
     }
 
-    [Fact]
-    public void Arguments_are_single_words_unless_a_shell_is_asked_for()
+    [Theory]
+    [InlineData("'-n 1', '', -v", "-n|1|-v")]
+    [InlineData("\"--title 'a  b'\", '\"c', 'd\"', 'e\\ f'", "--title|a  b|c d|e f")]
+    [InlineData(
+        "'my file', '-i my file -v', '--in=my file', \"'my file'\"",
+        "my file|-i|my file|-v|--in=my file|my file")]
+    [InlineData("sh, -c, 'echo $A > b', 'c d'", "sh|-c|echo $A > b|c|d")]
+    [InlineData("bash, -ec, '\"$A\" > \"$B\"'", "bash|-ec|\"$A\" > \"$B\"")]
+    [InlineData("-c, \"'echo $A'\"", "-c|echo $A")]
+    [InlineData("-c, \"'echo\", \"a'\"", "-c|echo a")]
+    [InlineData("'a#b', '{}', \"'{a,b}'\"", "a#b|{}|{a,b}")]
+    public void Arguments_are_split_as_in_Pegasus_without_a_shell(string arguments, string words)
     {
+        ActivitySpec job = _folder.Import(
+            $"jobs: [{{id: a, name: tool, arguments: [{arguments}], uses: [{{lfn: my file, type: output}}]}}]")
+            .Activities[0];
+
+        Assert.Equal(["/bin/tool", .. words.Split('|')], job.Arguments);
+        _folder.AssertWarnings();
+    }
+
+    [Theory]
+    [InlineData("*.txt")]
+    [InlineData("$HOME")]
+    [InlineData("a;b")]
+    [InlineData("{1..3}")]
+    public void Shell_syntax_gets_a_shell_except_on_a_shared_file_system(string argument)
+    {
+        string jobs = $"jobs: [{{id: a, name: tool, arguments: ['-i {argument}']}}]";
+        ActivitySpec job = _folder.Import(jobs).Activities[0];
+        Assert.Equal("/bin/bash", job.Options["shell"]);
+        Assert.Contains($"/bin/tool -i {argument}\n", job.Arguments.Single());
+
+        _folder.Write("pegasus.properties", "pegasus.data.configuration = sharedfs");
+        Assert.Equal(["/bin/tool", "-i", argument], _folder.Import(jobs).Activities[0].Arguments);
+    }
+
+    [Theory]
+    [InlineData("-t", "it's so", "the arguments of the job 'a' have a quote that is not closed")]
+    [InlineData("-c", "a b", "the argument 'a b' of the job 'a' follows '-c'")]
+    public void An_argument_that_stays_one_word_against_Pegasus_gets_a_warning(string flag, string word, string warning)
+    {
+        CampaignGraph graph = _folder.Import($"jobs: [{{id: a, name: tool, arguments: [{flag}, \"{word}\"]}}]");
+
+        Assert.Equal(["/bin/tool", flag, word], graph.Activities[0].Arguments);
+        _folder.AssertWarnings($"workflow.yml:3: {warning}");
+    }
+
+    [Fact]
+    public void Arguments_are_single_words_or_a_line_for_the_shell_on_request()
+    {
+        _folder.Options = new() { KeepsWords = true };
         const string Jobs = "jobs: [{id: a, name: tool, arguments: ['-i x', '*; y']}]";
         Assert.Equal(["/bin/tool", "-i x", "*; y"], _folder.Import(Jobs).Activities[0].Arguments);
-        _folder.AssertWarnings("workflow.yml:3: the argument '-i x' of the job 'a' is passed as one word");
+        _folder.AssertWarnings();
 
         _folder.Options = new() { UsesShell = true };
         Assert.Contains("/bin/tool -i x *; y\n", _folder.Import(Jobs).Activities[0].Arguments.Single());
