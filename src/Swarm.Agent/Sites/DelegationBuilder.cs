@@ -121,7 +121,7 @@ internal sealed class DelegationBuilder(SiteContext context, SiteLink link, Dele
             core => core.Queries.GetReadRefusalReason(context.Self.Agent, context.Self.Capabilities, at, _order.Owner),
             cancellationToken);
         IReadOnlyList<OutputFile> files = refusal is not null ? throw new SwarmException(ErrorCode.NotAllowed, refusal)
-            : at.Place.Site is null ? await context.Fabric.ListAsync(at, cancellationToken)
+            : at.Place.Site is null ? await context.Fabric.ListAsync(at, _order.Owner, cancellationToken)
             : await context.Fabric.Sites.ImportAsync(
                 at, _order.Owner, _order.Activity.Campaign.Text, cancellationToken);
         if (files is [{ Path: "" } single] && at.WhyNot(single.Digest) is { } why)

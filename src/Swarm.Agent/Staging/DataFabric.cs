@@ -9,6 +9,7 @@ using Swarm.Agent.Staging.Transfers;
 using Swarm.Agent.Storage;
 using Swarm.Agent.Storage.Content;
 using Swarm.Agent.Storage.Workspaces;
+using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.Views;
@@ -37,6 +38,7 @@ internal sealed class DataFabric : IAsyncDisposable
     private readonly ManifestFormat _format;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
+    private readonly RealPathGuard _guard;
     private readonly LocalFiles _local;
     private readonly ContentLocator _locator;
     private readonly ContentFetcher _fetcher;
@@ -74,13 +76,14 @@ internal sealed class DataFabric : IAsyncDisposable
         _format = format;
         _time = time;
         _logger = logger;
-        _local = new LocalFiles(options, store.Folders.Root);
+        _guard = new RealPathGuard(store.Folders.Root, facts.Capabilities.Allow);
+        _local = new LocalFiles(options, store.Folders.Root, _guard);
         Traffic = new TransferLimiter(options, time);
         _locator = new ContentLocator(options, mailbox, time, logger);
         _fetcher =
             new ContentFetcher(store, eventLog, peers, mailbox, time, logger, _locator, Traffic, _stopping.Token);
         _small = new SmallBlobFetcher(store, peers, logger, _locator, Traffic);
-        _collector = new OutputCollector(store, format, time);
+        _collector = new OutputCollector(store, format, _guard, time);
         _publisher = new OutputPublisher(store);
         _remote = new RemoteFetcher(store, movers, logger, Traffic, _stopping.Token);
         _sender = new RemoteSender(movers, logger, Traffic);
@@ -164,6 +167,7 @@ internal sealed class DataFabric : IAsyncDisposable
     internal async ValueTask<StagingResult> MaterialiseAsync(
         Workspace workspace, Func<ValueTask> announce, CancellationToken cancellationToken)
     {
+        _guard.RequireWritable(workspace.Order.Owner, workspace.Outputs.Select(place => place.PublishedPath));
         IReadOnlyList<ActivityInput> inputs = workspace.Order.Spec.Inputs;
         workspace.BeganNanos = workspace.Order.Inputs.Count > 0 ? WriteWindow.Now(_time) : 0;
         if (inputs.Count == 0)
@@ -274,9 +278,9 @@ internal sealed class DataFabric : IAsyncDisposable
 
     /// <summary>Resolves a path at an agent for a client, fetching the content unless it is local.</summary>
     /// <exception cref="SwarmException">The path is local and is forbidden or unreadable.</exception>
-    internal async Task<FetchOutcome> FetchAsync(DataRef.At at, CancellationToken cancellationToken)
+    internal async Task<FetchOutcome> FetchAsync(DataRef.At at, CampaignOwner reader, CancellationToken cancellationToken)
     {
-        DataRequest need = new(0, null, at, 0);
+        DataRequest need = new(0, null, at, 0) { Reader = reader };
         DataOffer? own;
         try
         {
@@ -297,9 +301,10 @@ internal sealed class DataFabric : IAsyncDisposable
     /// The files of a path at an agent of this swarm, by their paths below it. Each can then be fetched by its digest.
     /// </summary>
     /// <exception cref="SwarmException">The path does not exist or cannot be read.</exception>
-    internal async Task<IReadOnlyList<OutputFile>> ListAsync(DataRef.At at, CancellationToken cancellationToken)
+    internal async Task<IReadOnlyList<OutputFile>> ListAsync(
+        DataRef.At at, CampaignOwner reader, CancellationToken cancellationToken)
     {
-        FetchOutcome found = await FetchAsync(at with { Digest = null }, cancellationToken);
+        FetchOutcome found = await FetchAsync(at with { Digest = null }, reader, cancellationToken);
         if (!found.Succeeded)
         {
             string why = found.IsDenied ? "it does not exist, or may not be read" : found.Reason;
@@ -427,7 +432,8 @@ internal sealed class DataFabric : IAsyncDisposable
 
     // All other failures are transient: a full or failing disk, or a file that changes while it is read.
     private static bool IsDenial(Exception failure) =>
-        failure is UnauthorizedAccessException or SwarmException { Code: ErrorCode.BadReference };
+        failure is UnauthorizedAccessException
+            or SwarmException { Code: ErrorCode.BadReference or ErrorCode.NotAllowed };
 
     private async ValueTask<DataOffer?> OfferAsync(DataRequest need)
     {
@@ -444,7 +450,8 @@ internal sealed class DataFabric : IAsyncDisposable
                 ? null : Offer(digest, content.Length) with { Executable = _store.IsRunnable(digest) };
         }
 
-        if (need.At is not { } at || !_self.Matches(at.Place) || _local.Find(at) is not { } path)
+        if (need.At is not { } at || !_self.Matches(at.Place)
+            || (need.IsSizeOnly ? _local.Resolve(at) : _local.Find(at, need.Reader)) is not { } path)
         {
             return null;
         }

@@ -5,6 +5,7 @@ using Swarm.Agent.Platform;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Security.Users;
 using Swarm.Agent.Staging.Inputs;
+using Swarm.Agent.Storage;
 using Swarm.Core;
 using Swarm.Core.State.Triggers;
 
@@ -13,6 +14,7 @@ namespace Swarm.Agent.Triggers;
 /// <summary>Runs a <see cref="TriggerDriver"/> for each schedule, and for each folder at this agent.</summary>
 internal sealed class TriggerRunner(
     AgentOptions options,
+    LocalAgentInfo self,
     AgentFolders folders,
     ICoreReader reader,
     LogWriter log,
@@ -22,7 +24,9 @@ internal sealed class TriggerRunner(
 {
     private static readonly TimeSpan s_period = TimeSpan.FromSeconds(1);
 
-    private readonly LocalFiles _files = new(options.Fabric, folders.Root);
+    private readonly LocalFiles _files =
+        new(options.Fabric, folders.Root, new RealPathGuard(folders.Root, self.Capabilities.Allow));
+
     private readonly string _journals = Path.Combine(folders.Own, "triggers");
     private readonly ConcurrentDictionary<string, (TriggerDriver Driver, Task Running)> _drivers = [];
 
@@ -31,7 +35,7 @@ internal sealed class TriggerRunner(
 
     /// <summary>The real path of a folder at this agent; null if it does not exist.</summary>
     /// <exception cref="SwarmException">This agent does not let campaigns read it.</exception>
-    internal string? Find(DataRef.At folder) => _files.Find(folder);
+    internal string? Find(DataRef.At folder) => _files.Resolve(folder);
 
     /// <summary>Follows the triggers until it is canceled.</summary>
     internal async Task RunAsync(CancellationToken cancellationToken)
@@ -80,7 +84,7 @@ internal sealed class TriggerRunner(
 
     private FolderWatcher? WatcherOf(TriggerRecord trigger) => trigger.Terms.Folder is not { } folder ? null : new(
         Path.Combine(_journals, KeyOf(trigger)),
-        () => Find(folder),
+        () => _files.Find(folder, trigger.Owner),
         time,
         path => Log.FileSkipped(logger, trigger.Terms.Name, Printable.Of(path, 200)));
 

@@ -1,3 +1,4 @@
+using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
 using Swarm.Protocol;
 using Raw = Swarm.Protocol.V1.PeerEnvelope.Types;
@@ -14,6 +15,8 @@ internal static class DataCodec
         At = need.At?.ToString() ?? "",
         SizeBytes = need.SizeBytes,
         IsSizeOnly = need.IsSizeOnly,
+        Reader = need.Reader?.Name ?? "",
+        ReaderGroups = { need.Reader?.Groups ?? [] },
     };
 
     internal static DataRequest Read(Raw.Need wire)
@@ -29,6 +32,7 @@ internal static class DataCodec
                 WireCheck.NonNegative(wire.SizeBytes, "a content's length"))
             {
                 IsSizeOnly = wire.IsSizeOnly,
+                Reader = wire.Reader.Length == 0 ? null : new CampaignOwner(wire.Reader, [.. wire.ReaderGroups]),
             };
     }
 

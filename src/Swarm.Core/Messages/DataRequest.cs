@@ -1,3 +1,5 @@
+using Swarm.Core.Authorisation;
+
 namespace Swarm.Core.Messages;
 
 /// <summary>A request for content, identified by digest or by a path at an agent.</summary>
@@ -18,4 +20,9 @@ public sealed record DataRequest(long Number, Digest? Digest, DataRef.At? At, lo
     /// offer has no digest.
     /// </summary>
     public bool IsSizeOnly { get; init; }
+
+    /// <summary>
+    /// The user who reads <see cref="At"/>, or null if unknown. Only the holder can tell where the path's links lead.
+    /// </summary>
+    public CampaignOwner? Reader { get; init; }
 }

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Programs;
 using Swarm.Agent.Runtime;
+using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Model;
@@ -38,6 +39,9 @@ internal sealed class TestNet : IBlobSource, IAsyncDisposable
 
     /// <summary>Additional movers.</summary>
     internal List<IDataMover> ExtraMovers { get; } = [];
+
+    /// <summary>The rules of sites that are added from now on.</summary>
+    internal AllowPolicy Allow { get; set; } = AllowPolicy.AllUsers;
 
     /// <summary>The active protocol version.</summary>
     internal int Protocol { get; set; } = ProtocolVersion.Latest;

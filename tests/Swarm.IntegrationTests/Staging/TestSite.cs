@@ -56,7 +56,7 @@ internal sealed class TestSite : IAsyncDisposable
         Capabilities capabilities = new(["shell", "noop", "transfer"], ["viz"], [name[..1]], new Resources(4000), 1000);
         Fabric = new DataFabric(
             fabric,
-            new LocalAgentInfo(Agent, "127.0.0.1:1", capabilities),
+            new LocalAgentInfo(Agent, "127.0.0.1:1", capabilities with { Allow = net.Allow }),
             Store,
             net.Pool,
             net,

@@ -90,14 +90,14 @@ internal sealed class InputPlanner(
                 return await PlanBundledAsync(relative, input, cancellationToken);
             case DataRef.Output output:
                 return await PlanOutputAsync(output, input, cancellationToken);
-            case DataRef.At at when self.Matches(at.Place) && local.Find(at) is { } path:
+            case DataRef.At at when self.Matches(at.Place) && local.Find(at, order.Owner) is { } path:
                 return PlanLocal(path, input);
             case DataRef.At { Place.Site: not null } at:
                 return await PlanAtSiteAsync(at with { Digest = null }, input, cancellationToken);
             case DataRef.At at:
                 return await PlanAtPeerAsync(at with { Digest = null }, input, cancellationToken);
             case DataRef.Uri { Scheme: "file" or "local" } uri:
-                return PlanLocal(local.Find(uri) ?? throw NotFound(input.Ref), input);
+                return PlanLocal(local.Find(uri, order.Owner) ?? throw NotFound(input.Ref), input);
             case DataRef.Folder folder:
                 return PlanLocal(FindInCampaign(folder) ?? throw NotFound(folder), input);
             case DataRef.Uri uri:
@@ -301,7 +301,7 @@ internal sealed class InputPlanner(
     {
         await _transfers.BeginAsync();
         FetchOutcome outcome = await fetcher.FetchAsync(
-            new DataRequest(0, null, at, 0), _campaign, cancellationToken);
+            new DataRequest(0, null, at, 0) { Reader = order.Owner }, _campaign, cancellationToken);
         if (outcome.IsDenied)
         {
             throw StagingEndedException.Failed(

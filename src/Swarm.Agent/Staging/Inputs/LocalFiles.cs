@@ -1,15 +1,25 @@
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Storage;
+using Swarm.Core.Authorisation;
 
 namespace Swarm.Agent.Staging.Inputs;
 
 /// <summary>Resolves references to local paths and enforces which paths they may name.</summary>
-internal sealed class LocalFiles(FabricOptions options, string root)
+internal sealed class LocalFiles(FabricOptions options, string root, RealPathGuard guard)
 {
-    /// <summary>The real path of a reference to this agent; null if it does not exist.</summary>
+    /// <summary>The real path of a reference to this agent, which a user reads; null if it does not exist.</summary>
     /// <exception cref="SwarmException">The reference is not allowed here.</exception>
-    internal string? Find(DataRef.At at)
+    internal string? Find(DataRef.At at, CampaignOwner? reader) =>
+        Readable(Resolve(at), at.IsAbsolute ? "/" + at.Path : at.Path, reader);
+
+    /// <summary>The same for a <c>file://</c> reference.</summary>
+    /// <exception cref="SwarmException">The reference is not allowed here.</exception>
+    internal string? Find(DataRef.Uri uri, CampaignOwner reader) => Readable(Resolve(uri), uri.Rest, reader);
+
+    /// <summary>The same, regardless of the <c>allow</c> rules, for a caller that reads no content.</summary>
+    /// <exception cref="SwarmException">The reference is not allowed here.</exception>
+    internal string? Resolve(DataRef.At at)
     {
         if (!at.IsAbsolute)
         {
@@ -27,21 +37,6 @@ internal sealed class LocalFiles(FabricOptions options, string root)
                 ErrorCode.BadReference,
                 $"'{Printable.Of(at.ToString())}' is outside the agent's root; write AGENT://path below it, or set "
                 + "fabric.allowAbsolute: true in that agent's YAML");
-    }
-
-    /// <summary>The real path of a <c>file://</c> reference; null if it does not exist.</summary>
-    /// <exception cref="SwarmException">The reference is not allowed here.</exception>
-    internal string? Find(DataRef.Uri uri)
-    {
-        string? real = FileCalls.RealPath(uri.Rest);
-        bool allowed = IsBelowRoot(real ?? uri.Rest)
-            || options.AllowedFileRoots.Any(folder => IsBelow(real ?? uri.Rest, folder));
-        return allowed
-            ? real is null ? null : Allowed(RequireOutsideCampaigns(real, uri))
-            : throw new SwarmException(
-                ErrorCode.BadReference,
-                $"'{Printable.Of(uri.ToString())}' may not be read here; add its folder to fabric.allowedFileRoots in "
-                + "the agent's YAML");
     }
 
     /// <summary>All files below a resolved path, excluding agents' internal and campaign folders.</summary>
@@ -63,6 +58,29 @@ internal sealed class LocalFiles(FabricOptions options, string root)
             throw new SwarmException(
                 ErrorCode.BadReference, $"'{Printable.Of(shownAs)}' leads into an agent's own folder; use another");
         }
+    }
+
+    private string? Resolve(DataRef.Uri uri)
+    {
+        string? real = FileCalls.RealPath(uri.Rest);
+        bool allowed = IsBelowRoot(real ?? uri.Rest)
+            || options.AllowedFileRoots.Any(folder => IsBelow(real ?? uri.Rest, folder));
+        return allowed
+            ? real is null ? null : Allowed(RequireOutsideCampaigns(real, uri))
+            : throw new SwarmException(
+                ErrorCode.BadReference,
+                $"'{Printable.Of(uri.ToString())}' may not be read here; add its folder to fabric.allowedFileRoots in "
+                + "the agent's YAML");
+    }
+
+    private string? Readable(string? real, string path, CampaignOwner? reader)
+    {
+        if (real is not null)
+        {
+            guard.RequireReadable(reader, path, real);
+        }
+
+        return real;
     }
 
     private bool IsBelowRoot(string path) => IsBelow(path, root);

@@ -6,7 +6,8 @@ using Swarm.Agent.Storage.Workspaces;
 namespace Swarm.Agent.Staging.Outputs;
 
 /// <summary>Imports an attempt's outputs into the content store and builds their manifest.</summary>
-internal sealed class OutputCollector(DiskContentStore store, ManifestFormat format, TimeProvider time)
+internal sealed class OutputCollector(
+    DiskContentStore store, ManifestFormat format, RealPathGuard guard, TimeProvider time)
 {
     // Linux's PATH_MAX, less the terminator and the length of a temporary sibling name.
     private const int MaxDiskPathBytes = 4095 - 48;
@@ -59,7 +60,7 @@ internal sealed class OutputCollector(DiskContentStore store, ManifestFormat for
     /// <summary>
     /// Records where the outputs will be published once the result is accepted, and builds their manifest.
     /// </summary>
-    /// <exception cref="SwarmException">The disk is full.</exception>
+    /// <exception cref="SwarmException">The disk is full, or the owner may not write there.</exception>
     internal async ValueTask<OutputManifest> RecordAsync(
         IReadOnlyList<OutputFile> outputs, Workspace workspace, CancellationToken cancellationToken)
     {
@@ -73,7 +74,9 @@ internal sealed class OutputCollector(DiskContentStore store, ManifestFormat for
         if (!spec.IsIntermediate || spec.Outputs.Any(output => output is DataRef.Uri))
         {
             WriteWindow window = WriteWindow.Since(workspace.BeganNanos, time);
-            PublishItem.Write(workspace.Root, [.. outputs.Select(file => PublishItem.Of(workspace, file, window))]);
+            PublishItem[] items = [.. outputs.Select(file => PublishItem.Of(workspace, file, window))];
+            guard.RequireWritable(workspace.Order.Owner, items.Select(item => item.Target));
+            PublishItem.Write(workspace.Root, items);
         }
 
         await store.EnsureEmptyBlobAsync(outputs, workspace.Pins, cancellationToken);

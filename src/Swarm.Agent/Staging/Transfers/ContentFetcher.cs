@@ -28,8 +28,7 @@ internal sealed class ContentFetcher(
     /// <param name="campaign">The campaign to charge; a shared transfer is charged to the first.</param>
     /// <param name="cancellationToken">Cancels the wait; the transfer continues.</param>
     internal Task<FetchOutcome> FetchAsync(DataRequest need, string campaign, CancellationToken cancellationToken) =>
-        _inFlight.GetAsync(
-            need.Digest?.ToString() ?? need.At!.ToString(), () => TransferAsync(need, campaign), cancellationToken);
+        _inFlight.GetAsync(KeyOf(need), () => TransferAsync(need, campaign), cancellationToken);
 
     /// <summary>Fetches a blob by digest and, if known, length.</summary>
     internal Task<FetchOutcome> FetchAsync(
@@ -61,6 +60,10 @@ internal sealed class ContentFetcher(
 
     /// <summary>Waits for all transfers to end. Partial downloads are kept for the next process.</summary>
     internal Task WhenAllAsync() => _inFlight.WhenAllAsync();
+
+    // Requests for a path share a transfer only if its holder would give them the same answer.
+    private static string KeyOf(DataRequest need) => need.Digest?.ToString() ?? string.Join(
+        '\0', [need.At!.ToString(), need.Reader?.Name, .. need.Reader?.Groups ?? []]);
 
     private async Task<FetchOutcome> TransferFromPoolAsync(Digest digest, long sizeBytes)
     {
