@@ -17,6 +17,9 @@ public sealed record Expansion(ExpansionKind Kind, string Join)
     /// <summary>The argument of a join.</summary>
     internal const string Gather = "gather";
 
+    /// <summary>The second argument of a join whose folders sort in the order of its items.</summary>
+    internal const string InOrder = "in-order";
+
     /// <summary>
     /// The activities that are added for each item; null for a sub-campaign file, and once it is done.
     /// </summary>

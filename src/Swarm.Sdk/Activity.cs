@@ -200,6 +200,17 @@ public sealed class Activity
         return this;
     }
 
+    /// <summary>
+    /// Names the result folders of <see cref="Campaign.ForEachLine"/> or <see cref="Campaign.ForEachFile"/> so that a
+    /// glob lists them in the order of the items: <c>00001</c> for the first line, <c>00001-KEY</c> for the first file.
+    /// Files are ordered by their paths, with <c>part2</c> before <c>part10</c>.
+    /// </summary>
+    public Activity InOrder()
+    {
+        _draft.IsInOrder = true;
+        return this;
+    }
+
     /// <summary>Retries the activity when it fails. Infrastructure failures do not use up retries.</summary>
     /// <param name="times">The number of retries, 0 to 1000.</param>
     public Activity Retry(int times)

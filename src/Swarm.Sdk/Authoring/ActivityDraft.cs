@@ -53,6 +53,8 @@ internal sealed class ActivityDraft(string name, string plugin)
 
     internal bool StaysAtSite { get; set; }
 
+    internal bool IsInOrder { get; set; }
+
     internal IReadOnlyList<ConcurrencyLimit> Limits { get; set; } = [];
 
     internal RetryPolicy? RetryPolicy { get; set; }

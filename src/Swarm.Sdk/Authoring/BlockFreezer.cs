@@ -9,9 +9,20 @@ internal static class BlockFreezer
         foreach (Activity activity in scope.Activities)
         {
             ActivitySpec spec = new ActivityFreezer(activity, problems).Freeze();
+            if (activity.Draft is
+                { IsInOrder: true, Block: not { Expansion.Kind: ExpansionKind.EachFile or ExpansionKind.EachLine } })
+            {
+                problems.Add(new CampaignProblem(
+                    spec.Name, "it has no items to order", "call InOrder() on a ForEachLine or a ForEachFile"));
+            }
+
             if (activity.Draft.Block is { } block)
             {
                 all.AddRange(Freeze(spec, block, problems));
+                if (activity.Draft.IsInOrder)
+                {
+                    all[^1] = all[^1] with { Arguments = [Expansion.Gather, Expansion.InOrder] };
+                }
             }
             else
             {

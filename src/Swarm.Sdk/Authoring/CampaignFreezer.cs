@@ -46,7 +46,11 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client)
         CampaignGraph graph = Check(id, activities, files, carried);
         return new FrozenCampaign(graph, CampaignBytes.Encode(graph), files)
         {
-            Warnings = UncheckedScripts.WarningFor(withBodies) is { } warning ? [warning] : [],
+            Warnings =
+            [
+                .. new[] { UncheckedScripts.WarningFor(withBodies) }.OfType<string>(),
+                .. UnorderedGlobs.WarningsFor(withBodies),
+            ],
         };
     }
 

@@ -321,6 +321,26 @@ public sealed class DynamicCampaignTests : IAsyncLifetime, IDisposable
         Assert.Equal("xxx\n", Read(reader, "use/m"));
     }
 
+    [RequiresTool("nats-server")]
+    public async Task A_glob_lists_the_results_of_an_ordered_block_like_its_items()
+    {
+        Campaign campaign = new("ordered");
+        Activity list = campaign.Bash("list", "seq 10 > lines; mkdir parts; echo 2 > parts/p2; echo 10 > parts/p10")
+            .Writes("lines", "parts");
+        Activity lines = campaign.ForEachLine(
+            "lines", list.Output["lines"], (body, line) => body.Bash("one", $"echo {line}").Stdout("out")).InOrder();
+        Activity files = campaign.ForEachFile(
+            "files", list.Output["parts"], (body, file) => body.Bash("one", $"cat {file}").Stdout("out")).InOrder();
+        campaign.Bash("merge", "echo $(cat l/*/out f/*/out) f/* l/*2")
+            .Reads(lines.Output.As("l"), files.Output.As("f")).Stdout("all");
+
+        string id = await DispatchAsync(campaign);
+        CampaignQueries ended = await EndAsync(id, ActivityState.Completed);
+
+        Assert.Equal("1 2 3 4 5 6 7 8 9 10 2 10 f/00001-p2 f/00002-p10 l/00002\n", Read(id, "merge/all"));
+        Assert.True(ended.Graph.TryFind("lines.one.2", out _));
+    }
+
     private static Campaign Planned(string file, ExpansionBounds? bounds)
     {
         Campaign campaign = new("planned");

@@ -111,7 +111,8 @@ internal sealed class AttemptRun(
         _progress = new RunProgress(advance, plugin.WaitsElsewhere, time, cancellationToken);
         try
         {
-            if (order.Spec is { Expansion: not null } or { Plugin: Expansion.Plugin, Arguments: [Expansion.Gather] })
+            if (order.Spec is { Expansion: not null }
+                or { Plugin: Expansion.Plugin, Arguments: [Expansion.Gather] or [Expansion.Gather, Expansion.InOrder] })
             {
                 return plugin.Check(order.Spec) is [var problem, ..]
                     ? Failed(ErrorCode.PluginRefused, problem)

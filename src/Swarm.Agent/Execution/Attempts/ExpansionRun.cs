@@ -10,6 +10,8 @@ namespace Swarm.Agent.Execution.Attempts;
 /// <summary>Runs the attempt of a generator or of a join. Both work on stored content and start no program.</summary>
 internal sealed class ExpansionRun(Workspace workspace, DataFabric fabric, TransferTracker transfers)
 {
+    private const int MinDigits = 5;
+
     private readonly RunOrder _order = workspace.Order;
     private readonly InputPlanner _planner = fabric.PlannerFor(workspace, transfers);
 
@@ -42,7 +44,8 @@ internal sealed class ExpansionRun(Workspace workspace, DataFabric fabric, Trans
     /// <exception cref="StagingEndedException">An input is unavailable.</exception>
     internal async Task<OutputManifest> GatherAsync(CancellationToken cancellationToken)
     {
-        IReadOnlyList<PlannedFile>[] plans = await _planner.PlanAllAsync(_order.Spec.Inputs, cancellationToken);
+        IReadOnlyList<PlannedFile>[] plans = await _planner.PlanAllAsync(
+            IsInOrder(_order.Spec) ? [.. Numbered(_order.Spec.Inputs)] : _order.Spec.Inputs, cancellationToken);
         OutputFile[] files =
         [
             .. plans.SelectMany(plan => plan).Select(file =>
@@ -66,6 +69,17 @@ internal sealed class ExpansionRun(Workspace workspace, DataFabric fabric, Trans
         return await fabric.AdoptAsync(files, workspace, cancellationToken);
     }
 
+    private static bool IsInOrder(ActivitySpec join) => join.Arguments is [_, Expansion.InOrder];
+
+    // A join has one input for each item, in the items' order. The key of a line is its number already.
+    private static IEnumerable<ActivityInput> Numbered(IReadOnlyList<ActivityInput> inputs)
+    {
+        int width = Math.Max(MinDigits, $"{inputs.Count}".Length);
+        bool hasKeys = inputs.Where((input, i) => input.Name != $"{i + 1}").Any();
+        return inputs.Select((input, i) =>
+            input with { Name = $"{i + 1}".PadLeft(width, '0') + (hasKeys ? $"-{input.Name}" : "") });
+    }
+
     private async Task<ExpansionResult> ReadAsync(Expansion expansion, CancellationToken cancellationToken)
     {
         if (_order.Spec.Inputs is not [{ Ref: DataRef.Output source }])
@@ -76,7 +90,10 @@ internal sealed class ExpansionRun(Workspace workspace, DataFabric fabric, Trans
         if (expansion.Kind == ExpansionKind.EachFile)
         {
             IReadOnlyList<PlannedFile> files = await _planner.ListAsync(source, cancellationToken);
-            return Items([.. files.Where(file => !file.IsDirectory).Select(file => file.Target)], expansion, "files");
+            IEnumerable<string> paths = files.Where(file => !file.IsDirectory).Select(file => file.Target);
+            bool isInOrder =
+                _order.Graph.TryFind(expansion.Join, out int join) && IsInOrder(_order.Graph.Activities[join]);
+            return Items([.. isInOrder ? NumericOrder.Of(paths) : paths], expansion, "files");
         }
 
         string? text = await ReadTextAsync(source, cancellationToken);
