@@ -134,6 +134,12 @@ public sealed partial class Campaign
     {
         List<CampaignProblem> problems = [];
         ActivitySpec[] activities = BlockFreezer.FreezeAll(this, problems);
+        if (StaysAtSite || KeptAtSite.Count > 0)
+        {
+            // A sub-campaign has no settings that could carry the marks.
+            activities = [.. activities.Select(activity => activity with { StaysAtSite = true })];
+        }
+
         Activity gather = new Activity(this, new ActivityDraft("results", Expansion.Plugin)).Reads(results);
         SubCampaign body = new(activities, new ActivityFreezer(gather, problems).Freeze().Inputs);
         return problems.Count == 0 ? CampaignBytes.ToJson(body) : throw new CampaignInvalidException(problems);

@@ -4,6 +4,7 @@ using Swarm.Agent.Staging.Reuse;
 using Swarm.Agent.Storage.Content;
 using Swarm.Agent.Wire;
 using Swarm.Core.Authorisation;
+using Swarm.Core.Local.Sites;
 using Swarm.Core.Messages;
 using Swarm.Core.State.Sites;
 using Swarm.Protocol;
@@ -32,6 +33,12 @@ internal sealed class DelegationBuilder(SiteContext context, SiteLink link, Dele
             is { } error)
         {
             throw new SwarmException(ErrorCode.NotAllowed, error);
+        }
+
+        // The log accepts such a delegation, which an older agent may propose.
+        if (KeptData.GetRefusalReason(_order.Graph, _order.Spec) is { } reason)
+        {
+            throw KeptAtHome(reason);
         }
 
         Dictionary<int, ProvidedOutputs> provided = [];
@@ -121,7 +128,7 @@ internal sealed class DelegationBuilder(SiteContext context, SiteLink link, Dele
             core => core.Queries.GetReadRefusalReason(context.Self.Agent, context.Self.Capabilities, at, _order.Owner),
             cancellationToken);
         IReadOnlyList<OutputFile> files = refusal is not null ? throw new SwarmException(ErrorCode.NotAllowed, refusal)
-            : at.Place.Site is null ? await context.Fabric.ListAsync(at, _order.Owner, cancellationToken)
+            : at.Place.Site is null ? await ListAsync(at, cancellationToken)
             : await context.Fabric.Sites.ImportAsync(
                 at, _order.Owner, _order.Activity.Campaign.Text, cancellationToken);
         if (files is [{ Path: "" } single] && at.WhyNot(single.Digest) is { } why)
@@ -140,6 +147,27 @@ internal sealed class DelegationBuilder(SiteContext context, SiteLink link, Dele
             -1,
             cancellationToken);
     }
+
+    private async Task<IReadOnlyList<OutputFile>> ListAsync(DataRef.At at, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<string> kept = KeptData.PathsOf(_order.Graph);
+        try
+        {
+            return await context.Fabric.ListAsync(at, _order.Owner, kept, cancellationToken);
+        }
+        catch (SwarmException denial) when (denial.Code == ErrorCode.BadReference && kept.Count > 0)
+        {
+            // A peer does not say why it denies a path.
+            throw KeptAtHome(
+                $"'{Printable.Of(at.ToString())}' leads through a link to data that is kept at this site, or cannot "
+                + "be read");
+        }
+    }
+
+    // After a release, the agents of this site are preferred.
+    private StagingEndedException KeptAtHome(string reason) => _order.Spec.Placement.Site is null
+        ? StagingEndedException.Released(ErrorCode.JobLost, $"it cannot go to site {link.Site}: {reason}", -1)
+        : StagingEndedException.Failed(ErrorCode.NotAllowed, $"it cannot go to site {link.Site}: {reason}");
 
     private async Task<ProvidedOutputs> OfferAsync(
         OutputFile[] files, int producer, CancellationToken cancellationToken)

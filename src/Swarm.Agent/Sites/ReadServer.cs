@@ -151,7 +151,7 @@ internal sealed class ReadServer(SiteContext context, SiteLink link, DelegatingS
                 : core.Queries.GetReadRefusalReason(context.Self.Agent, context.Self.Capabilities, at, user),
             token);
         IReadOnlyList<OutputFile> files = refusal is null
-            ? await context.Fabric.ListAsync(at, user, token)
+            ? await context.Fabric.ListAsync(at, user, [], token)
             : throw new SwarmException(ErrorCode.NotAllowed, refusal);
         if (_listed.Count > MaxListedFiles)
         {

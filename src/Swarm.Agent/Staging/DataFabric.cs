@@ -278,9 +278,10 @@ internal sealed class DataFabric : IAsyncDisposable
 
     /// <summary>Resolves a path at an agent for a client, fetching the content unless it is local.</summary>
     /// <exception cref="SwarmException">The path is local and is forbidden or unreadable.</exception>
-    internal async Task<FetchOutcome> FetchAsync(DataRef.At at, CampaignOwner reader, CancellationToken cancellationToken)
+    internal async Task<FetchOutcome> FetchAsync(
+        DataRef.At at, CampaignOwner reader, IReadOnlyList<string> keptPaths, CancellationToken cancellationToken)
     {
-        DataRequest need = new(0, null, at, 0) { Reader = reader };
+        DataRequest need = new(0, null, at, 0) { Reader = reader, KeptPaths = keptPaths };
         DataOffer? own;
         try
         {
@@ -302,9 +303,9 @@ internal sealed class DataFabric : IAsyncDisposable
     /// </summary>
     /// <exception cref="SwarmException">The path does not exist or cannot be read.</exception>
     internal async Task<IReadOnlyList<OutputFile>> ListAsync(
-        DataRef.At at, CampaignOwner reader, CancellationToken cancellationToken)
+        DataRef.At at, CampaignOwner reader, IReadOnlyList<string> keptPaths, CancellationToken cancellationToken)
     {
-        FetchOutcome found = await FetchAsync(at with { Digest = null }, reader, cancellationToken);
+        FetchOutcome found = await FetchAsync(at with { Digest = null }, reader, keptPaths, cancellationToken);
         if (!found.Succeeded)
         {
             string why = found.IsDenied ? "it does not exist, or may not be read" : found.Reason;
@@ -454,6 +455,12 @@ internal sealed class DataFabric : IAsyncDisposable
             || (need.IsSizeOnly ? _local.Resolve(at) : _local.Find(at, need.Reader)) is not { } path)
         {
             return null;
+        }
+
+        if (_guard.Overlaps(path, need.KeptPaths ?? []))
+        {
+            throw new SwarmException(
+                ErrorCode.BadReference, $"'{Printable.Of(at.ToString())}' leads to data that is kept at this site");
         }
 
         if (need.IsSizeOnly)

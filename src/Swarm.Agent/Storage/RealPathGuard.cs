@@ -46,6 +46,11 @@ internal sealed class RealPathGuard(string root, AllowPolicy allow)
         }
     }
 
+    /// <summary>Whether a real path is in, or contains, one of some paths below the root or absolute.</summary>
+    internal bool Overlaps(string real, IEnumerable<string> paths) => paths
+        .Select(path => Resolve(Path.Combine(root, path)))
+        .Any(other => IsIn(real, [other]) || IsIn(other, [real]));
+
     private static bool IsIn(string real, string[]? folders) =>
         folders is null || folders.Any(folder => RefPath.IsWithin(real, folder.TrimEnd('/')));
 

@@ -17,6 +17,7 @@ internal static class DataCodec
         IsSizeOnly = need.IsSizeOnly,
         Reader = need.Reader?.Name ?? "",
         ReaderGroups = { need.Reader?.Groups ?? [] },
+        KeptPaths = { need.KeptPaths ?? [] },
     };
 
     internal static DataRequest Read(Raw.Need wire)
@@ -33,6 +34,7 @@ internal static class DataCodec
             {
                 IsSizeOnly = wire.IsSizeOnly,
                 Reader = wire.Reader.Length == 0 ? null : new CampaignOwner(wire.Reader, [.. wire.ReaderGroups]),
+                KeptPaths = wire.KeptPaths.Count == 0 ? null : [.. wire.KeptPaths],
             };
     }
 

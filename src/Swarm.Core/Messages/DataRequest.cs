@@ -25,4 +25,7 @@ public sealed record DataRequest(long Number, Digest? Digest, DataRef.At? At, lo
     /// The user who reads <see cref="At"/>, or null if unknown. Only the holder can tell where the path's links lead.
     /// </summary>
     public CampaignOwner? Reader { get; init; }
+
+    /// <summary>The paths to which <see cref="At"/> must not lead, because it is read for another site.</summary>
+    public IReadOnlyList<string>? KeptPaths { get; init; }
 }

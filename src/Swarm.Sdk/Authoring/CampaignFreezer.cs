@@ -43,13 +43,15 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client)
             .. await EarlierOutputs.ResolveAsync(_earlier, client, cancellationToken).ConfigureAwait(false),
         ];
         new BodyCheck(carried, _problems).Run(activities, _ => null);
-        CampaignGraph graph = Check(id, activities, files, carried);
+        DataRef[] marks = [.. campaign.KeptAtSite.Select(data => ReadKept(data, activities)).OfType<DataRef>()];
+        CampaignGraph graph = Check(id, activities, files, carried, KeptMarks.WithLinks(marks, folder, files));
         return new FrozenCampaign(graph, CampaignBytes.Encode(graph), files)
         {
             Warnings =
             [
                 .. new[] { UncheckedScripts.WarningFor(withBodies) }.OfType<string>(),
                 .. UnorderedGlobs.WarningsFor(withBodies),
+                .. KeptMarks.WarningsFor(marks, withBodies),
             ],
         };
     }
@@ -127,14 +129,14 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client)
     }
 
     private CampaignGraph Check(
-        CampaignId id, ActivitySpec[] activities, IReadOnlyList<LocalFile> files, CarriedFile[] carried)
+        CampaignId id, ActivitySpec[] activities, IReadOnlyList<LocalFile> files, CarriedFile[] carried, DataRef[] kept)
     {
         CampaignSettings settings = campaign.Annotations.ApplyTo(
             new CampaignSettings
             {
                 Priority = campaign.Priority,
                 StaysAtSite = campaign.StaysAtSite,
-                KeptAtSite = [.. campaign.KeptAtSite.Select(data => ReadKept(data, activities)).OfType<DataRef>()],
+                KeptAtSite = kept,
             },
             activities,
             files,

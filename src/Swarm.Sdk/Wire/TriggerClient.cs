@@ -15,6 +15,7 @@ internal sealed class TriggerClient(FailoverConnection connection, Func<FrozenCa
     internal async Task<(TriggerStatus Trigger, IReadOnlyList<string> Warnings)> AddAsync(
         TriggerSettings settings, FrozenCampaign template, CancellationToken cancellationToken)
     {
+        template = KeptMarks.ForTrigger(template, settings.Folder);
         V1.AddTriggerRequest request = new()
         {
             Definition = new V1.TriggerDefinition

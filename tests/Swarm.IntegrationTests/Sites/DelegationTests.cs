@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Swarm.Core.Queries;
+using Swarm.IntegrationTests.Agents;
 using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Swarm.Sdk;
@@ -69,6 +70,33 @@ public sealed class DelegationTests
         SwarmException denied =
             await Assert.ThrowsAsync<SwarmException>(() => lab.GetAsync("site:store/tape://closed/key"));
         Assert.Equal(ErrorCode.NotAllowed, denied.Code);
+    }
+
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    public async Task Kept_data_does_not_leave_through_a_link_at_any_agent()
+    {
+        await using LiveSite lab = await LiveSite.StartAsync("lab", ["scope", "store"]);
+        await using LiveSite hpc = await LiveSite.StartAsync("hpc", ["node"], LiveSite.Everyone("lab"));
+        await lab.LinkAsync(hpc);
+
+        // One of the two is the gateway, which has to ask the other.
+        foreach (LiveAgent holder in lab.Swarm.Agents)
+        {
+            string root = holder.Options.Fabric.Root;
+            await File.WriteAllTextAsync(Path.Combine(Directory.CreateDirectory($"{root}/raw").FullName, "x"), "x");
+            File.CreateSymbolicLink($"{root}/latest", "raw");
+            CampaignGraph graph = CampaignGraph.Create(
+                CampaignId.New(),
+                "linked",
+                [Orders.Sh("read", "cat x").Reads($"{holder.Name}://latest/x").On("site:hpc")],
+                [],
+                new() { KeptAtSite = [DataRef.Parse($"{holder.Name}://raw")] });
+
+            Assert.Contains("through a link to data that is kept", (await lab.Agent.RunAsync(graph)).RootCauseMessage);
+        }
+
+        Assert.Empty(await hpc.HostedAsync());
     }
 
     [RequiresTool("nats-server")]

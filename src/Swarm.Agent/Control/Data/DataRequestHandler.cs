@@ -215,7 +215,7 @@ internal sealed class DataRequestHandler(
                 return await ImportAsync(at, caller, cancellationToken);
             }
             await RequireReadableAsync(at, caller, cancellationToken);
-            FetchOutcome found = await fabric.FetchAsync(at, caller, cancellationToken);
+            FetchOutcome found = await fabric.FetchAsync(at, caller, [], cancellationToken);
             if (!found.Succeeded)
             {
                 throw new SwarmException(found.Code, found.Reason);

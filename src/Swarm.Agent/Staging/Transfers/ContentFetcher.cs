@@ -63,7 +63,7 @@ internal sealed class ContentFetcher(
 
     // Requests for a path share a transfer only if its holder would give them the same answer.
     private static string KeyOf(DataRequest need) => need.Digest?.ToString() ?? string.Join(
-        '\0', [need.At!.ToString(), need.Reader?.Name, .. need.Reader?.Groups ?? []]);
+        '\0', [need.At!.ToString(), need.Reader?.Name, .. need.Reader?.Groups ?? [], "", .. need.KeptPaths ?? []]);
 
     private async Task<FetchOutcome> TransferFromPoolAsync(Digest digest, long sizeBytes)
     {

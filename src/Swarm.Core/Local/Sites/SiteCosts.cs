@@ -35,6 +35,7 @@ internal sealed class SiteCosts(CoreSettings settings, ReplicatedState state, Fu
     /// <summary>Why a site would not run an activity, by its last summary; null if it would.</summary>
     internal string? GetRefusalReason(SiteLink link, CampaignGraph graph, CampaignOwner owner, ActivitySpec activity) =>
         DelegationRules.GetRefusalReason(graph, owner, activity, link.Site)
+        ?? KeptData.GetRefusalReason(graph, activity)
         ?? (SpeedAt(link, owner, activity) > 0 ? null
             : link.State == LinkState.Unlinked ? "it has removed the link"
             : link.HeardMicros == 0 ? "it has not been reached yet"
@@ -87,6 +88,7 @@ internal sealed class SiteCosts(CoreSettings settings, ReplicatedState state, Fu
         ActivitySpec spec = campaign.Spec(index);
         if (link.State != LinkState.Connected
             || DelegationRules.GetRefusalReason(campaign.Graph, campaign.Owner, spec, link.Site) is not null
+            || KeptData.GetRefusalReason(campaign.Graph, spec) is not null
             || (isOptional && (!IsPortable(spec) || campaign.HasFailedAt(index, link.Holder.Agent)))
             || SpeedAt(link, campaign.Owner, spec) is not (> 0 and var speed))
         {

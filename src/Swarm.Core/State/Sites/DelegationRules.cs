@@ -22,19 +22,6 @@ internal static class DelegationRules
 
     private static bool Touches(ActivitySpec activity, DataRef kept) =>
         (kept is DataRef.Output output && output.Activity == activity.Name)
-        || activity.Inputs.Select(input => input.Ref).Concat(activity.Outputs).Any(data => Overlap(data, kept));
-
-    // Agents have aliases and tags, so equal paths count as the same data at any agent. An absolute path may be
-    // another name for any path below a root.
-    private static bool Overlap(DataRef one, DataRef other) => (one, other) switch
-    {
-        (DataRef.Output left, DataRef.Output right) => left.Activity == right.Activity,
-        (DataRef.At left, DataRef.At right) => left.IsAbsolute != right.IsAbsolute || Overlap(left.Path, right.Path),
-        (DataRef.Relative left, DataRef.Relative right) => Overlap(left.Path, right.Path),
-        (DataRef.Uri left, DataRef.Uri right) => Overlap(left.Rest.TrimEnd('/'), right.Rest.TrimEnd('/')),
-        _ => false,
-    };
-
-    private static bool Overlap(string one, string other) =>
-        RefPath.IsWithin(one, other) || RefPath.IsWithin(other, one);
+        || activity.Inputs.Select(input => input.Ref).Concat(activity.Outputs)
+            .Any(data => DataOverlap.Overlap(data, kept));
 }

@@ -1,0 +1,126 @@
+using Swarm.Core.Local.Sites;
+using Swarm.Model;
+using Swarm.Sdk;
+using Swarm.Sdk.Authoring;
+using Xunit;
+
+namespace Swarm.UnitTests.Core.Sites;
+
+/// <summary>The indirect routes by which data that is marked to stay could leave its site.</summary>
+public sealed class KeptDataTests
+{
+    private readonly Campaign _campaign = new("c");
+
+    [Theory]
+    [InlineData("nothing", null)]
+    [InlineData("lines", "it was generated from 'activity://list'")]
+    [InlineData("output", "it is part of 'outer'")]
+    [InlineData("block", "it is part of 'outer'")]
+    [InlineData("path", "'scope://raw' is kept")]
+    public async Task A_mark_reaches_the_activities_of_nested_bodies(string marked, string? reason)
+    {
+        Activity list = _campaign.Bash("list", "echo ann").Stdout("lines");
+        Activity outer = _campaign.ForEachLine("outer", list.Output["lines"], (body, line) =>
+        {
+            body.KeepAtSite(marked == "path" ? [$"scope://raw/{line}"] : []);
+            Activity check = body.Bash("check", "echo yes").Stdout("ok");
+            return body.If(
+                "if",
+                check.Output["ok"],
+                inner => inner.Bash("use", $"echo {line}").Reads($"scope://raw/{line}").Stdout("out"));
+        });
+        _campaign.KeepAtSite(marked switch { "lines" => [list.Output], "output" => [outer.Output], _ => [] });
+        if (marked == "block")
+        {
+            outer.StayAtSite();
+        }
+
+        FrozenCampaign frozen = await _campaign.FreezeAsync(default);
+        CampaignGraph graph = Grow(Grow(frozen.Graph, "outer.expand", "ann"), "outer.if.expand.1", "");
+
+        Assert.Empty(frozen.Warnings);
+        AssertReason(reason, graph, graph.Activities[^1].Name);
+    }
+
+    [Fact]
+    public async Task The_same_bytes_are_kept_under_another_name_but_not_what_is_computed_from_them()
+    {
+        Activity byPath = _campaign.Bash("by-path", "date > a").Writes("scope://raw/a");
+        Activity byName = _campaign.Bash("by-name", "date > b").Writes("scope://other/b");
+        Activity copy = _campaign.Transfer("copy", "scope://raw/c", "scope://copies/c");
+        Activity sum = _campaign.Bash("sum", "wc c").Reads("scope://raw/c").Stdout("sum");
+        _campaign.KeepAtSite("scope://raw", byName.Output);
+        _campaign.Noop("a").Reads(byPath.Output);
+        _campaign.Noop("b").Reads("scope://other").After(byName);
+        _campaign.Noop("c").Reads(copy.Output);
+        _campaign.Noop("free").Reads(sum.Output, "scope://public");
+
+        CampaignGraph graph = (await _campaign.FreezeAsync(default)).Graph;
+
+        AssertReason("'scope://raw' is kept", graph, "a");
+        AssertReason("'scope://other/b' is kept", graph, "b");
+        AssertReason("'scope://raw' is kept", graph, "c");
+        AssertReason(null, graph, "free");
+        Assert.Equal(["raw", "other/b"], KeptData.PathsOf(graph));
+    }
+
+    [Fact]
+    public async Task A_mark_on_the_files_of_a_trigger_covers_their_folder()
+    {
+        _campaign.KeepAtSite(Trigger.File).Noop("read").Reads(Trigger.Files);
+        _campaign.Noop("fired").Reads("scope://raw/a");
+
+        FrozenCampaign frozen = await _campaign.FreezeAsync(default);
+
+        Assert.Empty(frozen.Warnings);
+        Assert.Equal(
+            [DataRef.Parse("scope://raw")], KeptMarks.ForTrigger(frozen, "scope://raw").Graph.Settings.KeptAtSite);
+
+        // A template that an older release signed still has the placeholder.
+        Assert.NotNull(KeptData.GetRefusalReason(frozen.Graph, frozen.Graph.Activities[1]));
+    }
+
+    [Fact]
+    public async Task A_bundled_link_to_kept_files_is_kept_and_a_mark_without_a_match_gets_a_warning()
+    {
+        DirectoryInfo folder = Directory.CreateTempSubdirectory("swarm-kept-");
+        try
+        {
+            await File.WriteAllTextAsync(Path.Combine(folder.CreateSubdirectory("raw").FullName, "x"), "x");
+            File.CreateSymbolicLink(Path.Combine(folder.CreateSubdirectory("work").FullName, "latest"), "../raw");
+            Campaign campaign = new("c", null, Path.Combine(folder.FullName, "campaign.cs"));
+            campaign.KeepAtSite("raw", "scope://rwa").Noop("linked").Reads("work/latest/x");
+            campaign.Noop("direct").Reads("raw", "scope://raw".ReadOnly().As("other"));
+
+            FrozenCampaign frozen = await campaign.FreezeAsync(default);
+
+            AssertReason("'work/latest/x' is kept", frozen.Graph, "linked");
+            Assert.StartsWith("KeepAtSite(\"scope://rwa\") matches no input", Assert.Single(frozen.Warnings));
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+    }
+
+    [Fact]
+    public void A_sub_campaign_does_not_lose_its_marks()
+    {
+        _campaign.KeepAtSite("scope://raw").Noop("read").Reads("scope://raw");
+
+        Assert.Matches("(?i)stays_?at_?site", _campaign.ToSubCampaign());
+    }
+
+    private static CampaignGraph Grow(CampaignGraph graph, string generator, string item)
+    {
+        Assert.True(graph.TryFind(generator, out int index), generator);
+        return Expander.Grow(graph, index, new ExpansionResult([item]));
+    }
+
+    private static void AssertReason(string? expected, CampaignGraph graph, string activity)
+    {
+        string? reason = KeptData.GetRefusalReason(graph, graph.Activities.Single(one => one.Name == activity));
+        Assert.Equal(expected is null, reason is null);
+        Assert.StartsWith(expected ?? "", reason ?? "");
+    }
+}
