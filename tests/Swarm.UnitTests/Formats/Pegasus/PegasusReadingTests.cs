@@ -32,6 +32,7 @@ public sealed class PegasusReadingTests : IDisposable
     [Fact]
     public void Files_that_fail_the_schema_but_not_the_parser_are_accepted()
     {
+        _folder.Options = new() { KeepsWords = true };
         _folder.Write("in", "text");
         CampaignGraph graph = _folder.Import("""
             x-pegasus: {apiLang: python, createdOn: 03-03-23T23:09:21Z}
@@ -120,6 +121,7 @@ public sealed class PegasusReadingTests : IDisposable
     [Fact]
     public void Variables_are_expanded_as_text()
     {
+        _folder.Options = new() { KeepsWords = true };
         _folder.Variables["V"] = "a, b]: 'c' ${W}";
 
         ActivitySpec job =
