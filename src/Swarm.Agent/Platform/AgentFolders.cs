@@ -37,6 +37,9 @@ internal sealed class AgentFolders(string root)
     /// <summary>The lists of the content of deleted campaigns.</summary>
     internal string Deleted => Path.Combine(Own, "deleted");
 
+    /// <summary>The records of which activity published which path, with a folder for each campaign.</summary>
+    internal string Published => Path.Combine(Own, "published");
+
     /// <summary>The log folders of all campaigns.</summary>
     internal string AllLogs => field ??= Path.Combine(Own, "logs");
 

@@ -9,6 +9,7 @@ internal static class FileCalls
 {
     private const int Exists = 17;
     private const int WriteAccess = 2;
+    private const int ReadAccess = 4;
     private const int NoFollow = 0x100;
     private const uint NoReplace = 1;
     private const int CurrentFolder = -100;
@@ -80,6 +81,9 @@ internal static class FileCalls
     /// <summary>Removes one folder; false when it is not empty.</summary>
     internal static bool TryRemoveEmpty(string path) => RemoveFolder(path) == 0;
 
+    /// <summary>Removes a file; false if it does not exist or cannot be removed.</summary>
+    internal static bool TryDelete(string path) => Unlink(path) == 0;
+
     /// <summary>Sets the permissions of a file or folder, following links.</summary>
     /// <exception cref="IOException">They cannot be set.</exception>
     internal static void SetMode(string path, ushort mode)
@@ -114,6 +118,9 @@ internal static class FileCalls
     /// <summary>Whether this process may write to a file.</summary>
     internal static bool MayWrite(string path) => Libc.Access(path, WriteAccess) == 0;
 
+    /// <summary>Whether this process may read a file.</summary>
+    internal static bool MayRead(string path) => Libc.Access(path, ReadAccess) == 0;
+
     private static long Nanoseconds(ReadOnlySpan<byte> stamp) =>
         (BinaryPrimitives.ReadInt64LittleEndian(stamp) * 1_000_000_000)
         + BinaryPrimitives.ReadUInt32LittleEndian(stamp[8..]);
@@ -145,6 +152,9 @@ internal static class FileCalls
 
     [DllImport("libc", EntryPoint = "rmdir", SetLastError = true)]
     private static extern int RemoveFolder([MarshalAs(UnmanagedType.LPUTF8Str)] string path);
+
+    [DllImport("libc", EntryPoint = "unlink", SetLastError = true)]
+    private static extern int Unlink([MarshalAs(UnmanagedType.LPUTF8Str)] string path);
 
     [DllImport("libc", EntryPoint = "chmod", SetLastError = true)]
     private static extern int ChangeMode([MarshalAs(UnmanagedType.LPUTF8Str)] string path, uint mode);

@@ -238,10 +238,26 @@ internal sealed class DataFabric : IAsyncDisposable
         return await _collector.RecordAsync(outputs, workspace, cancellationToken);
     }
 
+    /// <inheritdoc cref="OutputPublisher.CheckDestinations"/>
+    internal void CheckDestinations(Workspace workspace) => _publisher.CheckDestinations(workspace);
+
     /// <summary>Publishes an attempt's stored outputs at their paths below the agent's root.</summary>
-    /// <exception cref="SwarmException">A path escapes the root or is taken, or the disk is full.</exception>
-    internal ValueTask PublishAsync(string runFolder, CancellationToken cancellationToken) =>
-        _publisher.PublishAsync(PublishItem.Read(runFolder), cancellationToken);
+    /// <returns>What has changed there; null if it has nothing to publish.</returns>
+    /// <exception cref="SwarmException">A destination is unusable or taken, or the disk is full.</exception>
+    internal async ValueTask<Publication?> PublishAsync(Workspace workspace, CancellationToken cancellationToken) =>
+        workspace.Published.Count == 0
+            ? null
+            : await _publisher.PublishAsync(workspace.Published, workspace.Root, workspace.Order, cancellationToken);
+
+    /// <summary>Publishes an accepted result that a release up to 0.2.0 left in a workspace.</summary>
+    /// <exception cref="SwarmException">A destination is unusable or taken, or the disk is full.</exception>
+    internal async ValueTask PublishLeftoverAsync(string runFolder, CancellationToken cancellationToken)
+    {
+        if (PublishItem.Read(runFolder) is [{ PrecedesResult: false }, ..] items)
+        {
+            (await _publisher.PublishAsync(items, runFolder, null, cancellationToken)).Confirm();
+        }
+    }
 
     /// <summary>Receives the core's offers for a request, best first; possibly none.</summary>
     internal void OnFetch(Effect.Fetch fetch) => _locator.OnOffers(fetch);

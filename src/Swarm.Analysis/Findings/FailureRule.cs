@@ -118,8 +118,8 @@ internal sealed record FailureRule(
         "Correct the program that writes its input, or the limit that the message names", FaultOrigin.Activity, true);
 
     internal static readonly FailureRule RejectedOutput = new(
-        "rejected-output", "an output cannot be stored", "Follow the remedy in the message", FaultOrigin.Activity,
-        true);
+        "rejected-output", "an output cannot be stored or published", "Follow the remedy in the message",
+        FaultOrigin.Activity, true);
 
     internal static readonly FailureRule MissingInput = new(
         "missing-input", "an input does not exist", "Create the input, or correct its reference");

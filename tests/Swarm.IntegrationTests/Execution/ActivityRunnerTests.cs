@@ -2,6 +2,7 @@ using Swarm.Agent.Configuration;
 using Swarm.Agent.Execution.Attempts;
 using Swarm.Agent.Execution.PluginCalls;
 using Swarm.Agent.Platform;
+using Swarm.Agent.Storage.Workspaces;
 using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
@@ -27,7 +28,7 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
     public async Task DisposeAsync() => await _net.DisposeAsync();
 
     [Fact]
-    public async Task Outputs_are_published_only_after_the_log_accepts_the_result()
+    public async Task Outputs_are_published_before_the_result_is_reported()
     {
         RunOrder order = Orders.Single(Orders.Sh(
             "make",
@@ -38,16 +39,15 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
         string campaign = $"campaigns/{order.Activity.Campaign}";
         ActivityOutcome.Succeeded done = Assert.IsType<ActivityOutcome.Succeeded>(await _site.Start(order));
 
-        Assert.False(_site.Has(campaign));
-        Assert.False(_site.Has("shelf"));
         Assert.Equal(["d/x", "y", "z.txt"], done.Outputs.Files!.Select(file => file.Path));
-
-        _site.Runner.Publish(order.Activity, order.Attempt);
-        await _site.WaitUntilIdleAsync();
 
         Assert.Equal("1\n", _site.Read($"{campaign}/make/d/x"));
         Assert.Equal("2\n", _site.Read($"{campaign}/deep/y"));
         Assert.Equal("3\n", _site.Read("shelf/z.txt"));
+
+        _site.Runner.Publish(order.Activity, order.Attempt);
+        await _site.WaitUntilIdleAsync();
+
         Assert.False(Directory.Exists(_site.Folders.Run(order.Activity, order.Attempt)));
         Assert.False(FileCalls.Stat(Path.Combine(_site.Root, campaign, "make/d/x"), false)!.Value.IsWritable);
     }
@@ -80,11 +80,17 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
         static ActivitySpec Writing(string text) => Orders.Sh("make", $"echo {text} > ../../out/x", "alpha://shelf/x");
     }
 
-    [Fact]
-    public async Task A_restarted_agent_publishes_what_an_earlier_process_kept()
+    [Theory]
+    [InlineData(false, "1\n")]
+    [InlineData(true, "newer")]
+    public async Task A_restarted_agent_publishes_only_what_an_older_release_kept(bool precedesResult, string expected)
     {
         RunOrder order = Orders.Single(Orders.Sh("make", "echo 1 > x", "x"));
         Assert.IsType<ActivityOutcome.Succeeded>(await _site.Start(order));
+        string run = _site.Folders.Run(order.Activity, order.Attempt);
+        PublishItem.Write(run, [PublishItem.Read(run)[0] with { PrecedesResult = precedesResult }]);
+        File.Delete(Path.Combine(_site.Root, $"campaigns/{order.Activity.Campaign}/make/x"));
+        _site.Write($"campaigns/{order.Activity.Campaign}/make/x", "newer");
         ActivityRunner later = new(
             new ExecutionOptions(),
             _site.Agent,
@@ -105,7 +111,8 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
         later.Publish(order.Activity, order.Attempt);
         await later.DisposeAsync();
 
-        Assert.Equal("1\n", _site.Read($"campaigns/{order.Activity.Campaign}/make/x"));
+        Assert.Equal(expected, _site.Read($"campaigns/{order.Activity.Campaign}/make/x"));
+        Assert.False(Directory.Exists(run));
     }
 
     [Fact]

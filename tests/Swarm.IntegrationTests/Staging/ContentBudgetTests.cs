@@ -226,7 +226,8 @@ public sealed class ContentBudgetTests : IDisposable
         DiskContentStore store = new(new FabricOptions { Root = disk.Path }, _needs, _time, NullLogger.Instance);
         byte[] content = new byte[1 << 20];
         Digest shown = await store.ImportAsync(content, CancellationToken.None);
-        await store.PublishAsync(shown, Path.Combine(disk.Path, "shown"), executable: false, CancellationToken.None);
+        await store.PublishAsync(
+            shown, Path.Combine(disk.Path, "shown"), executable: false, null, CancellationToken.None);
 
         for (byte i = 1; i <= 40; i++)
         {

@@ -67,7 +67,7 @@ public sealed class DiskContentStoreTests : IDisposable
     {
         Digest digest = await _store.ImportAsync(_folder.Write("a", "hello"), CancellationToken.None);
         string published = _folder.Below("root", "seen");
-        await _store.PublishAsync(digest, published, executable: false, CancellationToken.None);
+        await _store.PublishAsync(digest, published, executable: false, null, CancellationToken.None);
         Assert.Equal("hello", await File.ReadAllTextAsync(published));
 
         EditInPlace(published, "jello");

@@ -24,7 +24,7 @@ public sealed class ReflinkTests
         await File.WriteAllBytesAsync(made, new byte[1 << 20]);
         Digest digest = await store.ImportAsync(made, CancellationToken.None);
         string published = Path.Combine(disk.Path, "shown");
-        await store.PublishAsync(digest, published, executable: false, CancellationToken.None);
+        await store.PublishAsync(digest, published, executable: false, null, CancellationToken.None);
         string kept = Directory.GetFiles(store.Folders.Content, "*", SearchOption.AllDirectories).Single();
 
         Assert.All([made, kept, published], file =>

@@ -24,7 +24,7 @@ internal sealed class DeletedCampaigns(
     private AgentFolders Folders => store.Folders;
 
     private string[] Parents =>
-        [Path.Combine(Folders.Root, RefPath.Campaigns), Folders.AllLogs, Folders.Runs];
+        [Path.Combine(Folders.Root, RefPath.Campaigns), Folders.AllLogs, Folders.Runs, Folders.Published];
 
     /// <summary>Starts to remove a campaign that the log has just deleted.</summary>
     internal void OnDeleted(AgentEvent.CampaignDeleted deleted) => Start(async token =>

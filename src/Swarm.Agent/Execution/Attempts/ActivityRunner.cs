@@ -19,7 +19,7 @@ namespace Swarm.Agent.Execution.Attempts;
 
 /// <summary>
 /// Runs the attempts assigned to this agent, each as its own task, and reports their outcomes to the core. Outputs are
-/// published if the log accepts the result and deleted otherwise.
+/// published before the result is reported, and taken back if the log rejects it.
 /// </summary>
 internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
 {
@@ -218,7 +218,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         }
     }
 
-    /// <summary>Publishes the outputs of an accepted result, even if a previous process ran the attempt.</summary>
+    /// <summary>Makes the outputs of an accepted result final, even if a previous process ran the attempt.</summary>
     internal void Publish(ActivityId activity, Attempt attempt)
     {
         bool isOwn = _runs.TryRemove((activity, attempt), out RunState? state);
@@ -228,7 +228,9 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         }
     }
 
-    /// <summary>Deletes the outputs of a rejected result, even if a previous process ran the attempt.</summary>
+    /// <summary>
+    /// Takes back the outputs of a rejected result. Of a previous process's attempt it deletes only the workspace.
+    /// </summary>
     internal void Discard(ActivityId activity, Attempt attempt)
     {
         _ = _prefetcher.Take(activity, attempt);
@@ -242,7 +244,11 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         bool isOwn = _runs.TryRemove((activity, attempt), out RunState? state);
         if (isOwn ? state!.Run.Workspace.IsCreated : PublishItem.IsIn(folder) && !_detached.Has(activity, attempt))
         {
-            _tasks.Start(() => RemoveAsync(folder, state));
+            _tasks.Start(() =>
+            {
+                state?.Run.Publication?.Withdraw();
+                return RemoveAsync(folder, state);
+            });
         }
     }
 
@@ -289,6 +295,11 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         }
 
         bool isWanted = state.TryEnd();
+        if (!isWanted)
+        {
+            state.Run.Publication?.Withdraw();
+        }
+
         SettleDetached(state.Run, isWanted);
         Workspace workspace = state.Run.Workspace;
         bool jobMayBeRunning = (state.Run.HasDetached || outcome is ActivityOutcome.Released
@@ -478,7 +489,12 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         string folder = _fabric.Folders.Run(activity, attempt);
         try
         {
-            await _fabric.PublishAsync(folder, CancellationToken.None);
+            state?.Run.Publication?.Confirm();
+            if (state is null)
+            {
+                await _fabric.PublishLeftoverAsync(folder, CancellationToken.None);
+            }
+
             await RemoveAsync(folder, state);
         }
         catch (Exception failure) when (failure is SwarmException or IOException or UnauthorizedAccessException)

@@ -6,6 +6,7 @@ using Swarm.Agent.Platform;
 using Swarm.Agent.Programs;
 using Swarm.Agent.Staging;
 using Swarm.Agent.Staging.Inputs;
+using Swarm.Agent.Staging.Outputs;
 using Swarm.Agent.Staging.Reuse;
 using Swarm.Agent.Staging.Transfers;
 using Swarm.Agent.Storage.Workspaces;
@@ -17,8 +18,8 @@ using Swarm.Plugins;
 namespace Swarm.Agent.Execution.Attempts;
 
 /// <summary>
-/// Runs one attempt: creates the workspace, stages the inputs, calls the plugin and collects the outputs. Every failure
-/// becomes an outcome.
+/// Runs one attempt: creates the workspace, stages the inputs, calls the plugin, and collects and publishes the outputs.
+/// Every failure becomes an outcome.
 /// </summary>
 internal sealed class AttemptRun(
     RunOrder order,
@@ -74,6 +75,9 @@ internal sealed class AttemptRun(
     /// <summary>What it found, if it is a generator that succeeded.</summary>
     internal ExpansionResult? Generated { get; private set; }
 
+    /// <summary>What it has changed at its destinations; null if nothing.</summary>
+    internal Publication? Publication { get; private set; }
+
     /// <summary>Finds the generated activities that no agent may run.</summary>
     internal required Func<IEnumerable<ActivitySpec>, CancellationToken, Task<CampaignProblem[]>> CheckGenerated
     {
@@ -93,6 +97,31 @@ internal sealed class AttemptRun(
     /// <param name="cancellationToken">Cancels everything.</param>
     /// <exception cref="OperationCanceledException">The attempt was canceled and has stopped.</exception>
     internal async ValueTask<ActivityOutcome> RunAsync(
+        Func<ActivityState, string, ValueTask> advance,
+        CancellationToken interruption,
+        CancellationToken cancellationToken)
+    {
+        ActivityOutcome outcome = await ProduceAsync(advance, interruption, cancellationToken);
+        return outcome is ActivityOutcome.Succeeded succeeded
+            ? await PublishAsync(succeeded, cancellationToken) : outcome;
+    }
+
+    private async ValueTask<ActivityOutcome> PublishAsync(
+        ActivityOutcome.Succeeded succeeded, CancellationToken cancellationToken)
+    {
+        try
+        {
+            Publication = await fabric.PublishAsync(Workspace, cancellationToken);
+            return succeeded;
+        }
+        catch (SwarmException failure)
+        {
+            // A reuse check that fails makes the activity run, which reports the failure if it persists.
+            return new ActivityOutcome.Failed(failure.Code, failure.Message, succeeded.Figures);
+        }
+    }
+
+    private async ValueTask<ActivityOutcome> ProduceAsync(
         Func<ActivityState, string, ValueTask> advance,
         CancellationToken interruption,
         CancellationToken cancellationToken)
@@ -245,6 +274,7 @@ internal sealed class AttemptRun(
             || spec.Checkpoint is not null)
         {
             Workspace.Create();
+            fabric.CheckDestinations(Workspace);
             Workspace.Sharing = await mounts.SharingOfAsync(plugin, spec, cancellationToken);
             long start = time.GetTimestamp();
             await (Prefetched is { IsCompleted: false } ? advance(ActivityState.StagingIn, "") : default);

@@ -201,7 +201,7 @@ internal sealed class InputPlacer(
         FileCalls.TrySetWriteTime(target, file.WrittenNanos);
         if (isReadOnly)
         {
-            FileCalls.SetMode(target, file.Executable ? FileStat.Runnable : FileStat.ReadOnly);
+            FileCalls.SetMode(target, ContentModes.Like(file.LocalPath!, file.Executable));
         }
         else if (file.Executable && FileCalls.Stat(target, follow: false) is { } facts)
         {

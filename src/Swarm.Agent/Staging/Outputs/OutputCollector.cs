@@ -25,8 +25,9 @@ internal sealed class OutputCollector(
         }
 
         (FoundFile File, string Path)[] found = Find(workspace);
-        foreach ((_, string path) in found)
+        foreach ((FoundFile file, string path) in found)
         {
+            workspace.OutputModes[path] = file.Stat.Mode;
             RefuseUnusable(path, path);
             (string place, string below) = PublishItem.Locate(workspace, path);
             RefuseUnusable(RefPath.Join(place, below), path);
@@ -57,9 +58,7 @@ internal sealed class OutputCollector(
         return format.ForActiveProtocol(ranked);
     }
 
-    /// <summary>
-    /// Records where the outputs will be published once the result is accepted, and builds their manifest.
-    /// </summary>
+    /// <summary>Records where the outputs will be published, and builds their manifest.</summary>
     /// <exception cref="SwarmException">The disk is full, or the owner may not write there.</exception>
     internal async ValueTask<OutputManifest> RecordAsync(
         IReadOnlyList<OutputFile> outputs, Workspace workspace, CancellationToken cancellationToken)
@@ -77,6 +76,7 @@ internal sealed class OutputCollector(
             PublishItem[] items = [.. outputs.Select(file => PublishItem.Of(workspace, file, window))];
             guard.RequireWritable(workspace.Order.Owner, items.Select(item => item.Target));
             PublishItem.Write(workspace.Root, items);
+            workspace.Published = items;
         }
 
         await store.EnsureEmptyBlobAsync(outputs, workspace.Pins, cancellationToken);
@@ -100,7 +100,7 @@ internal sealed class OutputCollector(
         }
     }
 
-    // Check now: consumers and publishing reject such paths, and an accepted result can no longer fail.
+    // Check now: consumers reject such paths, and an accepted result can no longer fail.
     private void RefuseUnusable(string path, string shownAs)
     {
         int length = Encoding.UTF8.GetByteCount(Path.Combine(store.Folders.Root, path));

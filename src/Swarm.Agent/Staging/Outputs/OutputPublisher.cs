@@ -2,111 +2,292 @@ using Swarm.Agent.Platform;
 using Swarm.Agent.Storage;
 using Swarm.Agent.Storage.Content;
 using Swarm.Agent.Storage.Workspaces;
+using Swarm.Core.Messages;
 
 namespace Swarm.Agent.Staging.Outputs;
 
 /// <summary>
-/// Publishes stored outputs at their user-visible paths. Each file, and each new folder, appears atomically.
+/// Publishes stored outputs at their user-visible paths, before the attempt's result is reported. It first prepares all
+/// files under temporary names and then renames them, so each file, and each new folder, appears atomically.
 /// </summary>
 internal sealed class OutputPublisher(DiskContentStore store)
 {
-    private readonly string _own = FileCalls.RealPath(store.Folders.Own) ?? store.Folders.Own;
+    private const int MaxReasonLength = 300;
 
-    /// <summary>Publishes the outputs of an attempt.</summary>
-    /// <exception cref="SwarmException">A path escapes the root or is taken, or the disk is full.</exception>
-    internal async ValueTask PublishAsync(IReadOnlyList<PublishItem> items, CancellationToken cancellationToken)
+    private readonly string _own = FileCalls.RealPath(store.Folders.Own) ?? store.Folders.Own;
+    private readonly PendingFiles _pending = new();
+    private readonly PathClaims _claims = new(store.Folders);
+
+    private string Root => store.Folders.Root;
+
+    /// <summary>Fails an attempt before its program runs if a destination is already known to be unusable.</summary>
+    /// <exception cref="SwarmException">A path escapes the root, or its folder may not be written.</exception>
+    internal void CheckDestinations(Workspace workspace)
     {
-        foreach (IGrouping<string, PublishItem> output in items.GroupBy(item => item.Place, StringComparer.Ordinal))
+        foreach (OutputPlace place in workspace.Outputs.Where(
+            place => place.Ref is DataRef.At && !workspace.Order.Spec.OptionalOutputs.Contains(place.Ref)))
         {
-            string place = SafePath.Prepare(store.Folders.Root, output.Key);
-            if (RefPath.IsWithin(place, _own))
+            string path = Path.Combine(Root, place.PublishedPath);
+            while (!Directory.Exists(path))
+            {
+                path = Path.GetDirectoryName(path)!;
+            }
+
+            string real = FileCalls.RealPath(path) ?? path;
+            if (!RefPath.IsWithin(real, FileCalls.RealPath(Root) ?? Root))
             {
                 throw new SwarmException(
-                    ErrorCode.BadReference, $"'{output.Key}' leads into the agent's own folder; publish elsewhere");
+                    ErrorCode.BadReference,
+                    $"'{Printable.Of(place.Ref.ToString())}' cannot be published: a link leads out of the agent's "
+                    + $"root, to '{Printable.Of(real)}'; mount that folder below the root, or publish elsewhere");
             }
 
-            bool isFolder = output.Any(item => item.Below.Length > 0);
-            bool isDone = isFolder
-                && FileCalls.Stat(place, follow: false) is null
-                && await TryPublishFolderAsync(output, place, cancellationToken);
-            if (!isDone)
+            // An output that is there already may need no change, and a folder may have writable subfolders.
+            if (!FileCalls.MayWrite(real) && !HasEntries(Path.Combine(Root, place.PublishedPath)))
             {
-                foreach (PublishItem item in output)
-                {
-                    await PublishFileAsync(item, SafePath.Prepare(store.Folders.Root, item.Target), cancellationToken);
-                }
+                throw NotPublished(place.PublishedPath, $"the agent's user may not write in '{Printable.Of(real)}'");
             }
         }
+    }
 
-        if (items is [{ Window.NotAfter: > 0 } first, ..])
+    /// <summary>Publishes the outputs of an attempt. After a failure, the destinations are as they were.</summary>
+    /// <param name="items">The outputs.</param>
+    /// <param name="runFolder">The attempt's workspace.</param>
+    /// <param name="order">The attempt; null if its result was accepted before this process started.</param>
+    /// <param name="cancellationToken">Canceled when the attempt is closed. It then replaces no file.</param>
+    /// <exception cref="SwarmException">A destination is unusable or taken, or the disk is full.</exception>
+    internal async ValueTask<Publication> PublishAsync(
+        IReadOnlyList<PublishItem> items, string runFolder, RunOrder? order, CancellationToken cancellationToken)
+    {
+        Publication publication = new(_pending, runFolder);
+        List<PreparedOutput> prepared = [];
+        string current = "";
+        bool isDone = false;
+        _pending.Begin();
+        try
+        {
+            foreach (IGrouping<string, PublishItem> output in items.GroupBy(item => item.Place, StringComparer.Ordinal))
+            {
+                current = output.Key;
+                prepared.Add(Locate(output, publication));
+                await PrepareAsync(prepared[^1], output, publication, cancellationToken);
+            }
+
+            await OrderTimesAsync(prepared, cancellationToken);
+            List<string> superseded = await FindSupersededAsync(items, order, cancellationToken);
+            lock (_pending.Gate)
+            {
+                // The core closes an attempt before it starts the next one, so a closed one cannot get past this.
+                cancellationToken.ThrowIfCancellationRequested();
+                IReadOnlySet<string> yielded = order is null ? new HashSet<string>() : _claims.Claim(order, items);
+                foreach (PreparedOutput output in prepared)
+                {
+                    current = output.Name;
+                    Commit(output, yielded, publication);
+                }
+
+                superseded.ForEach(publication.Remove);
+            }
+
+            isDone = true;
+            return publication;
+        }
+        catch (SwarmException failure) when (failure.Code == ErrorCode.TransferFailed)
+        {
+            throw NotPublished(current, (failure.InnerException ?? failure).Message);
+        }
+        catch (IOException failure) when (DiskFailure.IsFull(failure))
+        {
+            throw DiskFailure.Of(failure, Path.Combine(Root, current));
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            throw NotPublished(current, failure.Message);
+        }
+        finally
+        {
+            prepared.ForEach(output => output.RemoveTemporaries());
+            _pending.End();
+            if (!isDone)
+            {
+                publication.Withdraw();
+            }
+        }
+    }
+
+    private static bool HasEntries(string path) =>
+        File.Exists(path) || (Directory.Exists(path) && Directory.EnumerateFileSystemEntries(path).Any());
+
+    // Not an infrastructure failure: running the program again would end in the same way.
+    private SwarmException NotPublished(string place, string why) => new(
+        ErrorCode.OutputRejected,
+        $"'{Printable.Of(Path.Combine(Root, place))}' cannot be published: "
+        + $"{Printable.Of(why.TrimEnd('.'), MaxReasonLength)}; make its folder writable for the agent's user, and run "
+        + "'swarm campaign retry'");
+
+    private PreparedOutput Locate(IGrouping<string, PublishItem> output, Publication publication)
+    {
+        publication.NoteNewFolders(Path.GetDirectoryName(Path.Combine(Root, output.Key))!);
+        string place = SafePath.Prepare(Root, output.Key);
+        if (RefPath.IsWithin(place, _own))
+        {
+            throw new SwarmException(
+                ErrorCode.BadReference, $"'{output.Key}' leads into the agent's own folder; publish elsewhere");
+        }
+
+        bool isNewFolder = output.Any(item => item.Below.Length > 0) && FileCalls.Stat(place, follow: false) is null;
+        return new PreparedOutput(output.Key, place, isNewFolder ? DiskContentStore.TemporarySiblingOf(place) : null);
+    }
+
+    private async ValueTask PrepareAsync(
+        PreparedOutput output,
+        IEnumerable<PublishItem> items,
+        Publication publication,
+        CancellationToken cancellationToken)
+    {
+        foreach (PublishItem item in items)
+        {
+            string named = Path.Combine(Root, item.Target);
+            publication.NoteNewFolders(item.IsDirectory ? named : Path.GetDirectoryName(named)!);
+            string path = output.NewFolder is { } folder
+                ? SafePath.Prepare(folder, item.Below) : SafePath.Prepare(Root, item.Target);
+            if (item.IsDirectory)
+            {
+                MakeFolder(path);
+                output.Files.Add(new PreparedOutput.Entry(item, path, null));
+            }
+            else if (output.NewFolder is null && await IsPublishedAsync(item, path, cancellationToken))
+            {
+                output.Files.Add(new PreparedOutput.Entry(item, path, null));
+            }
+            else
+            {
+                string temporary = output.NewFolder is null ? DiskContentStore.TemporarySiblingOf(path) : path;
+                output.Files.Add(new PreparedOutput.Entry(item, path, temporary));
+                await store.PublishAsync(DigestOf(item), temporary, item.Executable, item.Mode, cancellationToken);
+            }
+        }
+    }
+
+    private static void MakeFolder(string path)
+    {
+        if (!FileCalls.TryMakeFolder(path) && !Directory.Exists(path))
+        {
+            throw new SwarmException(
+                ErrorCode.BadReference,
+                $"'{Printable.Of(path)}' is a file; remove it, or publish the folder under another name");
+        }
+    }
+
+    // Whether the file that is there can stay. A writable one is the user's own, whose mode is not ours to judge.
+    private async ValueTask<bool> IsPublishedAsync(PublishItem item, string path, CancellationToken cancellationToken)
+    {
+        _pending.Adopt(path);
+        if (FileCalls.Stat(path, follow: false) is not { } there)
+        {
+            return false;
+        }
+
+        if (there.IsFolder)
+        {
+            throw new SwarmException(
+                ErrorCode.BadReference,
+                $"'{Printable.Of(path)}' is a folder; remove it, or publish under another name");
+        }
+
+        ushort allowed = ContentModes.Of(item.Executable, item.Mode ?? FileStat.ReadOnly);
+        return there.IsExecutable == item.Executable
+            && (there.IsWritable || (there.Mode & FileStat.ReadOnly & ~allowed) == 0)
+            && await HasContentAsync(path, item.Content, cancellationToken);
+    }
+
+    private async ValueTask OrderTimesAsync(List<PreparedOutput> prepared, CancellationToken cancellationToken)
+    {
+        if (prepared is [{ Files: [{ Item.Window: { NotAfter: > 0 } window }, ..] }, ..])
         {
             await store.WriteOrder.ApplyAsync(
-                items.Where(item => !item.IsDirectory).Select(item => new OrderedFile(
-                    Path.Combine(store.Folders.Root, item.Target), DigestOf(item), 1, 0, item.WriteOrder)),
-                first.Window,
+                prepared.SelectMany(output => output.Files).Where(file => !file.Item.IsDirectory).Select(file =>
+                    new OrderedFile(file.Temporary ?? file.Path, DigestOf(file.Item), 1, 0, file.Item.WriteOrder)),
+                window,
                 cancellationToken);
         }
     }
 
-    // Returns false if the folder was created concurrently; its files are then published one by one.
-    private async ValueTask<bool> TryPublishFolderAsync(
-        IEnumerable<PublishItem> items, string place, CancellationToken cancellationToken)
+    // The unchanged files that an earlier attempt of the activity published, and that this one has not made.
+    private async ValueTask<List<string>> FindSupersededAsync(
+        IReadOnlyList<PublishItem> items, RunOrder? order, CancellationToken cancellationToken)
     {
-        string temporary = DiskContentStore.TemporarySiblingOf(place);
-        Directory.CreateDirectory(temporary);
-        try
+        List<string> superseded = [];
+        if (order is null || order.Attempt == Attempt.First)
         {
-            foreach (PublishItem item in items)
-            {
-                await PublishFileAsync(item, SafePath.Prepare(temporary, item.Below), cancellationToken);
-            }
+            return superseded;
+        }
 
-            Directory.Move(temporary, place);
-            return true;
-        }
-        catch (IOException failure)
+        Dictionary<string, PathClaims.Entry> claims;
+        lock (_pending.Gate)
         {
-            return Directory.Exists(place) ? false : throw DiskFailure.Of(failure, place);
+            claims = new(_claims.Of(order.Activity.Campaign), StringComparer.Ordinal);
         }
-        finally
+
+        HashSet<string> made = [.. items.Select(item => item.Target)];
+        foreach ((string target, PathClaims.Entry claim) in claims)
         {
-            FolderRemoval.Remove(temporary);
+            if (claim.Activity == order.Spec.Name && !made.Contains(target)
+                && await HasContentAsync(Path.Combine(Root, target), claim.Content, cancellationToken))
+            {
+                superseded.Add(SafePath.Prepare(Root, target));
+            }
         }
+
+        // Files in the activity's own folder have no claims. Those that are read-only links came from the store.
+        string own = Path.Combine(Root, PathClaims.OwnFolderOf(order));
+        EnumerationOptions all = new() { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
+        foreach (string path in Directory.Exists(own) ? Directory.GetFiles(own, "*", all) : [])
+        {
+            string target = Path.GetRelativePath(Root, path);
+            if (!made.Contains(target) && !claims.ContainsKey(target) && !AgentFolders.IsOwn(target)
+                && FileCalls.Stat(path, follow: false) is { IsWritable: false, Links: > 1 })
+            {
+                superseded.Add(path);
+            }
+        }
+
+        return superseded;
     }
 
-    private async ValueTask PublishFileAsync(PublishItem item, string target, CancellationToken cancellationToken)
+    private void Commit(PreparedOutput output, IReadOnlySet<string> yielded, Publication publication)
     {
-        if (item.IsDirectory)
+        if (output.NewFolder is { } folder && FileCalls.TryRename(folder, output.Path))
         {
-            if (!FileCalls.TryMakeFolder(target) && !Directory.Exists(target))
+            foreach (PreparedOutput.Entry file in output.Files.Where(file => !file.Item.IsDirectory))
             {
-                throw new SwarmException(
-                    ErrorCode.BadReference,
-                    $"'{Printable.Of(target)}' is a file; remove it, or publish the folder under another name");
+                publication.NoteCreated(Path.Combine(output.Path, file.Item.Below));
             }
 
+            output.Files.Clear();
             return;
         }
 
-        Digest digest = DigestOf(item);
-        FileStat? there = FileCalls.Stat(target, follow: false);
-        if (there is { IsFolder: true })
+        // Also for a new folder that another attempt has created meanwhile.
+        foreach ((PublishItem item, string path, string? temporary) in output.Files)
         {
-            throw new SwarmException(
-                ErrorCode.BadReference,
-                $"'{Printable.Of(target)}' is a folder; remove it, or publish under another name");
-        }
-
-        if (there is null || !await IsSameAsync(target, there.Value, digest, cancellationToken))
-        {
-            await store.PublishAsync(digest, target, item.Executable, cancellationToken);
+            string target = output.NewFolder is null ? path : SafePath.Prepare(Root, item.Target);
+            if (item.IsDirectory)
+            {
+                MakeFolder(target);
+            }
+            else if (temporary is not null && !(yielded.Contains(item.Target) && File.Exists(target)))
+            {
+                publication.Replace(target, temporary);
+            }
         }
     }
 
     private static Digest DigestOf(PublishItem item) => Digest.TryParse(item.Content, out Digest digest) ? digest
         : throw new SwarmException(ErrorCode.TransferFailed, $"'{Printable.Of(item.Content)}' is not a digest");
 
-    private static async ValueTask<bool> IsSameAsync(
-        string path, FileStat facts, Digest digest, CancellationToken cancellationToken) =>
-        facts.IsFile && (await FileHasher.HashAsync(path, cancellationToken)).Digest == digest;
+    private static async ValueTask<bool> HasContentAsync(
+        string path, string content, CancellationToken cancellationToken) =>
+        FileCalls.Stat(path, follow: false) is { IsFile: true } && FileCalls.MayRead(path)
+        && (await FileHasher.HashAsync(path, cancellationToken)).Digest.ToString() == content;
 }

@@ -202,7 +202,7 @@ internal sealed class DiskContentStore : IContentStore
         await AddAsync(digest, "", place =>
         {
             File.Move(partial, place, overwrite: true);
-            Seal(place, digest, executable: false);
+            Seal(place, digest, ContentModes.Of(executable: false));
             return ValueTask.CompletedTask;
         });
 
@@ -224,7 +224,7 @@ internal sealed class DiskContentStore : IContentStore
             await _sharing.LinkAsync(source, path, cancellationToken);
         }
 
-        FileCalls.SetMode(path, executable ? FileStat.Runnable : FileStat.ReadOnly);
+        FileCalls.SetMode(path, ContentModes.Like(source, executable));
     }
 
     /// <summary>
@@ -233,8 +233,9 @@ internal sealed class DiskContentStore : IContentStore
     internal async ValueTask ShareIntoAsync(
         Digest digest, string path, bool executable, CancellationToken cancellationToken)
     {
-        await _sharing.LinkAsync(await WithMode(digest, executable, cancellationToken), path, cancellationToken);
-        FileCalls.SetMode(path, executable ? FileStat.Runnable : FileStat.ReadOnly);
+        string source = await WithMode(digest, executable, cancellationToken);
+        await _sharing.LinkAsync(source, path, cancellationToken);
+        FileCalls.SetMode(path, ContentModes.Like(source, executable));
     }
 
     /// <summary>The path of a blob; null if it is not stored.</summary>
@@ -255,27 +256,28 @@ internal sealed class DiskContentStore : IContentStore
     internal ValueTask CopyAsync(string source, string target, CancellationToken cancellationToken) =>
         _sharing.CopyAsync(source, target, cancellationToken);
 
-    /// <summary>Atomically creates or replaces a path with a blob.</summary>
+    /// <summary>Creates a read-only file with a blob's content: a link if the blob has the right mode.</summary>
+    /// <param name="digest">The blob.</param>
+    /// <param name="path">The new file.</param>
+    /// <param name="executable">Whether it is executable.</param>
+    /// <param name="ownMode">The mode that its program gave it; null to go by the blob's.</param>
+    /// <param name="cancellationToken">Cancels the copying.</param>
     internal async ValueTask PublishAsync(
-        Digest digest, string path, bool executable, CancellationToken cancellationToken)
+        Digest digest, string path, bool executable, int? ownMode, CancellationToken cancellationToken)
     {
         string source = await WithMode(digest, executable, cancellationToken);
-        string temporary = TemporarySiblingOf(path);
-        try
+        int stored = FileCalls.Stat(source, follow: false)?.Mode ?? 0;
+        ushort mode = ContentModes.Of(executable, ownMode ?? stored);
+        if ((stored & FileStat.Runnable) == mode)
         {
-            await _sharing.LinkAsync(source, temporary, cancellationToken);
-            FileCalls.SetMode(temporary, executable ? FileStat.Runnable : FileStat.ReadOnly);
-            File.Move(temporary, path, overwrite: true);
+            await _sharing.LinkAsync(source, path, cancellationToken);
         }
-        catch (IOException failure)
+        else
         {
-            throw DiskFailure.Of(failure, path);
+            await _sharing.CopyAsync(source, path, cancellationToken);
         }
-        finally
-        {
-            // Renaming one hard link over another of the same file does nothing and leaves both.
-            File.Delete(temporary);
-        }
+
+        FileCalls.SetMode(path, mode);
     }
 
     /// <summary>
@@ -307,17 +309,18 @@ internal sealed class DiskContentStore : IContentStore
         return path;
     }
 
-    private static void Seal(string path, Digest digest, bool executable)
+    private static void Seal(string path, Digest digest, ushort mode)
     {
         ContentSeal.Apply(path, digest);
-        FileCalls.SetMode(path, executable ? FileStat.Runnable : FileStat.ReadOnly);
+        FileCalls.SetMode(path, mode);
     }
 
     private async ValueTask PutAsync(
         string path, string place, Digest digest, bool executable, CancellationToken cancellationToken)
     {
         // A file outside the agent's directory, or with another hard link, is not ours to seal or share.
-        if (!RefPath.IsWithin(path, _own) || FileCalls.Stat(path, follow: false) is { Links: > 1 })
+        FileStat? facts = FileCalls.Stat(path, follow: false);
+        if (!RefPath.IsWithin(path, _own) || facts is { Links: > 1 })
         {
             await _sharing.CopyAsync(path, place, cancellationToken);
         }
@@ -326,7 +329,9 @@ internal sealed class DiskContentStore : IContentStore
             await _sharing.LinkAsync(path, place, cancellationToken);
         }
 
-        Seal(place, digest, executable);
+        // Unrelated activities share the empty blob, so one private file must not decide its mode.
+        int ownMode = facts is { SizeBytes: > 0 } file ? file.Mode : FileStat.ReadOnly;
+        Seal(place, digest, ContentModes.Of(executable, ownMode));
     }
 
     // Hard links share their mode, so a blob may be stored twice: once executable and once not.
@@ -342,7 +347,7 @@ internal sealed class DiskContentStore : IContentStore
             source = await AddAsync(digest, suffix, async place =>
             {
                 await _sharing.CopyAsync(source, place, cancellationToken);
-                Seal(place, digest, executable);
+                Seal(place, digest, ContentModes.Like(source, executable));
             });
         }
 

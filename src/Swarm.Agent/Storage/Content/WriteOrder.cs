@@ -56,7 +56,7 @@ internal sealed class WriteOrder(FileSharing sharing)
             try
             {
                 await sharing.CopyAsync(entry.File.Path, copy, cancellationToken);
-                FileCalls.SetMode(copy, entry.Facts.IsExecutable ? FileStat.Runnable : FileStat.ReadOnly);
+                FileCalls.SetMode(copy, ContentModes.Of(entry.Facts.IsExecutable, entry.Facts.Mode));
                 FileCalls.TrySetWriteTime(copy, nanos);
                 File.Move(copy, entry.File.Path, overwrite: true);
             }

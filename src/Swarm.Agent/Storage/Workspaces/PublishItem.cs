@@ -5,8 +5,8 @@ using Swarm.Agent.Platform;
 namespace Swarm.Agent.Storage.Workspaces;
 
 /// <summary>
-/// A stored output file and its publication path. The list is saved in the attempt's folder before the result is
-/// reported, so that a restarted agent can still publish it.
+/// A stored output file and its publication path. The list is saved in the attempt's folder, where it protects the
+/// files from eviction until the log has decided on the result, also across a restart.
 /// </summary>
 /// <param name="Place">The published path of its declared output, relative to the agent's root.</param>
 /// <param name="Below">Its path below that; empty if the output is the file itself.</param>
@@ -28,6 +28,16 @@ internal sealed record PublishItem(string Place, string Below, string Content, b
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public WriteWindow Window { get; init; }
 
+    /// <summary>The mode that the program gave it; null if the program did not run in this attempt.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int? Mode { get; init; }
+
+    /// <summary>
+    /// Whether it is published before its result is reported. Releases up to 0.2.0 published afterwards.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool PrecedesResult { get; init; }
+
     /// <summary>The publication path, relative to the agent's root.</summary>
     internal string Target => RefPath.Join(Place, Below);
 
@@ -43,6 +53,8 @@ internal sealed record PublishItem(string Place, string Below, string Content, b
             IsDirectory = file.IsDirectory,
             WriteOrder = file.WriteOrder,
             Window = window,
+            Mode = workspace.OutputModes.TryGetValue(file.Path, out ushort mode) ? mode : null,
+            PrecedesResult = true,
         };
     }
 

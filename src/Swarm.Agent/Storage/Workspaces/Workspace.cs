@@ -7,7 +7,7 @@ namespace Swarm.Agent.Storage.Workspaces;
 
 /// <summary>
 /// An attempt's private folder, which contains its <c>@agentdir</c>, <c>@workingdir</c> and <c>@outputdir</c>. Its
-/// files become visible only when its result is accepted.
+/// outputs become visible only when it has succeeded.
 /// </summary>
 /// <remarks>
 /// It exists on disk only after <see cref="Create"/>, so an activity that needs no folder pays nothing.
@@ -68,6 +68,12 @@ internal sealed class Workspace
 
     /// <summary>The working and published paths of its outputs, in declaration order.</summary>
     internal IReadOnlyList<OutputPlace> Outputs { get; }
+
+    /// <summary>The modes that its program gave the output files, by their paths in the manifest.</summary>
+    internal Dictionary<string, ushort> OutputModes => field ??= new(StringComparer.Ordinal);
+
+    /// <summary>The stored outputs that it publishes; empty until they have been collected.</summary>
+    internal IReadOnlyList<PublishItem> Published { get; set; } = [];
 
     /// <summary>The result cache key; null if the outputs are not reusable.</summary>
     internal Digest? ReuseKey { get; set; }

@@ -1,0 +1,135 @@
+using Swarm.Agent.Platform;
+using Swarm.Agent.Storage.Content;
+
+namespace Swarm.Agent.Staging.Outputs;
+
+/// <summary>
+/// What one attempt changed at its destinations. It keeps the files that it replaced until the log has decided on the
+/// result, so that a rejected attempt can be taken back.
+/// </summary>
+internal sealed class Publication(PendingFiles pending, string runFolder)
+{
+    private readonly List<Change> _changes = [];
+    private readonly HashSet<string> _newFolders = new(StringComparer.Ordinal);
+
+    /// <summary>Notes which of a folder and its ancestors do not exist yet.</summary>
+    internal void NoteNewFolders(string folder)
+    {
+        while (!_newFolders.Contains(folder) && !Path.Exists(folder))
+        {
+            _newFolders.Add(folder);
+            folder = Path.GetDirectoryName(folder)!;
+        }
+    }
+
+    /// <summary>Notes a file that has appeared with its folder. The caller holds the gate.</summary>
+    internal void NoteCreated(string path) => Add(path, null);
+
+    /// <summary>Renames a file to its destination. The caller holds the gate.</summary>
+    internal void Replace(string path, string temporary) =>
+        Apply(path, () => File.Move(temporary, path, overwrite: true));
+
+    /// <summary>Removes a file. The caller holds the gate.</summary>
+    internal void Remove(string path) => Apply(path, () => File.Delete(path));
+
+    /// <summary>Makes the changes final, because the log has accepted the result.</summary>
+    internal void Confirm() => Settle(isWithdrawn: false);
+
+    /// <summary>Undoes the changes, except at paths that have changed again since.</summary>
+    internal void Withdraw() => Settle(isWithdrawn: true);
+
+    private void Apply(string path, Action change)
+    {
+        string? backup = FileCalls.Stat(path, follow: false) is { IsFolder: false } ? SetAside(path) : null;
+        try
+        {
+            change();
+        }
+        finally
+        {
+            Add(path, backup);
+        }
+    }
+
+    private void Add(string path, string? backup)
+    {
+        _changes.Add(new Change(path, backup, FileCalls.Stat(path, follow: false)));
+        pending.Add(path, this);
+    }
+
+    private string SetAside(string path)
+    {
+        string backup = DiskContentStore.TemporarySiblingOf(Path.Combine(runFolder, "replaced"));
+        if (FileCalls.TryLink(path, backup))
+        {
+            return backup;
+        }
+
+        // Another file system, or one without hard links, or a file of another user.
+        backup = DiskContentStore.TemporarySiblingOf(path);
+        if (!FileCalls.TryLink(path, backup))
+        {
+            File.Move(path, backup, overwrite: true);
+        }
+
+        return backup;
+    }
+
+    private void Settle(bool isWithdrawn)
+    {
+        lock (pending.Gate)
+        {
+            foreach (Change change in _changes)
+            {
+                if (pending.Remove(change.Path, this) && isWithdrawn && change.IsLatest())
+                {
+                    change.Undo();
+                }
+
+                if (change.Backup is { } backup)
+                {
+                    FileCalls.TryDelete(backup);
+                }
+            }
+
+            if (isWithdrawn && pending.IsQuiet)
+            {
+                foreach (string folder in _newFolders.OrderByDescending(folder => folder.Length))
+                {
+                    FileCalls.TryRemoveEmpty(folder);
+                }
+            }
+
+            _changes.Clear();
+            _newFolders.Clear();
+        }
+    }
+
+    private sealed record Change(string Path, string? Backup, FileStat? Left)
+    {
+        // The status of a link into the store changes with each other link to it, so only its inode can be compared.
+        internal bool IsLatest()
+        {
+            FileStat? now = FileCalls.Stat(Path, follow: false);
+            return Left is { Links: > 1 } link ? now?.Inode == link.Inode : now == Left;
+        }
+
+        internal void Undo()
+        {
+            if (Backup is null)
+            {
+                FileCalls.TryDelete(Path);
+                return;
+            }
+
+            try
+            {
+                File.Move(Backup, Path, overwrite: true);
+            }
+            catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+            {
+                // The rejected attempt's file is complete, and stays until another attempt replaces it.
+            }
+        }
+    }
+}
