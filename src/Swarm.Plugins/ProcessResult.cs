@@ -15,6 +15,9 @@ public sealed record ProcessResult(ProcessEnd End, int ExitCode, string OutputTa
     /// <summary>Whether the standard output file is truncated, because of the size limit or a full disk.</summary>
     public bool IsOutputCut { get; init; }
 
-    /// <summary>If it exited with 0 and a line matched a failure pattern: the stream, pattern and line.</summary>
+    /// <summary>
+    /// Why it failed although it exited with 0: the stream, pattern and line that matched a failure pattern, or the
+    /// output that a background process did not finish.
+    /// </summary>
     public string? FailureMatch { get; init; }
 }

@@ -82,6 +82,40 @@ internal static class ProcessTable
         }
     }
 
+    /// <summary>A process's command name; empty if it has gone.</summary>
+    internal static string NameOf(int pid) => ProcFile.Read($"/proc/{pid}/comm")?.TrimEnd() ?? "";
+
+    /// <summary>Whether a process that is not reaped yet ended with a signal or an exit code other than 0.</summary>
+    internal static bool HasFailed(int pid)
+    {
+        // The wait status is field 52, and the fields after the name begin with the third.
+        string text = ProcFile.Read($"/proc/{pid}/stat") ?? "";
+        return text[(text.LastIndexOf(')') + 1)..].Trim().Split(' ').ElementAtOrDefault(52 - 3) is not (null or "0");
+    }
+
+    /// <summary>A process's open files; none if it has gone or may not be inspected.</summary>
+    internal static List<(string Descriptor, string Path, bool IsWritable)> OpenFilesOf(int pid)
+    {
+        List<(string, string, bool)> files = [];
+        try
+        {
+            foreach (string link in Directory.EnumerateFileSystemEntries($"/proc/{pid}/fd"))
+            {
+                // The mode of the link is that of the descriptor.
+                if (new FileInfo(link).LinkTarget is { } path && FileCalls.Stat(link, follow: false) is { } facts)
+                {
+                    files.Add((Path.GetFileName(link), path, facts.IsWritable));
+                }
+            }
+        }
+        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
+        {
+            // It has no more of them.
+        }
+
+        return files;
+    }
+
     private static IEnumerable<int> All()
     {
         foreach (string folder in Directory.EnumerateDirectories("/proc"))

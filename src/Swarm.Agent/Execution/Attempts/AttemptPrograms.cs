@@ -4,6 +4,7 @@ using Swarm.Agent.Execution.Isolation;
 using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Programs;
+using Swarm.Agent.Staging.Outputs;
 using Swarm.Agent.Storage.Workspaces;
 using Swarm.Plugins;
 
@@ -22,6 +23,7 @@ internal sealed class AttemptPrograms(
 
     private readonly Lock _gate = new();
     private Confinement? _confinement;
+    private BackgroundWriters? _writers;
     private Container? _container;
     private SandboxNetwork? _network;
     private IReadOnlyList<int> _gpus = [];
@@ -149,6 +151,11 @@ internal sealed class AttemptPrograms(
             };
         }
 
+        if (_writers is { HasGivenUp: true } && outcome.Code == ErrorCode.ExitCode)
+        {
+            return outcome with { Code = ErrorCode.OutputRejected };
+        }
+
         return ScriptHints.Add(outcome, workspace);
     }
 
@@ -210,9 +217,17 @@ internal sealed class AttemptPrograms(
                 _container is { IsOutsideProcessTree: true } && Needs is { } needs
                     ? needs with { MemoryBytes = 0 } : Needs);
             confinement.Grace = IsExternal ? null : Checkpointer.GraceOf(workspace.Order.Spec, Options);
+
+            // A container ends with its program, so there is nothing left to wait for.
+            if (!IsExternal && _container is null
+                && workspace.Outputs.Count + workspace.Order.Spec.OutputPatterns.Count > 0)
+            {
+                _writers ??= new BackgroundWriters(workspace.Root, IsOutput, runner.Time);
+            }
         }
 
-        ValueTask<ProcessResult> Run(ProcessSpec one) => runner.RunAsync(one, confinement, cancellationToken);
+        ValueTask<ProcessResult> Run(ProcessSpec one) =>
+            runner.RunAsync(one, confinement, _writers, cancellationToken);
         ProcessResult result = IsExternal ? await Run(process)
             : _container is { } container ? await container.RunAsync(process, Run)
             : IsSandboxed ? await Run(Sandbox.Wrap(process, hidden, workspace, Options, _network))
@@ -236,6 +251,21 @@ internal sealed class AttemptPrograms(
         {
             runner.Gpus.Release(Interlocked.Exchange(ref _gpus, []));
         }
+    }
+
+    private bool IsOutput(string real)
+    {
+        string root = FileCalls.RealPath(workspace.Root) ?? workspace.Root;
+        if (!RefPath.IsWithin(real, root))
+        {
+            return false;
+        }
+
+        string path = workspace.Root + real[root.Length..];
+        return workspace.Outputs.Any(
+                place => FileCalls.RealPath(place.WorkPath) is { } output && RefPath.IsWithin(real, output))
+            || (RefPath.IsWithin(path, workspace.OutputDir) && workspace.Order.Spec.OutputPatterns.Any(
+                pattern => new OutputGlob(pattern.Glob).Covers(Path.GetRelativePath(workspace.OutputDir, path))));
     }
 
     private async ValueTask EndAsync()

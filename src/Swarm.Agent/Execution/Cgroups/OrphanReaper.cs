@@ -28,6 +28,11 @@ internal sealed class OrphanReaper(TimeProvider time)
         }
     }
 
+    /// <summary>The orphans in a program's session, and those of its attempt that made their own.</summary>
+    internal static IEnumerable<int> LeftBy(int program, string runFolder) => Read().Where(
+        pid => !MemoryMonitor.Has(pid) && ProcessStat.Read(pid) is { } seen
+            && (seen.Session == program || (!MemoryMonitor.Has(seen.Session) && IsOf(runFolder, pid))));
+
     // Orphans become children of the main thread. Programs that we started are registered, and helper tools are in our
     // session.
     private static bool KillOnce(string runFolder)

@@ -49,8 +49,13 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
         RunAsync(process, Confinement.None, cancellationToken);
 
     /// <summary>Runs a program to completion within resource limits.</summary>
+    internal ValueTask<ProcessResult> RunAsync(
+        ProcessSpec process, Confinement confinement, CancellationToken cancellationToken) =>
+        RunAsync(process, confinement, null, cancellationToken);
+
+    /// <summary>The same, waiting also for the <paramref name="writers"/> that it leaves behind.</summary>
     internal async ValueTask<ProcessResult> RunAsync(
-        ProcessSpec process, Confinement confinement, CancellationToken cancellationToken)
+        ProcessSpec process, Confinement confinement, BackgroundWriters? writers, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         if (ProgramFinder.Find(process) is not { } path)
@@ -65,18 +70,20 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
         try
         {
             (child, int refused) = await StartWithRetryAsync(
-                path, process, streams, confinement, cancellationToken);
+                path, process, streams, confinement, writers is not null, cancellationToken);
             if (child is null)
             {
                 return NotStarted(ProgramFinder.Explain(refused, path, process));
             }
 
             await RecordAsync(slot, child);
-            bool inTime = await WaitWithTimeoutAsync(
-                child, process.TimeLimit, confinement.Grace ?? options.KillGrace, cancellationToken);
+            (bool inTime, string? unfinished) = await WaitWithTimeoutAsync(
+                child, writers, process.TimeLimit, confinement.Grace ?? options.KillGrace, cancellationToken);
             ProgramExit exit = await child.Ended;
             await WaitForGroupExitAsync(child.Pid);
-            return streams.Complete(Result(exit, inTime, child, confinement), cancellationToken);
+            ProcessResult result = streams.Complete(Result(exit, inTime, child, confinement), cancellationToken);
+            return unfinished is not null && result is { End: ProcessEnd.Exited, ExitCode: 0 }
+                ? result with { FailureMatch = unfinished } : result;
         }
         finally
         {
@@ -108,13 +115,14 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
         ProcessSpec process,
         ProgramStreams streams,
         Confinement confinement,
+        bool keepsGroup,
         CancellationToken cancellationToken)
     {
-        ChildProcess? child = Start(path, process, streams, confinement, out int refused);
+        ChildProcess? child = Start(path, process, streams, confinement, keepsGroup, out int refused);
         for (int poll = 0; refused == Libc.TextBusy && poll < MaxPolls; poll++)
         {
             await Task.Delay(s_pollInterval, time, cancellationToken);
-            child = Start(path, process, streams, confinement, out refused);
+            child = Start(path, process, streams, confinement, keepsGroup, out refused);
         }
 
         return (child, refused);
@@ -122,7 +130,12 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
 
     // Returns null if the spawn fails. The descriptors opened for it are closed on every path.
     private ChildProcess? Start(
-        string path, ProcessSpec process, ProgramStreams streams, Confinement confinement, out int refused)
+        string path,
+        ProcessSpec process,
+        ProgramStreams streams,
+        Confinement confinement,
+        bool keepsGroup,
+        out int refused)
     {
         Stack<int> opened = new();
         try
@@ -142,7 +155,7 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
 
             ChildProcess child = ChildProcess.Adopt(pid, output, error, _watcher);
             opened = new Stack<int>([outputEnd, errorEnd]);
-            child.Watch();
+            child.Watch(keepsGroup);
             Limits.Watch.Add(child, confinement);
             return child;
         }
@@ -174,25 +187,39 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
         }
         catch (IOException)
         {
-            child.Signal(Libc.SignalKill);
+            child.Kill();
             await child.Ended;
             throw;
         }
     }
 
-    private async Task<bool> WaitWithTimeoutAsync(
-        ChildProcess child, TimeSpan? limit, TimeSpan grace, CancellationToken cancellationToken)
+    private async Task<(bool InTime, string? Unfinished)> WaitWithTimeoutAsync(
+        ChildProcess child,
+        BackgroundWriters? writers,
+        TimeSpan? limit,
+        TimeSpan grace,
+        CancellationToken cancellationToken)
     {
         TimeSpan wait = limit is { } some && some < s_maxTimeLimit ? some : Timeout.InfiniteTimeSpan;
         try
         {
-            await child.Ended.WaitAsync(wait, time, cancellationToken);
-            return true;
+            if (writers is null)
+            {
+                await child.Ended.WaitAsync(wait, time, cancellationToken);
+                return (true, null);
+            }
+
+            long start = time.GetTimestamp();
+            await child.LeaderExited.WaitAsync(wait, time, cancellationToken);
+            string? unfinished =
+                await writers.WaitAsync(child.Pid, time.GetElapsedTime(start), limit, cancellationToken);
+            child.Kill();
+            return (true, unfinished);
         }
         catch (TimeoutException)
         {
             await TerminateAsync(child, grace);
-            return false;
+            return (false, null);
         }
         catch (OperationCanceledException)
         {

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Swarm.Agent.Platform;
 
 namespace Swarm.Agent.Execution.Spawning;
@@ -65,11 +66,14 @@ internal sealed class ChildProcess
     }
 
     /// <summary>Starts reading its output and waiting for its exit, and kills it on failure.</summary>
+    /// <param name="keepsGroup">Whether the group outlives its leader until <see cref="Kill"/>.</param>
     /// <exception cref="IOException">The epoll registration failed.</exception>
-    internal void Watch()
+    internal void Watch(bool keepsGroup)
     {
         lock (_gate)
         {
+            _hasGrace = keepsGroup;
+
             // Under the lock, so that no callback runs before all watch ids are set.
             try
             {
@@ -111,7 +115,7 @@ internal sealed class ChildProcess
         }
     }
 
-    /// <summary>Kills the rest of the group after <see cref="Terminate"/>.</summary>
+    /// <summary>Kills the rest of the group.</summary>
     internal void Kill()
     {
         ProgramExit exit;
@@ -129,7 +133,9 @@ internal sealed class ChildProcess
                 return;
             }
 
-            exit = Reap(new byte[BufferSizeBytes]);
+            byte[] buffer = ArrayPool<byte>.Shared.Rent(BufferSizeBytes);
+            exit = Reap(buffer);
+            ArrayPool<byte>.Shared.Return(buffer);
         }
 
         _ended.SetResult(exit);

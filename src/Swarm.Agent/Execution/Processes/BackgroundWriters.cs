@@ -1,0 +1,114 @@
+using Swarm.Agent.Execution.Cgroups;
+using Swarm.Agent.Platform;
+
+namespace Swarm.Agent.Execution.Processes;
+
+/// <summary>
+/// Waits for processes that outlive their program and are still writing an output, such as the compressor in
+/// <c>&gt;(gzip &gt; f)</c>. If the program leaves no process, that costs one read of the agent's list of children.
+/// </summary>
+/// <param name="runFolder">The attempt's workspace, which identifies processes that left their session.</param>
+/// <param name="isOutput">Whether a real path is that of an output file.</param>
+/// <param name="time">The clock.</param>
+internal sealed class BackgroundWriters(string runFolder, Predicate<string> isOutput, TimeProvider time)
+{
+    private const int MaxPauseMillis = 100;
+    private const int MaxProcesses = 4096;
+    private const string Pipe = "pipe:";
+
+    // How long a process that computes, or reads the rest of a pipe, is given to open an output.
+    private static readonly TimeSpan s_settleTime = TimeSpan.FromSeconds(2);
+
+    /// <summary>The least time that writers get. They get as long as their program ran, if that is longer.</summary>
+    internal TimeSpan MinWait { get; init; } = TimeSpan.FromMinutes(1);
+
+    /// <summary>Whether the writers of some program did not end in time.</summary>
+    internal bool HasGivenUp { get; private set; }
+
+    /// <summary>Waits until no process that a program left behind writes an output.</summary>
+    /// <param name="program">The program, which has exited and is not reaped yet.</param>
+    /// <param name="ran">How long it ran.</param>
+    /// <param name="limit">Its time limit, which includes this wait; null for none.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <returns>What is still being written, with the remedy; null if nothing is.</returns>
+    /// <exception cref="TimeoutException">The time limit has passed.</exception>
+    internal async ValueTask<string?> WaitAsync(
+        int program, TimeSpan ran, TimeSpan? limit, CancellationToken cancellationToken)
+    {
+        List<int> left = LeftBy(program);
+        if (left.Count == 0 || ProcessTable.HasFailed(program))
+        {
+            return null;
+        }
+
+        long start = time.GetTimestamp();
+        TimeSpan lastWrite = TimeSpan.Zero;
+        bool wasIdle = false;
+        for (int poll = 1; ; poll++)
+        {
+            (string? writing, bool isBusy) = Inspect(left);
+            TimeSpan waited = time.GetElapsedTime(start);
+            lastWrite = writing is null ? lastWrite : waited;
+            bool isIdle = writing is null && (!isBusy || waited - lastWrite > s_settleTime || ran + waited > limit);
+
+            // One look can miss a process that starts or ends meanwhile.
+            if (isIdle && wasIdle)
+            {
+                return null;
+            }
+
+            if (writing is not null && ran + waited > limit)
+            {
+                throw new TimeoutException();
+            }
+
+            if (writing is not null && waited > MinWait && waited > ran)
+            {
+                HasGivenUp = true;
+                return $"{writing} {(long)waited.TotalSeconds} s later; end the script with 'wait', or stop that "
+                    + "process before the script ends";
+            }
+
+            wasIdle = isIdle;
+            await Task.Delay(TimeSpan.FromMilliseconds(Math.Min(poll, MaxPauseMillis)), time, cancellationToken);
+            left = LeftBy(program);
+        }
+    }
+
+    private List<int> LeftBy(int program)
+    {
+        List<int> left = [.. OrphanReaper.LeftBy(program, runFolder)];
+        for (int i = 0; i < left.Count && left.Count < MaxProcesses; i++)
+        {
+            left.AddRange(ProcessTable.ChildrenOf(left[i]));
+        }
+
+        return left;
+    }
+
+    private (string? Writing, bool IsBusy) Inspect(List<int> processes)
+    {
+        HashSet<string> read = new(StringComparer.Ordinal);
+        HashSet<string> written = new(StringComparer.Ordinal);
+        bool isBusy = false;
+        foreach (int pid in processes)
+        {
+            isBusy |= ProcessStat.Read(pid) is null or { State: 'R' or 'D' };
+            foreach ((string descriptor, string path, bool isWritable) in ProcessTable.OpenFilesOf(pid))
+            {
+                if (isWritable && isOutput(path))
+                {
+                    return ($"the background process '{Printable.Of(ProcessTable.NameOf(pid))}' still had "
+                        + $"'{Printable.Of(Path.GetFileName(path))}' open for writing", true);
+                }
+
+                if (path.StartsWith(Pipe, StringComparison.Ordinal) && (isWritable || descriptor == "0"))
+                {
+                    (isWritable ? written : read).Add(path);
+                }
+            }
+        }
+
+        return (null, isBusy || !read.IsSubsetOf(written));
+    }
+}

@@ -1,0 +1,98 @@
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Execution.Cgroups;
+using Swarm.Agent.Execution.Processes;
+using Swarm.Agent.Platform;
+using Swarm.Core.Messages;
+using Swarm.IntegrationTests.Staging;
+using Swarm.Model;
+using Swarm.Plugins;
+using Xunit;
+
+namespace Swarm.IntegrationTests.Execution;
+
+/// <summary>An output that a background process writes is complete, or its attempt fails.</summary>
+public sealed class BackgroundWriterTests : IAsyncLifetime
+{
+    // It begins to write only after the shell has exited and closed the pipe.
+    private const string Late = "{ cat; sleep 0.2; echo 2; }";
+
+    private readonly TestNet _net = TestNet.Create();
+    private readonly TestSite _site;
+
+    public BackgroundWriterTests() => _site = _net.Add("alpha");
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await _net.DisposeAsync();
+
+    [Theory]
+    [InlineData($"echo 1 > >({Late} | sort | cat > d/out)")]
+    [InlineData("exec > d/out; echo 1; { sleep 0.2; echo 2; } &")]
+    [InlineData("exec > d/out; echo 1; setsid sh -c 'sleep 0.2; echo 2' &")]
+    [InlineData($"sleep 300 & echo 1 > >({Late} > d/out)")]
+    public Task A_writer_is_waited_for(string line) => AssertWholeAsync(Bash(line));
+
+    [Fact]
+    public Task So_is_the_writer_of_a_file_that_a_pattern_matches() => AssertWholeAsync(
+        Bash($"echo 1 > >({Late} > d/out)") with { Outputs = [], OutputPatterns = [new OutputPattern("d/o*")] });
+
+    [Fact]
+    public Task So_is_the_writer_of_a_map_element() => AssertWholeAsync(Orders.Spec(
+        "map", ["bash", "-c", "mkdir d; echo 1 > >( (cat; sleep 0.2; echo 2) > d/out)"], "d", ("count", "1")));
+
+    [RequiresTool("bwrap")]
+    public Task So_is_a_writer_in_a_sandbox() => AssertWholeAsync(Bash($"echo 1 > >({Late} > d/out)") with
+    {
+        Options = new Dictionary<string, string> { [CommonOptions.Sandbox] = "" },
+    });
+
+    [Fact]
+    public Task A_process_that_writes_no_output_is_not_waited_for() =>
+        AssertWholeAsync(Bash("seq 2 > d/out; sleep 300 < d/out > scratch &"));
+
+    [Fact]
+    public async Task A_script_that_failed_does_not_wait_for_its_writers()
+    {
+        ActivityOutcome.Failed failed = await _site.Fail(Orders.Single(Bash("exec > d/out; sleep 300 & exit 3")));
+
+        Assert.Equal("exit code 3", failed.Message);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_writer_that_does_not_end_fails_its_program(bool hasTimeLimit)
+    {
+        using TempFolder folder = new();
+        using PidRegistry records = new(new AgentFolders(folder.Below("root")));
+        records.Clear();
+        using ProcessRunner runner = new(new ExecutionOptions(), records, TimeProvider.System);
+        BackgroundWriters writers = new(folder.Below("run"), path => path.EndsWith("/out"), TimeProvider.System)
+        {
+            MinWait = hasTimeLimit ? TimeSpan.MaxValue : TimeSpan.Zero,
+        };
+        ProcessSpec process = new()
+        {
+            FileName = "/bin/sh",
+            Arguments = ["-c", "exec > out; /bin/sleep 300 &"],
+            WorkingDirectory = folder.Below("root"),
+            Environment = new Dictionary<string, string>(),
+            TimeLimit = hasTimeLimit ? TimeSpan.FromMilliseconds(200) : null,
+        };
+
+        ProcessResult result = await runner.RunAsync(process, Confinement.None, writers, CancellationToken.None);
+
+        Assert.Equal(hasTimeLimit ? ProcessEnd.TimedOut : ProcessEnd.Exited, result.End);
+        Assert.Equal(!hasTimeLimit, result.FailureMatch?.Contains("still had 'out' open for writing") == true);
+    }
+
+    private static ActivitySpec Bash(string line) => Orders.Spec("shell", ["bash", "-c", $"mkdir d; {line}"], "d");
+
+    private async Task AssertWholeAsync(ActivitySpec spec)
+    {
+        RunOrder order = Orders.Single(spec);
+        await _site.Succeed(order);
+
+        Assert.Equal("1\n2\n", _site.Read($"campaigns/{order.Activity.Campaign}/make/d/out"));
+    }
+}
