@@ -275,6 +275,8 @@ internal static class AgentComponents
                 reader.QueryAsync((core, _) => core.Queries.Find(campaign)?.Owner.VerificationError, token),
             CheckGenerated = (owner, activities, token) =>
                 GeneratedWorkCheck.RunAsync(reader, owner, activities, token),
+            HasUntriedAgent = (activity, token) =>
+                reader.QueryAsync((core, _) => core.Queries.HasUntriedMember(activity, options.Id), token),
             AllocationEnding = options.Shift.For is null ? default : provider.Get<AgentLifetime>().Interrupted,
             HiddenPaths =
             [

@@ -198,7 +198,7 @@ internal sealed class DataFabric : IAsyncDisposable
         }
         catch (StagingEndedException ended)
         {
-            return new StagingResult([], transfers.Bytes, ended.Outcome);
+            return new StagingResult([], transfers.Bytes, ended.Outcome) { FinalCode = ended.FinalCode };
         }
     }
 

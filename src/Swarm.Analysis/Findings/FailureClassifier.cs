@@ -38,6 +38,7 @@ internal static partial class FailureClassifier
             ErrorCode.InputMissing => FailureRule.MissingInput,
             ErrorCode.BadReference => head.Contains("' did not produce '", StringComparison.Ordinal)
                 || head.Contains("' does not exist", StringComparison.Ordinal)
+                || head.StartsWith("the input is not available")
                     ? FailureRule.MissingInput : FailureRule.BadReference,
             ErrorCode.ChecksumMismatch => FailureRule.Checksum,
             ErrorCode.TransferFailed => FailureRule.Transfer,

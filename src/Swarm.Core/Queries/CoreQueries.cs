@@ -243,6 +243,12 @@ public sealed class CoreQueries
         ];
     }
 
+    /// <summary>Whether a member other than this one could run an activity and has not failed at it.</summary>
+    public bool HasUntriedMember(ActivityId activity, AgentId self) =>
+        _state.Ledger.Find(activity.Campaign) is { } campaign
+        && EligibleMembers.Others(campaign, activity.Index, View, _state.Ledger.Silent)
+            .Any(member => member.Agent != self);
+
     /// <summary>Why neither a member nor its pilots would run an owner's activity; null if one would.</summary>
     public string? GetRefusalReason(Member member, CampaignOwner owner, ActivitySpec activity) =>
         CanPilotsRun(member, owner, activity) ? null : _authorizer.GetRefusalReason(member, owner, activity);

@@ -103,6 +103,7 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
         {
             CheckpointPeers = null!,
             CheckGenerated = null!,
+            HasUntriedAgent = null!,
             GetRevocationReason = null!,
             FindLostInputs = null!,
             GetOwnerError = null!,

@@ -39,7 +39,7 @@ public sealed class HttpAccessTests : TestWithPrograms
     [Theory]
     [InlineData(400, ErrorCode.BadReference)]
     [InlineData(403, ErrorCode.NotAllowed)]
-    [InlineData(404, ErrorCode.InputMissing)]
+    [InlineData(404, ErrorCode.BadReference)]
     public async Task A_refusal_fails_at_once_without_the_query(int status, ErrorCode code)
     {
         ConcurrentQueue<string> methods = new();

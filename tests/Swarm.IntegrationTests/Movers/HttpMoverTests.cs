@@ -175,7 +175,7 @@ public sealed class HttpMoverTests
     }
 
     [Theory]
-    [InlineData(404, ErrorCode.InputMissing)]
+    [InlineData(404, ErrorCode.BadReference)]
     [InlineData(403, ErrorCode.NotAllowed)]
     [InlineData(503, ErrorCode.TransferFailed)]
     public async Task The_HTTP_status_determines_the_error_code(int status, ErrorCode code)
@@ -212,9 +212,9 @@ public sealed class HttpMoverTests
 
         ActivityOutcome outcome = await net.Add("alpha").Start(Use($"https://127.0.0.1:{web.Port}/x"));
 
-        ActivityOutcome.Released released = Assert.IsType<ActivityOutcome.Released>(outcome);
-        Assert.Equal((ErrorCode.PeerRefused, 0), (released.Code, asked));
-        Assert.Contains("SSL_CERT_FILE", released.Message, StringComparison.Ordinal);
+        ActivityOutcome.Failed failed = Assert.IsType<ActivityOutcome.Failed>(outcome);
+        Assert.Equal((ErrorCode.PeerRefused, 0), (failed.Code, asked));
+        Assert.Contains("SSL_CERT_FILE", failed.Message, StringComparison.Ordinal);
     }
 
     private static RunOrder Use(string reference) => Orders.Single(Orders.Sh("use", "true").Reads(reference));

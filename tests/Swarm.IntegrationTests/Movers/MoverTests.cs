@@ -165,7 +165,7 @@ public sealed class MoverTests
         await using TestNet net = NetFor(host);
         TestSite site = net.Add("alpha");
 
-        await Refused(site, host.Ref("nothing"), ErrorCode.InputMissing, "check that the path exists");
+        await Refused(site, host.Ref("nothing"), ErrorCode.BadReference, "check that the path exists");
         host.SetPassword("wrong");
         await Refused(site, host.Ref("f"), ErrorCode.PeerRefused, "movers.rsyncPasswordFile");
     }

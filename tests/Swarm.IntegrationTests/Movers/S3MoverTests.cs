@@ -59,7 +59,7 @@ public sealed class S3MoverTests : TestWithPrograms
 
         Assert.Equal(ErrorCode.NotAllowed, (await site.Fail(Use("s3://data/set", "true").By("bob"))).Code);
         Assert.Equal(ErrorCode.NotAllowed, (await site.Fail(Use("s3://data2/set", "true").By("ann"))).Code);
-        Assert.Equal(ErrorCode.InputMissing, (await site.Fail(Use("s3://data/none", "true").By("ann"))).Code);
+        Assert.Equal(ErrorCode.BadReference, (await site.Fail(Use("s3://data/none", "true").By("ann"))).Code);
 
         // A listing has more than one page.
         Directory.CreateDirectory(_files.Below("many"));

@@ -84,6 +84,7 @@ internal sealed class TestSite : IAsyncDisposable
         {
             CheckpointPeers = (_, _) => Task.FromResult<Member[]>([]),
             CheckGenerated = (_, _, _) => Task.FromResult<CampaignProblem[]>([]),
+            HasUntriedAgent = (_, _) => Task.FromResult(true),
             GetRevocationReason = _ => null,
             FindLostInputs = (_, _, _) => Task.FromResult<IReadOnlyList<LostOutput>?>(null),
             GetOwnerError = (_, _) => Task.FromResult<string?>(null),

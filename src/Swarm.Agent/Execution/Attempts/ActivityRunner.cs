@@ -101,6 +101,9 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
     /// </summary>
     internal required Func<CampaignId, CancellationToken, Task<string?>> GetOwnerError { get; init; }
 
+    /// <summary>Tells whether another agent could run an activity and has not failed at it yet.</summary>
+    internal required Func<ActivityId, CancellationToken, Task<bool>> HasUntriedAgent { get; init; }
+
     /// <summary>
     /// Canceled when the batch system ends the job in which this agent runs, and with it all programs. It is never
     /// canceled outside a pilot.
@@ -123,6 +126,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
             order, _fabric, _agent, _plugins, _processes, _mounts, HiddenPaths, _time, _logger, _environment, _resume)
         {
             CheckGenerated = (activities, token) => CheckGenerated(order.Owner, activities, token),
+            HasUntriedAgent = token => HasUntriedAgent(order.Activity, token),
             Prefetched = _prefetcher.Take(order.Activity, order.Attempt),
         };
         RunState state = new(run, _stopToken);

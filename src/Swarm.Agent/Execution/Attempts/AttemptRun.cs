@@ -85,6 +85,9 @@ internal sealed class AttemptRun(
         init;
     }
 
+    /// <summary>Whether another agent could run the activity and has not failed at it yet.</summary>
+    internal required Func<CancellationToken, Task<bool>> HasUntriedAgent { get; init; }
+
     /// <summary>The fetch that began while it waited for resources, with its bytes; null for none.</summary>
     internal Task<long>? Prefetched { get; init; }
 
@@ -286,6 +289,12 @@ internal sealed class AttemptRun(
                 StagedBytes = prefetchedBytes + _staging.StagedBytes,
                 StagingMicros = MicrosSince(start),
             };
+            if (_staging is { Ended: ActivityOutcome.Failed here, FinalCode: { } final }
+                && !await HasUntriedAgent(cancellationToken))
+            {
+                return Failed(final, here.Message);
+            }
+
             if (_staging.Ended is { } ended)
             {
                 return ended is ActivityOutcome.Failed failed ? failed with { Figures = _figures } : ended;
@@ -514,7 +523,18 @@ internal sealed class AttemptRun(
     private async ValueTask<ActivityOutcome> CollectOutputsAsync(CancellationToken cancellationToken)
     {
         long start = time.GetTimestamp();
-        OutputManifest manifest = await fabric.CollectOutputsAsync(Workspace, cancellationToken);
+        OutputManifest manifest;
+        try
+        {
+            manifest = await fabric.CollectOutputsAsync(Workspace, cancellationToken);
+        }
+        catch (SwarmException refused) when (refused.Code == ErrorCode.PeerRefused)
+        {
+            // Another agent may have a key that the destination of an upload accepts.
+            return Failed(
+                await HasUntriedAgent(cancellationToken) ? refused.Code : ErrorCode.NotAllowed, refused.Message);
+        }
+
         _figures = _figures with { KeepMicros = MicrosSince(start) };
         if (processes.Limits.CheckOutputSize(manifest.TotalBytes) is { } tooMuch)
         {

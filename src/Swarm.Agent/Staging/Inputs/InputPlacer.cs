@@ -147,8 +147,9 @@ internal sealed class InputPlacer(
         if (input.Ref.WhyNot(found) is { } why)
         {
             // Another agent may have the right file at this place.
-            throw StagingEndedException.Failed(
-                file.Digest is null ? ErrorCode.ChecksumMismatch : ErrorCode.BadReference, why);
+            throw file.Digest is null
+                ? StagingEndedException.NotHere(ErrorCode.ChecksumMismatch, why, ErrorCode.BadReference)
+                : StagingEndedException.Failed(ErrorCode.BadReference, why);
         }
     }
 

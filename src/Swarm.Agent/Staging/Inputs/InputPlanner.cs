@@ -56,7 +56,7 @@ internal sealed class InputPlanner(
         : Parallel.ForEachAsync(
             items, new ParallelOptions { MaxDegreeOfParallelism = MaxOpenFetches }, (item, _) => new(fetch(item)));
 
-    // If no source delivers, the attempt ends as the first source would have ended it.
+    // If no source delivers, the attempt ends as the first source would have ended it, unless another may yet deliver.
     private async Task<IReadOnlyList<PlannedFile>> PlanMirroredAsync(
         ActivityInput input, CancellationToken cancellationToken)
     {
@@ -73,12 +73,18 @@ internal sealed class InputPlanner(
             }
             catch (Exception unavailable) when (unavailable is StagingEndedException or SwarmException)
             {
-                first ??= ExceptionDispatchInfo.Capture(unavailable);
+                if (first is null || (!IsTransient(first.SourceException) && IsTransient(unavailable)))
+                {
+                    first = ExceptionDispatchInfo.Capture(unavailable);
+                }
             }
         }
 
         first!.Throw();
         return [];
+
+        static bool IsTransient(Exception failure) =>
+            failure is StagingEndedException { Outcome: ActivityOutcome.Released };
     }
 
     private async Task<IReadOnlyList<PlannedFile>> PlanSourceAsync(
@@ -118,10 +124,24 @@ internal sealed class InputPlanner(
         return SelectFiles(output, new ActivityInput(output, output.Path), all, _graph.Activities[producer]);
     }
 
-    private static List<PlannedFile> PlanLocal(string path, ActivityInput input)
+    private List<PlannedFile> PlanLocal(string path, ActivityInput input)
     {
         TreeWalk walk = LocalFiles.WalkWithFolders(path);
-        FoundFile[] found = [.. walk.Files(path)];
+        FoundFile[] found;
+        try
+        {
+            found = [.. walk.Files(path)];
+        }
+        catch (UnauthorizedAccessException refused)
+        {
+            throw Unreadable(input.Ref, refused.Message.TrimEnd('.'));
+        }
+
+        if (found.Select(file => file.Path).FirstOrDefault(file => !FileCalls.MayRead(file)) is { } closed)
+        {
+            throw Unreadable(input.Ref, $"access to '{closed}' is denied");
+        }
+
         return [.. found.Select(file => Plan(file, RefPath.Join(input.Name, file.RelativePath)))];
 
         PlannedFile Plan(FoundFile file, string target) => file.Stat.IsFolder
@@ -134,10 +154,17 @@ internal sealed class InputPlanner(
             };
     }
 
-    private StagingEndedException NotFound(DataRef reference) => StagingEndedException.Failed(
+    private StagingEndedException Unreadable(DataRef reference, string why) => StagingEndedException.NotHere(
+        ErrorCode.InputMissing,
+        $"'{Printable.Of(reference.ToString())}' cannot be read on agent '{self.Agent}' ({Printable.Of(why, 300)}); "
+        + "make it readable for the agent's user",
+        ErrorCode.NotAllowed);
+
+    private StagingEndedException NotFound(DataRef reference) => StagingEndedException.NotHere(
         ErrorCode.InputMissing,
         $"'{Printable.Of(reference.ToString())}' does not exist on agent '{self.Agent}'; create it there, or let the "
-        + "activity run where it is");
+        + "activity run where it is",
+        ErrorCode.BadReference);
 
     private string? FindInCampaign(DataRef.Folder folder)
     {

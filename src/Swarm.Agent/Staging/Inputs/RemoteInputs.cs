@@ -91,7 +91,13 @@ internal sealed class RemoteInputs(
         {
             case ErrorCode.None:
                 return;
-            case ErrorCode.BadReference or ErrorCode.NotAllowed or ErrorCode.DiskFull or ErrorCode.InputMissing:
+            case ErrorCode.InputMissing:
+                // The source has answered, and would give another attempt the same answer.
+                throw StagingEndedException.Failed(
+                    ErrorCode.BadReference, $"the input is not available: {outcome.Reason}");
+            case ErrorCode.PeerRefused:
+                throw StagingEndedException.NotHere(outcome.Code, outcome.Reason, ErrorCode.NotAllowed);
+            case ErrorCode.BadReference or ErrorCode.NotAllowed or ErrorCode.DiskFull:
                 throw StagingEndedException.Failed(outcome.Code, outcome.Reason);
             default:
                 throw StagingEndedException.Released(outcome.Code, outcome.Reason, -1);

@@ -5,6 +5,16 @@ internal sealed class StagingEndedException(ActivityOutcome outcome) : Exception
 {
     internal ActivityOutcome Outcome { get; } = outcome;
 
+    /// <summary>
+    /// Set if the cause is permanent at this agent but not at others: the code with which the activity fails when no
+    /// other agent is left to try.
+    /// </summary>
+    internal ErrorCode? FinalCode { get; private init; }
+
+    /// <summary>This agent will never get the input, but another may.</summary>
+    internal static StagingEndedException NotHere(ErrorCode code, string message, ErrorCode finalCode) =>
+        new(new ActivityOutcome.Failed(code, message, RunFigures.None)) { FinalCode = finalCode };
+
     /// <summary>The attempt fails.</summary>
     internal static StagingEndedException Failed(ErrorCode code, string message) =>
         new(new ActivityOutcome.Failed(code, message, RunFigures.None));

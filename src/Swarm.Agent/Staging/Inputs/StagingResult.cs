@@ -12,6 +12,9 @@ internal sealed record StagingResult(IReadOnlyList<StagedInput> Inputs, long Sta
     /// <summary>The result for an attempt without inputs.</summary>
     internal static StagingResult Empty { get; } = new([], 0, null);
 
+    /// <inheritdoc cref="StagingEndedException.FinalCode"/>
+    internal ErrorCode? FinalCode { get; init; }
+
     /// <summary>Changes when any input differs from an earlier attempt's.</summary>
     internal string Key { get; init; } = "";
 

@@ -63,6 +63,11 @@ internal sealed class RemoteSender(MoverCatalog movers, ILogger logger, Transfer
                 Log.RemoteFailed(logger, move.Remote.ToString(), mover.Name, missing.Message);
                 reasons.Add(missing.Message);
             }
+            catch (SwarmException absent) when (absent.Code == ErrorCode.InputMissing)
+            {
+                // The bucket, module or folder does not exist, however often the program runs again.
+                throw new SwarmException(ErrorCode.BadReference, absent.Message, absent);
+            }
         }
 
         throw new SwarmException(
