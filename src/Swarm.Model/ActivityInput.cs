@@ -12,6 +12,11 @@ public sealed record ActivityInput(DataRef Ref, string Name, bool Executable = f
     public bool IsReadOnly { get; init; }
 
     /// <summary>
+    /// Whether the activity gets a private copy that it may change or delete. It overrides <see cref="IsReadOnly"/>.
+    /// </summary>
+    public bool IsWritable { get; init; }
+
+    /// <summary>
     /// Copies in external storage that are tried in order if <see cref="Ref"/> cannot be fetched or has the wrong
     /// digest.
     /// Those with the scheme <c>file</c> or <c>local</c> are skipped.

@@ -128,6 +128,7 @@ internal sealed class ActivityReader(List<CampaignProblem> problems, int depth =
                 inputs[count++] = new ActivityInput(reference, _strings.Get(input.Name), input.Executable)
                 {
                     IsReadOnly = input.ReadOnly,
+                    IsWritable = input.Writable,
                     Mirrors = input.Mirrors.Count == 0 ? [] : ReadMirrors(input),
                 };
             }

@@ -92,6 +92,7 @@ internal static class ActivityWriter
         Name = input.Name,
         Executable = input.Executable,
         ReadOnly = input.IsReadOnly,
+        Writable = input.IsWritable,
         Mirrors = { input.Mirrors.Select(mirror => mirror.ToString()) },
     };
 

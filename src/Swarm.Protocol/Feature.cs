@@ -99,6 +99,8 @@ internal sealed record Feature(string Name, string Description)
             "input-mirrors",
             "several sources for an input",
             activity => activity.Inputs.Any(input => input.Mirrors.Count > 0)),
+        // Nor does this: an older agent shares the input, and a program that changes it fails there.
+        OfActivity("writable-inputs", "writable copies of inputs", UsesWritableInputs),
         new("replication", "replicating and backing up the log")
         {
             IsUsedByRequest =
@@ -134,6 +136,11 @@ internal sealed record Feature(string Name, string Description)
         || (activity.Inputs.Count > 0 && activity.Inputs.Any(input => input.Ref is DataRef.At { Place.Site: not null }))
         || (activity.Expansion is { } generator
             && (generator.Body?.Activities ?? []).Concat(generator.Otherwise?.Activities ?? []).Any(UsesSites));
+
+    private static bool UsesWritableInputs(ActivitySpec activity) =>
+        activity.Inputs.Any(input => input.IsWritable)
+        || (activity.Expansion is { } generator && (generator.Body?.Activities ?? [])
+            .Concat(generator.Otherwise?.Activities ?? []).Any(UsesWritableInputs));
 
     private static Feature OfActivity(string name, string description, Func<ActivitySpec, bool> isUsed) =>
         new(name, description) { IsUsedByCampaign = campaign => campaign.Activities.Any(isUsed) };

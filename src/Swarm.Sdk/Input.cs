@@ -12,7 +12,13 @@ public readonly record struct Input(string Reference, string? Name = null)
     public bool IsReadOnly { get; init; }
 
     /// <summary>Marks the input as never modified, so it is shared instead of copied where that is safe.</summary>
-    public Input ReadOnly() => this with { IsReadOnly = true };
+    public Input ReadOnly() => this with { IsReadOnly = true, IsWritable = false };
+
+    /// <summary>Whether the activity gets a private copy; see <see cref="Writable"/>.</summary>
+    public bool IsWritable { get; init; }
+
+    /// <summary>Asks for a private copy that the activity may change or delete, as <c>gunzip</c> does.</summary>
+    public Input Writable() => this with { IsWritable = true, IsReadOnly = false };
 
     /// <summary>Stages the input under another name.</summary>
     /// <param name="name">A path below the working directory of the activity that reads it.</param>

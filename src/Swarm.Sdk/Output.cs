@@ -23,6 +23,9 @@ public sealed class Output
     /// <summary>Shares the output instead of copying it; see <see cref="Input.ReadOnly"/>.</summary>
     public Input ReadOnly() => Input.FromOutput(this).ReadOnly();
 
+    /// <summary>Gives the reader a private copy of the output; see <see cref="Input.Writable"/>.</summary>
+    public Input Writable() => Input.FromOutput(this).Writable();
+
     /// <summary>
     /// The reference as text, such as <c>activity://name/path</c>. It has no character that a command line treats
     /// specially: a path with such characters is percent-encoded, and decoded when the campaign is dispatched.

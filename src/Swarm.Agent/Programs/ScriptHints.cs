@@ -7,8 +7,9 @@ using Swarm.Plugins;
 namespace Swarm.Agent.Programs;
 
 /// <summary>
-/// Names the cause when a script in the command failed because of its line endings, its mode or a missing <c>./</c>.
-/// A shell, <c>env</c>, a sandbox or a batch job reports these only as an exit code with a cryptic line.
+/// Names the cause when a script in the command failed because of its line endings, its mode or a missing <c>./</c>,
+/// or because it changed a shared input. A shell, <c>env</c>, a sandbox or a batch job reports these only as an exit
+/// code with a cryptic line.
 /// </summary>
 internal static partial class ScriptHints
 {
@@ -40,9 +41,35 @@ internal static partial class ScriptHints
             .SelectMany(argument => Token().Matches(argument).Select(name => name.Value).Prepend(argument))
             .Concat(spec.Inputs.Where(input => input.Executable).Select(input => input.Name))
             .Distinct().Take(MaxNames)
-            .Select(name => HintFor(name, folder, outcome.Message)).FirstOrDefault(found => found is not null);
+            .Select(name => HintFor(name, folder, outcome.Message)).FirstOrDefault(found => found is not null)
+            ?? SharedInputHint(workspace, outcome.Message);
         return hint is null || outcome.Message.Contains(hint, StringComparison.Ordinal)
             ? outcome : outcome with { Message = $"{outcome.Message}\nhint: {hint}" };
+    }
+
+    // A copy that the program made of an input is read-only too, so the file need not be an input itself.
+    private static string? SharedInputHint(Workspace workspace, string message)
+    {
+        if (workspace.Order.Spec.Inputs.All(input => input.IsWritable))
+        {
+            return null;
+        }
+
+        string? name = message.Split('\n').Where(line => NotWritable().IsMatch(line))
+            .SelectMany(line => Token().Matches(line)).Select(token => token.Value.Trim(':', ',', '‘', '’'))
+            .Take(MaxNames).FirstOrDefault(IsShared);
+        return name is null
+            ? null
+            : $"'{Printable.Of(name)}' is a shared, read-only input or a copy of one; to change it, ask for a private "
+                + "copy with .Writable(), as in .Reads(\"reads.gz\".Writable())";
+
+        bool IsShared(string name)
+        {
+            string path = Path.GetFullPath(name, workspace.WorkingDir);
+            return RefPath.IsWithin(path, workspace.AgentDir)
+                && (workspace.Mounts.Any(mount => RefPath.IsWithin(path, mount.Target))
+                    || FileCalls.Stat(path, follow: true) is { IsFile: true, IsWritable: false });
+        }
     }
 
     private static string? HintFor(string name, string folder, string message)
@@ -94,6 +121,11 @@ internal static partial class ScriptHints
 
     [GeneratedRegex("^['’`]?: Permission denied")]
     private static partial Regex Denied();
+
+    [GeneratedRegex(
+        "permission denied|read-?only|other link|not permitted|resource busy|levels of symbolic links",
+        RegexOptions.IgnoreCase)]
+    private static partial Regex NotWritable();
 
     [GeneratedRegex("exit code 12[67]|No such file or directory")]
     private static partial Regex NotStarted();

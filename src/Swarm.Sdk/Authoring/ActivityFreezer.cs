@@ -132,8 +132,8 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
         return words ?? [];
     }
 
-    private ActivityInput? InputOf(InputDraft input) =>
-        Named(input) is { } named ? named with { IsReadOnly = input.Input.IsReadOnly } : null;
+    private ActivityInput? InputOf(InputDraft input) => Named(input) is { } named
+        ? named with { IsReadOnly = input.Input.IsReadOnly, IsWritable = input.Input.IsWritable } : null;
 
     private ActivityInput? Named(InputDraft input) => Reference(input.Input.Reference) switch
     {

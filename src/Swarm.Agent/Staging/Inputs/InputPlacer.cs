@@ -176,6 +176,10 @@ internal sealed class InputPlacer(
         {
             FileCalls.TryMakeFolder(target);
         }
+        else if (input.IsWritable)
+        {
+            await CopyWritableAsync(file, target, cancellationToken);
+        }
         else if (file.Digest is { } digest)
         {
             await (method == ReadOnlyInputs.Method.MountStored
@@ -189,6 +193,19 @@ internal sealed class InputPlacer(
         else
         {
             await CopyAsync(file, target, input.IsReadOnly, cancellationToken);
+        }
+    }
+
+    private async ValueTask CopyWritableAsync(PlannedFile file, string target, CancellationToken cancellationToken)
+    {
+        string source = file.LocalPath ?? store.PathOf(file.Digest!.Value, file.Executable)
+            ?? throw new SwarmException(
+                ErrorCode.InputMissing, $"'{Printable.Of(file.Target)}' is no longer in the store");
+        await store.CopyAsync(source, target, cancellationToken);
+        FileCalls.SetMode(target, (ushort)(ContentModes.Like(source, file.Executable) | FileStat.OwnerWrites));
+        if (file.LocalPath is not null)
+        {
+            FileCalls.TrySetWriteTime(target, file.WrittenNanos);
         }
     }
 

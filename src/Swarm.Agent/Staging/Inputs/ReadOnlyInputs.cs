@@ -32,7 +32,8 @@ internal sealed class ReadOnlyInputs(Workspace workspace, IReadOnlyList<IReadOnl
     internal Method Choose(ActivityInput input, IReadOnlyList<PlannedFile> files, IReadOnlyList<string> tops)
     {
         InputSharing sharing = workspace.Sharing;
-        if (!input.IsReadOnly || sharing == default || files.FirstOrDefault(file => !file.IsDirectory) is not { } first
+        if (!input.IsReadOnly || input.IsWritable || sharing == default
+            || files.FirstOrDefault(file => !file.IsDirectory) is not { } first
             || IsImage(input) || tops.Any(IsWrittenTo))
         {
             return Method.Usual;
