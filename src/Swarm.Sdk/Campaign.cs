@@ -155,7 +155,7 @@ public sealed partial class Campaign
     /// <c>"venv"</c>, <c>"conda"</c>, <c>"module"</c>, and <c>"requires"</c> for required packages.
     /// </summary>
     /// <param name="name">Its name, unique in the campaign.</param>
-    /// <param name="script">The script, fetched into the working directory.</param>
+    /// <param name="script">The script, fetched into the working directory with the modules that it imports.</param>
     /// <param name="arguments">The script's arguments, passed unchanged.</param>
     public Activity Python(string name, Input script, params string[] arguments) =>
         Add(new ActivityDraft(name, "python") { Arguments = [TextOf(script), .. arguments] }, script);

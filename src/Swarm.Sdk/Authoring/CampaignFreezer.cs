@@ -31,10 +31,11 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client)
 
         CampaignId id = ReadId();
         ActivitySpec[] activities = BlockFreezer.FreezeAll(campaign, _problems);
+        CampaignFolder folder = CampaignFolder.Of(campaign.File);
+        activities = [.. activities.Select(new PythonImports(folder, activities).AddTo)];
         ActivitySpec[] withBodies = [.. activities.SelectMany(activity => activity.WithBodies())];
         _problems.AddRange(OutputClashes.In(activities));
         _problems.AddRange(OutputSpelling.In(activities));
-        CampaignFolder folder = CampaignFolder.Of(campaign.File);
         AddFiles(withBodies, folder);
         IReadOnlyList<LocalFile> files = await folder.ReadAsync(cancellationToken).ConfigureAwait(false);
         CarriedFile[] carried =

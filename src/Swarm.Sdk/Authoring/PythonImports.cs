@@ -1,0 +1,142 @@
+using System.Text.RegularExpressions;
+
+namespace Swarm.Sdk.Authoring;
+
+/// <summary>
+/// Makes the modules and packages that a bundled Python script imports from its own folder inputs of its activity,
+/// beside the staged script. It reads the import statements, so it does not find a name that is computed.
+/// </summary>
+internal sealed partial class PythonImports(CampaignFolder folder, IReadOnlyList<ActivitySpec> campaign)
+{
+    private const string Extension = ".py";
+    private const int MaxSourceBytes = 16 << 20;
+
+    private readonly Dictionary<string, SortedSet<string>> _imports = new(StringComparer.Ordinal);
+
+    private ILookup<string, ActivitySpec> Producers =>
+        field ??= campaign.SelectMany(one => one.WithBodies()).ToLookup(one => one.Name, StringComparer.Ordinal);
+
+    /// <summary>The activity, and those in its bodies, with the files that their scripts import.</summary>
+    internal ActivitySpec AddTo(ActivitySpec activity)
+    {
+        if (activity.Expansion is { } block)
+        {
+            return activity with
+            {
+                Expansion = block with { Body = AddTo(block.Body), Otherwise = AddTo(block.Otherwise) },
+            };
+        }
+
+        foreach (ActivityInput script in activity.Inputs)
+        {
+            if (script is { Executable: true, Ref: DataRef.Relative { Path: var path } }
+                && path.EndsWith(Extension, StringComparison.Ordinal) && ImportsOf(path) is { Count: > 0 } files)
+            {
+                activity = WithFiles(activity, FolderOf(path), FolderOf(script.Name), files);
+            }
+        }
+
+        return activity;
+    }
+
+    private static string FolderOf(string path) => path[..Math.Max(0, path.LastIndexOf('/'))];
+
+    private static IEnumerable<string> ModulesIn(string source)
+    {
+        foreach (Match statement in Import().Matches(source))
+        {
+            string from = statement.Groups["from"].Value;
+            foreach (Match name in Name().Matches(statement.Groups["names"].Value))
+            {
+                yield return from.Length > 0 ? $"{from}.{name.Groups[1].Value}" : name.Groups[1].Value;
+            }
+        }
+    }
+
+    [GeneratedRegex(
+        @"(?:^|[;:])[ \t]*(?:from[ \t]+(?<from>\w[\w.]*)[ \t]+)?import\b[ \t]*"
+            + @"(?:\((?<names>[^)]*)|(?<names>(?:\\\r?\n|[^#;\n])*))",
+        RegexOptions.Multiline)]
+    private static partial Regex Import();
+
+    [GeneratedRegex(@"(?:^|,)[\s\\]*(\w[\w.]*|\*)", RegexOptions.Multiline)]
+    private static partial Regex Name();
+
+    private SubCampaign? AddTo(SubCampaign? body) =>
+        body is null ? null : body with { Activities = [.. body.Activities.Select(AddTo)] };
+
+    // What the author has put under a name, or what the activity writes there, takes precedence.
+    private ActivitySpec WithFiles(ActivitySpec activity, string from, string to, SortedSet<string> files)
+    {
+        string[] taken =
+        [
+            .. activity.Inputs.Select(input => input.Name).Where(name => name.Length > 0),
+            .. activity.Inputs.Where(input => input.Name.Length == 0).Select(input => input.Ref)
+                .OfType<DataRef.Output>().SelectMany(output => Producers[output.Activity]).Append(activity)
+                .SelectMany(writer => writer.Outputs).Select(output => output.BaseName),
+        ];
+        IEnumerable<ActivityInput> added = files
+            .Select(file => new ActivityInput(new DataRef.Relative(RefPath.Join(from, file)), RefPath.Join(to, file)))
+            .Where(input => !taken.Any(name => RefPath.IsWithin(input.Name, name)));
+        return activity with { Inputs = [.. activity.Inputs, .. added] };
+    }
+
+    // The paths are relative to the script's folder.
+    private SortedSet<string> ImportsOf(string script)
+    {
+        if (_imports.TryGetValue(script, out SortedSet<string>? files))
+        {
+            return files;
+        }
+
+        files = _imports[script] = new SortedSet<string>(StringComparer.Ordinal);
+        string home = folder.Resolve(FolderOf(script));
+        HashSet<string> modules = new(StringComparer.Ordinal);
+        Queue<string> unread = new([folder.Resolve(script)]);
+        while (unread.TryDequeue(out string? source))
+        {
+            foreach (string file in ModulesIn(Read(source)).Where(modules.Add).SelectMany(one => FilesOf(one, home)))
+            {
+                if (RefPath.IsPlain(file) && files.Add(file) && file.EndsWith(Extension, StringComparison.Ordinal))
+                {
+                    unread.Enqueue(Path.Combine(home, file));
+                }
+            }
+        }
+
+        return files;
+    }
+
+    // A file that cannot be read is reported when the campaign's files are hashed.
+    private static string Read(string path)
+    {
+        try
+        {
+            return new FileInfo(path) is { Exists: true, Length: <= MaxSourceBytes } ? File.ReadAllText(path) : "";
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        {
+            return "";
+        }
+    }
+
+    // A package comes with its data files. A folder without __init__.py may be anything, so only its modules do.
+    private static IEnumerable<string> FilesOf(string module, string home)
+    {
+        string[] parts = module.Split('.');
+        string top = Path.Combine(home, parts[0]);
+        bool isPackage = File.Exists(Path.Combine(top, "__init__.py"));
+        if (!isPackage && File.Exists(top + Extension))
+        {
+            return [parts[0] + Extension];
+        }
+
+        bool hasModule = Enumerable.Range(1, parts.Length).Select(count => Path.Combine([home, .. parts[..count]]))
+            .Any(path => File.Exists(path + Extension) || File.Exists(Path.Combine(path, "__init__.py")));
+        return !hasModule ? [] : Directory
+            .EnumerateFiles(
+                top, isPackage ? "*" : $"*{Extension}", new EnumerationOptions { RecurseSubdirectories = true })
+            .Select(file => Path.GetRelativePath(home, file).Replace(Path.DirectorySeparatorChar, '/'))
+            .Where(file => !file.Contains("/__pycache__/", StringComparison.Ordinal) && File.Exists($"{home}/{file}"));
+    }
+}
