@@ -182,7 +182,8 @@ public sealed class SwarmClient : IDisposable
 
     /// <summary>
     /// Downloads the results of a campaign, each as <c>FOLDER/ACTIVITY/path</c>. Activities that have not completed are
-    /// skipped. Existing files of the same name are replaced; others are kept.
+    /// skipped. Existing files of the same name are replaced. From the activities' folders it removes unchanged outputs
+    /// of other runs of the campaign; it keeps all other files, and names those there on standard error.
     /// </summary>
     /// <param name="campaign">An id, an id prefix, a name, or <c>last</c>.</param>
     /// <param name="folder">The folder to write to; it is created if necessary.</param>
@@ -193,7 +194,7 @@ public sealed class SwarmClient : IDisposable
     public Task<IReadOnlyList<string>> SaveResultsAsync(
         string campaign, string folder, OutputScope scope = OutputScope.Final,
         CancellationToken cancellationToken = default) =>
-        new ResultDownload(this, folder).SaveAsync(campaign, scope, cancellationToken);
+        new ResultDownload(this, folder, Warn).SaveAsync(campaign, scope, cancellationToken);
 
     /// <summary>Streams a campaign's past and then live events until it ends.</summary>
     /// <param name="campaign">The campaign's id.</param>
@@ -610,6 +611,14 @@ public sealed class SwarmClient : IDisposable
             CampaignDigest = Protocol.ModelCodec.Encode(receipt.Digest),
             Proof = _link.Prove(receipt.Digest),
         };
+    }
+
+    private static void Warn(IEnumerable<string> warnings)
+    {
+        foreach (string warning in warnings)
+        {
+            Console.Error.WriteLine($"Warning: {warning}.");
+        }
     }
 
     private static ShowCampaignRequest ShowRequestOf(string campaign, ActivityPage? page) => new()

@@ -6,6 +6,7 @@ using Swarm.Sdk;
 using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Formats;
 using Swarm.Sdk.Views;
+using Swarm.Sdk.Wire;
 
 namespace Swarm.Cli.Campaign;
 
@@ -261,10 +262,12 @@ internal static class RunCommand
             context.Output.WriteEvent(CampaignReports.Of(report, context.Time), "");
         }
 
+        context.Terminal.Warn(await EarlierRuns.FindStalePublishedAsync(client, report.Summary, cancellationToken));
         if (options.Results is { } folder)
         {
             int saved = stageOut is not null ? await stageOut.FinishAsync(context.Terminal, cancellationToken)
-                : (await client.SaveResultsAsync(notice.Id, folder, OutputScope.Final, cancellationToken)).Count;
+                : (await new ResultDownload(client, folder, context.Terminal.Warn)
+                    .SaveAsync(notice.Id, OutputScope.Final, cancellationToken)).Count;
             context.Terminal.WriteMessage(saved > 0
                 ? $"Saved {saved} file(s) in {Path.GetFullPath(folder)}"
                 : Data.GetCommand.NoResults(notice.Id, context));

@@ -52,7 +52,8 @@ internal static class GetCommand
         IReadOnlyList<string> written = campaign is null
             ? await client.Find(options.Reference).SaveAsAsync(options.Destination, cancellationToken)
             : options.IsFlat ? await SaveFlatAsync(client, campaign, options.Destination, context, cancellationToken)
-            : await client.SaveResultsAsync(campaign, options.Destination, options.Scope, cancellationToken);
+            : await new ResultDownload(client, options.Destination, context.Terminal.Warn)
+                .SaveAsync(campaign, options.Scope, cancellationToken);
         if (campaign is not null
             && await client.SummaryOfAsync(campaign, cancellationToken) is var summary
             && (written.Count == 0 || summary.State != ActivityState.Completed))

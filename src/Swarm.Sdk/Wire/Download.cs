@@ -32,7 +32,8 @@ internal sealed class Download(SwarmClient client, string reference)
     /// <summary>Resolves an untrusted path below the folder, which it must not escape.</summary>
     private static string Below(string folder, string path) => Path.Combine(folder, RefPath.Normalize(path, path));
 
-    private async Task<DataPlaces> LocateAsync(CancellationToken cancellationToken)
+    /// <summary>Lists the files; it is an error if there is none.</summary>
+    internal async Task<DataPlaces> LocateAsync(CancellationToken cancellationToken)
     {
         DataPlaces places = await client.LocateAsync(reference, cancellationToken).ConfigureAwait(false);
         return places.Files.Count + places.EmptyDirectories.Count > 0 ? places : throw new SwarmException(

@@ -19,10 +19,12 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
     private readonly Dictionary<string, IReadOnlyList<string>> _saved = [];
     private readonly SortedDictionary<string, string> _missing = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _moved = new(StringComparer.Ordinal);
+    private IEnumerable<string> _stale = [];
 
-    /// <summary>A warning if outputs were put into folders of their own; otherwise none.</summary>
-    internal IEnumerable<string> Warnings => _moved.Count == 0 ? [] :
+    /// <summary>Warnings if outputs were put into folders of their own, or lie beside those of another run.</summary>
+    internal IEnumerable<string> Warnings => _moved.Count == 0 ? _stale :
     [
+        .. _stale,
         $"activities wrote different files of one name, so the outputs of {_moved.Count} of them are in a folder of "
             + $"their own, such as '{Path.Combine(folder, _moved.Min!)}'",
     ];
@@ -61,8 +63,14 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
             client.ListActivitiesAsync(campaign, new ActivityFilter { Outputs = OutputScope.All }, cancellationToken)
                 .Where(activity => !IsSaved(activity.Name)).Select(activity => (activity.Name, $"@{activity.Index}")),
             cancellationToken).ConfigureAwait(false);
+        string[] saved = [.. _saved.Values.SelectMany(files => files).Distinct().Order(StringComparer.Ordinal)];
+        CampaignSummary summary = await client.SummaryOfAsync(campaign, cancellationToken).ConfigureAwait(false);
+        StaleResults stale = new(
+            client, folder, await EarlierRuns.OfAsync(client, summary, cancellationToken).ConfigureAwait(false));
+        stale.FindFiles(saved);
+        _stale = stale.Warnings;
         return _missing.Count == 0
-            ? [.. _saved.Values.SelectMany(files => files).Distinct().Order(StringComparer.Ordinal)]
+            ? saved
             : throw new SwarmException(
                 ErrorCode.InputMissing,
                 $"The outputs of {_missing.Count} activities are not available; the others were saved in '{folder}'. "

@@ -3,7 +3,10 @@ using Swarm.Sdk.Views;
 namespace Swarm.Sdk.Wire;
 
 /// <summary>Fetches the results of a campaign into one folder for each activity.</summary>
-internal sealed class ResultDownload(SwarmClient client, string folder)
+/// <param name="client">The client.</param>
+/// <param name="folder">The folder.</param>
+/// <param name="warn">Receives the warnings about files of other runs.</param>
+internal sealed class ResultDownload(SwarmClient client, string folder, Action<IEnumerable<string>> warn)
 {
     private const int MaxDownloads = 4;
     private const int MaxNamed = 5;
@@ -11,16 +14,25 @@ internal sealed class ResultDownload(SwarmClient client, string folder)
     private readonly Lock _lock = new();
     private readonly SortedDictionary<int, IReadOnlyList<string>> _written = [];
     private readonly SortedDictionary<int, string> _missing = [];
+    private readonly List<string> _names = [];
 
     /// <summary>See <see cref="SwarmClient.SaveResultsAsync"/>.</summary>
     internal async Task<IReadOnlyList<string>> SaveAsync(
         string campaign, OutputScope scope, CancellationToken cancellationToken)
     {
-        string id = await client.IdOfAsync(campaign, cancellationToken).ConfigureAwait(false);
+        CampaignSummary summary = await client.SummaryOfAsync(campaign, cancellationToken).ConfigureAwait(false);
+        string id = summary.Id;
+        StaleResults stale = new(
+            client,
+            folder,
+            Directory.Exists(folder)
+                ? await EarlierRuns.OfAsync(client, summary, cancellationToken).ConfigureAwait(false) : []);
         await Parallel.ForEachAsync(
             client.ListActivitiesAsync(id, new ActivityFilter { Outputs = scope }, cancellationToken),
             new ParallelOptions { MaxDegreeOfParallelism = MaxDownloads, CancellationToken = cancellationToken },
-            (activity, token) => SaveOneAsync(id, activity, token)).ConfigureAwait(false);
+            (activity, token) => SaveOneAsync(id, activity, stale, token)).ConfigureAwait(false);
+        await stale.FindFoldersAsync(_names, cancellationToken).ConfigureAwait(false);
+        warn(stale.Warnings);
         return _missing.Count == 0
             ? [.. _written.Values.SelectMany(files => files)]
             : throw new SwarmException(
@@ -30,7 +42,8 @@ internal sealed class ResultDownload(SwarmClient client, string folder)
                 + string.Join("\n  ", _missing.Values.Take(MaxNamed)));
     }
 
-    private async ValueTask SaveOneAsync(string campaign, ActivitySummary activity, CancellationToken cancellationToken)
+    private async ValueTask SaveOneAsync(
+        string campaign, ActivitySummary activity, StaleResults stale, CancellationToken cancellationToken)
     {
         // The name comes from the agent and must not lead out of the folder.
         if (!RefPath.IsPlain(activity.Name) || activity.Name.Contains('/'))
@@ -43,11 +56,15 @@ internal sealed class ResultDownload(SwarmClient client, string folder)
 
         try
         {
-            IReadOnlyList<string> files = await client.Find($"{campaign}/@{activity.Index}")
-                .SaveIntoAsync(Path.Combine(folder, activity.Name), cancellationToken).ConfigureAwait(false);
+            Download download = new(client, $"{campaign}/@{activity.Index}");
+            DataPlaces places = await download.LocateAsync(cancellationToken).ConfigureAwait(false);
+            await stale.ClearAsync(activity.Name, places, cancellationToken).ConfigureAwait(false);
+            IReadOnlyList<string> files = await download
+                .SaveAllAsync(places, Path.Combine(folder, activity.Name), cancellationToken).ConfigureAwait(false);
             lock (_lock)
             {
                 _written[activity.Index] = files;
+                _names.Add(activity.Name);
             }
         }
         catch (SwarmException lost) when (lost.Code == ErrorCode.InputMissing)

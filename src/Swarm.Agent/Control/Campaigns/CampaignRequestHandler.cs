@@ -183,10 +183,11 @@ internal sealed class CampaignRequestHandler(
             reply.RootCause = $"'{name}' failed: {campaign.RootCauseMessage}";
         }
 
-        IEnumerable<int> last = Enumerable.Range(0, campaign.Graph.Activities.Count)
-            .Where(index => campaign.Graph.Children(index).ToArray()
-                .All(child => campaign.Graph.Activities[child].Hook is not null));
+        CampaignGraph graph = campaign.Graph;
+        IEnumerable<int> listed = Enumerable.Range(0, graph.Activities.Count).Where(index => request.WithDestinations
+            ? graph.Activities[index].Outputs.Any(output => output is DataRef.At or DataRef.Uri)
+            : graph.Children(index).ToArray().All(child => graph.Activities[child].Hook is not null));
         return (reply,
-            request.SkipPublished < 0 ? null : OutputPageReader.Choose(campaign, last, request.SkipPublished));
+            request.SkipPublished < 0 ? null : OutputPageReader.Choose(campaign, listed, request.SkipPublished));
     }
 }

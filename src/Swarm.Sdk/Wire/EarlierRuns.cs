@@ -1,0 +1,89 @@
+using Swarm.Protocol.V1;
+using Swarm.Sdk.Views;
+using CampaignSummary = Swarm.Sdk.Views.CampaignSummary;
+
+namespace Swarm.Sdk.Wire;
+
+/// <summary>
+/// Finds the caller's other runs of a campaign, which are those with its name, and the files that they left behind.
+/// </summary>
+internal static class EarlierRuns
+{
+    private const int MaxRuns = 10;
+    private const int MaxNamed = 5;
+
+    /// <summary>The latest other runs, newest first.</summary>
+    internal static async Task<CampaignSummary[]> OfAsync(
+        SwarmClient client, CampaignSummary campaign, CancellationToken cancellationToken)
+    {
+        try
+        {
+            IReadOnlyList<CampaignSummary> own =
+                await client.OwnCampaignsAsync(campaign.Name, cancellationToken).ConfigureAwait(false);
+            return [.. own.Where(other => other.Id != campaign.Id).Take(MaxRuns)];
+        }
+        catch (SwarmException)
+        {
+            // An agent of release 0.1.0 cannot list them.
+            return [];
+        }
+    }
+
+    /// <summary>
+    /// A warning that names the files that the runs since the last completed one published at an agent or in external
+    /// storage, and a completed campaign did not; otherwise none. They are not removed, because such a folder may be
+    /// meant to collect the results of many runs.
+    /// </summary>
+    internal static async Task<IEnumerable<string>> FindStalePublishedAsync(
+        SwarmClient client, CampaignSummary campaign, CancellationToken cancellationToken)
+    {
+        if (campaign.State != Model.ActivityState.Completed)
+        {
+            return [];
+        }
+
+        SortedSet<string> stale = new(StringComparer.Ordinal);
+        try
+        {
+            foreach (CampaignSummary run in (await OfAsync(client, campaign, cancellationToken).ConfigureAwait(false))
+                .Where(run => run.Submitted < campaign.Submitted))
+            {
+                stale.UnionWith(await PublishedByAsync(client, run.Id, cancellationToken).ConfigureAwait(false));
+                if (run.State == Model.ActivityState.Completed)
+                {
+                    break;
+                }
+            }
+
+            if (stale.Count > 0)
+            {
+                stale.ExceptWith(await PublishedByAsync(client, campaign.Id, cancellationToken).ConfigureAwait(false));
+            }
+        }
+        catch (SwarmException failure)
+        {
+            return [$"the files that earlier runs published could not be listed: {failure.Message.TrimEnd('.')}"];
+        }
+
+        return stale.Count == 0 ? [] :
+        [
+            $"an earlier run published {Named(stale)}, which this run neither replaced nor removed; delete what is "
+                + "stale",
+        ];
+    }
+
+    /// <summary>The first few names in quotes, and the number of the others.</summary>
+    internal static string Named(IReadOnlyCollection<string> names) =>
+        string.Join(", ", names.Take(MaxNamed).Select(name => $"'{Printable.Of(name, 150)}'"))
+        + (names.Count > MaxNamed ? $" and {names.Count - MaxNamed} more" : "");
+
+    private static async Task<IEnumerable<string>> PublishedByAsync(
+        SwarmClient client, string campaign, CancellationToken cancellationToken)
+    {
+        ShowCampaignRequest request = new() { Campaign = campaign, Limit = 1, WithDestinations = true };
+        CampaignReport report =
+            await new OutputPager(client.Connection).ShowAsync(request, cancellationToken).ConfigureAwait(false);
+        return report.Published.Select(file => DataRef.Redact(file.Reference))
+            .Where(reference => reference.Contains("://", StringComparison.Ordinal));
+    }
+}
