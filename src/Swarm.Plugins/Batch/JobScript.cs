@@ -32,7 +32,6 @@ internal sealed class JobScript(string folder)
         """;
 
     private const string RecordExit = """
-        code=$?
         [ "$swarm_asked" ] && exit $code
         {
           times
@@ -145,8 +144,10 @@ internal sealed class JobScript(string folder)
         // On SIGTERM the script waits for its programs, and writes no exit record because they did not exit by
         // themselves.
         script.Append(Run).Append("swarm_asked=; trap 'swarm_asked=yes' TERM\n");
-        script.Append(CultureInfo.InvariantCulture, $"({command}) {RedirectionsOf(context)}\n");
-        script.Append(RecordExit);
+        string wait = JobWriters.Wait(context);
+        script.Append(wait.Length > 0 ? JobWriters.Mark : "");
+        script.Append(CultureInfo.InvariantCulture, $"({command}) {RedirectionsOf(context)}\ncode=$?\n");
+        script.Append(wait).Append(RecordExit);
         Directory.CreateDirectory(folder);
         File.WriteAllText(Path, script.ToString());
         File.SetUnixFileMode(Path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);

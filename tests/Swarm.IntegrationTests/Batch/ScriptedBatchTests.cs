@@ -55,6 +55,20 @@ public sealed class ScriptedBatchTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_job_waits_for_the_background_process_that_writes_its_output()
+    {
+        TestSite site = _net.Add("alpha");
+        RunOrder order = Orders.Single(Job("lsf", "{ sleep 1.5; echo late; } > 'o[1]' &") with
+        {
+            Outputs = [DataRef.Parse("o[1]")],
+        });
+
+        await site.Succeed(order);
+
+        Assert.Equal("late\n", site.Read($"campaigns/{order.Activity.Campaign}/job/o[1]"));
+    }
+
+    [Fact]
     public async Task A_job_that_failed_without_an_exit_code_is_lost()
     {
         const string KillScript = """

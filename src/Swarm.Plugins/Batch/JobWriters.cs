@@ -1,0 +1,54 @@
+using System.Text.RegularExpressions;
+
+namespace Swarm.Plugins.Batch;
+
+/// <summary>
+/// Writes the lines of a job's script that wait for processes that outlive the program and still write an output. The
+/// batch system would kill them when the script ends.
+/// </summary>
+internal static partial class JobWriters
+{
+    /// <summary>The lines before the program: a variable marks the processes of this job or array element.</summary>
+    internal const string Mark = """
+        export swarm_run="$began"
+        read -r swarm_start _ 2>/dev/null </proc/uptime
+
+        """;
+
+    /// <summary>The lines after the program, which may change <c>$code</c>; none if it has no outputs.</summary>
+    internal static string Wait(ActivityContext context)
+    {
+        // The node may reach the workspace by another real path, so only the end of a path is compared.
+        string workspaces = Path.GetDirectoryName(context.Folder) ?? "";
+        string Tail(string path) => $"*/{Wildcard().Replace(Path.GetRelativePath(workspaces, path), @"\$0")}";
+        string outputs = context.Environment.GetValueOrDefault("SWARM_OUTPUTDIR", context.WorkingDirectory);
+        string[] patterns =
+        [
+            .. context.OutputPaths.Select(Tail),
+            .. context.Spec.OutputPatterns.Select(
+                pattern => $"{Tail(outputs)}/{pattern.Glob.Replace("**/", "*", StringComparison.Ordinal)}"),
+        ];
+        string isOutput = string.Join(
+            " -o ", patterns.Select(one => $"-lname {JobScript.Quote(one)} -o -lname {JobScript.Quote($"{one}/*")}"));
+
+        // The first pause lets a process that has just started open its output.
+        return patterns.Length == 0 ? "" : $$"""
+            swarm_left() { grep -lsxzF "swarm_run=$began" /proc/[0-9]*/environ; }
+            if [ $code = 0 ] && [ "$(swarm_left 2>/dev/null)" ]; then
+              read -r swarm_now _ </proc/uptime
+              swarm_pauses=$((${swarm_now%.*} - ${swarm_start%.*})); [ $swarm_pauses -gt 60 ] || swarm_pauses=60
+              while sleep 1 && [ -z "$swarm_asked" ] && swarm_open=$(swarm_left | sed 's/environ$/fd/') &&
+                [ "$swarm_open" ] && [ "$(find $swarm_open -perm -u+w \( {{isOutput}} \) 2>/dev/null)" ]; do
+                swarm_pauses=$((swarm_pauses - 1)); [ $swarm_pauses -gt 0 ] && continue
+                echo "a background process still writes an output; end the script with 'wait'" \
+                  >>{{JobScript.Quote(context.ErrorLogPath)}}
+                code=1; break
+              done
+            fi
+
+            """;
+    }
+
+    [GeneratedRegex(@"[*?\[\\]")]
+    private static partial Regex Wildcard();
+}
