@@ -68,13 +68,14 @@ public sealed class PublishingTests : IAsyncLifetime
     [Fact]
     public async Task A_late_rejection_leaves_the_files_of_the_accepted_attempt()
     {
-        CampaignGraph graph = Orders.Graph([], Shelving("make", "echo $SWARM_ATTEMPT > a; echo same > b"));
+        CampaignGraph graph = Orders.Graph([], Shelving("make", "echo $SWARM_ATTEMPT > a; echo same > b; mkdir e"));
         await _site.Start(Orders.Of(graph, "make"));
         await _site.Succeed(Orders.Of(graph, "make", attempt: 2));
 
         await RejectAsync(Orders.Of(graph, "make"));
 
         Assert.Equal(["a=2", "b=same"], Shelf());
+        Assert.True(_site.Has("shelf/e"));
     }
 
     [Fact]

@@ -18,8 +18,8 @@ using Swarm.Plugins;
 namespace Swarm.Agent.Execution.Attempts;
 
 /// <summary>
-/// Runs one attempt: creates the workspace, stages the inputs, calls the plugin, and collects and publishes the outputs.
-/// Every failure becomes an outcome.
+/// Runs one attempt: creates the workspace, stages the inputs, calls the plugin, and collects and publishes the
+/// outputs. Every failure becomes an outcome.
 /// </summary>
 internal sealed class AttemptRun(
     RunOrder order,

@@ -148,6 +148,11 @@ internal sealed class OutputPublisher(DiskContentStore store)
         foreach (PublishItem item in items)
         {
             string named = Path.Combine(Root, item.Target);
+            if (item.IsDirectory)
+            {
+                _pending.Adopt(named);
+            }
+
             publication.NoteNewFolders(item.IsDirectory ? named : Path.GetDirectoryName(named)!);
             string path = output.NewFolder is { } folder
                 ? SafePath.Prepare(folder, item.Below) : SafePath.Prepare(Root, item.Target);

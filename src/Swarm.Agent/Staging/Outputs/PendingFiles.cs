@@ -9,25 +9,50 @@ namespace Swarm.Agent.Staging.Outputs;
 internal sealed class PendingFiles
 {
     private readonly Dictionary<string, Publication> _owners = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _abandoned = new(StringComparer.Ordinal);
     private int _preparing;
 
     /// <summary>Held while destinations change.</summary>
     internal Lock Gate { get; } = new();
-
-    /// <summary>Whether no attempt is publishing, so that none can be about to use an empty folder.</summary>
-    internal bool IsQuiet => Volatile.Read(ref _preparing) == 0;
 
     /// <summary>Notes that an attempt begins to publish.</summary>
     internal void Begin()
     {
         lock (Gate)
         {
-            Interlocked.Increment(ref _preparing);
+            _preparing++;
         }
     }
 
     /// <summary>Notes that it has finished or failed.</summary>
-    internal void End() => Interlocked.Decrement(ref _preparing);
+    internal void End()
+    {
+        lock (Gate)
+        {
+            _preparing--;
+            RemoveFolders([]);
+        }
+    }
+
+    /// <summary>
+    /// Removes those of the folders that are empty, as soon as no attempt is publishing and may be about to use one.
+    /// The caller holds <see cref="Gate"/>.
+    /// </summary>
+    internal void RemoveFolders(IEnumerable<string> folders)
+    {
+        _abandoned.UnionWith(folders);
+        if (_preparing > 0 || _abandoned.Count == 0)
+        {
+            return;
+        }
+
+        foreach (string folder in _abandoned.OrderByDescending(folder => folder.Length))
+        {
+            FileCalls.TryRemoveEmpty(folder);
+        }
+
+        _abandoned.Clear();
+    }
 
     /// <summary>Records who published a path. The caller holds <see cref="Gate"/>.</summary>
     internal void Add(string path, Publication owner) => _owners[path] = owner;
@@ -36,12 +61,13 @@ internal sealed class PendingFiles
     internal bool Remove(string path, Publication owner) =>
         _owners.GetValueOrDefault(path) == owner && _owners.Remove(path);
 
-    /// <summary>Keeps a file from being taken back, because another attempt may rely on it.</summary>
+    /// <summary>Keeps a path from being taken back, because another attempt may rely on it.</summary>
     internal void Adopt(string path)
     {
         lock (Gate)
         {
             _owners.Remove(path);
+            _abandoned.Remove(path);
 
             // An agent that shares the folder through a mount sees the new status change time.
             if (FileCalls.Stat(path, follow: false) is { IsFile: true, Links: 1, IsWritable: false } copy)

@@ -17,7 +17,12 @@ internal sealed class Publication(PendingFiles pending, string runFolder)
     {
         while (!_newFolders.Contains(folder) && !Path.Exists(folder))
         {
-            _newFolders.Add(folder);
+            lock (pending.Gate)
+            {
+                _newFolders.Add(folder);
+                pending.Add(folder, this);
+            }
+
             folder = Path.GetDirectoryName(folder)!;
         }
     }
@@ -92,14 +97,8 @@ internal sealed class Publication(PendingFiles pending, string runFolder)
                 }
             }
 
-            if (isWithdrawn && pending.IsQuiet)
-            {
-                foreach (string folder in _newFolders.OrderByDescending(folder => folder.Length))
-                {
-                    FileCalls.TryRemoveEmpty(folder);
-                }
-            }
-
+            string[] own = [.. _newFolders.Where(folder => pending.Remove(folder, this))];
+            pending.RemoveFolders(isWithdrawn ? own : []);
             _changes.Clear();
             _newFolders.Clear();
         }
