@@ -34,8 +34,11 @@ internal sealed class CampaignBuilder(CampaignDescription description)
             return input.Path.Length == 0 ? all : all[input.Path];
         }
 
-        Input InputOf(StepInput input, int index) =>
-            (input.From == StepInput.Bundle ? new Input(input.Path) : OutputOf(input)).As($"in/{index}");
+        Input InputOf(StepInput input, int index)
+        {
+            Input data = input.From == StepInput.Bundle ? new Input(input.Path) : OutputOf(input);
+            return (input == StepInput.TriggerFile ? Trigger.File : data).As($"in/{index}");
+        }
 
         Activity Program(Activity activity) => activity
             .Env("OUTSIDE", description.Outside).Reads([.. step.Reads.Select(InputOf)]).Writes([.. step.Writes]);

@@ -10,4 +10,7 @@ internal sealed record StepInput(string From, string Path = "")
 
     /// <summary>In a body: the file of a fan-out, or the previous round of a loop.</summary>
     internal const string Item = "@item";
+
+    /// <summary>The file that fired a trigger. The reference finds it beside the campaign file.</summary>
+    internal static StepInput TriggerFile { get; } = new(Bundle, "trigger-file");
 }

@@ -15,7 +15,7 @@ internal sealed class ReferenceRound(Round round, ReuseRules rules, PlainFolders
 
     internal async Task<Expectation> RunAsync()
     {
-        rules.Begin(round.Verb);
+        rules.Begin(round);
         Expectation expectation = new(_outcomes, _read);
         await RunAllAsync(round.Steps.Where(step => step.Hook is null), new Scope(null, [], "", "", "", null));
         bool hasRunWork = round.Verb != Verb.Retry || _outcomes.Keys.Any(name => rules.CompletedBefore(name) is null);
@@ -149,7 +149,7 @@ internal sealed class ReferenceRound(Round round, ReuseRules rules, PlainFolders
         }
 
         // The join is an activity too, and may be reused or lost.
-        Need need = rules.CompletedBefore(name) is null && round.Verb == Verb.Run ? Need.Must : Need.May;
+        Need need = round.IsFresh ? Need.Must : Need.May;
         return new Outcome(block, ActivityState.Completed, need)
         {
             Outputs = FileTree.Merge(results.Select(result => _outcomes[result.Activity].Outputs.Under(result.Folder))),

@@ -45,9 +45,9 @@ internal sealed class ReuseRules
         return isCertain ? Need.MustNot : Need.May;
     }
 
-    internal void Begin(Verb verb)
+    internal void Begin(Round round)
     {
-        if (verb == Verb.Run)
+        if (round.IsFresh)
         {
             _chain.Clear();
         }

@@ -3,7 +3,7 @@ using Swarm.TestCampaign;
 
 namespace Swarm.EndToEndTests.Histories;
 
-/// <summary>One run, resume or retry in a history, with the state of the user's files at that time.</summary>
+/// <summary>One run, resume, retry or firing in a history, with the state of the user's files at that time.</summary>
 internal sealed record Round
 {
     /// <summary>The tag of the agent that is harmed.</summary>
@@ -19,6 +19,9 @@ internal sealed record Round
     internal const string RejectedSuffix = "-veto";
 
     internal Verb Verb { get; init; }
+
+    /// <summary>Whether its campaign neither continues nor resumes an earlier one.</summary>
+    internal bool IsFresh => Verb is Verb.Run or Verb.Trigger;
 
     /// <summary>The campaign. The destination of a transfer is a path below <see cref="FolderOf"/>.</summary>
     internal ImmutableList<Step> Steps { get; init; } = [];

@@ -6,4 +6,5 @@ internal enum Verb
     Run,
     Resume,
     Retry,
+    Trigger,
 }

@@ -103,7 +103,8 @@ internal sealed class HistoryRun
 
         Witness[] runs = [.. Witness.Take(_files.Outside), .. _approvals];
         _messages.Add(command.Error);
-        bool hasCompletedRun = round.Verb != Verb.Retry && report.Summary.State == ActivityState.Completed;
+        bool hasCompletedRun = round.Verb is Verb.Run or Verb.Resume
+            && report.Summary.State == ActivityState.Completed;
         Observation actual = new(
             command, report, await _swarm.JsonAsync("campaign", "analyze", Campaign), runs, FileTree.Read(results),
             FileTree.Read(Published), _agents.Lost, hasCompletedRun ? string.Join('\n', _messages) : null);
@@ -132,13 +133,20 @@ internal sealed class HistoryRun
         Mark(_files.Outside, "broken", round.IsBroken);
         Mark(_plain.Outside, "broken", round.IsBroken);
         Mark(Published, Round.BlockedFolder, round.IsBroken);
-        if (round.Verb != Verb.Retry)
+        if (round.Verb is Verb.Run or Verb.Resume)
         {
             string[] run = ["campaign", "run", _files.Campaign, "--id", Campaign, "--results", results, .. resume];
             return await FollowAsync(round, run, variables);
         }
 
-        (await _swarm.RunAsync("campaign", "retry", Campaign)).AssertSuccess();
+        CommandResult started = round.Verb == Verb.Trigger
+            ? await FireAsync(round, variables)
+            : await _swarm.RunAsync("campaign", "retry", Campaign);
+        if (started.ExitCode != 0)
+        {
+            return started;
+        }
+
         CommandResult watched = await FollowAsync(round, ["campaign", "watch", Campaign], []);
         CommandResult saved = await _swarm.RunAsync("data", "get", Campaign, results);
         bool hasNothingToSave = saved.Error.Contains("no final outputs", StringComparison.OrdinalIgnoreCase);
@@ -146,6 +154,26 @@ internal sealed class HistoryRun
             saved.ExitCode == 0 || hasNothingToSave ? watched.ExitCode : saved.ExitCode,
             $"{watched.Output}\n{saved.Output}",
             $"{watched.Error}\n{saved.Error}");
+    }
+
+    // The id of the trigger's campaign begins with the trigger's name, so that name selects it.
+    private async Task<CommandResult> FireAsync(Round round, KeyValuePair<string, string?>[] variables)
+    {
+        string inbox = $"inbox{_submission}";
+        new FileTree(round.Files).At(StepInput.TriggerFile.Path).Write(Path.Combine(_agents.Root, inbox, "new"));
+        await using ChildProgram program = _swarm.Home.Start(
+            [
+                "trigger", "add", Campaign, _files.Campaign, "--watch", $"{Founder}://{inbox}", "--existing",
+                "--settle", "100ms", "--agent", Founder,
+            ],
+            variables);
+        CommandResult added = await program.WaitAsync(s_roundTimeout);
+        if (added.ExitCode == 0)
+        {
+            await _swarm.WaitUntilKnownAsync(Campaign, Founder);
+        }
+
+        return added;
     }
 
     // Decides approvals and harms agents while the command runs.
