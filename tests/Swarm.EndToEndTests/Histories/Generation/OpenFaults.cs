@@ -6,14 +6,10 @@ internal static class OpenFaults
     /// <summary>Remove a row with the fix of its fault.</summary>
     internal static IReadOnlyList<(string[] Features, string Fault)> All { get; } =
     [
-        (["gather", "lose-during"], "lost inputs are made again one for each attempt, and the ninth fails the reader"),
         (["blocked-transfer"], "a transfer completes although its files are not at the destination"),
         (["background-writer"], "a process that outlives its shell is killed, and its partial output is accepted"),
         (["same-folder"], "a rerun leaves files of the earlier run among the results"),
         (["upgrade", "resume"], "--resume does not check the program of a repeatable activity"),
-        (["block-hook", "failing"], "the failure hook of a block never runs"),
-        (["item-approval", "add-item"], "the approval of one item counts for another"),
-        (["item-approval", "remove-item"], "the approval of one item counts for another"),
         (["compiled", "undo"], "a campaign file that is restored with its old time is not compiled again"),
     ];
 

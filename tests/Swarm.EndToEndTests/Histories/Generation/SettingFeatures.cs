@@ -24,7 +24,11 @@ internal static class SettingFeatures
             step => step with { IsIntermediate = true })),
         Feature.Always("campaign-hook", (draft, part) =>
             draft.Add(Scripts.Effect(part.Name) with { Hook = s_events[part.Roll("event", 4)] })),
-        new("step-hook", (draft, part) => Hooks(draft, part, draft.Next.Steps.Where(HistoryDraft.IsWork), s_events)),
+        new("step-hook", (draft, part) => Hooks(
+            draft,
+            part,
+            part.Shuffle(draft.Next.Steps.Where(HistoryDraft.IsWork), step => step.Name).Take(1),
+            s_events)),
         new("block-hook", (draft, part) =>
             Hooks(draft, part, draft.Next.Steps.Where(step => step.Body.Count > 0), s_events[..3])),
         Feature.Always("same-folder", (draft, _) => draft.Next = draft.Next with { SharesFolders = true }),
@@ -42,13 +46,13 @@ internal static class SettingFeatures
 
     private static bool Hooks(HistoryDraft draft, Part part, IEnumerable<Step> targets, HookEvent[] events)
     {
-        if (part.Shuffle(targets, step => step.Name).FirstOrDefault() is not { } target)
-        {
-            return false;
-        }
-
-        draft.Add(events.Select(on => Scripts.Effect($"{part.Name}-{on}") with { Hook = on, HookOf = target.Name }));
-        return true;
+        Step[] hooks =
+        [
+            .. targets.SelectMany(target => events.Select(
+                on => Scripts.Effect($"{part.Name}-{on}-{target.Name}") with { Hook = on, HookOf = target.Name })),
+        ];
+        draft.Add(hooks);
+        return hooks.Length > 0;
     }
 
     private static Feature Placed(string name, string tag) => new(name, (draft, part) =>
