@@ -87,6 +87,11 @@ internal sealed class CampaignBuilder(CampaignDescription description)
             activity.Intermediate();
         }
 
+        if (step.IsInOrder)
+        {
+            PutInOrder(activity);
+        }
+
         if (step.Tag is { } tag)
         {
             activity.On(tag == Step.Site ? $"site:{tag}" : $"tag:{tag}");
@@ -110,4 +115,7 @@ internal sealed class CampaignBuilder(CampaignDescription description)
 
         return activity;
     }
+
+    // A method of its own, so that the rest runs with an SDK that does not have this call.
+    private static void PutInOrder(Activity activity) => activity.InOrder();
 }

@@ -40,6 +40,7 @@ internal static class HistoryText
             step.Retries > 0 ? $"retries {step.Retries}" : null,
             step.IsRepeatable ? "repeatable" : null,
             step.IsIntermediate ? "intermediate" : null,
+            step.IsInOrder ? "in order" : null,
             step.Tag is null ? null : $"on tag:{step.Tag}",
             step.Hook is null ? null : $"on {step.Hook} of {step.HookOf ?? "the campaign"}",
             step.Command.Length == 0 ? null : $"`{step.Command.Replace(Scripts.Prelude, "").ReplaceLineEndings("; ")}`",

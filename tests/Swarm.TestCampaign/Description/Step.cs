@@ -34,6 +34,9 @@ internal sealed record Step(string Name, StepKind Kind)
 
     public bool IsIntermediate { get; init; }
 
+    /// <summary>Whether the results of a fan-out over lines sort like the lines.</summary>
+    public bool IsInOrder { get; init; }
+
     /// <summary>The tag of the agents that may run it; null for all.</summary>
     public string? Tag { get; init; }
 

@@ -9,8 +9,6 @@ internal static class OpenFaults
         (["blocked-transfer"], "a transfer completes although its files are not at the destination"),
         (["background-writer"], "a process that outlives its shell is killed, and its partial output is accepted"),
         (["same-folder"], "a rerun leaves files of the earlier run among the results"),
-        (["upgrade", "resume"], "--resume does not check the program of a repeatable activity"),
-        (["compiled", "undo"], "a campaign file that is restored with its old time is not compiled again"),
     ];
 
     internal static bool AreMetBy(IEnumerable<Part> parts) =>

@@ -46,6 +46,13 @@ internal static class ShapeFeatures
             draft, part, StepKind.ForEachLine, "cat in/0 > out",
             Scripts.Work($"{part.Name}-a", draft.PickInputs(part)),
             Scripts.Work($"{part.Name}-b", [new($"{part.Name}-a")]))),
+        Feature.Always("in-order", (draft, part) =>
+        {
+            FanOut(draft, part, StepKind.ForEachLine, "cat in/0 > out", Scripts.Work($"{part.Name}-a", []));
+            draft.Change(part.Name, step => step with { IsInOrder = true });
+            draft.Add(Scripts.Work(
+                $"{part.Name}-merge", [new(part.Name)], "shopt -s nullglob; cat /dev/null in/0/*/out > out"));
+        }),
         Feature.Always("each-file", (draft, part) => FanOut(
             draft, part, StepKind.ForEachFile, "mkdir out; for i in $(< in/0); do echo $i > out/$i.txt; done",
             Scripts.Work($"{part.Name}-a", [s_item, .. draft.PickInputs(part)]))),

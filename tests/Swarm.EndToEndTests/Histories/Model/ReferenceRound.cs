@@ -171,7 +171,8 @@ internal sealed class ReferenceRound(Round round, ReuseRules rules, PlainFolders
             case StepKind.ForEachLine:
                 foreach ((int i, string line) in data.Entries[""].Split('\n').SkipLast(1).Index())
                 {
-                    results.Add(($"{i + 1}", await Run(block.Body, $"{i + 1}", line, null)));
+                    string folder = block.IsInOrder ? $"{i + 1:D5}" : $"{i + 1}";
+                    results.Add((folder, await Run(block.Body, $"{i + 1}", line, null)));
                 }
 
                 break;
