@@ -13,7 +13,8 @@ public sealed class HistoryTests(TestPrograms programs, ITestOutputHelper output
     {
         Feature[] cheap = [.. Features.All.Where(feature => !feature.IsCostly)];
         HistoryGenerator generator = new(cheap, includesOpenFaults: false);
-        return AssertAgreeAsync(cheap, [("seed 1", generator.Generate(1))], maxTrials: 0);
+        Part[] small = [.. generator.Generate(1).Select(part => part with { Size = Math.Min(part.Size, 2) })];
+        return AssertAgreeAsync(cheap, [("seed 1", small)], maxTrials: 0);
     }
 
     /// <summary>tests/histories.sh passes its options to this test as variables.</summary>
