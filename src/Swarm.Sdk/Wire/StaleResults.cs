@@ -100,8 +100,10 @@ internal sealed class StaleResults(SwarmClient client, string folder, IReadOnlyL
         Path.GetRelativePath(root, path).Replace(Path.DirectorySeparatorChar, '/');
 
     // A link counts as a file, and is not followed.
-    private static IEnumerable<string> FilesBelow(string root) => !Directory.Exists(root) ? []
-        : new FileSystemEnumerable<string>(
+    private static List<string> FilesBelow(string root) => Directory.Exists(root) ? [.. Walk(root)] : [];
+
+    private static FileSystemEnumerable<string> Walk(string root) =>
+        new(
             root,
             (ref entry) => Relative(root, entry.ToFullPath()),
             new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = 0 })

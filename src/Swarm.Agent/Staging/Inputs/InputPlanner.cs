@@ -51,7 +51,7 @@ internal sealed class InputPlanner(
     }
 
     // Starts no more after a failure, because each lost output is only known after a timeout.
-    private static Task ForEachAsync<T>(IReadOnlyList<T> items, Func<T, Task> fetch) => items.Count <= MaxOpenFetches
+    private static Task ForEachAsync<T>(List<T> items, Func<T, Task> fetch) => items.Count <= MaxOpenFetches
         ? Task.WhenAll(items.Select(fetch))
         : Parallel.ForEachAsync(
             items, new ParallelOptions { MaxDegreeOfParallelism = MaxOpenFetches }, (item, _) => new(fetch(item)));
