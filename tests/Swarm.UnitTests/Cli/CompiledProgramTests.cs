@@ -63,7 +63,7 @@ public sealed class CompiledProgramTests : IDisposable
     [Fact]
     public void Only_an_edit_that_dotnet_run_would_miss_gets_a_new_build_id()
     {
-        Write("work/campaign.cs", "// edited", DateTime.UtcNow.AddHours(1));
+        Write("work/campaign.cs", "// edited", TimeProvider.System.GetUtcNow().UtcDateTime.AddHours(1));
         Assert.Equal(_built, Build());
 
         Write("work/campaign.cs", "using Swarm.Sdk;", DateTime.UnixEpoch);

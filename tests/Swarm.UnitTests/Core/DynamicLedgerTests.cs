@@ -209,7 +209,7 @@ public sealed class DynamicLedgerTests
     private static ActivitySpec Hook(string name, HookEvent on, string? target = null) =>
         Step(name) with { Hook = new ActivityHook(on, target) };
 
-    private static ActivityOutcome Listing(string text) => new ActivityOutcome.Succeeded(
+    private static ActivityOutcome.Succeeded Listing(string text) => new(
         OutputManifest.Of([new("f", 1, Digest.Of(System.Text.Encoding.UTF8.GetBytes(text)), false)]), RunFigures.None);
 
     private static ActivitySpec[] Lines(ActivitySpec[]? body = null) =>

@@ -172,8 +172,8 @@ public sealed class LostOutputTests
         Assert.Equal([Queued, Created], States);
     }
 
-    private static ActivityOutcome Success(long seconds) =>
-        new ActivityOutcome.Succeeded(OutputManifest.Empty, new RunFigures(RunMicros: seconds * 1_000_000));
+    private static ActivityOutcome.Succeeded Success(long seconds) =>
+        new(OutputManifest.Empty, new RunFigures(RunMicros: seconds * 1_000_000));
 
     private void Produce(long seconds, int count, params (string Name, string[] Reads)[] activities)
     {
