@@ -31,15 +31,24 @@ internal static partial class JobWriters
         string isOutput = string.Join(
             " -o ", patterns.Select(one => $"-lname {JobScript.Quote(one)} -o -lname {JobScript.Quote($"{one}/*")}"));
 
+        // Every background process inherits the standard streams, so one that writes nothing to them is a daemon.
+        string[] streams = [.. new[] { context.Spec.StandardOutput, context.Spec.StandardError }.OfType<string>()
+            .Select(name => Path.Combine(context.WorkingDirectory, name))];
+        string sizes = $"wc -c /dev/null {string.Join(' ', streams.Select(one => JobScript.Quote(one)))} 2>&1";
+        string isNoStream = string.Concat(streams.Select(one => $" ! -lname {JobScript.Quote(Tail(one))}"));
+
         // The first pause lets a process that has just started open its output.
         return patterns.Length == 0 ? "" : $$"""
             swarm_left() { grep -lsxzF "swarm_run=$began" /proc/[0-9]*/environ; }
             if [ $code = 0 ] && [ "$(swarm_left 2>/dev/null)" ]; then
               read -r swarm_now _ </proc/uptime
+              swarm_sizes=$({{sizes}})
               swarm_pauses=$((${swarm_now%.*} - ${swarm_start%.*})); [ $swarm_pauses -gt 60 ] || swarm_pauses=60
               while sleep 1 && [ -z "$swarm_asked" ] && swarm_open=$(swarm_left | sed 's/environ$/fd/') &&
                 [ "$swarm_open" ] && [ "$(find $swarm_open -perm -u+w \( {{isOutput}} \) 2>/dev/null)" ]; do
                 swarm_pauses=$((swarm_pauses - 1)); [ $swarm_pauses -gt 0 ] && continue
+                [ "$({{sizes}})" = "$swarm_sizes" ] &&
+                  [ -z "$(find $swarm_open -perm -u+w \( {{isOutput}} \){{isNoStream}} 2>/dev/null)" ] && break
                 echo "a background process still writes an output; end the script with 'wait'" \
                   >>{{JobScript.Quote(context.ErrorLogPath)}}
                 code=1; break

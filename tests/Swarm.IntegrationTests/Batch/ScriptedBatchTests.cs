@@ -68,6 +68,25 @@ public sealed class ScriptedBatchTests : IAsyncLifetime, IDisposable
         Assert.Equal("late\n", site.Read($"campaigns/{order.Activity.Campaign}/job/o[1]"));
     }
 
+    [Theory]
+    [InlineData("/bin/sleep 20 &", true)]
+    [InlineData("/bin/sleep 20 > o &", false)]
+    [InlineData("for i in $(seq 400); do /bin/sleep 0.05; echo 2; done &", false)]
+    public async Task Only_an_idle_daemon_may_keep_the_standard_output_of_a_job_open(string daemon, bool succeeds)
+    {
+        // It shortens the job's sixty pauses.
+        _tools.Write("sleep", "#!/bin/sh\nexec /bin/sleep 0.01\n", executable: true);
+        RunOrder order = Orders.Single(Job("lsf", $"touch o; echo 1; {daemon}") with
+        {
+            Outputs = [DataRef.Parse("o"), DataRef.Parse("log")],
+            StandardOutput = "log",
+        });
+
+        ActivityOutcome outcome = await _net.Add("alpha").Start(order);
+
+        Assert.Equal(succeeds, outcome is ActivityOutcome.Succeeded);
+    }
+
     [Fact]
     public async Task A_job_that_failed_without_an_exit_code_is_lost()
     {

@@ -86,6 +86,33 @@ public sealed class BackgroundWriterTests : IAsyncLifetime
         Assert.Equal(!hasTimeLimit, result.FailureMatch?.Contains("still had 'out' open for writing") == true);
     }
 
+    [Theory]
+    [InlineData("/bin/sleep 300", true)]
+    [InlineData("while /bin/sleep 0.05; do echo 2; done", false)]
+    public async Task A_daemon_that_only_inherited_the_standard_output_is_killed(string daemon, bool succeeds)
+    {
+        using TempFolder folder = new();
+        using PidRegistry records = new(new AgentFolders(folder.Below("root")));
+        records.Clear();
+        using ProcessRunner runner = new(new ExecutionOptions(), records, TimeProvider.System);
+        BackgroundWriters writers = new(folder.Below("run"), path => path.EndsWith("/out"), TimeProvider.System)
+        {
+            MinWait = TimeSpan.FromSeconds(2),
+            Streams = () => [FileCalls.RealPath(folder.Below("root", "out"))!],
+        };
+        ProcessSpec process = new()
+        {
+            FileName = "/bin/sh",
+            Arguments = ["-c", $"exec > out; echo 1; {daemon} &"],
+            WorkingDirectory = folder.Below("root"),
+            Environment = new Dictionary<string, string>(),
+        };
+
+        ProcessResult result = await runner.RunAsync(process, Confinement.None, writers, CancellationToken.None);
+
+        Assert.Equal((ProcessEnd.Exited, succeeds), (result.End, result.FailureMatch is null));
+    }
+
     private static ActivitySpec Bash(string line) => Orders.Spec("shell", ["bash", "-c", $"mkdir d; {line}"], "d");
 
     private async Task AssertWholeAsync(ActivitySpec spec)

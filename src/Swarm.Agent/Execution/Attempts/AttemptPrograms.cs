@@ -222,7 +222,7 @@ internal sealed class AttemptPrograms(
             if (!IsExternal && _container is null
                 && workspace.Outputs.Count + workspace.Order.Spec.OutputPatterns.Count > 0)
             {
-                _writers ??= new BackgroundWriters(workspace.Root, IsOutput, runner.Time);
+                _writers ??= new BackgroundWriters(workspace.Root, IsOutput, runner.Time) { Streams = StreamFiles };
             }
         }
 
@@ -252,6 +252,10 @@ internal sealed class AttemptPrograms(
             runner.Gpus.Release(Interlocked.Exchange(ref _gpus, []));
         }
     }
+
+    private IEnumerable<string> StreamFiles() =>
+        new[] { workspace.Order.Spec.StandardOutput, workspace.Order.Spec.StandardError }.OfType<string>()
+            .Select(name => FileCalls.RealPath(Path.Combine(workspace.WorkingDir, name))).OfType<string>();
 
     private bool IsOutput(string real)
     {

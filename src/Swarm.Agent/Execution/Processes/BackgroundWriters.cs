@@ -22,6 +22,12 @@ internal sealed class BackgroundWriters(string runFolder, Predicate<string> isOu
     /// <summary>The least time that writers get. They get as long as their program ran, if that is longer.</summary>
     internal TimeSpan MinWait { get; init; } = TimeSpan.FromMinutes(1);
 
+    /// <summary>
+    /// The real paths of the outputs that are standard streams. Every background process inherits those, so one that
+    /// sleeps and writes nothing for the whole wait is a daemon, and is killed.
+    /// </summary>
+    internal Func<IEnumerable<string>> Streams { get; init; } = () => [];
+
     /// <summary>Whether the writers of some program did not end in time.</summary>
     internal bool HasGivenUp { get; private set; }
 
@@ -44,9 +50,13 @@ internal sealed class BackgroundWriters(string runFolder, Predicate<string> isOu
         long start = time.GetTimestamp();
         TimeSpan lastWrite = TimeSpan.Zero;
         bool wasIdle = false;
+        string[] streams = [.. Streams()];
+        long streamBytes = SizeOf(streams);
+        int busyPolls = 0;
         for (int poll = 1; ; poll++)
         {
-            (string? writing, bool isBusy) = Inspect(left);
+            (string? writing, bool isBusy) = Inspect(left, []);
+            busyPolls += left.Any(IsRunning) ? 1 : 0;
             TimeSpan waited = time.GetElapsedTime(start);
             lastWrite = writing is null ? lastWrite : waited;
             bool isIdle = writing is null && (!isBusy || waited - lastWrite > s_settleTime || ran + waited > limit);
@@ -57,12 +67,18 @@ internal sealed class BackgroundWriters(string runFolder, Predicate<string> isOu
                 return null;
             }
 
+            bool isOver = ran + waited > limit || (waited > MinWait && waited > ran);
+            if (isOver && 2 * busyPolls < poll && SizeOf(streams) == streamBytes && Inspect(left, streams) is (null, _))
+            {
+                return null;
+            }
+
             if (writing is not null && ran + waited > limit)
             {
                 throw new TimeoutException();
             }
 
-            if (writing is not null && waited > MinWait && waited > ran)
+            if (writing is not null && isOver)
             {
                 HasGivenUp = true;
                 return $"{writing} {(long)waited.TotalSeconds} s later; end the script with 'wait', or stop that "
@@ -75,6 +91,11 @@ internal sealed class BackgroundWriters(string runFolder, Predicate<string> isOu
         }
     }
 
+    private static long SizeOf(string[] files) =>
+        files.Sum(file => FileCalls.Stat(file, follow: false)?.SizeBytes ?? 0);
+
+    private static bool IsRunning(int pid) => ProcessStat.Read(pid) is null or { State: 'R' or 'D' };
+
     private List<int> LeftBy(int program)
     {
         List<int> left = [.. OrphanReaper.LeftBy(program, runFolder)];
@@ -86,17 +107,17 @@ internal sealed class BackgroundWriters(string runFolder, Predicate<string> isOu
         return left;
     }
 
-    private (string? Writing, bool IsBusy) Inspect(List<int> processes)
+    private (string? Writing, bool IsBusy) Inspect(List<int> processes, string[] ignored)
     {
         HashSet<string> read = new(StringComparer.Ordinal);
         HashSet<string> written = new(StringComparer.Ordinal);
         bool isBusy = false;
         foreach (int pid in processes)
         {
-            isBusy |= ProcessStat.Read(pid) is null or { State: 'R' or 'D' };
+            isBusy |= IsRunning(pid);
             foreach ((string descriptor, string path, bool isWritable) in ProcessTable.OpenFilesOf(pid))
             {
-                if (isWritable && isOutput(path))
+                if (isWritable && isOutput(path) && !ignored.Contains(path))
                 {
                     return ($"the background process '{Printable.Of(ProcessTable.NameOf(pid))}' still had "
                         + $"'{Printable.Of(Path.GetFileName(path))}' open for writing", true);
