@@ -21,7 +21,7 @@ public sealed class BatchCluster
     private int _ended;
 
     /// <summary>Forms a swarm of equal agents, named agent-0, agent-1 and so on. Time counts from then.</summary>
-    public BatchCluster(int agents, int cores, int memoryGb)
+    public BatchCluster(int agents, int cores, int memoryGb, int protocol = ProtocolVersion.Latest)
     {
         Capabilities offer = new(["noop"], [], [], new Resources(cores * 1000, memoryGb * Gb), 1000)
         {
@@ -34,6 +34,7 @@ public sealed class BatchCluster
                 Capabilities = offer,
                 PublicKey = FakeSignatures.KeyOf(id),
                 Endpoint = $"{id}:1",
+                Protocol = protocol,
             });
 
         // A single agent waits for no message, so it needs few ticks.
