@@ -51,8 +51,12 @@ public sealed class BaselineComparisonTests
         {
             Assert.Equal((0, 0), (other.Lost + ours.Lost, other.Twice + ours.Twice));
             Assert.True(ours.SelectionMillis.Average() < other.SelectionMillis.Average());
-            Assert.True(ours.IdleSeconds.Average() < other.IdleSeconds.Average());
         }
+
+        // Whether the killed agents cost a committee its quorum differs from seed to seed.
+        int seeds = name.StartsWith("killed", StringComparison.Ordinal) ? 4 : 1;
+        double idle = (seeds == 1 ? ours : Compare(name, Contender.Swarm, seeds)).IdleSeconds.Average();
+        Assert.All(Baselines(name, seeds), other => Assert.True(idle < other.IdleSeconds.Average()));
     }
 
     [Fact]
@@ -93,11 +97,11 @@ public sealed class BaselineComparisonTests
         return world;
     }
 
-    private static IEnumerable<ComparisonResult> Baselines(string fault) =>
-        Enum.GetValues<Contender>().Except([Contender.Swarm]).Select(baseline => Compare(fault, baseline));
+    private static IEnumerable<ComparisonResult> Baselines(string fault, int seeds = 1) =>
+        Enum.GetValues<Contender>().Except([Contender.Swarm]).Select(baseline => Compare(fault, baseline, seeds));
 
-    private static ComparisonResult Compare(string fault, Contender contender) =>
-        Comparison.Measure(Comparison.Faults().Single(one => one.Name == fault), contender, 1, Assert.Fail);
+    private static ComparisonResult Compare(string fault, Contender contender, int seeds = 1) =>
+        Comparison.Measure(Comparison.Faults().Single(one => one.Name == fault), contender, seeds, Assert.Fail);
 
     private static (int Jobs, int Twice, int Never) Count(bool hasFaults)
     {
