@@ -69,17 +69,19 @@ public sealed class ScriptedBatchTests : IAsyncLifetime, IDisposable
     }
 
     [Theory]
-    [InlineData("/bin/sleep 20 &", true)]
-    [InlineData("/bin/sleep 20 > o &", false)]
-    [InlineData("for i in $(seq 400); do /bin/sleep 0.05; echo 2; done &", false)]
-    public async Task Only_an_idle_daemon_may_keep_the_standard_output_of_a_job_open(string daemon, bool succeeds)
+    [InlineData("true; done", true)]
+    [InlineData("true; done > o", false)]
+    [InlineData("echo 2; done", false)]
+    public async Task Only_an_idle_daemon_may_keep_the_standard_output_of_a_job_open(string rest, bool succeeds)
     {
-        // It shortens the job's sixty pauses.
-        _tools.Write("sleep", "#!/bin/sh\nexec /bin/sleep 0.01\n", executable: true);
+        // It shortens the job's sixty pauses. The daemon ends when the test removes it.
+        string sleep = _tools.Write("sleep", "#!/bin/sh\nexec /bin/sleep 0.01\n", executable: true);
+        string daemon = $"while [ -e {sleep} ]; do /bin/sleep 0.1; {rest} &";
         RunOrder order = Orders.Single(Job("lsf", $"touch o; echo 1; {daemon}") with
         {
             Outputs = [DataRef.Parse("o"), DataRef.Parse("log")],
             StandardOutput = "log",
+            Environment = new Dictionary<string, string> { ["PATH"] = _net.Variables["PATH"] },
         });
 
         ActivityOutcome outcome = await _net.Add("alpha").Start(order);
