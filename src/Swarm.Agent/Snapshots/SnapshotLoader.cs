@@ -142,13 +142,13 @@ internal sealed class SnapshotLoader(
                 continue;
             }
 
-            if (signatures.GetRefusalReason(entry, signed, countsRevokedSince) is { } reason)
-            {
-                Log.SignatureIgnored(logger, entry.Author, sequence, reason);
-            }
-            else
+            if (signatures.GetRefusalReason(entry, signed, countsRevokedSince) is not { } reason)
             {
                 votes.Add(entry.Author, signed.Digest);
+            }
+            else if (!countsRevokedSince)
+            {
+                Log.SignatureIgnored(logger, entry.Author, sequence, reason);
             }
         }
 
