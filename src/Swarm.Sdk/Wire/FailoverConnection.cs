@@ -131,12 +131,15 @@ internal sealed class FailoverConnection : IDisposable
         await RequireAsync(client, Features.UsedByRequest(request!), cancellationToken).ConfigureAwait(false);
         using AsyncServerStreamingCall<TReply> call =
             method(client, request, new CallOptions(cancellationToken: cancellationToken));
+
+        // Waiting for the headers first would report a cancellation as a failure of the call.
+        bool hasNext = await call.ResponseStream.MoveNext(CancellationToken.None).ConfigureAwait(false);
         if (CampaignFallback.In(await call.ResponseHeadersAsync.ConfigureAwait(false)) is { } clause)
         {
             ReportFallback(clause);
         }
 
-        while (await call.ResponseStream.MoveNext(CancellationToken.None).ConfigureAwait(false))
+        for (; hasNext; hasNext = await call.ResponseStream.MoveNext(CancellationToken.None).ConfigureAwait(false))
         {
             yield return call.ResponseStream.Current;
         }
