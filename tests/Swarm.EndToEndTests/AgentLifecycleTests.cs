@@ -58,6 +58,7 @@ public sealed class AgentLifecycleTests(TestPrograms programs, ITestOutputHelper
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task A_restarted_agent_continues_its_campaigns()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "solo");

@@ -23,6 +23,7 @@ public sealed class ResumeTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task After_a_script_is_fixed_only_its_activity_runs()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta");

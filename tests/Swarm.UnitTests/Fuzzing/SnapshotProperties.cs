@@ -37,6 +37,7 @@ public sealed class SnapshotProperties
         });
 
     [Fact]
+    [Trait("Tier", "Full")]
     public async Task A_damaged_snapshot_loads_or_is_refused_as_malformed()
     {
         StateImage[] images =

@@ -12,6 +12,7 @@ public sealed class OverlayRunTests
     [InlineData(20, 0)]
     [InlineData(20, 2)]
     [InlineData(60, 2)]
+    [Trait("Tier", "Full")]
     public void All_use_the_same_good_rings_soon(int agents, int dead)
     {
         OverlayFigures figures = new OverlayRun(1, agents) { DeadProposers = dead }.Run();

@@ -28,6 +28,7 @@ public sealed class BanditPolicyTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Tier", "Full")]
     public void An_agent_that_fails_at_once_gets_little_of_the_work(bool isEachKindNew)
     {
         BatchCluster cluster = Run("bandit", 60, i => isEachKindNew ? $"k{i}" : "work", (_, agent, _) => agent == 0);
