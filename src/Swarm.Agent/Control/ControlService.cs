@@ -184,7 +184,7 @@ internal sealed class ControlService(
         ServerCallContext context) =>
         StreamAsync(
             context,
-            request.Reference.Length == 0
+            request.Reference.Length == 0 && request.Campaign.Length > 0
                 ? new(request.Campaign, id => request.Campaign = id)
                 : CampaignField.InReference(request.Reference, resolved => request.Reference = resolved)
                     ?? CampaignField.None,
