@@ -22,4 +22,32 @@ public static class CommonOptions
                 Options = activity.Options.Where(option => option.Key is not (Sandbox or Container)).ToDictionary(),
             }
             : activity;
+
+    /// <summary>The input that the option <see cref="Container"/> names; null if there is none.</summary>
+    internal static DataRef? ImageOf(ActivitySpec activity)
+    {
+        if (!activity.Options.TryGetValue(Container, out string? image))
+        {
+            return null;
+        }
+
+        // A site removes its own name from the inputs, but not from the options.
+        DataRef? named = Parse(image);
+        DataRef? local = named is DataRef.At at ? at with { Place = at.Place.WithoutSite } : null;
+        DataRef[] inputs = [.. activity.Inputs.Select(input => input.Ref)];
+        return Array.Find(inputs, input => input == named || input.ToString() == image)
+            ?? Array.Find(inputs, input => input == local);
+    }
+
+    private static DataRef? Parse(string text)
+    {
+        try
+        {
+            return DataRef.Parse(text);
+        }
+        catch (FormatException)
+        {
+            return null;
+        }
+    }
 }

@@ -83,12 +83,10 @@ internal sealed class AttemptPrograms(
 
         if (spec.Options.TryGetValue(CommonOptions.Container, out string? image))
         {
-            string normal = ArgumentExpansion.Normalize(image);
-            if (inputs.FirstOrDefault(input => input.Ref.ToString() == normal) is not { } found)
+            DataRef? reference = CommonOptions.ImageOf(spec);
+            if (inputs.FirstOrDefault(input => input.Ref == reference) is not { } found)
             {
-                return new PluginOutcome(
-                    ErrorCode.PluginRefused,
-                    $"its image '{Printable.Of(image)}' is not one of its inputs; declare it with .Reads(…)");
+                return new PluginOutcome(ErrorCode.PluginRefused, Container.DescribeMissing(image));
             }
 
             _container = await Container.ChooseAsync(

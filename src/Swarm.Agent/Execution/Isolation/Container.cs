@@ -74,6 +74,23 @@ internal abstract class Container(
             [RunEnvironment.WorkingDirVariable] = workspace.WorkingDir,
         };
 
+    /// <summary>Why no agent could give an activity its container; null if one could, or it asks for none.</summary>
+    internal static string? GetRefusalReason(ActivitySpec spec)
+    {
+        if (!spec.Options.TryGetValue(CommonOptions.Container, out string? image))
+        {
+            return null;
+        }
+
+        return CommonOptions.ImageOf(spec) is null ? DescribeMissing(image) : CheckVariables(spec);
+    }
+
+    internal static string DescribeMissing(string image) =>
+        $"its image '{Printable.Of(DataRef.Redact(image))}' is not one of its inputs; declare it with .Reads(…)";
+
+    /// <summary>Whether a variable has the image's value, whatever the activity sets.</summary>
+    internal static bool IsDefinedByImage(string variable) => s_imageVariables.Contains(variable);
+
     /// <summary>Creates a container with the configured runtime, or else the one that this host has.</summary>
     internal static async ValueTask<Container> ChooseAsync(
         ProcessRunner runner, Workspace workspace, StagedInput image, CancellationToken cancellationToken)
@@ -105,11 +122,9 @@ internal abstract class Container(
     /// <returns>The reason why it is unusable; null on success.</returns>
     internal async ValueTask<string?> CheckAsync(CancellationToken cancellationToken)
     {
-        if (workspace.Order.Spec.Environment.FirstOrDefault(one => one.Value.AsSpan().ContainsAny('\r', '\n'))
-            is { Key: { } several })
+        if (CheckVariables(workspace.Order.Spec) is { } problem)
         {
-            return $"its variable '{Printable.Of(several, 60)}' has several lines, which containers do not support; "
-                + "read them from an input";
+            return problem;
         }
 
         if (image.Paths.Count != 1 || !File.Exists(image.Paths[0]))
@@ -142,7 +157,7 @@ internal abstract class Container(
     /// <summary>The variables passed into the container.</summary>
     protected static IEnumerable<KeyValuePair<string, string>> ContainerVariables(
         IReadOnlyDictionary<string, string> environment) =>
-            environment.Where(one => !s_imageVariables.Contains(one.Key));
+            environment.Where(one => !IsDefinedByImage(one.Key));
 
     /// <summary>Runs a program outside of containers.</summary>
     protected ValueTask<ProcessResult> CallAsync(
@@ -157,4 +172,10 @@ internal abstract class Container(
                 TimeLimit = limit,
             },
             cancellationToken);
+
+    private static string? CheckVariables(ActivitySpec spec) =>
+        spec.Environment.FirstOrDefault(one => one.Value.AsSpan().ContainsAny('\r', '\n')) is { Key: { } several }
+            ? $"its variable '{Printable.Of(several, 60)}' has several lines, which containers do not support; "
+                + "read them from an input"
+            : null;
 }

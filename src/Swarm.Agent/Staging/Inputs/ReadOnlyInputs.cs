@@ -59,9 +59,7 @@ internal sealed class ReadOnlyInputs(Workspace workspace, IReadOnlyList<IReadOnl
             : Method.Usual;
     }
 
-    private bool IsImage(ActivityInput input) =>
-        workspace.Order.Spec.Options.TryGetValue(CommonOptions.Container, out string? image)
-        && ArgumentExpansion.Normalize(image) == input.Ref.ToString();
+    private bool IsImage(ActivityInput input) => CommonOptions.ImageOf(workspace.Order.Spec) == input.Ref;
 
     private bool IsWrittenTo(string top) => RefPath.IsWithin(workspace.OutputDir, top)
         || workspace.Outputs.Select(place => place.WorkPath)

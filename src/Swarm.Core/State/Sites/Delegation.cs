@@ -38,6 +38,7 @@ public sealed record Delegation(CampaignId Id, string Site, RunOrder Order)
         ];
         ActivitySpec activity = SiteReferences.SeenFrom(Site, SiteReferences.WithInputs(spec, references)) with
         {
+            Options = OptionsOf(spec, references),
             After = [],
             Retries = 0,
             RetryPolicy = null,
@@ -71,5 +72,20 @@ public sealed record Delegation(CampaignId Id, string Site, RunOrder Order)
         Digest hash = new CanonicalBytes("swarm delegation 1").Add(swarm).Add(site)
             .Add(activity.Campaign.Text).Add(activity.Index).Add(attempt.Number).Digest();
         return CampaignId.Parse($"{origin}-{hash.ToString()[..HashLength]}");
+    }
+
+    // The option that names a container's image follows that input to its new reference.
+    private static IReadOnlyDictionary<string, string> OptionsOf(ActivitySpec spec, DataRef[] references)
+    {
+        if (CommonOptions.ImageOf(spec) is not { } image)
+        {
+            return spec.Options;
+        }
+
+        DataRef there = references[spec.Inputs.Index().First(one => one.Item.Ref == image).Index];
+        return new Dictionary<string, string>(spec.Options, StringComparer.Ordinal)
+        {
+            [CommonOptions.Container] = $"{there}",
+        };
     }
 }
