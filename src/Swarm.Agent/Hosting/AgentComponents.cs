@@ -196,6 +196,7 @@ internal static class AgentComponents
         .AddSingleton<RemoteLogReader>()
         .AddSingleton<OutputPageReader>()
         .AddSingleton<UploadReplicator>()
+        .AddSingleton<SettingCheck>()
         .AddSingleton<SubmissionHandler>()
         .AddSingleton<CampaignRequestHandler>()
         .AddSingleton<ActivityRequestHandler>()

@@ -194,6 +194,13 @@ public sealed class SiteQueries
                 yield return $"no site '{site}' is linked; 'swarm site list' shows the links";
             }
 
+            if (Links.Count > 0 && SiteSupport.GetLoss(spec) is { } loss
+                && _core.View.Members.Any(member => _core.GetRefusalReason(member, campaign.Owner, spec) is null))
+            {
+                yield return $"it stays at this site, because at another {loss}";
+                yield break;
+            }
+
             foreach (SiteLink link in Links.Where(link => (spec.Placement.Site ?? link.Site) == link.Site))
             {
                 yield return GetRefusalReason(link, campaign.Graph, campaign.Owner, spec) is { } refusal

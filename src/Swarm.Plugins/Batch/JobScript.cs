@@ -122,6 +122,11 @@ internal sealed class JobScript(string folder)
     internal static string Quote(params IEnumerable<string> words) => string.Join(
         ' ', words.Select(word => $"'{word.Replace("'", "'\\''", StringComparison.Ordinal)}'"));
 
+    /// <summary>Whether the script can export a variable of this name.</summary>
+    internal static bool IsName(string text) =>
+        text.Length > 0 && !char.IsAsciiDigit(text[0]) && text.All(c => char.IsAsciiLetterOrDigit(c) || c == '_')
+            && !text.StartsWith(ReservedPrefix, StringComparison.Ordinal) && !s_shellVariables.Contains(text);
+
     private void Write(string job, ActivityContext context, string which, string command)
     {
         StringBuilder script = new("#!/bin/sh\n");
@@ -175,8 +180,4 @@ internal sealed class JobScript(string folder)
     }
 
     private string Below(string name) => System.IO.Path.Combine(folder, name);
-
-    private static bool IsName(string text) =>
-        text.Length > 0 && !char.IsAsciiDigit(text[0]) && text.All(c => char.IsAsciiLetterOrDigit(c) || c == '_')
-            && !text.StartsWith(ReservedPrefix, StringComparison.Ordinal) && !s_shellVariables.Contains(text);
 }

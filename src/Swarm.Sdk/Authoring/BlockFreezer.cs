@@ -41,12 +41,13 @@ internal static class BlockFreezer
         ActivitySpec join, BlockDraft block, List<CampaignProblem> problems)
     {
         if (join.Inputs.Count + join.Outputs.Count + join.OutputPatterns.Count + join.Environment.Count + join.Retries
-            + join.Options.Count + join.Limits.Count > 0
+            + join.Options.Count + join.Limits.Count + join.FailurePatterns.Count > 0
             || join.Plugin != Expansion.Plugin || join.Resources != Resources.OneCore || join.TimeLimit is not null)
         {
             problems.Add(new CampaignProblem(
                 join.Name,
-                "it only gathers results, so its inputs, outputs, needs, limits, retries and options have no effect",
+                "it only gathers results, so its inputs, outputs, needs, limits, retries, failure patterns and "
+                + "options have no effect",
                 "set them on the activities of its body"));
         }
 

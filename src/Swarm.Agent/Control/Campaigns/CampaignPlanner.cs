@@ -25,6 +25,7 @@ internal static class CampaignPlanner
             (core, _) =>
             {
                 reply.Problems.AddRange(Unplaceable.In(graph, owner, core.Queries));
+                SiteSettingCheck.Run(graph, owner, core.Queries);
                 return core.Queries.View.Members.Count;
             },
             cancellationToken);

@@ -27,7 +27,8 @@ internal sealed class SubmissionHandler(
     UserAuthenticator users,
     RequestAuthenticator logTrust,
     TimeProvider time,
-    UploadReplicator replicator)
+    UploadReplicator replicator,
+    SettingCheck settings)
 {
     private const int MaxProblems = 20;
 
@@ -59,6 +60,7 @@ internal sealed class SubmissionHandler(
         MetadataLimits.Require(graph);
         CampaignDocument document = new(bytes, Digest.Of(bytes.Span), graph);
         DynamicSubmission.Require(document);
+        settings.Require(graph);
         return document;
     }
 
@@ -76,8 +78,12 @@ internal sealed class SubmissionHandler(
         bool isKnown = accepted is not null;
         if (!isKnown)
         {
-            await RequireReadyAsync(document, request.AllowUnplaceable, cancellationToken);
-            warnings = await replicator.EnsureAsync(document.Graph, cancellationToken);
+            warnings =
+            [
+                .. settings.WarningsFor(document.Graph),
+                .. await RequireReadyAsync(document, request.AllowUnplaceable, cancellationToken),
+                .. await replicator.EnsureAsync(document.Graph, cancellationToken),
+            ];
             string? reason = IgnoreReasonOf(
                 await log.WriteAsync(document, s_timeout - time.GetElapsedTime(began), cancellationToken),
                 $"campaign {id}",
@@ -181,8 +187,9 @@ internal sealed class SubmissionHandler(
             cancellationToken);
 
     /// <summary>Checks that the swarm can run a campaign.</summary>
+    /// <returns>The warnings about activities that must go to a linked site.</returns>
     /// <exception cref="SwarmException">It cannot; the message names the remedy.</exception>
-    internal Task<bool> RequireReadyAsync(
+    internal Task<IReadOnlyList<string>> RequireReadyAsync(
         CampaignDocument document, bool allowUnplaceable, CancellationToken cancellationToken) =>
         reader.QueryAsync(
             (core, _) =>
@@ -198,7 +205,7 @@ internal sealed class SubmissionHandler(
                 IReadOnlyList<string> problems = allowUnplaceable
                     ? [] : Unplaceable.In(document.Graph, document.Owner, core.Queries);
                 return problems.Count == 0
-                    ? true
+                    ? SiteSettingCheck.Run(document.Graph, document.Owner, core.Queries)
                     : throw new SwarmException(
                         ErrorCode.NobodyCanRun,
                         "no agent in the swarm can run this campaign:\n"

@@ -18,6 +18,7 @@ internal sealed class TriggerRequestHandler(
     LocalAgentInfo facts,
     ICoreReader reader,
     SubmissionHandler submissions,
+    SettingCheck settings,
     UploadReplicator replicator,
     UserAuthenticator users,
     TriggerRunner runner,
@@ -36,9 +37,15 @@ internal sealed class TriggerRequestHandler(
             string? refusal = await reader.QueryAsync(
                 (core, now) => GetRefusalReason(core, now, definition, owner), cancellationToken);
             Require(refusal, ErrorCode.CampaignConflict);
-            await submissions.RequireReadyAsync(
-                new CampaignDocument(default, definition.Digest, sample) { Owner = owner }, false, cancellationToken);
-            warnings = [.. CheckFolder(definition.Terms), .. await replicator.EnsureAsync(sample, cancellationToken)];
+            settings.Require(sample);
+            CampaignDocument document = new(default, definition.Digest, sample) { Owner = owner };
+            warnings =
+            [
+                .. settings.WarningsFor(sample),
+                .. await submissions.RequireReadyAsync(document, false, cancellationToken),
+                .. CheckFolder(definition.Terms),
+                .. await replicator.EnsureAsync(sample, cancellationToken),
+            ];
             await submissions.RequestAsync(
                 new LogEntry.TriggerAdded(definition, owner),
                 request.Order,

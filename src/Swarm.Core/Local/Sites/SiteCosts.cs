@@ -142,6 +142,7 @@ internal sealed class SiteCosts(CoreSettings settings, ReplicatedState state, Fu
     // Local files, stored credentials and the names of agents mean something else at another site.
     private static bool IsPortable(ActivitySpec activity) =>
         activity.Inputs.Count <= MaxOptionalInputs && activity.Placement.Agent is null
+        && SiteSupport.GetLoss(activity) is null
         && !activity.Inputs.Any(input => input.Ref is DataRef.Uri { IsWeb: false })
         && !activity.Outputs.Any(output => output is DataRef.Uri or DataRef.At);
 

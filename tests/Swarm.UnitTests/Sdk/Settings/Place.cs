@@ -1,0 +1,22 @@
+namespace Swarm.UnitTests.Sdk.Settings;
+
+/// <summary>Where an activity can run: the columns of <see cref="SettingTable"/>, in order.</summary>
+internal enum Place
+{
+    Plain,
+
+    /// <summary>The activity that <c>ForEachLine</c> returns.</summary>
+    Block,
+
+    /// <summary>An activity that a block generates.</summary>
+    Body,
+    Map,
+    Hook,
+    Trigger,
+    Job,
+
+    /// <summary>A map that runs as batch jobs.</summary>
+    JobArray,
+    Container,
+    Site,
+}
