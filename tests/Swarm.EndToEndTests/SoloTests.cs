@@ -97,6 +97,19 @@ public sealed class SoloTests(SoloSwarm solo, ITestOutputHelper output) : IClass
     }
 
     [RequiresTool("nats-server")]
+    public async Task An_option_that_the_plugin_lacks_is_refused_before_anything_runs()
+    {
+        TestSwarm swarm = await solo.UseAsync();
+
+        CommandResult refused = await swarm.TryDispatchAsync(
+            "solo", null, "typo", "--bash", "first", swarm.RecordExecution,
+            "--bash", "last", "true", "--with", "qos=1");
+
+        refused.AssertRefused(2, "activity 'last': it has no option 'qos'");
+        Assert.Empty(swarm.Executions());
+    }
+
+    [RequiresTool("nats-server")]
     public async Task A_repeatable_activity_runs_once_unless_reuse_is_disabled()
     {
         TestSwarm swarm = await solo.UseAsync();
