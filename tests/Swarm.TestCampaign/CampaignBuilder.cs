@@ -1,3 +1,5 @@
+using System.Text;
+using Swarm.Model;
 using Swarm.Sdk;
 
 namespace Swarm.TestCampaign;
@@ -37,7 +39,8 @@ internal sealed class CampaignBuilder(CampaignDescription description)
         Input InputOf(StepInput input, int index)
         {
             Input data = input.From == StepInput.Bundle ? new Input(input.Path) : OutputOf(input);
-            return (input == StepInput.TriggerFile ? Trigger.File : data).As($"in/{index}");
+            data = (input == StepInput.TriggerFile ? Trigger.File : data).As($"in/{index}");
+            return step.HasWritableInputs ? MakeWritable(data) : data;
         }
 
         Activity Program(Activity activity) => activity
@@ -65,8 +68,23 @@ internal sealed class CampaignBuilder(CampaignDescription description)
                 _activities[step.Reads[0].From],
                 step.Count,
                 (body, round) => AddAll(body, step.Body, round.Number, round.Previous).Output["done"]),
+            StepKind.Expand => Expand(scope, step, OutputOf(step.Reads[0])),
             _ => throw new FormatException($"there is no kind of step '{step.Kind}'"),
         };
+    }
+
+    // The activity that writes the file is named like a generator, so the reference does not expect it.
+    private Activity Expand(Campaign scope, Step step, Output source)
+    {
+        Campaign inner = new("inner");
+        string json = inner.ToSubCampaign(AddAll(inner, step.Body, "", null).Output);
+        Activity plan = scope.Bash($"{step.Name}.expand.plan", "base64 -d <<< $PLAN > plan")
+            .Env("PLAN", Convert.ToBase64String(Encoding.UTF8.GetBytes(json))).Reads(source).Writes("plan")
+            .StayAtSite();
+        IEnumerable<string> outer = step.Body.SelectMany(one => one.Reads).Select(input => input.From)
+            .Except(step.Body.Select(one => one.Name));
+        return scope.Expand(step.Name, plan.Output["plan"], new ExpansionBounds { Plugins = ["shell", "slurm"] })
+            .After([.. outer.Select(name => _activities[name])]);
     }
 
     private Activity Configure(Activity activity, Step step)
@@ -85,6 +103,11 @@ internal sealed class CampaignBuilder(CampaignDescription description)
         if (step.IsIntermediate)
         {
             activity.Intermediate();
+        }
+
+        if (step.IsBatchJob)
+        {
+            activity.By("slurm");
         }
 
         if (step.IsInOrder)
@@ -116,6 +139,8 @@ internal sealed class CampaignBuilder(CampaignDescription description)
         return activity;
     }
 
-    // A method of its own, so that the rest runs with an SDK that does not have this call.
+    // Methods of their own, so that the rest runs with an SDK that does not have these calls.
     private static void PutInOrder(Activity activity) => activity.InOrder();
+
+    private static Input MakeWritable(Input input) => input.Writable();
 }

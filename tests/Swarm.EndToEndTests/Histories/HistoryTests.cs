@@ -18,7 +18,7 @@ public sealed class HistoryTests(TestPrograms programs, ITestOutputHelper output
     }
 
     /// <summary>tests/histories.sh passes its options to this test as variables.</summary>
-    [RequiresTool("nats-server")]
+    [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
     [Trait("Tier", "Full")]
     public Task Histories_with_all_features_agree_with_the_reference()
     {
@@ -41,8 +41,11 @@ public sealed class HistoryTests(TestPrograms programs, ITestOutputHelper output
         List<string> failed = [];
         foreach ((string name, IReadOnlyList<Part> parts) in histories)
         {
+            long start = TimeProvider.System.GetTimestamp();
             IReadOnlyList<Mismatch> found = await HistoryRun.RunAsync(parts, programs, maxTrials == 0 ? output : null);
-            output.WriteLine($"{name} {(found.Count == 0 ? "passed" : "FAILED")}: {string.Join(',', parts)}");
+            double seconds = TimeProvider.System.GetElapsedTime(start).TotalSeconds;
+            output.WriteLine(
+                $"{name} {(found.Count == 0 ? "passed" : "FAILED")} in {seconds:0} s: {string.Join(',', parts)}");
             if (found.Count == 0)
             {
                 coverage.Add(parts);

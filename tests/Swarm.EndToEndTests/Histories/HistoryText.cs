@@ -40,6 +40,8 @@ internal static class HistoryText
             step.Retries > 0 ? $"retries {step.Retries}" : null,
             step.IsRepeatable ? "repeatable" : null,
             step.IsIntermediate ? "intermediate" : null,
+            step.HasWritableInputs ? "writable inputs" : null,
+            step.IsBatchJob ? "batch job" : null,
             step.IsInOrder ? "in order" : null,
             step.Tag is null ? null : $"on tag:{step.Tag}",
             step.Hook is null ? null : $"on {step.Hook} of {step.HookOf ?? "the campaign"}",

@@ -5,14 +5,16 @@ internal static class LinkedSites
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(2);
 
-    internal static async Task FoundSiteAsync(this TestSwarm site, string agent)
+    internal static async Task FoundSiteAsync(this TestSwarm site, string agent, AgentLaunchOptions? launch = null)
     {
         TestHome home = site.Home;
         (await home.RunAsync("ca", "init")).AssertSuccess();
         string token =
             (await home.RunAsync("ca", "token", "--issuer", "--for", agent, "-o", "quiet")).AssertSuccess().Output;
         (await home.RunWithInputAsync(token, "ca", "join", "-", "--state", home.StateOf(agent))).AssertSuccess();
-        await site.AddAsync(agent, "--set", "allow.0.owners.0=@founder", "--set", "allow.0.owners.1=*@lab");
+        await site.AddAsync(
+            agent, launch ?? AgentLaunchOptions.Default,
+            "--set", "allow.0.owners.0=@founder", "--set", "allow.0.owners.1=*@lab");
     }
 
     internal static async Task LinkAsync(this TestSwarm lab, TestSwarm site, string name)

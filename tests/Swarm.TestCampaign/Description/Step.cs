@@ -11,7 +11,7 @@ internal sealed record Step(string Name, StepKind Kind)
     /// <summary>The script or the program's path. In a map or a body, a script has its item in <c>ITEM</c>.</summary>
     public string Command { get; init; } = "";
 
-    /// <summary>The inputs. A block has one: its list, its condition or the start of its loop.</summary>
+    /// <summary>The inputs. A block has one: its list, its condition, or what it starts from.</summary>
     public IReadOnlyList<StepInput> Reads { get; init; } = [];
 
     /// <summary>The outputs; for a transfer, the destination.</summary>
@@ -33,6 +33,12 @@ internal sealed record Step(string Name, StepKind Kind)
     public bool IsRepeatable { get; init; }
 
     public bool IsIntermediate { get; init; }
+
+    /// <summary>Whether it gets private copies of its inputs.</summary>
+    public bool HasWritableInputs { get; init; }
+
+    /// <summary>Whether Slurm runs it.</summary>
+    public bool IsBatchJob { get; init; }
 
     /// <summary>Whether the results of a fan-out over lines sort like the lines.</summary>
     public bool IsInOrder { get; init; }

@@ -12,4 +12,5 @@ internal enum StepKind
     ForEachFile,
     If,
     Repeat,
+    Expand,
 }

@@ -6,6 +6,12 @@ namespace Swarm.EndToEndTests.Histories;
 /// <summary>The features that change how the steps of a campaign run, before its first round.</summary>
 internal static class SettingFeatures
 {
+    // The other readers of the same data, and later rounds, must not see this.
+    private const string SpoilInputs = """
+        find -L in -type f -exec sh -c 'for file; do echo spoiled >> "$file" || exit; done' sh {} +
+        rm -r in
+        """;
+
     private static readonly HookEvent[] s_events =
         [HookEvent.Success, HookEvent.Failure, HookEvent.End, HookEvent.Start];
 
@@ -22,6 +28,15 @@ internal static class SettingFeatures
             part,
             draft.Producers.Where(step => draft.Next.Steps.Any(other => other.Reads.Any(r => r.From == step.Name))),
             step => step with { IsIntermediate = true })),
+        new("writable", (draft, part) => draft.ChangeOne(
+            part,
+            draft.Scripts.Where(step => step is { Reads.Count: > 0, HasWritableInputs: false }),
+            step => step with { HasWritableInputs = true, Command = $"{step.Command}\n{SpoilInputs}" })),
+        new("batch-job", (draft, part) => draft.ChangeOne(
+            part, draft.Next.AllSteps.Where(HistoryDraft.IsWork), step => step with { IsBatchJob = true }))
+        {
+            IsCostly = true,
+        },
         Feature.Always("campaign-hook", (draft, part) =>
             draft.Add(Scripts.Effect(part.Name) with { Hook = s_events[part.Roll("event", 4)] })),
         new("step-hook", (draft, part) => Hooks(

@@ -88,6 +88,17 @@ internal static class ShapeFeatures
                         with { Writes = ["out", "done"] },
                 ],
             })),
+        Feature.Always("expand", (draft, part) => draft.Add(
+            Scripts.Work($"{part.Name}-start", draft.PickInputs(part)),
+            new Step(part.Name, StepKind.Expand)
+            {
+                Reads = [new($"{part.Name}-start", "out")],
+                Body =
+                [
+                    Scripts.Work($"{part.Name}-a", [new($"{part.Name}-start"), .. draft.PickInputs(part)]),
+                    Scripts.Work($"{part.Name}-b", [new($"{part.Name}-a", "out")]),
+                ],
+            })),
         new("approval", (draft, part) => Approval(draft, part, part.Name)),
         new("rejection", (draft, part) => Approval(draft, part, $"{part.Name}{Round.RejectedSuffix}")),
         new("transfer", (draft, part) => Transfer(draft, part, "published")),

@@ -191,6 +191,9 @@ internal sealed class ReferenceRound(Round round, ReuseRules rules, PlainFolders
                 }
 
                 break;
+            case StepKind.Expand:
+                results.Add(("", await Run(block.Body, "", "", null)));
+                break;
             default:
                 string last = source.From;
                 for (int number = 1; number <= block.Count; number++)

@@ -6,13 +6,16 @@ namespace Swarm.EndToEndTests.Histories;
 /// <summary>The agents of one history. The first takes the commands and the transfers, and is never harmed.</summary>
 /// <param name="swarm">The user's swarm.</param>
 /// <param name="site">The swarm that is linked to it if a step is placed there.</param>
-internal sealed class HistoryAgents(TestSwarm swarm, TestSwarm site)
+internal sealed class HistoryAgents(TestSwarm swarm, TestSwarm site) : IAsyncDisposable
 {
     internal const string Founder = "a";
+
+    private static readonly string[] s_plugins = ["shell", "map", "transfer", "noop", "expand"];
 
     private readonly List<string> _living = [];
     private readonly HashSet<string> _lost = [];
     private string _victim = Round.Victim;
+    private SlurmCluster? _cluster;
 
     /// <summary>The founder's data root.</summary>
     internal string Root => swarm.Home.File("data-root");
@@ -27,25 +30,38 @@ internal sealed class HistoryAgents(TestSwarm swarm, TestSwarm site)
     {
         bool isHarmed = rounds.Any(round => !round.HarmsBefore.IsEmpty || !round.HarmsDuring.IsEmpty);
         bool isPlaced = rounds[0].AllSteps.Any(step => step.Tag == Round.Victim);
-        Directory.CreateDirectory(Root);
-        await AddAsync(Founder, "--set", $"fabric.root={Root}");
-        if (isHarmed || isPlaced)
+        bool isLinked = rounds[0].AllSteps.Any(step => step.Tag == Step.Site);
+        if (rounds[0].AllSteps.Any(step => step.IsBatchJob))
         {
-            await AddAsync(_victim);
+            _cluster = await SlurmCluster.StartAsync(nodes: 1);
         }
 
-        if (isHarmed)
+        Task founding = isLinked ? site.FoundSiteAsync(Step.Site, Launch([])) : Task.CompletedTask;
+        await Task.WhenAll(founding, StartSwarmAsync());
+        if (isLinked)
         {
-            await AddAsync("c");
-        }
-
-        await swarm.WaitForCommonViewAsync([.. _living]);
-        if (rounds[0].AllSteps.Any(step => step.Tag == Step.Site))
-        {
-            await site.FoundSiteAsync(Step.Site);
             await swarm.LinkAsync(site, Step.Site);
         }
+
+        async Task StartSwarmAsync()
+        {
+            Directory.CreateDirectory(Root);
+            await AddAsync(Founder, "--set", $"fabric.root={Root}");
+            if (isHarmed || isPlaced)
+            {
+                await AddAsync(_victim);
+            }
+
+            if (isHarmed)
+            {
+                await AddAsync("c");
+            }
+
+            await swarm.WaitForCommonViewAsync([.. _living]);
+        }
     }
+
+    public ValueTask DisposeAsync() => _cluster?.DisposeAsync() ?? ValueTask.CompletedTask;
 
     /// <summary>Harms the victim, waits until the swarm is whole again, and returns the victim's name.</summary>
     internal async Task<string> HarmAsync(Harm harm)
@@ -81,7 +97,17 @@ internal sealed class HistoryAgents(TestSwarm swarm, TestSwarm site)
     {
         // An agent that is removed for being slow would run activities twice, which the checks report.
         string[] settings = ["--set", "cores=2", "--set", $"tags.0={name[0]}", "--set", "agreement.deadAfter=8s"];
-        await swarm.AddAsync(name, AgentLaunchOptions.Default with { Flags = [.. settings, .. flags] });
+        await swarm.AddAsync(name, Launch([.. settings, .. flags]));
         _living.Add(name);
+    }
+
+    // An agent probes each of its plugins when it starts, so it gets only those that histories use.
+    private AgentLaunchOptions Launch(string[] flags)
+    {
+        string[] plugins = _cluster is null ? s_plugins : [.. s_plugins, "slurm"];
+        return new AgentLaunchOptions(
+            [],
+            [new("SLURM_CONF", _cluster?.Configuration)],
+            [.. plugins.SelectMany((plugin, i) => new[] { "--set", $"plugins.{i}={plugin}" }), .. flags]);
     }
 }

@@ -27,10 +27,10 @@ internal sealed class HistoryRun
     private Round _submitted = new();
     private int _submission;
 
-    private HistoryRun(TestSwarm swarm, TestSwarm site, TestPrograms programs)
+    private HistoryRun(TestSwarm swarm, HistoryAgents agents, TestPrograms programs)
     {
         _swarm = swarm;
-        _agents = new HistoryAgents(swarm, site);
+        _agents = agents;
         _files = new CampaignFiles(swarm.Home, programs);
         _plain = new PlainFolders(swarm.Home.File("reference"));
     }
@@ -45,7 +45,8 @@ internal sealed class HistoryRun
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, null);
         await using TestSwarm site = await TestSwarm.StartAsync(programs, null);
-        IReadOnlyList<Mismatch> mismatches = await new HistoryRun(swarm, site, programs).PlayAsync(parts);
+        await using HistoryAgents agents = new(swarm, site);
+        IReadOnlyList<Mismatch> mismatches = await new HistoryRun(swarm, agents, programs).PlayAsync(parts);
         if (mismatches.Count > 0 && logs is not null)
         {
             swarm.WriteLogs(logs);
