@@ -242,7 +242,7 @@ internal static class AgentComponents
             AdmitAsync = provider.Get<LogHosting>().AdmitAsync,
             OpenBlob = fabric.ServeBlob,
             OpenSmall = fabric.ServeSmall,
-            Holds = fabric.Holds,
+            Holds = fabric.HoldsAsync,
             StoreReplica = (digest, sizeBytes, token) => fabric.StoreReplicaAsync(digest, sizeBytes, token),
             ReadBids = provider.Get<HistoryRequestHandler>().ReadBidsAsync,
             Collect = provider.Get<DeletionRequestHandler>().CollectHereAsync,

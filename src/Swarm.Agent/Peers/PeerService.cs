@@ -87,12 +87,12 @@ internal sealed class PeerService : Peer.PeerBase
 
     public override Task<KeepReply> Keep(KeepRequest request, ServerCallContext context) => KeepAsync(request, context);
 
-    public override Task<HoldsReply> Holds(HoldsRequest request, ServerCallContext context)
+    public override async Task<HoldsReply> Holds(HoldsRequest request, ServerCallContext context)
     {
         Digest[] digests = ParseOrRefuse(() => request.Digests.Count <= HolderSurvey.MaxBatchSize
             ? request.Digests.Select(ModelCodec.Decode).ToArray()
             : throw new FormatException($"at most {HolderSurvey.MaxBatchSize} blobs may be named at once"));
-        return Task.FromResult(new HoldsReply { IsHeld = { digests.Select(_handlers.Holds) } });
+        return new HoldsReply { IsHeld = { await _handlers.Holds(digests, context.CancellationToken) } };
     }
 
     public override Task Logs(

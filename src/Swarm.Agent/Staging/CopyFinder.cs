@@ -33,7 +33,8 @@ internal sealed class CopyFinder(
         IEnumerable<Digest> files, AgentId producer, CancellationToken cancellationToken)
     {
         Digest[] digests = [.. files.Distinct()];
-        HashSet<Digest> here = [.. digests.Where(fabric.Holds)];
+        HashSet<Digest> here =
+            [.. producer == self.Agent ? await HeldAsync(digests, cancellationToken) : digests.Where(fabric.Holds)];
         HolderSurvey? survey = producer.IsSite || (producer == self.Agent && here.Count == digests.Length)
             ? null : await BeginSurveyAsync(cancellationToken);
         if (survey is not null)
@@ -85,11 +86,16 @@ internal sealed class CopyFinder(
             cancellationToken.ThrowIfCancellationRequested();
             IEnumerable<Digest> digests = outputs.Files?.Where(file => file.SizeBytes > 0).Select(file => file.Digest)
                 ?? ContentProtection.DigestsOf(outputs, fabric.Store.TryOpen);
-            held.Add((reference, [.. digests.Where(fabric.Holds)]));
+            held.Add((reference, [.. digests]));
         }
 
-        await survey.FindAsync(
-            held.SelectMany(one => one.Digests), new HashSet<AgentId>(), _ => false, cancellationToken);
-        return [.. held.Where(one => !one.Digests.All(survey.IsHeld)).Select(one => one.Reference)];
+        HashSet<Digest> here = [.. await HeldAsync([.. held.SelectMany(one => one.Digests)], cancellationToken)];
+        await survey.FindAsync(here, new HashSet<AgentId>(), _ => false, cancellationToken);
+        return
+            [.. held.Where(one => !one.Digests.Where(here.Contains).All(survey.IsHeld)).Select(one => one.Reference)];
     }
+
+    private async Task<IEnumerable<Digest>> HeldAsync(Digest[] digests, CancellationToken cancellationToken) =>
+        digests.Zip(await fabric.HoldsAsync(digests, cancellationToken))
+            .Where(answer => answer.Second).Select(answer => answer.First);
 }

@@ -4,6 +4,7 @@ using Swarm.Agent.Platform;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Staging.Inputs;
 using Swarm.Agent.Staging.Outputs;
+using Swarm.Agent.Staging.Published;
 using Swarm.Agent.Staging.Reuse;
 using Swarm.Agent.Staging.Transfers;
 using Swarm.Agent.Storage;
@@ -29,6 +30,9 @@ internal sealed class DataFabric : IAsyncDisposable
     /// <summary>Smaller transfers fit into network buffers and do not measure bandwidth.</summary>
     private const long MinServedBytes = 8L << 20;
 
+    // Less than the time for which a peer waits for the answer.
+    private static readonly TimeSpan s_holdsTimeout = TimeSpan.FromSeconds(3);
+
     private readonly LocalAgentInfo _self;
     private readonly DiskContentStore _store;
     private readonly IBlobSource _peers;
@@ -41,6 +45,8 @@ internal sealed class DataFabric : IAsyncDisposable
     private readonly RealPathGuard _guard;
     private readonly LocalFiles _local;
     private readonly ContentLocator _locator;
+    private readonly PublishedFiles _published;
+    private readonly PublishedSearch _search;
     private readonly ContentFetcher _fetcher;
     private readonly SmallBlobFetcher _small;
     private readonly OutputCollector _collector;
@@ -62,6 +68,7 @@ internal sealed class DataFabric : IAsyncDisposable
         IBlobSource peers,
         Lazy<ISiteContent> sites,
         AgentMailbox mailbox,
+        ICoreReader reader,
         MoverCatalog movers,
         ManifestFormat format,
         TimeProvider time,
@@ -80,8 +87,10 @@ internal sealed class DataFabric : IAsyncDisposable
         _local = new LocalFiles(options, store.Folders.Root, _guard);
         Traffic = new TransferLimiter(options, time);
         _locator = new ContentLocator(options, mailbox, time, logger);
-        _fetcher =
-            new ContentFetcher(store, eventLog, peers, mailbox, time, logger, _locator, Traffic, _stopping.Token);
+        _published = new PublishedFiles(reader, store, _outside, time);
+        _search = new PublishedSearch(facts.Agent, reader, peers, _published);
+        _fetcher = new ContentFetcher(
+            store, eventLog, peers, mailbox, time, logger, _locator, Traffic, _published, _search, _stopping.Token);
         _small = new SmallBlobFetcher(store, peers, logger, _locator, Traffic);
         _collector = new OutputCollector(store, format, _guard, time);
         _publisher = new OutputPublisher(store);
@@ -262,12 +271,17 @@ internal sealed class DataFabric : IAsyncDisposable
     /// <summary>Receives the core's offers for a request, best first; possibly none.</summary>
     internal void OnFetch(Effect.Fetch fetch) => _locator.OnOffers(fetch);
 
-    /// <summary>Fetches a blob by digest from a peer or the broker, on a client's request.</summary>
+    /// <summary>Fetches a blob by digest from a peer, the broker or a published file, for a client.</summary>
     internal async Task<FetchOutcome> FetchAsync(Digest digest, long sizeBytes, CancellationToken cancellationToken)
     {
         FetchOutcome outcome = await _fetcher.FetchAsync(digest, sizeBytes, "", cancellationToken);
-        return outcome.Code == ErrorCode.InputMissing
-            ? await _fetcher.FetchFromPoolAsync(digest, BlobReceiver.UnknownSize, cancellationToken)
+        if (outcome.Code == ErrorCode.InputMissing)
+        {
+            outcome = await _fetcher.FetchFromPoolAsync(digest, BlobReceiver.UnknownSize, cancellationToken);
+        }
+
+        return outcome.Code == ErrorCode.InputMissing && await _search.FindAsync(digest, null, cancellationToken)
+            ? await _fetcher.FetchAsync(digest, sizeBytes, "", cancellationToken)
             : outcome;
     }
 
@@ -377,7 +391,39 @@ internal sealed class DataFabric : IAsyncDisposable
         return new ServedStream(content, _ => Interlocked.Decrement(ref _served));
     }
 
-    /// <summary>Whether this agent can serve a blob.</summary>
+    /// <summary>
+    /// Whether this agent can serve each of some blobs, from its store or from its published files. A published file
+    /// that takes too long to hash counts from a later call on.
+    /// </summary>
+    internal async Task<IReadOnlyList<bool>> HoldsAsync(
+        IReadOnlyList<Digest> digests, CancellationToken cancellationToken)
+    {
+        bool[] held = [.. digests.Select(Holds)];
+        if (!held.Contains(false))
+        {
+            return held;
+        }
+
+        using CancellationTokenSource limit = new(s_holdsTimeout, _time);
+        using CancellationTokenSource either =
+            CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        try
+        {
+            await _published.UpdateAsync(either.Token);
+            for (int i = 0; i < held.Length; i++)
+            {
+                held[i] = held[i] || await _published.FindAsync(digests[i], either.Token);
+            }
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            // What has been found is still worth an answer.
+        }
+
+        return held;
+    }
+
+    /// <summary>The same for one blob, but of the published files only those count that were found before.</summary>
     internal bool Holds(Digest digest)
     {
         try
@@ -422,6 +468,7 @@ internal sealed class DataFabric : IAsyncDisposable
         await _remote.WhenAllAsync();
         _locator.Dispose();
         await _background.WhenAllAsync();
+        _published.Dispose();
         _stopping.Dispose();
     }
 
@@ -462,9 +509,11 @@ internal sealed class DataFabric : IAsyncDisposable
                 return null;
             }
 
-            using Stream? content = _store.TryOpen(digest) ?? _outside.TryOpen(digest);
+            using Stream? content = Open() ?? (await _published.FindAsync(digest, _stopping.Token) ? Open() : null);
             return content is null
                 ? null : Offer(digest, content.Length) with { Executable = _store.IsRunnable(digest) };
+
+            Stream? Open() => _store.TryOpen(digest) ?? _outside.TryOpen(digest);
         }
 
         if (need.At is not { } at || !_self.Matches(at.Place)

@@ -25,7 +25,7 @@ internal sealed class LostInputFinder(LocalAgentInfo self, ICoreReader reader, D
         {
             HashSet<AgentId> holders = [.. level.Select(one => one.Holder)];
             Digest[] unlisted = [.. level.Where(one => one.Outputs.Files is null).Select(one => one.Outputs.Digest)];
-            await survey.FindAsync(unlisted.Where(IsElsewhere), holders, _ => false, cancellationToken);
+            await SurveyAsync(unlisted, holders);
             Dictionary<Digest, IReadOnlyList<OutputFile>> lists = [];
             foreach (Digest list in unlisted.Distinct().Where(Exists))
             {
@@ -33,8 +33,7 @@ internal sealed class LostInputFinder(LocalAgentInfo self, ICoreReader reader, D
             }
 
             Digest[][] needed = [.. level.Select(one => DigestsOf(one, lists, order.Graph))];
-            await survey.FindAsync(
-                needed.SelectMany(digests => digests).Where(IsElsewhere), holders, _ => false, cancellationToken);
+            await SurveyAsync([.. needed.SelectMany(digests => digests)], holders);
             foreach ((NeededOutput output, Digest[] digests) in level.Zip(needed))
             {
                 bool isHeld = digests.All(Exists);
@@ -50,7 +49,12 @@ internal sealed class LostInputFinder(LocalAgentInfo self, ICoreReader reader, D
         Task<IReadOnlyList<NeededOutput>> NextAsync() =>
             reader.QueryAsync((core, _) => search.Next(core.Queries), cancellationToken);
 
-        bool IsElsewhere(Digest digest) => !fabric.Holds(digest);
+        async Task SurveyAsync(Digest[] digests, HashSet<AgentId> holders)
+        {
+            IReadOnlyList<bool> isHere = holders.Contains(self.Agent)
+                ? await fabric.HoldsAsync(digests, cancellationToken) : [.. digests.Select(fabric.Holds)];
+            await survey.FindAsync(digests.Where((_, i) => !isHere[i]), holders, _ => false, cancellationToken);
+        }
 
         bool Exists(Digest digest) => survey.IsHeld(digest) || fabric.Holds(digest);
     }

@@ -58,6 +58,17 @@ internal sealed class FileDigestCache(int maxFiles = 262_144)
         return files;
     }
 
+    /// <summary>Serves a file whose digest is known otherwise, while its status is unchanged.</summary>
+    internal void Offer(string path, Digest digest, FileStat facts)
+    {
+        if (_byDigest.Count >= 2 * maxFiles)
+        {
+            Clear();
+        }
+
+        _byDigest[digest] = new Entry(path, digest, facts);
+    }
+
     /// <summary>Opens an unchanged cached file by digest; null if there is none.</summary>
     internal FileStream? TryOpen(Digest digest)
     {
@@ -76,11 +87,15 @@ internal sealed class FileDigestCache(int maxFiles = 262_144)
         }
     }
 
-    private static async Task<Entry> HashAsync(string path)
+    private async Task<Entry> HashAsync(string path)
     {
         FileStat before = FileCalls.Stat(path, follow: false) ?? throw new FileNotFoundException(path);
         (Digest digest, _) = await FileHasher.HashAsync(path, CancellationToken.None);
-        return new Entry(path, digest, before);
+
+        // Its callers may have stopped waiting.
+        Entry entry = new(path, digest, before);
+        Add(entry);
+        return entry;
     }
 
     private void Add(Entry entry)

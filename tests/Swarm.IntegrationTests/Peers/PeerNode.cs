@@ -82,7 +82,7 @@ internal sealed class PeerNode : IAsyncDisposable
             Welcome = () => new PeerWelcome(agent, Digest.Of("swarm"u8), "nats://127.0.0.1:1", "t0ken", "main", []),
             OpenBlob = (_, _) => null,
             OpenSmall = _ => [],
-            Holds = _ => false,
+            Holds = (digests, _) => Task.FromResult<IReadOnlyList<bool>>(new bool[digests.Count]),
             StoreReplica = (_, _, _) => ValueTask.CompletedTask,
             OpenLogs = (_, _) => null,
             AdmitAsync = (_, _) => Task.CompletedTask,

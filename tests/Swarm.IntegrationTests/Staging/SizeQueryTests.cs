@@ -37,6 +37,7 @@ public sealed class SizeQueryTests : IAsyncLifetime
             _net,
             NoSites.Instance,
             mailbox,
+            new NoCore(),
             MoverCatalog.None,
             new ManifestFormat(() => ProtocolVersion.Oldest),
             TimeProvider.System,

@@ -62,6 +62,7 @@ internal sealed class TestSite : IAsyncDisposable
             net,
             NoSites.Instance,
             Mailbox,
+            new NoCore(),
             new MoverCatalog(
                 [.. net.Movers is { } options ? BuiltInMovers.All(options, movers) : [], .. net.ExtraMovers]),
             new ManifestFormat(() => net.Protocol),

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
-using Swarm.Agent.Platform;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Staging;
+using Swarm.Agent.Staging.Published;
 using Swarm.Agent.Storage.Content;
 using Swarm.Core.Queries;
 using Swarm.Protocol;
@@ -193,11 +193,8 @@ internal sealed class OutputPageReader(
 
     private V1.PublishedOutput Show(CampaignId campaign, OutputSlice slice, OutputFile file)
     {
-        string first = file.Path.Split('/')[0];
-        DataRef declared = slice.Spec.Outputs.FirstOrDefault(output => output.BaseName == first)
-            ?? (slice.Spec.OutputPatterns.Count > 0 ? new DataRef.Relative(first) : slice.Spec.Outputs[0]);
-        string below = file.Path[first.Length..].TrimStart('/');
-        string place = PlaceOf(campaign, slice.Spec, declared);
+        (DataRef declared, string below) = PublishedPaths.Split(slice.Spec, file.Path);
+        string place = PublishedPaths.PlaceOf(campaign, slice.Spec, declared);
         return new V1.PublishedOutput
         {
             Activity = slice.Spec.Name,
@@ -208,31 +205,4 @@ internal sealed class OutputPageReader(
             File = ModelCodec.Encode(file),
         };
     }
-
-    /// <summary>The path of a declared output below its agent's root.</summary>
-    internal static string PlaceOf(CampaignId campaign, ActivitySpec spec, DataRef declared)
-    {
-        string agentDir = $"campaigns/{campaign}";
-        string working = spec.WorkingDirectory is DataRef.Folder folder ? folder.Path : Slug.Of(spec.Name);
-        return declared switch
-        {
-            DataRef.At at => at.Path,
-            DataRef.Folder { Root: NamedFolder.AgentDir } named => RefPath.Join(agentDir, named.Path),
-            DataRef.Folder { Root: NamedFolder.WorkingDir } named =>
-                RefPath.Join(RefPath.Join(agentDir, working), named.Path),
-            _ => RefPath.Join(RefPath.Join(agentDir, OutputDir(spec, working)), Rest(declared)),
-        };
-    }
-
-    private static string OutputDir(ActivitySpec spec, string working) => spec.OutputDirectory switch
-    {
-        DataRef.Folder { Root: NamedFolder.AgentDir } named => named.Path,
-        DataRef.Folder named => RefPath.Join(working, named.Path),
-        DataRef.Relative relative => RefPath.Join(working, relative.Path),
-        _ => working,
-    };
-
-    private static string Rest(DataRef declared) =>
-        declared is DataRef.Folder folder ? folder.Path
-            : declared is DataRef.Uri remote ? remote.BaseName : declared.ToString();
 }

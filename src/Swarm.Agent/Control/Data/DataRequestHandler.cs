@@ -111,13 +111,16 @@ internal sealed class DataRequestHandler(
             return reply;
         }
 
-        (AgentId? agent, IReadOnlyList<OutputFile> files) =
+        (ActivitySnapshot activity, IReadOnlyList<OutputFile> files) =
             await FindOutputAsync(request.Reference, caller, cancellationToken);
         reply.EmptyDirectories.AddRange(files.Where(file => file.IsDirectory).Select(file => file.Path));
         files = [.. files.Where(file => !file.IsDirectory)];
         reply.Files.AddRange(files.Select(ModelCodec.Encode));
-        ILookup<Digest, AgentId> holders =
-            await copies.LocateAsync(files.Select(file => file.Digest), agent ?? facts.Agent, cancellationToken);
+
+        // A producer that has lost a long manifest must find that first.
+        Digest[] list = activity.Outputs is { Files: null } outputs ? [outputs.Digest] : [];
+        ILookup<Digest, AgentId> holders = await copies.LocateAsync(
+            list.Concat(files.Select(file => file.Digest)), activity.Agent ?? facts.Agent, cancellationToken);
         reply.Locations.AddRange(files.DistinctBy(file => file.Digest)
             .SelectMany(file => holders[file.Digest].Select(holder => Location(holder, file.Digest, file.SizeBytes))));
 
@@ -287,7 +290,9 @@ internal sealed class DataRequestHandler(
                     ? await fabric.FetchAsync(file.Digest, file.SizeBytes, cancellationToken)
                     : new FetchOutcome(ErrorCode.None, file.Digest, 0, "");
             }
-            if (!fetched.Succeeded)
+
+            // A published file for which the store has no room is served in place.
+            if (!fetched.Succeeded && LocalSizeOf(file.Digest) is null)
             {
                 throw new SwarmException(fetched.Code, $"'{Printable.Of(reference)}': {fetched.Reason}");
             }
@@ -296,7 +301,7 @@ internal sealed class DataRequestHandler(
         return file with { SizeBytes = LocalSizeOf(file.Digest) ?? file.SizeBytes };
     }
 
-    private async Task<(AgentId? Agent, IReadOnlyList<OutputFile> Files)> FindOutputAsync(
+    private async Task<(ActivitySnapshot Activity, IReadOnlyList<OutputFile> Files)> FindOutputAsync(
         string reference, CampaignOwner caller, CancellationToken cancellationToken)
     {
         string[] segments = reference.Split('/', 3);
@@ -321,7 +326,7 @@ internal sealed class DataRequestHandler(
         IReadOnlyList<OutputFile> all = await outputPages.FilesAsync(activity, cancellationToken);
         IReadOnlyList<OutputFile> files = RefPath.Meant(all, file => file.Path, path);
         return files.Count > 0
-            ? (activity.Agent, files)
+            ? (activity, files)
             : throw new SwarmException(ErrorCode.InputMissing, DescribeMissingFile(name, activity.State, all));
     }
 

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
-using Swarm.Agent.Control.Campaigns;
 using Swarm.Agent.Staging.Inputs;
+using Swarm.Agent.Staging.Published;
 using Swarm.Agent.Staging.Reuse;
 using Swarm.Core.Messages;
 
@@ -120,7 +120,7 @@ internal sealed class OutputIndex
     private static string LocationOf(CampaignId campaign, ActivitySpec spec, DataRef reference) =>
         reference is DataRef.Uri remote
             ? $"{remote.Scheme}://{remote.Rest.Split('?')[0].TrimEnd('/')}"
-            : OutputPageReader.PlaceOf(campaign, spec, reference);
+            : PublishedPaths.PlaceOf(campaign, spec, reference);
 
     // The files at a location that is a declared output or lies below one, newest first.
     private IEnumerable<(RunSnapshot Run, DataRef Declared, string Path, OutputFile[] Files)> Located(

@@ -24,8 +24,8 @@ internal sealed record PeerHandlers
     /// <summary>Opens those of the given small blobs that are stored here.</summary>
     internal required Func<IReadOnlyList<Digest>, IEnumerable<Stream>> OpenSmall { get; init; }
 
-    /// <summary>Whether a blob is stored here.</summary>
-    internal required Func<Digest, bool> Holds { get; init; }
+    /// <summary>Whether this agent can serve each of some blobs.</summary>
+    internal required Func<IReadOnlyList<Digest>, CancellationToken, Task<IReadOnlyList<bool>>> Holds { get; init; }
 
     /// <summary>Fetches and stores a replica of a blob of the given length.</summary>
     internal required Func<Digest, long, CancellationToken, ValueTask> StoreReplica { get; init; }

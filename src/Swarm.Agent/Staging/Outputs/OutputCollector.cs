@@ -1,4 +1,5 @@
 using System.Text;
+using Swarm.Agent.Staging.Published;
 using Swarm.Agent.Storage;
 using Swarm.Agent.Storage.Content;
 using Swarm.Agent.Storage.Workspaces;
@@ -146,6 +147,10 @@ internal sealed class OutputCollector(
         {
             workspace.Pins.Pin(manifest.Digest);
             await store.ImportAsync(OutputManifest.Encode(files), cancellationToken);
+            if (workspace.Published.Count > 0)
+            {
+                PublishedLists.Keep(store, workspace.Order.Activity.Campaign, manifest.Digest);
+            }
         }
 
         return manifest;

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Runtime;
+using Swarm.Agent.Staging.Published;
 using Swarm.Agent.Storage.Content;
 using Swarm.Core.Messages;
 
@@ -8,7 +9,8 @@ namespace Swarm.Agent.Staging.Transfers;
 
 /// <summary>
 /// Fetches blobs from peers. The core answers each request with offers, best first, and holders are tried until one
-/// delivers the right bytes. Concurrent requests for the same blob share one transfer.
+/// delivers the right bytes. Concurrent requests for the same blob share one transfer. An output that this agent has
+/// published is copied from there instead.
 /// </summary>
 internal sealed class ContentFetcher(
     DiskContentStore store,
@@ -19,6 +21,8 @@ internal sealed class ContentFetcher(
     ILogger logger,
     ContentLocator locator,
     TransferLimiter traffic,
+    PublishedFiles published,
+    PublishedSearch search,
     CancellationToken stopping)
 {
     private readonly SingleFlight<string, FetchOutcome> _inFlight = new();
@@ -105,6 +109,32 @@ internal sealed class ContentFetcher(
     }
 
     private async Task<FetchOutcome> TransferAsync(DataRequest need, string campaign)
+    {
+        FetchOutcome outcome = await RestoreAsync(need) ?? await TransferFromPeersAsync(need, campaign);
+        if (outcome.Code == ErrorCode.InputMissing && need is { Digest: { } digest, Producer: { } producer }
+            && await search.FindAsync(digest, producer, stopping))
+        {
+            return await RestoreAsync(need) ?? await TransferFromPeersAsync(need, campaign);
+        }
+
+        return outcome;
+    }
+
+    // Null unless this agent has published the content.
+    private async Task<FetchOutcome?> RestoreAsync(DataRequest need)
+    {
+        try
+        {
+            return need.Digest is { } digest && await published.TryRestoreAsync(digest, stopping)
+                ? new FetchOutcome(ErrorCode.None, digest, 0, "") : null;
+        }
+        catch (SwarmException full)
+        {
+            return new FetchOutcome(full.Code, default, 0, full.Message);
+        }
+    }
+
+    private async Task<FetchOutcome> TransferFromPeersAsync(DataRequest need, string campaign)
     {
         using IDisposable slot = await locator.EnterAsync(stopping);
         Effect.Fetch answer = await locator.LocateAsync(need, stopping);
