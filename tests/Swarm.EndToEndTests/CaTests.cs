@@ -25,6 +25,8 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
 
     private string Ca => Path.Combine(Home.Folder, "data", "swarm", "ca");
 
+    private string Backup => Home.File("log.tar");
+
     public Task InitializeAsync() => Task.CompletedTask;
 
     async Task IAsyncLifetime.DisposeAsync() => await DisposeAsync();
@@ -35,30 +37,37 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
     [Trait("Tier", "Full")]
     public async Task The_backup_of_a_trimmed_log_restores_after_its_only_signer_was_revoked()
     {
-        TestAgent a = await FoundAsync("--set", "pool.retention=00:00:00");
-        string id = await RunsOnAsync("a");
-        (await Home.RunAsync("pool", "checkpoint", "--agent", "a")).AssertSuccess();
-        (await Home.RunAsync("pool", "checkpoint", "--agent", "a")).AssertSuccess();
-        await a.WaitForLogAsync("trimmed the log");
-        string backup = Home.File("log.tar");
-        await Until.HoldsAsync(
-            async () => (await Home.RunAsync("pool", "backup", backup, "--agent", "a")).ExitCode == 0,
-            s_limit,
-            "a backup");
-        await a.KillHostAsync();
-        Directory.Delete(a.StateFolder, recursive: true);
+        string id = await BackUpAndLoseAsync();
 
         // Revocations and certificates have times in whole seconds.
         await NextSecondAsync();
         (await Home.RunAsync("ca", "revoke", "a", "--why", "lost")).AssertSuccess();
         await NextSecondAsync();
-        (await Home.RunWithInputAsync(await TokenAsync("--issuer", "--for", "a"), "ca", "join", "-")).AssertSuccess();
-        await a.StartAsync();
-        (await Home.RunAsync("pool", "restore", backup, "--force", "--agent", "a")).AssertSuccess();
-        await a.WaitForExitAsync(s_limit);
-        await a.StartAsync();
+        await RestoreAsync();
 
         Assert.Equal("Completed", (await _swarm.WaitForEndAsync(id, "a")).State);
+    }
+
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    public async Task The_backup_of_a_trimmed_log_restores_after_the_CA_key_of_its_signer_was_retired()
+    {
+        string id = await BackUpAndLoseAsync();
+        (await Home.RunAsync("ca", "rotate")).AssertSuccess();
+        (await Home.RunAsync("ca", "rotate", "--finish")).AssertSuccess();
+        (await Home.RunAsync("ca", "user", User, "--group", "founder", "--operator")).AssertSuccess();
+
+        // Only the new key signs this list.
+        (await Home.RunAsync("ca", "revoke", "b", "--why", "lost")).AssertSuccess();
+        await RestoreAsync();
+
+        Assert.Equal("Completed", (await _swarm.WaitForEndAsync(id, "a")).State);
+        (await Home.RunAsync("data", "locate", $"{id}/one", "--agent", "a")).AssertSuccess();
+        await RunsOnAsync("a");
+
+        // The log verifies a request with its own trust list.
+        await _swarm["a"].WaitForLogAsync("trust list 4 is active");
+        (await Home.RunAsync("campaign", "delete", id, "--agent", "a")).AssertSuccess();
     }
 
     [RequiresTool("nats-server")]
@@ -363,8 +372,33 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
         return Convert.FromBase64String(text.PadRight((text.Length + 3) / 4 * 4, '='));
     }
 
-    /// <summary>Creates a CA and the first agent, which is an issuer and listens on all interfaces.</summary>
-    // These tests remove one of two members, which takes lossWait. FaultTests keep the real timeouts.
+    /// <summary>Runs a campaign, backs up the trimmed log, and destroys the only agent.</summary>
+    private async Task<string> BackUpAndLoseAsync()
+    {
+        TestAgent a = await FoundAsync("--set", "pool.retention=00:00:00");
+        string id = await RunsOnAsync("a");
+        (await Home.RunAsync("pool", "checkpoint", "--agent", "a")).AssertSuccess();
+        (await Home.RunAsync("pool", "checkpoint", "--agent", "a")).AssertSuccess();
+        await a.WaitForLogAsync("trimmed the log");
+        await Until.HoldsAsync(
+            async () => (await Home.RunAsync("pool", "backup", Backup, "--agent", "a")).ExitCode == 0,
+            s_limit,
+            "a backup");
+        await a.KillHostAsync();
+        Directory.Delete(a.StateFolder, recursive: true);
+        return id;
+    }
+
+    private async Task RestoreAsync()
+    {
+        TestAgent a = _swarm["a"];
+        (await Home.RunWithInputAsync(await TokenAsync("--issuer", "--for", "a"), "ca", "join", "-")).AssertSuccess();
+        await a.StartAsync();
+        (await Home.RunAsync("pool", "restore", Backup, "--force", "--agent", "a")).AssertSuccess();
+        await a.WaitForExitAsync(s_limit);
+        await a.StartAsync();
+    }
+
     private static Task NextSecondAsync()
     {
         long second = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
@@ -372,6 +406,8 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
             () => TimeProvider.System.GetUtcNow().ToUnixTimeSeconds() > second, s_limit, "a second");
     }
 
+    /// <summary>Creates a CA and the first agent, which is an issuer and listens on all interfaces.</summary>
+    // These tests remove one of two members, which takes lossWait. FaultTests keep the real timeouts.
     private async Task<TestAgent> FoundAsync(params string[] flags)
     {
         (await Home.RunAsync("ca", "init", "--title", "lab")).AssertSuccess();

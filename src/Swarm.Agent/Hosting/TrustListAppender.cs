@@ -42,7 +42,10 @@ internal sealed class TrustListAppender(
             // list's signers and never accept it.
             _since = time.GetTimestamp();
             _backoff = _backoff == default ? s_minBackoff : _backoff < s_maxBackoff ? _backoff * 2 : _backoff;
-            await append(new LogEntry.TrustListUpdated(own.Text), cancellationToken);
+
+            // A log that has missed a rotation, as after a restore, must learn the new key from the old one first.
+            RetiredTrust? missed = own.Bundle.Retired.FirstOrDefault(one => one.List.Bundle.Version > logged);
+            await append(new LogEntry.TrustListUpdated(missed?.List.Text ?? own.Text), cancellationToken);
         }
     }
 }

@@ -26,14 +26,9 @@ public sealed class TrustListAppenderTests : IDisposable
     public async Task A_list_that_the_log_rejects_is_retried_with_backoff()
     {
         TrustListAppender appender = await CreateAppenderAsync();
-        for (int i = 0; i < 2; i++)
-        {
-            // After two rotations, no key that the log trusts has signed the list.
-            _swarm.Authority.BeginRotation();
-            _swarm.Authority.FinishRotation();
-            Assert.True(Own.TryAdopt(_swarm.Authority.TrustText));
-        }
 
+        // No key that the log trusts has signed the list, or the rotations that it still remembers.
+        Rotate(RetiredTrust.MaxCount + 1);
         for (int second = 0; second < 3_600; second++)
         {
             await appender.CheckAsync(default);
@@ -43,7 +38,32 @@ public sealed class TrustListAppenderTests : IDisposable
         Assert.InRange(_appended.Count, 5, 15);
     }
 
+    [Fact]
+    public async Task A_log_that_has_missed_rotations_is_led_through_them()
+    {
+        TrustListAppender appender = await CreateAppenderAsync();
+        Rotate(2);
+        for (int second = 0; second < 60; second++)
+        {
+            await appender.CheckAsync(default);
+            _swarm.Time.Advance(TimeSpan.FromSeconds(1));
+        }
+
+        Assert.Equal([null, null, null], _appended.Cast<LogEntry.TrustListUpdated>().Select(entry => entry.Problem));
+        Assert.Equal(Own.Text, ((LogEntry.TrustListUpdated)_appended[^1]).List);
+    }
+
     private TrustStore Own { get; set; } = null!;
+
+    private void Rotate(int times)
+    {
+        for (int i = 0; i < times; i++)
+        {
+            _swarm.Authority.BeginRotation();
+            _swarm.Authority.FinishRotation();
+            Assert.True(Own.TryAdopt(_swarm.Authority.TrustText));
+        }
+    }
 
     private async Task<TrustListAppender> CreateAppenderAsync()
     {

@@ -171,7 +171,8 @@ internal sealed class AuthorityFolder : IDisposable
 
     /// <summary>
     /// Deletes the old key, which invalidates its certificates without revocations. Revocations made since the rotation
-    /// began are kept, because they may cover certificates of the new key.
+    /// began are kept, because they may cover certificates of the new key. The list of the rotation stays on record,
+    /// to verify the snapshots that were signed until now.
     /// </summary>
     internal void FinishRotation()
     {
@@ -183,9 +184,17 @@ internal sealed class AuthorityFolder : IDisposable
 
         X509Certificate2 next = Bundle.Roots[^1];
         DateTimeOffset since = CertificateAuthority.CreatedAt(next);
+        TrustBundle last =
+            Bundle with { Revocations = [.. Bundle.Revocations.TakeLast(RetiredTrust.MaxRevocations)], Retired = [] };
+        RetiredTrust retired = new(SignedTrust.Sign(last, _keys), _time.GetUtcNow());
 
         // Signed with both keys, so that an agent that trusts only the old one can still adopt it.
-        Sign(Bundle with { Roots = [next], Revocations = [.. Bundle.Revocations.Where(one => one.At >= since)] });
+        Sign(Bundle with
+        {
+            Roots = [next],
+            Revocations = [.. Bundle.Revocations.Where(one => one.At >= since)],
+            Retired = [.. Bundle.Retired.Append(retired).TakeLast(RetiredTrust.MaxCount)],
+        });
         File.Move(Path.Combine(_folder, NextKeyName), Path.Combine(_folder, KeyName), overwrite: true);
         _keys[0].Dispose();
         _keys.RemoveAt(0);

@@ -31,6 +31,9 @@ internal sealed record TrustBundle
 
     internal required IReadOnlyList<Revocation> Revocations { get; init; }
 
+    /// <summary>The finished key rotations, newest last. Releases up to 0.2.0 neither write nor read them.</summary>
+    internal IReadOnlyList<RetiredTrust> Retired { get; init; } = [];
+
     /// <summary>A certificate's digest, which tokens use to pin the CA.</summary>
     internal static Digest FingerprintOf(X509Certificate2 certificate) => Digest.Of(certificate.RawDataMemory.Span);
 }

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Swarm.Agent.Security.Certificates;
 
 namespace Swarm.Agent.Security.Trust;
@@ -18,7 +19,8 @@ internal static class TrustDocument
             bundle.Version,
             bundle.IsThrowaway,
             [.. bundle.Roots.Select(root => root.ExportCertificatePem())],
-            [.. bundle.Revocations.Select(Write)]),
+            [.. bundle.Revocations.Select(Write)],
+            bundle.Retired.Count == 0 ? null : [.. bundle.Retired.Select(one => new Former(one.List.Text, one.At))]),
         s_json);
 
     /// <summary>Parses a trust list.</summary>
@@ -38,6 +40,7 @@ internal static class TrustDocument
                     IsThrowaway = read.Throwaway,
                     Roots = [.. read.Roots.Select(pem => X509Certificate2.CreateFromPem(pem))],
                     Revocations = [.. read.Revocations.Select(Read)],
+                    Retired = [.. (read.Retired ?? []).TakeLast(RetiredTrust.MaxCount).Select(Read)],
                 }
                 : throw new FormatException("it names no authority, or has too many revocations");
         }
@@ -58,8 +61,18 @@ internal static class TrustDocument
         DateTimeOffset.Parse(line.At, CultureInfo.InvariantCulture),
         line.Why);
 
+    private static RetiredTrust Read(Former former) => new(SignedTrust.Parse(former.List), former.At);
+
     private sealed record Document(
-        string Swarm, string Title, long Version, bool Throwaway, string[] Roots, Line[] Revocations);
+        string Swarm,
+        string Title,
+        long Version,
+        bool Throwaway,
+        string[] Roots,
+        Line[] Revocations,
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] Former[]? Retired);
+
+    private sealed record Former(string List, DateTimeOffset At);
 
     private sealed record Line(string Kind, string Name, string? Serial, string At, string Why);
 }

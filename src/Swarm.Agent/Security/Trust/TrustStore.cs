@@ -48,6 +48,10 @@ internal sealed class TrustStore
     /// <summary>Creates an in-memory store from a list that was verified elsewhere.</summary>
     internal static TrustStore Of(SignedTrust signed, ILogger log, TimeProvider time) => new(null, signed, log, time);
 
+    /// <summary>The store with the roots that were trusted at a moment, even if they were retired since.</summary>
+    internal TrustStore AsOf(DateTimeOffset at) =>
+        Bundle.Retired.FirstOrDefault(one => at < one.At) is { } retired ? Of(retired.List, _log, _time) : this;
+
     /// <summary>Validates a presented certificate, which may be null, including expiry and revocation.</summary>
     internal CertificateVerdict Validate(X509Certificate2? leaf, X509Certificate2Collection intermediates)
     {

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Swarm.Agent.Security.Certificates;
 using Swarm.Agent.Security.Identity;
+using Swarm.Agent.Security.Trust;
 using Swarm.Core.Messages;
 
 namespace Swarm.Agent.Security.Users;
@@ -18,19 +19,20 @@ internal sealed class SnapshotSignatures(AgentIdentity identity)
         new(snapshot, digest, identity.Prove(StatementOf(snapshot, digest)));
 
     /// <summary>
-    /// Why a signature does not count; null if it does. Expiry is checked as of the entry. So is revocation
-    /// with <paramref name="isAsOfEntry"/>, and otherwise as of now.
+    /// Why a signature does not count; null if it does. Expiry is checked as of the entry. So are revocations and
+    /// the retirement of CA keys with <paramref name="isAsOfEntry"/>, and otherwise as of now.
     /// </summary>
     internal string? GetRefusalReason(
         AgentInput.LogEntryRead entry, LogEntry.SnapshotSigned signed, bool isAsOfEntry = false)
     {
         DateTimeOffset at = DateTimeOffset.UnixEpoch.AddMicroseconds(entry.BrokerMicros);
+        TrustStore trust = isAsOfEntry ? identity.Trust.AsOf(at) : identity.Trust;
         _verifier.Verify(
             signed.Proof,
             StatementOf(signed.Snapshot, signed.Digest),
-            presented => identity.Trust.ValidateAt(presented.Leaf, presented.Intermediates, at),
+            presented => trust.ValidateAt(presented.Leaf, presented.Intermediates, at),
             out CertificateVerdict verdict);
-        return verdict.Reason ?? identity.Trust.GetRevocationReason(verdict, isAsOfEntry ? at : null)
+        return verdict.Reason ?? trust.GetRevocationReason(verdict, isAsOfEntry ? at : null)
             ?? (verdict.Who is { Kind: PrincipalKind.Agent } who && who.Name == entry.Author.Text
                 ? null : $"the certificate belongs to {verdict.Who}");
     }
