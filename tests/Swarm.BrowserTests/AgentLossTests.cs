@@ -58,4 +58,36 @@ public sealed class AgentLossTests(DashboardFixture fixture, ITestOutputHelper o
         await tab.Expect("#banner").ToBeEmptyAsync();
         Assert.Empty(tab.Faults);
     }
+
+    [RequiresTool("nats-server", "chromium")]
+    public async Task Pages_name_only_the_copies_that_exist_and_say_what_is_lost()
+    {
+        await using TestSwarm swarm = await TestSwarm.StartAsync(fixture.Programs, output, "a", "b");
+        string id = await swarm.DispatchAsync(
+            "a", "copies",
+            "--bash", "only", "echo 1 > only.png", "--writes", "only.png", "--on", "b",
+            "--bash", "many", "mkdir d; touch d/{1..30}", "--writes", "d", "--on", "b",
+            "--bash", "shared", "echo 2 > y", "--writes", "y", "--on", "b",
+            "--bash", "reader", "cat y y > z", "--reads", "shared", "--writes", "z", "--on", "a");
+        await swarm.WaitForEndAsync(id, "a");
+        await using DashboardProcess dashboard =
+            await DashboardProcess.StartAsync(swarm.Home, "--agent", "a", "--no-browser");
+        await using Tab tab = await Tab.OpenAsync(fixture.Browser, dashboard.Url);
+        await tab.GoAsync($"/campaigns/{id}/activities/shared");
+        await tab.Expect("#outputs .holders").ToHaveTextAsync("a, b");
+
+        (await swarm.RunAsync("agent", "stop", "b")).AssertSuccess();
+
+        await tab.Expect("#outputs .holders").ToHaveTextAsync("a");
+        await tab.GoAsync($"/campaigns/{id}/activities/only");
+        await tab.Expect("#outputs .holders").ToContainTextAsync("Lost");
+        await tab.Expect("#outputs :is(td a, img)").ToHaveCountAsync(0);
+        await tab.GoAsync($"/campaigns/{id}/data");
+        await tab.Expect("#results tr:has-text('only.png') .holders").ToContainTextAsync("Lost");
+        await tab.Expect("#results tr:has-text('reader') .holders").ToHaveTextAsync("a");
+        await tab.Expect("#results").ToContainTextAsync("No running agent holds");
+        await tab.Expect("#results").ToContainTextAsync("many");
+        await tab.AssertAccessibleAsync();
+        Assert.Empty(tab.Faults);
+    }
 }

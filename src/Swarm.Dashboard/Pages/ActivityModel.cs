@@ -16,8 +16,11 @@ public sealed record ActivityModel(
     Fetched<ActivityReport> Details,
     Fetched<Explanation> Explanation,
     Fetched<LogTail>? Log,
-    Fetched<Assignment?>? Assignment)
+    Fetched<Assignment?>? Assignment,
+    FileCopies Copies)
 {
+    private const int MaxPatternLength = 200;
+
     /// <summary>The activities that it depends on, directly or not, nearest first.</summary>
     public IEnumerable<TracedActivity> Ancestors()
     {
@@ -44,11 +47,38 @@ public sealed record ActivityModel(
             : Read(token => LogTail.ReadAsync(client, new LogQuery(campaign, selector, attempt.Number), token));
         Task<Fetched<Assignment?>>? assignment = attempt is null ? null
             : Read(token => client.ReadAssignmentAsync(campaign, activity.Index, attempt.Number, token));
+        FileCopies copies = activity.State == ActivityState.Completed && (await details).Value is not null
+            ? await ReadCopiesAsync(client, campaign, activity, time, cancellationToken) : FileCopies.Unknown;
         return new ActivityModel(
             view, activity, attempt, await details, await explanation, log is null ? null : await log,
-            assignment is null ? null : await assignment);
+            assignment is null ? null : await assignment, copies);
 
         Task<Fetched<T>> Read<T>(Func<CancellationToken, Task<T>> read) =>
             Fetched.OfAsync(read, time, cancellationToken);
+    }
+
+    private static async Task<FileCopies> ReadCopiesAsync(
+        SwarmClient client, string campaign, TracedActivity activity, TimeProvider time,
+        CancellationToken cancellationToken)
+    {
+        FileCopies copies =
+            await CopyReader.ReadAsync(client, campaign, [(activity.Index, activity.Name)], time, cancellationToken);
+        if (copies.Problems.Count == 0 && copies.Holders.Values.All(holders => holders.Length > 0))
+        {
+            return copies;
+        }
+
+        // Only this filter tells whether an activity has outputs that are meant to be kept.
+        ActivityFilter kept = new()
+        {
+            Name = activity.Name.Length > MaxPatternLength ? activity.Name[..MaxPatternLength] + "*" : activity.Name,
+            Outputs = OutputScope.All,
+        };
+        Fetched<bool> isKept = await Fetched.OfAsync(
+            async token => await client.ListActivitiesAsync(campaign, kept, token)
+                .AnyAsync(one => one.Index == activity.Index, token),
+            time,
+            cancellationToken);
+        return copies with { AreIntermediate = isKept is { Error: null, Value: false } };
     }
 }

@@ -31,7 +31,7 @@ internal sealed class PageRoutes(AgentConnection agents)
         routes.MapGet(Campaign + "/activities", OfCampaign(ShowActivitiesAsync));
         routes.MapGet(Campaign + "/statistics", OfCampaign(ShowStatisticsAsync));
         routes.MapGet(Campaign + "/data", OfCampaign(async (http, view) => await PageResults.PageAsync<DataPage>(
-            http, await DataModel.ReadAsync(_client, view, http.RequestAborted))));
+            http, await DataModel.ReadAsync(_client, view, agents.Time, http.RequestAborted))));
         routes.MapGet(Activity, OfCampaign(async (http, view) => await PageResults.PageAsync<ActivityPage>(
             http,
             await ActivityModel.ReadAsync(

@@ -1,0 +1,44 @@
+using System.Collections.Concurrent;
+using Swarm.Dashboard.Campaigns;
+using Swarm.Sdk;
+using Swarm.Sdk.Views;
+
+namespace Swarm.Dashboard.Pages;
+
+/// <summary>Asks the swarm which copies of outputs exist.</summary>
+internal static class CopyReader
+{
+    private const int MaxParallelism = 8;
+
+    /// <summary>Locates the outputs of some activities. After a timeout it returns what it has found.</summary>
+    internal static async Task<FileCopies> ReadAsync(
+        SwarmClient client, string campaign, IEnumerable<(int Index, string Name)> activities, TimeProvider time,
+        CancellationToken cancellationToken)
+    {
+        ConcurrentBag<DataPlaces> found = [];
+        ConcurrentBag<string> problems = [];
+        Fetched<bool> all = await Fetched.OfAsync(
+            async limit =>
+            {
+                ParallelOptions bound = new() { MaxDegreeOfParallelism = MaxParallelism, CancellationToken = limit };
+                await Parallel.ForEachAsync(activities, bound, LocateAsync);
+                return true;
+            },
+            time,
+            cancellationToken);
+        string[] late = all.Error is { } error ? [$"Some files could not be located. {error}"] : [];
+        return FileCopies.Of(found) with { Problems = [.. late, .. problems.Order(StringComparer.Ordinal)] };
+
+        async ValueTask LocateAsync((int Index, string Name) activity, CancellationToken token)
+        {
+            try
+            {
+                found.Add(await client.LocateAsync($"{campaign}/@{activity.Index}", token));
+            }
+            catch (SwarmException failure)
+            {
+                problems.Add($"The outputs of {activity.Name} are unavailable: {failure.Message.TrimEnd('.')}.");
+            }
+        }
+    }
+}
