@@ -69,6 +69,9 @@ internal sealed class FileDigestCache(int maxFiles = 262_144)
         _byDigest[digest] = new Entry(path, digest, facts);
     }
 
+    /// <summary>Stops serving a file that turned out not to have its digest.</summary>
+    internal void Withdraw(Digest digest) => _byDigest.TryRemove(digest, out _);
+
     /// <summary>Opens an unchanged cached file by digest; null if there is none.</summary>
     internal FileStream? TryOpen(Digest digest)
     {

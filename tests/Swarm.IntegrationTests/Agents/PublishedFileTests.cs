@@ -108,6 +108,24 @@ public sealed class PublishedFileTests
         };
     }
 
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    public async Task A_large_file_that_was_changed_under_its_seal_is_made_again()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        LiveAgent alpha = swarm["alpha"];
+        ActivitySpec make = Step("make", "yes | head -c 2000000 > out");
+        await alpha.RunAsync(Graph("first", make));
+        EmptyStore(alpha);
+        ChangeUnnoticeably(PathAt(alpha, "campaigns/first/make/out"));
+
+        CampaignQueries resumed = await alpha.RunAsync(CampaignGraph.Create(
+            CampaignId.Parse("second"), "again", [make], [], new() { ResumeFrom = CampaignId.Parse("first") }));
+
+        Assert.Equal("no agent holds its outputs any more", resumed.Activity(0).RerunReason);
+        Assert.DoesNotContain('Y', alpha.Read("campaigns/second/make/out")!);
+    }
+
     private static string PathAt(LiveAgent agent, string path) => Path.Combine(agent.Options.Fabric.Root, path);
 
     private static void EmptyStore(LiveAgent agent) =>

@@ -90,6 +90,7 @@ public sealed class ResumeTests : IDisposable
         File.WriteAllText($"{root}/same", "same");
         FolderRemoval.Remove(alpha.Store.Folders.Content);
         Directory.CreateDirectory(alpha.Store.Folders.Content);
+        FolderRemoval.Remove(alpha.Store.Folders.Campaign(first.Graph.Id));
 
         CampaignQueries second = await alpha.RunAsync(Graph(first, [], steps));
 

@@ -22,6 +22,7 @@ internal sealed class PublishedFiles(
 
     private readonly PublishedIndex _index = new(reader, store, time);
     private readonly ConcurrentDictionary<Digest, ILookup<Digest, OutputFile>> _listed = new();
+    private readonly ConcurrentDictionary<Digest, bool> _mismatched = new();
 
     /// <summary>Makes <see cref="FindAsync"/> know all results. The first call reads the archive.</summary>
     internal async Task UpdateAsync(CancellationToken cancellationToken)
@@ -87,6 +88,8 @@ internal sealed class PublishedFiles(
         }
         catch (SwarmException changed) when (changed.Code != ErrorCode.DiskFull)
         {
+            _mismatched[digest] = true;
+            inPlace.Withdraw(digest);
             return false;
         }
 
@@ -176,7 +179,8 @@ internal sealed class PublishedFiles(
             return false;
         }
 
-        if (facts.SizeBytes > AlwaysHashedBytes && !facts.IsWritable && ContentSeal.IsIntact(facts, file.Digest))
+        if (facts.SizeBytes > AlwaysHashedBytes && !facts.IsWritable && ContentSeal.IsIntact(facts, file.Digest)
+            && !IsSuspect(file.Digest))
         {
             inPlace.Offer(path, file.Digest, facts);
             return true;
@@ -184,4 +188,8 @@ internal sealed class PublishedFiles(
 
         return (await inPlace.DescribeAsync(path, cancellationToken)).Digest == file.Digest;
     }
+
+    // Silent corruption leaves the seal intact, and a published file shares its data with the quarantined one.
+    private bool IsSuspect(Digest digest) =>
+        _mismatched.ContainsKey(digest) || store.Quarantined.Any(damaged => damaged.Digest == digest);
 }
