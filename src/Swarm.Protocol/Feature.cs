@@ -70,6 +70,20 @@ internal sealed record Feature(string Name, string Description)
         IsUsedByRequest = request => request is V1.OrderSiteRequest or V1.ListSitesRequest,
     };
 
+    /// <summary>
+    /// The features of an activity that need protocol 10. An agent of 0.2.0 would run it without them, and would leave
+    /// them out of the snapshot of a campaign that has grown.
+    /// </summary>
+    internal static IReadOnlyList<Feature> ExactActivities { get; } =
+    [
+        OfActivityOrBody(
+            "writable-inputs", "writable copies of inputs", activity => activity.Inputs.Any(input => input.IsWritable)),
+        OfActivityOrBody(
+            "ordered-gathers",
+            "gathering in the order of the items",
+            activity => activity is { Plugin: Expansion.Plugin, Arguments: ["gather", "in-order"] }),
+    ];
+
     /// <summary>Every feature of this version. Add one for each addition that an older agent must not ignore.</summary>
     internal static IReadOnlyList<Feature> All { get; } =
     [
@@ -99,8 +113,6 @@ internal sealed record Feature(string Name, string Description)
             "input-mirrors",
             "several sources for an input",
             activity => activity.Inputs.Any(input => input.Mirrors.Count > 0)),
-        // Nor does this: an older agent shares the input, and a program that changes it fails there.
-        OfActivity("writable-inputs", "writable copies of inputs", UsesWritableInputs),
         new("replication", "replicating and backing up the log")
         {
             IsUsedByRequest =
@@ -123,10 +135,14 @@ internal sealed record Feature(string Name, string Description)
         Sites,
         .. CampaignControls,
         .. DynamicCampaigns,
+        .. ExactActivities,
     ];
 
     /// <summary>Whether a campaign uses it; null if no campaign can.</summary>
     internal Func<CampaignGraph, bool>? IsUsedByCampaign { get; init; }
+
+    /// <summary>Whether an activity or one in its bodies uses it; set for <see cref="ExactActivities"/>.</summary>
+    internal Func<ActivitySpec, bool>? IsUsedByActivity { get; init; }
 
     /// <summary>Whether a request message of a unary or server-streaming method uses it; null if none can.</summary>
     internal Func<object, bool>? IsUsedByRequest { get; init; }
@@ -137,10 +153,14 @@ internal sealed record Feature(string Name, string Description)
         || (activity.Expansion is { } generator
             && (generator.Body?.Activities ?? []).Concat(generator.Otherwise?.Activities ?? []).Any(UsesSites));
 
-    private static bool UsesWritableInputs(ActivitySpec activity) =>
-        activity.Inputs.Any(input => input.IsWritable)
-        || (activity.Expansion is { } generator && (generator.Body?.Activities ?? [])
-            .Concat(generator.Otherwise?.Activities ?? []).Any(UsesWritableInputs));
+    private static Feature OfActivityOrBody(string name, string description, Func<ActivitySpec, bool> isUsed)
+    {
+        return OfActivity(name, description, IsUsedBelow) with { IsUsedByActivity = IsUsedBelow };
+
+        bool IsUsedBelow(ActivitySpec activity) => isUsed(activity)
+            || (activity.Expansion is { } generator
+                && (generator.Body?.Activities ?? []).Concat(generator.Otherwise?.Activities ?? []).Any(IsUsedBelow));
+    }
 
     private static Feature OfActivity(string name, string description, Func<ActivitySpec, bool> isUsed) =>
         new(name, description) { IsUsedByCampaign = campaign => campaign.Activities.Any(isUsed) };

@@ -5,6 +5,7 @@ using Swarm.Agent.Wire;
 using Swarm.Core;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 using Swarm.Core.Queries;
 using Swarm.Core.State.Sites;
 using Swarm.Core.Views;
@@ -106,6 +107,12 @@ internal sealed class Admission(
         }
 
         ActivitySpec activity = submitted.Graph.Activities[^1];
+        if (core.Queries.Protocol < ProtocolVersion.ExactActivities
+            && Feature.ExactActivities.FirstOrDefault(one => one.IsUsedByActivity!(activity)) is { } used)
+        {
+            throw Refusal($"protocol {ProtocolVersion.ExactActivities} is needed for {used.Description}");
+        }
+
         IReadOnlyList<Member> members = core.Queries.View.Members;
         if (!members.Any(member => core.Queries.GetRefusalReason(member, submitted.Owner, activity) is null))
         {

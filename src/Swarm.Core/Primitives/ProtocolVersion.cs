@@ -56,6 +56,9 @@ public static class ProtocolVersion
     /// <summary>The hooks of a block follow all its activities, and not only its join.</summary>
     public const int BlockHooks = 10;
 
+    /// <summary>An activity can have writable inputs, and a block can gather in the order of its items.</summary>
+    public const int ExactActivities = 10;
+
     /// <summary>The highest version that this build supports.</summary>
     public const int Latest = 10;
 }

@@ -32,6 +32,12 @@ internal static class CampaignPreconditions
             RequireProtocol(reading, Feature.Sites.Description, ProtocolVersion.Federation);
         }
 
+        if (reading.Protocol < ProtocolVersion.ExactActivities
+            && Feature.ExactActivities.FirstOrDefault(one => one.IsUsedByCampaign!(graph)) is { } exact)
+        {
+            RequireProtocol(reading, exact.Description, ProtocolVersion.ExactActivities);
+        }
+
         if (graph.Settings.ResumeFrom is not { } id)
         {
             return;

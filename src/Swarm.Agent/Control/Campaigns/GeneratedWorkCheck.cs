@@ -1,13 +1,15 @@
 using Swarm.Agent.Runtime;
 using Swarm.Core.Authorisation;
+using Swarm.Core.Primitives;
 using Swarm.Core.Queries;
 using Swarm.Core.Views;
+using Swarm.Protocol;
 
 namespace Swarm.Agent.Control.Campaigns;
 
 /// <summary>
-/// Finds generated activities that the policy of every capable member forbids, so that their generator fails instead of
-/// leaving them to wait. Each agent still checks its own <c>allow</c> before it runs one.
+/// Finds generated activities that need a later protocol, or that the policy of every capable member forbids, so that
+/// their generator fails. Each agent still checks its own <c>allow</c> before it runs one.
 /// </summary>
 internal static class GeneratedWorkCheck
 {
@@ -24,8 +26,9 @@ internal static class GeneratedWorkCheck
         foreach (ActivitySpec[] batch in activities.Chunk(BatchSize))
         {
             CampaignProblem[] problems = await reader.QueryAsync(
-                (core, _) =>
-                    batch.Select(one => ProblemOf(one, owner, core.Queries)).OfType<CampaignProblem>().ToArray(),
+                (core, _) => batch
+                    .Select(one => FindLaterFeature(one, core.Queries.Protocol) ?? ProblemOf(one, owner, core.Queries))
+                    .OfType<CampaignProblem>().ToArray(),
                 cancellationToken);
             if (problems.Length > 0)
             {
@@ -35,6 +38,17 @@ internal static class GeneratedWorkCheck
 
         return [];
     }
+
+    // The activities of a sub-campaign file were not there to be checked at submission.
+    private static CampaignProblem? FindLaterFeature(ActivitySpec activity, int protocol) =>
+        protocol < ProtocolVersion.ExactActivities
+        && Feature.ExactActivities.FirstOrDefault(one => one.IsUsedByActivity!(activity)) is { } used
+            ? new CampaignProblem(
+                activity.Name,
+                $"the swarm uses protocol {protocol}, and protocol {ProtocolVersion.ExactActivities} is needed for "
+                + used.Description,
+                "upgrade all agents")
+            : null;
 
     // Without a capable member it waits, as a submitted activity does while its agent restarts.
     private static CampaignProblem? ProblemOf(ActivitySpec activity, CampaignOwner owner, CoreQueries queries) =>
