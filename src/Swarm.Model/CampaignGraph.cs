@@ -53,6 +53,13 @@ public sealed class CampaignGraph
     /// <summary>The indexes of the hooks, by the index of their target or -1 for the campaign.</summary>
     internal ILookup<int, int> Hooks { get; }
 
+    /// <summary>The indexes of the activities with an output at an agent's path or in external storage.</summary>
+    internal IReadOnlyList<int> Publishers => field ??=
+    [
+        .. Enumerable.Range(0, Activities.Count)
+            .Where(i => Activities[i].Outputs.Any(output => output is DataRef.At or DataRef.Uri)),
+    ];
+
     /// <summary>Validates a campaign with default settings and builds its DAG.</summary>
     /// <exception cref="CampaignInvalidException">
     /// The campaign is invalid. The first hundred problems are listed and the rest are counted.

@@ -11,6 +11,9 @@ namespace Swarm.Agent.Runtime;
 /// </remarks>
 internal interface ISiteContent
 {
+    /// <summary>Whether this site has a link to another, connected or not.</summary>
+    Task<bool> IsAnyLinkedAsync(CancellationToken cancellationToken);
+
     /// <summary>
     /// Imports outputs of a delegated activity. The site has to deliver each at least once, even if this site has the
     /// same content: otherwise it could obtain any content by naming its digest as an output.

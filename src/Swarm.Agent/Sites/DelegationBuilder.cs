@@ -41,6 +41,14 @@ internal sealed class DelegationBuilder(SiteContext context, SiteLink link, Dele
             throw KeptAtHome(reason);
         }
 
+        if (KeptInputs.PathsOf(_order.Graph).Count > 0)
+        {
+            foreach (DataRef.At source in KeptData.IndirectSourcesOf(_order.Graph, _order.Spec))
+            {
+                await RequireNotKeptAsync(source, cancellationToken);
+            }
+        }
+
         Dictionary<int, ProvidedOutputs> provided = [];
         foreach ((int index, ActivityInput input) in _order.Spec.Inputs.Index())
         {
@@ -150,7 +158,7 @@ internal sealed class DelegationBuilder(SiteContext context, SiteLink link, Dele
 
     private async Task<IReadOnlyList<OutputFile>> ListAsync(DataRef.At at, CancellationToken cancellationToken)
     {
-        IReadOnlyList<string> kept = KeptData.PathsOf(_order.Graph);
+        IReadOnlyList<string> kept = KeptInputs.PathsOf(_order.Graph);
         try
         {
             return await context.Fabric.ListAsync(at, _order.Owner, kept, cancellationToken);
@@ -161,6 +169,18 @@ internal sealed class DelegationBuilder(SiteContext context, SiteLink link, Dele
             throw KeptAtHome(
                 $"'{Printable.Of(at.ToString())}' leads through a link to data that is kept at this site, or cannot "
                 + "be read");
+        }
+    }
+
+    private async Task RequireNotKeptAsync(DataRef.At source, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await ListAsync(source, cancellationToken);
+        }
+        catch (SwarmException unknown)
+        {
+            throw KeptAtHome($"its source could not be checked for links to kept data: {unknown.Message}");
         }
     }
 

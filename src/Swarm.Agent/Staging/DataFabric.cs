@@ -199,6 +199,11 @@ internal sealed class DataFabric : IAsyncDisposable
             workspace.ReuseKey = await _resultCache.KeyOfAsync(workspace.Order.Spec, plans, cancellationToken);
             IReadOnlyList<StagedInput> staged =
                 await new InputPlacer(workspace, _store, plans, _time).PlaceAsync(cancellationToken);
+            if (graph.Settings.KeptAtSite.Count > 0 && await Sites.IsAnyLinkedAsync(cancellationToken))
+            {
+                KeptInputs.Note(workspace, plans, _guard);
+            }
+
             return new StagingResult(staged, transfers.Bytes, null)
             {
                 Key = StagingResult.KeyOf(plans.SelectMany(files => files)),

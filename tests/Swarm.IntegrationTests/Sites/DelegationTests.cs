@@ -100,6 +100,38 @@ public sealed class DelegationTests
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    public async Task Kept_data_does_not_leave_as_a_linked_output_or_as_the_copy_of_a_link()
+    {
+        await using LiveSite lab = await LiveSite.StartAsync("lab", ["scope"]);
+        await using LiveSite hpc = await LiveSite.StartAsync("hpc", ["node"], LiveSite.Everyone("lab"));
+        await lab.LinkAsync(hpc);
+        lab.Write("raw/x", "frame\n");
+        File.CreateSymbolicLink($"{lab.Agent.Options.Fabric.Root}/latest", "raw");
+        static CampaignGraph Graph(ActivitySpec make) => CampaignGraph.Create(
+            CampaignId.New(),
+            "linked",
+            [make with { Name = "make" }, Orders.Sh("read", "true").Reads("activity://make").On("site:hpc")],
+            [],
+            new() { KeptAtSite = [DataRef.Parse("scope://raw")] });
+        async Task<string> FailureOf(ActivitySpec make) => (await lab.Agent.RunAsync(Graph(make))).RootCauseMessage;
+
+        foreach (string link in new[] { "ln -s x out", "ln x out", "mkdir out; ln -s ../x out/y" })
+        {
+            Assert.Contains(
+                "is a link to the input 'x'", await FailureOf(Orders.Sh("", link, "out").Reads("scope://raw/x")));
+        }
+
+        Assert.Contains(
+            "through a link to data that is kept",
+            await FailureOf(Orders.Spec("transfer", [], "scope://copies").Reads("scope://latest/x")));
+        Assert.Empty(await hpc.HostedAsync());
+
+        await lab.RunAsync(Graph(Orders.Sh("", "wc -l < x > out", "out").Reads("scope://raw/x")));
+        Assert.Equal([ActivityState.Completed], await hpc.HostedAsync());
+    }
+
+    [RequiresTool("nats-server")]
     public async Task Waiting_work_overflows_to_a_free_site_unless_its_author_forbids_it()
     {
         await using LiveSite lab = await LiveSite.StartAsync("lab", ["scope"]);

@@ -9,6 +9,8 @@ internal sealed class NoSites : ISiteContent
 {
     internal static Lazy<ISiteContent> Instance { get; } = new(new NoSites());
 
+    public Task<bool> IsAnyLinkedAsync(CancellationToken cancellationToken) => Task.FromResult(false);
+
     public Task<long> ImportAsync(
         ActivityId producer, IEnumerable<(Digest Digest, long SizeBytes)> files, CancellationToken cancellationToken) =>
         throw new NotSupportedException();

@@ -26,6 +26,7 @@ internal sealed class OutputCollector(
         }
 
         (FoundFile File, string Path)[] found = Find(workspace);
+        KeptLinks.RequireNone(workspace, found);
         foreach ((FoundFile file, string path) in found)
         {
             workspace.OutputModes[path] = file.Stat.Mode;

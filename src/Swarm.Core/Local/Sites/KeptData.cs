@@ -8,46 +8,115 @@ namespace Swarm.Core.Local.Sites;
 public static class KeptData
 {
     private const string TransferPlugin = "transfer";
+    private const int MaxCopyPaths = 256;
 
     /// <summary>Why an activity may not go to another site; null if no mark leads to it.</summary>
     public static string? GetRefusalReason(CampaignGraph graph, ActivitySpec activity)
     {
         DataRef[] marks = [.. MarksOf(graph)];
-        for (ActivitySpec? generator = Find(graph, activity.GeneratedBy);
-            generator is { Expansion: { } expansion };
-            generator = Find(graph, generator.GeneratedBy))
+        foreach (ActivitySpec generator in GeneratorsOf(graph, activity))
         {
-            if (Find(graph, expansion.Join) is { StaysAtSite: true }
-                || marks.Any(mark => mark is DataRef.Output output && output.Activity == expansion.Join))
+            string join = generator.Expansion!.Join;
+            if (Find(graph, join) is { StaysAtSite: true }
+                || marks.Any(mark => mark is DataRef.Output output && output.Activity == join))
             {
-                return $"it is part of '{Printable.Of(expansion.Join, 60)}', which is kept at this site";
+                return $"it is part of '{Printable.Of(join, 60)}', which is kept at this site";
             }
 
-            // Lines, file names and a sub-campaign's text become arguments. A condition passes nothing on.
-            if (expansion.Kind is not (ExpansionKind.Condition or ExpansionKind.Loop)
-                && FindMark(graph, marks, generator.Inputs.Select(input => input.Ref)) is { } source)
+            if (FindMark(graph, marks, ItemSourcesOf(generator)) is { } source)
             {
                 return $"it was generated from '{Printable.Of(source.Redacted, 100)}', which is kept at this site";
             }
         }
 
-        return FindMark(graph, marks, activity.Inputs.Select(input => input.Ref).Concat(activity.Outputs)) is { } kept
-            ? $"'{Printable.Of(kept.Redacted, 100)}' is kept at this site" : null;
+        DataRef? kept = FindMark(graph, marks, ReferencesOf(activity))
+            ?? marks.FirstOrDefault(mark => activity.Outputs.Any(output => Covers(mark, output)));
+        return kept is null ? null : $"'{Printable.Of(kept.Redacted, 100)}' is kept at this site";
     }
 
-    /// <summary>The kept paths at this site's agents: relative to an agent's root, or absolute.</summary>
-    public static IReadOnlyList<string> PathsOf(CampaignGraph graph) =>
+    /// <summary>Whether a reference names kept data, or a copy that the campaign makes of it.</summary>
+    public static bool IsKept(CampaignGraph graph, DataRef data) =>
+        FindMark(graph, [.. MarksOf(graph)], AsReadHere(graph, data)) is not null;
+
+    /// <summary>Whether an activity that may go to another site reads, or may come to read, an output.</summary>
+    public static bool MayLeave(CampaignGraph graph, ActivitySpec producer)
+    {
+        DataRef output = new DataRef.Output(producer.Name, "");
+        if (graph.Settings.StaysAtSite || IsKept(graph, output))
+        {
+            return false;
+        }
+
+        return graph.Activities.Any(reader => reader is { StaysAtSite: false, Hook: null, NeedsApproval: false }
+            && reader.Name != producer.Name
+            && (reader.Expansion is { IsDone: false } || (reader.Plugin != Expansion.Plugin
+                && Reach(graph, CarriedBy(graph, reader)).Any(data => DataOverlap.Overlap(data, output))
+                && GetRefusalReason(graph, reader) is null)));
+    }
+
+    /// <summary>The kept paths at this site's agents, and those of their copies: below a root, or absolute.</summary>
+    public static IReadOnlyList<string> PathsOf(CampaignGraph graph)
+    {
+        DataRef[] marks = [.. MarksOf(graph)];
+        string[] copies =
+        [
+            .. PathsOf(graph.Publishers.Select(index => graph.Activities[index])
+                .Where(one => FindMark(graph, marks, [new DataRef.Output(one.Name, "")]) is not null)
+                .SelectMany(DestinationsOf)),
+        ];
+
+        // The list travels with each request for a path, so many copies are named by the folders that hold them.
+        while (copies.Length > MaxCopyPaths)
+        {
+            copies = [.. copies.Select(path => path[..Math.Max(0, path.LastIndexOf('/'))]).Distinct()];
+        }
+
+        return [.. PathsOf(marks).Union(copies)];
+    }
+
+    /// <summary>
+    /// The paths whose bytes or lines reach an activity through a transfer or a generator. Only their holders know
+    /// whether they are links to kept data.
+    /// </summary>
+    public static IReadOnlyList<DataRef.At> IndirectSourcesOf(CampaignGraph graph, ActivitySpec activity) =>
     [
-        .. MarksOf(graph).Select(mark => mark switch
+        .. Reach(graph, CarriedBy(graph, activity)).OfType<DataRef.Output>()
+            .Select(output => Find(graph, output.Activity)).Where(producer => producer?.Plugin == TransferPlugin)
+            .SelectMany(transfer => ReferencesOf(transfer!))
+            .Concat(GeneratorsOf(graph, activity).SelectMany(ItemSourcesOf))
+            .OfType<DataRef.At>().Where(at => at.Place.Site is null).Distinct(),
+    ];
+
+    private static IEnumerable<string> PathsOf(IEnumerable<DataRef> references) => references
+        .Select(data => data switch
         {
             DataRef.At { Place.Site: null } at => at.IsAbsolute ? "/" + at.Path : at.Path,
             DataRef.Uri { Scheme: "file" or "local" } file => file.Rest,
             _ => null,
-        }).OfType<string>().Distinct(),
-    ];
+        }).OfType<string>().Distinct();
 
     private static ActivitySpec? Find(CampaignGraph graph, string? name) =>
         name is not null && graph.TryFind(name, out int index) ? graph.Activities[index] : null;
+
+    private static IEnumerable<ActivitySpec> GeneratorsOf(CampaignGraph graph, ActivitySpec activity)
+    {
+        for (ActivitySpec? generator = Find(graph, activity.GeneratedBy);
+            generator is { Expansion: not null };
+            generator = Find(graph, generator.GeneratedBy))
+        {
+            yield return generator;
+        }
+    }
+
+    // Lines, file names and a sub-campaign's text become arguments. A condition passes nothing on.
+    private static IEnumerable<DataRef> ItemSourcesOf(ActivitySpec generator) =>
+        generator.Expansion!.Kind is ExpansionKind.Condition or ExpansionKind.Loop ? [] : ReferencesOf(generator);
+
+    private static IEnumerable<DataRef> CarriedBy(CampaignGraph graph, ActivitySpec activity) =>
+        ReferencesOf(activity).Concat(GeneratorsOf(graph, activity).SelectMany(ItemSourcesOf));
+
+    private static IEnumerable<DataRef> ReferencesOf(ActivitySpec activity) =>
+        activity.Inputs.SelectMany(input => input.Mirrors.Prepend<DataRef>(input.Ref));
 
     // A kept output is kept at the paths where it is published too.
     private static IEnumerable<DataRef> MarksOf(CampaignGraph graph) => graph.Settings.KeptAtSite
@@ -57,37 +126,72 @@ public static class KeptData
     private static IEnumerable<DataRef> DestinationsOf(ActivitySpec? producer) =>
         producer?.Outputs.Where(output => output is DataRef.At or DataRef.Uri) ?? [];
 
-    private static DataRef? FindMark(CampaignGraph graph, DataRef[] marks, IEnumerable<DataRef> references)
-    {
-        if (marks.Length == 0)
-        {
-            return null;
-        }
+    private static DataRef? FindMark(CampaignGraph graph, DataRef[] marks, IEnumerable<DataRef> references) =>
+        marks.Length == 0 ? null : Reach(graph, references)
+            .Select(data => marks.FirstOrDefault(mark => Covers(mark, data))).FirstOrDefault(mark => mark is not null);
 
-        Queue<DataRef> open = new(references);
-        HashSet<string> seen = new(StringComparer.Ordinal);
+    // The references, and all other names under which the campaign has the same bytes.
+    private static IEnumerable<DataRef> Reach(CampaignGraph graph, IEnumerable<DataRef> references)
+    {
+        HashSet<DataRef> seen = [];
+        Queue<DataRef> open = new(references.Where(seen.Add));
+        HashSet<DataRef> destinations = [];
         while (open.TryDequeue(out DataRef? data))
         {
-            if (marks.FirstOrDefault(mark => Covers(mark, data)) is { } found)
+            yield return data;
+            IEnumerable<DataRef> same = WritersOf(graph, data);
+            if (data is DataRef.Output output && Find(graph, output.Activity) is { } producer)
             {
-                return found;
+                // A destination is compared with the marks, but what others put there is not part of this output.
+                foreach (DataRef destination in DestinationsOf(producer).Where(destinations.Add))
+                {
+                    yield return destination;
+                }
+
+                // The output of a block is made by its body, whose other outputs are not followed.
+                foreach (ActivitySpec generator in GeneratorsOf(graph, producer))
+                {
+                    yield return new DataRef.Output(generator.Expansion!.Join, "");
+                }
+
+                // The outputs of a join or a transfer are its inputs.
+                same = producer.Plugin is Expansion.Plugin or TransferPlugin
+                    ? ReferencesOf(producer).SelectMany(input => AsReadHere(graph, input)) : [];
             }
 
-            if (data is DataRef.Output output && seen.Add(output.Activity)
-                && Find(graph, output.Activity) is { } producer)
+            foreach (DataRef other in same.Where(seen.Add))
             {
-                // The outputs of a join or a transfer are its inputs.
-                bool isCopy = producer.Plugin is Expansion.Plugin or TransferPlugin;
-                foreach (DataRef same in
-                    DestinationsOf(producer).Concat(isCopy ? producer.Inputs.Select(input => input.Ref) : []))
-                {
-                    open.Enqueue(same);
-                }
+                open.Enqueue(other);
             }
         }
-
-        return null;
     }
+
+    // The outputs that are published at a path. Any output may be in the campaign's own folder.
+    private static IEnumerable<DataRef> WritersOf(CampaignGraph graph, DataRef data)
+    {
+        if (data is not (DataRef.At or DataRef.Uri))
+        {
+            return [];
+        }
+
+        IEnumerable<ActivitySpec> writers = data is DataRef.At { IsAbsolute: false } at
+            && RefPath.IsWithin(at.Path, FolderOf(graph))
+            ? graph.Activities
+            : graph.Publishers.Select(index => graph.Activities[index])
+                .Where(one => DestinationsOf(one).Any(destination => DataOverlap.Overlap(destination, data)));
+        return writers.Select(writer => new DataRef.Output(writer.Name, ""));
+    }
+
+    // An activity that runs at this site also reaches the paths of its agent by names that do not identify one.
+    private static IEnumerable<DataRef> AsReadHere(CampaignGraph graph, DataRef data) => data switch
+    {
+        DataRef.Uri { Scheme: "file" or "local" } file =>
+            [data, new DataRef.At(Placement.Anywhere, file.Rest.TrimStart('/'), IsAbsolute: true)],
+        DataRef.Folder => [new DataRef.At(Placement.Anywhere, FolderOf(graph), IsAbsolute: false)],
+        _ => [data],
+    };
+
+    private static string FolderOf(CampaignGraph graph) => $"{RefPath.Campaigns}/{graph.Id.Text}";
 
     // Release 0.2.0 left a trigger's placeholder among the marks, and a firing does not say which paths replaced it.
     private static bool Covers(DataRef mark, DataRef data) => mark == TriggerInputs.One || mark == TriggerInputs.All

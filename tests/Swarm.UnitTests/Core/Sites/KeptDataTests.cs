@@ -61,7 +61,53 @@ public sealed class KeptDataTests
         AssertReason("'scope://other/b' is kept", graph, "b");
         AssertReason("'scope://raw' is kept", graph, "c");
         AssertReason(null, graph, "free");
-        Assert.Equal(["raw", "other/b"], KeptData.PathsOf(graph));
+        Assert.Equal(["raw", "other/b", "raw/a", "copies/c"], KeptData.PathsOf(graph));
+    }
+
+    [Theory]
+    [InlineData("scope://copies/c", true)]
+    [InlineData("store://again", true)]
+    [InlineData("s3://bucket/out/c", true)]
+    [InlineData("scope://campaigns/ID/other", true)]
+    [InlineData("scope://copies/d", false)]
+    [InlineData("scope://sums", false)]
+    public async Task The_destination_of_a_copy_is_kept_for_those_who_read_it_by_path(string path, bool isKept)
+    {
+        Activity copy = _campaign.Transfer("copy", "scope://raw/c", "scope://copies/c");
+        _campaign.Transfer("again", "scope://copies/c", "store://again/c").After(copy);
+        _campaign.Transfer("upload", copy.Output, "s3://bucket/out");
+        _campaign.Transfer("other", "scope://public", "scope://copies/d");
+        _campaign.Bash("sum", "wc c > sums").Reads("scope://raw/c").Writes("scope://sums");
+        CampaignGraph graph = (await _campaign.KeepAtSite("scope://raw").FreezeAsync(default)).Graph;
+        ActivitySpec reader = new()
+        {
+            Name = "read",
+            Plugin = "noop",
+            Inputs = [ActivityInput.Of(DataRef.Parse(path.Replace("ID", graph.Id.Text, StringComparison.Ordinal)))],
+        };
+
+        Assert.Equal(isKept ? "'scope://raw' is kept at this site" : null, KeptData.GetRefusalReason(graph, reader));
+    }
+
+    [Theory]
+    [InlineData("nothing", true)]
+    [InlineData("output", false)]
+    [InlineData("reader", false)]
+    public async Task An_output_may_leave_only_with_a_reader_that_is_free_to(string marked, bool mayLeave)
+    {
+        Activity link = _campaign.Bash("link", "ln -s x out").Reads("scope://raw/x").Writes("out");
+        Activity copy = _campaign.Transfer("copy", link.Output, "scope://copies").StayAtSite();
+        Activity reader = _campaign.Noop("read").Reads("scope://copies/out").After(copy);
+        _campaign.Noop("unrelated").Reads("scope://public");
+        _campaign.KeepAtSite(marked == "output" ? ["scope://raw", link.Output] : ["scope://raw"]);
+        if (marked == "reader")
+        {
+            reader.StayAtSite();
+        }
+
+        CampaignGraph graph = (await _campaign.FreezeAsync(default)).Graph;
+
+        Assert.Equal(mayLeave, KeptData.MayLeave(graph, graph.Activities[0]));
     }
 
     [Fact]

@@ -1,0 +1,48 @@
+using Swarm.Agent.Platform;
+using Swarm.Agent.Storage;
+using Swarm.Agent.Storage.Workspaces;
+using Swarm.Core.Local.Sites;
+using Swarm.Core.Messages;
+
+namespace Swarm.Agent.Staging.Outputs;
+
+/// <summary>
+/// Finds an output that is a link to an input which is kept at this site. Only its producer can see that: in the
+/// manifest it is like any file that the program computed.
+/// </summary>
+internal static class KeptLinks
+{
+    // A file, because a restarted agent collects the outputs of a batch job without staging its inputs.
+    private const string FileName = "kept-inputs";
+
+    /// <summary>Records an attempt's kept input files, by their paths from the working directory.</summary>
+    internal static void Note(Workspace workspace, IEnumerable<string> inputs) =>
+        File.WriteAllLines(Path.Combine(workspace.Root, FileName), inputs);
+
+    /// <summary>Refuses an output that would take a recorded file to another site.</summary>
+    /// <exception cref="SwarmException">There is one.</exception>
+    internal static void RequireNone(Workspace workspace, IEnumerable<(FoundFile File, string Path)> outputs)
+    {
+        RunOrder order = workspace.Order;
+        string note = Path.Combine(workspace.Root, FileName);
+        if (order.Graph.Settings.KeptAtSite.Count == 0 || !File.Exists(note))
+        {
+            return;
+        }
+
+        ILookup<(ulong?, long?), string> inputs =
+            File.ReadLines(note).ToLookup(name => IdentityOf(FileCalls.Stat(workspace.SourceOf(name), follow: true)));
+        (FoundFile file, string path) = outputs.FirstOrDefault(one => inputs.Contains(IdentityOf(one.File.Stat)));
+        if (path is not null && KeptData.MayLeave(order.Graph, order.Spec))
+        {
+            throw new SwarmException(
+                ErrorCode.OutputRejected,
+                $"its output '{Printable.Of(path, 100)}' is a link to the input "
+                + $"'{Printable.Of(inputs[IdentityOf(file.Stat)].First(), 100)}', which is kept at this site, and a "
+                + "reader could take it to another; add this activity's Output to KeepAtSite(...), or call "
+                + "StayAtSite() on its readers");
+        }
+    }
+
+    private static (ulong? Inode, long? SizeBytes) IdentityOf(FileStat? file) => (file?.Inode, file?.SizeBytes);
+}
