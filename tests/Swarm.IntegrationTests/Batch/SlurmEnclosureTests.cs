@@ -49,6 +49,21 @@ public sealed class SlurmEnclosureTests(SlurmFixture slurm) : IClassFixture<Slur
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch", "bwrap")]
+    public async Task A_background_writer_in_a_sandbox_is_waited_for()
+    {
+        TestSite site = _net.Add("alpha");
+        RunOrder order = Orders.Single(
+            Job("mkdir 'a b'; exec > 'a b/x.txt'; echo 1; { sleep 4; echo 2; } &", ("sandbox", "yes")) with
+            {
+                Outputs = [],
+                OutputPatterns = [new OutputPattern("a b/*.txt")],
+            });
+        await site.Succeed(order);
+
+        Assert.Equal("1\n2\n", site.Read($"campaigns/{order.Activity.Campaign}/job/a b/x.txt"));
+    }
+
+    [RequiresTool("slurmctld", "slurmd", "munged", "sbatch", "bwrap")]
     public async Task Folders_configured_as_hidden_are_empty_in_a_sandbox()
     {
         TestSite site = _net.Add("alpha", new ExecutionOptions { SandboxHides = ["/usr/share"] });

@@ -1,5 +1,7 @@
+using System.Diagnostics;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Execution.Cgroups;
+using Swarm.Agent.Execution.Isolation;
 using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Platform;
 using Swarm.Core.Messages;
@@ -111,6 +113,36 @@ public sealed class BackgroundWriterTests : IAsyncLifetime
         ProcessResult result = await runner.RunAsync(process, Confinement.None, writers, CancellationToken.None);
 
         Assert.Equal((ProcessEnd.Exited, succeeds), (result.End, result.FailureMatch is null));
+    }
+
+    [SkippableTheory]
+    [InlineData("exec > out; sleep 300 &", 1)]
+    [InlineData("while sleep 0.05; do echo 2; done &", 1)]
+    [InlineData("sleep 300 &", 0)]
+    [InlineData("exec > out; sleep 300 & exit 3", 3)]
+    public async Task In_an_enclosure_only_a_writer_that_does_not_end_fails_its_program(string line, int exitCode)
+    {
+        Skip.If(RequiresToolAttribute.GetSkipReason("bwrap") is not null, RequiresToolAttribute.GetSkipReason("bwrap"));
+        using TempFolder folder = new();
+        ProcessStartInfo start = new(
+            "bwrap",
+            [
+                "--unshare-all", "--die-with-parent", "--bind", "/", "/", "--dev", "/dev", "--proc", "/proc",
+                "sh", "-c", EnclosedWriters.ScriptOf(["*/out"], "1", forwardsSignals: true, 1), "swarm",
+                "sh", "-c", line,
+            ])
+        {
+            WorkingDirectory = folder.Path,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+
+        using Process enclosure = Process.Start(start)!;
+        string errors = await enclosure.StandardError.ReadToEndAsync();
+        await enclosure.WaitForExitAsync();
+
+        Assert.Equal(exitCode, enclosure.ExitCode);
+        Assert.Equal(exitCode == 1, errors.Contains("end the script with 'wait'", StringComparison.Ordinal));
     }
 
     private static ActivitySpec Bash(string line) => Orders.Spec("shell", ["bash", "-c", $"mkdir d; {line}"], "d");

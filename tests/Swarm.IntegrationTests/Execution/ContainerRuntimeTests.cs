@@ -3,6 +3,7 @@ using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Batch;
 using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
+using Swarm.Testbed;
 using Xunit;
 using static Swarm.IntegrationTests.Staging.Orders;
 
@@ -152,6 +153,66 @@ public sealed class ContainerRuntimeTests : IAsyncLifetime, IDisposable
             RunOrder order = Orders.Single(spec);
             await site.Succeed(order);
             Assert.Equal(string.Concat(Enumerable.Repeat("original\n", 6)) + "note\n", Made(site, order));
+        }
+    }
+
+    [RequiresTool("podman", "runc")]
+    public Task Podman_waits_for_a_background_writer() => WaitsForWritersAsync(PrivatePodman.OptionsIn(_folder));
+
+    [RequiresTool("apptainer")]
+    public Task Apptainer_waits_for_a_background_writer() => WaitsForWritersAsync(LocalApptainer.Options);
+
+    [RequiresTool("podman", "runc")]
+    public Task Podman_runs_an_image_without_a_shell() => RunsWithoutShellAsync(PrivatePodman.OptionsIn(_folder));
+
+    [RequiresTool("apptainer")]
+    public Task Apptainer_runs_an_image_without_a_shell() => RunsWithoutShellAsync(LocalApptainer.Options);
+
+    [RequiresTool("podman", "runc")]
+    public async Task A_program_in_podman_gets_the_signal_to_end()
+    {
+        TestSite site = await SiteAsync(PrivatePodman.OptionsIn(_folder) with { KillGrace = TimeSpan.FromMinutes(1) });
+        RunOrder order = Orders.Single(
+            Inside("shell", "trap 'sleep 0.3; echo saved; exit' TERM; echo ready; while :; do sleep 0.1; done"));
+        _ = site.Start(order);
+        string log = site.Folders.OutputLog(order.Activity, order.Attempt);
+        await Until.HoldsAsync(() => File.Exists(log), TimeSpan.FromMinutes(2), "it has started");
+
+        site.Runner.Cancel(order.Activity, order.Attempt, "no longer wanted");
+        await site.WaitUntilIdleAsync();
+
+        Assert.Equal("ready\nsaved\n", await File.ReadAllTextAsync(log));
+    }
+
+    private async Task WaitsForWritersAsync(ExecutionOptions options)
+    {
+        TestSite site = await SiteAsync(options);
+        foreach (string plugin in new[] { "shell", "pbs" })
+        {
+            // The writers outlast the time that any process gets.
+            RunOrder[] orders =
+            [
+                Orders.Single(Inside(plugin, "sleep 300 & exec > x; echo 1; { sleep 4; echo 2; } &")),
+                Orders.Single(Inside(plugin, "echo 1; { sleep 4; echo 2; } &") with { StandardOutput = "x" }),
+            ];
+
+            await Task.WhenAll(orders.Select(site.Succeed));
+
+            Assert.All(orders, order => Assert.Equal("1\n2\n", Made(site, order)));
+        }
+    }
+
+    private async Task RunsWithoutShellAsync(ExecutionOptions options)
+    {
+        TestSite site = await SiteAsync(options, $"{PrivatePodman.SmallImage}; rm r/bin/sh; tar -C r -cf image.tar .");
+        foreach (string plugin in new[] { "shell", "pbs" })
+        {
+            RunOrder order =
+                Orders.Single(Inside(plugin, "") with { Arguments = ["/bin/ls", "/bin/cat"], StandardOutput = "x" });
+
+            await site.Succeed(order);
+
+            Assert.Equal("/bin/cat\n", Made(site, order));
         }
     }
 

@@ -25,6 +25,7 @@ internal sealed class AttemptPrograms(
     private Confinement? _confinement;
     private BackgroundWriters? _writers;
     private Container? _container;
+    private IReadOnlyList<string> _containerPrefix = [];
     private SandboxNetwork? _network;
     private IReadOnlyList<int> _gpus = [];
 
@@ -93,6 +94,13 @@ internal sealed class AttemptPrograms(
                 runner, workspace, IsExternal ? SetAside(found) : found, cancellationToken);
             string? refused = IsExternal
                 ? await _container.CheckAsync(cancellationToken) : await _container.PrepareAsync(cancellationToken);
+            if (refused is null && !IsExternal
+                && EnclosedWriters.PrefixOf(workspace, forwardsSignals: true) is [_, ..] prefix
+                && await _container.HasShellAsync(cancellationToken))
+            {
+                _containerPrefix = prefix;
+            }
+
             return refused is { } why
                 ? new PluginOutcome(ErrorCode.CannotStart, why) : null;
         }
@@ -131,6 +139,7 @@ internal sealed class AttemptPrograms(
         (string script, IReadOnlyDictionary<string, string> seen) = _container is { } container
             ? container.ScriptOf(environment)
             : Sandbox.ScriptOf(environment, hidden, workspace, Options);
+        script = (_container is null ? "" : EnclosedWriters.ForJob(workspace)) + script;
         Enclosure enclosure = new(JobEnclosure.Write(workspace, script), _container is { IsOutsideProcessTree: true })
         {
             IsRequired = Options.Sandbox == SandboxUse.Always,
@@ -216,7 +225,7 @@ internal sealed class AttemptPrograms(
                     ? needs with { MemoryBytes = 0 } : Needs);
             confinement.Grace = IsExternal ? null : Checkpointer.GraceOf(workspace.Order.Spec, Options);
 
-            // A container ends with its program, so there is nothing left to wait for.
+            // A container ends with its first process, which waits inside it.
             if (!IsExternal && _container is null
                 && workspace.Outputs.Count + workspace.Order.Spec.OutputPatterns.Count > 0)
             {
@@ -227,7 +236,7 @@ internal sealed class AttemptPrograms(
         ValueTask<ProcessResult> Run(ProcessSpec one) =>
             runner.RunAsync(one, confinement, _writers, cancellationToken);
         ProcessResult result = IsExternal ? await Run(process)
-            : _container is { } container ? await container.RunAsync(process, Run)
+            : _container is { } container ? await container.RunAsync(WithContainerPrefix(process), Run)
             : IsSandboxed ? await Run(Sandbox.Wrap(process, hidden, workspace, Options, _network))
             : await Run(mounts.Wrap(process, workspace));
         lock (_gate)
@@ -250,6 +259,12 @@ internal sealed class AttemptPrograms(
             runner.Gpus.Release(Interlocked.Exchange(ref _gpus, []));
         }
     }
+
+    private ProcessSpec WithContainerPrefix(ProcessSpec process) => _containerPrefix.Count == 0 ? process : process with
+    {
+        FileName = _containerPrefix[0],
+        Arguments = [.. _containerPrefix.Skip(1), process.FileName, .. process.Arguments],
+    };
 
     private IEnumerable<string> StreamFiles() =>
         new[] { workspace.Order.Spec.StandardOutput, workspace.Order.Spec.StandardError }.OfType<string>()

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Platform;
@@ -23,6 +24,9 @@ internal abstract class Container(
 
     // Includes the time spent waiting for other images to load.
     private static readonly TimeSpan s_loadTimeout = TimeSpan.FromMinutes(30);
+
+    // The digests of the images that are known to have a shell.
+    private static readonly ConcurrentDictionary<string, bool> s_withShell = [];
 
     // The image defines these itself.
     private static readonly string[] s_imageVariables = ["PATH", "HOME", "USER", "TMPDIR"];
@@ -116,6 +120,32 @@ internal abstract class Container(
             : taken.End == ProcessEnd.TimedOut
                 ? $"{Command[0]} did not load its image within {s_loadTimeout.TotalMinutes} minutes"
             : Printable.Of((taken.OutputTail + taken.ErrorTail).Trim(), 300);
+    }
+
+    /// <summary>Whether the image, which is loaded, has a shell.</summary>
+    internal async ValueTask<bool> HasShellAsync(CancellationToken cancellationToken)
+    {
+        if (s_withShell.ContainsKey(ImageDigest))
+        {
+            return true;
+        }
+
+        ProcessSpec probe = new()
+        {
+            FileName = EnclosedWriters.Probe[0],
+            Arguments = [.. EnclosedWriters.Probe.Skip(1)],
+            WorkingDirectory = workspace.WorkingDir,
+            Environment = RuntimeEnvironment,
+            TimeLimit = s_loadTimeout,
+        };
+        ProcessResult result = await RunAsync(probe, one => runner.RunAsync(one, cancellationToken));
+        if (result is not { End: ProcessEnd.Exited, ExitCode: 0 })
+        {
+            return false;
+        }
+
+        s_withShell[ImageDigest] = true;
+        return true;
     }
 
     /// <summary>Validates the environment and the image file, and computes the image's digest.</summary>

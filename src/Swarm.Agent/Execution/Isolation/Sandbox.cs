@@ -100,6 +100,7 @@ internal static class Sandbox
         // must ignore the job's SIGTERM, or it would exit at once with the program in it.
         string script = $"""
             [ -x {program} ] || fail {ErrorCode.CannotStart} "there is no "{program}" to make its sandbox; install it"
+            set -- {JobEnclosure.Quote(EnclosedWriters.PrefixOf(workspace, forwardsSignals: false))} "$@"
             swarm_heed='/usr/bin/env --default-signal=TERM'
             if $swarm_heed >/dev/null 2>&1; then trap '' TERM; set -- $swarm_heed "$@"; fi
             set -- {JobEnclosure.Quote(shown)} "$@"

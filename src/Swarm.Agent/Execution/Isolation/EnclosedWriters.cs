@@ -1,0 +1,144 @@
+using System.Text.RegularExpressions;
+using Swarm.Agent.Storage.Workspaces;
+
+namespace Swarm.Agent.Execution.Isolation;
+
+/// <summary>
+/// Waits inside a container, or the sandbox of a batch job, for processes that outlive their program and still write an
+/// output. They are killed when the first process ends, so a shell takes that place and runs the program.
+/// </summary>
+/// <remarks>An image may have few tools. Without <c>ls</c>, every open file counts as an output.</remarks>
+internal static partial class EnclosedWriters
+{
+    /// <summary>A program that succeeds if the shell exists in an image.</summary>
+    internal static readonly IReadOnlyList<string> Probe = [Shell, "-c", ":"];
+
+    private const string Shell = "/bin/sh";
+    private const int MinWaitSeconds = 60;
+
+    // The runtime signals only the first process. The input is passed on explicitly, or it would be /dev/null.
+    private const string RunForwarding = """
+        { (exec "$@") <&9 9<&- & } 9<&0
+        swarm_program=$!
+        for swarm_signal in TERM HUP USR1 USR2; do
+          trap "swarm_woken=yes; kill -$swarm_signal $swarm_program 2>/dev/null" $swarm_signal
+        done
+        swarm_woken=yes
+        while [ "$swarm_woken" ]; do swarm_woken=; wait $swarm_program 2>/dev/null; swarm_code=$?; done
+        """;
+
+    // A batch system signals all processes of a job.
+    private const string Run = """
+        trap : TERM
+        (exec "$@")
+        swarm_code=$?
+        """;
+
+    /// <summary>The words to put before a program; none if the attempt has no outputs.</summary>
+    /// <param name="workspace">The attempt's workspace.</param>
+    /// <param name="forwardsSignals">Whether the program gets signals only through the first process.</param>
+    internal static IReadOnlyList<string> PrefixOf(Workspace workspace, bool forwardsSignals)
+    {
+        // The enclosure may reach the workspace by another real path, so only the end of a path is compared.
+        string workspaces = Path.GetDirectoryName(workspace.Root)!;
+        string Tail(string path) => "*/" + JobEnclosure.Quote(Path.GetRelativePath(workspaces, path));
+        ActivitySpec spec = workspace.Order.Spec;
+        string[] outputs =
+        [
+            .. workspace.Outputs.Select(place => Tail(place.WorkPath)),
+            .. spec.OutputPatterns.Select(pattern => $"{Tail(workspace.OutputDir)}/{PatternOf(pattern.Glob)}"),
+        ];
+        string streams = (spec.StandardOutput is null ? "" : "1 ") + (spec.StandardError is null ? "" : "2");
+        return outputs.Length == 0
+            ? [] : [Shell, "-c", ScriptOf(outputs, streams, forwardsSignals, MinWaitSeconds), "swarm"];
+    }
+
+    /// <summary>
+    /// The lines that begin the enclosure script of a job in a container. Only the node can find out whether the image
+    /// has the shell, which it does by calling the script once more.
+    /// </summary>
+    internal static string ForJob(Workspace workspace)
+    {
+        string found = JobEnclosure.Quote(Path.Combine(workspace.Root, "enclosure-shell"));
+        return PrefixOf(workspace, forwardsSignals: true) is not [_, ..] prefix ? "" : $$"""
+            if [ -z "$swarm_probing" ] && { [ -e {{found}} ] ||
+              swarm_probing=yes /bin/sh "$0" {{JobEnclosure.Quote(Probe)}} </dev/null >/dev/null 2>&1; }; then
+              : >{{found}}
+              set -- {{JobEnclosure.Quote(prefix)}} "$@"
+            fi
+
+            """;
+    }
+
+    /// <summary>The script that runs its arguments, and waits as <c>BackgroundWriters</c> does.</summary>
+    /// <param name="outputs">Shell patterns for the paths of the outputs.</param>
+    /// <param name="streams">The descriptors of the standard streams that are outputs.</param>
+    /// <param name="forwardsSignals">Whether the program gets signals only through the first process.</param>
+    /// <param name="minWaitSeconds">The least time that writers get.</param>
+    internal static string ScriptOf(
+        IEnumerable<string> outputs, string streams, bool forwardsSignals, int minWaitSeconds) => $$"""
+        swarm_clock() { swarm_now=0.0; read -r swarm_now _ 2>/dev/null </proc/uptime; swarm_now=${swarm_now%.*}; }
+        swarm_writes() {
+          command -v ls >/dev/null || return 0
+          QUOTING_STYLE=literal ls -l "$@" 2>/dev/null | {
+            while read -r line; do
+              case $line in l?w*) ;; *) continue ;; esac
+              case $line in {{string.Join('|', outputs.Select(one => $"{one}|{one}/*"))}}) exit 0 ;; esac
+            done
+            exit 1
+          }
+        }
+        swarm_look() {
+          swarm_left= swarm_writing= swarm_streamed=
+          for process in /proc/[0-9]*; do
+            case $process in /proc/1|/proc/$$) continue ;; esac
+            [ -e $process/cwd ] || continue
+            swarm_left=yes files=
+            for file in $process/fd/*; do
+              for stream in {{streams}}; do
+                [ $file -ef /proc/$$/fd/$stream ] || continue
+                { read -r _; read -r written; } 2>/dev/null <$process/io
+                swarm_streamed="$swarm_streamed $file $written"
+                continue 2
+              done
+              [ -f $file ] && files="$files $file"
+            done
+            [ "$files" ] && swarm_writes $files && swarm_writing=yes
+          done
+        }
+        swarm_clock; swarm_began=$swarm_now
+        {{(forwardsSignals ? RunForwarding : Run)}}
+
+        # Without a process namespace of its own, the other processes are not the program's.
+        [ $swarm_code = 0 ] && [ $PPID -le 1 ] && [ -r /proc/uptime ] || exit $swarm_code
+        trap 'exit 143' TERM
+        PATH=$PATH:/usr/bin:/bin
+        swarm_clock; swarm_seen=$swarm_now swarm_limit=$((swarm_now - swarm_began)) swarm_first= swarm_gone=
+        [ $swarm_limit -gt {{minWaitSeconds}} ] || swarm_limit={{minWaitSeconds}}
+        swarm_limit=$((swarm_now + swarm_limit))
+        while :; do
+          swarm_look
+          swarm_clock
+
+          # One look can miss a process that starts or ends meanwhile.
+          [ "$swarm_left" ] || { [ "$swarm_gone" ] && exit 0; swarm_gone=yes; continue; }
+          swarm_gone= swarm_first=${swarm_first:-$swarm_streamed}
+          [ "$swarm_writing$swarm_streamed" ] && swarm_seen=$swarm_now
+          [ $((swarm_now - swarm_seen)) -gt 2 ] && exit 0
+          if [ $swarm_now -gt $swarm_limit ]; then
+            [ -z "$swarm_writing" ] && [ "$swarm_streamed" = "$swarm_first" ] && exit 0
+            echo "a background process still writes an output; end the script with 'wait'" >&2
+            exit 1
+          fi
+          sleep 0.1 2>/dev/null || sleep 1 2>/dev/null
+        done
+        """;
+
+    // A backslash in a pattern already makes the next character literal.
+    private static string PatternOf(string glob) => Special().Replace(
+        glob.Replace("**/", "*", StringComparison.Ordinal),
+        found => found.Length > 1 && found.Value[0] == '\\' ? found.Value : $"\\{found.Value}");
+
+    [GeneratedRegex(@"\\.|[ -~-[A-Za-z0-9*?\[\]!/._\-]]")]
+    private static partial Regex Special();
+}
