@@ -143,6 +143,7 @@ internal static class AgentComponents
         .AddSingleton<DataFabric>()
         .AddSingleton<CopyFinder>()
         .AddSingleton<LostInputFinder>()
+        .AddSingleton<DestinationGuard>()
         .AddSingleton(provider => CreateRunner(provider, options))
         .AddAlias<IAgentEventListener, ActivityRunner>();
 
@@ -271,6 +272,7 @@ internal static class AgentComponents
             provider.Logger<ActivityRunner>())
         {
             GetRevocationReason = provider.Get<UserAuthenticator>().GetRevocationReason,
+            Destinations = provider.Get<DestinationGuard>(),
             FindLostInputs = provider.Get<LostInputFinder>().FindAsync,
             GetOwnerError = (campaign, token) =>
                 reader.QueryAsync((core, _) => core.Queries.Find(campaign)?.Owner.VerificationError, token),

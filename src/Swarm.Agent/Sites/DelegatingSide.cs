@@ -131,6 +131,12 @@ internal sealed class DelegatingSide(
                     outputs.Files is null ? [(outputs.Digest, BlobReceiver.UnknownSize)] : [],
                     open.Order.Activity.Campaign.Text,
                     closed);
+                await context.Destinations.ClaimAsync(open.Order, outputs, reader.Link.Site, closed);
+            }
+            catch (SwarmException taken) when (taken.Code == ErrorCode.BadReference)
+            {
+                outcome = RemoteOutcomes.Of(taken);
+                provenance = null;
             }
             catch (SwarmException failure)
             {

@@ -15,6 +15,7 @@ internal sealed record SiteContext(
     SiteAuthority Authority,
     UserAuthenticator Users,
     DataFabric Fabric,
+    DestinationGuard Destinations,
     SiteImporter Importer,
     IHostedRuns Runs,
     TimeProvider Time,

@@ -217,14 +217,18 @@ internal sealed class DataFabric : IAsyncDisposable
     }
 
     /// <summary>Imports an attempt's outputs into the store and uploads those with external destinations.</summary>
+    /// <param name="workspace">The attempt's workspace.</param>
+    /// <param name="claim">Checks that the destinations are free, before anything is uploaded.</param>
+    /// <param name="cancellationToken">Cancels both.</param>
     /// <exception cref="SwarmException">
     /// An output is missing or of an unsupported type, an upload failed, or the disk is full.
     /// </exception>
     internal async ValueTask<OutputManifest> CollectOutputsAsync(
-        Workspace workspace, CancellationToken cancellationToken)
+        Workspace workspace, Func<OutputManifest, Task> claim, CancellationToken cancellationToken)
     {
         IReadOnlyList<OutputFile> outputs = await _collector.CollectAsync(workspace, cancellationToken);
         OutputManifest manifest = await _collector.RecordAsync(outputs, workspace, cancellationToken);
+        await claim(manifest);
         await _sender.SendAsync(workspace, cancellationToken);
         if (workspace.ReuseKey is { } key)
         {

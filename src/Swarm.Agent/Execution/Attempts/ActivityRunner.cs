@@ -110,6 +110,9 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
     /// </summary>
     internal CancellationToken AllocationEnding { get; init; }
 
+    /// <inheritdoc cref="AttemptRun.Destinations"/>
+    internal DestinationGuard? Destinations { get; init; }
+
     /// <summary>The agent's socket and the folders of the agent and its user, which sandboxes hide.</summary>
     internal IReadOnlyList<string> HiddenPaths { get; init; } = [];
 
@@ -127,6 +130,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         {
             CheckGenerated = (activities, token) => CheckGenerated(order.Owner, activities, token),
             HasUntriedAgent = token => HasUntriedAgent(order.Activity, token),
+            Destinations = Destinations,
             Prefetched = _prefetcher.Take(order.Activity, order.Attempt),
         };
         RunState state = new(run, _stopToken);

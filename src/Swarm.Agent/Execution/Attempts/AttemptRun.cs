@@ -88,6 +88,9 @@ internal sealed class AttemptRun(
     /// <summary>Whether another agent could run the activity and has not failed at it yet.</summary>
     internal required Func<CancellationToken, Task<bool>> HasUntriedAgent { get; init; }
 
+    /// <summary>Compares its destinations with those of other agents' activities; null if there are none.</summary>
+    internal DestinationGuard? Destinations { get; init; }
+
     /// <summary>The fetch that began while it waited for resources, with its bytes; null for none.</summary>
     internal Task<long>? Prefetched { get; init; }
 
@@ -114,15 +117,36 @@ internal sealed class AttemptRun(
     {
         try
         {
+            if (succeeded.Figures.IsReused && Workspace.Published.Count > 0)
+            {
+                await ClaimAsync(succeeded.Outputs, cancellationToken);
+            }
+
             Publication = await fabric.PublishAsync(Workspace, cancellationToken);
+            if (Publication is not null && Destinations is not null)
+            {
+                await Destinations.CheckReplacedAsync(order, succeeded.Outputs, Publication, cancellationToken);
+            }
+
             return succeeded;
+        }
+        catch (OperationCanceledException)
+        {
+            Publication?.Withdraw();
+            throw;
         }
         catch (SwarmException failure)
         {
+            Publication?.Withdraw();
+
             // A reuse check that fails makes the activity run, which reports the failure if it persists.
             return new ActivityOutcome.Failed(failure.Code, failure.Message, succeeded.Figures);
         }
     }
+
+    private Task ClaimAsync(OutputManifest outputs, CancellationToken cancellationToken) => Destinations?.ClaimAsync(
+        order, outputs, _hasProgramStarted ? ActivityState.Running : ActivityState.StagingIn, cancellationToken)
+        ?? Task.CompletedTask;
 
     private async ValueTask<ActivityOutcome> ProduceAsync(
         Func<ActivityState, string, ValueTask> advance,
@@ -526,7 +550,8 @@ internal sealed class AttemptRun(
         OutputManifest manifest;
         try
         {
-            manifest = await fabric.CollectOutputsAsync(Workspace, cancellationToken);
+            manifest = await fabric.CollectOutputsAsync(
+                Workspace, outputs => ClaimAsync(outputs, cancellationToken), cancellationToken);
         }
         catch (SwarmException refused) when (refused.Code == ErrorCode.PeerRefused)
         {

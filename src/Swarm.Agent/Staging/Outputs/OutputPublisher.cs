@@ -283,7 +283,7 @@ internal sealed class OutputPublisher(DiskContentStore store)
             }
             else if (temporary is not null && !(yielded.Contains(item.Target) && File.Exists(target)))
             {
-                publication.Replace(target, temporary);
+                publication.Replace(item.Target, target, temporary);
             }
         }
     }

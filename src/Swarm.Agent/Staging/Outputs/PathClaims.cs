@@ -20,6 +20,12 @@ internal sealed class PathClaims(AgentFolders folders)
     internal static string OwnFolderOf(RunOrder order) =>
         $"{RefPath.Campaigns}/{order.Activity.Campaign.Text}/{Slug.Of(order.Spec.Name)}";
 
+    /// <summary>The failure of an activity whose path an unordered one has taken.</summary>
+    internal static SwarmException Conflict(string other, string path) => new(
+        ErrorCode.BadReference,
+        $"'{Printable.Of(other, 60)}' has published a different file at '{Printable.Of(path)}', and neither activity "
+        + "waits for the other; give each its own path, or order them with .After(...)");
+
     /// <summary>The claims of a campaign, by path.</summary>
     internal Dictionary<string, Entry> Of(CampaignId campaign)
     {
@@ -73,11 +79,7 @@ internal sealed class PathClaims(AgentFolders folders)
             }
             else if (!ActivityOrder.Precedes(order.Graph, other.Key, name))
             {
-                throw new SwarmException(
-                    ErrorCode.BadReference,
-                    $"'{Printable.Of(other.Key, 60)}' has published a different file at "
-                    + $"'{Printable.Of(other.First().Target)}', and neither activity waits for the other; give each "
-                    + "its own path, or order them with .After(...)");
+                throw Conflict(other.Key, other.First().Target);
             }
         }
 

@@ -11,6 +11,12 @@ internal sealed class Publication(PendingFiles pending, string runFolder)
 {
     private readonly List<Change> _changes = [];
     private readonly HashSet<string> _newFolders = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (string Backup, long ChangedNanos)> _replaced = new(StringComparer.Ordinal);
+
+    /// <summary>
+    /// The files that it replaced, by their paths below the agent's root: where each is kept, and when it had changed.
+    /// </summary>
+    internal IReadOnlyDictionary<string, (string Backup, long ChangedNanos)> Replaced => _replaced;
 
     /// <summary>Notes which of a folder and its ancestors do not exist yet.</summary>
     internal void NoteNewFolders(string folder)
@@ -31,8 +37,18 @@ internal sealed class Publication(PendingFiles pending, string runFolder)
     internal void NoteCreated(string path) => Add(path, null);
 
     /// <summary>Renames a file to its destination. The caller holds the gate.</summary>
-    internal void Replace(string path, string temporary) =>
+    /// <param name="target">The destination's path below the agent's root.</param>
+    /// <param name="path">Its real path.</param>
+    /// <param name="temporary">The file.</param>
+    internal void Replace(string target, string path, string temporary)
+    {
+        FileStat? before = FileCalls.Stat(path, follow: false);
         Apply(path, () => File.Move(temporary, path, overwrite: true));
+        if (before is { IsFile: true } file && _changes[^1].Backup is { } backup)
+        {
+            _replaced[target] = (backup, file.ChangedNanos);
+        }
+    }
 
     /// <summary>Removes a file. The caller holds the gate.</summary>
     internal void Remove(string path) => Apply(path, () => File.Delete(path));
