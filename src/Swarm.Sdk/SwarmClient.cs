@@ -554,6 +554,11 @@ public sealed class SwarmClient : IDisposable
 
     /// <summary>Writes the bytes of a digest or an output file to a stream, verified.</summary>
     internal Task FetchAsync(
+        Model.Digest digest, Stream destination, Action<int> onModeMask, CancellationToken cancellationToken) =>
+        new ResumingFetch(_link, digest.ToString(), destination) { OnModeMask = onModeMask }
+            .RunAsync(digest, cancellationToken);
+
+    internal Task FetchAsync(
         string reference, Model.Digest? expected, Stream destination, CancellationToken cancellationToken) =>
         new ResumingFetch(_link, reference, destination).RunAsync(expected, cancellationToken);
 

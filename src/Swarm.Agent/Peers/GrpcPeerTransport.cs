@@ -129,7 +129,7 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
     }
 
     /// <inheritdoc/>
-    public async IAsyncEnumerable<ReadOnlyMemory<byte>> OpenSmallAsync(
+    public async IAsyncEnumerable<(ReadOnlyMemory<byte> Content, int ModeMask)> OpenSmallAsync(
         DataOffer offer,
         IReadOnlyList<Digest> digests,
         [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -140,9 +140,9 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
         await foreach (SmallReply reply in PeerCalls.ReadAsync(
             lease.Connection, peer => peer.Small(request, cancellationToken: cancellationToken), cancellationToken))
         {
-            foreach (Google.Protobuf.ByteString content in reply.Contents)
+            for (int i = 0; i < reply.Contents.Count; i++)
             {
-                yield return content.Memory;
+                yield return (reply.Contents[i].Memory, reply.ModeMasks.ElementAtOrDefault(i));
             }
         }
     }

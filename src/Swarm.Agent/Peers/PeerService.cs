@@ -156,6 +156,7 @@ internal sealed class PeerService : Peer.PeerBase
                 byte[] bytes = new byte[content.Length];
                 content.ReadExactly(bytes);
                 reply.Contents.Add(UnsafeByteOperations.UnsafeWrap(bytes));
+                reply.ModeMasks.Add((content as ServedStream)?.ModeMask ?? 0);
                 sizeBytes += bytes.Length;
             }
 

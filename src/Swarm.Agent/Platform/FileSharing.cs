@@ -68,6 +68,11 @@ internal sealed class FileSharing
         using (SafeFileHandle to = File.OpenHandle(target, FileMode.CreateNew, FileAccess.Write))
         {
             cloned = FileCalls.TryClone(from, to);
+            if (cloned)
+            {
+                // As a plain copy does.
+                File.SetUnixFileMode(to, File.GetUnixFileMode(from));
+            }
         }
 
         if (!cloned)

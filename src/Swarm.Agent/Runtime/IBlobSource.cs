@@ -16,7 +16,7 @@ public interface IBlobSource
     /// Fetches many small blobs in one request, in any order, omitting those that the holder no longer has.
     /// </summary>
     /// <exception cref="SwarmException">The holder is unreachable or the transfer is interrupted.</exception>
-    IAsyncEnumerable<ReadOnlyMemory<byte>> OpenSmallAsync(
+    IAsyncEnumerable<(ReadOnlyMemory<byte> Content, int ModeMask)> OpenSmallAsync(
         DataOffer offer, IReadOnlyList<Digest> digests, CancellationToken cancellationToken);
 
     /// <summary>Asks another agent, for each of some blobs, whether it holds it.</summary>

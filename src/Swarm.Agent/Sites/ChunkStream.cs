@@ -14,6 +14,9 @@ internal sealed class ChunkStream(IAsyncEnumerable<V1.SiteChunk> source, long ma
     private ReadOnlyMemory<byte> _rest;
     private long _receivedBytes;
 
+    /// <summary>The read permissions that the sender's file denies, once some of it has been read.</summary>
+    internal int ModeMask { get; private set; }
+
     /// <inheritdoc/>
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
@@ -26,6 +29,7 @@ internal sealed class ChunkStream(IAsyncEnumerable<V1.SiteChunk> source, long ma
             }
 
             _rest = _chunks.Current.Content.Memory;
+            ModeMask |= _chunks.Current.ModeMask;
             if ((_receivedBytes += _rest.Length) > maxBytes)
             {
                 throw new SwarmException(ErrorCode.ChecksumMismatch, "it is longer than its manifest says");

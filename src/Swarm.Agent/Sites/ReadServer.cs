@@ -60,10 +60,11 @@ internal sealed class ReadServer(SiteContext context, SiteLink link, DelegatingS
 
     private static async Task SendAsync(Stream content, Func<V1.SiteChunk, Task> write, CancellationToken token)
     {
+        int modeMask = (content as ServedStream)?.ModeMask ?? 0;
         byte[] buffer = new byte[Math.Min(ChunkBytes, content is MemoryStream ? content.Length + 1 : ChunkBytes)];
         while (await content.ReadAsync(buffer, token) is > 0 and var count)
         {
-            await write(new V1.SiteChunk { Content = ByteString.CopyFrom(buffer, 0, count) });
+            await write(new V1.SiteChunk { Content = ByteString.CopyFrom(buffer, 0, count), ModeMask = modeMask });
         }
     }
 

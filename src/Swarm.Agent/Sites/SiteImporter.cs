@@ -90,22 +90,29 @@ internal sealed class SiteImporter(DataFabric fabric, TimeProvider time, ILogger
 
         using TransferLimiter.Flow flow =
             await fabric.Traffic.BeginAsync(reader.Link.Holder.Agent.Text, campaign, CancellationToken.None);
-        (long start, bool isOpened) = (time.GetTimestamp(), false);
+        long start = time.GetTimestamp();
+        ChunkStream? opened = null;
+        bool IsOpened() => opened is not null;
+        int ModeMask() => opened?.ModeMask ?? 0;
         Stream Open(long offset)
         {
-            isOpened = true;
             long maxBytes = (file.SizeBytes < 0 ? DataFabric.MaxListBytes : file.SizeBytes) - offset;
-            return new MeteredStream(
-                new ChunkStream(reader.ReadAsync(ReadOf(offset), CancellationToken.None), maxBytes), flow, () => { });
+            opened = new ChunkStream(reader.ReadAsync(ReadOf(offset), CancellationToken.None), maxBytes);
+            return new MeteredStream(opened, flow, () => { });
         }
 
         try
         {
             await fabric.Store.ReceiveAsync(
-                file.Digest, file.SizeBytes, (offset, _) => ValueTask.FromResult(Open(offset)), CancellationToken.None);
-            if (!isOpened)
+                file.Digest,
+                file.SizeBytes,
+                (offset, _) => ValueTask.FromResult(Open(offset)),
+                ModeMask,
+                CancellationToken.None);
+            if (!IsOpened())
             {
                 await VerifyAsync(Open(0), file.Digest);
+                await fabric.Store.RestrictAsync(file.Digest, ModeMask(), CancellationToken.None);
             }
         }
         catch (SwarmException wrong) when (wrong.Code == ErrorCode.ChecksumMismatch)

@@ -386,7 +386,7 @@ internal sealed class DataFabric : IAsyncDisposable
     }
 
     /// <summary>Opens a blob at an offset for a peer or client; null if it is not stored.</summary>
-    internal Stream? OpenBlob(Digest digest, long offsetBytes)
+    internal ServedStream? OpenBlob(Digest digest, long offsetBytes)
     {
         Stream? content = _store.TryOpen(digest) ?? _outside.TryOpen(digest);
         if (content is null || offsetBytes < 0 || offsetBytes > content.Length)
@@ -447,8 +447,8 @@ internal sealed class DataFabric : IAsyncDisposable
     }
 
     /// <summary>Opens those of the given small blobs that are stored here.</summary>
-    internal IEnumerable<Stream> ServeSmall(IReadOnlyList<Digest> digests) =>
-        digests.Select(digest => OpenBlob(digest, 0)).OfType<Stream>();
+    internal IEnumerable<ServedStream> ServeSmall(IReadOnlyList<Digest> digests) =>
+        digests.Select(digest => OpenBlob(digest, 0)).OfType<ServedStream>();
 
     /// <summary>Opens a blob for a peer and measures the upload bandwidth.</summary>
     internal Stream? ServeBlob(Digest digest, long offsetBytes)
@@ -519,8 +519,11 @@ internal sealed class DataFabric : IAsyncDisposable
             }
 
             using Stream? content = Open() ?? (await _published.FindAsync(digest, _stopping.Token) ? Open() : null);
-            return content is null
-                ? null : Offer(digest, content.Length) with { Executable = _store.IsRunnable(digest) };
+            return content is null ? null : Offer(digest, content.Length) with
+            {
+                Executable = _store.IsRunnable(digest),
+                ModeMask = ContentModes.MaskOf(content),
+            };
 
             Stream? Open() => _store.TryOpen(digest) ?? _outside.TryOpen(digest);
         }
@@ -556,7 +559,11 @@ internal sealed class DataFabric : IAsyncDisposable
             throw new SwarmException(ErrorCode.BadReference, $"'{Printable.Of(at.ToString())}' imitates a folder");
         }
 
-        return Offer(found, sizeBytes) with { Executable = facts is { IsExecutable: true } };
+        return Offer(found, sizeBytes) with
+        {
+            Executable = facts is { IsExecutable: true },
+            ModeMask = ContentModes.MaskOf(start ?? Stream.Null),
+        };
     }
 
     private async ValueTask<DataOffer> OfferFolderAsync(string path)

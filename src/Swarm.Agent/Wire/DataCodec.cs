@@ -46,6 +46,7 @@ internal static class DataCodec
         Digest = ModelCodec.Encode(offer.Digest),
         ActiveTransfers = offer.ActiveTransfers,
         Executable = offer.Executable,
+        ModeMask = offer.ModeMask,
     };
 
     internal static DataOffer Read(Raw.Offer wire) => new(
@@ -56,6 +57,7 @@ internal static class DataCodec
         WireCheck.NonNegative(wire.ActiveTransfers, "a number of transfers"))
     {
         Executable = wire.Executable,
+        ModeMask = wire.ModeMask,
     };
 
     private static DataRef.At ReadAt(string text) => DataRef.Parse(text) as DataRef.At

@@ -10,4 +10,7 @@ public sealed record DataOffer(AgentId Holder, string Endpoint, long SizeBytes, 
 {
     /// <summary>Whether the holder's file is executable. The digest does not cover this.</summary>
     public bool Executable { get; init; }
+
+    /// <summary>The read permissions that the holder's file denies its group and others, as in a umask.</summary>
+    public int ModeMask { get; init; }
 }

@@ -89,6 +89,25 @@ internal sealed class Download(SwarmClient client, string reference)
         }
     }
 
+    // Those who may not read the file may not write it either.
+    private static void Restrict(string path, int modeMask)
+    {
+        UnixFileMode readers = (UnixFileMode)modeMask & (UnixFileMode.GroupRead | UnixFileMode.OtherRead);
+        if (readers == UnixFileMode.None || OperatingSystem.IsWindows())
+        {
+            return;
+        }
+
+        try
+        {
+            File.SetUnixFileMode(path, File.GetUnixFileMode(path) & ~(readers | (UnixFileMode)((int)readers >> 1)));
+        }
+        catch (Exception unsupported) when (unsupported is IOException or UnauthorizedAccessException)
+        {
+            // A file system such as FAT has no modes.
+        }
+    }
+
     private async Task SaveOneAsync(OutputFile file, string target, CancellationToken cancellationToken)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(target)!);
@@ -103,7 +122,7 @@ internal sealed class Download(SwarmClient client, string reference)
             using (FileStream stream = new(
                 temporary, FileMode.CreateNew, FileAccess.Write, FileShare.None, piece, FileOptions.WriteThrough))
             {
-                await client.FetchAsync(file.Digest.ToString(), file.Digest, stream, cancellationToken)
+                await client.FetchAsync(file.Digest, stream, mask => Restrict(temporary, mask), cancellationToken)
                     .ConfigureAwait(false);
             }
 

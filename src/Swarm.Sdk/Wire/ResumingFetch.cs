@@ -12,6 +12,9 @@ internal sealed class ResumingFetch(FailoverConnection link, string reference, S
     private long _offset;
     private string _failedAgent = "";
 
+    /// <summary>Receives, before any content, the read permissions that the file denies its group and others.</summary>
+    internal Action<int>? OnModeMask { get; init; }
+
     /// <summary>Writes all bytes to the destination.</summary>
     /// <param name="expected">The expected digest; null to use the one in the first response.</param>
     /// <param name="cancellationToken">Cancels the download.</param>
@@ -29,6 +32,7 @@ internal sealed class ResumingFetch(FailoverConnection link, string reference, S
                 if (chunk.File?.Digest is { } reported)
                 {
                     expected ??= Protocol.ModelCodec.Decode(reported);
+                    OnModeMask?.Invoke(chunk.ModeMask);
                 }
 
                 await destination.WriteAsync(chunk.Content.Memory, cancellationToken).ConfigureAwait(false);

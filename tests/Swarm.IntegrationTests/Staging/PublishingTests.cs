@@ -173,6 +173,22 @@ public sealed class PublishingTests : IAsyncLifetime
         Assert.Equal(Private, File.GetUnixFileMode(Path.Combine(_site.Root, $"campaigns/{graph.Id}/make/key")));
     }
 
+    [Fact]
+    public async Task So_does_a_transfer_to_another_agent_although_an_earlier_run_made_the_file_public()
+    {
+        TestSite beta = _net.Add("beta");
+        await beta.Succeed(Orders.Single(Orders.Sh("make", "echo secret > key", "key")));
+        CampaignGraph graph = Orders.Graph(
+            [],
+            Orders.Sh("make", "echo secret > key; chmod 600 key", "key"),
+            Orders.Spec("transfer", [], "alpha://shelf").Reads("activity://make") with { Name = "send" });
+        OutputManifest made = await beta.Succeed(Orders.Of(graph, "make"));
+
+        await _site.Succeed(Orders.Of(graph, "send", 1, ("make", beta.Agent, made)));
+
+        Assert.Equal(Private, ModeOf("key"));
+    }
+
     private static ActivitySpec Shelving(string name, string line) =>
         Orders.Sh(name, $"mkdir ../../out/shelf; cd ../../out/shelf; {line}", "alpha://shelf");
 

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Programs;
 using Swarm.Agent.Runtime;
+using Swarm.Agent.Staging.Transfers;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
@@ -95,18 +96,19 @@ internal sealed class TestNet : IBlobSource, IAsyncDisposable
         AgentId holder, string endpoint, Digest digest, long sizeBytes, CancellationToken cancellationToken) =>
         Sites[holder].Fabric.StoreReplicaAsync(digest, sizeBytes, cancellationToken);
 
-    public async IAsyncEnumerable<ReadOnlyMemory<byte>> OpenSmallAsync(
+    public async IAsyncEnumerable<(ReadOnlyMemory<byte> Content, int ModeMask)> OpenSmallAsync(
         DataOffer offer,
         IReadOnlyList<Digest> digests,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         Interlocked.Increment(ref _smallBatches);
-        foreach (Stream content in Sites[offer.Holder].Fabric.ServeSmall(digests))
+        foreach (ServedStream content in Sites[offer.Holder].Fabric.ServeSmall(digests))
         {
+            int modeMask = content.ModeMask;
             using MemoryStream bytes = new();
             await content.CopyToAsync(bytes, cancellationToken);
             await content.DisposeAsync();
-            yield return bytes.ToArray();
+            yield return (bytes.ToArray(), modeMask);
         }
     }
 

@@ -78,9 +78,9 @@ internal sealed class DataRequestHandler(
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         OutputFile file = await ResolveAsync(request.Reference, caller, cancellationToken);
-        await using Stream content = fabric.OpenBlob(file.Digest, (long)request.Offset)
+        await using ServedStream content = fabric.OpenBlob(file.Digest, (long)request.Offset)
             ?? throw new SwarmException(ErrorCode.InputMissing, $"'{Printable.Of(request.Reference)}' is gone");
-        yield return new V1.FetchChunk { File = ModelCodec.Encode(file) };
+        yield return new V1.FetchChunk { File = ModelCodec.Encode(file), ModeMask = content.ModeMask };
         byte[] buffer = new byte[ChunkBytes];
         int count;
         while ((count = await content.ReadAsync(buffer, cancellationToken)) > 0)

@@ -71,6 +71,7 @@ internal sealed class HolderTransfer(
                 offers[0].Digest,
                 offers[0].SizeBytes,
                 (offset, _) => ValueTask.FromResult<Stream>(new StripedStream(offers, offset, OpenPartAsync)),
+                () => offers.Aggregate(0, (mask, offer) => mask | offer.ModeMask),
                 stopping);
             return true;
         }
@@ -122,6 +123,7 @@ internal sealed class HolderTransfer(
             offer.Digest,
             offer.SizeBytes,
             (offset, token) => OpenAsync(offer, offset, 0, flow, token),
+            () => offer.ModeMask,
             stopping);
     }
 

@@ -1,3 +1,5 @@
+using Swarm.Agent.Storage.Content;
+
 namespace Swarm.Agent.Staging.Transfers;
 
 /// <summary>A blob being served. On disposal it reports how many bytes were read.</summary>
@@ -5,6 +7,9 @@ internal sealed class ServedStream(Stream content, Action<long> ended) : Stream
 {
     private readonly long _begin = content.Position;
     private Action<long>? _ended = ended;
+
+    /// <summary>The read permissions that the file denies its group and others.</summary>
+    internal int ModeMask => content is ServedStream served ? served.ModeMask : ContentModes.MaskOf(content);
 
     /// <inheritdoc/>
     public override bool CanRead => true;

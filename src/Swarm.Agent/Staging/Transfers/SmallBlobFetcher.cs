@@ -70,13 +70,14 @@ internal sealed class SmallBlobFetcher(
         HashSet<Digest> open = [.. wanted];
         try
         {
-            await foreach (ReadOnlyMemory<byte> content in peers.OpenSmallAsync(offer, wanted, cancellationToken))
+            await foreach ((ReadOnlyMemory<byte> content, int modeMask)
+                in peers.OpenSmallAsync(offer, wanted, cancellationToken))
             {
                 await flow.ThrottleAsync(content.Length, cancellationToken);
                 Digest digest = Digest.Of(content.Span);
                 if (open.Remove(digest))
                 {
-                    await store.AddSmallAsync(digest, content, cancellationToken);
+                    await store.AddSmallAsync(digest, content, modeMask, cancellationToken);
                 }
             }
         }

@@ -7,6 +7,9 @@ internal static class ContentModes
 {
     private const int OwnerReads = 0x100;
 
+    // ---r--r--
+    private const int OthersRead = 0x24;
+
     // Assumed if the kernel does not show the umask: ----rwxrwx.
     private const int StrictUmask = 0x3f;
 
@@ -22,6 +25,13 @@ internal static class ContentModes
     /// <summary>The same for a link to a file or a copy of it.</summary>
     internal static ushort Like(string path, bool executable) =>
         Of(executable, FileCalls.Stat(path, follow: false)?.Mode ?? 0);
+
+    /// <summary>The read permissions that a mode denies the group and others. It travels with a blob.</summary>
+    internal static int MaskOf(int mode) => ~mode & OthersRead;
+
+    /// <summary>The same for an open file. Unrelated files share the empty content, which has none.</summary>
+    internal static int MaskOf(Stream content) =>
+        content is FileStream { Length: > 0 } file ? MaskOf((int)File.GetUnixFileMode(file.SafeFileHandle)) : 0;
 
     // The umask call cannot read the mask without changing it for all threads.
     private static int ReadUmask() =>

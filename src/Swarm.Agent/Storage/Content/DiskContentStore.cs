@@ -137,12 +137,17 @@ internal sealed class DiskContentStore : IContentStore
     /// <summary>Stores a small, already verified blob from memory.</summary>
     /// <exception cref="SwarmException">The disk is full.</exception>
     internal async ValueTask AddSmallAsync(
-        Digest digest, ReadOnlyMemory<byte> content, CancellationToken cancellationToken)
+        Digest digest, ReadOnlyMemory<byte> content, int modeMask, CancellationToken cancellationToken)
     {
         using IDisposable? reservation = await _budget.ReserveAsync(content.Length, cancellationToken);
         await AddAsync(digest, "", place =>
         {
             using FileStream file = new(place, s_small);
+            if (modeMask != 0)
+            {
+                FileCalls.SetMode(place, ContentModes.Of(executable: false, ~modeMask));
+            }
+
             file.Write(content.Span);
             ContentSeal.Apply(file.SafeFileHandle, content.Length, digest, _time.GetUtcNow());
             return ValueTask.CompletedTask;
@@ -158,7 +163,8 @@ internal sealed class DiskContentStore : IContentStore
         try
         {
             (Digest digest, long sizeBytes) = await FileHasher.HashAsync(path, cancellationToken);
-            bool executable = FileCalls.Stat(path, follow: false) is { IsExecutable: true };
+            FileStat? facts = FileCalls.Stat(path, follow: false);
+            bool executable = facts is { IsExecutable: true };
             pins.Pin(digest);
             if (Find(digest) is null)
             {
@@ -167,6 +173,11 @@ internal sealed class DiskContentStore : IContentStore
                     digest,
                     executable ? RunnableSuffix : "",
                     place => PutAsync(path, place, digest, executable, cancellationToken));
+            }
+
+            if (facts is { } file)
+            {
+                await RestrictAsync(digest, ContentModes.MaskOf(file.Mode), cancellationToken);
             }
 
             return new OutputFile(path, sizeBytes, digest, executable);
@@ -183,15 +194,24 @@ internal sealed class DiskContentStore : IContentStore
         ReceiveAsync(digest, BlobReceiver.UnknownSize, openAt, cancellationToken);
 
     /// <summary>Receives a blob of known length. A shorter stream counts as an interrupted transfer.</summary>
+    internal ValueTask ReceiveAsync(
+        Digest digest,
+        long sizeBytes,
+        Func<long, CancellationToken, ValueTask<Stream>> openAt,
+        CancellationToken cancellationToken) => ReceiveAsync(digest, sizeBytes, openAt, () => 0, cancellationToken);
+
+    /// <summary>The same with the sender's mode mask, which may arrive with the content.</summary>
     internal async ValueTask ReceiveAsync(
         Digest digest,
         long sizeBytes,
         Func<long, CancellationToken, ValueTask<Stream>> openAt,
+        Func<int> modeMask,
         CancellationToken cancellationToken)
     {
         using IDisposable gate = await _receiver.EnterAsync(digest, cancellationToken);
         if (Find(digest) is not null)
         {
+            await RestrictAsync(digest, modeMask(), cancellationToken);
             return;
         }
 
@@ -202,7 +222,7 @@ internal sealed class DiskContentStore : IContentStore
         await AddAsync(digest, "", place =>
         {
             File.Move(partial, place, overwrite: true);
-            Seal(place, digest, ContentModes.Of(executable: false));
+            Seal(place, digest, ContentModes.Of(executable: false, ~modeMask()));
             return ValueTask.CompletedTask;
         });
 
@@ -236,6 +256,41 @@ internal sealed class DiskContentStore : IContentStore
         string source = await WithMode(digest, executable, cancellationToken);
         await _sharing.LinkAsync(source, path, cancellationToken);
         FileCalls.SetMode(path, ContentModes.Like(source, executable));
+    }
+
+    /// <summary>Denies more readers a stored blob. Files that are linked to it keep their mode.</summary>
+    /// <exception cref="SwarmException">The disk is full.</exception>
+    internal async ValueTask RestrictAsync(Digest digest, int modeMask, CancellationToken cancellationToken)
+    {
+        int denied = ContentModes.MaskOf(~modeMask);
+        if (denied == 0)
+        {
+            return;
+        }
+
+        foreach (string path in new[] { Find(digest), Find(digest, executable: true) }.OfType<string>().Distinct())
+        {
+            if (FileCalls.Stat(path, follow: false) is not { SizeBytes: > 0 } facts || (facts.Mode & denied) == 0)
+            {
+                continue;
+            }
+
+            string copy = $"{path}.{Guid.NewGuid():N}";
+            try
+            {
+                await _sharing.CopyAsync(path, copy, cancellationToken);
+                Seal(copy, digest, ContentModes.Of(facts.IsExecutable, facts.Mode & ~denied));
+                File.Move(copy, path, overwrite: true);
+            }
+            catch (IOException failure)
+            {
+                throw DiskFailure.Of(failure, path);
+            }
+            finally
+            {
+                File.Delete(copy);
+            }
+        }
     }
 
     /// <summary>The path of a blob; null if it is not stored.</summary>
