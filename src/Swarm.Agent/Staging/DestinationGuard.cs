@@ -24,8 +24,9 @@ internal sealed class DestinationGuard(
     private static readonly TimeSpan s_writeLimit = TimeSpan.FromMinutes(1);
 
     /// <summary>Announces and checks the outputs of an attempt of this agent.</summary>
+    /// <returns>The files that a later activity has replaced, as when a lost result is computed again.</returns>
     /// <exception cref="SwarmException">A destination is taken, or the log is unavailable.</exception>
-    internal Task ClaimAsync(
+    internal Task<IReadOnlySet<(DataRef Output, string Below)>> ClaimAsync(
         RunOrder order, OutputManifest outputs, ActivityState state, CancellationToken cancellationToken) => ClaimAsync(
             order,
             outputs,
@@ -66,25 +67,29 @@ internal sealed class DestinationGuard(
             (core, _) => core.Queries.Find(order.Activity.Campaign)?.AcceptedMicros ?? 0, cancellationToken);
         await foreach (Clash clash in FindClashesAsync(order, outputs, cancellationToken))
         {
-            // An older file has that content by chance.
-            if (publication.Replaced.TryGetValue(clash.Key, out (string Backup, long ChangedNanos) replaced)
+            string path = RefPath.Join(DestinationIndex.KeyOf(clash.Output), clash.Below);
+
+            // A file from before the campaign has that content by chance.
+            if (!clash.IsRivalLater
+                && publication.Replaced.TryGetValue(path, out (string Backup, long ChangedNanos) replaced)
                 && replaced.ChangedNanos / 1000 >= acceptedMicros && FileCalls.MayRead(replaced.Backup)
                 && (await FileHasher.HashAsync(replaced.Backup, cancellationToken)).Digest == clash.Theirs)
             {
-                throw PathClaims.Conflict(clash.Rival, clash.Shown);
+                throw clash.ToConflict();
             }
         }
     }
 
-    private async Task ClaimAsync(
+    private async Task<IReadOnlySet<(DataRef Output, string Below)>> ClaimAsync(
         RunOrder order,
         OutputManifest outputs,
         Func<string, Task<LogEntry>> announce,
         CancellationToken cancellationToken)
     {
+        HashSet<(DataRef Output, string Below)> superseded = [];
         if (outputs.Count == 0 || !DestinationIndex.DestinationsOf(order.Spec).Any())
         {
-            return;
+            return superseded;
         }
 
         // A generator may add a rival during the upload.
@@ -92,7 +97,7 @@ internal sealed class DestinationGuard(
             && DestinationIndex.MayGrow(order.Graph);
         if (!mayGrow && (await FindRivalsAsync(order, cancellationToken)).Rivals.Length == 0)
         {
-            return;
+            return superseded;
         }
 
         if (outputs.Files is { } files)
@@ -108,11 +113,17 @@ internal sealed class DestinationGuard(
 
         await foreach (Clash clash in FindClashesAsync(order, outputs, cancellationToken))
         {
-            if (clash.IsCertain)
+            if (clash.IsRivalLater)
             {
-                throw PathClaims.Conflict(clash.Rival, clash.Shown);
+                superseded.Add((clash.Output, clash.Below));
+            }
+            else if (clash.IsCertain)
+            {
+                throw clash.ToConflict();
             }
         }
+
+        return superseded;
     }
 
     private async IAsyncEnumerable<Clash> FindClashesAsync(
@@ -139,17 +150,17 @@ internal sealed class DestinationGuard(
                 .. DestinationIndex.FilesOf(rival.Theirs, await ListAsync(state, cancellationToken))
                     .Where(file => own[rival.Own].TryGetValue(file.Key, out Digest digest) && digest != file.Digest),
             ];
-            if (different.Length == 0 || ActivityOrder.Precedes(graph, name, order.Spec.Name)
-                || ActivityOrder.Precedes(graph, order.Spec.Name, name))
+            if (different.Length == 0 || ActivityOrder.Precedes(graph, name, order.Spec.Name))
             {
                 continue;
             }
 
             bool isCertain = (rival.Own as DataRef.At)?.Place == (rival.Theirs as DataRef.At)?.Place;
+            bool isLater = ActivityOrder.Precedes(graph, order.Spec.Name, name);
             foreach ((string key, Digest digest) in different)
             {
-                string below = key[DestinationIndex.KeyOf(rival.Own).Length..];
-                yield return new Clash(name, key, rival.Own.Redacted.TrimEnd('/') + below, digest, isCertain);
+                string below = key[DestinationIndex.KeyOf(rival.Own).Length..].TrimStart('/');
+                yield return new Clash(name, rival.Own, below, digest, isCertain, isLater);
             }
         }
     }
@@ -219,5 +230,10 @@ internal sealed class DestinationGuard(
     private sealed record Rival(DataRef Own, int Activity, DataRef Theirs);
 
     /// <summary>Another file at a path, which is certainly the same place if both name the same agent or URL.</summary>
-    private sealed record Clash(string Rival, string Key, string Shown, Digest Theirs, bool IsCertain);
+    private sealed record Clash(
+        string Rival, DataRef Output, string Below, Digest Theirs, bool IsCertain, bool IsRivalLater)
+    {
+        internal SwarmException ToConflict() =>
+            PathClaims.Conflict(Rival, RefPath.Join(Output.Redacted.TrimEnd('/'), Below));
+    }
 }

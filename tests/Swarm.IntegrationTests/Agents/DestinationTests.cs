@@ -1,5 +1,7 @@
+using Swarm.Agent.Platform;
 using Swarm.Agent.Staging;
 using Swarm.Core.Queries;
+using Swarm.IntegrationTests.Movers;
 using Swarm.IntegrationTests.Sites;
 using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
@@ -14,29 +16,66 @@ public sealed class DestinationTests
 {
     private const string Conflict = "has published a different file at";
 
-    [RequiresTool("nats-server")]
-    public async Task Two_agents_may_fill_one_destination_only_with_equal_files_or_in_order()
+    [RequiresTool("nats-server", "rsync")]
+    public async Task Two_agents_may_upload_to_one_URL_only_equal_files_or_in_order()
     {
-        await using LiveSwarm swarm = await LiveSwarm.StartAsync();
-        swarm.Configure = options => options with { Tags = ["disk"] };
-        LiveAgent alpha = await swarm.AddAsync("alpha");
-        await swarm.AddAsync("beta");
-        async Task<string> FailureOf(string one, string two, bool isOrdered = false) => (await alpha.RunAsync(
+        await using RsyncHost host = await RsyncHost.StartAsync();
+        await using LiveSwarm swarm = await StartAsync(host);
+        async Task<string> FailureOf(string one, string two, bool isOrdered = false) => (await swarm["alpha"].RunAsync(
             Orders.Graph(
                 [],
-                Shelving("one", one, "tag:disk://shelf").On("alpha"),
-                Shelving("two", two, "tag:disk://shelf").On("beta") with { After = isOrdered ? ["one"] : [] })))
+                Uploading("one", one, host).On("alpha"),
+                Uploading("two", two, host).On("beta") with { After = isOrdered ? ["one"] : [] })))
             .RootCauseMessage;
 
-        Assert.Contains($"{Conflict} 'tag:disk://shelf/a'", await FailureOf("echo 1 > a", "echo 2 > a"));
+        Assert.Matches($"{Conflict} 'rsync://.*/data/shelf/a'", await FailureOf("echo 1 > a", "echo 2 > a"));
         Assert.Contains(Conflict, await FailureOf("for i in $(seq 40); do echo $i > $i; done", "echo 0 > 33"));
         Assert.Empty(await FailureOf("echo 3 | tee a b", "echo 3 > a; echo 4 > c"));
-        Assert.Empty(await FailureOf("echo 5 > a", "echo 6 > a", isOrdered: true));
+        Assert.Empty(await FailureOf("echo 5 > a", "echo 66 > a", isOrdered: true));
+        Assert.Equal("66\n", await File.ReadAllTextAsync(Path.Combine(host.Data, "shelf/a")));
+    }
 
-        // These are two disks, on which the files of the previous campaign happen to be the other's new ones.
-        CampaignQueries apart = await alpha.RunAsync(Orders.Graph(
-            [], Shelving("one", "echo 6 > a", "alpha://shelf"), Shelving("two", "echo 5 > a", "beta://shelf")));
-        Assert.Equal(ActivityState.Completed, apart.State);
+    [RequiresTool("nats-server", "rsync")]
+    public async Task A_lost_result_that_is_made_again_leaves_the_upload_of_a_later_activity()
+    {
+        await using RsyncHost host = await RsyncHost.StartAsync();
+        await using LiveSwarm swarm = await StartAsync(host);
+        LiveAgent alpha = swarm["alpha"];
+        string gate = Path.Combine(alpha.Options.State, "gate");
+        CampaignGraph graph = Orders.Graph(
+            [],
+            Uploading("draft", "echo draft > a; echo b > b$SWARM_ATTEMPT", host).On("beta"),
+            Uploading("final", "echo the final > a", host).On("alpha") with { After = ["draft"] },
+            Placed.Gated("wait", gate).On("alpha") with { After = ["final"] },
+            Orders.Sh("read", "true").Reads("activity://draft").On("alpha") with { After = ["wait"] });
+        await alpha.SubmitAsync(graph);
+        await Until.HoldsAsync(
+            () => alpha.QueryAsync(core => core.Queries.Find(graph.Id)?.Count(ActivityState.Completed) == 2),
+            LiveSite.Timeout,
+            "both have uploaded");
+        FolderRemoval.Remove(swarm["beta"].Store.Folders.Campaign(graph.Id));
+        File.Delete(swarm["beta"].Store.PathOf(Digest.Of("draft\n"u8), executable: false)!);
+
+        await File.WriteAllTextAsync(gate, "");
+
+        Assert.Equal(ActivityState.Completed, (await alpha.WaitForEndAsync(graph.Id)).State);
+        Assert.True(File.Exists(Path.Combine(host.Data, "shelf/b2")));
+        Assert.Equal("the final\n", await File.ReadAllTextAsync(Path.Combine(host.Data, "shelf/a")));
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task One_path_at_two_agents_is_two_files_also_if_each_held_the_other_s_before()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta");
+        foreach ((int one, int two) in new[] { (1, 2), (2, 1) })
+        {
+            CampaignQueries ended = await swarm["alpha"].RunAsync(Orders.Graph(
+                [],
+                Shelving("one", $"echo {one} > a", "alpha://shelf"),
+                Shelving("two", $"echo {two} > a", "beta://shelf")));
+
+            Assert.Equal(ActivityState.Completed, ended.State);
+        }
     }
 
     [RequiresTool("nats-server")]
@@ -44,12 +83,12 @@ public sealed class DestinationTests
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta");
         string gate = Path.Combine(swarm["alpha"].Options.State, "gate");
-        ActivitySpec Uploading(string name, string url) =>
+        ActivitySpec Waiting(string name, string url) =>
             Placed.Gated(name, gate) with { Outputs = [DataRef.Parse(url)] };
         CampaignGraph graph = Orders.Graph(
             [],
-            Uploading("one", "rsync://localhost/shelf/out").On("alpha"),
-            Uploading("two", "rsync://localhost/shelf/out/x").On("beta"));
+            Waiting("one", "rsync://localhost/shelf/out").On("alpha"),
+            Waiting("two", "rsync://localhost/shelf/out/x").On("beta"));
         await swarm["alpha"].SubmitAsync(graph);
         await Until.HoldsAsync(
             () => swarm["beta"].QueryAsync(core => core.Queries.Find(graph.Id)?.Count(ActivityState.Running) == 2),
@@ -107,6 +146,18 @@ public sealed class DestinationTests
         Assert.Contains(
             $"{Conflict} 'site:hpc/node://shelf/a'", (await lab.Agent.RunAsync(Graph("echo 2 > a"))).RootCauseMessage);
     }
+
+    private static async Task<LiveSwarm> StartAsync(RsyncHost host)
+    {
+        LiveSwarm swarm = await LiveSwarm.StartAsync();
+        swarm.Configure = options => options with { Movers = new() { RsyncPasswordFile = host.PasswordFile } };
+        await swarm.AddAsync("alpha");
+        await swarm.AddAsync("beta");
+        return swarm;
+    }
+
+    private static ActivitySpec Uploading(string name, string line, RsyncHost host) =>
+        Orders.Sh(name, $"mkdir shelf; cd shelf; {line}", host.Ref("shelf"));
 
     private static ActivitySpec Shelving(string name, string line, string destination) =>
         Orders.Sh(name, $"mkdir ../../out/shelf; cd ../../out/shelf; {line}", destination);

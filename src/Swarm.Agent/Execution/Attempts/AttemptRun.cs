@@ -144,9 +144,14 @@ internal sealed class AttemptRun(
         }
     }
 
-    private Task ClaimAsync(OutputManifest outputs, CancellationToken cancellationToken) => Destinations?.ClaimAsync(
-        order, outputs, _hasProgramStarted ? ActivityState.Running : ActivityState.StagingIn, cancellationToken)
-        ?? Task.CompletedTask;
+    private async Task ClaimAsync(OutputManifest outputs, CancellationToken cancellationToken)
+    {
+        if (Destinations is not null)
+        {
+            ActivityState state = _hasProgramStarted ? ActivityState.Running : ActivityState.StagingIn;
+            Workspace.Superseded = await Destinations.ClaimAsync(order, outputs, state, cancellationToken);
+        }
+    }
 
     private async ValueTask<ActivityOutcome> ProduceAsync(
         Func<ActivityState, string, ValueTask> advance,

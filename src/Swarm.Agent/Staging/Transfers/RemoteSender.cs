@@ -22,7 +22,13 @@ internal sealed class RemoteSender(MoverCatalog movers, ILogger logger, Transfer
             {
                 kept ??= PublishItem.Read(workspace.Root);
                 PublishItem[] items = [.. kept.Where(item => item.Place == place.PublishedPath)];
-                if (items.Length == 0 && workspace.Order.Spec.OptionalOutputs.Contains(remote))
+                PublishItem[] files =
+                [
+                    .. items.Where(
+                        item => !item.IsDirectory && workspace.Superseded?.Contains((remote, item.Below)) != true),
+                ];
+                if ((items.Length == 0 && workspace.Order.Spec.OptionalOutputs.Contains(remote))
+                    || (files.Length == 0 && items.Any(item => !item.IsDirectory)))
                 {
                     continue;
                 }
@@ -32,7 +38,7 @@ internal sealed class RemoteSender(MoverCatalog movers, ILogger logger, Transfer
                 MoveRequest move = new()
                 {
                     Remote = remote,
-                    Files = [.. items.Where(item => !item.IsDirectory).Select(FileOf)],
+                    Files = [.. files.Select(FileOf)],
                     LocalPath = place.WorkPath,
                     Moved = flow.Add,
                     MaxBytesPerSecond = traffic.ShareBytesPerSecond,

@@ -75,6 +75,9 @@ internal sealed class Workspace
     /// <summary>The stored outputs that it publishes; empty until they have been collected.</summary>
     internal IReadOnlyList<PublishItem> Published { get; set; } = [];
 
+    /// <summary>The files that it does not upload, because a later activity has replaced them; null for none.</summary>
+    internal IReadOnlySet<(DataRef Output, string Below)>? Superseded { get; set; }
+
     /// <summary>The result cache key; null if the outputs are not reusable.</summary>
     internal Digest? ReuseKey { get; set; }
 
