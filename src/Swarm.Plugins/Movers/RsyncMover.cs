@@ -96,7 +96,9 @@ internal sealed class RsyncMover(IRsyncRoute route, MoverTools tools) : IDataMov
         RemoteHost host = RemoteHost.Of(move.Remote);
         string to = route.Address(host);
         string[] ends = move.IsOneFile ? [move.LocalPath, to] : [$"{move.LocalPath}/", $"{to}/"];
-        string[] how = ["--mkpath", "--executability", "--partial-dir=.swarm-partial"];
+
+        // Otherwise rsync skips a different file that has the same size and was written in the same second.
+        string[] how = ["--ignore-times", "--mkpath", "--executability", "--partial-dir=.swarm-partial"];
         await MoveAsync(move, how, "", ends, cancellationToken);
     }
 

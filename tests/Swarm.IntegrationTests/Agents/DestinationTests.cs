@@ -31,8 +31,10 @@ public sealed class DestinationTests
         Assert.Matches($"{Conflict} 'rsync://.*/data/shelf/a'", await FailureOf("echo 1 > a", "echo 2 > a"));
         Assert.Contains(Conflict, await FailureOf("for i in $(seq 40); do echo $i > $i; done", "echo 0 > 33"));
         Assert.Empty(await FailureOf("echo 3 | tee a b", "echo 3 > a; echo 4 > c"));
-        Assert.Empty(await FailureOf("echo 5 > a", "echo 66 > a", isOrdered: true));
-        Assert.Equal("66\n", await File.ReadAllTextAsync(Path.Combine(host.Data, "shelf/a")));
+
+        // Neither the size nor the second of writing tells these two apart.
+        Assert.Empty(await FailureOf("echo 5 > a; touch -d @9 a", "echo 6 > a; touch -d @9 a", isOrdered: true));
+        Assert.Equal("6\n", await File.ReadAllTextAsync(Path.Combine(host.Data, "shelf/a")));
     }
 
     [RequiresTool("nats-server", "rsync")]
