@@ -72,6 +72,7 @@ public sealed class BackgroundWriterTests : IAsyncLifetime
         BackgroundWriters writers = new(folder.Below("run"), path => path.EndsWith("/out"), TimeProvider.System)
         {
             MinWait = hasTimeLimit ? TimeSpan.MaxValue : TimeSpan.Zero,
+            Streams = () => [],
         };
         ProcessSpec process = new()
         {

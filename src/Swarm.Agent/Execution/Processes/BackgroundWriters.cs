@@ -26,7 +26,7 @@ internal sealed class BackgroundWriters(string runFolder, Predicate<string> isOu
     /// The real paths of the outputs that are standard streams. Every background process inherits those, so one that
     /// sleeps and writes nothing for the whole wait is a daemon, and is killed.
     /// </summary>
-    internal Func<IEnumerable<string>> Streams { get; init; } = () => [];
+    internal required Func<IEnumerable<string>> Streams { get; init; }
 
     /// <summary>Whether the writers of some program did not end in time.</summary>
     internal bool HasGivenUp { get; private set; }
