@@ -3,6 +3,9 @@ namespace Swarm.Model;
 /// <summary>The immutable definition of an activity.</summary>
 public sealed record ActivitySpec
 {
+    /// <summary>The highest value of <see cref="Copies"/>.</summary>
+    public const int MaxCopies = 16;
+
     /// <summary>Its name, unique in the campaign.</summary>
     public required string Name { get; init; }
 
@@ -60,6 +63,11 @@ public sealed record ActivitySpec
     /// have succeeded.
     /// </summary>
     public bool IsIntermediate { get; init; }
+
+    /// <summary>
+    /// On how many agents its outputs and logs are kept, at most 16. The default, 0, follows the swarm's setting.
+    /// </summary>
+    public int Copies { get; init; }
 
     /// <summary>Its priority among the ready activities of its owner; higher runs first. The default is 0.</summary>
     public int Priority { get; init; }

@@ -88,6 +88,16 @@ internal sealed class ActivityValidator(ActivitySpec activity, ProblemList probl
             Add($"it is retried {activity.Retries} times", $"use 0 to {MaxRetries}");
         }
 
+        if (activity.Copies is < 0 or > ActivitySpec.MaxCopies)
+        {
+            Add($"it keeps {activity.Copies} copies", $"use 1 to {ActivitySpec.MaxCopies}");
+        }
+
+        if (activity is { Copies: > 1, IsIntermediate: true })
+        {
+            Add("it keeps copies of intermediate outputs, which are deleted", "remove Copies or Intermediate");
+        }
+
         if (activity.TimeLimit is { } limit && limit <= TimeSpan.Zero)
         {
             Add($"its time limit is {limit}", "use a positive time limit");

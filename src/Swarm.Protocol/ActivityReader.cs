@@ -37,6 +37,7 @@ internal sealed class ActivityReader(List<CampaignProblem> problems, int depth =
         ExpectedTime = ReadTime(wire, wire.ExpectedMicros),
         IsRepeatable = wire.Repeatable,
         IsIntermediate = wire.Intermediate,
+        Copies = wire.Copies,
         Priority = wire.Priority,
         Limits = wire.Limits.Count == 0
             ? Array.Empty<ConcurrencyLimit>()

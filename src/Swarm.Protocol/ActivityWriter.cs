@@ -32,6 +32,7 @@ internal static class ActivityWriter
             ExpectedMicros = MicrosOf(activity.ExpectedTime),
             Repeatable = activity.IsRepeatable,
             Intermediate = activity.IsIntermediate,
+            Copies = activity.Copies,
             Priority = activity.Priority,
             RetryPolicy = Write(activity.RetryPolicy),
             Checkpoint = Write(activity.Checkpoint),

@@ -82,6 +82,10 @@ internal sealed record Feature(string Name, string Description)
             "ordered-gathers",
             "gathering in the order of the items",
             activity => activity is { Plugin: Expansion.Plugin, Arguments: ["gather", "in-order"] }),
+        OfActivityOrBody("copies", "copies of results and retiring agents", activity => activity.Copies > 0) with
+        {
+            IsUsedByRequest = request => request is V1.CopiesRequest or V1.RetireRequest,
+        },
     ];
 
     /// <summary>Every feature of this version. Add one for each addition that an older agent must not ignore.</summary>
