@@ -164,6 +164,7 @@ internal static class LogEntryCodec
         EntryCase.ActivitiesCanceled canceled => new PoolEntry { ActivitiesCanceled = RunEntryCodec.Write(canceled) },
         EntryCase.ApprovalDecided decided => new PoolEntry { ApprovalDecided = RunEntryCodec.Write(decided) },
         EntryCase.PolicyChanged changed => new PoolEntry { PolicyChanged = PolicyCodec.Write(changed) },
+        EntryCase.CopiesChanged changed => new PoolEntry { CopiesChanged = PolicyCodec.Write(changed) },
         EntryCase.QueueAdvised advised => new PoolEntry { QueueAdvised = PolicyCodec.Write(advised) },
         EntryCase.CampaignRetried retried => new PoolEntry { CampaignRetried = RunEntryCodec.Write(retried) },
         EntryCase.ReplicasRequested requested => new PoolEntry
@@ -234,6 +235,7 @@ internal static class LogEntryCodec
         },
         Kind.ActivitiesCanceled => RunEntryCodec.Read(entry.ActivitiesCanceled),
         Kind.ApprovalDecided => RunEntryCodec.Read(entry.ApprovalDecided),
+        Kind.CopiesChanged => PolicyCodec.Read(entry.CopiesChanged),
         Kind.PolicyChanged => PolicyCodec.Read(entry.PolicyChanged),
         Kind.QueueAdvised => PolicyCodec.Read(entry.QueueAdvised),
         Kind.CampaignRetried => RunEntryCodec.Read(entry.CampaignRetried),

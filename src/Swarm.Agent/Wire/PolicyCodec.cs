@@ -45,6 +45,12 @@ internal static class PolicyCodec
     internal static LogEntry.PolicyChanged Read(Raw.PolicyChanged wire) =>
         new(Read(wire.Settings)) { Requester = OwnerCodec.Read(wire.Asker) };
 
+    internal static Raw.CopiesChanged Write(LogEntry.CopiesChanged changed) =>
+        new() { Count = changed.Count, Asker = OwnerCodec.Write(changed.Requester) };
+
+    internal static LogEntry.CopiesChanged Read(Raw.CopiesChanged wire) =>
+        new(wire.Count) { Requester = OwnerCodec.Read(wire.Asker) };
+
     internal static V1.PolicyAdvice Write(Advice advice) => new()
     {
         CampaignId = advice.Activity.Campaign.Text,

@@ -15,6 +15,7 @@ internal static class RunEntryCodec
         {
             CampaignId = retried.Campaign.Text,
             Asker = OwnerCodec.Write(retried.Requester),
+            Lost = LostOutputCodec.Write(retried.Lost.Count == 0 ? null : retried.Lost),
         };
         wire.Activities.AddRange(retried.Activities);
         return wire;
@@ -25,6 +26,7 @@ internal static class RunEntryCodec
         [.. wire.Activities.Select(index => WireCheck.NonNegative(index, "an activity's index"))])
     {
         Requester = OwnerCodec.Read(wire.Asker),
+        Lost = LostOutputCodec.Read(wire.Lost) ?? [],
     };
 
     internal static Raw.ActivitiesCanceled Write(LogEntry.ActivitiesCanceled canceled) => new()

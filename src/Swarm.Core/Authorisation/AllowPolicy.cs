@@ -29,6 +29,9 @@ public sealed record AllowPolicy(IReadOnlyList<AllowRule> Rules)
         return false;
     }
 
+    /// <summary>Whether any rule is for an owner.</summary>
+    public bool Names(CampaignOwner owner) => Rules.Any(rule => rule.AppliesTo(owner));
+
     /// <summary>Why the agent refuses an owner's activity; null if it is allowed.</summary>
     public string? GetRefusalReason(AgentId agent, CampaignOwner owner, ActivitySpec activity)
     {

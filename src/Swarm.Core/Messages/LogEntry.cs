@@ -21,6 +21,7 @@ public abstract partial record LogEntry
         && (this is not (SnapshotRequested or CampaignDeleted) || protocol >= ProtocolVersion.Snapshots)
         && (protocol >= ProtocolVersion.Federation || !ConcernsSites)
         && (this is not (PolicyChanged or QueueAdvised) || protocol >= ProtocolVersion.SchedulingObjectives)
+        && (this is not CopiesChanged || protocol >= ProtocolVersion.Copies)
         && (!IsAboutTrigger || protocol >= ProtocolVersion.Triggers);
 
     /// <summary>Whether applying it may bring an archived campaign back into memory.</summary>
@@ -218,6 +219,9 @@ public abstract partial record LogEntry
     /// <param name="Activities">Their indexes; empty for all.</param>
     public sealed record CampaignRetried(CampaignId Campaign, IReadOnlyList<int> Activities) : UserRequest
     {
+        /// <summary>The results that no reachable agent holds, which are made again too.</summary>
+        public IReadOnlyList<LostOutput> Lost { get; init; } = [];
+
         /// <inheritdoc/>
         public override string SignedText => $"retry {Campaign}";
     }
@@ -255,6 +259,13 @@ public abstract partial record LogEntry
     {
         /// <inheritdoc/>
         public override string SignedText => $"{Action.ToString().ToLowerInvariant()}-trigger {Name}";
+    }
+
+    /// <summary>An operator sets on how many agents results are kept.</summary>
+    public sealed record CopiesChanged(int Count) : UserRequest
+    {
+        /// <inheritdoc/>
+        public override string SignedText => $"set-copies {Count}";
     }
 
     /// <summary>An operator sets the scheduling policy of all agents.</summary>

@@ -59,6 +59,12 @@ public static class ProtocolVersion
     /// <summary>An activity can have writable inputs, and a block can gather in the order of its items.</summary>
     public const int ExactActivities = 10;
 
+    /// <summary>Results are kept on several agents, as an activity or an operator's setting asks.</summary>
+    public const int Copies = 10;
+
+    /// <summary>A retry runs completed activities again whose outputs are lost.</summary>
+    public const int RetryOfLosses = 10;
+
     /// <summary>The highest version that this build supports.</summary>
     public const int Latest = 10;
 }

@@ -9,6 +9,9 @@ internal sealed class SnapshotReader(ReadOnlyMemory<byte> bytes)
     private readonly List<string> _texts = [];
     private int _position;
 
+    /// <summary>Whether everything has been read.</summary>
+    internal bool IsAtEnd => _position == bytes.Length;
+
     /// <summary>
     /// Loads a whole state. Values that are well-formed may still not fit together, such as a key that occurs twice
     /// or an index beyond its list. The state's own collections and invariants find those.

@@ -33,7 +33,11 @@ public sealed class CampaignQueries
     /// The number of activities that retrying the named ones would rerun. An empty list selects all that did not
     /// succeed.
     /// </summary>
-    public int CountRetried(IReadOnlyList<int> named) => RetrySelector.Of(_campaign, named).Count;
+    public int CountRetried(IReadOnlyList<int> named, IReadOnlyList<LostOutput>? lost = null) =>
+        RetrySelector.Of(_campaign, named, RetrySelector.LostIn(_campaign, lost ?? [])).Count;
+
+    /// <summary>Whether a retry would run a completed activity again if its outputs were lost.</summary>
+    public bool CanRemake(int index) => RetrySelector.CanRemake(_campaign, index);
 
     public ActivityState State => _campaign.State;
 

@@ -66,6 +66,9 @@ public sealed class CoreQueries
     /// <summary>The members that monitor an agent for failure.</summary>
     public IReadOnlySet<AgentId> ObserversOf(AgentId agent) => new ObserverRings(_state.View).ObserversOf(agent);
 
+    /// <summary>On how many agents results are kept, unless their activity names a count.</summary>
+    public int Copies => _state.Copies.Count;
+
     /// <summary>The swarm's active protocol version.</summary>
     public int Protocol => _state.Views.Protocol;
 

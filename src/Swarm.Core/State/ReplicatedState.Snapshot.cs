@@ -56,6 +56,11 @@ internal sealed partial class ReplicatedState
             Sites.Load(from);
         }
 
+        if (Views.Protocol >= ProtocolVersion.Copies)
+        {
+            Copies.Load(from);
+        }
+
         from.End();
     }
 
@@ -99,6 +104,7 @@ internal sealed partial class ReplicatedState
             Sites.Save(to);
         }
 
+        Copies.Save(to);
         return new StateImage(
             AppliedSequence,
             to.Written,

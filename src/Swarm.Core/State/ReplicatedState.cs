@@ -81,6 +81,9 @@ internal sealed partial class ReplicatedState
     /// <summary>What an operator has set with <c>swarm policy set</c>.</summary>
     internal PolicyState SharedPolicy { get; } = new();
 
+    /// <summary>What an operator has set with <c>swarm data copies</c>.</summary>
+    internal CopiesSetting Copies { get; } = new();
+
     /// <summary>The sequence number of the last applied entry.</summary>
     internal ulong AppliedSequence { get; private set; }
 
@@ -374,6 +377,9 @@ internal sealed partial class ReplicatedState
                 break;
             case LogEntry.CampaignDeleted deleted:
                 Ledger.Archive.Delete(deleted, applied);
+                break;
+            case LogEntry.CopiesChanged changed:
+                applied.IgnoreReason = Copies.Change(entry.Author, changed, Views);
                 break;
             case LogEntry.PolicyChanged changed:
                 applied.IgnoreReason = SharedPolicy.Change(entry, changed, Views, BrokerMicros);

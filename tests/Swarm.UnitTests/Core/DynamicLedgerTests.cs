@@ -110,7 +110,7 @@ public sealed class DynamicLedgerTests
 
         Array.ForEach([1, 2, 4], hook => _log.Run(campaign.Graph, hook, s_done));
         Assert.Equal(Completed, campaign.State);
-        Assert.Empty(RetrySelector.Of(campaign, []));
+        Assert.Empty(RetrySelector.Of(campaign, [], []));
     }
 
     [Theory]

@@ -82,6 +82,7 @@ public sealed class ResumeTests
             "IsRepeatable" => (spec with { IsRepeatable = true }, ""),
             "IsIntermediate" => (spec with { IsIntermediate = true }, ""),
             "StaysAtSite" => (spec with { StaysAtSite = true }, ""),
+            "Copies" => (spec with { Copies = 2 }, ""),
             "Provided" => (spec with { Provided = new(OutputManifest.Empty, null) }, ""),
             "Metadata" => (spec with { Metadata = pair }, ""),
             "OutputMetadata" => (spec with { OutputMetadata = [new(spec.Outputs[0].ToString(), pair)] }, ""),

@@ -14,7 +14,7 @@ internal static class LogEntryGenerators
     internal static Gen<LogEntry> All { get; } =
         Gen.OneOf(
             Founded, Joining, Leaving, Installed, Claimed, Present, Barred, Evicted, Cleared, Trusted,
-            PolicyChanged, QueueAdvised,
+            PolicyChanged, QueueAdvised, CopiesChanged,
             Rings, Canceled, Retried, Assigned, Running, Finished, Activated, ActivitiesCanceled, ReplicasRequested,
             ReplicaReported, Deleted, SnapshotRequested, SnapshotSigned, ApprovalDecided,
             TriggerAdded, TriggerRequested, SiteEntryGenerators.All);
@@ -30,6 +30,9 @@ internal static class LogEntryGenerators
             Adviser = number % 2 == 0 ? adviser : default,
             CallsPerHour = number,
         });
+
+    private static Gen<LogEntry> CopiesChanged =>
+        ValueGenerators.Ints.Select(count => (LogEntry)new LogEntry.CopiesChanged(count));
 
     private static Gen<LogEntry> QueueAdvised =>
         from revision in ValueGenerators.Sequences
@@ -168,7 +171,11 @@ internal static class LogEntryGenerators
     private static Gen<LogEntry> Retried =>
         from campaign in ValueGenerators.Campaigns
         from activities in ValueGenerators.Ints.ArrayOf()
-        select (LogEntry)new LogEntry.CampaignRetried(campaign, activities);
+        from lost in ValueGenerators.Ints.ArrayOf()
+        select (LogEntry)new LogEntry.CampaignRetried(campaign, activities)
+        {
+            Lost = [.. lost.Select(index => new LostOutput(index, Attempt.First.Next, IsDenied: false))],
+        };
 
     private static Gen<LogEntry> Assigned =>
         from batch in ValueGenerators.Batches

@@ -98,7 +98,7 @@ internal sealed class LogSubjects
         LogEntry.TrustListUpdated => "trusted",
         LogEntry.CampaignCanceled or LogEntry.ActivitiesCanceled => "cancel",
         LogEntry.ApprovalDecided => "approval",
-        LogEntry.PolicyChanged or LogEntry.QueueAdvised => "policy",
+        LogEntry.PolicyChanged or LogEntry.QueueAdvised or LogEntry.CopiesChanged => "policy",
         LogEntry.CampaignRetried => "retry",
         LogEntry.ReplicasRequested or LogEntry.ReplicaReported => "replicas",
         LogEntry.CampaignDeleted => "delete",

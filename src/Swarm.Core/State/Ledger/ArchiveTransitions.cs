@@ -46,7 +46,8 @@ internal sealed class ArchiveTransitions(CampaignLedger ledger, ReuseFinder find
             LogEntry.CampaignSubmitted { Graph: { Settings.ResumeFrom: { } from } graph } submitted
                 when HeaderOf(graph.Id) is null => (from, submitted.Owner.Name),
             LogEntry.CampaignRetried retried when HeaderOf(retried.Campaign) is { } header
-                && header.Completed < header.Activities && GetRefusalReason(retried.Requester, header, "") is null =>
+                && (header.Completed < header.Activities || ledger.ReportsLosses(retried))
+                && GetRefusalReason(retried.Requester, header, "") is null =>
                 (header.Id, header.Owner),
             _ => default,
         };

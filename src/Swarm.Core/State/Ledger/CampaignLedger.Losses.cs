@@ -25,6 +25,10 @@ internal sealed partial class CampaignLedger
             .Select(producer => _waits.GetValueOrDefault(new ActivityId(campaign.Graph.Id, producer)))
             .Where(wait => wait.UntilMicros > 0).Cast<HolderWait?>().MaxBy(wait => wait!.Value.UntilMicros);
 
+    /// <summary>Whether a retry names lost results, and the protocol has a rule for them.</summary>
+    internal bool ReportsLosses(LogEntry.CampaignRetried retried) =>
+        retried.Lost.Count > 0 && _protocol >= ProtocolVersion.RetryOfLosses;
+
     /// <summary>Ends the waits for agents that are members again or are evicted.</summary>
     internal void EndWaits()
     {
@@ -180,16 +184,21 @@ internal sealed partial class CampaignLedger
 
         foreach (int producer in plan.Producers)
         {
-            if (campaign.IsReused(producer) || campaign.Graph.Activities[producer].IsRepeatable)
-            {
-                campaign.Reuse.MustRun(producer, "no agent holds its outputs any more");
-            }
-
             AgentId holder = campaign.Activities[producer].Holder.Agent;
             string why = $"no reachable agent holds its outputs, made by agent '{holder}'";
-            Reopen(campaign, producer, applied);
+            ReopenLost(campaign, producer, applied);
             Requeue(campaign, producer, new ChangeReason(ErrorCode.InputMissing, why), applied);
         }
+    }
+
+    private void ReopenLost(CampaignRecord campaign, int producer, ApplyResult applied)
+    {
+        if (campaign.IsReused(producer) || campaign.Graph.Activities[producer].IsRepeatable)
+        {
+            campaign.Reuse.MustRun(producer, "no agent holds its outputs any more");
+        }
+
+        Reopen(campaign, producer, applied);
     }
 
     // A reused result costs what its original run did.

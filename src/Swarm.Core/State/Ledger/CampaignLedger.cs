@@ -253,7 +253,9 @@ internal sealed partial class CampaignLedger
     internal void Retry(LogEntry.CampaignRetried retried, ApplyResult applied)
     {
         CampaignRecord? campaign = Find(retried.Campaign);
-        SortedSet<int> chosen = campaign is null ? [] : RetrySelector.Of(campaign, retried.Activities);
+        SortedSet<int> lost =
+            campaign is null || !ReportsLosses(retried) ? [] : RetrySelector.LostIn(campaign, retried.Lost);
+        SortedSet<int> chosen = campaign is null ? [] : RetrySelector.Of(campaign, retried.Activities, lost);
         if (chosen.Count == 0)
         {
             applied.IgnoreReason = "there is nothing to retry";
@@ -272,6 +274,11 @@ internal sealed partial class CampaignLedger
         campaign.RootCauseMessage = "";
         HookTransitions.Rearm(campaign, chosen);
         RecordChange(campaign, -1, ActivityState.Running, applied, ChangeReason.None);
+        foreach (int index in lost)
+        {
+            ReopenLost(campaign, index, applied);
+        }
+
         foreach (int index in chosen)
         {
             ref ActivityRecord record = ref campaign.Activities[index];

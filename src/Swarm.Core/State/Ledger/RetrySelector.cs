@@ -1,3 +1,5 @@
+using Swarm.Core.Messages;
+
 namespace Swarm.Core.State.Ledger;
 
 /// <summary>
@@ -7,9 +9,9 @@ internal static class RetrySelector
 {
     /// <summary>
     /// The indexes to reopen; empty if none of the named activities (or of all, if none is named) failed, was canceled
-    /// or was skipped.
+    /// or was skipped, and no result is <paramref name="lost"/>.
     /// </summary>
-    internal static SortedSet<int> Of(CampaignRecord campaign, IReadOnlyList<int> named)
+    internal static SortedSet<int> Of(CampaignRecord campaign, IReadOnlyList<int> named, IEnumerable<int> lost)
     {
         IEnumerable<int> wanted = named.Count > 0
             ? named.Where(index => (uint)index < (uint)campaign.Activities.Length)
@@ -27,9 +29,23 @@ internal static class RetrySelector
             Push(campaign, campaign.Graph.Children(index), open);
         }
 
+        chosen.UnionWith(lost);
         chosen.UnionWith(HookTransitions.RearmedBy(campaign, chosen));
         return chosen;
     }
+
+    /// <summary>Whether a retry can make an activity's result again. A hook runs only for its event.</summary>
+    internal static bool CanRemake(CampaignRecord campaign, int index) =>
+        RecomputePlan.CanBeLost(campaign, index) && campaign.Graph.Activities[index].Hook is null
+        && campaign.Owner.Site is null;
+
+    /// <summary>The reported results that are still their activities' current ones.</summary>
+    internal static SortedSet<int> LostIn(CampaignRecord campaign, IReadOnlyList<LostOutput> report) =>
+    [
+        .. report.Where(one => (uint)one.Producer < (uint)campaign.Activities.Length
+            && CanRemake(campaign, one.Producer) && campaign.Activities[one.Producer].Attempt == one.Attempt)
+            .Select(one => one.Producer),
+    ];
 
     private static bool IsUnusedHook(CampaignRecord campaign, int index) =>
         campaign.Activities[index].State == ActivityState.Skipped && campaign.Graph.Activities[index].Hook is not null;

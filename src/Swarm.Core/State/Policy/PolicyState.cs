@@ -34,17 +34,26 @@ internal sealed class PolicyState
     /// <summary>What the bandit has learned; empty under another policy.</summary>
     internal OutcomeTable Outcomes { get; } = new();
 
+    /// <summary>Why a request may not change a setting of the swarm; null if it may.</summary>
+    internal static string? GetRefusalReason(
+        AgentId author, Requester requester, long lastRequestMicros, MembershipState views)
+    {
+        CampaignOwner user = requester.User;
+        return !IsTrusted(author, views) ? $"{author} may not relay this operator request"
+            : user.VerificationError is { } error ? $"the requester's identity could not be verified ({error})"
+            : !user.IsInGroup(CampaignOwner.Operators) ? $"{user} is not an operator"
+            : !requester.IsAfter(lastRequestMicros) ? "a newer request was already applied"
+            : null;
+    }
+
     /// <summary>Applies an operator's change.</summary>
     /// <returns>Why it is ignored, or null.</returns>
     internal string? Change(
         AgentInput.LogEntryRead entry, LogEntry.PolicyChanged changed, MembershipState views, long brokerMicros)
     {
         CampaignOwner user = changed.Requester.User;
-        string? problem = !IsTrusted(entry.Author, views) ? $"{entry.Author} may not relay this operator request"
-            : user.VerificationError is { } error ? $"the requester's identity could not be verified ({error})"
-            : !user.IsInGroup(CampaignOwner.Operators) ? $"{user} is not an operator"
-            : !changed.Requester.IsAfter(_lastRequestMicros) ? "a newer request was already applied"
-            : PolicyNames.GetProblem(changed.Settings);
+        string? problem = GetRefusalReason(entry.Author, changed.Requester, _lastRequestMicros, views)
+            ?? PolicyNames.GetProblem(changed.Settings);
         if (problem is not null)
         {
             return problem;

@@ -44,6 +44,7 @@ public sealed record Delegation(CampaignId Id, string Site, RunOrder Order)
             RetryPolicy = null,
             IsRepeatable = false,
             IsIntermediate = false,
+            Copies = 0,
             Priority = 0,
             Limits = [],
             GeneratedBy = null,

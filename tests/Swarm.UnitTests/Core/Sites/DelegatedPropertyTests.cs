@@ -102,6 +102,7 @@ public sealed class DelegatedPropertyTests
         "Hook" => (Treatment.Refused, s_plain with { Hook = new(HookEvent.End) }),
         "NeedsApproval" => (Treatment.Refused, s_plain with { NeedsApproval = true }),
         "StaysAtSite" => (Treatment.Refused, s_plain with { StaysAtSite = true }),
+        "Copies" => (Treatment.Refused, s_plain with { Copies = 2 }),
         _ => throw new InvalidOperationException($"declare whether {property} is sent, cleared or refused"),
     };
 }
