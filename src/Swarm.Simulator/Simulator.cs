@@ -31,7 +31,7 @@ public sealed class Simulator
         policy += options.IsChangingPolicy ? " --policies" : "";
         string upgrade = (options.IsUpgrading ? " --upgrade" : "") + (options.IsResuming ? " --resume" : "")
             + (options.HasSnapshots ? " --checkpoints" : "") + (options.IsDynamic ? " --dynamic" : "")
-            + (options.IsTriggering ? " --triggers" : "");
+            + (options.IsTriggering ? " --triggers" : "") + (options.IsRemaking ? " --remakes" : "");
         _monitor = new InvariantMonitor(seed, options.Scale.Flag + policy + signs + upgrade + keeps, transcript);
         _world = new SimWorld(seed, options, _monitor);
         _monitor.Attach(_world);
@@ -75,6 +75,9 @@ public sealed class Simulator
 
     /// <summary>How often the policy changed, and how many calls to a model counted.</summary>
     public (int Changes, int Calls) Policy => (_monitor.Policy.Changes, _monitor.Policy.Calls);
+
+    /// <summary>How many results a retry reopened, and how often the count of copies changed.</summary>
+    public (int Remade, int Changes) Remakes => (_monitor.Remakes.Remade, _monitor.Remakes.Changes);
 
     /// <summary>How many campaigns ended with everything done.</summary>
     public int Completed => _world.User.Completed;

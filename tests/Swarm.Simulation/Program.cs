@@ -19,6 +19,7 @@ using Swarm.Simulation.Sites;
 //   --resume                                                                   resumed campaigns, snapshots, retries
 //   --dynamic                                                                  generators, approvals, hooks
 //   --policies                                                                 changes of the policy, and random advice
+//   --remakes                                                                  retries of lost results, and copies
 //   --triggers                                                                 triggers, fired carelessly by all agents
 //   --policy NAME                                                              use another scheduling policy
 //   long --file FILE [--schedules 100000] [--jobs 2] [--minutes T]             a resumable run of many schedules

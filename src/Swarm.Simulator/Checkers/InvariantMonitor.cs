@@ -69,6 +69,8 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
     /// <summary>Checks and counts the changes of the policy.</summary>
     internal PolicyChecker Policy { get; } = new();
 
+    internal RemakeChecker Remakes { get; } = new();
+
     /// <summary>Checks and records the overlay.</summary>
     internal OverlayChecker Overlay => _overlay;
 
@@ -115,6 +117,7 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
             ThrowIfViolated(
                 Triggers.Check(stored, events, process.Core.Queries.View, process.Core.Queries.BrokerMicros));
             ThrowIfViolated(Policy.Check(stored, events, process.Core.Queries));
+            ThrowIfViolated(Remakes.Check(stored, events, process.Core.Queries));
             ThrowIfViolated(RemovalChecker.Check(_log.LastCut, _world));
             ThrowIfViolated(LostResultChecker.Check(events, _world));
             OnEntry?.Invoke(SimEventLog.TimeOf(stored), events);

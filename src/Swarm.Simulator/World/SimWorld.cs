@@ -37,6 +37,7 @@ internal sealed class SimWorld
     private readonly int _ringSteps;
     private readonly PolicyKind _policy;
     private readonly SimPolicies? _policies;
+    private readonly SimRemakes? _remakes;
     private readonly Dictionary<AgentId, SimAgent> _byName;
 
     // Shared, since processes step one at a time and separate outboxes would each keep their peak capacity.
@@ -105,6 +106,7 @@ internal sealed class SimWorld
         Snapshots = options.HasSnapshots ? new SimSnapshots(Stream(seed, 40), monitor) : null;
         Runs.Dynamic = options.IsDynamic ? new SimDynamic(this, Stream(seed, 61)) : null;
         _policies = options.IsChangingPolicy ? new SimPolicies(this, Stream(seed, 80)) : null;
+        _remakes = options.IsRemaking ? new SimRemakes(this, Stream(seed, 90)) : null;
         Triggers = options.IsTriggering ? new SimTriggers(this, Stream(seed, 51)) : null;
         PlanWork(Stream(seed, 7), Stream(seed, 21), options);
     }
@@ -155,6 +157,7 @@ internal sealed class SimWorld
     internal void Begin()
     {
         _policies?.Step();
+        _remakes?.Step();
         Triggers?.Step();
         foreach (SimAgent agent in Agents)
         {

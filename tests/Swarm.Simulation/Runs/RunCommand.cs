@@ -8,7 +8,7 @@ internal static class RunCommand
     private static readonly string[] s_flags =
     [
         "--small", "--trace", "--words", "--shrink", "--first", "--real", "--upgrade", "--resume", "--checkpoints",
-        "--policies", "--dynamic", "--triggers",
+        "--policies", "--dynamic", "--triggers", "--remakes",
     ];
 
     private static readonly string[] s_options =
@@ -29,6 +29,7 @@ internal static class RunCommand
             IsResuming = arguments.Has("--resume"),
             HasSnapshots = arguments.Has("--checkpoints"),
             IsChangingPolicy = arguments.Has("--policies"),
+            IsRemaking = arguments.Has("--remakes"),
             IsDynamic = arguments.Has("--dynamic"),
             TracesMessages = arguments.Has("--words"),
         };
