@@ -30,6 +30,18 @@ public sealed record FabricOptions
     public long? ContentMaxBytes { get; init; }
 
     /// <summary>
+    /// Whether this agent keeps copies of other agents' results, for <c>Copies</c>, <c>swarm data copies</c> and
+    /// <c>swarm agent retire</c>. Default true. Turn it off on a host with a small disk.
+    /// </summary>
+    public bool KeepCopies { get; init; } = true;
+
+    /// <summary>
+    /// How long after a change of the members the copies of results are counted and restored. Default 5 min. A lower
+    /// value restores them sooner, but copies a rebooting agent's results for nothing.
+    /// </summary>
+    public TimeSpan RestoreCopiesAfter { get; init; } = TimeSpan.FromMinutes(5);
+
+    /// <summary>
     /// When stored content is rehashed before an activity reads it: <c>changed</c>, if its modification time has
     /// changed, or <c>always</c>. Default <c>changed</c>. <c>always</c> also detects bit rot, but reads the whole file
     /// on each use, which takes seconds for a few GiB.

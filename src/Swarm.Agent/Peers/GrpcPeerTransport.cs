@@ -10,6 +10,7 @@ using Swarm.Core.Messages;
 using Swarm.Protocol;
 using Swarm.Protocol.Rpc;
 using Swarm.Protocol.V1;
+using CopySet = Swarm.Agent.Storage.Content.CopySet;
 using Digest = Swarm.Model.Digest;
 using Member = Swarm.Core.Views.Member;
 using MemberKey = Swarm.Core.Primitives.MemberKey;
@@ -173,6 +174,36 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
             peer => peer.KeepAsync(
                 request, deadline: AgentChannel.DeadlineIn(timeout), cancellationToken: cancellationToken),
             cancellationToken);
+    }
+
+    /// <summary>Asks a peer to keep a copy set, and returns when it has all files.</summary>
+    /// <exception cref="SwarmException">The agent is unreachable, refuses, or could not fetch them.</exception>
+    internal async Task KeepCopiesAsync(
+        AgentId keeper, string endpoint, CopySet set, CancellationToken cancellationToken)
+    {
+        using PeerConnectionPool.Lease lease = _connectionPool.Acquire(keeper, endpoint);
+        DateTime deadline =
+            AgentChannel.DeadlineIn(s_replicationTimeout + TimeSpan.FromSeconds(set.Bytes / SlowestBytesPerSecond));
+        await PeerCalls.CallAsync(
+            lease.Connection,
+            peer => peer.KeepCopiesAsync(
+                CopySetCodec.Write(set), deadline: deadline, cancellationToken: cancellationToken),
+            cancellationToken);
+    }
+
+    /// <summary>Asks a peer, for each of some copy sets, whether it keeps it.</summary>
+    /// <exception cref="SwarmException">The agent is unreachable or refuses.</exception>
+    internal async Task<IReadOnlyList<bool>> HoldsCopiesAsync(
+        AgentId keeper, string endpoint, IEnumerable<CopySet> sets, CancellationToken cancellationToken)
+    {
+        using PeerConnectionPool.Lease lease = _connectionPool.Acquire(keeper, endpoint);
+        HoldsCopiesRequest request = new() { Sets = { sets.Select(CopySetCodec.Write) } };
+        HoldsReply reply = await PeerCalls.CallAsync(
+            lease.Connection,
+            peer => peer.HoldsCopiesAsync(
+                request, deadline: AgentChannel.DeadlineIn(s_replicationTimeout), cancellationToken: cancellationToken),
+            cancellationToken);
+        return reply.IsHeld;
     }
 
     /// <summary>Streams a task's output from the agent that ran it.</summary>

@@ -15,6 +15,7 @@ using Swarm.Agent.Security.Tls;
 using Swarm.Agent.Staging.Transfers;
 using Swarm.Protocol;
 using Swarm.Protocol.V1;
+using CopySet = Swarm.Agent.Storage.Content.CopySet;
 using Digest = Swarm.Model.Digest;
 using ErrorCode = Swarm.Model.ErrorCode;
 
@@ -93,6 +94,27 @@ internal sealed class PeerService : Peer.PeerBase
             ? request.Digests.Select(ModelCodec.Decode).ToArray()
             : throw new FormatException($"at most {HolderSurvey.MaxBatchSize} blobs may be named at once"));
         return new HoldsReply { IsHeld = { await _handlers.Holds(digests, context.CancellationToken) } };
+    }
+
+    public override async Task<KeepReply> KeepCopies(Protocol.V1.CopySet request, ServerCallContext context)
+    {
+        try
+        {
+            await _handlers.KeepCopies(ParseOrRefuse(() => CopySetCodec.Read(request)), context.CancellationToken);
+            return new KeepReply();
+        }
+        catch (SwarmException refusal)
+        {
+            throw PeerErrors.Refusal(StatusCode.Aborted, refusal.Code, refusal.Message);
+        }
+    }
+
+    public override Task<HoldsReply> HoldsCopies(HoldsCopiesRequest request, ServerCallContext context)
+    {
+        CopySet[] sets = ParseOrRefuse(() => request.Sets.Count <= HolderSurvey.MaxBatchSize
+            ? request.Sets.Select(CopySetCodec.Read).ToArray()
+            : throw new FormatException($"at most {HolderSurvey.MaxBatchSize} copy sets may be named at once"));
+        return Task.FromResult(new HoldsReply { IsHeld = { sets.Select(_handlers.HoldsCopies) } });
     }
 
     public override Task Logs(

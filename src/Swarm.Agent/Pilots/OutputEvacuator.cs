@@ -20,9 +20,18 @@ internal sealed class OutputEvacuator(ICoreReader reader, DiskContentStore store
     {
         IEnumerable<OutputManifest> manifests =
             (await OwnResults.ListAsync(reader, cancellationToken)).Select(result => result.Outputs);
+        await ReplicateAsync(
+            manifests.SelectMany(one => ContentProtection.DigestsOf(one, store.TryOpen)), first, cancellationToken);
+    }
+
+    /// <summary>Replicates those of some blobs that are stored here, in the same way.</summary>
+    /// <returns>How many of them no agent took.</returns>
+    internal async Task<int> ReplicateAsync(
+        IEnumerable<Digest> digests, string first, CancellationToken cancellationToken)
+    {
         Member[] targets = await reader.QueryAsync(FindTargets, cancellationToken);
         targets = [.. targets.OrderByDescending(target => target.Agent.Text == first)];
-        Digest[] blobs = [.. manifests.SelectMany(one => ContentProtection.DigestsOf(one, store.TryOpen)).Distinct()];
+        Digest[] blobs = [.. digests.Distinct().Where(digest => store.SizeOf(digest) is not null)];
         int count = 0;
         await Parallel.ForEachAsync(
             blobs,
@@ -35,6 +44,7 @@ internal sealed class OutputEvacuator(ICoreReader reader, DiskContentStore store
                 }
             });
         Log.HandedOver(log, count);
+        return blobs.Length - count;
     }
 
     private static Member[] FindTargets(AgentCore core, Instant now) =>

@@ -28,6 +28,9 @@ internal sealed class AgentFolders(string root)
     /// <summary>The marks of uploads that are too large for the broker.</summary>
     internal string Uploads => Path.Combine(Own, "uploads");
 
+    /// <summary>The records of the results that this agent keeps copies of, with a folder for each campaign.</summary>
+    internal string Copies => Path.Combine(Own, "copies");
+
     /// <summary>The result cache of repeatable activities.</summary>
     internal string Reuse => Path.Combine(Own, "reuse");
 
@@ -108,6 +111,13 @@ internal sealed class AgentFolders(string root)
 
     /// <summary>A campaign's log folder.</summary>
     internal string Logs(CampaignId campaign) => Path.Combine(AllLogs, campaign.Text);
+
+    /// <summary>The attempt whose log a file name is; null if it is none.</summary>
+    internal static (int Index, Attempt Attempt)? AttemptOfLog(string name) =>
+        name.Split('.') is [var first, var second, "out" or "err"]
+        && int.TryParse(first, NumberStyles.None, CultureInfo.InvariantCulture, out int index)
+        && int.TryParse(second, NumberStyles.None, CultureInfo.InvariantCulture, out int attempt)
+            ? (index, new Attempt(attempt)) : null;
 
     private string Log(ActivityId activity, Attempt attempt, string kind) =>
         Path.Combine(Logs(activity.Campaign), $"{activity.Index}.{attempt.Number}.{kind}");

@@ -27,19 +27,21 @@ internal sealed class CopyFinder(
 
     /// <summary>
     /// The holders of an activity's files among this agent and their producer, or among all members for a file that
-    /// neither has. A producer that cannot be asked, because of its site or its version, is believed.
+    /// neither has or that <paramref name="hasCopies"/>. A producer that cannot be asked, because of its site or its
+    /// version, is believed.
     /// </summary>
     internal async Task<ILookup<Digest, AgentId>> LocateAsync(
-        IEnumerable<Digest> files, AgentId producer, CancellationToken cancellationToken)
+        IEnumerable<Digest> files, AgentId producer, bool hasCopies, CancellationToken cancellationToken)
     {
         Digest[] digests = [.. files.Distinct()];
         HashSet<Digest> here =
             [.. producer == self.Agent ? await HeldAsync(digests, cancellationToken) : digests.Where(fabric.Holds)];
-        HolderSurvey? survey = producer.IsSite || (producer == self.Agent && here.Count == digests.Length)
+        HolderSurvey? survey = producer.IsSite || (!hasCopies && producer == self.Agent && here.Count == digests.Length)
             ? null : await BeginSurveyAsync(cancellationToken);
         if (survey is not null)
         {
-            await survey.FindAsync(digests, new HashSet<AgentId> { producer }, here.Contains, cancellationToken);
+            HashSet<AgentId> first = hasCopies ? [] : [producer];
+            await survey.FindAsync(digests, first, digest => !hasCopies && here.Contains(digest), cancellationToken);
         }
 
         return digests.SelectMany(HoldersOf, (digest, holder) => (digest, holder))
@@ -58,7 +60,8 @@ internal sealed class CopyFinder(
         using CancellationTokenSource limit = new(s_soleCopiesTimeout, time);
         using CancellationTokenSource either =
             CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
-        const string Remedy = "They cannot be fetched while it is stopped; save what you need with 'swarm data get'";
+        const string Remedy =
+            "They cannot be fetched while it is stopped. 'swarm agent retire' moves them to other agents";
         try
         {
             string[] sole = await FindSoleCopiesAsync(either.Token);

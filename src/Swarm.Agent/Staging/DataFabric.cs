@@ -144,6 +144,10 @@ internal sealed class DataFabric : IAsyncDisposable
     internal ManifestFetcher ManifestFetcherFor(Workspace workspace, TransferTracker transfers, ActivityId? producer) =>
         new(_store, _fetcher, _small, transfers, workspace.Pins, workspace.Order.Activity.Campaign, producer);
 
+    /// <summary>Creates the fetcher of a manifest and its files outside an attempt.</summary>
+    internal ManifestFetcher ManifestFetcherFor(CampaignId campaign, ContentPins.Scope pins) =>
+        new(_store, _fetcher, _small, new TransferTracker(() => ValueTask.CompletedTask), pins, campaign, null);
+
     /// <summary>Creates the reader and writer of an attempt's checkpoint files.</summary>
     internal CheckpointFiles CheckpointFilesFor(
         Workspace workspace, IReadOnlyList<string> paths, TransferTracker transfers) =>
@@ -432,7 +436,11 @@ internal sealed class DataFabric : IAsyncDisposable
         return held;
     }
 
-    /// <summary>The same for one blob, but of the published files only those count that were found before.</summary>
+    /// <inheritdoc cref="PublishedFiles.RecoverAsync"/>
+    internal Task RecoverAsync(OutputManifest outputs, CancellationToken cancellationToken) =>
+        _published.RecoverAsync(outputs, cancellationToken);
+
+    /// <summary>Whether it can serve a blob. Of the published files, only those count that were found before.</summary>
     internal bool Holds(Digest digest)
     {
         try

@@ -105,6 +105,7 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
             CheckGenerated = null!,
             HasUntriedAgent = null!,
             GetRevocationReason = null!,
+            CopyResult = (_, outcome, _) => Task.FromResult(outcome),
             FindLostInputs = null!,
             GetOwnerError = null!,
         };

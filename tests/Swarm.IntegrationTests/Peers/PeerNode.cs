@@ -83,6 +83,8 @@ internal sealed class PeerNode : IAsyncDisposable
             OpenBlob = (_, _) => null,
             OpenSmall = _ => [],
             Holds = (digests, _) => Task.FromResult<IReadOnlyList<bool>>(new bool[digests.Count]),
+            HoldsCopies = _ => false,
+            KeepCopies = (_, _) => throw new NotSupportedException(),
             StoreReplica = (_, _, _) => ValueTask.CompletedTask,
             OpenLogs = (_, _) => null,
             AdmitAsync = (_, _) => Task.CompletedTask,

@@ -87,6 +87,7 @@ internal sealed class TestSite : IAsyncDisposable
             CheckGenerated = (_, _, _) => Task.FromResult<CampaignProblem[]>([]),
             HasUntriedAgent = (_, _) => Task.FromResult(true),
             GetRevocationReason = _ => null,
+            CopyResult = (_, outcome, _) => Task.FromResult(outcome),
             FindLostInputs = (_, _, _) => Task.FromResult<IReadOnlyList<LostOutput>?>(null),
             GetOwnerError = (_, _) => Task.FromResult<string?>(null),
             HiddenPaths = [Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), .. net.HiddenPaths],

@@ -93,6 +93,13 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         init;
     }
 
+    /// <summary>Copies an ended attempt's outputs and logs to other agents, and returns its final outcome.</summary>
+    internal required Func<RunOrder, ActivityOutcome, CancellationToken, Task<ActivityOutcome>> CopyResult
+    {
+        get;
+        init;
+    }
+
     /// <summary>Returns why an accepted campaign may no longer run, or null if it may.</summary>
     internal required Func<CampaignId, string?> GetRevocationReason { get; init; }
 
@@ -294,6 +301,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         if (!state.IsCanceled)
         {
             outcome = await state.Run.SaveCheckpointAsync(outcome, _stopToken.IsCancellationRequested);
+            outcome = await CopyResult(order, outcome, state.Token);
         }
 
         if (outcome is not ActivityOutcome.Succeeded)
@@ -303,7 +311,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         }
 
         bool isWanted = state.TryEnd();
-        if (!isWanted)
+        if (!isWanted || outcome is not ActivityOutcome.Succeeded)
         {
             state.Run.Publication?.Withdraw();
         }

@@ -1,4 +1,5 @@
 using Swarm.Agent.Security.Certificates;
+using Swarm.Agent.Storage.Content;
 using Swarm.Core.Messages;
 using V1 = Swarm.Protocol.V1;
 
@@ -29,6 +30,12 @@ internal sealed record PeerHandlers
 
     /// <summary>Fetches and stores a replica of a blob of the given length.</summary>
     internal required Func<Digest, long, CancellationToken, ValueTask> StoreReplica { get; init; }
+
+    /// <summary>Fetches a copy set and keeps it.</summary>
+    internal required Func<CopySet, CancellationToken, Task> KeepCopies { get; init; }
+
+    /// <summary>Whether a copy set is kept here, whole.</summary>
+    internal required Func<CopySet, bool> HoldsCopies { get; init; }
 
     /// <summary>Streams a task's output; null if it did not run here or the output is no longer stored.</summary>
     internal required Func<PeerLogQuery, CancellationToken, IAsyncEnumerable<TaskOutputChunk>?> OpenLogs { get; init; }

@@ -64,6 +64,26 @@ internal sealed class PublishedFiles(
         return false;
     }
 
+    /// <summary>Makes all that is left of a result available again, however long the hashing takes.</summary>
+    /// <exception cref="SwarmException">The store has no room for the manifest.</exception>
+    internal async Task RecoverAsync(OutputManifest outputs, CancellationToken cancellationToken)
+    {
+        if (outputs.Files is null && IsEvicted(outputs.Digest))
+        {
+            await UpdateAsync(cancellationToken);
+            await TryRestoreAsync(outputs.Digest, cancellationToken);
+        }
+
+        Digest[] evicted = [.. ContentProtection.DigestsOf(outputs, store.TryOpen).Where(IsEvicted)];
+        await (evicted.Length > 0 ? UpdateAsync(cancellationToken) : Task.CompletedTask);
+        foreach (Digest digest in evicted)
+        {
+            await FindAsync(digest, cancellationToken);
+        }
+
+        bool IsEvicted(Digest digest) => store.SizeOf(digest) is null;
+    }
+
     /// <summary>Copies content that <see cref="FindAsync"/> finds back into the store, and verifies the copy.</summary>
     /// <returns>Whether it is there now.</returns>
     /// <exception cref="SwarmException">The store has no room.</exception>

@@ -4,8 +4,8 @@ using Swarm.Agent.Storage.Workspaces;
 namespace Swarm.Agent.Storage.Content;
 
 /// <summary>
-/// Determines which blobs must not be evicted: those in use, awaiting publication, uploaded but not yet submitted, or
-/// possibly the only copy according to the log. All others can be fetched or recomputed.
+/// Determines which blobs must not be evicted: those in use, awaiting publication, uploaded but not yet submitted, kept
+/// as copies, or possibly the only copy according to the log. All others can be fetched or recomputed.
 /// </summary>
 internal sealed class ContentProtection(AgentFolders folders, IContentNeeds needs, TimeProvider time)
 {
@@ -14,6 +14,9 @@ internal sealed class ContentProtection(AgentFolders folders, IContentNeeds need
 
     /// <summary>The blobs uploaded to this agent.</summary>
     internal UploadMarks Uploads { get; } = new(folders, time);
+
+    /// <summary>The results that this agent keeps copies of.</summary>
+    internal CopySets Copies { get; } = new(folders);
 
     /// <summary>
     /// The blobs to retain in addition to the pinned ones; null if currently unknown. <paramref name="open"/> opens a
@@ -50,7 +53,7 @@ internal sealed class ContentProtection(AgentFolders folders, IContentNeeds need
 
     private HashSet<Digest> Retained(ContentNeeds needed, Func<Digest, Stream?> open) =>
     [
-        .. needed.Uploads, .. Unpublished(),
+        .. needed.Uploads, .. Unpublished(), .. Copies.Digests(open),
         .. Uploads.Prune(needed.Uploads.Concat(needed.Checkpoints.SelectMany(one => DigestsOf(one, open))).ToHashSet()),
         .. needed.Manifests.SelectMany(manifest => DigestsOf(manifest, open)),
     ];
@@ -59,7 +62,8 @@ internal sealed class ContentProtection(AgentFolders folders, IContentNeeds need
     internal static IEnumerable<Digest> DigestsOf(OutputManifest manifest, Func<Digest, Stream?> open) =>
         (manifest.Files ?? Listed(manifest.Digest, open)).Select(file => file.Digest).Append(manifest.Digest);
 
-    private static IReadOnlyList<OutputFile> Listed(Digest list, Func<Digest, Stream?> open)
+    /// <summary>The files of a stored manifest; none if it is not stored here.</summary>
+    internal static IReadOnlyList<OutputFile> Listed(Digest list, Func<Digest, Stream?> open)
     {
         using Stream? content = open(list);
         if (content is null)

@@ -57,6 +57,9 @@ internal sealed class DiskContentStore : IContentStore
     /// <summary>Orders the modification times of files that come from here.</summary>
     internal WriteOrder WriteOrder { get; }
 
+    /// <summary>The results that this agent keeps copies of.</summary>
+    internal CopySets Copies => _protection.Copies;
+
     /// <summary>The number and total size of the stored files.</summary>
     internal ContentUsage Usage => _blobs.Usage;
 

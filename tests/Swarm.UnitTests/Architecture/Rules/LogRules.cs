@@ -24,6 +24,7 @@ internal static class LogRules
         [Agent + "Pilots/"] = 1800,
         [Agent + "Lab/"] = 1900,
         [Agent + "Advising/"] = 3800,
+        [Agent + "Copies/"] = 3900,
         ["src/Swarm.Plugins/"] = 2000,
         [Agent + "EventLog/Connection/"] = 3000,
         [Agent + "Rpc/"] = 3100,

@@ -1,0 +1,192 @@
+using System.Collections.Concurrent;
+using System.Text;
+using Microsoft.Extensions.Logging;
+using Swarm.Agent.Peers;
+using Swarm.Agent.Runtime;
+using Swarm.Agent.Staging.Transfers;
+using Swarm.Agent.Storage.Content;
+using Swarm.Core;
+using Swarm.Core.Primitives;
+using Swarm.Core.Views;
+
+namespace Swarm.Agent.Copies;
+
+/// <summary>
+/// Brings copy sets to their count. All keepers of a set rank the members alike, by a rendezvous hash, so they choose
+/// the same new keeper and agree on which one is surplus.
+/// </summary>
+internal sealed class CopyPlacer(
+    LocalAgentInfo self,
+    ICoreReader reader,
+    DiskContentStore store,
+    CopyKeeper keeper,
+    GrpcPeerTransport peers,
+    ILogger<CopyPlacer> logger)
+{
+    private const int MaxParallelism = 4;
+    private const int MaxReasons = 3;
+
+    private readonly ConcurrentDictionary<(CampaignId Campaign, Digest List), string> _shortfalls = new();
+
+    /// <summary>Says which results of this agent have too few copies, and why; empty if none has.</summary>
+    internal string DescribeShortfall()
+    {
+        KeyValuePair<(CampaignId Campaign, Digest List), string>[] open =
+            [.. _shortfalls.Where(one => store.Copies.Find(one.Key) is not null).OrderBy(one => one.Key.Campaign)];
+        int others = open.DistinctBy(one => one.Key.Campaign).Count() - 1;
+        return open.Length == 0 ? ""
+            : $"results of campaign {open[0].Key.Campaign}{(others > 0 ? $" and {others} more" : "")}: {open[0].Value}";
+    }
+
+    /// <summary>Copies new sets, which no other agent has yet.</summary>
+    internal async Task PlaceAsync(IEnumerable<CopySet> sets, CancellationToken cancellationToken)
+    {
+        Members members = await reader.QueryAsync(MembersOf, cancellationToken);
+        await ForEachAsync(sets, set => PlaceAsync(set, [], members, cancellationToken), cancellationToken);
+    }
+
+    /// <summary>Counts the keepers of this agent's sets, adds those that are missing, and drops a surplus.</summary>
+    /// <returns>The sets that no other agent keeps, each with the reason if one was asked.</returns>
+    internal async Task<IReadOnlyList<(CopySet Set, string Why)>> RestoreAsync(CancellationToken cancellationToken)
+    {
+        ConcurrentBag<(CopySet, string)> alone = [];
+        ConcurrentBag<CopySet> unwanted = [];
+        foreach (CopySet[] batch in store.Copies.All.Chunk(HolderSurvey.MaxBatchSize))
+        {
+            (Members members, HashSet<CopySet> obsolete) = await reader.QueryAsync(
+                (core, now) => (MembersOf(core, now), batch.Where(set => IsObsolete(set, core)).ToHashSet()),
+                cancellationToken);
+            store.Copies.Remove(obsolete);
+            CopySet[] sets = [.. batch.Except(obsolete)];
+            ILookup<CopySet, AgentId> keepers = await SurveyAsync(sets, members.Others, cancellationToken);
+            await ForEachAsync(sets, set => RestoreAsync(set, [.. keepers[set]], members), cancellationToken);
+        }
+
+        store.Copies.Remove(unwanted);
+        return [.. alone];
+
+        async Task RestoreAsync(CopySet set, HashSet<AgentId> others, Members members)
+        {
+            // A pilot ranks last. The best-ranked keepers never drop a set, whatever the others do meanwhile.
+            Digest? own = self.Capabilities.EndsMicros == 0 ? RankOf(set, self.Agent) : null;
+            int better = others.Count(other => own is not { } rank || RankOf(set, other).CompareTo(rank) < 0);
+            if (!keeper.IsRetiring && better >= members.CountOf(set))
+            {
+                _shortfalls.TryRemove(set.Key, out _);
+                unwanted.Add(set);
+                return;
+            }
+
+            await MendAsync(set, cancellationToken);
+            if (await PlaceAsync(set, others, members, cancellationToken) == 0)
+            {
+                alone.Add((set, _shortfalls.GetValueOrDefault(set.Key, "")));
+            }
+        }
+    }
+
+    private static Task ForEachAsync(IEnumerable<CopySet> sets, Func<CopySet, Task> work, CancellationToken token) =>
+        Parallel.ForEachAsync(
+            sets,
+            new ParallelOptions { MaxDegreeOfParallelism = MaxParallelism, CancellationToken = token },
+            (set, _) => new ValueTask(work(set)));
+
+    private static Members MembersOf(AgentCore core, Instant now) => new(
+        [
+            .. core.Queries.View.Members.Where(one => one.Agent != core.Self.Agent
+                && one.Capabilities.EndsMicros == 0 && !core.Queries.IsSuspected(one.Agent, now)),
+        ],
+        core.Queries.Copies);
+
+    private static Digest RankOf(CopySet set, AgentId agent) =>
+        Digest.Of([.. set.List.ToArray(), .. Encoding.UTF8.GetBytes(agent.Text)]);
+
+    // Once the swarm keeps no copies any more, a result is left to the agent that made it, as long as that is there.
+    private bool IsObsolete(CopySet set, AgentCore core) =>
+        core.Queries.HeaderOf(set.Campaign) is { IsDeleted: true }
+        || (set is { Count: 0, Origin: { } origin } && core.Queries.Copies == 1 && !keeper.IsRetiring
+            && core.Queries.View.Find(origin) is not null);
+
+    private async Task<ILookup<CopySet, AgentId>> SurveyAsync(
+        CopySet[] sets, Member[] others, CancellationToken cancellationToken)
+    {
+        ConcurrentBag<(CopySet Set, AgentId Keeper)> found = [];
+        await Parallel.ForEachAsync(sets.Length == 0 ? [] : others, cancellationToken, async (other, token) =>
+        {
+            try
+            {
+                IReadOnlyList<bool> held = await peers.HoldsCopiesAsync(other.Agent, other.Endpoint, sets, token);
+                foreach ((CopySet set, _) in sets.Zip(held).Where(answer => answer.Second))
+                {
+                    found.Add((set, other.Agent));
+                }
+            }
+            catch (SwarmException)
+            {
+                // An agent that does not answer is no keeper.
+            }
+        });
+        return found.ToLookup(one => one.Set, one => one.Keeper);
+    }
+
+    // Fetches what this agent's own copy has lost, for example to corruption.
+    private async Task MendAsync(CopySet set, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await (keeper.IsWhole(set) ? Task.CompletedTask : keeper.KeepAsync(set, cancellationToken));
+        }
+        catch (SwarmException)
+        {
+            // It does not count as a keeper then.
+        }
+    }
+
+    // Returns how many other agents keep the set.
+    private async Task<int> PlaceAsync(
+        CopySet set, HashSet<AgentId> keepers, Members members, CancellationToken cancellationToken)
+    {
+        // The keepers of a retiring agent's results have to learn that nobody else will have them.
+        bool isHandedOver = keeper.IsRetiring && set.Origin == self.Agent;
+        CopySet sent = isHandedOver ? set with { Origin = null } : set;
+        int here = keeper.Holds(set) ? 1 : 0;
+        int others = isHandedOver ? 0 : keepers.Count;
+        List<string> reasons = [];
+        foreach (Member other in members.Others.Where(other => isHandedOver || !keepers.Contains(other.Agent))
+            .OrderBy(other => (!keepers.Contains(other.Agent), RankOf(set, other.Agent)))
+            .TakeWhile(_ => here + others < members.CountOf(set)))
+        {
+            try
+            {
+                await peers.KeepCopiesAsync(other.Agent, other.Endpoint, sent, cancellationToken);
+                others++;
+            }
+            catch (SwarmException refusal)
+            {
+                reasons.Add($"{other.Agent}: {Printable.Of(refusal.Message, 200)}");
+            }
+        }
+
+        if (here + others >= members.CountOf(set))
+        {
+            _shortfalls.TryRemove(set.Key, out _);
+            return others;
+        }
+
+        string why = $"{here + others} of {members.CountOf(set)} copies ("
+            + string.Join("; ", reasons.Take(MaxReasons).DefaultIfEmpty("no further agent is running")) + ")";
+        if (_shortfalls.GetValueOrDefault(set.Key) != why)
+        {
+            Log.TooFewCopies(logger, set.Campaign, why);
+        }
+
+        _shortfalls[set.Key] = why;
+        return others;
+    }
+
+    /// <summary>The other agents that could keep a set, and the swarm's setting.</summary>
+    private sealed record Members(Member[] Others, int Copies)
+    {
+        internal int CountOf(CopySet set) => set.Count > 0 ? set.Count : Copies;
+    }
+}

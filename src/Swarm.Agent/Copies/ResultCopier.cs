@@ -1,0 +1,152 @@
+using System.Threading.Channels;
+using Microsoft.Extensions.Logging;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Runtime;
+using Swarm.Agent.Storage.Content;
+using Swarm.Core;
+using Swarm.Core.Messages;
+
+namespace Swarm.Agent.Copies;
+
+/// <summary>
+/// Decides when results are copied: before an attempt's result is reported, after the members or the swarm's setting
+/// have changed, and periodically.
+/// </summary>
+internal sealed class ResultCopier(
+    FabricOptions options,
+    LocalAgentInfo self,
+    ICoreReader reader,
+    DiskContentStore store,
+    CopySetBuilder builder,
+    CopyPlacer placer,
+    TimeProvider time,
+    ILogger<ResultCopier> logger)
+{
+    private static readonly TimeSpan s_retryInterval = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan s_checkInterval = TimeSpan.FromDays(1);
+
+    // The swarm's setting, which every attempt needs; 0 until it is known.
+    private volatile int _swarmCopies;
+    private volatile string _failure = "";
+    private int _scans;
+
+    /// <summary>Says which results have too few copies, and why; empty if none has.</summary>
+    internal string Shortfall => placer.DescribeShortfall() is { Length: > 0 } shortfall ? shortfall : _failure;
+
+    // It exists once this agent's results from before the swarm's setting are in copy sets.
+    private string ScanMark => Path.Combine(store.Folders.Copies, ".complete");
+
+    /// <summary>
+    /// Copies the outputs and logs of an attempt that has ended, if that is wanted. If other agents cannot take them
+    /// now, the result stands, and they are tried again later.
+    /// </summary>
+    /// <returns>The outcome; a failure if this agent could not even record what to copy.</returns>
+    internal async Task<ActivityOutcome> CopyAsync(
+        RunOrder order, ActivityOutcome outcome, CancellationToken cancellationToken)
+    {
+        if (outcome is ActivityOutcome.Released || order.Owner.Site is not null)
+        {
+            return outcome;
+        }
+
+        try
+        {
+            int count = order.Spec.Copies > 0 ? order.Spec.Copies : _swarmCopies;
+            if ((count > 0 ? count : await reader.QueryAsync((core, _) => core.Queries.Copies, cancellationToken)) > 1)
+            {
+                await placer.PlaceAsync(await BuildAsync(order, outcome), cancellationToken);
+            }
+        }
+        catch (Exception end) when (end is OperationCanceledException or ChannelClosedException)
+        {
+            // The agent is stopping, and counts the copies when it starts again.
+        }
+        catch (Exception failure) when (failure is SwarmException or IOException or UnauthorizedAccessException)
+        {
+            return outcome is not ActivityOutcome.Succeeded succeeded ? outcome : new ActivityOutcome.Failed(
+                ErrorCode.DiskFull, $"its outputs could not be copied: {failure.Message}", succeeded.Figures);
+        }
+
+        return outcome;
+    }
+
+    /// <summary>Keeps the copies at their count until it is canceled.</summary>
+    internal async Task RunAsync(CancellationToken cancellationToken)
+    {
+        (long Epoch, int Copies) seen = default;
+        long checkedAt = time.GetTimestamp();
+        while (true)
+        {
+            await reader.WaitAsync(core => StateOf(core) != seen, s_retryInterval, cancellationToken);
+            (long Epoch, int Copies) now = await ReadAsync();
+            if (now.Epoch != seen.Epoch)
+            {
+                await reader.WaitAsync(
+                    core => StateOf(core).Copies != now.Copies, options.RestoreCopiesAfter, cancellationToken);
+                now = await ReadAsync();
+            }
+
+            bool isDue = now != seen || _scans == 1 || Shortfall.Length > 0
+                || time.GetElapsedTime(checkedAt) >= s_checkInterval;
+            seen = now;
+            if (isDue && now != default)
+            {
+                checkedAt = time.GetTimestamp();
+                await CheckAsync(now.Copies, cancellationToken);
+            }
+        }
+
+        async Task<(long, int)> ReadAsync()
+        {
+            (long Epoch, int Copies) state = await reader.QueryAsync((core, _) => StateOf(core), cancellationToken);
+            _swarmCopies = state.Copies;
+            return state;
+        }
+    }
+
+    // Only a member has read the whole log.
+    private static (long Epoch, int Copies) StateOf(AgentCore core) =>
+        core.Self != default && core.Queries.View.Has(core.Self)
+            ? (core.Queries.View.Epoch, core.Queries.Copies) : default;
+
+    private Task<List<CopySet>> BuildAsync(RunOrder order, ActivityOutcome outcome) => builder.BuildAsync(
+        new CopySet(order.Activity.Campaign, default, order.Spec.Copies, 0, order.Owner.Name, self.Agent),
+        outcome is ActivityOutcome.Succeeded { Outputs: { Count: > 0 } outputs } && !order.Spec.IsIntermediate
+            ? builder.FilesOf(outputs) : [],
+        [store.Folders.OutputLog(order.Activity, order.Attempt), store.Folders.ErrorLog(order.Activity, order.Attempt)],
+        CancellationToken.None);
+
+    private async Task CheckAsync(int swarmCopies, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await ScanAsync(swarmCopies, cancellationToken);
+            await placer.RestoreAsync(cancellationToken);
+            _failure = "";
+        }
+        catch (Exception failure) when (failure is SwarmException or IOException or UnauthorizedAccessException)
+        {
+            _failure = $"they could not be checked: {failure.Message}";
+            Log.NotChecked(logger, failure.Message);
+        }
+    }
+
+    // It scans twice: an attempt that ended just before the setting changed was not in the log the first time.
+    private async Task ScanAsync(int swarmCopies, CancellationToken cancellationToken)
+    {
+        if (swarmCopies == 1)
+        {
+            _scans = 0;
+            FolderRemoval.Remove(ScanMark);
+        }
+        else if (!Directory.Exists(ScanMark))
+        {
+            await builder.BuildMissingAsync(null, cancellationToken);
+            if (++_scans > 1)
+            {
+                Directory.CreateDirectory(ScanMark);
+            }
+        }
+    }
+}
