@@ -23,6 +23,8 @@ internal sealed class ControlService(
     AgentRequestHandler agents,
     MemberRequestHandler members,
     PolicyRequestHandler policy,
+    CopiesRequestHandler copies,
+    RetirementHandler retirement,
     TriggerRequestHandler triggers,
     SiteRequestHandler sites,
     OverlayRequestHandler overlay,
@@ -202,6 +204,19 @@ internal sealed class ControlService(
 
     public override Task<V1.DrainReply> Drain(V1.DrainRequest request, ServerCallContext context) =>
         OperateAsync(context, affectsSwarm: false, token => agents.DrainAsync(request, token));
+
+    public override Task Retire(
+        V1.RetireRequest request, IServerStreamWriter<V1.RetireProgress> responseStream, ServerCallContext context) =>
+        OperateAsync(context, affectsSwarm: false, async token =>
+        {
+            await responseStream.WriteAllAsync(retirement.RetireAsync(token), token);
+            return true;
+        });
+
+    public override Task<V1.CopiesReply> Copies(V1.CopiesRequest request, ServerCallContext context) =>
+        request.Count == 0
+            ? CatchUpAsync(context, (_, token) => copies.ShowAsync(token))
+            : OperateAsync(context, affectsSwarm: true, token => copies.SetAsync(request, token));
 
     public override Task<V1.StopReply> Stop(V1.StopRequest request, ServerCallContext context) =>
         OperateAsync(context, affectsSwarm: false, token => agents.StopAsync(request, token));

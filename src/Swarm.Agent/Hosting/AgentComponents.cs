@@ -7,6 +7,7 @@ using Swarm.Agent.Control.Administration;
 using Swarm.Agent.Control.Campaigns;
 using Swarm.Agent.Control.Data;
 using Swarm.Agent.Control.History;
+using Swarm.Agent.Copies;
 using Swarm.Agent.EventLog;
 using Swarm.Agent.Execution.Attempts;
 using Swarm.Agent.Execution.PluginCalls;
@@ -144,6 +145,10 @@ internal static class AgentComponents
         .AddSingleton<CopyFinder>()
         .AddSingleton<LostInputFinder>()
         .AddSingleton<DestinationGuard>()
+        .AddSingleton<CopyKeeper>()
+        .AddSingleton<CopySetBuilder>()
+        .AddSingleton<CopyPlacer>()
+        .AddSingleton<ResultCopier>()
         .AddSingleton(provider => CreateRunner(provider, options))
         .AddAlias<IAgentEventListener, ActivityRunner>();
 
@@ -207,6 +212,9 @@ internal static class AgentComponents
         .AddSingleton<AgentRequestHandler>()
         .AddSingleton<MemberRequestHandler>()
         .AddSingleton<PolicyRequestHandler>()
+        .AddSingleton<CopiesRequestHandler>()
+        .AddSingleton<RetirementHandler>()
+        .AddSingleton<LostResultFinder>()
         .AddSingleton<TriggerRunner>()
         .AddSingleton<TriggerRequestHandler>()
         .AddSingleton<OverlayRequestHandler>()
@@ -244,6 +252,8 @@ internal static class AgentComponents
             OpenBlob = fabric.ServeBlob,
             OpenSmall = fabric.ServeSmall,
             Holds = fabric.HoldsAsync,
+            KeepCopies = provider.Get<CopyKeeper>().KeepAsync,
+            HoldsCopies = provider.Get<CopyKeeper>().Holds,
             StoreReplica = (digest, sizeBytes, token) => fabric.StoreReplicaAsync(digest, sizeBytes, token),
             ReadBids = provider.Get<HistoryRequestHandler>().ReadBidsAsync,
             Collect = provider.Get<DeletionRequestHandler>().CollectHereAsync,
@@ -274,6 +284,7 @@ internal static class AgentComponents
             GetRevocationReason = provider.Get<UserAuthenticator>().GetRevocationReason,
             Destinations = provider.Get<DestinationGuard>(),
             FindLostInputs = provider.Get<LostInputFinder>().FindAsync,
+            CopyResult = provider.Get<ResultCopier>().CopyAsync,
             GetOwnerError = (campaign, token) =>
                 reader.QueryAsync((core, _) => core.Queries.Find(campaign)?.Owner.VerificationError, token),
             CheckGenerated = (owner, activities, token) =>

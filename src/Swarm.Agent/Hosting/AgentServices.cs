@@ -56,6 +56,7 @@ public static class AgentServices
         services.AddDeferred<RelayService>();
         services.AddDeferred<DepartureService>();
         services.AddDeferred<TriggerService>();
+        services.AddDeferred<CopyService>();
         if (options.Adviser.Endpoint is not null)
         {
             services.AddSingleton<AdviserRunner>().AddDeferred<AdviserService>();

@@ -77,7 +77,8 @@ public sealed class HostileControlTests
 
     private static bool IsFault(string detail) => detail.Contains("The server failed", StringComparison.Ordinal);
 
-    // Covers every method except those that stop or drain. The campaign is mutated separately and starts no programs.
+    // Covers every method except those that stop, drain or retire. The campaign is mutated separately and starts no
+    // programs.
     private static (string, IMessage)[] Requests(int number, Random random)
     {
         V1.OwnerProof proof = new() { Certificates = { Noise(40) }, Signature = Noise(64) };
@@ -123,6 +124,7 @@ public sealed class HostileControlTests
                 Settings = new V1.PolicySettings { Name = "llm", Weights = { 1, 2, 3, 4, 5 }, Adviser = "nobody" },
                 Order = order,
             }),
+            ("Copies", new V1.CopiesRequest { Count = 1, Order = order }),
             ("ListPlugins", new V1.ListPluginsRequest { Name = "noop" }),
         ];
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using Grpc.Core;
+using Swarm.Agent.Copies;
 using Swarm.Agent.Execution.PluginCalls;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Staging;
@@ -23,6 +24,8 @@ internal sealed class AgentRequestHandler(
     DataFabric fabric,
     DiskContentStore store,
     CopyFinder copies,
+    CopyKeeper keeper,
+    ResultCopier copier,
     PluginCatalog plugins,
     TimeProvider time,
     AgentProcessState state)
@@ -67,6 +70,7 @@ internal sealed class AgentRequestHandler(
                 .Select(one => new V1.DroppedMessages { Reason = one.Reason, Count = (ulong)one.Count }));
         reply.PeerMessagesSent = (ulong)state.PeerMessagesSent();
         reply.Quarantined = store.Quarantined.Count;
+        reply.MissingCopies = copier.Shortfall;
         reply.BrokerConnected = eventLog.IsConnected;
         long early = await reader.QueryAsync((core, _) => core.EarlyMessagesDropped, cancellationToken);
         foreach ((string reason, long count) in state.PeerMessagesDropped(early).Where(one => one.Count > 0))
@@ -100,6 +104,7 @@ internal sealed class AgentRequestHandler(
     internal async Task<V1.DrainReply> DrainAsync(V1.DrainRequest request, CancellationToken cancellationToken)
     {
         OperatorCommand command = request.Resume ? OperatorCommand.Resume : OperatorCommand.Drain;
+        keeper.IsRetiring &= !request.Resume;
         await state.Mailbox.PostAsync(new AgentInput.Operator(command), cancellationToken);
         int running =
             await reader.QueryAsync((core, _) => core.Queries.Running + core.Queries.Queued, cancellationToken);
@@ -114,7 +119,7 @@ internal sealed class AgentRequestHandler(
             throw new SwarmException(ErrorCode.PeerRefused, why);
         }
 
-        string warning = await copies.DescribeSoleCopiesAsync(cancellationToken);
+        string warning = keeper.IsRetiring ? "" : await copies.DescribeSoleCopiesAsync(cancellationToken);
         state.StopRequested(new ShutdownRequest(TimeSpan.FromMicroseconds(request.GraceMicros), request.WithBroker));
         return new V1.StopReply { ProcessId = Environment.ProcessId, Warning = warning };
     }

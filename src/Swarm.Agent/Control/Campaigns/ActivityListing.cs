@@ -70,8 +70,8 @@ internal sealed class ActivityListing(ICoreReader reader, CampaignWatch watch)
             && !graph.Activities[index].IsIntermediate
             && (wanted != V1.ListActivitiesRequest.Types.Outputs.Final || !IsRead(graph, index)));
 
-    // A child that has only an ordering dependency, such as a notification, does not make the outputs intermediate.
-    private static bool IsRead(CampaignGraph graph, int index)
+    /// <summary>Whether another activity reads its outputs. A hook or a mere ordering dependency does not.</summary>
+    internal static bool IsRead(CampaignGraph graph, int index)
     {
         string name = graph.Activities[index].Name;
         foreach (int child in graph.Children(index))

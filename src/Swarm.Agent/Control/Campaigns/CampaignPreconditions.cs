@@ -38,6 +38,7 @@ internal static class CampaignPreconditions
             RequireProtocol(reading, exact.Description, ProtocolVersion.ExactActivities);
         }
 
+        RequireKeepers(graph, owner, reading);
         if (graph.Settings.ResumeFrom is not { } id)
         {
             return;
@@ -71,5 +72,25 @@ internal static class CampaignPreconditions
             + (older.Length == 0
                 ? "it is activated once every joining agent supports it, so try again soon"
                 : $"upgrade {string.Join(", ", older.Take(MaxNamed))}, or remove 'agreement.maxProtocol' there"));
+    }
+
+    private static void RequireKeepers(CampaignGraph graph, CampaignOwner owner, CoreQueries reading)
+    {
+        if (graph.Activities.SelectMany(activity => activity.WithBodies()).MaxBy(one => one.Copies)
+            is not { Copies: > 0 and var copies } most)
+        {
+            return;
+        }
+
+        int keepers = reading.View.Members
+            .Count(member => member.Capabilities is { EndsMicros: 0 } own && own.Allow.Names(owner));
+        if (copies > Math.Max(1, keepers))
+        {
+            throw new SwarmException(
+                ErrorCode.CampaignInvalid,
+                $"'{Printable.Of(most.Name, 60)}' asks for {copies} copies, but only "
+                + $"{keepers} of the running agents can keep results of {owner} (pilots cannot): start more agents, "
+                + "or ask for fewer copies");
+        }
     }
 }

@@ -12,7 +12,7 @@ namespace Swarm.Agent.Control.Campaigns;
 /// <summary>Handles control API requests about campaigns.</summary>
 internal sealed class CampaignRequestHandler(
     LocalAgentInfo facts, ICoreReader reader, CampaignWatch watch, OutputPageReader outputPages,
-    SubmissionHandler submissions)
+    SubmissionHandler submissions, LostResultFinder losses)
 {
     private const int DefaultPage = 1000;
     private const int DefaultList = 100;
@@ -137,22 +137,31 @@ internal sealed class CampaignRequestHandler(
     internal async Task<V1.RetryCampaignReply> RetryAsync(
         V1.RetryCampaignRequest request, CampaignOwner caller, CancellationToken cancellationToken)
     {
-        (CampaignId id, int[] chosen, int retried) = await reader.QueryAsync(
+        (CampaignId id, int[] chosen) = await reader.QueryAsync(
             (core, _) =>
             {
                 CampaignQueries found = CampaignSelector.Campaign(core.Queries, request.Campaign);
                 CampaignAccess.Require(caller, found, "retry it");
                 int[] named = [.. request.Activities.Select(name => CampaignSelector.Activity(found, name))];
-                return (found.Graph.Id, named, found.CountRetried(named));
+                return (found.Graph.Id, named);
             },
             cancellationToken);
+        (LostOutput[] lost, string warning) = await losses.FindAsync(id, chosen, cancellationToken);
+        int Count(CoreQueries queries) => CampaignSelector.Campaign(queries, id.Text).CountRetried(chosen, lost);
+        int retried = await reader.QueryAsync((core, _) => Count(core.Queries), cancellationToken);
         bool isRetried = retried > 0 && await submissions.RequestAsync(
-            new LogEntry.CampaignRetried(id, chosen),
+            new LogEntry.CampaignRetried(id, chosen) { Lost = lost },
             request.Order,
-            queries => CampaignSelector.Campaign(queries, id.Text).CountRetried(chosen) == 0,
+            queries => Count(queries) == 0,
             why => new SwarmException(ErrorCode.CampaignConflict, $"campaign {id} was not retried: {why}"),
             cancellationToken);
-        return new V1.RetryCampaignReply { CampaignId = id.Text, Reopened = isRetried ? retried : 0 };
+        return new V1.RetryCampaignReply
+        {
+            CampaignId = id.Text,
+            Reopened = isRetried ? retried : 0,
+            Lost = isRetried ? lost.Length : 0,
+            Warning = warning,
+        };
     }
 
     private (V1.ShowCampaignReply Reply, OutputPage? Published) Show(

@@ -111,7 +111,7 @@ internal sealed class DataRequestHandler(
             return reply;
         }
 
-        (ActivitySnapshot activity, IReadOnlyList<OutputFile> files) =
+        (ActivitySnapshot activity, bool hasCopies, IReadOnlyList<OutputFile> files) =
             await FindOutputAsync(request.Reference, caller, cancellationToken);
         reply.EmptyDirectories.AddRange(files.Where(file => file.IsDirectory).Select(file => file.Path));
         files = [.. files.Where(file => !file.IsDirectory)];
@@ -120,7 +120,10 @@ internal sealed class DataRequestHandler(
         // A producer that has lost a long manifest must find that first.
         Digest[] list = activity.Outputs is { Files: null } outputs ? [outputs.Digest] : [];
         ILookup<Digest, AgentId> holders = await copies.LocateAsync(
-            list.Concat(files.Select(file => file.Digest)), activity.Agent ?? facts.Agent, cancellationToken);
+            list.Concat(files.Select(file => file.Digest)),
+            activity.Agent ?? facts.Agent,
+            hasCopies,
+            cancellationToken);
         reply.Locations.AddRange(files.DistinctBy(file => file.Digest)
             .SelectMany(file => holders[file.Digest].Select(holder => Location(holder, file.Digest, file.SizeBytes))));
 
@@ -229,7 +232,7 @@ internal sealed class DataRequestHandler(
                 : new OutputFile(at.BaseName, store.SizeOf(found.Digest) ?? found.Bytes, found.Digest, false);
         }
 
-        (_, IReadOnlyList<OutputFile> files) = await FindOutputAsync(reference, caller, cancellationToken);
+        (_, _, IReadOnlyList<OutputFile> files) = await FindOutputAsync(reference, caller, cancellationToken);
         files = [.. files.Where(file => !file.IsDirectory)];
         return files.Count == 1
             ? await EnsureLocalAsync(files[0], reference, cancellationToken)
@@ -301,7 +304,7 @@ internal sealed class DataRequestHandler(
         return file with { SizeBytes = LocalSizeOf(file.Digest) ?? file.SizeBytes };
     }
 
-    private async Task<(ActivitySnapshot Activity, IReadOnlyList<OutputFile> Files)> FindOutputAsync(
+    private async Task<(ActivitySnapshot Activity, bool HasCopies, IReadOnlyList<OutputFile> Files)> FindOutputAsync(
         string reference, CampaignOwner caller, CancellationToken cancellationToken)
     {
         string[] segments = reference.Split('/', 3);
@@ -313,20 +316,21 @@ internal sealed class DataRequestHandler(
                 + "write a digest, AGENT://path, or CAMPAIGN/ACTIVITY/path");
         }
 
-        (string name, ActivitySnapshot activity) = await reader.QueryAsync(
+        (string name, ActivitySnapshot activity, bool hasCopies) = await reader.QueryAsync(
             (core, _) =>
             {
                 CampaignQueries campaign = CampaignSelector.Campaign(core.Queries, segments[0]);
                 CampaignAccess.Require(caller, campaign, "read its outputs");
                 int index = CampaignSelector.Activity(campaign, segments[1]);
-                return (campaign.Graph.Activities[index].Name, campaign.Activity(index));
+                ActivitySpec spec = campaign.Graph.Activities[index];
+                return (spec.Name, campaign.Activity(index), Math.Max(spec.Copies, core.Queries.Copies) > 1);
             },
             cancellationToken);
         string path = segments.Length > 2 ? segments[2].TrimEnd('/') : "";
         IReadOnlyList<OutputFile> all = await outputPages.FilesAsync(activity, cancellationToken);
         IReadOnlyList<OutputFile> files = RefPath.Meant(all, file => file.Path, path);
         return files.Count > 0
-            ? (activity, files)
+            ? (activity, hasCopies, files)
             : throw new SwarmException(ErrorCode.InputMissing, DescribeMissingFile(name, activity.State, all));
     }
 

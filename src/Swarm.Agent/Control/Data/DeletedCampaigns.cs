@@ -24,19 +24,24 @@ internal sealed class DeletedCampaigns(
     private AgentFolders Folders => store.Folders;
 
     private string[] Parents =>
-        [Path.Combine(Folders.Root, RefPath.Campaigns), Folders.AllLogs, Folders.Runs, Folders.Published];
+    [
+        Path.Combine(Folders.Root, RefPath.Campaigns), Folders.AllLogs, Folders.Runs, Folders.Published, Folders.Copies,
+    ];
 
     /// <summary>Starts to remove a campaign that the log has just deleted.</summary>
     internal void OnDeleted(AgentEvent.CampaignDeleted deleted) => Start(async token =>
     {
         Log.CampaignDeleted(logger, deleted.Header.Id);
+        CopySet[] sets = [.. store.Copies.All.Where(set => set.Campaign == deleted.Header.Id)];
+        Digest[] copied = [.. sets.SelectMany(set => CopySets.DigestsOf(set.List, store.TryOpen))];
+        store.Copies.Remove(sets);
         RemoveFolders(deleted.Header.Id);
         CampaignQueries campaign = deleted.Image is { } image
             ? new CampaignQueries(image) : await archive.ReadStateAsync(deleted.Header, token);
         string[] digests =
         [
             .. CampaignContent.DigestsOf(campaign.Graph, CampaignContent.ManifestsOf(campaign, withSpent: true), store)
-                .Distinct().Where(digest => store.SizeOf(digest) is not null).Select(digest => digest.ToString()),
+                .Union(copied).Where(digest => store.SizeOf(digest) is not null).Select(digest => digest.ToString()),
         ];
         if (digests.Length > 0)
         {
@@ -51,7 +56,9 @@ internal sealed class DeletedCampaigns(
     /// </summary>
     internal void OnSnapshotLoaded() => Start(async token =>
     {
-        foreach (CampaignId id in await reader.QueryAsync((core, _) => core.Queries.Deleted.ToArray(), token))
+        HashSet<CampaignId> deleted = await reader.QueryAsync((core, _) => core.Queries.Deleted.ToHashSet(), token);
+        store.Copies.Remove(store.Copies.All.Where(set => deleted.Contains(set.Campaign)));
+        foreach (CampaignId id in deleted)
         {
             RemoveFolders(id);
         }

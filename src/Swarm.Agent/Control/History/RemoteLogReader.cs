@@ -8,9 +8,11 @@ using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Control.History;
 
-/// <summary>Reads an attempt's log from the agent that ran it.</summary>
+/// <summary>Reads an attempt's log from the agent that ran it, or else from one that keeps a copy.</summary>
 internal sealed class RemoteLogReader(ICoreReader reader, GrpcPeerTransport peers)
 {
+    private const int MaxParallelism = 32;
+
     internal async IAsyncEnumerable<V1.LogChunk> ReadAsync(
         AgentId holder,
         ActivityId activity,
@@ -18,17 +20,48 @@ internal sealed class RemoteLogReader(ICoreReader reader, GrpcPeerTransport peer
         V1.LogsRequest request,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        Member? member = await reader.QueryAsync((core, _) => core.Queries.View.Find(holder), cancellationToken);
-        if (member is null)
-        {
-            throw new SwarmException(
-                ErrorCode.PeerUnreachable, $"agent {holder}, which keeps these logs, is not in the swarm at present");
-        }
-
         PeerLogQuery query = new(activity, attempt, request.Follow, request.TailLines);
-        await foreach (TaskOutputChunk piece in peers.LogsAsync(holder, member.Endpoint, query, cancellationToken))
+        (Member? own, Member[] others) = await reader.QueryAsync(
+            (core, now) => (
+                core.Queries.View.Find(holder),
+                core.Queries.View.Members.Where(one => one.Agent != holder && one.Agent != core.Self.Agent
+                    && !core.Queries.IsSuspected(one.Agent, now)).ToArray()),
+            cancellationToken);
+        Member member = own ?? await FindCopyAsync(others, query, cancellationToken) ?? throw new SwarmException(
+            ErrorCode.PeerUnreachable,
+            $"agent {holder}, which ran this attempt, is not in the swarm at present, and no other has a log of it");
+        await foreach (TaskOutputChunk piece in
+            peers.LogsAsync(member.Agent, member.Endpoint, query, cancellationToken))
         {
             yield return new V1.LogChunk { Content = ByteString.CopyFrom(piece.Content.Span), IsError = piece.IsError };
+        }
+    }
+
+    private async Task<Member?> FindCopyAsync(Member[] others, PeerLogQuery query, CancellationToken cancellationToken)
+    {
+        foreach (Member[] batch in others.Chunk(MaxParallelism))
+        {
+            Member?[] answers = await Task.WhenAll(batch.Select(async one => await HasAsync(one) ? one : null));
+            if (answers.OfType<Member>().FirstOrDefault() is { } found)
+            {
+                return found;
+            }
+        }
+
+        return null;
+
+        async Task<bool> HasAsync(Member member)
+        {
+            try
+            {
+                PeerLogQuery end = query with { Follow = false, TailLines = 1 };
+                return await peers.LogsAsync(member.Agent, member.Endpoint, end, cancellationToken)
+                    .AnyAsync(cancellationToken);
+            }
+            catch (SwarmException)
+            {
+                return false;
+            }
         }
     }
 }
