@@ -267,6 +267,16 @@ public sealed class Activity
         return this;
     }
 
+    /// <summary>
+    /// Keeps the outputs and logs on this many agents, from 1 to 16, so that they outlive the host that made them. The
+    /// copies are made before the activity completes, and again after an agent is lost.
+    /// </summary>
+    public Activity Copies(int count)
+    {
+        _draft.Copies = count;
+        return this;
+    }
+
     /// <summary>Sets an environment variable for the program.</summary>
     public Activity Env(string name, string value)
     {

@@ -45,6 +45,8 @@ public sealed class SwarmClient : IDisposable
     /// <summary>The calls that show and set the scheduling policy.</summary>
     internal PolicyClient Policy => new(_link);
 
+    internal CopiesClient Copies => new(_link);
+
     /// <summary>The calls about triggers.</summary>
     internal TriggerClient Triggers => new(_link, PutFilesAsync);
 
@@ -307,12 +309,19 @@ public sealed class SwarmClient : IDisposable
         string campaign, string activity, string reason = "", CancellationToken cancellationToken = default) =>
         DecideAsync(campaign, activity, approves: false, reason, cancellationToken);
 
-    /// <summary>Retries failed, canceled or skipped activities and returns their number.</summary>
+    /// <summary>
+    /// Retries failed, canceled or skipped activities, and those whose results are lost. Returns their number.
+    /// </summary>
     /// <param name="campaign">An id, an id prefix, a name, or <c>last</c>.</param>
     /// <param name="activities">The activities' names; empty for all that did not succeed.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public async Task<int> RetryCampaignAsync(
-        string campaign, IReadOnlyList<string> activities, CancellationToken cancellationToken = default)
+        string campaign, IReadOnlyList<string> activities, CancellationToken cancellationToken = default) =>
+        (await RetryWithLossesAsync(campaign, activities, cancellationToken).ConfigureAwait(false)).Reopened;
+
+    /// <summary>Retries a campaign, and also says how many lost results are made again, and which are not.</summary>
+    internal async Task<(int Reopened, int Lost, string Warning)> RetryWithLossesAsync(
+        string campaign, IReadOnlyList<string> activities, CancellationToken cancellationToken)
     {
         string id = await IdToSignAsync(campaign, cancellationToken).ConfigureAwait(false);
         RetryCampaignRequest request = new()
@@ -321,8 +330,9 @@ public sealed class SwarmClient : IDisposable
             Activities = { activities },
             Order = _link.ProveRequest($"retry {id}"),
         };
-        return (await _link.CallAsync((c, r, o) => c.RetryCampaignAsync(r, o), request, cancellationToken)
-            .ConfigureAwait(false)).Reopened;
+        RetryCampaignReply reply = await _link
+            .CallAsync((c, r, o) => c.RetryCampaignAsync(r, o), request, cancellationToken).ConfigureAwait(false);
+        return (reply.Reopened, reply.Lost, reply.Warning);
     }
 
     /// <summary>Gets an activity's state, history and outputs.</summary>

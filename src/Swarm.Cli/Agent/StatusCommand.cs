@@ -84,6 +84,7 @@ internal static class StatusCommand
             "corrupt files",
             agent.Counters.Quarantined == 0 ? Cell.Of(0L)
                 : new Cell(agent.Counters.Quarantined, $"{agent.Counters.Quarantined} in quarantine", Tone.Bad))
+        .Field("missingCopies", "too few copies", Cell.Of(agent.MissingCopies, Tone.Bad))
         .Table("dropped", "dropped messages by reason", Grid.Of(
             agent.Counters.Dropped,
             new Column<KeyValuePair<string, long>>("reason", "reason", one => Cell.Of(one.Key)),

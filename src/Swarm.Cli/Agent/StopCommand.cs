@@ -21,6 +21,9 @@ internal static class StopCommand
     private static readonly TimeSpan s_unresponsiveTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(20);
 
+    /// <summary>How long running activities may continue by default.</summary>
+    internal static TimeSpan DefaultGrace { get; } = TimeSpan.FromSeconds(30);
+
     /// <summary>The command's options.</summary>
     internal sealed record Options(string? Name, TimeSpan Grace, bool Now, bool WithBroker);
 
@@ -30,7 +33,7 @@ internal static class StopCommand
         Option<double> grace = new("--grace")
         {
             Description = "Seconds to let running activities finish",
-            DefaultValueFactory = _ => 30,
+            DefaultValueFactory = _ => DefaultGrace.TotalSeconds,
         };
         Option<bool> now = new("--now") { Description = "Stop immediately, with SIGKILL if necessary" };
         Option<bool> broker =
@@ -49,6 +52,22 @@ internal static class StopCommand
         Options options, CommandContext context, CancellationToken cancellationToken)
     {
         AgentAddress address = context.Locate(options.Name);
+        if (await StopAsync(options, address, context, cancellationToken) is not { } processId)
+        {
+            return ExitCode.Failed;
+        }
+
+        context.Output.Write(new Report()
+            .Field("agent", "stopped", address.Text)
+            .Field("processId", "process", Cell.Of(processId))
+            .WithQuiet(address.Text));
+        return ExitCode.Done;
+    }
+
+    /// <summary>Stops an agent and returns its process id; null if it is still running, which has been said.</summary>
+    internal static async Task<int?> StopAsync(
+        Options options, AgentAddress address, CommandContext context, CancellationToken cancellationToken)
+    {
         options = options with { WithBroker = options.WithBroker || context.Local is not null };
         using SwarmClient client = SwarmClient.Connect([address]);
         (int processId, PidFile? process, bool responded) =
@@ -64,7 +83,7 @@ internal static class StopCommand
                     $"Agent '{address}' (process {processId}) is still running after {Quantities.Duration(timeout)}. "
                     + (options.Now ? "Kill that process on its own host."
                         : $"Force it with 'swarm agent stop {ArgumentFor(address, context)} --now'."));
-                return ExitCode.Failed;
+                return null;
             }
 
             using Process target = Process.GetProcessById(processId);
@@ -74,11 +93,7 @@ internal static class StopCommand
             await HandleOrphanedBrokerAsync(options, address, context, cancellationToken);
         }
 
-        context.Output.Write(new Report()
-            .Field("agent", "stopped", address.Text)
-            .Field("processId", "process", Cell.Of(processId))
-            .WithQuiet(address.Text));
-        return ExitCode.Done;
+        return processId;
     }
 
     // A killed agent has not stopped its broker, which other agents may use.

@@ -4,7 +4,7 @@ using Swarm.Sdk;
 
 namespace Swarm.Cli.Campaign;
 
-/// <summary><c>swarm campaign retry</c>: runs failed, canceled and skipped activities again.</summary>
+/// <summary><c>swarm campaign retry</c>: runs unsuccessful activities again, and those whose results are lost.</summary>
 internal static class RetryCommand
 {
     /// <summary>The command's options.</summary>
@@ -15,13 +15,14 @@ internal static class RetryCommand
         Argument<string> campaign = CampaignArgument.Required();
         Argument<string[]> activities = new("ACTIVITY")
         {
-            Description = "Activities to retry (default: all that did not succeed)",
+            Description = "Activities to retry (default: all that did not succeed, or whose final outputs are lost)",
             Arity = ArgumentArity.ZeroOrMore,
         };
         return binder.Bind(
-            new Command(
-                "retry", "Run failed, canceled and skipped activities again, with the files as submitted") { campaign,
-                    activities },
+            new Command("retry", "Run unsuccessful activities again and remake lost results, as submitted")
+            {
+                campaign, activities,
+            },
             parsed => new Options(parsed.GetRequiredValue(campaign), parsed.GetValue(activities) ?? []),
             RunAsync);
     }
@@ -31,10 +32,13 @@ internal static class RetryCommand
     {
         using SwarmClient client = context.Connect();
         string id = await client.IdToChangeAsync(options.Campaign, cancellationToken);
-        int reopened = await client.RetryCampaignAsync(id, options.Activities, cancellationToken);
+        (int reopened, int lost, string warning) =
+            await client.RetryWithLossesAsync(id, options.Activities, cancellationToken);
+        context.Terminal.Warn(warning.Length == 0 ? [] : [warning]);
         context.Output.Write(new Report()
             .Field("campaign", "campaign", id)
             .Field("reopened", "retried", Cell.Of(reopened))
+            .Field("lost", "lost results", new Cell((long)lost, lost == 0 ? "" : $"{lost}"))
             .WithQuiet(id));
         context.Terminal.WriteMessage(reopened == 0
             ? "There was nothing to retry."

@@ -49,6 +49,8 @@ internal sealed class ActivityDraft(string name, string plugin)
 
     internal bool IsIntermediate { get; set; }
 
+    internal int? Copies { get; set; }
+
     internal int Priority { get; set; }
 
     internal bool StaysAtSite { get; set; }

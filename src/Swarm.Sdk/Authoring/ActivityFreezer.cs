@@ -44,6 +44,7 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
             ExpectedTime = _draft.ExpectedTime,
             IsRepeatable = _draft.IsRepeatable && !CampaignFreezer.IsFresh,
             IsIntermediate = _draft.IsIntermediate,
+            Copies = Copies(),
             Priority = _draft.Priority,
             StaysAtSite = _draft.StaysAtSite,
             Limits = _draft.Limits,
@@ -108,6 +109,17 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
         }
 
         return name;
+    }
+
+    // The model's 0 stands for the swarm's setting, which Copies(0) would not be understood as.
+    private int Copies()
+    {
+        if (_draft.Copies == 0)
+        {
+            AddProblem("it keeps 0 copies", $"use 1 to {ActivitySpec.MaxCopies}, or mark it Intermediate");
+        }
+
+        return _draft.Copies ?? 0;
     }
 
     private Resources Needs()

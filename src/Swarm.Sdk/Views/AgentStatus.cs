@@ -27,6 +27,9 @@ public sealed record AgentStatus(
     /// <summary>The pilot agents that it submitted to a batch system.</summary>
     public IReadOnlyList<Pilot> Pilots { get; init; } = [];
 
+    /// <summary>Which of the results that it keeps have too few copies, and why; empty if none has.</summary>
+    public string MissingCopies { get; init; } = "";
+
     /// <summary>Its simulated location in a single-machine lab; empty otherwise.</summary>
     public string Lab { get; init; } = "";
 

@@ -46,6 +46,7 @@ internal static class AgentMapper
     {
         Pilots = [.. wire.Pilots.Select(one => new Views.Pilot(one.Agent, one.Job, one.State, one.Note))],
         Lab = wire.Lab,
+        MissingCopies = wire.MissingCopies,
         Protocol = wire.Protocol,
         MaxProtocol = wire.MaxProtocol,
         ReportedProposers = [.. wire.ReportedProposers],

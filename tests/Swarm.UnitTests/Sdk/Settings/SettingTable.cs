@@ -28,6 +28,7 @@ internal static class SettingTable
         new("++++++++++", "LeavesIn/1", (it, _) => it.LeavesIn("o"),
             spec => spec.OutputDirectory is DataRef.Relative { Path: "o" }),
         new("+++++++++w", "Intermediate/0", (it, _) => it.Intermediate(), spec => spec.IsIntermediate),
+        new("+++++++++R", "Copies/1", (it, _) => it.Copies(2), spec => spec.Copies == 2),
         new("+w++w++++w", "Repeatable/0", (it, _) => it.Repeatable(), spec => spec.IsRepeatable),
         new("R+RRRRRRRR", "InOrder/0", (it, _) => it.InOrder(), spec => spec.Arguments.Contains(Expansion.InOrder)),
 
