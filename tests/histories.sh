@@ -10,10 +10,11 @@ while [ $# -gt 0 ]; do
   elif [[ $1 = --seeds && ${2:-} =~ ^[1-9][0-9]{0,5}$ ]]; then SWARM_HISTORIES_SEEDS=$2
   elif [[ $1 = --from && ${2:-} =~ ^[0-9]{1,9}$ ]]; then export SWARM_HISTORIES_FROM=$2
   elif [[ $1 = --shrink && ${2:-} =~ ^[0-9]{1,4}$ ]]; then SWARM_HISTORIES_SHRINK=$2
+  elif [[ $1 = --jobs && ${2:-} =~ ^[1-9][0-9]?$ ]]; then export SWARM_HISTORIES_JOBS=$2
   elif [[ $1 = --only && ${2:-} =~ ^[a-z,-]+$ ]]; then export SWARM_HISTORIES_ONLY=$2
   elif [[ $1 = --replay && ${2:-} =~ ^[a-z0-9:,-]+$ ]]; then export SWARM_HISTORIES_REPLAY=$2
   else
-    echo "usage: ./bench.sh histories [--seeds N] [--from N] [--only FEATURE,...] [--open-faults] [--shrink N] [--replay PARTS]" >&2
+    echo "usage: ./bench.sh histories [--seeds N] [--from N] [--jobs N] [--only FEATURE,...] [--open-faults] [--shrink N] [--replay PARTS]" >&2
     exit 2
   fi
   shift 2

@@ -105,6 +105,11 @@ internal sealed class CampaignBuilder(CampaignDescription description)
             activity.Intermediate();
         }
 
+        if (step.Copies > 0)
+        {
+            KeepCopies(activity, step.Copies);
+        }
+
         if (step.IsBatchJob)
         {
             activity.By("slurm");
@@ -141,6 +146,8 @@ internal sealed class CampaignBuilder(CampaignDescription description)
 
     // Methods of their own, so that the rest runs with an SDK that does not have these calls.
     private static void PutInOrder(Activity activity) => activity.InOrder();
+
+    private static void KeepCopies(Activity activity, int count) => activity.Copies(count);
 
     private static Input MakeWritable(Input input) => input.Writable();
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -14,7 +15,7 @@ public sealed class HistoryTests(TestPrograms programs, ITestOutputHelper output
         Feature[] cheap = [.. Features.All.Where(feature => !feature.IsCostly)];
         HistoryGenerator generator = new(cheap, includesOpenFaults: false);
         Part[] small = [.. generator.Generate(1).Select(part => part with { Size = Math.Min(part.Size, 2) })];
-        return AssertAgreeAsync(cheap, [("seed 1", small)], maxTrials: 0);
+        return AssertAgreeAsync(cheap, [("seed 1", small)], maxTrials: 0, jobs: 1);
     }
 
     /// <summary>tests/histories.sh passes its options to this test as variables.</summary>
@@ -31,16 +32,18 @@ public sealed class HistoryTests(TestPrograms programs, ITestOutputHelper output
             ? [("replay", [.. parts.Split(',').Select(Part.Parse)])]
             : Enumerable.Range(int.Parse(Option("FROM") ?? "1"), int.Parse(Option("SEEDS") ?? "3"))
                 .Select(seed => ($"seed {seed}", generator.Generate(seed)));
-        return AssertAgreeAsync(features, histories, int.Parse(Option("SHRINK") ?? "0"));
+        return AssertAgreeAsync(
+            features, histories, int.Parse(Option("SHRINK") ?? "0"), int.Parse(Option("JOBS") ?? "1"));
     }
 
     private async Task AssertAgreeAsync(
-        IReadOnlyList<Feature> features, IEnumerable<(string, IReadOnlyList<Part>)> histories, int maxTrials)
+        IReadOnlyList<Feature> features, IEnumerable<(string, IReadOnlyList<Part>)> histories, int maxTrials, int jobs)
     {
-        PairCoverage coverage = new(features);
-        List<string> failed = [];
-        foreach ((string name, IReadOnlyList<Part> parts) in histories)
+        ConcurrentQueue<IReadOnlyList<Part>> passed = [];
+        ConcurrentQueue<string> failed = [];
+        await Parallel.ForEachAsync(histories, new ParallelOptions { MaxDegreeOfParallelism = jobs }, async (one, _) =>
         {
+            (string name, IReadOnlyList<Part> parts) = one;
             long start = TimeProvider.System.GetTimestamp();
             IReadOnlyList<Mismatch> found = await HistoryRun.RunAsync(parts, programs, maxTrials == 0 ? output : null);
             double seconds = TimeProvider.System.GetElapsedTime(start).TotalSeconds;
@@ -48,17 +51,19 @@ public sealed class HistoryTests(TestPrograms programs, ITestOutputHelper output
                 $"{name} {(found.Count == 0 ? "passed" : "FAILED")} in {seconds:0} s: {string.Join(',', parts)}");
             if (found.Count == 0)
             {
-                coverage.Add(parts);
+                passed.Enqueue(parts);
             }
             else
             {
-                failed.Add($"{name}: {found[0]}");
+                failed.Enqueue($"{name}: {found[0]}");
                 await ReportAsync(parts, found, maxTrials);
             }
-        }
+        });
 
+        PairCoverage coverage = new(features);
+        Array.ForEach([.. passed], coverage.Add);
         Write(coverage.Report());
-        Assert.True(failed.Count == 0, string.Join('\n', failed));
+        Assert.True(failed.IsEmpty, string.Join('\n', failed));
     }
 
     private async Task ReportAsync(IReadOnlyList<Part> parts, IReadOnlyList<Mismatch> found, int maxTrials)

@@ -38,6 +38,7 @@ internal static class HistoryText
             .. step.After.Select(name => $"after {name}"),
             step.Count > 0 ? $"count {step.Count}" : null,
             step.Retries > 0 ? $"retries {step.Retries}" : null,
+            step.Copies > 0 ? $"copies {step.Copies}" : null,
             step.IsRepeatable ? "repeatable" : null,
             step.IsIntermediate ? "intermediate" : null,
             step.HasWritableInputs ? "writable inputs" : null,

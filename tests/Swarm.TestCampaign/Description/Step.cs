@@ -30,6 +30,9 @@ internal sealed record Step(string Name, StepKind Kind)
 
     public int Retries { get; init; }
 
+    /// <summary>On how many agents its outputs are kept; 0 for the default.</summary>
+    public int Copies { get; init; }
+
     public bool IsRepeatable { get; init; }
 
     public bool IsIntermediate { get; init; }

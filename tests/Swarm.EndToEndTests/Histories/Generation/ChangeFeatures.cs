@@ -34,6 +34,7 @@ internal static class ChangeFeatures
         Between("kill-between", Harm.Kill),
         Between("stop-between", Harm.Stop),
         Between("lose-between", Harm.Lose),
+        Between("retire-between", Harm.Retire),
     ];
 
     private static bool EditFile(HistoryDraft draft, Part part, string folder, Func<string[], string[]> edit)

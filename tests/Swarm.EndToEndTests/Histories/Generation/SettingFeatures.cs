@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Swarm.Model;
 using Swarm.TestCampaign;
 
@@ -26,7 +27,7 @@ internal static class SettingFeatures
             draft.ChangeOne(part, draft.Scripts, step => step with { IsRepeatable = true })),
         new("intermediate", (draft, part) => draft.ChangeOne(
             part,
-            draft.Producers.Where(step => draft.Next.Steps.Any(other => other.Reads.Any(r => r.From == step.Name))),
+            draft.Producers.Where(step => step.Copies == 0 && IsRead(draft, step)),
             step => step with { IsIntermediate = true })),
         new("writable", (draft, part) => draft.ChangeOne(
             part,
@@ -56,8 +57,26 @@ internal static class SettingFeatures
         During("kill-during", Harm.Kill),
         During("stop-during", Harm.Stop),
         During("lose-during", Harm.Lose),
+        During("retire-during", Harm.Retire),
+        new("copies", Copies) { IsCostly = true },
         new("checkpoint", Checkpoint) { IsCostly = true },
     ];
+
+    private static bool IsRead(HistoryDraft draft, Step step) =>
+        draft.Next.Steps.Any(other => other.Reads.Any(input => input.From == step.Name));
+
+    // The victim makes the final outputs, and one more agent keeps them.
+    private static bool Copies(HistoryDraft draft, Part part)
+    {
+        Step[] final =
+            [.. draft.Producers.Where(step => step is { Copies: 0, Tag: not Step.Site } && !IsRead(draft, step))];
+        foreach (Step chosen in final)
+        {
+            draft.Change(chosen.Name, step => step with { Copies = 2, Tag = Round.Victim });
+        }
+
+        return final.Length > 0;
+    }
 
     private static bool Hooks(HistoryDraft draft, Part part, IEnumerable<Step> targets, HookEvent[] events)
     {
@@ -85,7 +104,10 @@ internal static class SettingFeatures
 
         Step? reader = draft.Next.Steps.Where(step => ProducersOf(step).Length > 0)
             .MaxBy(step => ProducersOf(step).Max(from => part.Roll($"{from} {step.Name}")));
-        if (reader is null)
+
+        // A retirement waits for all that the victim runs, so no pause may hold a step there.
+        ImmutableDictionary<string, Harm> harms = draft.Next.HarmsDuring;
+        if (reader is null || harms.ContainsValue(Harm.Retire) || (harm == Harm.Retire && !harms.IsEmpty))
         {
             return false;
         }
@@ -95,7 +117,11 @@ internal static class SettingFeatures
             draft.Change(producer, step => step with { Tag = step.Tag ?? Round.Victim });
         }
 
-        Step pause = Scripts.Effect(part.Name, WaitFor(part.Name)) with { After = ProducersOf(reader) };
+        Step pause = Scripts.Effect(part.Name, WaitFor(part.Name)) with
+        {
+            After = ProducersOf(reader),
+            Tag = harm == Harm.Retire ? Round.Founder : null,
+        };
         draft.Next = draft.Next with
         {
             Steps = draft.Next.Steps.Insert(draft.Next.Steps.FindIndex(step => step.Name == reader.Name), pause),

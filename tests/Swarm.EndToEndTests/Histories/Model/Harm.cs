@@ -11,4 +11,7 @@ internal enum Harm
 
     /// <summary>It is killed for good, and a new agent with its tag joins.</summary>
     Lose,
+
+    /// <summary>It is retired, which must lose nothing, and a new agent with its tag joins.</summary>
+    Retire,
 }

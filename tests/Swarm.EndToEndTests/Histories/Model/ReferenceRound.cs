@@ -13,12 +13,16 @@ internal sealed class ReferenceRound(Round round, ReuseRules rules, PlainFolders
     private readonly Dictionary<string, Outcome> _outcomes = [];
     private readonly HashSet<string> _read = [];
 
+    /// <summary>Whether it is a retry that makes lost results again, so that the campaign ends once more.</summary>
+    internal bool RemakesResults { get; init; }
+
     internal async Task<Expectation> RunAsync()
     {
         rules.Begin(round);
         Expectation expectation = new(_outcomes, _read);
         await RunAllAsync(round.Steps.Where(step => step.Hook is null), new Scope(null, [], "", "", "", null));
-        bool hasRunWork = round.Verb != Verb.Retry || _outcomes.Keys.Any(name => rules.CompletedBefore(name) is null);
+        bool hasRunWork = round.Verb != Verb.Retry || RemakesResults
+            || _outcomes.Keys.Any(name => rules.CompletedBefore(name) is null);
         foreach (Step hook in round.Steps.Where(step => step.Hook is not null))
         {
             Need need = hook.HookOf is { } target

@@ -6,6 +6,9 @@ namespace Swarm.EndToEndTests.Histories;
 /// <summary>One run, resume, retry or firing in a history, with the state of the user's files at that time.</summary>
 internal sealed record Round
 {
+    /// <summary>The name and tag of the agent that is never harmed.</summary>
+    internal const string Founder = "a";
+
     /// <summary>The tag of the agent that is harmed.</summary>
     internal const string Victim = "b";
 

@@ -8,8 +8,6 @@ namespace Swarm.EndToEndTests.Histories;
 /// <param name="site">The swarm that is linked to it if a step is placed there.</param>
 internal sealed class HistoryAgents(TestSwarm swarm, TestSwarm site) : IAsyncDisposable
 {
-    internal const string Founder = "a";
-
     private static readonly string[] s_plugins = ["shell", "map", "transfer", "noop", "expand"];
 
     private readonly List<string> _living = [];
@@ -46,7 +44,7 @@ internal sealed class HistoryAgents(TestSwarm swarm, TestSwarm site) : IAsyncDis
         async Task StartSwarmAsync()
         {
             Directory.CreateDirectory(Root);
-            await AddAsync(Founder, "--set", $"fabric.root={Root}");
+            await AddAsync(Round.Founder, "--set", $"fabric.root={Root}");
             if (isHarmed || isPlaced)
             {
                 await AddAsync(_victim);
@@ -67,9 +65,10 @@ internal sealed class HistoryAgents(TestSwarm swarm, TestSwarm site) : IAsyncDis
     internal async Task<string> HarmAsync(Harm harm)
     {
         TestAgent agent = swarm[_victim];
-        if (harm == Harm.Stop)
+        if (harm is Harm.Stop or Harm.Retire)
         {
-            (await swarm.RunAsync("agent", "stop", agent.Name, "--grace", "5")).AssertSuccess();
+            string[] words = harm == Harm.Stop ? ["stop", agent.Name, "--grace", "5"] : ["retire", agent.Name];
+            (await swarm.RunAsync(["agent", .. words])).AssertSuccess();
             await agent.WaitForExitAsync(TestHome.CommandTimeout);
         }
         else
@@ -79,9 +78,13 @@ internal sealed class HistoryAgents(TestSwarm swarm, TestSwarm site) : IAsyncDis
 
         if (harm == Harm.Lose)
         {
-            _living.Remove(agent.Name);
             _lost.Add(agent.Name);
-            _victim = $"{Round.Victim}{_lost.Count}";
+        }
+
+        if (harm is Harm.Lose or Harm.Retire)
+        {
+            _living.Remove(agent.Name);
+            _victim = $"{Round.Victim}{swarm.Agents.Count}";
             await AddAsync(_victim);
         }
         else

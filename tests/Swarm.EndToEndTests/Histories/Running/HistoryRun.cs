@@ -9,7 +9,7 @@ namespace Swarm.EndToEndTests.Histories;
 /// <summary>Plays one history on new daemons and in the reference, until they differ.</summary>
 internal sealed class HistoryRun
 {
-    private const string Founder = HistoryAgents.Founder;
+    private const string Founder = Round.Founder;
 
     private static readonly TimeSpan s_roundTimeout = TimeSpan.FromSeconds(240);
 
@@ -26,6 +26,9 @@ internal sealed class HistoryRun
     // The round that submitted the current campaign, and its number.
     private Round _submitted = new();
     private int _submission;
+
+    // Whether this round's retry found lost results.
+    private bool _hasRemade;
 
     private HistoryRun(TestSwarm swarm, HistoryAgents agents, TestPrograms programs)
     {
@@ -90,9 +93,11 @@ internal sealed class HistoryRun
     {
         foreach (Harm harm in round.HarmsBefore)
         {
-            await _agents.HarmAsync(harm);
+            await HarmAsync(harm);
         }
 
+        string[] lostBefore = [.. _agents.Lost];
+        _hasRemade = false;
         _approvals.Clear();
         _interrupted.Clear();
         string results = _swarm.Home.File($"results/{round.FolderOf(number)}");
@@ -108,18 +113,60 @@ internal sealed class HistoryRun
             && report.Summary.State == ActivityState.Completed;
         Observation actual = new(
             command, report, await _swarm.JsonAsync("campaign", "analyze", Campaign), runs, FileTree.Read(results),
-            FileTree.Read(Published), _agents.Lost, hasCompletedRun ? string.Join('\n', _messages) : null);
+            FileTree.Read(Published), _agents.Lost, hasCompletedRun ? string.Join('\n', _messages) : null)
+        {
+            Remade = round.Verb == Verb.Retry ? lostBefore : [],
+        };
 
-        // An agent that comes back loses the work of the moment, and one that does not also its outputs.
+        // An agent that comes back loses the work of the moment, and one that does not also its outputs,
+        // unless they have copies. Those do not replace its cache of repeatable results.
         _earlierRuns.AddRange(runs);
         HashSet<string> harmed =
         [
             .. runs.Where(run => _interrupted.Contains(run.Agent)).Select(run => run.Activity),
-            .. _earlierRuns.Where(run => _agents.Lost.Contains(run.Agent)).Select(run => run.Activity),
+            .. _earlierRuns.Where(run => _agents.Lost.Contains(run.Agent)).Select(run => run.Activity)
+                .Except(Copied().Where(step => !step.IsRepeatable).Select(step => step.Name)),
             .. _agents.Lost,
         ];
         Round effective = round with { Steps = _submitted.Steps, Files = _submitted.Files };
-        return new RoundChecks(await new ReferenceRound(effective, _rules, _plain, harmed).RunAsync(), actual).All();
+        ReferenceRound reference = new(effective, _rules, _plain, harmed) { RemakesResults = _hasRemade };
+        return new RoundChecks(await reference.RunAsync(), actual).All();
+    }
+
+    private IEnumerable<Step> Copied() => _submitted.Steps.Where(step => step.Copies > 1);
+
+    private async Task HarmAsync(Harm harm)
+    {
+        if (harm == Harm.Lose && Copied().Any())
+        {
+            await WaitForCopiesAsync();
+        }
+
+        string victim = await _agents.HarmAsync(harm);
+        if (harm != Harm.Retire)
+        {
+            _interrupted.Add(victim);
+        }
+    }
+
+    // After an earlier loss, the swarm has to restore the count first.
+    private async Task WaitForCopiesAsync()
+    {
+        IEnumerable<string> completed = (await ShowAsync())!.Activities
+            .Where(row => row.State == ActivityState.Completed).Select(row => row.Name);
+        foreach (Step step in Copied().IntersectBy(completed, step => step.Name))
+        {
+            await Until.HoldsAsync(
+                async () =>
+                {
+                    DataPlaces places = await _swarm.Queries.QueryAsync(
+                        Founder, (client, ct) => client.LocateAsync($"{Campaign}/{step.Name}", ct));
+                    return places.Files.All(
+                        file => places.Locations.Count(place => place.Digest == file.Digest) >= step.Copies);
+                },
+                s_roundTimeout,
+                $"{step.Copies} agents hold the outputs of {step.Name}");
+        }
     }
 
     private async Task<CommandResult> RunCommandAsync(Round round, int number, string results)
@@ -142,12 +189,14 @@ internal sealed class HistoryRun
 
         CommandResult started = round.Verb == Verb.Trigger
             ? await FireAsync(round, variables)
-            : await _swarm.RunAsync("campaign", "retry", Campaign);
+            : await _swarm.RunAsync("campaign", "retry", Campaign, "--output", "json");
         if (started.ExitCode != 0)
         {
             return started;
         }
 
+        _hasRemade = round.Verb == Verb.Retry && _agents.Lost.Count > 0
+            && started.Json.GetProperty("lost").GetInt32() > 0;
         CommandResult watched = await FollowAsync(round, ["campaign", "watch", Campaign], []);
         CommandResult saved = await _swarm.RunAsync("data", "get", Campaign, results);
         bool hasNothingToSave = saved.Error.Contains("no final outputs", StringComparison.OrdinalIgnoreCase);
@@ -214,7 +263,7 @@ internal sealed class HistoryRun
             string path = Path.Combine(_files.Outside, pause);
             if (File.Exists($"{path}.hold") && File.Exists($"{path}.reached"))
             {
-                _interrupted.Add(await _agents.HarmAsync(harm));
+                await HarmAsync(harm);
                 File.Delete($"{path}.hold");
             }
         }

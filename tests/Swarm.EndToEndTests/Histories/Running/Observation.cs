@@ -17,4 +17,8 @@ namespace Swarm.EndToEndTests.Histories;
 /// </param>
 internal sealed record Observation(
     CommandResult Command, CampaignReport Report, JsonElement Analysis, IReadOnlyList<Witness> Runs, FileTree Results,
-    FileTree Published, IReadOnlySet<string> LostAgents, string? DestinationWarnings);
+    FileTree Published, IReadOnlySet<string> LostAgents, string? DestinationWarnings)
+{
+    /// <summary>The lost agents whose final outputs this round must make again, because it is a retry.</summary>
+    internal IReadOnlyList<string> Remade { get; init; } = [];
+}

@@ -125,10 +125,12 @@ internal sealed class RoundChecks(Expectation expected, Observation actual)
             actual.Published.At(outcome.Step.Writes[0]).Under(outcome.Step.Name),
             actual.DestinationWarnings));
 
-    // The final outputs that went with a lost agent. The command must name them and exit with 4.
+    // The final outputs that went with a lost agent and had no copy. The command must name them and exit with 4.
     private string[] Unavailable() =>
     [
-        .. actual.Report.Activities.Where(row => actual.LostAgents.Contains(row.Agent)).Select(row => row.Name)
+        .. actual.Report.Activities.Where(row => actual.LostAgents.Except(actual.Remade).Contains(row.Agent))
+            .Select(row => row.Name)
+            .Where(name => expected.Activities.GetValueOrDefault(name) is not { Step.Copies: > 1 })
             .Where(name => expected.Results.At(name).Files.Except(actual.Results.At(name).Files).Any()),
     ];
 
