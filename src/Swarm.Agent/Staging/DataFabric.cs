@@ -231,6 +231,7 @@ internal sealed class DataFabric : IAsyncDisposable
         Workspace workspace, Func<OutputManifest, Task> claim, CancellationToken cancellationToken)
     {
         IReadOnlyList<OutputFile> outputs = await _collector.CollectAsync(workspace, cancellationToken);
+        outputs = await RemadeOutputs.AsBeforeAsync(outputs, workspace.Order.EarlierOutputs, this, cancellationToken);
         OutputManifest manifest = await _collector.RecordAsync(outputs, workspace, cancellationToken);
         await claim(manifest);
         await _sender.SendAsync(workspace, cancellationToken);

@@ -3,6 +3,7 @@ namespace Swarm.Core.Messages;
 /// <summary>What a result depends on that only the producing agent can see.</summary>
 /// <param name="Inputs">
 /// Digests of the outside inputs in declaration order; the last of <see cref="MaxInputs"/> covers all the rest.
+/// A generator has one digest, of what it found in its input.
 /// </param>
 /// <param name="Host">A digest of the host's programs, for a repeatable activity.</param>
 public sealed record Provenance(IReadOnlyList<Digest> Inputs, Digest? Host)

@@ -27,4 +27,10 @@ public sealed record RunOrder(
 
     /// <summary>The checkpoint to continue from, or null.</summary>
     public SavedCheckpoint? Checkpoint { get; init; }
+
+    /// <summary>The lost outputs that this attempt makes again, if another activity has read them.</summary>
+    public OutputManifest? EarlierOutputs { get; init; }
+
+    /// <summary>What the activity's last successful attempt recorded.</summary>
+    public Provenance EarlierProvenance { get; init; } = Provenance.None;
 }

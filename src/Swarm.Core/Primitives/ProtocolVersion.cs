@@ -65,6 +65,9 @@ public static class ProtocolVersion
     /// <summary>A retry runs completed activities again whose outputs are lost.</summary>
     public const int RetryOfLosses = 10;
 
+    /// <summary>Activities run again if a result that they read is made again with other content.</summary>
+    public const int OutdatedReaders = 10;
+
     /// <summary>The highest version that this build supports.</summary>
     public const int Latest = 10;
 }

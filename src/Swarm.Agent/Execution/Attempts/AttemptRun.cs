@@ -37,6 +37,7 @@ internal sealed class AttemptRun(
     private const int MaxReasonLength = 300;
 
     private RunFigures _figures = RunFigures.None;
+    private Provenance? _generatedFrom;
     private StagingResult _staging = StagingResult.Empty;
     private RunProgress _progress = null!;
     private StagedDigests _digests = StagedDigests.None;
@@ -70,7 +71,7 @@ internal sealed class AttemptRun(
     internal bool IsDone { get; private set; }
 
     /// <summary>What its result depends on outside the campaign, or null.</summary>
-    internal Provenance? Provenance => _digests.Provenance;
+    internal Provenance? Provenance => _generatedFrom ?? _digests.Provenance;
 
     /// <summary>What it found, if it is a generator that succeeded.</summary>
     internal ExpansionResult? Generated { get; private set; }
@@ -528,18 +529,27 @@ internal sealed class AttemptRun(
             {
                 outputs = await run.GatherAsync(cancellationToken);
             }
-            else if (!order.Spec.Expansion.IsDone)
+            else if (order.Spec.Expansion.IsDone)
+            {
+                await run.ConfirmAsync(cancellationToken);
+            }
+            else
             {
                 Generated =
                     await run.GenerateAsync(added => CheckGenerated(added, cancellationToken), cancellationToken);
-
-                // Nothing will be published, which is where the pins of an attempt are otherwise released.
-                Workspace.Pins.Dispose();
             }
         }
         catch (StagingEndedException ended)
         {
             return ended.Outcome;
+        }
+
+        if (run.Found is { } found)
+        {
+            _generatedFrom = new Provenance([found], null);
+
+            // Nothing will be published, which is where the pins of an attempt are otherwise released.
+            Workspace.Pins.Dispose();
         }
 
         return new ActivityOutcome.Succeeded(outputs, new RunFigures(transfers.Bytes, MicrosSince(start)));

@@ -1,3 +1,4 @@
+using System.Text;
 using Swarm.Agent.Staging;
 using Swarm.Agent.Staging.Inputs;
 using Swarm.Agent.Staging.Transfers;
@@ -14,6 +15,9 @@ internal sealed class ExpansionRun(Workspace workspace, DataFabric fabric, Trans
 
     private readonly RunOrder _order = workspace.Order;
     private readonly InputPlanner _planner = fabric.PlannerFor(workspace, transfers);
+
+    /// <summary>A digest of what a generator has found in its input; null until it has read that.</summary>
+    internal Digest? Found { get; private set; }
 
     /// <summary>Reads a generator's input, and checks the activities that every agent will derive from it.</summary>
     /// <param name="check">Finds the new activities that no agent may run.</param>
@@ -37,6 +41,21 @@ internal sealed class ExpansionRun(Workspace workspace, DataFabric fabric, Trans
             .. await check(added),
         ];
         return problems.Length == 0 ? result : throw Expander.Refusal(new CampaignInvalidException(problems));
+    }
+
+    /// <summary>Checks that an input which was made again gives the activities that exist already.</summary>
+    /// <exception cref="SwarmException">It does not, or is unusable.</exception>
+    /// <exception cref="StagingEndedException">The input is unavailable.</exception>
+    internal async Task ConfirmAsync(CancellationToken cancellationToken)
+    {
+        await ReadAsync(_order.Spec.Expansion!, cancellationToken);
+        if (_order.EarlierProvenance.Inputs is not [Digest before] || before != Found)
+        {
+            throw new SwarmException(
+                ErrorCode.CampaignInvalid,
+                $"'{Printable.Of(_order.Spec.Inputs[0].Ref.ToString()!, 200)}' was made again with other content, so "
+                + "the activities that were generated from it are outdated; run the campaign again with --resume");
+        }
     }
 
     /// <summary>Makes the inputs of a join its outputs. They are fetched, so that its agent can serve them.</summary>
@@ -82,6 +101,13 @@ internal sealed class ExpansionRun(Workspace workspace, DataFabric fabric, Trans
 
     private async Task<ExpansionResult> ReadAsync(Expansion expansion, CancellationToken cancellationToken)
     {
+        ExpansionResult result = await ParseAsync(expansion, cancellationToken);
+        Found ??= Digest.Of(Encoding.UTF8.GetBytes(string.Concat(result.Items.Select(item => $"{item}\0"))));
+        return result;
+    }
+
+    private async Task<ExpansionResult> ParseAsync(Expansion expansion, CancellationToken cancellationToken)
+    {
         if (_order.Spec.Inputs is not [{ Ref: DataRef.Output source }])
         {
             return new ExpansionResult([""]);
@@ -97,6 +123,7 @@ internal sealed class ExpansionRun(Workspace workspace, DataFabric fabric, Trans
         }
 
         string? text = await ReadTextAsync(source, cancellationToken);
+        Found = expansion.Kind == ExpansionKind.SubCampaign ? Digest.Of(Encoding.UTF8.GetBytes(text ?? "")) : null;
         return expansion.Kind switch
         {
             ExpansionKind.EachLine =>

@@ -33,9 +33,11 @@ internal static class ApprovalTransitions
         && (campaign.Gates.ContainsKey(index) || campaign.Activities[index].State == ActivityState.Completed);
 
     /// <summary>
-    /// Withdraws the approvals of a result that was just made again with other content, if they still hold work back.
+    /// Withdraws the approvals of a result that was just made again with other content, if they still hold work back
+    /// or <paramref name="isReadAgain"/> says that activities run again with it.
     /// </summary>
-    internal static int[] WithdrawOutdated(CampaignLedger ledger, CampaignRecord campaign, int producer)
+    internal static int[] WithdrawOutdated(
+        CampaignLedger ledger, CampaignRecord campaign, int producer, bool isReadAgain)
     {
         if (campaign.Activities[producer].Attempt == Attempt.First)
         {
@@ -46,7 +48,8 @@ internal static class ApprovalTransitions
         int[] outdated = [.. campaign.Graph.Children(producer).ToArray().Where(child => IsGiven(ledger, campaign, child)
             && campaign.Reuse.ReplacedInput(child, producer) is { } approved
             && Fingerprint.ProducedDigest(approved, "") != Fingerprint.ProducedDigest(outputs, "")
-            && campaign.Graph.Children(child).ToArray().Any(next => RecomputePlan.NeedsInputs(campaign, next)))];
+            && (isReadAgain
+                || campaign.Graph.Children(child).ToArray().Any(next => RecomputePlan.NeedsInputs(campaign, next))))];
         Array.ForEach(outdated, approval => campaign.Gates.Remove(approval));
         return outdated;
     }
@@ -71,7 +74,7 @@ internal static class ApprovalTransitions
                 continue;
             }
 
-            string why = $"'{campaign.Graph.Activities[producer].Name}' was made again, and its outputs differ";
+            string why = OutdatedReaders.Explain(campaign, producer);
             campaign.Reuse.MustRun(approval, why);
             ledger.NextAttempt(campaign, approval, new ChangeReason(ErrorCode.None, why), applied);
             ledger.AwaitParents(campaign, approval, applied);

@@ -603,7 +603,8 @@ internal sealed partial class CampaignLedger
 
         RecordChange(
             campaign, index, ActivityState.Completed, applied, ChangeReason.None with { Figures = succeeded.Figures });
-        int[] outdated = ApprovalTransitions.WithdrawOutdated(this, campaign, index);
+        int[] readers = OutdatedReaders.Of(this, campaign, index);
+        int[] outdated = ApprovalTransitions.WithdrawOutdated(this, campaign, index, readers.Length > 0);
         foreach (int child in campaign.Graph.Children(index))
         {
             if (campaign.Activities[child].State == ActivityState.Created
@@ -613,6 +614,7 @@ internal sealed partial class CampaignLedger
             }
         }
 
+        OutdatedReaders.RunAgain(this, campaign, readers, index, applied);
         ApprovalTransitions.AskAgain(this, campaign, outdated, index, applied);
     }
 

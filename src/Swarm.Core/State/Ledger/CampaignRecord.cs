@@ -194,6 +194,9 @@ internal sealed partial class CampaignRecord
             Adjusted = ReferenceEquals(spec, Graph.Activities[index]) ? null : spec,
             Reuse = Reuse.CheckOf(index)?.Candidate,
             Checkpoint = Checkpoints.Of(index),
+            EarlierOutputs = attempt == Attempt.First ? null : Graph.Children(index).ToArray()
+                .Select(reader => Reuse.ReplacedInput(reader, index)).FirstOrDefault(read => read is not null),
+            EarlierProvenance = Reuse.ProvenanceOf(index),
             Owner = Owner,
         };
     }
