@@ -70,7 +70,7 @@ public sealed record SimOptions
     /// <summary>Whether an operator changes the policy while work runs, and agents advise at random.</summary>
     public bool IsChangingPolicy { get; init; }
 
-    /// <summary>Whether retries report results as lost, and the swarm's count of copies changes.</summary>
+    /// <summary>Whether retries remake results, with other content, and the count of copies changes.</summary>
     public bool IsRemaking { get; init; }
 
     /// <summary>Whether triggers start further campaigns.</summary>

@@ -79,6 +79,9 @@ public sealed class Simulator
     /// <summary>How many results a retry reopened, and how often the count of copies changed.</summary>
     public (int Remade, int Changes) Remakes => (_monitor.Remakes.Remade, _monitor.Remakes.Changes);
 
+    /// <summary>How often an activity was assigned again with another version of an input.</summary>
+    public int Reread => _monitor.Versions.Reread;
+
     /// <summary>How many campaigns ended with everything done.</summary>
     public int Completed => _world.User.Completed;
 

@@ -71,6 +71,8 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
 
     internal RemakeChecker Remakes { get; } = new();
 
+    internal VersionChecker Versions { get; } = new();
+
     /// <summary>Checks and records the overlay.</summary>
     internal OverlayChecker Overlay => _overlay;
 
@@ -118,6 +120,7 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
                 Triggers.Check(stored, events, process.Core.Queries.View, process.Core.Queries.BrokerMicros));
             ThrowIfViolated(Policy.Check(stored, events, process.Core.Queries));
             ThrowIfViolated(Remakes.Check(stored, events, process.Core.Queries));
+            ThrowIfViolated(Versions.Check(events, process.Core.Queries));
             ThrowIfViolated(RemovalChecker.Check(_log.LastCut, _world));
             ThrowIfViolated(LostResultChecker.Check(events, _world));
             OnEntry?.Invoke(SimEventLog.TimeOf(stored), events);

@@ -209,6 +209,7 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
         {
             _ when SiteChecker.Judges(entry.Event, change) => null,
             ActivityState.Queued => OnQueued(activity, lifecycle, change),
+            ActivityState.Created when change.Code == ErrorCode.None && RemakesInputOf(entry, activity) => null,
             ActivityState.Created when lifecycle.State == ActivityState.Created
                 && _graphs[activity.Campaign].Activities[activity.Index]
                     is { GeneratedBy: not null } or { NeedsApproval: true }
@@ -227,6 +228,12 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
         lifecycle.Attempt = change.Attempt;
         return wrong;
     }
+
+    private bool RemakesInputOf(AgentInput.LogEntryRead entry, ActivityId reader) =>
+        entry.Event is LogEntry.Finished finished && finished.Runs.Any(run =>
+            run.Outcome is ActivityOutcome.Succeeded && run.Attempt != Attempt.First
+            && run.Activity.Campaign == reader.Campaign
+            && _graphs[reader.Campaign].Parents(reader.Index).Contains(run.Activity.Index));
 
     private string? OnQueued(ActivityId activity, Lifecycle lifecycle, CampaignChange change)
     {

@@ -1,3 +1,4 @@
+using System.Text;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
@@ -9,7 +10,7 @@ using static Swarm.Model.ActivityState;
 
 namespace Swarm.UnitTests.Core;
 
-/// <summary>Two replicated rules: a retry remakes lost results, and an operator sets the count of copies.</summary>
+/// <summary>The rules for remaking lost results and their readers, and for the count of copies.</summary>
 public sealed class RemakeTests
 {
     private static readonly ActivityOutcome s_done =
@@ -34,8 +35,36 @@ public sealed class RemakeTests
         Assert.Equal("there is nothing to retry", _log.LastResult.IgnoreReason);
     }
 
+    [Theory]
+    [InlineData("same", "Completed Completed Completed Completed")]
+    [InlineData("other", "Completed Queued Completed Queued")]
+    public void Readers_run_again_only_if_a_remade_result_differs(string content, string expected)
+    {
+        MemberKey agent = _log.Found("a");
+        CampaignGraph graph = _log.Submit(("one", []), ("two", ["one"]), ("three", ["two"]), ("four", ["one"]));
+        CampaignRecord campaign = _log.State.Ledger.Find(graph.Id)!;
+        Array.ForEach([0, 1, 2], index => _log.Run(graph, index, Made(graph, index, "same")));
+        (ActivityId, Attempt) running = _log.Assign(graph, 3, agent);
+
+        _log.Read("a", RetryOf(campaign, 0));
+        _log.Run(graph, 0, Made(graph, 0, content));
+        if (content == "same")
+        {
+            _log.End(running, agent, s_done);
+        }
+
+        Assert.Equal(expected, string.Join(' ', campaign.Activities.Select(one => one.State)));
+        Assert.All(campaign.Activities, one => Assert.Equal((0, 0), (one.Tries, one.Releases)));
+        if (content != "same")
+        {
+            _log.Run(graph, 1, Made(graph, 1, content));
+            Assert.Equal(Queued, campaign.Activities[2].State);
+            Assert.Equal("'two' was made again, and its outputs differ", campaign.RerunReason(2));
+        }
+    }
+
     [Fact]
-    public void An_older_protocol_has_neither_rule()
+    public void An_older_protocol_has_no_such_rules()
     {
         CampaignRecord campaign = RunChain(ProtocolVersion.RetryOfLosses - 1);
 
@@ -46,9 +75,9 @@ public sealed class RemakeTests
     }
 
     [Fact]
-    public void Both_rules_hold_under_faults_with_snapshots_and_across_an_upgrade()
+    public void The_rules_hold_under_faults_with_snapshots_and_across_an_upgrade()
     {
-        (int remade, int changes) = (0, 0);
+        (int remade, int changes, int reread) = (0, 0, 0);
         for (ulong seed = 1; seed <= 4; seed++)
         {
             Simulator simulator = new(seed, new SimOptions
@@ -63,10 +92,17 @@ public sealed class RemakeTests
             });
             simulator.Run();
             (remade, changes) = (remade + simulator.Remakes.Remade, changes + simulator.Remakes.Changes);
+            reread += simulator.Reread;
         }
 
         Assert.True(remade > 0 && changes > 0, $"{remade} results were remade and {changes} changes applied");
+        Assert.NotEqual(0, reread);
     }
+
+    private static ActivityOutcome.Succeeded Made(CampaignGraph graph, int index, string content) => new(
+        OutputManifest.Of(
+            [new OutputFile($"x{graph.Activities[index].Name}", 1, Digest.Of(Encoding.UTF8.GetBytes(content)), false)]),
+        RunFigures.None);
 
     private static LogEntry.CampaignRetried RetryOf(CampaignRecord campaign, params int[] lost) =>
         new(campaign.Graph.Id, []) { Lost = [.. lost.Select(one => new LostOutput(one, Attempt.First, false))] };
