@@ -12,6 +12,7 @@ internal sealed class HistoryAgents(TestSwarm swarm, TestSwarm site) : IAsyncDis
 
     private readonly List<string> _living = [];
     private readonly HashSet<string> _lost = [];
+    private readonly HashSet<string> _retired = [];
     private string _victim = Round.Victim;
     private SlurmCluster? _cluster;
 
@@ -19,6 +20,8 @@ internal sealed class HistoryAgents(TestSwarm swarm, TestSwarm site) : IAsyncDis
     internal string Root => swarm.Home.File("data-root");
 
     internal IReadOnlySet<string> Lost => _lost;
+
+    internal IReadOnlySet<string> Retired => _retired;
 
     /// <summary>An agent's name begins with its tag.</summary>
     internal static bool HasTag(string agent, string tag) => agent.StartsWith(tag, StringComparison.Ordinal);
@@ -76,13 +79,9 @@ internal sealed class HistoryAgents(TestSwarm swarm, TestSwarm site) : IAsyncDis
             await agent.KillAsync();
         }
 
-        if (harm == Harm.Lose)
-        {
-            _lost.Add(agent.Name);
-        }
-
         if (harm is Harm.Lose or Harm.Retire)
         {
+            (harm == Harm.Lose ? _lost : _retired).Add(agent.Name);
             _living.Remove(agent.Name);
             _victim = $"{Round.Victim}{swarm.Agents.Count}";
             await AddAsync(_victim);

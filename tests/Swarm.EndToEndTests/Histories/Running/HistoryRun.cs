@@ -79,6 +79,10 @@ internal sealed class HistoryRun
             {
                 found = [new Mismatch("hang", late.Message)];
             }
+            catch (Exception failure) when (failure is SwarmException or Xunit.Sdk.XunitException)
+            {
+                found = [new Mismatch("error", failure.Message)];
+            }
 
             if (found.Length > 0)
             {
@@ -119,13 +123,15 @@ internal sealed class HistoryRun
         };
 
         // An agent that comes back loses the work of the moment, and one that does not also its outputs,
-        // unless they have copies. Those do not replace its cache of repeatable results.
+        // unless they have copies. Neither those nor a retirement replace its cache of repeatable results.
         _earlierRuns.AddRange(runs);
         HashSet<string> harmed =
         [
             .. runs.Where(run => _interrupted.Contains(run.Agent)).Select(run => run.Activity),
             .. _earlierRuns.Where(run => _agents.Lost.Contains(run.Agent)).Select(run => run.Activity)
                 .Except(Copied().Where(step => !step.IsRepeatable).Select(step => step.Name)),
+            .. _earlierRuns.Where(run => _agents.Retired.Contains(run.Agent)).Select(run => run.Activity)
+                .Intersect(_submitted.AllSteps.Where(step => step.IsRepeatable).Select(step => step.Name)),
             .. _agents.Lost,
         ];
         Round effective = round with { Steps = _submitted.Steps, Files = _submitted.Files };
@@ -152,8 +158,9 @@ internal sealed class HistoryRun
     // After an earlier loss, the swarm has to restore the count first.
     private async Task WaitForCopiesAsync()
     {
-        IEnumerable<string> completed = (await ShowAsync())!.Activities
-            .Where(row => row.State == ActivityState.Completed).Select(row => row.Name);
+        List<string> completed = await _swarm.Queries.QueryAsync(Founder, (client, ct) => client
+            .ListActivitiesAsync(Campaign, new ActivityFilter { Outputs = OutputScope.All }, ct)
+            .Select(row => row.Name).ToListAsync(ct).AsTask());
         foreach (Step step in Copied().IntersectBy(completed, step => step.Name))
         {
             await Until.HoldsAsync(
