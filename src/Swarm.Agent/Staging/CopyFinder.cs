@@ -54,7 +54,7 @@ internal sealed class CopyFinder(
         ];
     }
 
-    /// <summary>Says which of this agent's results no other member holds; empty if none, or if it is alone.</summary>
+    /// <summary>Says which results that this agent made or keeps no other holds; empty if it is alone.</summary>
     internal async Task<string> DescribeSoleCopiesAsync(CancellationToken cancellationToken)
     {
         using CancellationTokenSource limit = new(s_soleCopiesTimeout, time);
@@ -92,6 +92,14 @@ internal sealed class CopyFinder(
             held.Add((reference, [.. digests]));
         }
 
+        // The sets of a retired agent, or of one that has been lost since.
+        held.AddRange(
+            from set in fabric.Store.Copies.All
+            where set.Origin != self.Agent
+            from file in ContentProtection.Listed(set.List, fabric.Store.TryOpen)
+            where file is { Path: "", SizeBytes: > 0 }
+            group file.Digest by set.Campaign into kept
+            select (kept.Key.Text, kept.ToArray()));
         HashSet<Digest> here = [.. await HeldAsync([.. held.SelectMany(one => one.Digests)], cancellationToken)];
         await survey.FindAsync(here, new HashSet<AgentId>(), _ => false, cancellationToken);
         return

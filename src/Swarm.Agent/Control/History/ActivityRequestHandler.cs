@@ -107,19 +107,25 @@ internal sealed class ActivityRequestHandler(
         CampaignOwner caller,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        (ActivityId id, Attempt attempt) = await reader.QueryAsync(
+        (ActivityId id, Attempt attempt, bool hasLog) = await reader.QueryAsync(
             (core, _) =>
             {
                 (CampaignQueries campaign, int index) = Find(core.Queries, request.Campaign, request.Activity);
                 CampaignAccess.Require(caller, campaign, "read its logs");
                 return (
                     new ActivityId(campaign.Graph.Id, index),
-                    request.Attempt > 0 ? new Attempt(request.Attempt) : campaign.Activity(index).Attempt);
+                    request.Attempt > 0 ? new Attempt(request.Attempt) : campaign.Activity(index).Attempt,
+                    campaign.Graph.Activities[index].Plugin != Expansion.Plugin);
             },
             cancellationToken);
         if (request.Follow)
         {
             await WhenAssignedAsync(id, attempt, cancellationToken);
+        }
+
+        if (!hasLog)
+        {
+            yield break;
         }
 
         AgentId? holder = watch.HolderOf(id, attempt) ?? await reader.QueryAsync(

@@ -317,7 +317,8 @@ internal sealed class InputPlanner(
         DataRequest need = new(0, digest, null, file.SizeBytes) { Producer = order.Activity with { Index = producer } };
         return EnsureAsync(
             digest,
-            $"'{Printable.Of(file.Target)}' of activity '{Printable.Of(_graph.Activities[producer].Name)}' "
+            $"{(file.Target.Length == 0 ? "a file" : $"'{Printable.Of(file.Target)}'")} of activity "
+            + $"'{Printable.Of(_graph.Activities[producer].Name)}' "
             + $"(content {digest.Short}), made by agent '{produced.Holder}'",
             producer,
             () => fetcher.FetchAsync(need, _campaign, cancellationToken));
