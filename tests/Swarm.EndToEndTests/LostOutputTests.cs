@@ -71,10 +71,35 @@ public sealed class LostOutputTests(TestPrograms programs, ITestOutputHelper out
         Assert.Equal(["a"], await HoldersAsync("shared"));
         JsonElement listed = await swarm.JsonAsync("data", "ls", id, "--all", "--agent", "a");
         Assert.Equal(["", "a"], listed.EnumerateArray().Select(row => row.GetProperty("agent").GetString() ?? ""));
+        string shown = (await swarm.RunAsync("campaign", "show", id, "--agent", "a")).Output;
+        Assert.Contains("(2 B, lost with b", shown, StringComparison.Ordinal);
+        Assert.Contains($"swarm campaign retry {id}", shown, StringComparison.Ordinal);
 
         async Task<IEnumerable<string>> HoldersAsync(string activity) =>
             (await swarm.JsonAsync("data", "locate", $"{id}/{activity}", "--agent", "a"))[0]
                 .GetProperty("agents").EnumerateArray().Select(agent => agent.GetString()!);
+    }
+
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    public async Task The_results_of_a_retired_agent_are_shown_saved_and_guarded_at_their_new_holder()
+    {
+        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a", "b", "c");
+        string id = await swarm.DispatchAsync(
+            "a", "retired", "--bash", "make", "echo 1 > x; chmod 755 x", "--writes", "x", "--on", "b");
+        await swarm.WaitForEndAsync(id, "b");
+        (await swarm.RunAsync("agent", "drain", "a")).AssertSuccess();
+
+        (await swarm.RunAsync("agent", "retire", "b")).AssertSuccess();
+        await swarm.WaitForViewAsync("a", "a", "c");
+
+        string shown = (await swarm.RunAsync("campaign", "show", id, "--agent", "a")).Output;
+        Assert.Contains("(2 B, a copy on c", shown, StringComparison.Ordinal);
+        CommandResult said = (await swarm.RunAsync("agent", "drain", "c")).AssertSuccess();
+        Assert.Contains($"Only agent 'c' holds the outputs of {id}. ", said.Error, StringComparison.Ordinal);
+        (await swarm.RunAsync("data", "get", $"{id}/make", swarm.Home.File("x"), "--agent", "a")).AssertSuccess();
+        int mode = (int)File.GetUnixFileMode(swarm.Home.File("x"));
+        Assert.Equal((mode & 0x124) >> 2, mode & 0x49);
     }
 
     private static async Task DrainAsync(TestSwarm swarm, string one, string other, params string[] flags)

@@ -65,7 +65,13 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
         }
 
         new FailureGroups(id, context.AgentFlag).AddTo(overview, failed, report.RootCause);
-        overview.Lines("", "outputs", Outputs(report));
+        OutputWhereabouts places = await OutputWhereabouts.ReadAsync(client, report, cancellationToken);
+        overview.Lines("", "outputs", Outputs(report, places));
+        if (report.Published.Any(places.IsLost))
+        {
+            overview.Lines("", "make the lost outputs again", [$"swarm campaign retry {id}{context.AgentFlag}"]);
+        }
+
         if (summary.State == ActivityState.Failed)
         {
             string file = ShellWords.Join([File, .. Flags]);
@@ -110,11 +116,11 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
     }
 
     // Lines and not a table, because a table would wrap a long path.
-    private string[] Outputs(CampaignReport report)
+    private string[] Outputs(CampaignReport report, OutputWhereabouts places)
     {
         int shown = IsSummary ? MaxOutputs : report.Published.Count;
         IEnumerable<string> lines = report.Published.Take(shown).Select(file =>
-            $"{Printable.Of(file.Path, 4096)}  ({Quantities.Bytes(file.File.SizeBytes)} on {Printable.Of(file.Agent)}"
+            $"{Printable.Of(file.Path, 4096)}  ({Quantities.Bytes(file.File.SizeBytes)}{places.Describe(file)}"
             + (IsSummary ? ")" : $", SHA-256 {file.File.Digest})"));
         return report.Published.Count > shown
             ? [.. lines, $"and more: swarm data ls {report.Summary.Id}{context.AgentFlag}"]

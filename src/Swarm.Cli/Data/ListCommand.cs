@@ -14,7 +14,7 @@ internal static class ListCommand
     /// <summary>The command's options.</summary>
     internal sealed record Options(string Reference, OutputScope Scope, IReadOnlyList<string> Where);
 
-    private sealed record Row(string Activity, string Agent, OutputFile File);
+    private sealed record Row(string Activity, string[] Holders, OutputFile File);
 
     internal static Command Create(CommandBinder binder)
     {
@@ -64,7 +64,7 @@ internal static class ListCommand
                 RefPath.Join($"{id}/@{activity.Index}", parts.ElementAtOrDefault(2) ?? ""), cancellationToken);
             ILookup<Digest, string> holders = places.Locations.ToLookup(copy => copy.Digest, copy => copy.Agent);
             rows.AddRange(places.Files.Where(file => selected?[activity.Index].Contains(file.Path) ?? true)
-                .Select(file => new Row(activity.Name, HolderAmong(holders[file.Digest], activity.Agent), file)));
+                .Select(file => new Row(activity.Name, [.. ProducerFirst(holders[file.Digest], activity)], file)));
         }
 
         context.Output.Write(Report.OfList(Grid.Of(
@@ -73,9 +73,10 @@ internal static class ListCommand
             new("activity", "", row => Cell.Of(row.Activity)),
             new("path", "", row => Cell.Of(row.File.Path)),
             new("sizeBytes", "size", row => Cell.Bytes(row.File.SizeBytes), IsNumber: true),
-            new("agent", "agent", row => Cell.Of(row.Agent)),
+            new("agent", "", row => Cell.Of(row.Holders.FirstOrDefault(""))),
+            new("agents", "agent", row => Cell.Of(row.Holders)),
             new("sha256", "", row => Cell.Of(row.File.Digest.ToString())))));
-        context.Terminal.Warn(LocateCommand.WarningsFor(rows.Count(row => row.Agent.Length == 0)));
+        context.Terminal.Warn(LocateCommand.WarningsFor(rows.Count(row => row.Holders.Length == 0)));
         if (rows.Count == 0 && options.Scope == OutputScope.Final)
         {
             context.Terminal.WriteMessage(GetCommand.NoResults(id, context));
@@ -89,8 +90,8 @@ internal static class ListCommand
         return ExitCode.Done;
     }
 
-    private static string HolderAmong(IEnumerable<string> holders, string producer) =>
-        holders.Contains(producer) ? producer : holders.FirstOrDefault("");
+    private static IEnumerable<string> ProducerFirst(IEnumerable<string> holders, ActivitySummary activity) =>
+        holders.Distinct().OrderBy(holder => holder != activity.Agent);
 
     private static (string Key, string Value) ParseCondition(string text) =>
         text.Split('=', 2) is [var key, var value] && MetadataLimits.IsKey(key)

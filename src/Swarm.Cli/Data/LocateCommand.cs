@@ -49,5 +49,5 @@ internal static class LocateCommand
 
     /// <summary>The warning about a number of files without a holder, if there are any.</summary>
     internal static string[] WarningsFor(int lost) => lost == 0 ? []
-        : [$"no running agent holds {lost} of these files; start the agent that made them, or use 'campaign retry'"];
+        : [$"no running agent holds {lost} of these files; start an agent that had them, or use 'campaign retry'"];
 }

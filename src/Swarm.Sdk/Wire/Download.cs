@@ -128,7 +128,10 @@ internal sealed class Download(SwarmClient client, string reference)
 
             if (file.Executable && !OperatingSystem.IsWindows())
             {
-                File.SetUnixFileMode(temporary, File.GetUnixFileMode(temporary) | UnixFileMode.UserExecute);
+                // Those who may read a program may run it.
+                UnixFileMode mode = File.GetUnixFileMode(temporary);
+                UnixFileMode readers = mode & (UnixFileMode.UserRead | UnixFileMode.GroupRead | UnixFileMode.OtherRead);
+                File.SetUnixFileMode(temporary, mode | UnixFileMode.UserExecute | (UnixFileMode)((int)readers >> 2));
             }
 
             File.Move(temporary, target, overwrite: true);
