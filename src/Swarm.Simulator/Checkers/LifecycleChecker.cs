@@ -357,8 +357,9 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
     private string? OnClosed(
         AgentInput.LogEntryRead entry, ActivityId activity, Lifecycle lifecycle, CampaignChange change)
     {
-        if (entry.Event is LogEntry.CampaignRetried && lifecycle.State.IsFinal()
-            && change.State == ActivityState.Created)
+        if (entry.Event is LogEntry.CampaignRetried retried && change.State == ActivityState.Created
+            && (lifecycle.State.IsFinal() || (lifecycle.State == ActivityState.Queued && retried.Lost.Any(
+                lost => _graphs[activity.Campaign].Parents(activity.Index).Contains(lost.Producer)))))
         {
             return null;
         }
