@@ -35,6 +35,11 @@ public sealed class BackgroundWriterTests : IAsyncLifetime
     public Task A_writer_is_waited_for(string line) => AssertWholeAsync(Bash(line));
 
     [Fact]
+    [Trait("Tier", "Full")]
+    public Task So_is_a_substituted_process_that_moves_its_file_into_place_late() =>
+        AssertWholeAsync(Bash("echo 1 > >({ cat; sleep 3; echo 2; } > part; mv part d/out)"));
+
+    [Fact]
     public Task So_is_the_writer_of_a_file_that_a_pattern_matches() => AssertWholeAsync(
         Bash($"echo 1 > >({Late} > d/out)") with { Outputs = [], OutputPatterns = [new OutputPattern("d/o*")] });
 

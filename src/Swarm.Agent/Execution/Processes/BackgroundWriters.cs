@@ -16,7 +16,7 @@ internal sealed class BackgroundWriters(string runFolder, Predicate<string> isOu
     private const int MaxProcesses = 4096;
     private const string Pipe = "pipe:";
 
-    // How long a process that computes, or reads the rest of a pipe, is given to open an output.
+    // How long a process that computes is given to open an output.
     private static readonly TimeSpan s_settleTime = TimeSpan.FromSeconds(2);
 
     /// <summary>The least time that writers get. They get as long as their program ran, if that is longer.</summary>
@@ -55,11 +55,14 @@ internal sealed class BackgroundWriters(string runFolder, Predicate<string> isOu
         int busyPolls = 0;
         for (int poll = 1; ; poll++)
         {
-            (string? writing, bool isBusy) = Inspect(left, []);
-            busyPolls += left.Any(IsRunning) ? 1 : 0;
+            (string? writing, bool isDraining) = Inspect(left, []);
+            bool isRunning = left.Any(IsRunning);
+            busyPolls += isRunning ? 1 : 0;
             TimeSpan waited = time.GetElapsedTime(start);
             lastWrite = writing is null ? lastWrite : waited;
-            bool isIdle = writing is null && (!isBusy || waited - lastWrite > s_settleTime || ran + waited > limit);
+            bool isOver = ran + waited > limit || (waited > MinWait && waited > ran);
+            bool mayWrite = isDraining || (isRunning && waited - lastWrite <= s_settleTime);
+            bool isIdle = writing is null && (!mayWrite || isOver);
 
             // One look can miss a process that starts or ends meanwhile.
             if (isIdle && wasIdle)
@@ -67,7 +70,6 @@ internal sealed class BackgroundWriters(string runFolder, Predicate<string> isOu
                 return null;
             }
 
-            bool isOver = ran + waited > limit || (waited > MinWait && waited > ran);
             if (isOver && 2 * busyPolls < poll && SizeOf(streams) == streamBytes && Inspect(left, streams) is (null, _))
             {
                 return null;
@@ -107,14 +109,13 @@ internal sealed class BackgroundWriters(string runFolder, Predicate<string> isOu
         return left;
     }
 
-    private (string? Writing, bool IsBusy) Inspect(List<int> processes, string[] ignored)
+    // A process that reads a pipe which nobody writes any more is finishing the work of its script.
+    private (string? Writing, bool IsDraining) Inspect(List<int> processes, string[] ignored)
     {
         HashSet<string> read = new(StringComparer.Ordinal);
         HashSet<string> written = new(StringComparer.Ordinal);
-        bool isBusy = false;
         foreach (int pid in processes)
         {
-            isBusy |= IsRunning(pid);
             foreach ((string descriptor, string path, bool isWritable) in ProcessTable.OpenFilesOf(pid))
             {
                 if (isWritable && isOutput(path) && !ignored.Contains(path))
@@ -130,6 +131,6 @@ internal sealed class BackgroundWriters(string runFolder, Predicate<string> isOu
             }
         }
 
-        return (null, isBusy || !read.IsSubsetOf(written));
+        return (null, !read.IsSubsetOf(written));
     }
 }
