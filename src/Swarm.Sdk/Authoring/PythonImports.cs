@@ -29,14 +29,22 @@ internal sealed partial class PythonImports(CampaignFolder folder, IReadOnlyList
 
         foreach (ActivityInput script in activity.Inputs)
         {
-            if (script is { Executable: true, Ref: DataRef.Relative { Path: var path } }
-                && path.EndsWith(Extension, StringComparison.Ordinal) && ImportsOf(path) is { Count: > 0 } files)
+            if (script.Ref is DataRef.Relative { Path: var path } && path.EndsWith(Extension, StringComparison.Ordinal)
+                && (script.Executable || IsRunBy(activity, script.Name)) && ImportsOf(path) is { Count: > 0 } files)
             {
                 activity = WithFiles(activity, FolderOf(path), FolderOf(script.Name), files);
             }
         }
 
         return activity;
+    }
+
+    // Another .py file may be data, and its neighbours must not appear in the workspace.
+    private static bool IsRunBy(ActivitySpec activity, string name)
+    {
+        string command = string.Join(' ', activity.Arguments.Concat(activity.Options.Values));
+        return command.IndexOf("python", StringComparison.Ordinal) is >= 0 and int interpreter
+            && command.IndexOf(name, interpreter, StringComparison.Ordinal) >= 0;
     }
 
     private static string FolderOf(string path) => path[..Math.Max(0, path.LastIndexOf('/'))];

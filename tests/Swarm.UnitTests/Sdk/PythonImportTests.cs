@@ -40,6 +40,17 @@ public sealed class PythonImportTests : IDisposable
         Assert.All(added, input => Assert.Equal($"scripts/{input.Name}", input.Ref.ToString()));
     }
 
+    [Theory]
+    [InlineData("python3 -u s/main.py", "s/main.py s/a.py")]
+    [InlineData("wc -l s/main.py", "s/main.py")]
+    public async Task A_file_that_is_read_is_a_script_if_the_command_gives_it_to_Python(string line, string expected)
+    {
+        Write("main.py", "import a");
+        _campaign.Bash("run", line).Reads(new Input("scripts/main.py").As("s/main.py"));
+
+        Assert.Equal(expected, string.Join(' ', (await FreezeAsync()).Activities[0].Inputs.Select(one => one.Name)));
+    }
+
     [Fact]
     public async Task An_input_of_the_same_name_takes_precedence()
     {
