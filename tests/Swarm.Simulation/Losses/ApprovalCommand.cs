@@ -18,12 +18,13 @@ public static class ApprovalCommand
     /// <param name="isResumed">Whether a second campaign resumes the first. Otherwise the draft is lost.</param>
     /// <param name="isChanged">Whether that publishes something else, or the draft is made with other bytes.</param>
     /// <param name="protocol">The swarm's protocol version.</param>
+    /// <param name="reviews">How many activities in a row derive from the draft what the owner looks at.</param>
     /// <exception cref="SimulationException">A checker failed.</exception>
-    public static int CountRequests(bool isResumed, bool isChanged, int protocol)
+    public static int CountRequests(bool isResumed, bool isChanged, int protocol, int reviews = 0)
     {
         Capabilities offer = new(["noop"], [], [], new Resources(1000), 1000);
-        LogEntry.CampaignSubmitted first = Campaign("first", "a", null);
-        LogEntry.CampaignSubmitted second = Campaign("second", isChanged ? "b" : "a", first.Graph.Id);
+        LogEntry.CampaignSubmitted first = Campaign("first", "a", null, reviews);
+        LogEntry.CampaignSubmitted second = Campaign("second", isChanged ? "b" : "a", first.Graph.Id, reviews);
         Simulator simulator = new(1, new SimOptions
         {
             Scale = new SimScale(1, 1, 1, 1, 0),
@@ -42,6 +43,12 @@ public static class ApprovalCommand
         while (world.User.Completed < world.Campaigns)
         {
             simulator.Rest(StepMicros);
+            if (requests == 1 && isChanged && !isResumed && protocol >= ProtocolVersion.OutdatedReaders
+                && queries.Find(first.Graph.Id)!.Activity(2).State == ActivityState.Completed)
+            {
+                throw world.Monitor.Violation("a draft that nobody has approved is published");
+            }
+
             foreach (CampaignId id in queries.Campaigns.Where(id => queries.Find(id)!.AwaitsApproval(1)))
             {
                 if (requests++ == 0 && !isResumed)
@@ -63,10 +70,13 @@ public static class ApprovalCommand
 
     internal static int Run(Action<string> write)
     {
-        (bool, bool)[] cases = [(false, false), (false, true), (true, false), (true, true)];
-        foreach ((bool isResumed, bool isChanged) in cases)
+        (bool, bool, int)[] cases =
+        [
+            (false, false, 0), (false, true, 0), (true, false, 0), (true, true, 0), (false, false, 2), (false, true, 2),
+        ];
+        foreach ((bool isResumed, bool isChanged, int reviews) in cases)
         {
-            int requests = CountRequests(isResumed, isChanged, ProtocolVersion.Latest);
+            int requests = CountRequests(isResumed, isChanged, ProtocolVersion.Latest, reviews);
             if (requests != (isChanged ? 2 : 1))
             {
                 write($"seed 1: the owner is asked {requests} times (resumed: {isResumed}, changed: {isChanged})");
@@ -78,13 +88,15 @@ public static class ApprovalCommand
         return 0;
     }
 
-    private static LogEntry.CampaignSubmitted Campaign(string id, string argument, CampaignId? resumes)
+    private static string ViewOf(int depth) => depth == 0 ? "draft" : $"view{depth}";
+
+    private static LogEntry.CampaignSubmitted Campaign(string id, string argument, CampaignId? resumes, int reviews)
     {
         ActivitySpec step = new() { Name = "draft", Plugin = "noop", TimeLimit = TimeSpan.FromMinutes(1) };
         ActivitySpec[] steps =
         [
             step with { Outputs = [new DataRef.Relative("x")] },
-            step with { Name = "review", NeedsApproval = true, After = ["draft"] },
+            step with { Name = "review", NeedsApproval = true, After = [ViewOf(reviews)] },
             step with
             {
                 Name = "publish",
@@ -92,6 +104,12 @@ public static class ApprovalCommand
                 After = ["review"],
                 Inputs = [new ActivityInput(new DataRef.Output("draft", "x"), "x")],
             },
+            .. Enumerable.Range(1, reviews).Select(i => step with
+            {
+                Name = ViewOf(i),
+                Inputs = [new ActivityInput(new DataRef.Output(ViewOf(i - 1), "x"), "in")],
+                Outputs = [new DataRef.Relative("x")],
+            }),
         ];
         CampaignGraph graph = CampaignGraph.Create(CampaignId.Parse(id), id, steps, [], new() { ResumeFrom = resumes });
         return new(graph, Digest.Of([1]));

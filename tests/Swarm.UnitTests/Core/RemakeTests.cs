@@ -5,6 +5,7 @@ using Swarm.Core.Primitives;
 using Swarm.Core.State.Ledger;
 using Swarm.Model;
 using Swarm.Simulation;
+using Swarm.Simulation.Losses;
 using Xunit;
 using static Swarm.Model.ActivityState;
 
@@ -62,6 +63,12 @@ public sealed class RemakeTests
             Assert.Equal("'two' was made again, and its outputs differ", campaign.RerunReason(2));
         }
     }
+
+    [Theory]
+    [InlineData(false, 1)]
+    [InlineData(true, 2)]
+    public void An_approval_of_what_was_derived_from_a_changed_result_is_asked_for_again(bool isChanged, int asked) =>
+        Assert.Equal(asked, ApprovalCommand.CountRequests(false, isChanged, ProtocolVersion.Latest, reviews: 2));
 
     [Fact]
     public void An_older_protocol_has_no_such_rules()

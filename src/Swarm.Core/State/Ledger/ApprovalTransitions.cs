@@ -34,10 +34,9 @@ internal static class ApprovalTransitions
 
     /// <summary>
     /// Withdraws the approvals of a result that was just made again with other content, if they still hold work back
-    /// or <paramref name="isReadAgain"/> says that activities run again with it.
+    /// or it has outdated <paramref name="readers"/>, and the approvals of those.
     /// </summary>
-    internal static int[] WithdrawOutdated(
-        CampaignLedger ledger, CampaignRecord campaign, int producer, bool isReadAgain)
+    internal static int[] WithdrawOutdated(CampaignLedger ledger, CampaignRecord campaign, int producer, int[] readers)
     {
         if (campaign.Activities[producer].Attempt == Attempt.First)
         {
@@ -48,8 +47,10 @@ internal static class ApprovalTransitions
         int[] outdated = [.. campaign.Graph.Children(producer).ToArray().Where(child => IsGiven(ledger, campaign, child)
             && campaign.Reuse.ReplacedInput(child, producer) is { } approved
             && Fingerprint.ProducedDigest(approved, "") != Fingerprint.ProducedDigest(outputs, "")
-            && (isReadAgain
+            && (readers.Length > 0
                 || campaign.Graph.Children(child).ToArray().Any(next => RecomputePlan.NeedsInputs(campaign, next))))];
+        outdated = [.. outdated.Union(readers.SelectMany(reader => campaign.Graph.Children(reader).ToArray())
+            .Where(child => IsGiven(ledger, campaign, child)))];
         Array.ForEach(outdated, approval => campaign.Gates.Remove(approval));
         return outdated;
     }

@@ -604,7 +604,7 @@ internal sealed partial class CampaignLedger
         RecordChange(
             campaign, index, ActivityState.Completed, applied, ChangeReason.None with { Figures = succeeded.Figures });
         int[] readers = OutdatedReaders.Of(this, campaign, index);
-        int[] outdated = ApprovalTransitions.WithdrawOutdated(this, campaign, index, readers.Length > 0);
+        int[] outdated = ApprovalTransitions.WithdrawOutdated(this, campaign, index, readers);
         foreach (int child in campaign.Graph.Children(index))
         {
             if (campaign.Activities[child].State == ActivityState.Created

@@ -8,10 +8,21 @@ namespace Swarm.Core.State.Ledger;
 /// </summary>
 internal static class OutdatedReaders
 {
-    /// <summary>The activities that have read, or are reading, other content than a producer has just made.</summary>
-    internal static int[] Of(CampaignLedger ledger, CampaignRecord campaign, int producer) =>
-        ledger.Protocol < ProtocolVersion.OutdatedReaders || campaign.Activities[producer].Attempt == Attempt.First
-            ? [] : [.. campaign.Graph.Children(producer).ToArray().Where(one => IsOutdated(campaign, one, producer))];
+    /// <summary>
+    /// The activities that have read, or are reading, other content than a producer has just made, and those that
+    /// carry their outputs on to an approval.
+    /// </summary>
+    internal static int[] Of(CampaignLedger ledger, CampaignRecord campaign, int producer)
+    {
+        if (ledger.Protocol < ProtocolVersion.OutdatedReaders || campaign.Activities[producer].Attempt == Attempt.First)
+        {
+            return [];
+        }
+
+        int[] direct =
+            [.. campaign.Graph.Children(producer).ToArray().Where(one => IsOutdated(campaign, one, producer))];
+        return [.. direct.Union(UnderReview(campaign, direct))];
+    }
 
     /// <summary>Withdraws their results and attempts. That uses up neither their retries nor their releases.</summary>
     internal static void RunAgain(
@@ -44,21 +55,48 @@ internal static class OutdatedReaders
     internal static string Explain(CampaignRecord campaign, int producer) =>
         $"'{campaign.Graph.Activities[producer].Name}' was made again, and its outputs differ";
 
-    // A hook runs only for its event, and an approval is asked for again only while it holds work back.
+    // These cannot wait for their turn: meanwhile the earlier version could be approved, and release the new one.
+    private static SortedSet<int> UnderReview(CampaignRecord campaign, int[] outdated)
+    {
+        SortedSet<int> below = Closure(outdated, index => campaign.Graph.Children(index).ToArray()
+            .Where(child => HasRead(campaign, child) && campaign.ProducersOf(child).Contains(index)));
+        return Closure(
+            below.Where(index => campaign.Graph.Children(index).ToArray()
+                .Any(child => campaign.Graph.Activities[child].NeedsApproval)),
+            index => campaign.ProducersOf(index).Where(below.Contains));
+    }
+
+    private static SortedSet<int> Closure(IEnumerable<int> start, Func<int, IEnumerable<int>> next)
+    {
+        SortedSet<int> found = [.. start];
+        Stack<int> open = new(found);
+        while (open.TryPop(out int index))
+        {
+            foreach (int other in next(index).Where(found.Add))
+            {
+                open.Push(other);
+            }
+        }
+
+        return found;
+    }
+
+    // A hook runs only for its event, and approvals have rules of their own.
+    private static bool HasRead(CampaignRecord campaign, int reader) =>
+        campaign.Graph.Activities[reader] is { Hook: null } and not { NeedsApproval: true, Outputs.Count: 0 }
+        && campaign.Activities[reader].State is var state && (state == ActivityState.Completed || state.IsOpen());
+
     private static bool IsOutdated(CampaignRecord campaign, int reader, int producer)
     {
-        ActivitySpec spec = campaign.Graph.Activities[reader];
-        ActivityState state = campaign.Activities[reader].State;
-        if (spec.Hook is not null || spec is { NeedsApproval: true, Outputs.Count: 0 }
-            || !(state == ActivityState.Completed || state.IsOpen())
-            || campaign.Reuse.ReplacedInput(reader, producer) is not { } read)
+        if (!HasRead(campaign, reader) || campaign.Reuse.ReplacedInput(reader, producer) is not { } read)
         {
             return false;
         }
 
         string name = campaign.Graph.Activities[producer].Name;
         OutputManifest made = campaign.Activities[producer].Outputs!;
-        return spec.Inputs.Any(input => input.Ref is DataRef.Output output && output.Activity == name
+        return campaign.Graph.Activities[reader].Inputs.Any(input =>
+            input.Ref is DataRef.Output output && output.Activity == name
             && Fingerprint.ProducedDigest(read, output.Path) != Fingerprint.ProducedDigest(made, output.Path));
     }
 }
