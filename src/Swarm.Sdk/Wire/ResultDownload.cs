@@ -73,6 +73,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
             lock (_lock)
             {
                 _missing[activity.Index] = $"'{Printable.Of(activity.Name, 60)}' on {activity.Agent}: {lost.Message}";
+                _names.Add(activity.Name);
             }
         }
     }
