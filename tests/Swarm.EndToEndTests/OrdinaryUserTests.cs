@@ -25,6 +25,23 @@ public sealed class OrdinaryUserTests(SoloSwarm solo, ITestOutputHelper output) 
         select $"{type.Name}.{test.Name}");
 
     [RequiresTool("nats-server", AsOrdinaryUser = true)]
+    public async Task An_activity_that_unlocks_and_changes_a_shared_input_fails_but_may_touch_it()
+    {
+        TestSwarm swarm = await solo.UseAsync();
+
+        string id = await swarm.DispatchAsync(
+            "solo", "unlocked",
+            "--bash", "one", "echo unlocked > f", "--writes", "f",
+            "--bash", "two", "echo touched > f", "--writes", "f",
+            "--bash", "change", "chmod u+w f; echo changed >> f", "--reads", "one",
+            "--bash", "touch", "touch f", "--reads", "two");
+
+        CampaignJson facts = await swarm.WaitForEndAsync(id, "solo");
+        Assert.Equal(("Failed", "Completed"), (facts.StateOf("change"), facts.StateOf("touch")));
+        Assert.Contains(".Writable()", facts.RootCause, StringComparison.Ordinal);
+    }
+
+    [RequiresTool("nats-server", AsOrdinaryUser = true)]
     public async Task An_activity_cannot_change_an_input_that_it_shares_with_others()
     {
         TestSwarm swarm = await solo.UseAsync();

@@ -230,6 +230,7 @@ internal sealed class DataFabric : IAsyncDisposable
     internal async ValueTask<OutputManifest> CollectOutputsAsync(
         Workspace workspace, Func<OutputManifest, Task> claim, CancellationToken cancellationToken)
     {
+        await SharedInputCheck.RequireUnchangedAsync(workspace, cancellationToken);
         IReadOnlyList<OutputFile> outputs = await _collector.CollectAsync(workspace, cancellationToken);
         outputs = await RemadeOutputs.AsBeforeAsync(outputs, workspace.Order.EarlierOutputs, this, cancellationToken);
         OutputManifest manifest = await _collector.RecordAsync(outputs, workspace, cancellationToken);

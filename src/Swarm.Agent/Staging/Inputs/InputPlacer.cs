@@ -48,6 +48,12 @@ internal sealed class InputPlacer(
         }
 
         workspace.NoteInputs(plans.SelectMany(files => files).Select(file => file.Target));
+        workspace.SharedInputs =
+        [
+            .. from file in plans.Where((_, i) => !Inputs[i].IsWritable).SelectMany(files => files)
+               where file is { Digest: not null, IsDirectory: false }
+               select (file.Target, file.Digest!.Value),
+        ];
         return staged;
     }
 

@@ -72,6 +72,9 @@ internal sealed class Workspace
     /// <summary>The modes that its program gave the output files, by their paths in the manifest.</summary>
     internal Dictionary<string, ushort> OutputModes => field ??= new(StringComparer.Ordinal);
 
+    /// <summary>The inputs that may be links to stored content, by their paths from the working directory.</summary>
+    internal IReadOnlyList<(string Name, Digest Digest)> SharedInputs { get; set; } = [];
+
     /// <summary>The stored outputs that it publishes; empty until they have been collected.</summary>
     internal IReadOnlyList<PublishItem> Published { get; set; } = [];
 

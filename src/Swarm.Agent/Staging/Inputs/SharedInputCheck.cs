@@ -1,0 +1,32 @@
+using Swarm.Agent.Platform;
+using Swarm.Agent.Storage;
+using Swarm.Agent.Storage.Content;
+using Swarm.Agent.Storage.Workspaces;
+
+namespace Swarm.Agent.Staging.Inputs;
+
+/// <summary>
+/// Finds a shared input that a program has made writable and changed. Its hard links are the stored content, the
+/// published file and the inputs of other attempts.
+/// </summary>
+internal static class SharedInputCheck
+{
+    /// <summary>Checks the inputs of a program that has ended. Only a file whose seal is broken is hashed.</summary>
+    /// <exception cref="SwarmException">One was changed.</exception>
+    internal static async Task RequireUnchangedAsync(Workspace workspace, CancellationToken cancellationToken)
+    {
+        foreach ((string name, Digest digest) in workspace.SharedInputs)
+        {
+            string path = workspace.PathOf(name);
+            if (FileCalls.Stat(path, follow: false) is { IsFile: true, Links: > 1 } facts
+                && !ContentSeal.IsIntact(facts, digest) && FileCalls.MayRead(path)
+                && (await FileHasher.HashAsync(path, cancellationToken)).Digest != digest)
+            {
+                throw new SwarmException(
+                    ErrorCode.OutputRejected,
+                    $"the shared input '{Printable.Of(name)}' was changed in place, and with it the file that its "
+                    + "producer published here; ask for a private copy with .Writable() wherever it is changed");
+            }
+        }
+    }
+}
