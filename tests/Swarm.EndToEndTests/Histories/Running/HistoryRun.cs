@@ -281,12 +281,24 @@ internal sealed class HistoryRun
         foreach (ActivitySummary row in (await ShowAsync())?.Activities ?? [])
         {
             if (row is { Code: ErrorCode.AwaitsApproval, State: ActivityState.Created }
-                && await _swarm.Queries.QueryAsync(Founder, (client, ct) => round.Rejects(row.Name)
-                    ? client.RejectAsync(Campaign, row.Name, "", ct)
-                    : client.ApproveAsync(Campaign, row.Name, "", ct)))
+                && await TryDecideAsync(round, row.Name))
             {
                 _approvals.Add(new Witness(row.Name, "", ""));
             }
+        }
+    }
+
+    private async Task<bool> TryDecideAsync(Round round, string approval)
+    {
+        try
+        {
+            return await _swarm.Queries.QueryAsync(Founder, (client, ct) => round.Rejects(approval)
+                ? client.RejectAsync(Campaign, approval, "", ct) : client.ApproveAsync(Campaign, approval, "", ct));
+        }
+        catch (SwarmException early) when (early.Message.Contains("decision yet", StringComparison.Ordinal))
+        {
+            // What it waited for is being made again.
+            return false;
         }
     }
 
