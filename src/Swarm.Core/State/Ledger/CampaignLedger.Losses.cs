@@ -29,6 +29,21 @@ internal sealed partial class CampaignLedger
     internal bool ReportsLosses(LogEntry.CampaignRetried retried) =>
         retried.Lost.Count > 0 && _protocol >= ProtocolVersion.RetryOfLosses;
 
+    /// <summary>
+    /// Updates the urgency of the results that are made again, after a generator has added activities below them. An
+    /// agent that loads a snapshot computes it from the grown graph too.
+    /// </summary>
+    internal void RerankRemade(CampaignRecord campaign)
+    {
+        for (int i = 0; i < campaign.Activities.Length; i++)
+        {
+            if (campaign.Activities[i] is { State: ActivityState.Queued, Attempt.Number: > 1 })
+            {
+                Ready.Rerank(campaign, i, _policy.Urgency(campaign.Work(i)));
+            }
+        }
+    }
+
     /// <summary>Ends the waits for agents that are members again or are evicted.</summary>
     internal void EndWaits()
     {

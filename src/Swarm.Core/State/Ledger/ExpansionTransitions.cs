@@ -47,6 +47,7 @@ internal static class ExpansionTransitions
         }
 
         applied.Grown.Add(campaign);
+        ledger.RerankRemade(campaign);
         for (int added = first; added < campaign.Activities.Length; added++)
         {
             ledger.RecordChange(campaign, added, ActivityState.Created, applied, ChangeReason.None);

@@ -59,6 +59,16 @@ internal sealed class ReadySet(ISchedulingPolicy policy)
         _added++;
     }
 
+    /// <summary>Gives a ready activity another urgency. The shares and their turns stay as they are.</summary>
+    internal void Rerank(CampaignRecord campaign, int index, long urgency)
+    {
+        ReadyQueue queue = QueueOf(campaign.Ready(index));
+        Invariant.That(queue.Remove(campaign, campaign.Ready(index)), "only a ready activity has an urgency");
+        campaign.Activities[index].Urgency = urgency;
+        queue.Add(campaign, campaign.Ready(index));
+        _isFreshComplete = false;
+    }
+
     /// <summary>Sets the position and time of the next entry, and the protocol version that applies to it.</summary>
     internal void BeginEntry(ulong sequence, long brokerMicros, int protocol)
     {
