@@ -233,7 +233,19 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
         entry.Event is LogEntry.Finished finished && finished.Runs.Any(run =>
             run.Outcome is ActivityOutcome.Succeeded && run.Attempt != Attempt.First
             && run.Activity.Campaign == reader.Campaign
-            && _graphs[reader.Campaign].Parents(reader.Index).Contains(run.Activity.Index));
+            && AncestorsOf(reader).Contains(run.Activity.Index));
+
+    private HashSet<int> AncestorsOf(ActivityId activity)
+    {
+        HashSet<int> found = [];
+        Stack<int> open = new([activity.Index]);
+        while (open.TryPop(out int index))
+        {
+            Array.ForEach([.. _graphs[activity.Campaign].Parents(index).ToArray().Where(found.Add)], open.Push);
+        }
+
+        return found;
+    }
 
     private string? OnQueued(ActivityId activity, Lifecycle lifecycle, CampaignChange change)
     {
