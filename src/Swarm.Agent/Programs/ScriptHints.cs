@@ -83,7 +83,8 @@ internal static partial class ScriptHints
         string line = FirstLineOf(path);
         bool hasInterpreter = line.StartsWith("#!", StringComparison.Ordinal);
         bool isShell = path.EndsWith(".sh", StringComparison.Ordinal) || ShellLine().IsMatch(line);
-        if (!name.Contains('/') && (hasInterpreter || facts.IsExecutable) && !line.EndsWith('\r') && Mentions(NotFound()))
+        if (!name.Contains('/') && (hasInterpreter || facts.IsExecutable) && !line.EndsWith('\r')
+            && Mentions(NotFound()))
         {
             return NotOnPath(name);
         }

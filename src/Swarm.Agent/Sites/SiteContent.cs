@@ -27,7 +27,7 @@ internal sealed class SiteContent(
     private static readonly TimeSpan s_retryDelay = TimeSpan.FromMilliseconds(250);
 
     public Task<bool> IsAnyLinkedAsync(CancellationToken cancellationToken) =>
-        log.QueryAsync(core => core.Queries.Sites.Links.Any(), cancellationToken);
+        log.QueryAsync(core => core.Queries.Sites.Links.Count > 0, cancellationToken);
 
     public async Task<long> ImportAsync(
         ActivityId producer, IEnumerable<(Digest Digest, long SizeBytes)> files, CancellationToken cancellationToken)

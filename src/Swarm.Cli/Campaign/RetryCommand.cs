@@ -4,7 +4,7 @@ using Swarm.Sdk;
 
 namespace Swarm.Cli.Campaign;
 
-/// <summary><c>swarm campaign retry</c>: runs unsuccessful activities again, and those whose results are lost.</summary>
+/// <summary><c>swarm campaign retry</c>: runs unsuccessful activities again, and those with lost results.</summary>
 internal static class RetryCommand
 {
     /// <summary>The command's options.</summary>

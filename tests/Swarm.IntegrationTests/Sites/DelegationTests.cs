@@ -188,7 +188,8 @@ public sealed class DelegationTests
         Assert.Contains("only the plugins 'noop', not 'shell'", await RefusalAsync(lab, "site:hpc"));
         await lab.RunAsync(Orders.Graph(
             [],
-            [.. Enumerable.Range(0, 3).Select(i => new ActivitySpec { Name = $"n{i}", Plugin = "noop" }.On("site:hpc"))]));
+            [.. Enumerable.Range(0, 3)
+                .Select(i => new ActivitySpec { Name = $"n{i}", Plugin = "noop" }.On("site:hpc"))]));
     }
 
     [RequiresTool("nats-server")]

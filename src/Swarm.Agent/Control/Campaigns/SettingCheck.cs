@@ -44,7 +44,7 @@ internal sealed class SettingCheck(PluginCatalog own)
 
     private static string CallOf(string variable) => $".Env(\"{Printable.Of(variable, 60)}\", ...)";
 
-    private IEnumerable<string> ObjectionsTo(ActivitySpec spec)
+    private List<string> ObjectionsTo(ActivitySpec spec)
     {
         // The options in a body are complete only when its item is known.
         bool isComplete = !spec.Options.Values.Any(Placeholders.Any.IsMatch);

@@ -5,7 +5,6 @@ using Swarm.Core.Local.Sites;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.Queries;
-using Swarm.Core.Settings;
 using Swarm.Core.State.Ledger;
 using Swarm.Core.State.Sites;
 using Swarm.Core.Views;
