@@ -147,7 +147,12 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
     {
         _certificates.OnSigned(draft);
         ThrowIfViolated(_agreement.OnSent(from, draft, _world));
-        ThrowIfViolated(_votes.OnSent(from, draft));
+
+        // A faulty agent may sign its proposal late, after it has left the ballot.
+        if (!from.Agent.IsByzantine || draft is not PeerMessage.Proposal)
+        {
+            ThrowIfViolated(_votes.OnSent(from, draft));
+        }
     }
 
     /// <summary>Called when a message is dropped for an invalid signature.</summary>
