@@ -70,6 +70,19 @@ public static class ApprovalCommand
 
     internal static int Run(Action<string> write)
     {
+        try
+        {
+            return RunCases(write);
+        }
+        catch (SimulationException violation)
+        {
+            write(violation.Message);
+            return 1;
+        }
+    }
+
+    private static int RunCases(Action<string> write)
+    {
         (bool, bool, int)[] cases =
         [
             (false, false, 0), (false, true, 0), (true, false, 0), (true, true, 0), (false, false, 2), (false, true, 2),
@@ -101,6 +114,7 @@ public static class ApprovalCommand
             {
                 Name = "publish",
                 Arguments = [argument],
+                Priority = 1,
                 After = ["review"],
                 Inputs = [new ActivityInput(new DataRef.Output("draft", "x"), "x")],
             },
