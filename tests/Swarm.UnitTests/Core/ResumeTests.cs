@@ -143,12 +143,16 @@ public sealed class ResumeTests
         Run(first, 0, _a, "old");
         Run(first, 1, _a);
         _log.Run(first.Graph, 2, _c, new ActivityOutcome.Released(ErrorCode.InputMissing, "gone", 0));
+
+        CampaignRecord meanwhile = Submit(first, steps);
+        Run(meanwhile, 0, _b, "new");
         Run(first, 0, _b, "new");
+        CampaignRecord later = Submit(first, steps);
+        Confirm(later, 0);
 
-        CampaignRecord second = Submit(first, steps);
-        Confirm(second, 0);
-
-        Assert.Equal("the output of 'one' changed", second.RerunReason(1));
+        Assert.Equal("the output of 'one' changed", meanwhile.RerunReason(1));
+        Assert.Equal("'one' was made again, and its outputs differ", first.RerunReason(1));
+        Assert.Equal("it did not complete in c0", later.RerunReason(1));
     }
 
     [Fact]
