@@ -127,6 +127,12 @@ internal sealed class SiteChecker
                 run => run.Activity == activity && run.Attempt == attempt && run.Outcome is ActivityOutcome.Succeeded),
             ActivityState.StagingIn or ActivityState.Running => isHeld,
 
+            // It has read an earlier version of a result that the site has made again.
+            ActivityState.Created when change.Code == ErrorCode.None && entry is LogEntry.DelegationsReported remade
+                && remade.Results.Any(run => run is { Outcome: ActivityOutcome.Succeeded, Attempt.Number: > 1 }
+                    && run.Activity.Campaign == change.Campaign
+                    && graph.Parents(change.Activity).Contains(run.Activity.Index)) => true,
+
             // Only what a site holds or produced is withdrawn, along with the readers that were ready.
             _ => was is ActivityState.Queued or ActivityState.Created || holder is { IsSite: true }
                 || change.State == ActivityState.Skipped,
