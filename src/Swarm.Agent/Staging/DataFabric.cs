@@ -232,7 +232,8 @@ internal sealed class DataFabric : IAsyncDisposable
     {
         await SharedInputCheck.RequireUnchangedAsync(workspace, cancellationToken);
         IReadOnlyList<OutputFile> outputs = await _collector.CollectAsync(workspace, cancellationToken);
-        outputs = await RemadeOutputs.AsBeforeAsync(outputs, workspace.Order.EarlierOutputs, this, cancellationToken);
+        outputs = await RemadeOutputs.AsBeforeAsync(
+            outputs, workspace.Order.EarlierOutputs, list => ReadListAsync(list, cancellationToken));
         OutputManifest manifest = await _collector.RecordAsync(outputs, workspace, cancellationToken);
         await claim(manifest);
         await _sender.SendAsync(workspace, cancellationToken);

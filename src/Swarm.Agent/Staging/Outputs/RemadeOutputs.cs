@@ -8,7 +8,7 @@ internal static class RemadeOutputs
 {
     /// <summary>The files in their earlier write order, if nothing else differs.</summary>
     internal static async Task<IReadOnlyList<OutputFile>> AsBeforeAsync(
-        IReadOnlyList<OutputFile> files, OutputManifest? earlier, DataFabric fabric, CancellationToken token)
+        IReadOnlyList<OutputFile> files, OutputManifest? earlier, Func<Digest, Task<IReadOnlyList<OutputFile>>> read)
     {
         if (earlier is not { Files: null } || earlier.Count != files.Count
             || earlier.TotalBytes != files.Sum(file => file.SizeBytes)
@@ -19,8 +19,7 @@ internal static class RemadeOutputs
 
         try
         {
-            Dictionary<OutputFile, OutputFile> before =
-                (await fabric.ReadListAsync(earlier.Digest, token)).ToDictionary(Unranked);
+            Dictionary<OutputFile, OutputFile> before = (await read(earlier.Digest)).ToDictionary(Unranked);
             return files.Select(Unranked).All(before.ContainsKey)
                 ? [.. files.Select(file => before[Unranked(file)])] : files;
         }
