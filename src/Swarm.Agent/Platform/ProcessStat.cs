@@ -10,6 +10,9 @@ namespace Swarm.Agent.Platform;
 /// <param name="Start">The start time, in clock ticks since boot.</param>
 public sealed record ProcessStat(char State, int Group, int Session, int Threads, long Start)
 {
+    /// <summary>The CPU time of the process and of the children that it has reaped, in clock ticks.</summary>
+    public long CpuTicks { get; init; }
+
     /// <summary>Whether the main thread has exited.</summary>
     public bool IsDead => State is 'Z' or 'X';
 
@@ -27,7 +30,10 @@ public sealed record ProcessStat(char State, int Group, int Session, int Threads
         // The name is in parentheses and may contain anything, so count fields from the last one.
         string[] fields = text[(text.LastIndexOf(')') + 2)..].Split(' ', 21);
         int Number(int field) => int.Parse(fields[field], CultureInfo.InvariantCulture);
-        return new ProcessStat(
-            fields[0][0], Number(2), Number(3), Number(17), long.Parse(fields[19], CultureInfo.InvariantCulture));
+        long Ticks(int field) => long.Parse(fields[field], CultureInfo.InvariantCulture);
+        return new ProcessStat(fields[0][0], Number(2), Number(3), Number(17), Ticks(19))
+        {
+            CpuTicks = Ticks(11) + Ticks(12) + Ticks(13) + Ticks(14),
+        };
     }
 }

@@ -12,6 +12,10 @@ namespace Swarm.Agent.Execution.Cgroups;
 internal sealed class ConmonProcess : IDisposable
 {
     private const int MaxPolls = 3000;
+    private const int MaxProcesses = 4096;
+
+    // USER_HZ is 100 on every architecture that .NET supports.
+    private const long MicrosPerTick = 10_000;
 
     private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(10);
 
@@ -22,6 +26,7 @@ internal sealed class ConmonProcess : IDisposable
     private readonly long _limitBytes;
     private int _pid;
     private long _peakBytes;
+    private volatile ProgramUsage _beforeKill = ProgramUsage.None;
 
     /// <summary>Registers an expected conmon.</summary>
     /// <param name="file">The PID file, which is written before the process is reparented.</param>
@@ -60,6 +65,25 @@ internal sealed class ConmonProcess : IDisposable
         File.Delete(_file);
     }
 
+    /// <summary>
+    /// Notes what the container has used so far. When its first process is killed, the kernel reaps the others without
+    /// adding their usage to a parent.
+    /// </summary>
+    internal void MeasureBeforeKill()
+    {
+        List<int> tree = Pid == 0 ? [] : [Pid];
+        ProgramUsage usage = ProgramUsage.None;
+        for (int i = 0; i < Math.Min(tree.Count, MaxProcesses); i++)
+        {
+            (long read, long written) = ProcessTable.IoOf(tree[i]);
+            long cpuMicros = (ProcessStat.Read(tree[i])?.CpuTicks ?? 0) * MicrosPerTick;
+            usage = usage.Plus(new ProgramUsage(cpuMicros, 0, read, written));
+            tree.AddRange(ProcessTable.ChildrenOf(tree[i]));
+        }
+
+        _beforeKill = usage;
+    }
+
     /// <summary>Waits for conmon to exit after the container has ended.</summary>
     /// <returns>The container's usage; none if there was no conmon or it does not exit.</returns>
     internal async ValueTask<ProgramUsage> WaitAsync(TimeProvider time)
@@ -69,7 +93,11 @@ internal sealed class ConmonProcess : IDisposable
             if (seen.IsGone)
             {
                 ProgramUsage usage = ProgramExit.Reap(Pid).Usage;
-                return usage with { PeakMemoryBytes = Math.Max(usage.PeakMemoryBytes, _peakBytes) };
+                return new ProgramUsage(
+                    Math.Max(usage.CpuMicros, _beforeKill.CpuMicros),
+                    Math.Max(usage.PeakMemoryBytes, _peakBytes),
+                    Math.Max(usage.ReadBytes, _beforeKill.ReadBytes),
+                    Math.Max(usage.WrittenBytes, _beforeKill.WrittenBytes));
             }
 
             await Task.Delay(s_pollInterval, time, CancellationToken.None);
@@ -83,6 +111,7 @@ internal sealed class ConmonProcess : IDisposable
     {
         try
         {
+            MeasureBeforeKill();
             foreach (int child in ProcessTable.ChildrenOf(Pid))
             {
                 _ = Libc.Kill(child, Libc.SignalKill);

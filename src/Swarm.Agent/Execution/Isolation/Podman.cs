@@ -56,6 +56,7 @@ internal sealed class Podman(
         if (result.End is ProcessEnd.TimedOut or ProcessEnd.Signaled)
         {
             // Podman was killed, but the container may still be running.
+            conmon.MeasureBeforeKill();
             await RemoveAsync([number]);
         }
 
