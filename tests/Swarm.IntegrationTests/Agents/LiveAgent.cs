@@ -85,11 +85,22 @@ internal sealed class LiveAgent : IAsyncDisposable
     }
 
     /// <summary>Waits until the agent's view holds exactly these members.</summary>
-    internal Task WaitForViewAsync(params string[] names) => Until.HoldsAsync(
-        async () => (await QueryAsync(core => core.Queries.View.Members.Select(member => member.Agent.Text).ToArray()))
-            .SequenceEqual(names.Order()),
-        s_timeout,
-        $"{Name} sees {string.Join(", ", names)}");
+    internal async Task WaitForViewAsync(params string[] names)
+    {
+        try
+        {
+            await Until.HoldsAsync(
+                () => QueryAsync(
+                    core => core.Queries.View.Members.Select(member => member.Agent.Text).SequenceEqual(names.Order())),
+                s_timeout,
+                $"{Name} sees {string.Join(", ", names)}");
+        }
+        catch (TimeoutException late)
+        {
+            IEnumerable<string> log = Log.Entries.TakeLast(40).Select(entry => entry.Message);
+            throw new TimeoutException(string.Join('\n', log.Prepend(late.Message)), late);
+        }
+    }
 
     /// <summary>Queries the agent's core.</summary>
     internal Task<T> QueryAsync<T>(Func<AgentCore, T> query) =>

@@ -54,6 +54,15 @@ internal sealed class LiveSwarm : IAsyncDisposable
     internal async Task<LiveAgent> AddAsync(
         string name, Func<FabricOptions, FabricOptions>? change = null, Func<int, int>? proxy = null)
     {
+        LiveAgent added = await StartAgentAsync(name, change, proxy);
+        await WaitForViewAsync();
+        return added;
+    }
+
+    /// <summary>The same without waiting until it is a member.</summary>
+    internal async Task<LiveAgent> StartAgentAsync(
+        string name, Func<FabricOptions, FabricOptions>? change = null, Func<int, int>? proxy = null)
+    {
         int port = FreePort.Find();
         string state = _folder.Below(name);
         FabricOptions fabric = new() { Root = Path.Combine(state, "data") };
@@ -72,11 +81,6 @@ internal sealed class LiveSwarm : IAsyncDisposable
             Fabric = change?.Invoke(fabric) ?? fabric,
             Execution = new ExecutionOptions { KillGrace = TimeSpan.FromMilliseconds(200) },
         }));
-        foreach (LiveAgent agent in _agents.Values)
-        {
-            await agent.WaitForViewAsync([.. _agents.Keys]);
-        }
-
         return _agents[name];
     }
 

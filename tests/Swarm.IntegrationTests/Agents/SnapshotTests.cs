@@ -161,7 +161,11 @@ public sealed class SnapshotTests : IDisposable
         // With nobody to ask and its own snapshot gone, it starts where the log does.
         await swarm.CrashAsync("alpha");
         await swarm.CrashAsync("beta");
-        LiveAgent gamma = await swarm.AddAsync("gamma");
+
+        // If the others have removed it meanwhile, it cannot become a member without them.
+        LiveAgent gamma = await swarm.StartAgentAsync("gamma");
+        await Until.HoldsAsync(
+            () => gamma.QueryAsync(core => core.Queries.Headers.Count() == 2), Limit, "it has loaded both campaigns");
         Assert.EndsWith($"entry {first}", gamma.Logged(SnapshotLoaded).Single());
         Assert.Equal(ActivityState.Completed, await gamma.StateOfAsync("early"));
         Assert.Equal(ActivityState.Completed, await gamma.StateOfAsync("late"));
