@@ -15,7 +15,7 @@ internal sealed class PublishedFiles(
     ICoreReader reader, DiskContentStore store, FileDigestCache inPlace, TimeProvider time) : IDisposable
 {
     // A larger file that still has the store's seal is trusted as the store would trust it, because hashing would
-    // outlast the request. Whoever receives it verifies the digest.
+    // exceed the request timeout. The receiver verifies the digest.
     private const long AlwaysHashedBytes = 1L << 20;
 
     private const int MaxCachedResults = 16;
