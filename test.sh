@@ -32,7 +32,9 @@ lanes=$(nproc)             # test classes that run at a time
 results=$PWD/artifacts/test-results
 rm -rf "$results"; mkdir -p "$results"
 declare -A running=()   # name -> process id, which is also the id of its process group
+declare -A shown=()     # name -> how many of its failed tests were printed
 as=""
+hang_limit=10m          # a test host in which no test starts or ends for this long is killed, and names its tests
 broken=0                # failures that no failed test accounts for
 
 # A job writes its exit code to a file. Its id alone says nothing once it has ended, because a long run reuses ids.
@@ -69,12 +71,23 @@ start_tests() {
   [ $tier = all ] || filter+="${filter:+&}Tier!=Full"
   start "$1" "$2" ${as:-} dotnet test "artifacts/bin/Swarm.$3/release/Swarm.$3.dll" ${filter:+--filter "$filter"} \
     --results-directory artifacts/test-results --logger "trx;LogFileName=$1.trx" --logger "console;verbosity=normal" \
+    "--blame:CollectHangDump;HangDumpType=None;TestTimeout=$hang_limit" \
     -- "xUnit.MaxParallelThreads=$4"
+}
+
+# Prints new failures at once, because a run that is stopped from outside never reaches its summary.
+show_failures() {
+  local failed
+  failed=$(grep -c '^  Failed ' "$results/$1.log")
+  awk -v skip="${shown[$1]:-0}" '/^  (Passed|Skipped) / { left = 0 } /^  Failed / && ++seen > skip { left = 25 } left-- > 0' \
+    "$results/$1.log" | cut -c1-400
+  shown[$1]=$failed
 }
 
 progress() {
   local name line="" passed failed
   for name in "${!running[@]}"; do
+    show_failures "$name"
     is_running "$name" || continue
     passed=$(grep -c '^  Passed ' "$results/$name.log")
     failed=$(grep -c '^  Failed ' "$results/$name.log")
@@ -96,9 +109,11 @@ finish() {
     done
     code=$(cat "$results/$name.code" 2>/dev/null || echo 137)   # without the file, it was killed
     unset "running[$name]"
+    show_failures "$name"
     cpu=$(awk -F '[ms ]' 'NR == 2 { printf ", %d s of CPU time", ($1 + $4) * 60 + $2 + $5 }' "$results/$name.times" 2>/dev/null)
     say "$name: $([ "$code" -eq 0 ] && echo passed || echo FAILED)$cpu"
-    if [ "$code" -ne 0 ] && ! grep -qs 'outcome="Failed" testListId' "$results/$name.trx"; then
+    if [ "$code" -ne 0 ] &&
+      { ! grep -qs 'outcome="Failed" testListId' "$results/$name.trx" || grep -q '^Test Run Aborted' "$results/$name.log"; }; then
       tail -n 30 "$results/$name.log"
       echo "$name ended with code $code: see artifacts/test-results/$name.log"
       broken=$((broken + 1))
@@ -153,7 +168,7 @@ else
   # An agent takes two seconds of CPU to start, and the agents' timeouts are real. So the end-to-end tests share the
   # machine with work of the lowest priority, which fills the time in which they wait: the simulations, the linters and
   # the builds of the installation tests. None of these has a deadline.
-  DOTNET_GCgen0size=$simulator_gen0 start_tests CoreTests 19 UnitTests 1 'FullyQualifiedName~UnitTests.Core.'
+  hang_limit=30m DOTNET_GCgen0size=$simulator_gen0 start_tests CoreTests 19 UnitTests 1 'FullyQualifiedName~UnitTests.Core.'
   if [ $tier = all ]; then
     start lint 19 scripts/lint.sh
   else
@@ -166,20 +181,20 @@ else
   as="scripts/as-user.sh scripts/with-compiler.sh" start_tests EndToEndTests 0 EndToEndTests "$lanes" \
     'FullyQualifiedName!~EndToEndTests.Installation.&User!=Root'
   if [ $tier = all ]; then
-    as=scripts/as-user.sh start_tests InstallationTests 0 EndToEndTests 1 'FullyQualifiedName~EndToEndTests.Installation.'
+    hang_limit=40m as=scripts/as-user.sh start_tests InstallationTests 0 EndToEndTests 1 'FullyQualifiedName~EndToEndTests.Installation.'
   fi
   finish EndToEndTests
+
+  # These test hosts spend a sixth of their CPU time on spinning, and on optimising code that seldom runs again.
+  export DOTNET_TC_CallCountThreshold=0x1000 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
+  # Many integration tests wait for Slurm or a server, so more of them run at a time, with one more suite beside them.
+  start_tests IntegrationTests 0 IntegrationTests $((lanes + 1))
   if [ $tier = all ]; then
-    start_tests RootTests 0 EndToEndTests "$lanes" 'User=Root'
+    start_tests RootTests 0 EndToEndTests 1 'User=Root'
     finish RootTests
     as=scripts/as-user.sh start_tests BrowserTests 0 BrowserTests 1
     finish BrowserTests
   fi
-
-  # These test hosts spend a sixth of their CPU time on spinning, and on optimising code that seldom runs again.
-  export DOTNET_TC_CallCountThreshold=0x1000 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
-  # Many integration tests wait for Slurm or a server, so more of them run at a time.
-  start_tests IntegrationTests 0 IntegrationTests $((lanes + 1))
   start_tests UnitTests 0 UnitTests 1 'FullyQualifiedName!~UnitTests.Core.'
   finish IntegrationTests UnitTests
   finish "${!running[@]}"
