@@ -578,7 +578,7 @@ public sealed class SwarmClient : IDisposable
         {
             using AsyncClientStreamingCall<PutChunk, PutReply> call =
                 _link.Current.Put(cancellationToken: cancellationToken);
-            return CampaignMapper.Of(await Upload.RunAsync(call, content, cancellationToken).ConfigureAwait(false));
+            return CampaignMapper.Of(await Upload.PutAsync(call, content, cancellationToken).ConfigureAwait(false));
         }
         catch (RpcException failure) when (!cancellationToken.IsCancellationRequested)
         {

@@ -52,16 +52,16 @@ internal sealed class ClientCallInterceptor(Uri address) : Interceptor
     }
 
     /// <inheritdoc/>
-    /// <remarks>A failed write only says that the call has ended; await the response for the reason.</remarks>
     public override AsyncClientStreamingCall<TRequest, TResponse> AsyncClientStreamingCall<TRequest, TResponse>(
         ClientInterceptorContext<TRequest, TResponse> context,
         AsyncClientStreamingCallContinuation<TRequest, TResponse> continuation)
     {
         Failures failures = new(this, context.Method.FullName, context.Options);
         AsyncClientStreamingCall<TRequest, TResponse> call = failures.Start(() => continuation(Guard(context)));
+        Task<TResponse> response = failures.AwaitAsync(call.ResponseAsync);
         return new(
-            call.RequestStream, failures.AwaitAsync(call.ResponseAsync), call.ResponseHeadersAsync, call.GetStatus,
-            call.GetTrailers, call.Dispose);
+            new RequestWriter<TRequest>(call.RequestStream, response), response, call.ResponseHeadersAsync,
+            call.GetStatus, call.GetTrailers, call.Dispose);
     }
 
     /// <inheritdoc/>
@@ -73,8 +73,8 @@ internal sealed class ClientCallInterceptor(Uri address) : Interceptor
         Failures failures = new(this, context.Method.FullName, context.Options);
         AsyncDuplexStreamingCall<TRequest, TResponse> call = failures.Start(() => continuation(Guard(context)));
         return new(
-            call.RequestStream, new Reader<TResponse>(call.ResponseStream, failures), call.ResponseHeadersAsync,
-            call.GetStatus, call.GetTrailers, call.Dispose);
+            new RequestWriter<TRequest>(call.RequestStream, null), new Reader<TResponse>(call.ResponseStream, failures),
+            call.ResponseHeadersAsync, call.GetStatus, call.GetTrailers, call.Dispose);
     }
 
     private Uri Address => address;

@@ -1,4 +1,3 @@
-using Google.Protobuf;
 using Grpc.Core;
 using Swarm.Protocol.V1;
 using Swarm.Sdk.Views;
@@ -73,15 +72,9 @@ internal sealed class PoolClient(FailoverConnection connection)
             connection.Current.Restore(cancellationToken: cancellationToken);
         try
         {
-            byte[] buffer = new byte[Upload.ChunkBytes];
-            while (await backup.ReadAsync(buffer, cancellationToken).ConfigureAwait(false) is > 0 and int length)
-            {
-                BackupChunk chunk = new() { Content = ByteString.CopyFrom(buffer, 0, length), Force = force };
-                await call.RequestStream.WriteAsync(chunk, cancellationToken).ConfigureAwait(false);
-            }
-
-            await call.RequestStream.CompleteAsync().ConfigureAwait(false);
-            RestoreReply reply = await call.ResponseAsync.ConfigureAwait(false);
+            RestoreReply reply = await Upload
+                .RunAsync(call, backup, bytes => new BackupChunk { Content = bytes, Force = force }, cancellationToken)
+                .ConfigureAwait(false);
             return (reply.LastSequence, reply.PreviousLog);
         }
         catch (RpcException failure) when (!cancellationToken.IsCancellationRequested)

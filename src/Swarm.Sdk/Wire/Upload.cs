@@ -1,6 +1,5 @@
 using Google.Protobuf;
 using Grpc.Core;
-using Swarm.Protocol.Rpc;
 using Swarm.Protocol.V1;
 
 namespace Swarm.Sdk.Wire;
@@ -10,45 +9,42 @@ internal static class Upload
 {
     internal const int ChunkBytes = 256 * 1024;
 
-    /// <summary>Sends all content and returns the agent's reply.</summary>
-    /// <exception cref="RpcException">The agent refused, possibly before the upload finished.</exception>
-    internal static async Task<PutReply> RunAsync(
+    /// <summary>Sends content to the agent's store, and checks that all of it arrived.</summary>
+    internal static async Task<PutReply> PutAsync(
         AsyncClientStreamingCall<PutChunk, PutReply> call, Stream content, CancellationToken cancellationToken)
     {
-        byte[] buffer = new byte[ChunkBytes];
-        try
+        ulong sent = 0;
+        PutChunk Count(ByteString bytes)
         {
-            int length;
-            while ((length = await content.ReadAtLeastAsync(buffer, ChunkBytes, false, cancellationToken)
-                .ConfigureAwait(false)) > 0)
-            {
-                // The buffer is free again when the write has completed.
-                PutChunk chunk = new() { Content = UnsafeByteOperations.UnsafeWrap(buffer.AsMemory(0, length)) };
-                await WriteAsync(call, chunk).ConfigureAwait(false);
-            }
-
-            await call.RequestStream.CompleteAsync().ConfigureAwait(false);
-        }
-        catch (RpcException)
-        {
-            // A failed write only shows that the call has ended. Awaiting the response throws the real status.
-            await call.ResponseAsync.ConfigureAwait(false);
-            throw;
+            sent += (ulong)bytes.Length;
+            return new PutChunk { Content = bytes };
         }
 
-        return await call.ResponseAsync.ConfigureAwait(false);
+        // HttpClient can restart a call on a new connection, without the chunks that were already written.
+        PutReply reply = await RunAsync(call, content, Count, cancellationToken).ConfigureAwait(false);
+        return reply.SizeBytes == sent ? reply : throw new RpcException(
+            new Status(StatusCode.Unavailable, $"Only {reply.SizeBytes} of {sent} bytes arrived."));
     }
 
-    private static async Task WriteAsync(AsyncClientStreamingCall<PutChunk, PutReply> call, PutChunk chunk)
+    /// <summary>Sends all content and returns the agent's reply.</summary>
+    /// <exception cref="RpcException">The agent refused, possibly before the upload finished.</exception>
+    internal static async Task<TReply> RunAsync<TChunk, TReply>(
+        AsyncClientStreamingCall<TChunk, TReply> call,
+        Stream content,
+        Func<ByteString, TChunk> chunkOf,
+        CancellationToken cancellationToken)
     {
-        try
+        byte[] buffer = new byte[ChunkBytes];
+        int length;
+        while ((length = await content.ReadAtLeastAsync(buffer, ChunkBytes, false, cancellationToken)
+            .ConfigureAwait(false)) > 0)
         {
-            await call.RequestStream.WriteAsync(chunk).ConfigureAwait(false);
+            // The buffer is free again when the write has completed.
+            TChunk chunk = chunkOf(UnsafeByteOperations.UnsafeWrap(buffer.AsMemory(0, length)));
+            await call.RequestStream.WriteAsync(chunk, cancellationToken).ConfigureAwait(false);
         }
-        catch (Exception broken) when (broken is InvalidOperationException || TransportFailure.Covers(broken))
-        {
-            // The gRPC client throws these unwrapped when the call ends during a write.
-            throw new RpcException(new Status(StatusCode.Unavailable, broken.Message, broken));
-        }
+
+        await call.RequestStream.CompleteAsync().ConfigureAwait(false);
+        return await call.ResponseAsync.ConfigureAwait(false);
     }
 }

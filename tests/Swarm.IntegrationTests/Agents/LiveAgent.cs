@@ -18,6 +18,7 @@ using Swarm.Model;
 using Swarm.Protocol;
 using Swarm.Protocol.Rpc;
 using Swarm.Protocol.V1;
+using Swarm.Sdk.Wire;
 using Digest = Swarm.Model.Digest;
 
 namespace Swarm.IntegrationTests.Agents;
@@ -25,8 +26,6 @@ namespace Swarm.IntegrationTests.Agents;
 /// <summary>A full in-process agent, with its port, socket, adapters and loop, connected to a real broker.</summary>
 internal sealed class LiveAgent : IAsyncDisposable
 {
-    private const int PieceBytes = 256 * 1024;
-
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(60);
 
     private readonly WebApplication _app;
@@ -111,24 +110,8 @@ internal sealed class LiveAgent : IAsyncDisposable
     {
         using CancellationTokenSource limit = new(s_timeout);
         using AsyncClientStreamingCall<PutChunk, PutReply> call = Client.Put(cancellationToken: limit.Token);
-        try
-        {
-            for (int at = 0; at < content.Length; at += PieceBytes)
-            {
-                int length = Math.Min(PieceBytes, content.Length - at);
-                PutChunk piece = new() { Content = UnsafeByteOperations.UnsafeWrap(content.AsMemory(at, length)) };
-                await call.RequestStream.WriteAsync(piece, limit.Token);
-            }
-
-            await call.RequestStream.CompleteAsync();
-            return await call;
-        }
-        catch (RpcException)
-        {
-            // The call's status says why the agent stopped reading.
-            await call;
-            throw;
-        }
+        using MemoryStream stream = new(content);
+        return await Upload.PutAsync(call, stream, limit.Token);
     }
 
     /// <summary>Submits a campaign, optionally one that no current member can run.</summary>

@@ -94,6 +94,29 @@ public sealed class ServerErrorTests : IAsyncLifetime, IDisposable
         Assert.Empty(_log.Entries);
     }
 
+    // The race in the HTTP layer needs many tries; see RequestWriter.
+    [Fact]
+    public async Task An_upload_that_is_refused_while_it_waits_for_flow_control_ends_with_the_reason()
+    {
+        BackupChunk chunk = new() { Content = ByteString.CopyFrom(new byte[256 << 10]) };
+        for (int i = 0; i < 50; i++)
+        {
+            using AgentChannel channel = new(new Uri(_app.Urls.Single()), new AgentChannelOptions());
+            using AsyncClientStreamingCall<BackupChunk, RestoreReply> call =
+                new Control.ControlClient(channel.Invoker).Restore();
+
+            RpcException failure = await Assert.ThrowsAsync<RpcException>(async () =>
+            {
+                while (true)
+                {
+                    await call.RequestStream.WriteAsync(chunk).WaitAsync(s_limit);
+                }
+            });
+
+            Assert.Equal("the disk is full", failure.Status.Detail);
+        }
+    }
+
     [Fact]
     public async Task An_abandoned_download_is_cancelled_and_not_logged()
     {
@@ -158,6 +181,13 @@ public sealed class ServerErrorTests : IAsyncLifetime, IDisposable
 
             HasCompletedUpload = true;
             return new PutReply();
+        }
+
+        public override async Task<RestoreReply> Restore(
+            IAsyncStreamReader<BackupChunk> requestStream, ServerCallContext context)
+        {
+            await requestStream.ReadAllAsync(context.CancellationToken).Take(8).CountAsync();
+            throw new RpcException(new Status(StatusCode.ResourceExhausted, "the disk is full"));
         }
 
         public override Task Fetch(
