@@ -27,6 +27,7 @@ internal sealed class DepartureService(
     ILogger<DepartureService> logger) : IHostedService, IAsyncDisposable
 {
     private static readonly TimeSpan s_leaveTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_voteTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_evacuationTimeout = TimeSpan.FromSeconds(90);
 
     private readonly CancellationTokenSource _disposing = new();
@@ -89,6 +90,7 @@ internal sealed class DepartureService(
         {
             await reader.WaitAsync(state => state.Queries.Running + state.Queries.Queued == 0, grace, timeout.Token);
             await reader.WaitAsync(state => state.HasLeft, s_leaveTimeout, timeout.Token);
+            await reader.WaitAsync(state => !state.Queries.NeedsVoteOf(state.Self), s_voteTimeout, timeout.Token);
         }
         catch (OperationCanceledException)
         {

@@ -111,6 +111,14 @@ public sealed class CoreQueries
     /// <summary>The former members and joiners that have left or were removed.</summary>
     public IEnumerable<Departure> Departures => _state.Views.Roster.Departures;
 
+    /// <summary>
+    /// Whether the members that stay are too few to remove a leaving one. Without its vote they would have to wait for
+    /// a loss claim.
+    /// </summary>
+    public bool NeedsVoteOf(MemberKey leaving) => View.Has(leaving)
+        && View.Members.Count(member => !_state.Views.Roster.IsLeaving(member.Agent)) is > 0 and int staying
+        && staying < new Quorum(View.Members.Count).Size;
+
     /// <summary>The ids of the campaigns in memory, the newest first.</summary>
     public IReadOnlyList<CampaignId> Campaigns =>
         [

@@ -83,6 +83,9 @@ internal sealed class LiveAgent : IAsyncDisposable
         return live;
     }
 
+    /// <summary>Leaves the swarm cleanly.</summary>
+    internal Task StopAsync() => _app.StopAsync();
+
     /// <summary>Waits until the agent's view holds exactly these members.</summary>
     internal async Task WaitForViewAsync(params string[] names)
     {
