@@ -119,6 +119,19 @@ public sealed class LocalAgentTests : IAsyncLifetime
 
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
+    public async Task A_run_starts_its_killed_agent_again_and_completes()
+    {
+        await using ChildProgram run = Start("campaign", "run", Campaign("slow", 5), "--local");
+        await HasStartedAsync(run);
+
+        Signals.Kill(int.Parse(File.ReadAllText($"{State}/agent.pid").Split(' ')[0]));
+
+        Assert.Contains("Starting it again", (await run.WaitAsync(s_limit)).AssertSuccess().Error);
+        Assert.Empty(Home.ProcessIds());
+    }
+
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task State_in_memory_under_a_path_too_long_for_a_socket_gives_a_warning_and_a_result()
     {
         string memory = $"/dev/shm/{Path.GetFileName(Home.Folder)}";

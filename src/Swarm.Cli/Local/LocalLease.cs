@@ -9,8 +9,8 @@ using Swarm.Sdk.Views;
 namespace Swarm.Cli.Local;
 
 /// <summary>
-/// One command's use of the local agent. Acquiring it starts the agent if none runs; releasing the last one stops the
-/// agent, unless a campaign has not ended.
+/// One command's use of the local agent. Acquiring it starts the agent if none runs, and so does a crash of the agent
+/// meanwhile. Releasing the last one stops the agent, unless a campaign has not ended.
 /// </summary>
 /// <remarks>
 /// Both happen under the transition lock, so no command joins an agent that another has decided to stop. A command
@@ -21,6 +21,9 @@ internal sealed class LocalLease : IAsyncDisposable
     /// <summary>How long the agent may take to be ready, replay of its log included.</summary>
     internal static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(5);
 
+    private const int MaxRestarts = 3;
+
+    private static readonly TimeSpan s_crashCheck = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_stopTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_poll = TimeSpan.FromMilliseconds(20);
@@ -28,6 +31,8 @@ internal sealed class LocalLease : IAsyncDisposable
     private readonly LocalFolder _folder;
     private readonly CommandContext _context;
     private readonly FileLock _use;
+    private readonly CancellationTokenSource _ending = new();
+    private readonly Task _supervising;
 
     private LocalLease(LocalFolder folder, CommandContext context, FileLock use, AgentStatus status)
     {
@@ -35,6 +40,7 @@ internal sealed class LocalLease : IAsyncDisposable
         _context = context;
         _use = use;
         Status = status;
+        _supervising = SuperviseAsync(_ending.Token);
     }
 
     /// <summary>The agent's status when the lease began.</summary>
@@ -73,6 +79,9 @@ internal sealed class LocalLease : IAsyncDisposable
     /// </summary>
     public async ValueTask DisposeAsync()
     {
+        await _ending.CancelAsync();
+        await _supervising.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _ending.Dispose();
         using CancellationTokenSource limit = new(s_stopTimeout, _context.Time);
         try
         {
@@ -95,6 +104,37 @@ internal sealed class LocalLease : IAsyncDisposable
         finally
         {
             _use.Dispose();
+        }
+    }
+
+    // An agent that stops on request removes its pid file before it exits, so the file is read again.
+    private bool HasCrashed() =>
+        PidFile.Read(_folder.Path) is { } agent && !agent.IsAlive() && PidFile.Read(_folder.Path) == agent;
+
+    private async Task SuperviseAsync(CancellationToken cancellationToken)
+    {
+        for (int restarts = 0; restarts < MaxRestarts; restarts++)
+        {
+            while (!HasCrashed())
+            {
+                await Task.Delay(s_crashCheck, _context.Time, cancellationToken);
+            }
+
+            _context.Terminal.WriteMessage("The local agent has ended unexpectedly. Starting it again.");
+            try
+            {
+                using FileLock? transition =
+                    await AcquireTransitionLockAsync(_folder, StartTimeout, _context, cancellationToken);
+                if (transition is not null)
+                {
+                    await EnsureReadyAsync(_folder, _context, cancellationToken);
+                }
+            }
+            catch (Exception failure) when (failure is SwarmException or HostConfigurationException)
+            {
+                _context.Terminal.WriteMessage(failure.Message);
+                return;
+            }
         }
     }
 
