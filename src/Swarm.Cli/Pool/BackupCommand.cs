@@ -48,7 +48,13 @@ internal static class BackupCommand
         using SwarmClient client = context.Connect();
 
         // An earlier backup of the same name is replaced only by a complete one.
+        bool isReplaced = file.Exists;
         await DurableFile.ReplaceAsync(file.FullName, draft => client.Pool.BackupAsync(draft, cancellationToken));
+        if (isReplaced)
+        {
+            context.Terminal.WriteMessage($"Replaced the earlier '{file.FullName}'.");
+        }
+
         context.Output.Write(new Report()
             .Field("file", "backup", file.FullName)
             .Field("sizeBytes", "size", Cell.Bytes(new FileInfo(file.FullName).Length))
