@@ -60,6 +60,8 @@ public sealed class LostOutputTests(TestPrograms programs, ITestOutputHelper out
         await swarm.WaitForEndAsync(id, "b");
         Assert.Equal(["b"], await HoldersAsync("only"));
         Assert.Equal(["b", "a"], await HoldersAsync("shared"));
+        JsonElement both = (await swarm.JsonAsync("data", "ls", $"{id}/shared", "--agent", "a"))[0];
+        Assert.Equal(["b", "a"], both.GetProperty("agents").EnumerateArray().Select(agent => agent.GetString()));
 
         foreach (string command in (string[])["drain", "stop"])
         {

@@ -41,6 +41,16 @@ internal sealed class Download(SwarmClient client, string reference)
             $"No data was found for '{reference}'. List the outputs with 'swarm campaign show'.");
     }
 
+    /// <summary>Fails if a file is lost. One without a known holder may still be found, so it is fetched.</summary>
+    internal async Task RequireAllAsync(DataPlaces places, CancellationToken cancellationToken)
+    {
+        foreach (Digest digest in places.Files.Where(file => file.SizeBytes > 0).Select(file => file.Digest)
+            .Except(places.Locations.Select(copy => copy.Digest)))
+        {
+            await client.FetchAsync(digest, Stream.Null, _ => { }, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
     private bool NamesFolderOf(OutputFile file)
     {
         string path = !reference.Contains("://", StringComparison.Ordinal)

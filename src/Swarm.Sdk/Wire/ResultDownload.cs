@@ -55,10 +55,17 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
                 + $"'swarm data get {campaign}/@{activity.Index} DIR'.");
         }
 
+        bool hadFolder = Directory.Exists(Path.Combine(folder, activity.Name));
         try
         {
             Download download = new(client, $"{campaign}/@{activity.Index}");
             DataPlaces places = await download.LocateAsync(cancellationToken).ConfigureAwait(false);
+            if (hadFolder)
+            {
+                // An earlier run's results stay whole unless they can be replaced.
+                await download.RequireAllAsync(places, cancellationToken).ConfigureAwait(false);
+            }
+
             await stale.ClearAsync(activity.Name, places, cancellationToken).ConfigureAwait(false);
             IReadOnlyList<string> files = await download
                 .SaveAllAsync(places, Path.Combine(folder, activity.Name), cancellationToken).ConfigureAwait(false);
@@ -72,7 +79,8 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
         {
             lock (_lock)
             {
-                _missing[activity.Index] = $"'{Printable.Of(activity.Name, 60)}' on {activity.Agent}: {lost.Message}";
+                _missing[activity.Index] = $"'{Printable.Of(activity.Name, 60)}' on {activity.Agent}: {lost.Message}"
+                    + (hadFolder ? "; its folder still holds what was saved earlier" : "");
                 _names.Add(activity.Name);
             }
         }
