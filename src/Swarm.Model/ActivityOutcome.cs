@@ -10,7 +10,15 @@ public abstract record ActivityOutcome
     /// <summary>The attempt succeeded.</summary>
     /// <param name="Outputs">Its output files.</param>
     /// <param name="Figures">Its timings and resource usage.</param>
-    public sealed record Succeeded(OutputManifest Outputs, RunFigures Figures) : ActivityOutcome;
+    public sealed record Succeeded(OutputManifest Outputs, RunFigures Figures) : ActivityOutcome
+    {
+        /// <summary>What its author should check although it succeeded, with the remedy; empty if nothing.</summary>
+        public string Warning { get; init; } = "";
+
+        /// <summary>The same with one more warning, which may be empty.</summary>
+        public Succeeded WithWarning(string warning) => warning.Length == 0 ? this
+            : this with { Warning = Warning.Length == 0 ? warning : $"{Warning}\n{warning}" };
+    }
 
     /// <summary>The attempt failed.</summary>
     /// <param name="Code">The cause, which determines whether the activity is retried.</param>

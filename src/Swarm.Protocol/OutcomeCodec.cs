@@ -18,6 +18,7 @@ public static class OutcomeCodec
             {
                 Outputs = Encode(succeeded.Outputs),
                 Figures = ModelCodec.Encode(succeeded.Figures),
+                Warning = succeeded.Warning,
             },
         },
         ActivityOutcome.Failed failed => new V1.ActivityOutcome
@@ -46,7 +47,8 @@ public static class OutcomeCodec
     public static ActivityOutcome Decode(V1.ActivityOutcome? wire) => wire?.KindCase switch
     {
         Kind.Succeeded => new ActivityOutcome.Succeeded(
-            Decode(wire.Succeeded.Outputs), ModelCodec.Decode(wire.Succeeded.Figures)),
+            Decode(wire.Succeeded.Outputs), ModelCodec.Decode(wire.Succeeded.Figures))
+            .WithWarning(wire.Succeeded.Warning),
         Kind.Failed => new ActivityOutcome.Failed(
             DecodeCode(wire.Failed.Code), wire.Failed.Message, ModelCodec.Decode(wire.Failed.Figures)),
         Kind.Released => new ActivityOutcome.Released(

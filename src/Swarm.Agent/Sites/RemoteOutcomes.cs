@@ -20,7 +20,8 @@ internal static class RemoteOutcomes
         RunFigures figures = last?.Figures ?? RunFigures.None;
         return status.Snapshot.State switch
         {
-            ActivityState.Completed => new ActivityOutcome.Succeeded(status.Snapshot.Outputs!, figures),
+            ActivityState.Completed =>
+                new ActivityOutcome.Succeeded(status.Snapshot.Outputs!, figures) { Warning = last?.Message ?? "" },
             ActivityState.Failed => new ActivityOutcome.Failed(
                 last?.Code ?? ErrorCode.JobLost, $"on {status.Snapshot.Agent}: {last?.Message}", figures),
             ActivityState.Canceled or ActivityState.Skipped =>
@@ -40,7 +41,11 @@ internal static class RemoteOutcomes
     /// </summary>
     internal static ActivityOutcome Accept(string site, ActivityOutcome outcome) => outcome switch
     {
-        ActivityOutcome.Succeeded succeeded => succeeded with { Figures = Bounded(succeeded.Figures) },
+        ActivityOutcome.Succeeded succeeded => succeeded with
+        {
+            Figures = Bounded(succeeded.Figures),
+            Warning = succeeded.Warning.Length == 0 ? "" : Quote(site, succeeded.Warning),
+        },
         ActivityOutcome.Failed failed when IsOfActivity(failed.Code) =>
             new ActivityOutcome.Failed(failed.Code, Quote(site, failed.Message), Bounded(failed.Figures)),
         ActivityOutcome.Failed failed => new ActivityOutcome.Released(ErrorCode.JobLost, Quote(site, failed.Message)),

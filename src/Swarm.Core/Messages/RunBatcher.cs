@@ -23,7 +23,8 @@ public sealed class RunBatcher
     public static long SizeOf(RunResult result) => result.Expansion is not null ? MaxBytes
         : ResultBytes + SizeOf(result.Checkpoint?.Files) + result.Outcome switch
         {
-            ActivityOutcome.Succeeded succeeded => SizeOf(succeeded.Outputs) + SizeOf(succeeded.Figures.RerunReason),
+            ActivityOutcome.Succeeded succeeded => SizeOf(succeeded.Outputs) + SizeOf(succeeded.Figures.RerunReason)
+                + SizeOf(succeeded.Warning),
             ActivityOutcome.Failed failed => SizeOf(failed.Message) + SizeOf(failed.Figures.RerunReason),
             ActivityOutcome.Released released => SizeOf(released.Message)
                 + ((long)LostOutputBytes * (result.Lost?.Count ?? 0)),

@@ -68,6 +68,9 @@ public static class ProtocolVersion
     /// <summary>Activities run again if a result that they read is made again with other content.</summary>
     public const int OutdatedReaders = 10;
 
+    /// <summary>The change that completes an activity has the warning of its result as its message.</summary>
+    public const int Warnings = 11;
+
     /// <summary>The highest version that this build supports.</summary>
-    public const int Latest = 10;
+    public const int Latest = 11;
 }

@@ -7,4 +7,8 @@ namespace Swarm.Sdk.Views;
 /// <param name="Published">The outputs of the activities that have no dependents.</param>
 public sealed record CampaignReport(
     CampaignSummary Summary, IReadOnlyList<ActivitySummary> Activities, string RootCause,
-    IReadOnlyList<PublishedFile> Published);
+    IReadOnlyList<PublishedFile> Published)
+{
+    /// <summary>Up to ten warnings of completed activities, each with the activity's name.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+}

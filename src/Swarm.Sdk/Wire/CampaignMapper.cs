@@ -18,7 +18,10 @@ internal static class CampaignMapper
     };
 
     internal static CampaignReport Of(ShowCampaignReply wire) => new(
-        Of(wire.Summary ?? new()), [.. wire.Activities.Select(Of)], wire.RootCause, [.. wire.Published.Select(Of)]);
+        Of(wire.Summary ?? new()), [.. wire.Activities.Select(Of)], wire.RootCause, [.. wire.Published.Select(Of)])
+    {
+        Warnings = [.. wire.Warnings],
+    };
 
     internal static Views.ActivitySummary Of(Protocol.V1.ActivitySummary wire) => new(
         wire.Index, wire.Name, wire.Plugin, Of(wire.State), wire.Attempt, wire.Agent, Of(wire.Code), wire.Message,

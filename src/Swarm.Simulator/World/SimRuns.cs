@@ -290,7 +290,8 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
         Digest content = VariesOutputs ? Digest.Of(BitConverter.GetBytes(Started)) : Name(order.Activity);
         ActivityOutcome outcome = hangs ? new ActivityOutcome.Failed(ErrorCode.TimedOut, "it ran too long", figures)
             : rng.Below(1000) < FailPermille ? new ActivityOutcome.Failed(ErrorCode.ExitCode, "exit code 1", figures)
-            : new ActivityOutcome.Succeeded(new OutputManifest(content, 1, OutputBytes, null), figures);
+            : new ActivityOutcome.Succeeded(new OutputManifest(content, 1, OutputBytes, null), figures)
+                .WithWarning(order.Activity.Index % 7 == 3 ? "a process was killed" : "");
         clock.After(figures.RunMicros + figures.KeepMicros, () => End(process, order, outcome));
     }
 

@@ -353,7 +353,8 @@ internal sealed class ScriptedLog
     private void Succeed(CampaignRecord campaign, int index)
     {
         (ActivityId activity, Attempt attempt) = _log.Assign(campaign.Graph, index, _b);
-        RunResult result = new(activity, attempt, new ActivityOutcome.Succeeded(Files(index), Figures(index)))
+        ActivityOutcome outcome = new ActivityOutcome.Succeeded(Files(index), Figures(index)) { Warning = $"w{index}" };
+        RunResult result = new(activity, attempt, outcome)
         {
             Provenance = new Provenance([DigestOf(10)], DigestOf(11)),
         };

@@ -69,6 +69,10 @@ internal sealed class CampaignWatch
     internal CampaignChange? LastOf(ActivityId activity) =>
         _histories.GetValueOrDefault(activity.Campaign)?.LastOf(activity.Index);
 
+    /// <summary>The changes that completed activities with a warning, and are their latest.</summary>
+    internal IReadOnlyList<CampaignChange> WarningsOf(CampaignId campaign) =>
+        _histories.GetValueOrDefault(campaign)?.Warnings() ?? [];
+
     /// <summary>The agent to which an attempt was assigned, or null.</summary>
     internal AgentId? HolderOf(ActivityId activity, Attempt attempt) =>
         HistoryOf(activity).LastOrDefault(change => change.Attempt == attempt && change.Agent is not null)?.Agent;
@@ -110,6 +114,7 @@ internal sealed class CampaignWatch
     {
         private readonly Lock _gate = new();
         private readonly List<CampaignChange> _changes = [];
+        private readonly List<CampaignChange> _warnings = [];
         private CampaignChange?[] _last = new CampaignChange?[graph.Activities.Count];
         private TaskCompletionSource _more = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -127,6 +132,10 @@ internal sealed class CampaignWatch
                 if (change.Activity >= 0)
                 {
                     _last[change.Activity] = change;
+                    if (change is { State: ActivityState.Completed, Message.Length: > 0 })
+                    {
+                        _warnings.Add(change);
+                    }
                 }
 
                 if (_awaited is { } skipped && (_changes.Count > skipped || change.Activity < 0))
@@ -154,6 +163,14 @@ internal sealed class CampaignWatch
             lock (_gate)
             {
                 return _last[activity];
+            }
+        }
+
+        internal List<CampaignChange> Warnings()
+        {
+            lock (_gate)
+            {
+                return _warnings.FindAll(change => _last[change.Activity]!.Number == change.Number);
             }
         }
 

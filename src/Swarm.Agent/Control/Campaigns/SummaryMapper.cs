@@ -9,6 +9,9 @@ namespace Swarm.Agent.Control.Campaigns;
 /// <summary>Converts the core's snapshots to control API summaries.</summary>
 internal static class SummaryMapper
 {
+    private const int MaxWarnings = 10;
+    private const int MaxWarningLength = 1000;
+
     internal static V1.CampaignSummary Of(CampaignHeader campaign) => new()
     {
         Id = campaign.Id.Text,
@@ -64,6 +67,16 @@ internal static class SummaryMapper
         summary.Parents.AddRange(campaign.Graph.Parents(index).ToArray());
         return summary;
     }
+
+    /// <summary>One line for each different warning, the most frequent first.</summary>
+    internal static IEnumerable<string> WarningsOf(CampaignGraph graph, CampaignWatch watch) =>
+        watch.WarningsOf(graph.Id).GroupBy(change => change.Message, change => change.Activity)
+            .OrderByDescending(same => same.Count())
+            .SelectMany(same => same.Key.Split('\n').Select(
+                warning => $"'{Printable.Of(graph.Activities[same.First()].Name, 60)}'"
+                    + (same.Count() > 1 ? $" and {same.Count() - 1} more: " : ": ")
+                    + Printable.Of(warning, MaxWarningLength)))
+            .Take(MaxWarnings);
 
     internal static V1.Candidate Of(CandidateSnapshot candidate) => new()
     {

@@ -601,8 +601,9 @@ internal sealed partial class CampaignLedger
             _finder.Add(campaign, index);
         }
 
-        RecordChange(
-            campaign, index, ActivityState.Completed, applied, ChangeReason.None with { Figures = succeeded.Figures });
+        string warning = _protocol >= ProtocolVersion.Warnings ? succeeded.Warning : "";
+        ChangeReason reason = ChangeReason.None with { Message = warning, Figures = succeeded.Figures };
+        RecordChange(campaign, index, ActivityState.Completed, applied, reason);
         int[] readers = OutdatedReaders.Of(this, campaign, index);
         int[] outdated = ApprovalTransitions.WithdrawOutdated(this, campaign, index, readers);
         foreach (int child in campaign.Graph.Children(index))
