@@ -16,6 +16,9 @@ public sealed record PluginOutcome(ErrorCode Code, string Message)
     /// </summary>
     public ProgramUsage Usage { get; init; } = ProgramUsage.None;
 
+    /// <summary>On success, what the activity's author should check, with the remedy; empty if nothing.</summary>
+    public string Warning { get; init; } = "";
+
     /// <summary>Whether the attempt succeeded.</summary>
     public bool IsDone => Code == ErrorCode.None;
 }

@@ -14,7 +14,7 @@ internal sealed partial class BatchJobRequest
     [
         "nodes", "tasks-per-node", "queue", "partition", "account", "qos", "licenses", "constraint", "reservation",
         "exclusive", "walltime", "launcher", "shell", "flags",
-        "elements", "at-once", "each", "count",
+        "elements", "at-once", "each", "count", MapResumeStore.Option,
     ];
 
     private readonly ActivitySpec _activity;
@@ -51,6 +51,7 @@ internal sealed partial class BatchJobRequest
             _problems.AddRange(system.ValidateArray(Needs, AtOnce));
         }
 
+        _problems.AddRange(MapResumeStore.Check(activity, isMap: Elements > 0));
         _problems.AddRange(activity.Environment.Keys
             .Where(name => name.StartsWith(JobScript.ReservedPrefix, StringComparison.Ordinal))
             .Select(name => $"its variable '{Printable.Of(name)}' is reserved for the job script; rename it"));

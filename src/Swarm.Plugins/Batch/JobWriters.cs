@@ -15,6 +15,12 @@ internal static partial class JobWriters
 
         """;
 
+    /// <summary>
+    /// The empty folder that a script makes in the working directory if it leaves processes to be killed. The agent
+    /// removes it. Unlike writing a file, making a folder cannot follow a link or change an input.
+    /// </summary>
+    internal const string KilledMark = ".swarm-killed";
+
     /// <summary>The lines after the program, which may change <c>$code</c>; none if it has no outputs.</summary>
     internal static string Wait(ActivityContext context)
     {
@@ -37,15 +43,27 @@ internal static partial class JobWriters
         string sizes = $"wc -c /dev/null {string.Join(' ', streams.Select(one => JobScript.Quote(one)))} 2>&1";
         string isNoStream = string.Concat(streams.Select(one => $" ! -lname {JobScript.Quote(Tail(one))}"));
 
+        // In a sandbox or container, the shell inside it reports. Outside are only the runtime's own processes.
+        string mark = context.Enclosure is not null ? ":"
+            : $"mkdir {JobScript.Quote(Path.Combine(context.WorkingDirectory, KilledMark))} 2>/dev/null";
+
+        // A process that reads a pipe which nobody writes any more is finishing the work of its script.
         // The first pause lets a process that has just started open its output.
         return patterns.Length == 0 ? "" : $$"""
             swarm_left() { grep -lsxzF "swarm_run=$began" /proc/[0-9]*/environ; }
+            swarm_drains() {
+              for swarm_pipe in $(find $swarm_open -name 0 -lname 'pipe:*' -printf '%l\n' | tr -dc '0-9\n'); do
+                [ "$(find $swarm_open -perm -u+w -lname "pipe:?$swarm_pipe?")" ] || return 0
+              done
+              return 1
+            }
             if [ $code = 0 ] && [ "$(swarm_left 2>/dev/null)" ]; then
               read -r swarm_now _ </proc/uptime
               swarm_sizes=$({{sizes}})
               swarm_pauses=$((${swarm_now%.*} - ${swarm_start%.*})); [ $swarm_pauses -gt 60 ] || swarm_pauses=60
               while sleep 1 && [ -z "$swarm_asked" ] && swarm_open=$(swarm_left | sed 's/environ$/fd/') &&
-                [ "$swarm_open" ] && [ "$(find $swarm_open -perm -u+w \( {{isOutput}} \) 2>/dev/null)" ]; do
+                [ "$swarm_open" ] &&
+                { [ "$(find $swarm_open -perm -u+w \( {{isOutput}} \))" ] || swarm_drains; } 2>/dev/null; do
                 swarm_pauses=$((swarm_pauses - 1)); [ $swarm_pauses -gt 0 ] && continue
                 [ "$({{sizes}})" = "$swarm_sizes" ] &&
                   [ -z "$(find $swarm_open -perm -u+w \( {{isOutput}} \){{isNoStream}} 2>/dev/null)" ] && break
@@ -53,6 +71,7 @@ internal static partial class JobWriters
                   >>{{JobScript.Quote(context.ErrorLogPath)}}
                 code=1; break
               done
+              [ $code != 0 ] || [ -z "$(swarm_left 2>/dev/null)" ] || {{mark}}
             fi
 
             """;

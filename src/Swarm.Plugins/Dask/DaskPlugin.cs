@@ -74,6 +74,7 @@ internal sealed class DaskPlugin : IActivityPlugin
         return
         [
             .. problems,
+            .. MapResumeStore.Check(activity, isMap: false),
             .. activity.Arguments.Count == 0
                 ? ["it names no script; give a script or a list of elements"] : Array.Empty<string>(),
         ];

@@ -11,7 +11,7 @@ namespace Swarm.Plugins.Map;
 internal sealed class MapPlugin : IActivityPlugin
 {
     /// <summary>The options that every map engine accepts.</summary>
-    internal static readonly string[] Options = [.. ElementTable.Options, "tries"];
+    internal static readonly string[] Options = [.. ElementTable.Options, "tries", MapResumeStore.Option];
 
     private const string AtOnce = "at-once";
     private const int MaxAtOnce = 1000;
@@ -29,7 +29,8 @@ internal sealed class MapPlugin : IActivityPlugin
 
     /// <inheritdoc/>
     public string Description =>
-        "runs one command for each element of a grid; options: each=TABLE or count=N, tries=N, at-once=N";
+        "runs one command for each element of a grid; options: each=TABLE or count=N, tries=N, at-once=N, "
+        + "continue=yes|no";
 
     /// <inheritdoc/>
     public void Begin(PluginSite site) => _earlier = new MapResumeStore(site);
@@ -102,6 +103,7 @@ internal sealed class MapPlugin : IActivityPlugin
             problems.Add($"tries must be a number from 1 to {MaxTries}, and {AtOnce} from 1 to {MaxAtOnce}");
         }
 
+        problems.AddRange(MapResumeStore.Check(activity, isMap: true));
         ElementTable.Read(activity, problems);
         return problems;
     }

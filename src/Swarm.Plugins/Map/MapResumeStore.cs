@@ -9,7 +9,13 @@ namespace Swarm.Plugins.Map;
 /// </summary>
 internal sealed class MapResumeStore
 {
+    /// <summary>The option that says whether the elements may run again beside the files that they left.</summary>
+    internal const string Option = "continue";
+
     private const string Extension = ".map";
+
+    // It is a file, because another process of the agent may reattach to the attempt.
+    private const string ContinuedMark = "continued";
 
     private static readonly TimeSpan s_retention = TimeSpan.FromDays(30);
     private static readonly string s_bootId = File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim();
@@ -28,6 +34,15 @@ internal sealed class MapResumeStore
         }
     }
 
+    /// <summary>The problems with an activity's <see cref="Option"/>.</summary>
+    internal static IEnumerable<string> Check(ActivitySpec activity, bool isMap) =>
+        !activity.Options.ContainsKey(Option) ? []
+        : !isMap ? [$"the option {Option} is for maps; remove it, or add .ForEach(…)"]
+        : MayContinue(activity) is null ? [$"the option {Option} must be yes or no"]
+        : MayContinue(activity) == false && MapPlugin.NumberOf(activity, "tries", 1) > 1
+            ? [$"with {Option}=no an element cannot run again in the same folder; replace tries by .Retry(n)"]
+        : [];
+
     /// <summary>
     /// Rejects an input with the journal's file name, which would be read and written as the journal.
     /// </summary>
@@ -45,63 +60,92 @@ internal sealed class MapResumeStore
     {
         string recordPath = RecordPathOf(context);
         string[] last = File.Exists(recordPath) ? File.ReadAllLines(recordPath) : [];
-        if (last.Length == 3 && last[0] == context.InputsKey && last[2] == s_bootId)
-        {
-            // An attempt that reattached after an agent restart has renamed the folder. Folder names end in the attempt
-            // number.
-            Adopt(context, Directory.Exists(last[1]) ? last[1]
+
+        // An attempt that reattached after an agent restart has renamed the folder. Folder names end in the attempt
+        // number.
+        bool hasOldFiles = last.Length == 3 && last[0] == context.InputsKey && last[2] == s_bootId
+            && MayContinue(context.Spec) != false
+            && Adopt(context, Directory.Exists(last[1]) ? last[1]
                 : Path.ChangeExtension(context.Folder, $"{context.Attempt.Number - 1}"));
+        if (hasOldFiles && MayContinue(context.Spec) is null
+            && context.OutputPaths.Count + context.Spec.OutputPatterns.Count > 0)
+        {
+            File.WriteAllBytes(Path.Combine(context.Folder, ContinuedMark), []);
         }
 
         File.WriteAllLines(recordPath, [context.InputsKey, context.Folder, s_bootId]);
         return new ElementJournal(context.WorkingDirectory, count);
     }
 
-    /// <summary>Deletes the resume record if the map succeeded.</summary>
+    /// <summary>
+    /// Deletes the resume record if the map succeeded. The elements share a folder, so nothing shows which files an
+    /// unfinished one left; the outcome warns of them unless the author has chosen to continue.
+    /// </summary>
     internal PluginOutcome Close(ActivityContext context, PluginOutcome outcome)
     {
-        if (outcome.IsDone)
+        if (!outcome.IsDone)
         {
-            File.Delete(RecordPathOf(context));
+            return outcome;
         }
 
-        return outcome;
+        File.Delete(RecordPathOf(context));
+        return !File.Exists(Path.Combine(context.Folder, ContinuedMark)) ? outcome : outcome with
+        {
+            Warning = "its unfinished elements ran again beside the files that they had left. If they append to a file "
+                + $"or keep scratch files in an output, run it again with .With(\"{Option}\", \"no\"); otherwise "
+                + "\"yes\" turns this warning off",
+        };
     }
 
-    private static void Adopt(ActivityContext context, string earlier)
+    private static bool? MayContinue(ActivitySpec activity) => activity.Options.GetValueOrDefault(Option) switch
+    {
+        "yes" or "true" => true,
+        "no" or "false" => false,
+        _ => null,
+    };
+
+    // Returns whether it took over any file besides the journal.
+    private static bool Adopt(ActivityContext context, string earlier)
     {
         string journal = Path.Combine(context.WorkingDirectory, ElementJournal.FileName);
         string old = Path.Combine(earlier, Path.GetRelativePath(context.Folder, journal));
         if (!File.Exists(old) || !IsReachedWithoutLink(old, earlier))
         {
-            return;
+            return false;
         }
 
         // Move the journal first, so that a crash midway leaves no old journal that lists files which have moved.
         File.Move(old, journal, overwrite: true);
         IEnumerable<string> folders = context.OutputPaths.Prepend(context.WorkingDirectory)
             .Select(path => Path.GetRelativePath(context.Folder, path).Split('/')[0]).Distinct();
+        bool hasMoved = false;
         foreach (string folder in folders.Where(folder => IsFolder(Path.Combine(earlier, folder))))
         {
-            Merge(Path.Combine(earlier, folder), Path.Combine(context.Folder, folder));
+            hasMoved |= Merge(Path.Combine(earlier, folder), Path.Combine(context.Folder, folder));
         }
+
+        return hasMoved;
     }
 
     // Output folders and inputs already exist in the new workspace, so the elements' files are merged into them.
-    private static void Merge(string from, string to)
+    private static bool Merge(string from, string to)
     {
+        bool hasMoved = false;
         foreach (FileSystemInfo entry in new DirectoryInfo(from).EnumerateFileSystemInfos().ToArray())
         {
             string target = Path.Combine(to, entry.Name);
             if (!Path.Exists(target))
             {
                 Directory.Move(entry.FullName, target);
+                hasMoved = true;
             }
             else if (IsFolder(entry.FullName) && IsFolder(target))
             {
-                Merge(entry.FullName, target);
+                hasMoved |= Merge(entry.FullName, target);
             }
         }
+
+        return hasMoved;
     }
 
     private static bool IsReachedWithoutLink(string path, string from) =>

@@ -60,7 +60,7 @@ internal sealed class ParslPlugin : IActivityPlugin
     [
         .. ElementTable.IsIn(activity)
             ? MapPlugin.CheckMap(activity, PythonEnvironment.Options)
-            : PythonEnvironment.Check(activity, MapPlugin.Options),
+            : PythonEnvironment.Check(activity, MapPlugin.Options).Concat(MapResumeStore.Check(activity, isMap: false)),
         .. activity.Arguments.Count == 0 ? ["it names no script or command; give one"] : Array.Empty<string>(),
     ];
 

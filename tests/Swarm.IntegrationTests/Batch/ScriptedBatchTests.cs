@@ -69,6 +69,24 @@ public sealed class ScriptedBatchTests : IAsyncLifetime, IDisposable
     }
 
     [Theory]
+    [InlineData("echo 1 > o", false)]
+    [InlineData("bash -c 'echo 1 > >(cat > part; sleep 2.5; mv part o)'", false)]
+    [InlineData("echo 1 > o; sleep 5 &", true)]
+    public async Task A_job_waits_for_the_reader_of_a_closed_pipe_and_warns_of_other_processes(string line, bool warns)
+    {
+        RunOrder order = Orders.Single(Job("lsf", line) with
+        {
+            Outputs = [],
+            OutputPatterns = [new OutputPattern("o*")],
+        });
+
+        ActivityOutcome.Succeeded ended =
+            Assert.IsType<ActivityOutcome.Succeeded>(await _net.Add("alpha").Start(order));
+
+        Assert.Equal((2, warns), (Assert.Single(ended.Outputs.Files!).SizeBytes, ended.Warning.Length > 0));
+    }
+
+    [Theory]
     [InlineData("true; done", true)]
     [InlineData("true; done > o", false)]
     [InlineData("echo 2; done", false)]

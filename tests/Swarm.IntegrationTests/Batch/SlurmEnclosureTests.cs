@@ -49,6 +49,23 @@ public sealed class SlurmEnclosureTests(SlurmFixture slurm) : IClassFixture<Slur
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch", "bwrap")]
+    public async Task A_sandbox_waits_for_a_substituted_process_and_warns_of_others()
+    {
+        TestSite site = _net.Add("alpha");
+        async Task<(long, bool)> RunAsync(string line)
+        {
+            ActivityOutcome.Succeeded ended = Assert.IsType<ActivityOutcome.Succeeded>(await site.Start(Orders.Single(
+                Job(line, ("sandbox", "yes")) with { Outputs = [], OutputPatterns = [new OutputPattern("**/*o")] })));
+            return (Assert.Single(ended.Outputs.Files!).SizeBytes, ended.Warning.Length > 0);
+        }
+
+        Assert.Equal(
+            [(2, false), (2, true)],
+            await Task.WhenAll(
+                RunAsync("bash -c 'echo 1 > >(cat > part; sleep 4; mv part o)'"), RunAsync("echo 1 > o; sleep 300 &")));
+    }
+
+    [RequiresTool("slurmctld", "slurmd", "munged", "sbatch", "bwrap")]
     public async Task A_background_writer_in_a_sandbox_is_waited_for()
     {
         TestSite site = _net.Add("alpha");

@@ -57,6 +57,32 @@ public sealed class BackgroundWriterTests : IAsyncLifetime
     public Task A_process_that_writes_no_output_is_not_waited_for() =>
         AssertWholeAsync(Bash("seq 2 > d/out; sleep 300 < d/out > scratch &"));
 
+    [Theory]
+    [InlineData("touch d/0; (sleep 300; touch d/1) &", true)]
+    [InlineData("touch d/0; (sleep 0.1; touch d/1) & wait", false)]
+    [InlineData("sleep 300 & echo 1 > >(cat > d/0); kill %1", false)]
+    public async Task A_process_that_is_killed_gives_a_warning(string line, bool isKilled)
+    {
+        string warning = Assert.IsType<ActivityOutcome.Succeeded>(await _site.Start(Orders.Single(Bash(line)))).Warning;
+
+        Assert.Equal(isKilled, warning.Length > 0);
+        Assert.Equal(isKilled, warning.Contains("was killed when the command ended", StringComparison.Ordinal));
+    }
+
+    [RequiresTool("bwrap")]
+    public async Task The_processes_of_a_sandbox_itself_give_no_warning()
+    {
+        foreach ((string line, bool isKilled) in new[] { ("true", false), ("sleep 300 &", true) })
+        {
+            ActivityOutcome outcome = await _site.Start(Orders.Single(Bash(line) with
+            {
+                Options = new Dictionary<string, string> { [CommonOptions.Sandbox] = "" },
+            }));
+
+            Assert.Equal(isKilled, Assert.IsType<ActivityOutcome.Succeeded>(outcome).Warning.Length > 0);
+        }
+    }
+
     [Fact]
     public async Task A_script_that_failed_does_not_wait_for_its_writers()
     {
@@ -134,7 +160,8 @@ public sealed class BackgroundWriterTests : IAsyncLifetime
             "bwrap",
             [
                 "--unshare-all", "--die-with-parent", "--bind", "/", "/", "--dev", "/dev", "--proc", "/proc",
-                "sh", "-c", EnclosedWriters.ScriptOf(["*/out"], "1", forwardsSignals: true, 1), "swarm",
+                "sh", "-c", EnclosedWriters.ScriptOf(["*/out"], "1", folder.Below("killed"), forwardsSignals: true, 1),
+                "swarm",
                 "sh", "-c", line,
             ])
         {
@@ -147,7 +174,7 @@ public sealed class BackgroundWriterTests : IAsyncLifetime
         string errors = await enclosure.StandardError.ReadToEndAsync();
         await enclosure.WaitForExitAsync();
 
-        Assert.Equal(exitCode, enclosure.ExitCode);
+        Assert.Equal((exitCode, exitCode == 0), (enclosure.ExitCode, Directory.Exists(folder.Below("killed"))));
         Assert.Equal(exitCode == 1, errors.Contains("end the script with 'wait'", StringComparison.Ordinal));
     }
 

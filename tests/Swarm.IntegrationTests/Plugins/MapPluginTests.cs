@@ -58,6 +58,36 @@ public sealed class MapPluginTests : IAsyncLifetime
         Assert.Equal(["0", "1", "2", "3", "3", "4", "5"], (await File.ReadAllLinesAsync(count)).Order());
     }
 
+    [Theory]
+    [InlineData(null, 4, true)]
+    [InlineData("yes", 4, false)]
+    [InlineData("no", 2, false)]
+    public async Task A_map_that_continues_beside_half_written_files_warns_unless_its_author_chose(
+        string? choice, long bytes, bool warns)
+    {
+        (string, string)[] options = choice is null ? [("count", "1")] : [("count", "1"), ("continue", choice)];
+        CampaignGraph graph =
+            Orders.Graph([], Spec("map", ["sh", "-c", "echo 1 >> o; test $SWARM_ATTEMPT = 2"], "o", options));
+        await _site.Fail(Orders.Of(graph, "make"));
+
+        ActivityOutcome.Succeeded ended =
+            Assert.IsType<ActivityOutcome.Succeeded>(await _site.Start(Orders.Of(graph, "make", attempt: 2)));
+
+        Assert.Equal((bytes, warns), (ended.Outputs.TotalBytes, ended.Warning.Contains(".With(\"continue\", \"no\")")));
+    }
+
+    [Theory]
+    [InlineData("map", "count=2 continue=maybe", "must be yes or no")]
+    [InlineData("map", "count=2 continue=no tries=2", "replace tries by .Retry(n)")]
+    [InlineData("dask", "continue=no", "is for maps")]
+    public async Task A_choice_to_continue_that_cannot_apply_is_refused(string plugin, string options, string why)
+    {
+        ActivityOutcome.Failed failed = await _site.Fail(Orders.Single(Spec(
+            plugin, ["true"], null, [.. options.Split(' ').Select(one => (one.Split('=')[0], one.Split('=')[1]))])));
+
+        Assert.Contains(why, failed.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_retried_map_does_not_follow_a_link_that_replaced_its_workspace()
     {

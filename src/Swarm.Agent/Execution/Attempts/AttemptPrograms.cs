@@ -7,6 +7,7 @@ using Swarm.Agent.Programs;
 using Swarm.Agent.Staging.Outputs;
 using Swarm.Agent.Storage.Workspaces;
 using Swarm.Plugins;
+using Swarm.Plugins.Batch;
 
 namespace Swarm.Agent.Execution.Attempts;
 
@@ -164,6 +165,22 @@ internal sealed class AttemptPrograms(
         }
 
         return ScriptHints.Add(outcome, workspace);
+    }
+
+    /// <summary>Warns of background processes that were killed, and removes their mark from the outputs.</summary>
+    internal string TakeWarning()
+    {
+        DirectoryInfo mark = new(Path.Combine(workspace.WorkingDir, JobWriters.KilledMark));
+        bool isMarked = (IsExternal || _container is not null) && mark is { Exists: true, LinkTarget: null };
+        if (isMarked)
+        {
+            FolderRemoval.Remove(mark.FullName);
+        }
+
+        string name = _writers?.Killed is { } killed ? $" ('{Printable.Of(killed)}')" : "";
+        return !isMarked && name.Length == 0 ? ""
+            : $"a background process{name} was killed when the command ended, so its files may be missing. End the "
+                + "script with 'wait', or stop that process in the script";
     }
 
     // The file is opened outside the sandbox, so it gets a name that no program can replace by a symbolic link.

@@ -35,6 +35,7 @@ internal sealed class AttemptRun(
     ResumeServices resume)
 {
     private const int MaxReasonLength = 300;
+    private const int MaxWarningLength = 400;
 
     private RunFigures _figures = RunFigures.None;
     private Provenance? _generatedFrom;
@@ -43,6 +44,7 @@ internal sealed class AttemptRun(
     private StagedDigests _digests = StagedDigests.None;
     private Checkpointer? _checkpointer;
     private string _startNote = "";
+    private (string OfPlugin, string OfPrograms) _warnings = ("", "");
     private bool _hasProgramStarted;
 
     /// <summary>The attempt's workspace, which is created on disk only if needed.</summary>
@@ -502,6 +504,7 @@ internal sealed class AttemptRun(
             Usage = programs.Usage.Plus(outcome.Usage),
         };
         IsDone = outcome.IsDone;
+        _warnings = (Printable.Of(outcome.Warning, MaxWarningLength), programs.TakeWarning());
         return IsDone ? null : Failed(
             Cause(outcome),
             AttemptLimits.Explain(AttemptLimits.ForJob(order), outcome.Code, outcome.Message, _figures.Usage));
@@ -581,7 +584,8 @@ internal sealed class AttemptRun(
             return Failed(ErrorCode.OutputRejected, tooMuch);
         }
 
-        return new ActivityOutcome.Succeeded(manifest, _figures);
+        return new ActivityOutcome.Succeeded(manifest, _figures)
+            .WithWarning(_warnings.OfPlugin).WithWarning(_warnings.OfPrograms);
     }
 
     private ActivityOutcome.Failed Failed(ErrorCode code, string message) => new(code, message, _figures);

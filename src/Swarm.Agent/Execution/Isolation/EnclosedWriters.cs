@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Swarm.Agent.Storage.Workspaces;
+using Swarm.Plugins.Batch;
 
 namespace Swarm.Agent.Execution.Isolation;
 
@@ -49,8 +50,9 @@ internal static partial class EnclosedWriters
             .. spec.OutputPatterns.Select(pattern => $"{Tail(workspace.OutputDir)}/{PatternOf(pattern.Glob)}"),
         ];
         string streams = (spec.StandardOutput is null ? "" : "1 ") + (spec.StandardError is null ? "" : "2");
+        string mark = Path.Combine(workspace.WorkingDir, JobWriters.KilledMark);
         return outputs.Length == 0
-            ? [] : [Shell, "-c", ScriptOf(outputs, streams, forwardsSignals, MinWaitSeconds), "swarm"];
+            ? [] : [Shell, "-c", ScriptOf(outputs, streams, mark, forwardsSignals, MinWaitSeconds), "swarm"];
     }
 
     /// <summary>
@@ -73,10 +75,11 @@ internal static partial class EnclosedWriters
     /// <summary>The script that runs its arguments, and waits as <c>BackgroundWriters</c> does.</summary>
     /// <param name="outputs">Shell patterns for the paths of the outputs.</param>
     /// <param name="streams">The descriptors of the standard streams that are outputs.</param>
+    /// <param name="mark">The folder to make if processes are left.</param>
     /// <param name="forwardsSignals">Whether the program gets signals only through the first process.</param>
     /// <param name="minWaitSeconds">The least time that writers get.</param>
     internal static string ScriptOf(
-        IEnumerable<string> outputs, string streams, bool forwardsSignals, int minWaitSeconds) => $$"""
+        IEnumerable<string> outputs, string streams, string mark, bool forwardsSignals, int minWaitSeconds) => $$"""
         swarm_clock() { swarm_now=0.0; read -r swarm_now _ 2>/dev/null </proc/uptime; swarm_now=${swarm_now%.*}; }
         swarm_writes() {
           command -v ls >/dev/null || return 0
@@ -88,12 +91,21 @@ internal static partial class EnclosedWriters
             exit 1
           }
         }
+        swarm_drains() {
+          [ -p $1 ] || return 1
+          for other in /proc/[0-9]*/fd/*; do
+            [ ${other##*/} != 0 ] && [ $other -ef $1 ] && return 1
+          done
+          return 0
+        }
+        swarm_give_up() { mkdir {{JobEnclosure.Quote(mark)}} 2>/dev/null; exit 0; }
         swarm_look() {
-          swarm_left= swarm_writing= swarm_streamed=
+          swarm_left= swarm_writing= swarm_streamed= swarm_draining=
           for process in /proc/[0-9]*; do
             case $process in /proc/1|/proc/$$) continue ;; esac
             [ -e $process/cwd ] || continue
             swarm_left=yes files=
+            swarm_drains $process/fd/0 && swarm_draining=yes
             for file in $process/fd/*; do
               for stream in {{streams}}; do
                 [ $file -ef /proc/$$/fd/$stream ] || continue
@@ -123,10 +135,10 @@ internal static partial class EnclosedWriters
           # One look can miss a process that starts or ends meanwhile.
           [ "$swarm_left" ] || { [ "$swarm_gone" ] && exit 0; swarm_gone=yes; continue; }
           swarm_gone= swarm_first=${swarm_first:-$swarm_streamed}
-          [ "$swarm_writing$swarm_streamed" ] && swarm_seen=$swarm_now
-          [ $((swarm_now - swarm_seen)) -gt 2 ] && exit 0
+          [ "$swarm_writing$swarm_streamed$swarm_draining" ] && swarm_seen=$swarm_now
+          [ $((swarm_now - swarm_seen)) -gt 2 ] && swarm_give_up
           if [ $swarm_now -gt $swarm_limit ]; then
-            [ -z "$swarm_writing" ] && [ "$swarm_streamed" = "$swarm_first" ] && exit 0
+            [ -z "$swarm_writing" ] && [ "$swarm_streamed" = "$swarm_first" ] && swarm_give_up
             echo "a background process still writes an output; end the script with 'wait'" >&2
             exit 1
           fi

@@ -195,7 +195,8 @@ internal class GuardedPlugin : IActivityPlugin, IAsyncDisposable
         {
             PluginOutcome? outcome = await call();
             return outcome is null
-                || (outcome is { Message: not null, Usage: not null } && Enum.IsDefined(outcome.Code))
+                || (outcome is { Message: not null, Usage: not null, Warning: not null }
+                    && Enum.IsDefined(outcome.Code))
                 ? outcome : throw new InvalidOperationException("it returned an invalid outcome");
         }
         catch (IOException full) when (DiskFailure.IsFull(full))

@@ -15,6 +15,7 @@ internal sealed class BackgroundWriters(string runFolder, Predicate<string> isOu
     private const int MaxPauseMillis = 100;
     private const int MaxProcesses = 4096;
     private const string Pipe = "pipe:";
+    private const string SandboxInit = "bwrap";
 
     // How long a process that computes is given to open an output.
     private static readonly TimeSpan s_settleTime = TimeSpan.FromSeconds(2);
@@ -30,6 +31,9 @@ internal sealed class BackgroundWriters(string runFolder, Predicate<string> isOu
 
     /// <summary>Whether the writers of some program did not end in time.</summary>
     internal bool HasGivenUp { get; private set; }
+
+    /// <summary>The name of a process that a successful program left to be killed; null if there was none.</summary>
+    internal string? Killed { get; private set; }
 
     /// <summary>Waits until no process that a program left behind writes an output.</summary>
     /// <param name="program">The program, which has exited and is not reaped yet.</param>
@@ -65,13 +69,11 @@ internal sealed class BackgroundWriters(string runFolder, Predicate<string> isOu
             bool isIdle = writing is null && (!mayWrite || isOver);
 
             // One look can miss a process that starts or ends meanwhile.
-            if (isIdle && wasIdle)
+            if ((isIdle && wasIdle) || (isOver && 2 * busyPolls < poll && SizeOf(streams) == streamBytes
+                && Inspect(left, streams) is (null, _)))
             {
-                return null;
-            }
-
-            if (isOver && 2 * busyPolls < poll && SizeOf(streams) == streamBytes && Inspect(left, streams) is (null, _))
-            {
+                Killed = left.Where(IsAlive).Select(ProcessTable.NameOf)
+                    .LastOrDefault(name => name is not ("" or SandboxInit)) ?? Killed;
                 return null;
             }
 
@@ -97,6 +99,8 @@ internal sealed class BackgroundWriters(string runFolder, Predicate<string> isOu
         files.Sum(file => FileCalls.Stat(file, follow: false)?.SizeBytes ?? 0);
 
     private static bool IsRunning(int pid) => ProcessStat.Read(pid) is null or { State: 'R' or 'D' };
+
+    private static bool IsAlive(int pid) => ProcessStat.Read(pid) is { State: not ('Z' or 'X') };
 
     private List<int> LeftBy(int program)
     {
