@@ -28,6 +28,9 @@ internal sealed class CopyPlacer(
 
     private readonly ConcurrentDictionary<(CampaignId Campaign, Digest List), string> _shortfalls = new();
 
+    /// <summary>The sets of this agent that have too few copies.</summary>
+    internal IReadOnlyList<CopySet> ShortSets => [.. _shortfalls.Keys.Select(store.Copies.Find).OfType<CopySet>()];
+
     /// <summary>Says which results of this agent have too few copies, and why; empty if none has.</summary>
     internal string DescribeShortfall()
     {
@@ -38,11 +41,13 @@ internal sealed class CopyPlacer(
             : $"results of campaign {open[0].Key.Campaign}{(others > 0 ? $" and {others} more" : "")}: {open[0].Value}";
     }
 
-    /// <summary>Copies new sets, which no other agent has yet.</summary>
-    internal async Task PlaceAsync(IEnumerable<CopySet> sets, CancellationToken cancellationToken)
+    /// <summary>Offers sets to other agents without asking first who has them.</summary>
+    /// <returns>Why one of them has too few copies; empty if none has.</returns>
+    internal async Task<string> PlaceAsync(IReadOnlyList<CopySet> sets, CancellationToken cancellationToken)
     {
         Members members = await reader.QueryAsync(MembersOf, cancellationToken);
         await ForEachAsync(sets, set => PlaceAsync(set, [], members, cancellationToken), cancellationToken);
+        return sets.Select(set => _shortfalls.GetValueOrDefault(set.Key)).OfType<string>().FirstOrDefault("");
     }
 
     /// <summary>Counts the keepers of this agent's sets, adds those that are missing, and drops a surplus.</summary>

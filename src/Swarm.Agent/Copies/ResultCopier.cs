@@ -23,8 +23,11 @@ internal sealed class ResultCopier(
     TimeProvider time,
     ILogger<ResultCopier> logger)
 {
+    private static readonly TimeSpan s_firstRetry = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_retryInterval = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan s_checkInterval = TimeSpan.FromDays(1);
+
+    private readonly Channel<bool> _newShortfall = Channel.CreateBounded<bool>(1);
 
     // The swarm's setting, which every attempt needs; 0 until it is known.
     private volatile int _swarmCopies;
@@ -39,7 +42,7 @@ internal sealed class ResultCopier(
 
     /// <summary>
     /// Copies the outputs and logs of an attempt that has ended, if that is wanted. If other agents cannot take them
-    /// now, the result stands, and they are tried again later.
+    /// now, the result stands with a warning, and they are tried again later.
     /// </summary>
     /// <returns>The outcome; a failure if this agent could not even record what to copy.</returns>
     internal async Task<ActivityOutcome> CopyAsync(
@@ -55,7 +58,14 @@ internal sealed class ResultCopier(
             int count = order.Spec.Copies > 0 ? order.Spec.Copies : _swarmCopies;
             if ((count > 0 ? count : await reader.QueryAsync((core, _) => core.Queries.Copies, cancellationToken)) > 1)
             {
-                await placer.PlaceAsync(await BuildAsync(order, outcome), cancellationToken);
+                string shortfall = await placer.PlaceAsync(await BuildAsync(order, outcome), cancellationToken);
+                if (shortfall.Length > 0)
+                {
+                    _newShortfall.Writer.TryWrite(true);
+                    return (outcome as ActivityOutcome.Succeeded)?.WithWarning(
+                        $"it ended with {shortfall}. The others are made when an agent can take them; 'swarm data "
+                        + "locate' shows which exist") ?? outcome;
+                }
             }
         }
         catch (Exception end) when (end is OperationCanceledException or ChannelClosedException)
@@ -73,6 +83,36 @@ internal sealed class ResultCopier(
 
     /// <summary>Keeps the copies at their count until it is canceled.</summary>
     internal async Task RunAsync(CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        Task[] loops = [CountAsync(ended.Token), RetrySoonAsync(ended.Token)];
+        Task first = await Task.WhenAny(loops);
+        await ended.CancelAsync();
+        await Task.WhenAll(loops).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await first;
+    }
+
+    // The log does not show the end of a drain, so a new result is offered again soon, and then less and less often.
+    private async Task RetrySoonAsync(CancellationToken cancellationToken)
+    {
+        await foreach (bool _ in _newShortfall.Reader.ReadAllAsync(cancellationToken))
+        {
+            for (TimeSpan pause = s_firstRetry; pause < s_retryInterval && placer.ShortSets.Count > 0; pause *= 2)
+            {
+                await Task.Delay(pause, time, cancellationToken);
+                try
+                {
+                    await placer.PlaceAsync(placer.ShortSets, cancellationToken);
+                }
+                catch (Exception failure) when (failure is SwarmException or IOException or UnauthorizedAccessException)
+                {
+                    Log.NotChecked(logger, failure.Message);
+                }
+            }
+        }
+    }
+
+    private async Task CountAsync(CancellationToken cancellationToken)
     {
         (long Epoch, int Copies) seen = default;
         long checkedAt = time.GetTimestamp();
