@@ -25,6 +25,14 @@ public static class AnalysisContextReader
         this SwarmClient client, CampaignTrace trace, CancellationToken cancellationToken) =>
         client.ReadAnalysisContextAsync(trace, s_timeLimit, cancellationToken);
 
+    /// <summary>Whether an agent has gone or come back since a context was read.</summary>
+    public static async Task<bool> IsOutdatedAsync(
+        this SwarmClient client, AnalysisContext context, CancellationToken cancellationToken)
+    {
+        AgentRoster roster = await client.AgentsAsync(all: true, cancellationToken);
+        return !GoneAmong(roster.Agents).SetEquals(GoneAmong(context.Agents));
+    }
+
     /// <summary>What the swarm has learned about a campaign's kinds; empty if the caller may not read it.</summary>
     public static async Task<IReadOnlyDictionary<ActivityKind, KindBaseline>> ReadBaselinesAsync(
         this SwarmClient client, CampaignTrace trace, CancellationToken cancellationToken)
@@ -95,7 +103,9 @@ public static class AnalysisContextReader
                 && FailureClassifier.Of(one.Code, one.Message).Rule == FailureRule.ExitCode),
             (activity, token) => ReadTailAsync(client, new LogQuery(trace.Id, activity, TailLines: TailLines), token));
 
-        await Task.WhenAll(roster, history, status, baselines, explanations, commands, tails);
+        Task<PublishedFile[]?> lost = TryAsync(async token => await ReadLostAsync(client, trace, await roster, token));
+
+        await Task.WhenAll(roster, history, status, baselines, explanations, commands, tails, lost);
         return new AnalysisContext
         {
             Agents = (await roster)?.Agents ?? [],
@@ -105,7 +115,26 @@ public static class AnalysisContextReader
             Explanations = await explanations,
             Commands = await commands,
             LogTails = await tails,
+            LostOutputs = await lost ?? [],
         };
+    }
+
+    private static HashSet<string> GoneAmong(IEnumerable<AgentEntry> agents) =>
+        [.. agents.Where(OutputWhereabouts.HasGone).Select(agent => agent.Agent)];
+
+    private static async Task<PublishedFile[]> ReadLostAsync(
+        SwarmClient client, CampaignTrace trace, AgentRoster? roster, CancellationToken cancellationToken)
+    {
+        HashSet<string> gone = GoneAmong(roster?.Agents ?? []);
+        if (gone.Count == 0 || !trace.Activities.Any(one => one.Latest is { } run && gone.Contains(run.Agent)))
+        {
+            return [];
+        }
+
+        CampaignReport report =
+            await client.ShowPublishedAsync(trace.Id, new ActivityPage(Limit: 1), cancellationToken);
+        OutputWhereabouts places = await OutputWhereabouts.ReadAsync(client, report, cancellationToken);
+        return [.. report.Published.Where(places.IsLost)];
     }
 
     // The two streams are kept apart, so that their lines are not mixed.

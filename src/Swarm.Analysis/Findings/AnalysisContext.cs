@@ -27,6 +27,9 @@ public sealed record AnalysisContext
     /// <summary>The commands of some failed activities.</summary>
     public IReadOnlyDictionary<int, string> Commands { get; init; } = ReadOnlyDictionary<int, string>.Empty;
 
+    /// <summary>Some final outputs that no running agent holds.</summary>
+    public IReadOnlyList<PublishedFile> LostOutputs { get; init; } = [];
+
     public IReadOnlyDictionary<ActivityKind, KindBaseline> Baselines { get; init; } =
         ReadOnlyDictionary<ActivityKind, KindBaseline>.Empty;
 

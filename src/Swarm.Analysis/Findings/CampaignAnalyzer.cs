@@ -19,6 +19,7 @@ public static class CampaignAnalyzer
         findings.AddRange(BadAgentRule.Find(scope, setbacks, successes));
         findings.AddRange(new FailedActivityRule(scope, successes).Find(setbacks));
         findings.AddRange(CanceledRule.Find(scope));
+        findings.AddRange(ResultRule.Find(scope));
         findings.AddRange(StallRule.Find(scope));
         findings.AddRange(slowAgents);
         findings.AddRange(StragglerRule.Find(scope, runs, [.. slowAgents.SelectMany(finding => finding.Activities)]));

@@ -57,7 +57,9 @@ internal static class ShowCommand
             .Field("writtenBytes", "written", Cell.Bytes(summary.Usage.WrittenBytes))
             .Field("code", "error", Cell.Of(summary.Code == ErrorCode.None ? "" : summary.Code.ToString(), Tone.Bad))
             .Table("outputs", "outputs", CampaignReports.Published(report.Outputs))
-            .Lines("message", "message", CampaignReports.LinesOf(summary.Message), Tone.Bad)
+            .Lines(
+                "message", summary.State == ActivityState.Completed ? "warning" : "message",
+                CampaignReports.LinesOf(summary.Message), Tone.Bad)
             .Table("history", "history", History(report.History))
             .WithQuiet(summary.State.ToString());
     }

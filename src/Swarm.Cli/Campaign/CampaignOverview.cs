@@ -1,3 +1,4 @@
+using Swarm.Analysis.Client;
 using Swarm.Analysis.Statistics;
 using Swarm.Cli.Output;
 using Swarm.Model;
@@ -65,6 +66,7 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
         }
 
         new FailureGroups(id, context.AgentFlag).AddTo(overview, failed, report.RootCause);
+        overview.Lines("", "warnings", [.. report.Warnings.SelectMany(CampaignReports.LinesOf)], Tone.Strong);
         OutputWhereabouts places = await OutputWhereabouts.ReadAsync(client, report, cancellationToken);
         overview.Lines("", "outputs", Outputs(report, places));
         if (report.Published.Any(places.IsLost))

@@ -56,7 +56,8 @@ internal static class CampaignReports
             .Table("activities", "", Activities(report.Activities))
             .Table("published", "published", Published(report.Published))
             .Lines("rootCause", "root cause", LinesOf(report.RootCause), Tone.Bad)
-            .Lines("otherFailures", "other failures", OtherFailures(report), Tone.Bad);
+            .Lines("otherFailures", "other failures", OtherFailures(report), Tone.Bad)
+            .Lines("warnings", "warnings", [.. report.Warnings.SelectMany(LinesOf)]);
 
     /// <summary>Formats a state, marking an activity that reused an earlier result or waits for approval.</summary>
     internal static Cell StateOf(ActivityState state, bool isReused, ErrorCode code) =>

@@ -25,7 +25,7 @@ public sealed record Overview(
         SwarmClient client, CampaignView view, OverviewOptions options, string agentFlag,
         CancellationToken cancellationToken)
     {
-        if (view.Analyzed is not var (analysis, context))
+        if (view.Analyzed is not var (analysis, context) || await client.IsOutdatedAsync(context, cancellationToken))
         {
             context = await client.ReadAnalysisContextAsync(view.Trace, cancellationToken);
             view.Baselines = context.Baselines;

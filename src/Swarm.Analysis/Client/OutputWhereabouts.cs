@@ -1,11 +1,10 @@
-using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Views;
 
-namespace Swarm.Cli.Campaign;
+namespace Swarm.Analysis.Client;
 
 /// <summary>Says where the outputs of a report are, which is elsewhere or nowhere once their agent has gone.</summary>
-internal sealed class OutputWhereabouts
+public sealed class OutputWhereabouts
 {
     // Each takes a survey of the swarm.
     private const int MaxLocated = 20;
@@ -14,7 +13,7 @@ internal sealed class OutputWhereabouts
     private readonly Dictionary<string, ILookup<Digest, string>> _holders = [];
 
     /// <summary>Locates the files whose agents have left the swarm.</summary>
-    internal static async Task<OutputWhereabouts> ReadAsync(
+    public static async Task<OutputWhereabouts> ReadAsync(
         SwarmClient client, CampaignReport report, CancellationToken cancellationToken)
     {
         OutputWhereabouts found = new();
@@ -26,7 +25,7 @@ internal sealed class OutputWhereabouts
         try
         {
             found._gone.UnionWith((await client.AgentsAsync(all: true, cancellationToken)).Agents
-                .Where(agent => agent.State is "lost" or "left" or "evicted").Select(agent => agent.Agent));
+                .Where(HasGone).Select(agent => agent.Agent));
             foreach (string activity in report.Published.Where(file => found._gone.Contains(file.Agent))
                 .Select(file => file.Activity).Distinct().Take(MaxLocated))
             {
@@ -43,15 +42,17 @@ internal sealed class OutputWhereabouts
     }
 
     /// <summary>Whether it is known that no running agent holds a file.</summary>
-    internal bool IsLost(PublishedFile file) =>
+    public bool IsLost(PublishedFile file) =>
         _holders.TryGetValue(file.Activity, out ILookup<Digest, string>? holders)
         && !holders.Contains(file.File.Digest);
 
     /// <summary>The words after a file's size, such as " on hpc".</summary>
-    internal string Describe(PublishedFile file) =>
+    public string Describe(PublishedFile file) =>
         !_gone.Contains(file.Agent) ? $" on {Printable.Of(file.Agent)}"
         : IsLost(file) ? $", lost with {Printable.Of(file.Agent)}"
         : _holders.TryGetValue(file.Activity, out ILookup<Digest, string>? holders)
             ? $", a copy on {Printable.Of(string.Join(", ", holders[file.File.Digest]))}"
         : $", made on {Printable.Of(file.Agent)}, which has gone";
+
+    internal static bool HasGone(AgentEntry agent) => agent.State is "lost" or "left" or "evicted";
 }

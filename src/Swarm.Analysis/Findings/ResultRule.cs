@@ -1,0 +1,57 @@
+using Swarm.Analysis.Traces;
+
+namespace Swarm.Analysis.Findings;
+
+/// <summary>Reports completed activities whose outputs are lost, or that ended with a warning.</summary>
+internal static class ResultRule
+{
+    internal const string Lost = "outputs-lost";
+    internal const string Warned = "completed-with-warning";
+
+    private const int MaxFindings = 20;
+
+    internal static IEnumerable<Finding> Find(AnalysisScope scope) => FindLost(scope).Concat(FindWarnings(scope));
+
+    private static IEnumerable<Finding> FindLost(AnalysisScope scope) =>
+        from file in scope.Context.LostOutputs
+        group file by file.Agent into lost
+        let names = lost.Select(file => file.Activity).ToHashSet()
+        let activities = scope.Trace.Activities.Where(one => names.Contains(one.Name))
+            .Select(one => one.Index).ToArray()
+        where activities.Length > 0
+        select new Finding(
+            Lost,
+            Severity.Warning,
+            $"The outputs of {scope.Subject(activities)} are lost with agent {AnalysisScope.Quoted(lost.Key)}")
+        {
+            Origin = FaultOrigin.Agent,
+            Agent = lost.Key,
+            Evidence = AnalysisScope.Line($"no running agent holds {lost.First().File.Path}"),
+            Details = ["They cannot be fetched until that agent is back or they are made again."],
+            Activities = activities,
+            NextSteps =
+            [
+                scope.Step("List all lost outputs", $"data ls {scope.Trace.Id}"),
+                scope.RetryStep("Make them again"),
+            ],
+        };
+
+    private static IEnumerable<Finding> FindWarnings(AnalysisScope scope) => scope.Trace.Activities
+        .Where(one => one is { State: ActivityState.Completed, Message.Length: > 0 })
+        .GroupBy(one => one.Message).OrderByDescending(same => same.Count()).Take(MaxFindings)
+        .Select(same => Describe(scope, [.. same]));
+
+    private static Finding Describe(AnalysisScope scope, TracedActivity[] warned)
+    {
+        int[] indexes = [.. warned.Select(one => one.Index)];
+        string[] lines = [.. warned[0].Message.Split('\n').Select(AnalysisScope.Line)];
+        return new Finding(Warned, Severity.Warning, $"{scope.Subject(indexes)} completed with a warning")
+        {
+            Evidence = lines[0],
+            Details = lines[1..],
+            Activities = indexes,
+            Micros = warned[0].SinceMicros,
+            NextSteps = [scope.ActivityStep("See its command and outputs", "show", warned[0])],
+        };
+    }
+}
