@@ -1,4 +1,3 @@
-using Swarm.IntegrationTests.Broker;
 using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Views;
