@@ -6,7 +6,7 @@ namespace Swarm.Model;
 internal static class ExportRedactor
 {
     private const string Hidden = "***";
-    private const string Quoted = @"""(?:\\[\s\S]|[^""\\])*""|""[^""]*""|'[^']*'";
+    private const string Quoted = @"""(?:\\[\s\S]|[^""\\])*""|""[^""]*""|\$?'[^']*'";
     private const string Unquoted = @"(?:\\[^\r\n]|[^\s;&|""'])";
     private const string Value = $"(?:{Quoted}|{Unquoted}+)";
 
@@ -18,6 +18,7 @@ internal static class ExportRedactor
 
     // Shorter values, such as a thread count or a sample's name, occur in commands by chance.
     private const int MinVariableLength = 8;
+    private const int MinSecretLength = 4;
 
     // Matching takes linear time, because the text is a user's.
     private const RegexOptions Options =
@@ -76,7 +77,7 @@ internal static class ExportRedactor
     /// <summary>A command's arguments as <see cref="Text"/>, and without the values of its variables.</summary>
     internal static IEnumerable<string> Arguments(IEnumerable<string> arguments, IEnumerable<string> variableValues)
     {
-        string[] values = LongestFirst(variableValues);
+        string[] values = LongestFirst(variableValues, MinVariableLength);
         string previous = "";
         foreach (string argument in arguments)
         {
@@ -89,13 +90,51 @@ internal static class ExportRedactor
         }
     }
 
-    /// <summary>A program's output without tokens, keys and the values of its variables with secret names.</summary>
-    internal static string Output(string text, IReadOnlyDictionary<string, string> variables) => s_token.Replace(
-        Without(text, LongestFirst(variables.Where(one => IsSecret(one.Key, one.Value)).Select(one => one.Value))),
-        Hidden);
+    /// <summary>An activity's options as sorted <c>KEY=VALUE</c>, without the secret parameters of a map.</summary>
+    internal static IEnumerable<string> OptionsOf(ActivitySpec spec) => Arguments(
+        spec.Options.Select(one => $"{one.Key}={(one.Key == "each" ? Table(one.Value, spec.Arguments) : one.Value)}")
+            .Order(StringComparer.Ordinal),
+        spec.Environment.Values);
 
-    private static string[] LongestFirst(IEnumerable<string> values) =>
-        [.. values.Where(value => value.Length >= MinVariableLength).OrderByDescending(value => value.Length)];
+    /// <summary>A program's output without tokens, keys and the values of its variables with secret names.</summary>
+    internal static string Output(string text, IReadOnlyDictionary<string, string> variables)
+    {
+        string[] secrets = LongestFirst(
+            variables.Where(one => IsSecret(one.Key, one.Value)).Select(one => one.Value), MinSecretLength);
+        text = Without(text, secrets);
+
+        // A long output is cut at its start, which may be in the middle of a secret.
+        foreach (string secret in secrets)
+        {
+            int at = text.IndexOf('…', StringComparison.Ordinal) + 1;
+            int length = at == 0 ? 0 : Math.Min(secret.Length, text.Length - at);
+            while (length >= MinSecretLength && !secret.AsSpan().EndsWith(text.AsSpan(at, length)))
+            {
+                length--;
+            }
+
+            text = length < MinSecretLength ? text : $"{text[..at]}{Hidden}{text[(at + length)..]}";
+        }
+
+        return s_token.Replace(text, Hidden);
+    }
+
+    // A column is secret by its name, or because the command uses it where a secret stands.
+    private static string Table(string table, IReadOnlyList<string> command)
+    {
+        string[] rows = table.Split('\n');
+        string[] columns = rows[0].Split('\t');
+        (string whole, string shown) = (string.Join(' ', command), string.Join(' ', Arguments(command, [])));
+        bool[] isHidden =
+            [.. columns.Select(name => shown.AsSpan().Count($"{{{name}}}") < whole.AsSpan().Count($"{{{name}}}"))];
+        string Cell(string value, int i) =>
+            value.Length > 0 && i < columns.Length && (isHidden[i] || IsSecret(columns[i], value)) ? Hidden : value;
+        return string.Join(
+            '\n', rows.Skip(1).Select(row => string.Join('\t', row.Split('\t').Select(Cell))).Prepend(rows[0]));
+    }
+
+    private static string[] LongestFirst(IEnumerable<string> values, int minLength) =>
+        [.. values.Where(value => value.Length >= minLength).OrderByDescending(value => value.Length)];
 
     private static string Without(string text, string[] values) =>
         values.Aggregate(text, (rest, value) => rest.Replace(value, Hidden, StringComparison.Ordinal));

@@ -20,7 +20,7 @@ internal static partial class SecretPatterns
         @"\b(?:(?:AKIA|ASIA)[A-Z0-9]{12,}|eyJ[A-Za-z0-9_-]{8,}[A-Za-z0-9_.-]*"
         + @"|(?:gh[pousr]_|github_pat_|glpat-|sk-(?:proj|ant|svcacct|admin|or)-|xox[a-z]-|swarm-(?:join|site)-)"
         + @"[A-Za-z0-9_-]{8,}"
-        + @"|(?:sk-[A-Za-z0-9]{12,}|hf_[A-Za-z0-9]{20,}|AIza[A-Za-z0-9_-]{20,})[A-Za-z0-9_-]*)"
+        + @"|(?:sk-[A-Za-z0-9]{12,}|(?:hf|npm)_[A-Za-z0-9]{20,}|AIza[A-Za-z0-9_-]{20,})[A-Za-z0-9_-]*)"
         + @"|-----BEGIN [A-Z ]+-----(?s:.*?-----END [A-Z ]+-----|.*)";
 
     // These count anywhere in a name, unless the word goes on: 'tokenizer' and 'secretome' are harmless.

@@ -96,8 +96,8 @@ public static class AnalysisContextReader
         ];
         Task<Dictionary<int, string>> commands = EachAsync(
             failed,
-            async (activity, token) =>
-                ShellWords.Join((await client.ShowActivityAsync(trace.Id, activity, token)).Command));
+            async (activity, token) => ShellWords.Join(
+                ExportRedactor.Arguments((await client.ShowActivityAsync(trace.Id, activity, token)).Command, [])));
         Task<Dictionary<int, string>> tails = EachAsync(
             failed.Where(one => one.Code == ErrorCode.ExitCode
                 && FailureClassifier.Of(one.Code, one.Message).Rule == FailureRule.ExitCode),

@@ -31,4 +31,34 @@ public sealed class ExportRedactorTests
         ["get", "--token", "***", "-u", "***", "--for=***", "-j", "4"],
         ExportRedactor.Arguments(
             ["get", "--token", "t", "-u", "ann:pw", "--for=long-value", "-j", "4"], ["4", "long-value"]));
+
+    [Fact]
+    public void The_secret_parameters_of_a_map_are_hidden_by_their_name_or_their_use()
+    {
+        ActivitySpec map = new()
+        {
+            Name = "m",
+            Plugin = "map",
+            Arguments = ["tool", "--password", "{p}", "{token}", "{sigma}"],
+            Options = new Dictionary<string, string> { ["each"] = "p\ttoken\tsigma\nalpha\tbravo\t0.5\n" },
+        };
+
+        Assert.Equal("each=p\ttoken\tsigma\n***\t***\t0.5\n", Assert.Single(ExportRedactor.OptionsOf(map)));
+    }
+
+    [Theory]
+    [InlineData("login failed for qwerty", "login failed for ***")]
+    [InlineData("…ng-secret and qwerty", "…*** and ***")]
+    [InlineData("…et al. 123", "…et al. 123")]
+    public void Short_secrets_and_the_end_of_a_cut_one_are_hidden_in_output(string text, string shown) => Assert.Equal(
+        shown,
+        ExportRedactor.Output(
+            text,
+            new Dictionary<string, string> { ["DB_PASS"] = "qwerty", ["TOKEN"] = "long-secret", ["SECRET"] = "123" }));
+
+    [Theory]
+    [InlineData("export DB_PASS=$'a b'; true", "export DB_PASS=***; true")]
+    [InlineData("publish npm_", "publish ***")]
+    public void Dollar_quotes_and_npm_tokens_are_hidden(string text, string shown) =>
+        Assert.Equal(shown, ExportRedactor.Text(text.EndsWith('_') ? text + new string('a', 36) : text));
 }

@@ -44,12 +44,7 @@ internal static class ProvenanceEncoder
             Attempt = run.Activity.Attempt.Number,
             Agent = run.Activity.Agent?.Text ?? "",
             Arguments = { Cut(ExportRedactor.Arguments(spec.Arguments, spec.Environment.Values)) },
-            Options =
-            {
-                Cut(ExportRedactor.Arguments(
-                    spec.Options.Select(option => $"{option.Key}={option.Value}").Order(StringComparer.Ordinal),
-                    spec.Environment.Values)),
-            },
+            Options = { Cut(ExportRedactor.OptionsOf(spec)) },
             Variables = { Cut(spec.Environment.Keys.Order(StringComparer.Ordinal)) },
             Reused = run.Activity.IsReused,
             ReusedFrom = run.Origin is { } origin ? Id(origin) : null,
