@@ -148,7 +148,8 @@ internal sealed class ElementJournal : IDisposable
         int notRun = _count - _results.Count;
         if (failed.Length + notRun == 0)
         {
-            return PluginOutcome.Done;
+            return _results.Values.Any(end => end.Tries > 1)
+                ? PluginOutcome.Done with { Warning = MapResumeStore.Warning } : PluginOutcome.Done;
         }
 
         IEnumerable<string> shown = failed.Take(MaxShown).Select(end =>

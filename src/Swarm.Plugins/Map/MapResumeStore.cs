@@ -12,6 +12,11 @@ internal sealed class MapResumeStore
     /// <summary>The option that says whether the elements may run again beside the files that they left.</summary>
     internal const string Option = "continue";
 
+    /// <summary>The warning of a map in which that happened.</summary>
+    internal const string Warning = "its unfinished elements ran again beside the files that they had left. If they "
+        + $"append to a file or keep scratch files in an output, run it again with .With(\"{Option}\", \"no\"); "
+        + "otherwise \"yes\" turns this warning off";
+
     private const string Extension = ".map";
 
     // It is a file, because another process of the agent may reattach to the attempt.
@@ -67,8 +72,7 @@ internal sealed class MapResumeStore
             && MayContinue(context.Spec) != false
             && Adopt(context, Directory.Exists(last[1]) ? last[1]
                 : Path.ChangeExtension(context.Folder, $"{context.Attempt.Number - 1}"));
-        if (hasOldFiles && MayContinue(context.Spec) is null
-            && context.OutputPaths.Count + context.Spec.OutputPatterns.Count > 0)
+        if (hasOldFiles)
         {
             File.WriteAllBytes(Path.Combine(context.Folder, ContinuedMark), []);
         }
@@ -89,12 +93,9 @@ internal sealed class MapResumeStore
         }
 
         File.Delete(RecordPathOf(context));
-        return !File.Exists(Path.Combine(context.Folder, ContinuedMark)) ? outcome : outcome with
-        {
-            Warning = "its unfinished elements ran again beside the files that they had left. If they append to a file "
-                + $"or keep scratch files in an output, run it again with .With(\"{Option}\", \"no\"); otherwise "
-                + "\"yes\" turns this warning off",
-        };
+        bool hasRunAgain = outcome.Warning.Length > 0 || File.Exists(Path.Combine(context.Folder, ContinuedMark));
+        bool hasOutputs = context.OutputPaths.Count + context.Spec.OutputPatterns.Count > 0;
+        return outcome with { Warning = hasRunAgain && hasOutputs && MayContinue(context.Spec) is null ? Warning : "" };
     }
 
     private static bool? MayContinue(ActivitySpec activity) => activity.Options.GetValueOrDefault(Option) switch

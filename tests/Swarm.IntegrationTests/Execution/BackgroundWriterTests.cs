@@ -69,6 +69,15 @@ public sealed class BackgroundWriterTests : IAsyncLifetime
         Assert.Equal(isKilled, warning.Contains("was killed when the command ended", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task A_missing_output_names_the_killed_process()
+    {
+        ActivityOutcome.Failed failed = await _site.Fail(Orders.Single(Bash("rmdir d; (sleep 300; mkdir d) &")));
+
+        Assert.Equal(ErrorCode.OutputMissing, failed.Code);
+        Assert.Contains("End the script with 'wait'", failed.Message, StringComparison.Ordinal);
+    }
+
     [RequiresTool("bwrap")]
     public async Task The_processes_of_a_sandbox_itself_give_no_warning()
     {

@@ -76,6 +76,30 @@ public sealed class MapPluginTests : IAsyncLifetime
         Assert.Equal((bytes, warns), (ended.Outputs.TotalBytes, ended.Warning.Contains(".With(\"continue\", \"no\")")));
     }
 
+    [Fact]
+    public async Task So_does_a_map_whose_element_needed_a_further_try()
+    {
+        ActivityOutcome outcome = await _site.Start(Orders.Single(
+            Spec("map", ["sh", "-c", "echo 1 >> o; test $(wc -l < o) = 2"], "o", ("count", "1"), ("tries", "2"))));
+
+        Assert.Contains("ran again", Assert.IsType<ActivityOutcome.Succeeded>(outcome).Warning);
+    }
+
+    [Fact]
+    public async Task A_map_that_continues_still_warns_of_a_process_that_an_earlier_attempt_killed()
+    {
+        const string Line = "touch {index}; if test {index} = 0; then sleep 300 & else test $SWARM_ATTEMPT = 2; fi";
+        ActivitySpec map = Spec("map", ["sh", "-c", Line], null, ("count", "2"), ("continue", "yes"));
+        CampaignGraph graph = Orders.Graph([], map with { OutputPatterns = [new OutputPattern("*")] });
+        await _site.Fail(Orders.Of(graph, "make"));
+
+        ActivityOutcome.Succeeded ended =
+            Assert.IsType<ActivityOutcome.Succeeded>(await _site.Start(Orders.Of(graph, "make", attempt: 2)));
+
+        Assert.StartsWith("a background process was killed", ended.Warning, StringComparison.Ordinal);
+        Assert.DoesNotContain(ended.Outputs.Files!, file => file.Path.Contains("swarm", StringComparison.Ordinal));
+    }
+
     [Theory]
     [InlineData("map", "count=2 continue=maybe", "must be yes or no")]
     [InlineData("map", "count=2 continue=no tries=2", "replace tries by .Retry(n)")]

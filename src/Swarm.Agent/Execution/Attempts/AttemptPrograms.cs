@@ -60,6 +60,10 @@ internal sealed class AttemptPrograms(
     // The combined resource limit; null for none.
     private Resources? Needs => IsExternal ? null : workspace.Order.Spec.Resources;
 
+    private bool HasOutputs => workspace.Outputs.Count + workspace.Order.Spec.OutputPatterns.Count > 0;
+
+    private string KilledMark => Path.Combine(workspace.WorkingDir, JobWriters.KilledMark);
+
     private ExecutionOptions Options => runner.Options;
 
     /// <summary>
@@ -170,11 +174,10 @@ internal sealed class AttemptPrograms(
     /// <summary>Warns of background processes that were killed, and removes their mark from the outputs.</summary>
     internal string TakeWarning()
     {
-        DirectoryInfo mark = new(Path.Combine(workspace.WorkingDir, JobWriters.KilledMark));
-        bool isMarked = (IsExternal || _container is not null) && mark is { Exists: true, LinkTarget: null };
+        bool isMarked = HasOutputs && new DirectoryInfo(KilledMark) is { Exists: true, LinkTarget: null };
         if (isMarked)
         {
-            FolderRemoval.Remove(mark.FullName);
+            FolderRemoval.Remove(KilledMark);
         }
 
         string name = _writers?.Killed is { } killed ? $" ('{Printable.Of(killed)}')" : "";
@@ -243,8 +246,7 @@ internal sealed class AttemptPrograms(
             confinement.Grace = IsExternal ? null : Checkpointer.GraceOf(workspace.Order.Spec, Options);
 
             // A container ends with its first process, which waits inside it.
-            if (!IsExternal && _container is null
-                && workspace.Outputs.Count + workspace.Order.Spec.OutputPatterns.Count > 0)
+            if (!IsExternal && _container is null && HasOutputs)
             {
                 _writers ??= new BackgroundWriters(workspace.Root, IsOutput, runner.Time) { Streams = StreamFiles };
             }
@@ -259,6 +261,12 @@ internal sealed class AttemptPrograms(
         lock (_gate)
         {
             Usage = Usage.Plus(result.Usage);
+        }
+
+        // A map that continues in a later attempt takes the mark over with the files of this element.
+        if (_writers?.Killed is not null && !Path.Exists(KilledMark))
+        {
+            Directory.CreateDirectory(KilledMark);
         }
 
         return result;

@@ -504,7 +504,7 @@ internal sealed class AttemptRun(
             Usage = programs.Usage.Plus(outcome.Usage),
         };
         IsDone = outcome.IsDone;
-        _warnings = (Printable.Of(outcome.Warning, MaxWarningLength), programs.TakeWarning());
+        _warnings = (Printable.Of(outcome.Warning, MaxWarningLength), IsDone ? programs.TakeWarning() : "");
         return IsDone ? null : Failed(
             Cause(outcome),
             AttemptLimits.Explain(AttemptLimits.ForJob(order), outcome.Code, outcome.Message, _figures.Usage));
@@ -570,6 +570,10 @@ internal sealed class AttemptRun(
         {
             manifest = await fabric.CollectOutputsAsync(
                 Workspace, outputs => ClaimAsync(outputs, cancellationToken), cancellationToken);
+        }
+        catch (SwarmException missing) when (missing.Code == ErrorCode.OutputMissing && _warnings.OfPrograms.Length > 0)
+        {
+            return Failed(missing.Code, $"{missing.Message}\n{_warnings.OfPrograms}");
         }
         catch (SwarmException refused) when (refused.Code == ErrorCode.PeerRefused)
         {
