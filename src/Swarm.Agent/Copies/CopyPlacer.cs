@@ -179,7 +179,8 @@ internal sealed class CopyPlacer(
         }
 
         string why = $"{here + others} of {members.CountOf(set)} copies ("
-            + string.Join("; ", reasons.Take(MaxReasons).DefaultIfEmpty("no further agent is running")) + ")";
+            + string.Join("; ", reasons.Order(StringComparer.Ordinal).Take(MaxReasons)
+                .DefaultIfEmpty("no further agent is running")) + ")";
         if (_shortfalls.GetValueOrDefault(set.Key) != why)
         {
             Log.TooFewCopies(logger, set.Campaign, why);

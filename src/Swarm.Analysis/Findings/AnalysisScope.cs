@@ -112,7 +112,14 @@ internal sealed class AnalysisScope(CampaignTrace trace, AnalysisContext context
         }
 
         var kinds = activities.Select(index => trace.Activities[index]).GroupBy(one => one.Definition.Kind).ToList();
-        return kinds.Count == 1 ? Printable.Of(kinds[0].Key.Name, Names.MaxActivityName) : List(
-            [.. kinds.Select(kind => kind.Count() == 1 ? kind.First().Name : $"{kind.Count()} of {kind.Key.Name}")]);
+        if (kinds.Count == 1)
+        {
+            return Printable.Of(kinds[0].Key.Name, Names.MaxActivityName);
+        }
+
+        int rest = kinds.Skip(MaxListed).Sum(kind => kind.Count());
+        return List([.. kinds.Take(MaxListed)
+                .Select(kind => kind.Count() == 1 ? kind.First().Name : $"{kind.Count()} of {kind.Key.Name}")])
+            + (rest > 0 ? $" and {rest} more" : "");
     }
 }

@@ -26,7 +26,8 @@ internal static class ResultRule
         {
             Origin = FaultOrigin.Agent,
             Agent = lost.Key,
-            Evidence = AnalysisScope.Line($"no running agent holds {lost.First().File.Path}"),
+            Evidence = AnalysisScope.Line(
+                $"no running agent holds the file '{lost.First().File.Path}' of '{lost.First().Activity}'"),
             Details = ["They cannot be fetched until that agent is back or they are made again."],
             Activities = activities,
             NextSteps =
