@@ -58,7 +58,7 @@ internal sealed class CommandBinder(Terminal terminal, Func<string, string?> var
                 TOptions options = read(parsed);
                 return _local.TryGetValue(command, out var local) && parsed.GetValue(local.Flag)
                     ? await LocalOption.RunAsync(
-                        local.Use, context, inner => run(options, inner, cancellationToken), cancellationToken)
+                        local.Use, context, (inner, token) => run(options, inner, token), cancellationToken)
                     : await run(options, context, cancellationToken);
             }
             catch (Exception failure) when (variable("SWARM_DEBUG") != "1")

@@ -132,6 +132,33 @@ public sealed class LocalAgentTests : IAsyncLifetime
 
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
+    public async Task A_run_gives_up_when_its_agent_has_died_four_times()
+    {
+        await using ChildProgram run = Start("campaign", "run", Campaign("slow", 3600), "--local");
+        await HasStartedAsync(run);
+        string killed = "";
+        string Pid() => File.ReadAllText($"{State}/agent.pid").Split(' ')[0];
+
+        for (int kills = 0; kills < 4; kills++)
+        {
+            await Until.HoldsAsync(() => Pid() is [_, ..] pid && pid != killed, s_limit, "a new agent starts");
+            killed = $"{await AgentProcessWhenReadyAsync()}";
+            Signals.Kill(int.Parse(killed));
+        }
+
+        CommandResult ended = await run.WaitAsync(s_limit);
+        Assert.Equal(3, ended.ExitCode);
+        Assert.Contains("ended unexpectedly 4 times", ended.Error, StringComparison.Ordinal);
+
+        async Task<int> AgentProcessWhenReadyAsync()
+        {
+            (await RunAsync("campaign", "list", "--local")).AssertSuccess();
+            return int.Parse(Pid());
+        }
+    }
+
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task State_in_memory_under_a_path_too_long_for_a_socket_gives_a_warning_and_a_result()
     {
         string memory = $"/dev/shm/{Path.GetFileName(Home.Folder)}";

@@ -46,6 +46,23 @@ internal sealed class LocalLease : IAsyncDisposable
     /// <summary>The agent's status when the lease began.</summary>
     internal AgentStatus Status { get; }
 
+    /// <summary>Runs a command's work, and cancels it if the agent cannot be kept running.</summary>
+    /// <exception cref="SwarmException">The agent has crashed too often.</exception>
+    /// <exception cref="HostConfigurationException">It has crashed and does not start again.</exception>
+    internal async Task<int> RunAsync(Func<CancellationToken, Task<int>> work, CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource failed = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        Task<int> working = work(failed.Token);
+        if (await Task.WhenAny(working, _supervising) != working)
+        {
+            await failed.CancelAsync();
+            await ((Task)working).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await _supervising;
+        }
+
+        return await working;
+    }
+
     /// <summary>Returns when the agent is ready.</summary>
     /// <exception cref="HostConfigurationException">It cannot be started on this host.</exception>
     /// <exception cref="SwarmException">It is not ready in time.</exception>
@@ -113,27 +130,27 @@ internal sealed class LocalLease : IAsyncDisposable
 
     private async Task SuperviseAsync(CancellationToken cancellationToken)
     {
-        for (int restarts = 0; restarts < MaxRestarts; restarts++)
+        for (int restarts = 0; ; restarts++)
         {
             while (!HasCrashed())
             {
                 await Task.Delay(s_crashCheck, _context.Time, cancellationToken);
             }
 
-            _context.Terminal.WriteMessage("The local agent has ended unexpectedly. Starting it again.");
-            try
+            if (restarts == MaxRestarts)
             {
-                using FileLock? transition =
-                    await AcquireTransitionLockAsync(_folder, StartTimeout, _context, cancellationToken);
-                if (transition is not null)
-                {
-                    await EnsureReadyAsync(_folder, _context, cancellationToken);
-                }
+                throw new SwarmException(
+                    ErrorCode.PeerUnreachable,
+                    $"The local agent has ended unexpectedly {restarts + 1} times. See 'swarm agent logs --local'; "
+                    + "'swarm campaign watch --local' continues the campaign.");
             }
-            catch (Exception failure) when (failure is SwarmException or HostConfigurationException)
+
+            _context.Terminal.WriteMessage("The local agent has ended unexpectedly. Starting it again.");
+            using FileLock? transition =
+                await AcquireTransitionLockAsync(_folder, StartTimeout, _context, cancellationToken);
+            if (transition is not null)
             {
-                _context.Terminal.WriteMessage(failure.Message);
-                return;
+                await EnsureReadyAsync(_folder, _context, cancellationToken);
             }
         }
     }

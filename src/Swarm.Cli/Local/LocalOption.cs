@@ -22,7 +22,10 @@ internal static partial class LocalOption
     /// <summary>Runs a command's work with the local agent, and returns its exit code.</summary>
     /// <exception cref="FormatException">Another agent is named too.</exception>
     internal static async Task<int> RunAsync(
-        LocalUse use, CommandContext context, Func<CommandContext, Task<int>> work, CancellationToken cancellationToken)
+        LocalUse use,
+        CommandContext context,
+        Func<CommandContext, CancellationToken, Task<int>> work,
+        CancellationToken cancellationToken)
     {
         RefuseOther(context.Agent);
         LocalFolder folder = LocalFolder.Of(context.Locator, Environment.MachineName);
@@ -39,7 +42,8 @@ internal static partial class LocalOption
 
         try
         {
-            return await work(context with { Local = folder });
+            Task<int> WorkAsync(CancellationToken token) => work(context with { Local = folder }, token);
+            return await (lease?.RunAsync(WorkAsync, cancellationToken) ?? WorkAsync(cancellationToken));
         }
         catch (SwarmException refusal) when (WithFlag(refusal.Message) is var message && message != refusal.Message)
         {
