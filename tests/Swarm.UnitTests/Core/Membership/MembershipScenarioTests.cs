@@ -68,7 +68,8 @@ public sealed class MembershipScenarioTests
         scenario.Kill(5..10);
         scenario.Start(30..);
 
-        Assert.InRange(scenario.Settle(), 1, FewViews);
+        // The removal may take a view of its own.
+        Assert.InRange(scenario.Settle(), 1, FewViews + 1);
     }
 
     // Only half of the members would admit the joiner.
