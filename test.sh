@@ -181,7 +181,8 @@ else
   as="scripts/as-user.sh scripts/with-compiler.sh" start_tests EndToEndTests 0 EndToEndTests "$lanes" \
     'FullyQualifiedName!~EndToEndTests.Installation.&User!=Root'
   if [ $tier = all ]; then
-    hang_limit=40m as=scripts/as-user.sh start_tests InstallationTests 0 EndToEndTests 1 'FullyQualifiedName~EndToEndTests.Installation.'
+    # Its builds precede its first test, and on a busy machine they get CPU time only after the other suites.
+    hang_limit=65m as=scripts/as-user.sh start_tests InstallationTests 0 EndToEndTests 1 'FullyQualifiedName~EndToEndTests.Installation.'
   fi
   finish EndToEndTests
 
