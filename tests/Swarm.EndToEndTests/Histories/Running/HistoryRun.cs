@@ -131,13 +131,17 @@ internal sealed class HistoryRun
             .. _earlierRuns.Where(run => _agents.Lost.Contains(run.Agent)).Select(run => run.Activity)
                 .Except(Copied().Where(step => !step.IsRepeatable).Select(step => step.Name)),
             .. _earlierRuns.Where(run => _agents.Retired.Contains(run.Agent)).Select(run => run.Activity)
-                .Intersect(_submitted.AllSteps.Where(step => step.IsRepeatable).Select(step => step.Name)),
+                .Where(IsRepeatable),
             .. _agents.Lost,
         ];
         Round effective = round with { Steps = _submitted.Steps, Files = _submitted.Files };
         ReferenceRound reference = new(effective, _rules, _plain, harmed) { RemakesResults = _hasRemade };
         return new RoundChecks(await reference.RunAsync(), actual).All();
     }
+
+    // In a block, the name of the step is one part of the activity's name.
+    private bool IsRepeatable(string activity) =>
+        _submitted.AllSteps.Any(step => step.IsRepeatable && activity.Split('.').Contains(step.Name));
 
     private IEnumerable<Step> Copied() => _submitted.Steps.Where(step => step.Copies > 1);
 
