@@ -122,6 +122,18 @@ public sealed class ResumeTests : IDisposable
         Assert.Equal(["sample"], TakeRuns());
     }
 
+    [RequiresTool("nats-server")]
+    public async Task A_repeatable_result_with_a_warning_is_not_reused()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        ActivitySpec sample = Step("sample", "echo 1 > v; sleep 300 & true", "v") with { IsRepeatable = true };
+
+        await swarm["alpha"].RunAsync(Graph(null, [], sample));
+        await swarm["alpha"].RunAsync(Graph(null, [], sample));
+
+        Assert.Equal(["sample", "sample"], TakeRuns());
+    }
+
     private static CampaignGraph Graph(CampaignQueries? resumes, CarriedFile[] files, params ActivitySpec[] steps) =>
         CampaignGraph.Create(
             CampaignId.New(), "test", steps, files, new CampaignSettings { ResumeFrom = resumes?.Graph.Id });

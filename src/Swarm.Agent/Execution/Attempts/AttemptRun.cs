@@ -564,6 +564,13 @@ internal sealed class AttemptRun(
 
     private async ValueTask<ActivityOutcome> CollectOutputsAsync(CancellationToken cancellationToken)
     {
+        // Files may be missing or doubled, and a run that reused them as a repeatable result would not be warned.
+        if (_warnings is not ("", ""))
+        {
+            Workspace.ReuseKey = null;
+            _digests = _digests with { Provenance = _digests.Provenance is { } run ? run with { Host = null } : null };
+        }
+
         long start = time.GetTimestamp();
         OutputManifest manifest;
         try

@@ -79,7 +79,7 @@ internal sealed class ReuseChecker(
 
         if (candidate.Provenance.Host is not { } host)
         {
-            return "its program was not recorded, because the earlier run was not repeatable";
+            return "its program was not recorded, because the earlier run was not repeatable or had a warning";
         }
 
         return InputDigests.HostOf(spec) == host ? null : $"its program or environment on {agent} changed";
