@@ -19,6 +19,7 @@ internal static class ExportRedactor
     // Shorter values, such as a thread count or a sample's name, occur in commands by chance.
     private const int MinVariableLength = 8;
     private const int MinSecretLength = 4;
+    private const int MaxSecrets = 256;
 
     // Matching takes linear time, because the text is a user's.
     private const RegexOptions Options =
@@ -96,11 +97,18 @@ internal static class ExportRedactor
             .Order(StringComparer.Ordinal),
         spec.Environment.Values);
 
-    /// <summary>A program's output without tokens, keys and the values of its variables with secret names.</summary>
-    internal static string Output(string text, IReadOnlyDictionary<string, string> variables)
+    /// <summary>A program's output without tokens, keys, and the secrets of its variables and its command.</summary>
+    internal static string Output(
+        string text, IReadOnlyDictionary<string, string> variables, params IEnumerable<string> command)
     {
+        string line = string.Join(' ', command);
+        IEnumerable<string> written = s_assignment.Matches(line).Concat(s_flag.Matches(line))
+            .Where(match => !SecretPatterns.IsHarmless(match.ValueSpan)).Take(MaxSecrets)
+            .Select(match => match.Value[match.Groups[1].Length..].Trim('"', '\''))
+            .Where(value => !value.StartsWith('$'));
         string[] secrets = LongestFirst(
-            variables.Where(one => IsSecret(one.Key, one.Value)).Select(one => one.Value), MinSecretLength);
+            variables.Where(one => IsSecret(one.Key, one.Value)).Select(one => one.Value).Concat(written),
+            MinSecretLength);
         text = Without(text, secrets);
 
         // A long output is cut at its start, which may be in the middle of a secret.

@@ -56,6 +56,14 @@ public sealed class ExportRedactorTests
             text,
             new Dictionary<string, string> { ["DB_PASS"] = "qwerty", ["TOKEN"] = "long-secret", ["SECRET"] = "123" }));
 
+    [Fact]
+    public void A_secret_that_the_command_sets_is_hidden_in_its_output() => Assert.Equal(
+        "no login with *** or *** from $HOME",
+        ExportRedactor.Output(
+            "no login with alpha1 or bravo2 from $HOME",
+            new Dictionary<string, string>(),
+            ["bash", "-c", "export DB_PASS='alpha1' TOKEN=$HOME; get --password bravo2"]));
+
     [Theory]
     [InlineData("export DB_PASS=$'a b'; true", "export DB_PASS=***; true")]
     [InlineData("publish npm_", "publish ***")]

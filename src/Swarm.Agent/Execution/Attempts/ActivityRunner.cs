@@ -398,8 +398,10 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         }
 
         // The message quotes the program's last output, and goes into the log and into reports.
-        return outcome is ActivityOutcome.Failed failed
-            ? failed with { Message = ExportRedactor.Output(failed.Message, order.Spec.Environment) } : outcome;
+        return outcome is not ActivityOutcome.Failed failed ? outcome : failed with
+        {
+            Message = ExportRedactor.Output(failed.Message, order.Spec.Environment, order.Spec.Arguments),
+        };
     }
 
     private void SettleDetached(AttemptRun run, bool isWanted)
