@@ -49,7 +49,7 @@ internal sealed record CommandContext
     internal SwarmClient Connect()
     {
         SwarmClient client = SwarmClient.Connect(LocateAll());
-        client.Connection.OnFallback = Terminal.WriteMessage;
+        client.Connection.OnNote = Terminal.WriteMessage;
         return client;
     }
 

@@ -59,7 +59,7 @@ public sealed class SwarmClient : IDisposable
     public static SwarmClient Connect(string? agents = null)
     {
         SwarmClient client = Connect(AgentLocator.Default.Locate(agents, Console.Error.WriteLine));
-        client.Connection.OnFallback = Console.Error.WriteLine;
+        client.Connection.OnNote = Console.Error.WriteLine;
         return client;
     }
 

@@ -132,6 +132,19 @@ public sealed class LocalAgentTests : IAsyncLifetime
 
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
+    public async Task A_run_says_that_it_waits_for_its_stopped_agent()
+    {
+        await using ChildProgram run = Start("campaign", "run", Campaign("slow", 3600), "--local");
+        await HasStartedAsync(run);
+
+        (await RunAsync("agent", "stop", "--local", "--grace", "0")).AssertSuccess();
+
+        await Until.HoldsAsync(
+            () => run.Error.Any(line => line.Contains("does not answer", StringComparison.Ordinal)), s_limit, "a note");
+    }
+
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task A_run_gives_up_when_its_agent_has_died_four_times()
     {
         await using ChildProgram run = Start("campaign", "run", Campaign("slow", 3600), "--local");

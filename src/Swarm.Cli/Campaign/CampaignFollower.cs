@@ -71,13 +71,21 @@ internal sealed class CampaignFollower(SwarmClient client, CommandContext contex
         }
     }
 
-    private Task DrawAsync(CampaignDisplayState progress, CancellationToken cancellationToken)
+    private async Task DrawAsync(CampaignDisplayState progress, CancellationToken cancellationToken)
     {
         IAnsiConsole console = context.Terminal.Console;
-        return console.Live(ProgressBoard.Draw(progress, progress.Submitted, console.Profile.Height))
-            .AutoClear(true)
-            .Overflow(VerticalOverflow.Crop)
-            .StartAsync(live => KeepDrawingAsync(progress, live, cancellationToken));
+        context.Terminal.HasLiveDisplay = true;
+        try
+        {
+            await console.Live(ProgressBoard.Draw(progress, progress.Submitted, console.Profile.Height))
+                .AutoClear(true)
+                .Overflow(VerticalOverflow.Crop)
+                .StartAsync(live => KeepDrawingAsync(progress, live, cancellationToken));
+        }
+        finally
+        {
+            context.Terminal.HasLiveDisplay = false;
+        }
     }
 
     private async Task KeepDrawingAsync(

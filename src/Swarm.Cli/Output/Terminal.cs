@@ -48,6 +48,9 @@ internal sealed class Terminal
     /// <summary>Whether standard output is a terminal.</summary>
     internal bool IsInteractive { get; }
 
+    /// <summary>Whether a live display is being drawn, above which messages have to appear.</summary>
+    internal bool HasLiveDisplay { get; set; }
+
     /// <summary>The terminal of this process.</summary>
     internal static Terminal OfProcess(Func<string, string?> variable) => new(
         System.Console.Out,
@@ -69,6 +72,13 @@ internal sealed class Terminal
     /// <summary>Writes one line to standard error.</summary>
     internal void WriteMessage(string line)
     {
+        // A live display would draw over a line that it does not know of.
+        if (HasLiveDisplay && !System.Console.IsErrorRedirected)
+        {
+            Console.WriteLine(line);
+            return;
+        }
+
         Error.WriteLine(line);
         Error.Flush();
     }

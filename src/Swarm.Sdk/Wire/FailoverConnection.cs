@@ -42,8 +42,8 @@ internal sealed class FailoverConnection : IDisposable
 
     internal FeatureCheck Features { get; }
 
-    /// <summary>Is told when <c>last</c> or a name selected another user's campaign.</summary>
-    internal Action<string>? OnFallback { get; set; }
+    /// <summary>Is told when another user's campaign was selected, or a watch waits for an agent.</summary>
+    internal Action<string>? OnNote { get; set; }
 
     /// <summary>Whether a unary call succeeded within the last second.</summary>
     internal bool HasJustAnswered =>
@@ -229,7 +229,7 @@ internal sealed class FailoverConnection : IDisposable
     {
         if (Interlocked.Exchange(ref _lastFallback, clause) != clause)
         {
-            OnFallback?.Invoke($"Note: {clause}.");
+            OnNote?.Invoke($"Note: {clause}.");
         }
     }
 

@@ -45,9 +45,23 @@ internal sealed class ResumingWatch(FailoverConnection link, string campaign, lo
 
     private async Task<CampaignEvent?> NextAsync(CancellationToken cancellationToken)
     {
+        // A connection that comes back within a few tries is not worth a line.
+        const int QuietFailures = 5;
+        int failures = 0;
+        async Task<CampaignEvent?> TryAsync(CancellationToken token)
+        {
+            if (failures++ == QuietFailures)
+            {
+                link.OnNote?.Invoke("Note: the agent does not answer. Waiting up to two minutes for it; "
+                    + $"'swarm campaign watch {campaign}' follows the campaign later or on another agent.");
+            }
+
+            return await TryNextAsync(token).ConfigureAwait(false);
+        }
+
         try
         {
-            return await Reconnect.RunAsync(TryNextAsync, IsTransient, link.Time, cancellationToken)
+            return await Reconnect.RunAsync(TryAsync, IsTransient, link.Time, cancellationToken)
                 .ConfigureAwait(false);
         }
         catch (RpcException failure)
