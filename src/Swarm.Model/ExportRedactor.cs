@@ -26,6 +26,7 @@ internal static class ExportRedactor
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.NonBacktracking;
 
     private static readonly Regex s_userInfo = new(@"(://)[^\s/?]*@", Options);
+    private static readonly Regex s_password = new(@"(://[^\s/?:@]*:)[^\s/?]+@", Options);
 
     // A password with an unescaped '/'. Only digits before the slash would be a port.
     private static readonly Regex s_slashedLogin = new(@"(://)[\w.-]+:[0-9]*[^\s@?/0-9][^\s@?]*@", Options);
@@ -109,7 +110,7 @@ internal static class ExportRedactor
         string[] secrets = LongestFirst(
             variables.Where(one => IsSecret(one.Key, one.Value)).Select(one => one.Value).Concat(written),
             MinSecretLength);
-        text = Without(text, secrets);
+        text = s_password.Replace(Without(text, secrets), $"$1{Hidden}@");
 
         // A long output is cut at its start, which may be in the middle of a secret.
         foreach (string secret in secrets)

@@ -49,6 +49,7 @@ public sealed class ExportRedactorTests
     [Theory]
     [InlineData("login failed for qwerty", "login failed for ***")]
     [InlineData("…ng-secret and qwerty", "…*** and ***")]
+    [InlineData("+ get https://me:pw@x.invalid/a?b", "+ get https://me:***@x.invalid/a?b")]
     [InlineData("…et al. 123", "…et al. 123")]
     public void Short_secrets_and_the_end_of_a_cut_one_are_hidden_in_output(string text, string shown) => Assert.Equal(
         shown,

@@ -48,7 +48,8 @@ internal sealed class HistoryRequestHandler(
                     ? campaign.OutputBytes(change.Activity) : 0).ToArray();
             },
             cancellationToken);
-        reply.Changes = TraceEncoder.Changes(changes, outputBytes, reply.HasMessages);
+        reply.Changes = TraceEncoder.Changes(
+            [.. changes.Select(change => TraceEncoder.WithoutSecrets(change, graph))], outputBytes, reply.HasMessages);
         return reply;
     }
 

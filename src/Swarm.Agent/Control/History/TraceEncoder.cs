@@ -51,6 +51,13 @@ internal static class TraceEncoder
         return page;
     }
 
+    /// <summary>Reports are shared, and an agent of 0.2.0 records a failure's message with its secrets.</summary>
+    internal static CampaignChange WithoutSecrets(CampaignChange change, CampaignGraph graph) =>
+        change is { Code: not ErrorCode.None, Message.Length: > 0 }
+            && graph.Activities.ElementAtOrDefault(change.Activity) is { } spec
+            ? change with { Message = ExportRedactor.Output(change.Message, spec.Environment, spec.Arguments) }
+            : change;
+
     internal static V1.ChangeColumnPage Changes(
         IReadOnlyList<CampaignChange> changes, long[] outputBytes, bool withMessages)
     {
