@@ -73,8 +73,9 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
             ? saved
             : throw new SwarmException(
                 ErrorCode.InputMissing,
-                $"The outputs of {_missing.Count} activities are not available; the others were saved in '{folder}'. "
-                + "Start the agents that hold them and fetch again, or remake them with 'swarm campaign retry'.\n  "
+                $"The outputs of {_missing.Count} activities are not available"
+                + (saved.Length > 0 ? $"; the others were saved in '{folder}'" : "")
+                + ". Start the agents that hold them and fetch again, or remake them with 'swarm campaign retry'.\n  "
                 + string.Join(
                     "\n  ", _missing.Take(MaxNamed).Select(one => $"'{Printable.Of(one.Key)}': {one.Value}")));
     }

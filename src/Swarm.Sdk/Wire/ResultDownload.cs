@@ -37,8 +37,9 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
             ? [.. _written.Values.SelectMany(files => files)]
             : throw new SwarmException(
                 ErrorCode.InputMissing,
-                $"The outputs of {_missing.Count} of {_missing.Count + _written.Count} activities are not available; "
-                + $"the others were saved in '{folder}'. Start the agents that hold them and fetch again, or "
+                $"The outputs of {_missing.Count} of {_missing.Count + _written.Count} activities are not available"
+                + (_written.Count == 0 ? "" : $"; the others were saved in '{folder}'")
+                + ". Start the agents that hold them and fetch again, or "
                 + "remake them with 'swarm campaign retry'.\n  "
                 + string.Join("\n  ", _missing.Values.Take(MaxNamed)));
     }

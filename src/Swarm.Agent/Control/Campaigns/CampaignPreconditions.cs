@@ -89,8 +89,8 @@ internal static class CampaignPreconditions
             throw new SwarmException(
                 ErrorCode.CampaignInvalid,
                 $"'{Printable.Of(most.Name, 60)}' asks for {copies} copies, but only "
-                + $"{keepers} of the running agents can keep results of {owner} (pilots cannot): start more agents, "
-                + "or ask for fewer copies");
+                + $"{keepers} of the running agents can keep results of {owner} (pilots cannot): ask for fewer copies, "
+                + "or start more agents (a --local run has only one)");
         }
     }
 }
