@@ -165,10 +165,7 @@ public sealed class ReplicationTests(TestPrograms programs, ITestOutputHelper ou
             Replicas.Timeout,
             "the log is trimmed");
         string backup = swarm.Home.File("log.tar");
-        await Until.HoldsAsync(
-            async () => (await swarm.PoolAsync("b", "backup", backup)).ExitCode == 0,
-            Replicas.Timeout,
-            "the trim has ended and a backup is taken");
+        (await swarm.PoolAsync("b", "backup", backup)).AssertSuccess();
 
         await swarm.Founder.KillHostAsync();
         await CompleteAsync(swarm, "b", "discarded");

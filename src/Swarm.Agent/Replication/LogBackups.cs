@@ -13,6 +13,9 @@ internal sealed class LogBackups(
     AgentOptions options, PeerIdentity identity, ReplicaDirectory directory, LogHosting hosting, TimeProvider time,
     ILogger<LogBackups> logger)
 {
+    // The agent trims the log by itself, which must not fail a command that happens to come at that moment.
+    private static readonly TimeSpan s_maxWait = TimeSpan.FromSeconds(30);
+
     // While this file exists, the log is being replaced by it. The next process of this agent finishes the restore.
     private readonly string _stagedFile = Path.Combine(options.State, "restoring.tar");
 
@@ -141,10 +144,10 @@ internal sealed class LogBackups(
 
     private async Task<T> ExclusivelyAsync<T>(string failure, Func<Task<T>> work, CancellationToken cancellationToken)
     {
-        if (!await hosting.Maintenance.WaitAsync(0, cancellationToken))
+        if (!await hosting.Maintenance.WaitAsync(s_maxWait, cancellationToken))
         {
             throw new SwarmException(
-                ErrorCode.BrokerRefused, "a backup, restore or replication is running: try again later");
+                ErrorCode.BrokerRefused, "a backup, restore, replication or trim is running: try again later");
         }
 
         try
