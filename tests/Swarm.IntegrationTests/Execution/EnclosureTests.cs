@@ -214,7 +214,10 @@ public sealed class EnclosureTests : IAsyncLifetime
             {
                 Resources = new Resources(1000, 200 << 20),
             })));
-        while (!File.Exists(site.Folders.OutputLog(killed.Activity, killed.Attempt)))
+
+        // The peak of a process counts for certain only once its shell has reaped it.
+        string log = site.Folders.OutputLog(killed.Activity, killed.Attempt);
+        while (!File.Exists(log) || new FileInfo(log).Length == 0)
         {
             await Task.Yield();
         }
