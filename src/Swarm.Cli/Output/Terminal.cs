@@ -75,7 +75,7 @@ internal sealed class Terminal
         // A live display would draw over a line that it does not know of.
         if (HasLiveDisplay && !System.Console.IsErrorRedirected)
         {
-            Console.WriteLine(line);
+            Console.Write(new LiveMessage(line));
             return;
         }
 

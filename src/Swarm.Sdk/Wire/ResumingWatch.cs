@@ -56,7 +56,13 @@ internal sealed class ResumingWatch(FailoverConnection link, string campaign, lo
                     + $"'swarm campaign watch {campaign}' follows the campaign later or on another agent.");
             }
 
-            return await TryNextAsync(token).ConfigureAwait(false);
+            CampaignEvent? next = await TryNextAsync(token).ConfigureAwait(false);
+            if (failures > QuietFailures)
+            {
+                link.OnNote?.Invoke("Note: the agent answers again.");
+            }
+
+            return next;
         }
 
         try
