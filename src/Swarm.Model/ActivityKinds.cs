@@ -4,8 +4,8 @@ namespace Swarm.Model;
 
 /// <summary>
 /// Groups a campaign's activities for statistics, prediction and display. Activities are of one kind if they use the
-/// same plugin and their names differ only in a sample's name or number: <c>align-s1</c> and <c>align-s2</c> are
-/// <c>align-*</c>, and <c>s1-align</c> to <c>s3-align</c> are <c>s*-align</c>.
+/// same plugin and name the same step. Without a step, their names must differ only in a sample's name or number:
+/// <c>align-s1</c> and <c>align-s2</c> are <c>align-*</c>, and <c>s1-align</c> to <c>s3-align</c> are <c>s*-align</c>.
 /// </summary>
 internal sealed class ActivityKinds
 {
@@ -17,13 +17,13 @@ internal sealed class ActivityKinds
     private readonly int[] _indexes;
     private readonly List<(string Name, string Plugin)> _kinds = [];
 
-    /// <summary>Groups activities, given the name and plugin of each.</summary>
-    internal ActivityKinds(int count, Func<int, (string Name, string Plugin)> activity)
+    /// <summary>Groups activities, given the name, plugin and step of each.</summary>
+    internal ActivityKinds(int count, Func<int, (string Name, string Plugin)> activity, Func<int, string?>? step = null)
     {
         string?[] patterns = new string?[count];
         for (int i = 0; i < count; i++)
         {
-            patterns[i] = NumberedPattern(activity(i).Name, i > 0 ? patterns[i - 1] : null);
+            patterns[i] = step?.Invoke(i) ?? NumberedPattern(activity(i).Name, i > 0 ? patterns[i - 1] : null);
         }
 
         AdoptSeries(patterns, activity, FirstWordPattern);

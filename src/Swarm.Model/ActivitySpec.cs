@@ -130,6 +130,15 @@ public sealed record ActivitySpec
     /// <summary>The files that it stands for in a delegated campaign; null for an activity that runs.</summary>
     public ProvidedOutputs? Provided { get; init; }
 
+    /// <summary>The step of the pipeline that it belongs to; null to group it with the activities of like names.</summary>
+    public string? Step { get; init; }
+
+    /// <summary>The places of its outputs in the results tree. They do not affect the reuse of its result.</summary>
+    public IReadOnlyList<SavedOutput> Results { get; init; } = [];
+
+    /// <summary>Whether it runs even if an earlier or cached result could be reused.</summary>
+    public bool IsForced { get; init; }
+
     private static IReadOnlyDictionary<string, string> EmptyMap { get; } = new Dictionary<string, string>();
 
     /// <summary>The names of the activities that it comes after or reads from, possibly repeated.</summary>

@@ -27,7 +27,8 @@ public sealed class CampaignGraph
         _children = parents.Reversed();
         _ranks = CriticalPath.Ranks(check.Resolved, _parents, _children);
         _kinds = KindsOf(check.Resolved);
-        NamedKinds = new ActivityKinds(_kinds.Length, i => (check.Resolved[i].Name, check.Resolved[i].Plugin));
+        NamedKinds = new ActivityKinds(
+            _kinds.Length, i => (check.Resolved[i].Name, check.Resolved[i].Plugin), i => check.Resolved[i].Step);
         Hooks = Enumerable.Range(0, _kinds.Length).Where(i => check.Resolved[i].Hook is not null)
             .ToLookup(i => check.Resolved[i].Hook!.Target is { } target ? _indexes[target] : -1);
     }
@@ -92,8 +93,8 @@ public sealed class CampaignGraph
     public long Rank(int index) => _ranks[index];
 
     /// <summary>
-    /// A zero-based number shared by activities with the same plugin and program. Measurements of one activity are used
-    /// as estimates for the others of its kind.
+    /// A zero-based number shared by activities with the same plugin and step, or else program. Measurements of one
+    /// activity are used as estimates for the others of its kind.
     /// </summary>
     public int Kind(int index) => _kinds[index];
 
@@ -136,11 +137,13 @@ public sealed class CampaignGraph
 
     private static int[] KindsOf(ActivitySpec[] activities)
     {
-        Dictionary<(string Plugin, string Program), int> known = [];
+        Dictionary<(string Plugin, string? Step, string Program), int> known = [];
         int[] kinds = new int[activities.Length];
         for (int i = 0; i < kinds.Length; i++)
         {
-            (string, string) kind = (activities[i].Plugin, activities[i].Arguments.FirstOrDefault(""));
+            ActivitySpec activity = activities[i];
+            (string, string?, string) kind =
+                (activity.Plugin, activity.Step, activity.Step is null ? activity.Arguments.FirstOrDefault("") : "");
             if (!known.TryGetValue(kind, out kinds[i]))
             {
                 known[kind] = kinds[i] = known.Count;

@@ -30,4 +30,7 @@ public sealed record CampaignSettings
     /// The data that never leaves the site: an activity that reads or produces any of it is not delegated.
     /// </summary>
     public IReadOnlyList<DataRef> KeptAtSite { get; init; } = [];
+
+    /// <summary>How it was started; null if that was not recorded. It has no effect on how the campaign runs.</summary>
+    public LaunchRecord? Launch { get; init; }
 }

@@ -47,6 +47,7 @@ internal sealed partial class TemplateFiller(
             OutputMetadata = Each(
                 spec.OutputMetadata,
                 file => new FileMetadata(Text(file.Path), Each(file.Values, (_, value) => Text(value)))),
+            Results = Each(spec.Results, saved => new SavedOutput(Text(saved.Output), Text(saved.Path))),
             Hook = spec.Hook is { Target: { } target } hook ? hook with { Target = Name(target) } : spec.Hook,
             Expansion = spec.Expansion is { } nested ? Fill(nested) : null,
         };

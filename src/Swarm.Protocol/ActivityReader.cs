@@ -66,6 +66,11 @@ internal sealed class ActivityReader(List<CampaignProblem> problems, int depth =
         NeedsApproval = wire.NeedsApproval,
         StaysAtSite = wire.StaysAtSite,
         Provided = wire.Provided is null ? null : Read(wire.Provided),
+        Step = ReadOptional(wire.Step),
+        Results = wire.Results.Count == 0
+            ? Array.Empty<SavedOutput>()
+            : [.. wire.Results.Select(saved => new SavedOutput(_strings.Get(saved.Output), saved.Path))],
+        IsForced = wire.Forced,
     };
 
     internal FileMetadata Read(V1.FileMetadata wire) => new(_strings.Get(wire.Path), ReadPairs(wire.Metadata));

@@ -49,6 +49,8 @@ internal static class ActivityWriter
             Provided = activity.Provided is { } files
                 ? new() { Manifest = OutcomeCodec.Encode(files.Manifest), Source = files.Source?.Text ?? "" }
                 : null,
+            Step = activity.Step ?? "",
+            Forced = activity.IsForced,
         };
         wire.Arguments.AddRange(activity.Arguments);
         WritePairs(activity.Options, wire.Options);
@@ -62,6 +64,8 @@ internal static class ActivityWriter
         wire.OutputPatterns.AddRange(activity.OutputPatterns.Select(
             pattern => new V1.OutputPattern { Glob = pattern.Glob, IsOptional = pattern.IsOptional }));
         wire.FailurePatterns.AddRange(activity.FailurePatterns);
+        wire.Results.AddRange(
+            activity.Results.Select(saved => new V1.SavedOutput { Output = saved.Output, Path = saved.Path }));
         WritePairs(activity.Metadata, wire.Metadata);
         if (activity.OutputMetadata.Count > 0)
         {

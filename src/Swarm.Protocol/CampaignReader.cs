@@ -19,6 +19,7 @@ internal sealed class CampaignReader
     private static readonly uint s_file = Tag(V1.Campaign.FilesFieldNumber);
     private static readonly uint s_resume = Tag(V1.Campaign.ResumeFromFieldNumber);
     private static readonly uint s_kept = Tag(V1.Campaign.KeptAtSiteFieldNumber);
+    private static readonly uint s_launch = Tag(V1.Campaign.LaunchFieldNumber);
     private static readonly uint s_stays =
         WireFormat.MakeTag(V1.Campaign.StaysAtSiteFieldNumber, WireFormat.WireType.Varint);
     private static readonly uint s_metadata = Tag(V1.Campaign.MetadataFieldNumber);
@@ -73,6 +74,12 @@ internal sealed class CampaignReader
                 input.ReadMessage(file);
                 _inputMetadata.Add(_reader.Read(file));
                 _settings = _settings with { InputMetadata = _inputMetadata };
+            }
+            else if (tag == s_launch)
+            {
+                V1.LaunchRecord launch = new();
+                input.ReadMessage(launch);
+                _settings = _settings with { Launch = LaunchCodec.Decode(launch) };
             }
             else
             {

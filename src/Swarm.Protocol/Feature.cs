@@ -88,6 +88,20 @@ internal sealed record Feature(string Name, string Description)
         },
     ];
 
+    /// <summary>The features of an activity that need protocol 12, for the same reasons.</summary>
+    internal static IReadOnlyList<Feature> Pipelines { get; } =
+    [
+        OfActivityOrBody("steps", "steps", activity => activity.Step is not null),
+        OfActivityOrBody("results-tree", "places in the results tree", activity => activity.Results.Count > 0),
+        OfActivityOrBody("forced-activities", "forcing a step to run again", activity => activity.IsForced),
+    ];
+
+    /// <summary>The record of how a campaign was started. It needs protocol 12; the SDK leaves it out before.</summary>
+    internal static Feature LaunchRecords { get; } = new("launch-records", "recording how a campaign was started")
+    {
+        IsUsedByCampaign = campaign => campaign.Settings.Launch is not null,
+    };
+
     /// <summary>Every feature of this version. Add one for each addition that an older agent must not ignore.</summary>
     internal static IReadOnlyList<Feature> All { get; } =
     [
@@ -140,12 +154,14 @@ internal sealed record Feature(string Name, string Description)
         .. CampaignControls,
         .. DynamicCampaigns,
         .. ExactActivities,
+        .. Pipelines,
+        LaunchRecords,
     ];
 
     /// <summary>Whether a campaign uses it; null if no campaign can.</summary>
     internal Func<CampaignGraph, bool>? IsUsedByCampaign { get; init; }
 
-    /// <summary>Whether an activity or one in its bodies uses it; set for <see cref="ExactActivities"/>.</summary>
+    /// <summary>Whether an activity or one in its bodies uses it; set for the features from protocol 10 on.</summary>
     internal Func<ActivitySpec, bool>? IsUsedByActivity { get; init; }
 
     /// <summary>Whether a request message of a unary or server-streaming method uses it; null if none can.</summary>

@@ -5,7 +5,6 @@ using Swarm.Agent.Wire;
 using Swarm.Core;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
-using Swarm.Core.Primitives;
 using Swarm.Core.Queries;
 using Swarm.Core.State.Sites;
 using Swarm.Core.Views;
@@ -107,10 +106,9 @@ internal sealed class Admission(
         }
 
         ActivitySpec activity = submitted.Graph.Activities[^1];
-        if (core.Queries.Protocol < ProtocolVersion.ExactActivities
-            && Feature.ExactActivities.FirstOrDefault(one => one.IsUsedByActivity!(activity)) is { } used)
+        if (LaterFeatures.Find([activity], core.Queries.Protocol) is { } used)
         {
-            throw Refusal($"protocol {ProtocolVersion.ExactActivities} is needed for {used.Description}");
+            throw Refusal($"protocol {used.Protocol} is needed for {used.Description}");
         }
 
         IReadOnlyList<Member> members = core.Queries.View.Members;

@@ -71,6 +71,12 @@ public static class ProtocolVersion
     /// <summary>The change that completes an activity has the warning of its result as its message.</summary>
     public const int Warnings = 11;
 
+    /// <summary>
+    /// An activity can name its step and the places of its results, and can be forced to run. A campaign can record how
+    /// it was started.
+    /// </summary>
+    public const int Pipelines = 12;
+
     /// <summary>The highest version that this build supports.</summary>
-    public const int Latest = 11;
+    public const int Latest = 12;
 }

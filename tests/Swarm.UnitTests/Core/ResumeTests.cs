@@ -81,6 +81,8 @@ public sealed class ResumeTests
             "Checkpoint" => (spec with { Checkpoint = new(["state"]) }, ""),
             "IsRepeatable" => (spec with { IsRepeatable = true }, ""),
             "IsIntermediate" => (spec with { IsIntermediate = true }, ""),
+            "Step" => (spec with { Step = "other" }, ""),
+            "Results" => (spec with { Results = [new SavedOutput("", "saved")] }, ""),
             "StaysAtSite" => (spec with { StaysAtSite = true }, ""),
             "Copies" => (spec with { Copies = 2 }, ""),
             "Provided" => (spec with { Provided = new(OutputManifest.Empty, null) }, ""),

@@ -1,3 +1,4 @@
+using Swarm.Agent.Wire;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Primitives;
 using Swarm.Core.Queries;
@@ -32,10 +33,14 @@ internal static class CampaignPreconditions
             RequireProtocol(reading, Feature.Sites.Description, ProtocolVersion.Federation);
         }
 
-        if (reading.Protocol < ProtocolVersion.ExactActivities
-            && Feature.ExactActivities.FirstOrDefault(one => one.IsUsedByCampaign!(graph)) is { } exact)
+        if (LaterFeatures.Find(graph.Activities, reading.Protocol) is { } later)
         {
-            RequireProtocol(reading, exact.Description, ProtocolVersion.ExactActivities);
+            RequireProtocol(reading, later.Description, later.Protocol);
+        }
+
+        if (graph.Settings.Launch is not null)
+        {
+            RequireProtocol(reading, Feature.LaunchRecords.Description, ProtocolVersion.Pipelines);
         }
 
         RequireKeepers(graph, owner, reading);

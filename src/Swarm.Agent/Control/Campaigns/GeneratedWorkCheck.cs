@@ -1,9 +1,8 @@
 using Swarm.Agent.Runtime;
+using Swarm.Agent.Wire;
 using Swarm.Core.Authorisation;
-using Swarm.Core.Primitives;
 using Swarm.Core.Queries;
 using Swarm.Core.Views;
-using Swarm.Protocol;
 
 namespace Swarm.Agent.Control.Campaigns;
 
@@ -41,12 +40,10 @@ internal static class GeneratedWorkCheck
 
     // The activities of a sub-campaign file were not there to be checked at submission.
     private static CampaignProblem? FindLaterFeature(ActivitySpec activity, int protocol) =>
-        protocol < ProtocolVersion.ExactActivities
-        && Feature.ExactActivities.FirstOrDefault(one => one.IsUsedByActivity!(activity)) is { } used
+        LaterFeatures.Find([activity], protocol) is { } used
             ? new CampaignProblem(
                 activity.Name,
-                $"the swarm uses protocol {protocol}, and protocol {ProtocolVersion.ExactActivities} is needed for "
-                + used.Description,
+                $"the swarm uses protocol {protocol}, and protocol {used.Protocol} is needed for {used.Description}",
                 "upgrade all agents")
             : null;
 
