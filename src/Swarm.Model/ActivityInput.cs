@@ -17,6 +17,12 @@ public sealed record ActivityInput(DataRef Ref, string Name, bool Executable = f
     public bool IsWritable { get; init; }
 
     /// <summary>
+    /// Whether the activity runs without it if its producer fails, is skipped or is canceled. It applies only to a
+    /// <see cref="DataRef.Output"/>, and only if all inputs from that producer have it.
+    /// </summary>
+    public bool IsIfCompleted { get; init; }
+
+    /// <summary>
     /// Copies in external storage that are tried in order if <see cref="Ref"/> cannot be fetched or has the wrong
     /// digest.
     /// Those with the scheme <c>file</c> or <c>local</c> are skipped.

@@ -135,6 +135,7 @@ internal sealed class ActivityReader(List<CampaignProblem> problems, int depth =
                 {
                     IsReadOnly = input.ReadOnly,
                     IsWritable = input.Writable,
+                    IsIfCompleted = input.IfCompleted,
                     Mirrors = input.Mirrors.Count == 0 ? [] : ReadMirrors(input),
                 };
             }

@@ -98,6 +98,7 @@ internal static class ActivityWriter
         Executable = input.Executable,
         ReadOnly = input.IsReadOnly,
         Writable = input.IsWritable,
+        IfCompleted = input.IsIfCompleted,
         Mirrors = { input.Mirrors.Select(mirror => mirror.ToString()) },
     };
 

@@ -94,6 +94,10 @@ internal sealed record Feature(string Name, string Description)
         OfActivityOrBody("steps", "steps", activity => activity.Step is not null),
         OfActivityOrBody("results-tree", "places in the results tree", activity => activity.Results.Count > 0),
         OfActivityOrBody("forced-activities", "forcing a step to run again", activity => activity.IsForced),
+        OfActivityOrBody(
+            "survivors",
+            "running over the inputs that succeeded",
+            activity => activity.Inputs.Any(input => input.IsIfCompleted)),
     ];
 
     /// <summary>The record of how a campaign was started. It needs protocol 12; the SDK leaves it out before.</summary>

@@ -20,6 +20,15 @@ public readonly record struct Input(string Reference, string? Name = null)
     /// <summary>Asks for a private copy that the activity may change or delete, as <c>gunzip</c> does.</summary>
     public Input Writable() => this with { IsWritable = true, IsReadOnly = false };
 
+    /// <summary>Whether the activity can run without it; see <see cref="IfCompleted"/>.</summary>
+    public bool IsIfCompleted { get; init; }
+
+    /// <summary>
+    /// Lets the activity run without this output if its producer fails, is skipped or is canceled. The variable
+    /// <c>SWARM_MISSING</c> then names the producer.
+    /// </summary>
+    public Input IfCompleted() => this with { IsIfCompleted = true };
+
     /// <summary>Stages the input under another name.</summary>
     /// <param name="name">A path below the working directory of the activity that reads it.</param>
     public Input As(string name) => this with { Name = name };

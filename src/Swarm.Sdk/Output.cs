@@ -26,6 +26,9 @@ public sealed class Output
     /// <summary>Gives the reader a private copy of the output; see <see cref="Input.Writable"/>.</summary>
     public Input Writable() => Input.FromOutput(this).Writable();
 
+    /// <summary>Lets the reader run without the output; see <see cref="Input.IfCompleted"/>.</summary>
+    public Input IfCompleted() => Input.FromOutput(this).IfCompleted();
+
     /// <summary>
     /// The reference as text, such as <c>activity://name/path</c>. It has no character that a command line treats
     /// specially: a path with such characters is percent-encoded, and decoded when the campaign is dispatched.

@@ -145,7 +145,13 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
     }
 
     private ActivityInput? InputOf(InputDraft input) => Named(input) is { } named
-        ? named with { IsReadOnly = input.Input.IsReadOnly, IsWritable = input.Input.IsWritable } : null;
+        ? named with
+        {
+            IsReadOnly = input.Input.IsReadOnly,
+            IsWritable = input.Input.IsWritable,
+            IsIfCompleted = input.Input.IsIfCompleted,
+        }
+        : null;
 
     private ActivityInput? Named(InputDraft input) => Reference(input.Input.Reference) switch
     {
