@@ -95,6 +95,8 @@ internal sealed record Feature(string Name, string Description)
         OfActivityOrBody("results-tree", "places in the results tree", activity => activity.Results.Count > 0),
         OfActivityOrBody("forced-activities", "forcing a step to run again", activity => activity.IsForced),
         OfActivityOrBody(
+            "environments", "conda, modules, registry images and secrets", EnvironmentOptions.AreUsedBy),
+        OfActivityOrBody(
             "survivors",
             "running over the inputs that succeeded",
             activity => activity.Inputs.Any(input => input.IsIfCompleted)),

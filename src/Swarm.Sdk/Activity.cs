@@ -8,7 +8,7 @@ namespace Swarm.Sdk;
 /// Builds one step of a campaign. The methods return the activity for chaining. Validation errors are reported together
 /// when the campaign is dispatched.
 /// </summary>
-public sealed class Activity
+public sealed partial class Activity
 {
     private readonly ActivityDraft _draft;
 

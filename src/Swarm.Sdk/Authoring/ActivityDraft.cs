@@ -27,6 +27,9 @@ internal sealed class ActivityDraft(string name, string plugin)
 
     internal List<InputDraft> Inputs { get; } = [];
 
+    /// <summary>Whether its container's image file is an input without being in <see cref="Inputs"/>.</summary>
+    internal bool ReadsImage { get; set; }
+
     internal List<string> Outputs { get; } = [];
 
     internal List<Activity> After { get; } = [];

@@ -1,0 +1,52 @@
+using Swarm.Sdk.Authoring;
+
+namespace Swarm.Sdk;
+
+// The software and secrets that the programs of an activity get.
+public sealed partial class Activity
+{
+    /// <summary>
+    /// Runs it in a conda environment, which each agent builds once. It replaces the environment of an earlier call.
+    /// </summary>
+    /// <param name="packagesOrFile">
+    /// Packages such as <c>"bioconda::samtools=1.19"</c>, or one environment file or lock file beside the campaign file
+    /// (<c>.yaml</c>, <c>.yml</c>, <c>.lock</c> or <c>.txt</c>). Nothing, for no environment.
+    /// </param>
+    public Activity Conda(params string[] packagesOrFile)
+    {
+        EnvironmentDraft.SetConda(_draft.Options, packagesOrFile);
+        return this;
+    }
+
+    /// <summary>Loads environment modules for its programs. They replace the modules of an earlier call.</summary>
+    /// <param name="names">Names such as <c>"samtools/1.19"</c>, in the order of loading. Nothing, for none.</param>
+    public Activity Modules(params string[] names)
+    {
+        EnvironmentDraft.SetModules(_draft.Options, names);
+        return this;
+    }
+
+    /// <summary>Runs its programs in a container. The image replaces that of an earlier call.</summary>
+    /// <param name="image">
+    /// An image in a registry, as <c>docker://HOST/NAME:TAG</c>, or a reference to an image file, which becomes an
+    /// input. Empty, for no container.
+    /// </param>
+    public Activity Container(string image)
+    {
+        EnvironmentDraft.Set(_draft.Options, CommonOptions.Container, image);
+        _draft.ReadsImage = true;
+        return this;
+    }
+
+    /// <summary>
+    /// Gives its programs a secret from the agent's configuration, in an environment variable. The value is masked in
+    /// their logs.
+    /// </summary>
+    /// <param name="name">The secret's name.</param>
+    /// <param name="variable">The variable; by default the name in upper case, with '_' for '-' and '.'.</param>
+    public Activity Secret(string name, string? variable = null)
+    {
+        EnvironmentDraft.AddSecret(_draft.Options, name, variable);
+        return this;
+    }
+}
