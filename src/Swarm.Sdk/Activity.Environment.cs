@@ -2,7 +2,6 @@ using Swarm.Sdk.Authoring;
 
 namespace Swarm.Sdk;
 
-// The software and secrets that the programs of an activity get.
 public sealed partial class Activity
 {
     /// <summary>
