@@ -20,6 +20,7 @@ internal sealed class ActivityValidator(ActivitySpec activity, ProblemList probl
         CheckFolder(activity.WorkingDirectory, NamedFolder.WorkingDir, "working directory");
         CheckFolder(activity.OutputDirectory, NamedFolder.OutputDir, "output directory");
         new RunControlValidator(activity, problems).Run();
+        ResultValidator.Check(activity, problems);
         return InferPlacement();
     }
 

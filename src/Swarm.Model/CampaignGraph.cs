@@ -61,6 +61,12 @@ public sealed class CampaignGraph
             .Where(i => Activities[i].Outputs.Any(output => output is DataRef.At or DataRef.Uri)),
     ];
 
+    /// <summary>The first segments of the output paths that are read, by producer. Hooks do not count.</summary>
+    internal ILookup<string, string> ReadOutputs => field ??= Activities.Where(reader => reader.Hook is null)
+        .SelectMany(reader => reader.Inputs).Select(input => input.Ref).OfType<DataRef.Output>()
+        .Select(output => (output.Activity, Name: ResultLayout.FirstSegmentOf(output.Path))).Distinct()
+        .ToLookup(read => read.Activity, read => read.Name, StringComparer.Ordinal);
+
     /// <summary>Validates a campaign with default settings and builds its DAG.</summary>
     /// <exception cref="CampaignInvalidException">
     /// The campaign is invalid. The first hundred problems are listed and the rest are counted.

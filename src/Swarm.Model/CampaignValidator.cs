@@ -52,6 +52,7 @@ internal sealed class CampaignValidator(
         }
 
         CheckDynamic();
+        ResultValidator.CheckClashes(activities, Problems);
         AdjacencyList parents = AdjacencyList.From(
         [
             .. Resolved.Select(

@@ -64,8 +64,7 @@ internal static class ActivityWriter
         wire.OutputPatterns.AddRange(activity.OutputPatterns.Select(
             pattern => new V1.OutputPattern { Glob = pattern.Glob, IsOptional = pattern.IsOptional }));
         wire.FailurePatterns.AddRange(activity.FailurePatterns);
-        wire.Results.AddRange(
-            activity.Results.Select(saved => new V1.SavedOutput { Output = saved.Output, Path = saved.Path }));
+        wire.Results.AddRange(activity.Results.Select(Write));
         WritePairs(activity.Metadata, wire.Metadata);
         if (activity.OutputMetadata.Count > 0)
         {
@@ -81,6 +80,8 @@ internal static class ActivityWriter
         WritePairs(file.Values, wire.Metadata);
         return wire;
     }
+
+    internal static V1.SavedOutput Write(SavedOutput saved) => new() { Output = saved.Output, Path = saved.Path };
 
     internal static V1.CarriedFile Write(CarriedFile file) => new()
     {

@@ -157,6 +157,7 @@ public sealed class SwarmClient : IDisposable
             States = { filter.States.Select(Protocol.ModelCodec.Encode) },
             Agent = filter.Agent,
             NamePattern = filter.Name,
+            WithResults = filter.Outputs == OutputScope.Final,
             Outputs = filter.Outputs switch
             {
                 OutputScope.Final => ListActivitiesRequest.Types.Outputs.Final,
@@ -183,9 +184,10 @@ public sealed class SwarmClient : IDisposable
     }
 
     /// <summary>
-    /// Downloads the results of a campaign, each as <c>FOLDER/ACTIVITY/path</c>. Activities that have not completed are
-    /// skipped. Existing files of the same name are replaced. From the activities' folders it removes unchanged outputs
-    /// of other runs of the campaign; it keeps all other files, and names those there on standard error.
+    /// Downloads the results of a campaign: the saved ones to their places in the folder, and the others as
+    /// <c>FOLDER/ACTIVITY/path</c>. Activities that have not completed are skipped. Existing files of the same name are
+    /// replaced. It removes the unchanged outputs that its activities had only in other runs of the campaign; it keeps
+    /// all other files, and names those in the activities' folders on standard error.
     /// </summary>
     /// <param name="campaign">An id, an id prefix, a name, or <c>last</c>.</param>
     /// <param name="folder">The folder to write to; it is created if necessary.</param>

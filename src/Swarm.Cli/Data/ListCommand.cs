@@ -63,7 +63,13 @@ internal static class ListCommand
             DataPlaces places = await client.LocateAsync(
                 RefPath.Join($"{id}/@{activity.Index}", parts.ElementAtOrDefault(2) ?? ""), cancellationToken);
             ILookup<Digest, string> holders = places.Locations.ToLookup(copy => copy.Digest, copy => copy.Agent);
-            rows.AddRange(places.Files.Where(file => selected?[activity.Index].Contains(file.Path) ?? true)
+            HashSet<string> results =
+            [
+                .. activity.Layout.Place(activity.Name, [.. places.Files.Select(file => file.Path)])
+                    .Select(one => one.Output),
+            ];
+            rows.AddRange(places.Files
+                .Where(file => results.Contains(file.Path) && (selected?[activity.Index].Contains(file.Path) ?? true))
                 .Select(file => new Row(activity.Name, [.. ProducerFirst(holders[file.Digest], activity)], file)));
         }
 

@@ -23,4 +23,7 @@ public sealed record ActivitySummary(
 
     /// <summary>Whether it completed with an earlier result, without running.</summary>
     public bool IsReused { get; init; }
+
+    /// <summary>Where its results go; set in a listing of <see cref="OutputScope.Final"/> outputs.</summary>
+    internal ResultLayout Layout { get; init; } = ResultLayout.Plain;
 }

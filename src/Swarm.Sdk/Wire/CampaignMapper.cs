@@ -29,6 +29,9 @@ internal static class CampaignMapper
     {
         Usage = ModelCodec.Decode(wire.Usage),
         IsReused = wire.Reused,
+        Layout = wire.Saved.Count + wire.ReadOutputs.Count == 0
+            ? ResultLayout.Plain
+            : new([.. wire.Saved.Select(one => new Model.SavedOutput(one.Output, one.Path))], [.. wire.ReadOutputs]),
     };
 
     internal static ActivityReport Of(ActivityReply wire) => new(

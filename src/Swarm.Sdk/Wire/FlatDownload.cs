@@ -65,8 +65,8 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
             cancellationToken).ConfigureAwait(false);
         string[] saved = [.. _saved.Values.SelectMany(files => files).Distinct().Order(StringComparer.Ordinal)];
         CampaignSummary summary = await client.SummaryOfAsync(campaign, cancellationToken).ConfigureAwait(false);
-        StaleResults stale = new(
-            client, folder, await EarlierRuns.OfAsync(client, summary, cancellationToken).ConfigureAwait(false));
+        CampaignSummary[] runs = await EarlierRuns.OfAsync(client, summary, cancellationToken).ConfigureAwait(false);
+        StaleResults stale = new(client, folder, runs, _claims.ContainsKey);
         stale.FindFiles(saved);
         _stale = stale.Warnings;
         return _missing.Count == 0

@@ -1,8 +1,9 @@
+using System.Collections.Concurrent;
 using Swarm.Sdk.Views;
 
 namespace Swarm.Sdk.Wire;
 
-/// <summary>Fetches the results of a campaign into one folder for each activity.</summary>
+/// <summary>Fetches the results of a campaign into their places in a folder.</summary>
 /// <param name="client">The client.</param>
 /// <param name="folder">The folder.</param>
 /// <param name="warn">Receives the warnings about files of other runs.</param>
@@ -11,37 +12,122 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
     private const int MaxDownloads = 4;
     private const int MaxNamed = 5;
 
-    private readonly Lock _lock = new();
-    private readonly SortedDictionary<int, IReadOnlyList<string>> _written = [];
-    private readonly SortedDictionary<int, string> _missing = [];
-    private readonly List<string> _names = [];
+    // A listing looks at every activity, so it may take only a small share of the agent's time.
+    private const int PausePerListing = 20;
+
+    private static readonly TimeSpan s_minPause = TimeSpan.FromSeconds(1);
+
+    private readonly ConcurrentDictionary<int, IReadOnlyList<string>> _written = [];
+    private readonly ConcurrentDictionary<int, string> _missing = [];
+    private readonly ConcurrentDictionary<string, (string Activity, OutputFile File)> _claims = [];
+    private readonly ConcurrentDictionary<string, OutputFile> _onDisk = [];
+    private readonly ConcurrentQueue<string> _clashes = [];
+    private StaleResults? _stale;
+
+    /// <summary>
+    /// Saves results while their campaign runs, until it is stopped or cannot write. <see cref="SaveAsync"/> saves
+    /// the rest, and reports what cannot be saved.
+    /// </summary>
+    /// <param name="campaign">The campaign's id.</param>
+    /// <param name="cancellationToken">Ends it without an exception.</param>
+    internal async Task FollowAsync(string campaign, CancellationToken cancellationToken)
+    {
+        TimeProvider time = client.Connection.Time;
+        HashSet<(int Index, int Attempt)> seen = [];
+        (long change, TimeSpan pause) = (0, s_minPause);
+        while (!cancellationToken.IsCancellationRequested)
+        {
+            try
+            {
+                await Task.Delay(pause, time, cancellationToken).ConfigureAwait(false);
+                CampaignSummary now = await client.SummaryOfAsync(campaign, cancellationToken).ConfigureAwait(false);
+                if (now.LastChange == change || now.Completed == 0)
+                {
+                    continue;
+                }
+
+                long began = time.GetTimestamp();
+                List<ActivitySummary> listed = await ListAsync(campaign, OutputScope.Final, cancellationToken)
+                    .Where(activity => !seen.Contains((activity.Index, activity.Attempt)))
+                    .ToListAsync(cancellationToken).ConfigureAwait(false);
+                pause = s_minPause + (time.GetElapsedTime(began) * PausePerListing);
+                await SaveAllAsync(now, listed.ToAsyncEnumerable(), cancellationToken).ConfigureAwait(false);
+                seen.UnionWith(listed.Select(activity => (activity.Index, activity.Attempt)));
+                change = now.LastChange;
+            }
+            catch (SwarmException)
+            {
+                // The agent may be back after the next pause.
+            }
+            catch (Exception end) when (end is IOException or UnauthorizedAccessException or OperationCanceledException)
+            {
+                return;
+            }
+        }
+    }
 
     /// <summary>See <see cref="SwarmClient.SaveResultsAsync"/>.</summary>
     internal async Task<IReadOnlyList<string>> SaveAsync(
         string campaign, OutputScope scope, CancellationToken cancellationToken)
     {
         CampaignSummary summary = await client.SummaryOfAsync(campaign, cancellationToken).ConfigureAwait(false);
-        string id = summary.Id;
-        StaleResults stale = new(
+        _written.Clear();
+        _missing.Clear();
+        _claims.Clear();
+        _clashes.Clear();
+        StaleResults stale = await SaveAllAsync(
+            summary, ListAsync(summary.Id, scope, cancellationToken), cancellationToken).ConfigureAwait(false);
+
+        // An activity may have run again since its results were saved.
+        await stale.RemoveAsync(_onDisk.Values.Where(file => !_claims.ContainsKey(file.Path)), cancellationToken)
+            .ConfigureAwait(false);
+        await stale.FinishAsync(_claims.Keys, cancellationToken).ConfigureAwait(false);
+        warn(stale.Warnings);
+        RequireComplete();
+        return [.. _written.OrderBy(one => one.Key).SelectMany(one => one.Value)];
+    }
+
+    private IAsyncEnumerable<ActivitySummary> ListAsync(
+        string campaign, OutputScope scope, CancellationToken cancellationToken) =>
+        client.ListActivitiesAsync(campaign, new ActivityFilter { Outputs = scope }, cancellationToken);
+
+    private void RequireComplete()
+    {
+        if (!_missing.IsEmpty)
+        {
+            throw new SwarmException(
+                ErrorCode.InputMissing,
+                $"The outputs of {_missing.Count} of {_missing.Count + _written.Count} activities are not available"
+                + (_written.IsEmpty ? "" : $"; the others were saved in '{folder}'")
+                + ". Start the agents that hold them and fetch again, or "
+                + "remake them with 'swarm campaign retry'.\n  "
+                + string.Join("\n  ", _missing.OrderBy(one => one.Key).Take(MaxNamed).Select(one => one.Value)));
+        }
+
+        if (!_clashes.IsEmpty)
+        {
+            throw new SwarmException(
+                ErrorCode.CampaignInvalid,
+                $"{_clashes.Count} result(s) were not saved, because another has the same place. Give each a place of "
+                + "its own and resume, or fetch them with 'swarm data get CAMPAIGN DIR --all'.\n  "
+                + string.Join("\n  ", _clashes.Order(StringComparer.Ordinal).Take(MaxNamed)));
+        }
+    }
+
+    private async Task<StaleResults> SaveAllAsync(
+        CampaignSummary campaign, IAsyncEnumerable<ActivitySummary> activities, CancellationToken cancellationToken)
+    {
+        StaleResults stale = _stale ??= new(
             client,
             folder,
             Directory.Exists(folder)
-                ? await EarlierRuns.OfAsync(client, summary, cancellationToken).ConfigureAwait(false) : []);
+                ? await EarlierRuns.OfAsync(client, campaign, cancellationToken).ConfigureAwait(false) : [],
+            _claims.ContainsKey);
         await Parallel.ForEachAsync(
-            client.ListActivitiesAsync(id, new ActivityFilter { Outputs = scope }, cancellationToken),
+            activities,
             new ParallelOptions { MaxDegreeOfParallelism = MaxDownloads, CancellationToken = cancellationToken },
-            (activity, token) => SaveOneAsync(id, activity, stale, token)).ConfigureAwait(false);
-        await stale.FindFoldersAsync(_names, cancellationToken).ConfigureAwait(false);
-        warn(stale.Warnings);
-        return _missing.Count == 0
-            ? [.. _written.Values.SelectMany(files => files)]
-            : throw new SwarmException(
-                ErrorCode.InputMissing,
-                $"The outputs of {_missing.Count} of {_missing.Count + _written.Count} activities are not available"
-                + (_written.Count == 0 ? "" : $"; the others were saved in '{folder}'")
-                + ". Start the agents that hold them and fetch again, or "
-                + "remake them with 'swarm campaign retry'.\n  "
-                + string.Join("\n  ", _missing.Values.Take(MaxNamed)));
+            (activity, token) => SaveOneAsync(campaign.Id, activity, stale, token)).ConfigureAwait(false);
+        return stale;
     }
 
     private async ValueTask SaveOneAsync(
@@ -56,34 +142,56 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
                 + $"'swarm data get {campaign}/@{activity.Index} DIR'.");
         }
 
-        bool hadFolder = Directory.Exists(Path.Combine(folder, activity.Name));
+        bool hadFiles = activity.Layout.Saved.Select(saved => saved.Path).Append(activity.Name)
+            .Any(path => Path.Exists(Path.Combine(folder, path)));
         try
         {
             Download download = new(client, $"{campaign}/@{activity.Index}");
-            DataPlaces places = await download.LocateAsync(cancellationToken).ConfigureAwait(false);
-            if (hadFolder)
+            DataPlaces results = Claim(
+                activity.Name,
+                PlacedResults.Of(activity, await download.LocateAsync(cancellationToken).ConfigureAwait(false)));
+            DataPlaces wanted = results with { Files = [.. results.Files.Where(file => !IsOnDisk(file))] };
+            if (hadFiles)
             {
                 // An earlier run's results stay whole unless they can be replaced.
-                await download.RequireAllAsync(places, cancellationToken).ConfigureAwait(false);
+                await download.RequireAllAsync(wanted, cancellationToken).ConfigureAwait(false);
             }
 
-            await stale.ClearAsync(activity.Name, places, cancellationToken).ConfigureAwait(false);
-            IReadOnlyList<string> files = await download
-                .SaveAllAsync(places, Path.Combine(folder, activity.Name), cancellationToken).ConfigureAwait(false);
-            lock (_lock)
+            await stale.ClearAsync(activity, results, cancellationToken).ConfigureAwait(false);
+            await download.SaveAllAsync(wanted, folder, cancellationToken).ConfigureAwait(false);
+            foreach (OutputFile file in wanted.Files)
             {
-                _written[activity.Index] = files;
-                _names.Add(activity.Name);
+                _onDisk[file.Path] = file;
             }
+
+            _written[activity.Index] =
+                [.. results.Files.Select(file => Path.GetFullPath(Path.Combine(folder, file.Path)))];
         }
         catch (SwarmException lost) when (lost.Code == ErrorCode.InputMissing)
         {
-            lock (_lock)
-            {
-                _missing[activity.Index] = $"'{Printable.Of(activity.Name, 60)}' on {activity.Agent}: {lost.Message}"
-                    + (hadFolder ? "; its folder still holds what was saved earlier" : "");
-                _names.Add(activity.Name);
-            }
+            stale.Keep(activity.Name);
+            _missing[activity.Index] = $"'{Printable.Of(activity.Name, 60)}' on {activity.Agent}: {lost.Message}"
+                + (hadFiles ? "; its folder still holds what was saved earlier" : "");
         }
+    }
+
+    private bool IsOnDisk(OutputFile file) =>
+        _onDisk.GetValueOrDefault(file.Path) == file && File.Exists(Path.Combine(folder, file.Path));
+
+    // The names of the files in folders and of those that match patterns were not known at dispatch.
+    private DataPlaces Claim(string activity, DataPlaces results) =>
+        results with { Files = [.. results.Files.Where(file => TryClaim(activity, file))] };
+
+    private bool TryClaim(string activity, OutputFile file)
+    {
+        (string first, OutputFile other) = _claims.GetOrAdd(file.Path, (activity, file));
+        if (other.Digest != file.Digest)
+        {
+            _clashes.Enqueue(
+                $"'{Printable.Of(file.Path)}' of '{Printable.Of(activity, 60)}'; "
+                + $"the saved file is that of '{Printable.Of(first, 60)}'");
+        }
+
+        return other.Digest == file.Digest;
     }
 }

@@ -4,17 +4,21 @@ using Swarm.Sdk.Views;
 namespace Swarm.Sdk.Wire;
 
 /// <summary>
-/// Keeps the files of other runs from passing for results of this one. It removes a file from an activity's folder only
-/// if another run's output has the same path and content, and names the others.
+/// Keeps the files of other runs from passing for results of this one. It removes a file only if another run of the
+/// same activity saved the same content there, and names the others.
 /// </summary>
 /// <param name="client">The client.</param>
 /// <param name="folder">The results folder.</param>
 /// <param name="runs">The other runs of the campaign.</param>
-internal sealed class StaleResults(SwarmClient client, string folder, IReadOnlyList<CampaignSummary> runs)
+/// <param name="isClaimed">Whether an activity of this run saves a result at a path.</param>
+internal sealed class StaleResults(
+    SwarmClient client, string folder, IReadOnlyList<CampaignSummary> runs, Func<string, bool> isClaimed)
 {
     private readonly Lock _lock = new();
     private readonly SortedSet<string> _removed = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _left = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _own = [];
+    private Task<IReadOnlyList<SavingRun>>? _saving;
 
     /// <summary>What was removed and what was left, if anything.</summary>
     internal IEnumerable<string> Warnings
@@ -33,37 +37,94 @@ internal sealed class StaleResults(SwarmClient client, string folder, IReadOnlyL
         }
     }
 
-    /// <summary>Clears an activity's folder before its outputs are saved there.</summary>
-    internal async Task ClearAsync(string activity, DataPlaces outputs, CancellationToken cancellationToken)
+    /// <summary>Removes what only other runs of an activity saved, before its results are saved.</summary>
+    /// <param name="activity">The activity.</param>
+    /// <param name="results">Its results, with paths that start at the results folder.</param>
+    /// <param name="cancellationToken">Cancels it.</param>
+    internal async Task ClearAsync(ActivitySummary activity, DataPlaces results, CancellationToken cancellationToken)
     {
-        string own = Path.Combine(folder, activity);
-        HashSet<string> others = [.. FilesBelow(own).Except(outputs.Files.Select(file => file.Path))];
-        List<string> removed = [];
+        Keep(activity.Name);
+        HashSet<string> current = [.. results.Files.Select(file => file.Path)];
+        HashSet<string> others = [.. FilesAt(activity.Name).Except(current)];
         foreach (CampaignSummary run in runs.TakeWhile(_ => others.Count > 0))
         {
-            foreach (OutputFile file in await OutputsAsync(run, activity, cancellationToken).ConfigureAwait(false))
-            {
-                if (others.Contains(file.Path)
-                    && await TryRemoveAsync(own, file, cancellationToken).ConfigureAwait(false))
-                {
-                    others.Remove(file.Path);
-                    removed.Add(file.Path);
-                }
-            }
+            DataPlaces outputs = await OutputsAsync(run.Id, activity.Name, cancellationToken).ConfigureAwait(false);
+            IEnumerable<OutputFile> files =
+                outputs.Files.Select(file => file with { Path = $"{activity.Name}/{file.Path}" });
+            await RemoveAsync(files, others, cancellationToken).ConfigureAwait(false);
         }
 
         lock (_lock)
         {
-            _removed.UnionWith(removed.Select(path => $"{activity}/{path}"));
-            _left.UnionWith(others.Select(path => $"{activity}/{path}"));
+            _left.UnionWith(others);
+        }
+
+        IReadOnlyList<SavingRun> earlier = await SavingRunsAsync(cancellationToken).ConfigureAwait(false);
+        foreach (SavingRun run in earlier)
+        {
+            if (run.Activities.TryGetValue(activity.Name, out ActivitySummary? then))
+            {
+                OutputFile[] found = await SavedByAsync(run.Id, then, current, cancellationToken).ConfigureAwait(false);
+                await RemoveAsync(found, cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
+
+    /// <summary>Notes that an activity has results in this run, so that its folder is not another run's.</summary>
+    internal void Keep(string activity)
+    {
+        lock (_lock)
+        {
+            _own.Add(activity);
+        }
+    }
+
+    /// <summary>Removes these files if they are unchanged, and names the others.</summary>
+    internal async Task RemoveAsync(IEnumerable<OutputFile> files, CancellationToken cancellationToken)
+    {
+        OutputFile[] present = [.. files.Where(file => File.Exists(Path.Combine(folder, file.Path)))];
+        HashSet<string> left = [.. present.Select(file => file.Path)];
+        await RemoveAsync(present, left, cancellationToken).ConfigureAwait(false);
+        lock (_lock)
+        {
+            _left.UnionWith(left);
         }
     }
 
     /// <summary>
-    /// Names the folders of activities that only other runs saved. They stay, since this run may have failed there or
+    /// Names the results of activities that only other runs saved. They stay, since this run may have failed there or
     /// be about other samples.
     /// </summary>
-    internal async Task FindFoldersAsync(IEnumerable<string> saved, CancellationToken cancellationToken)
+    /// <param name="saved">The paths of this run's results.</param>
+    /// <param name="cancellationToken">Cancels it.</param>
+    internal async Task FinishAsync(IEnumerable<string> saved, CancellationToken cancellationToken)
+    {
+        HashSet<string> current = [.. saved];
+        foreach (SavingRun run in await SavingRunsAsync(cancellationToken).ConfigureAwait(false))
+        {
+            foreach (ActivitySummary gone in run.Activities.Values.Where(one => !_own.Contains(one.Name)))
+            {
+                OutputFile[] found = await SavedByAsync(run.Id, gone, current, cancellationToken).ConfigureAwait(false);
+                _left.UnionWith(found.Select(file => file.Path));
+            }
+        }
+
+        _left.ExceptWith(current);
+        _removed.ExceptWith(current);
+        await FindFoldersAsync([.. _own, .. current.Select(ResultLayout.FirstSegmentOf)], cancellationToken)
+            .ConfigureAwait(false);
+    }
+
+    /// <summary>Names the files beside those that were saved without a folder for each activity.</summary>
+    internal void FindFiles(IEnumerable<string> saved)
+    {
+        if (runs.Count > 0)
+        {
+            _left.UnionWith(FilesBelow(folder).Except(saved.Select(path => Relative(folder, path))));
+        }
+    }
+
+    private async Task FindFoldersAsync(string[] saved, CancellationToken cancellationToken)
     {
         HashSet<string> others = runs.Count == 0 || !Directory.Exists(folder) ? []
             : [.. new DirectoryInfo(folder).EnumerateDirectories().Select(one => one.Name).Except(saved)];
@@ -87,14 +148,70 @@ internal sealed class StaleResults(SwarmClient client, string folder, IReadOnlyL
         }
     }
 
-    /// <summary>Names the files beside those that were saved without a folder for each activity.</summary>
-    internal void FindFiles(IEnumerable<string> saved)
+    private Task<IReadOnlyList<SavingRun>> SavingRunsAsync(CancellationToken cancellationToken)
     {
-        if (runs.Count > 0)
+        lock (_lock)
         {
-            _left.UnionWith(FilesBelow(folder).Except(saved.Select(path => Relative(folder, path))));
+            return _saving = _saving is null or { IsCanceled: true } ? ListSavingAsync(cancellationToken) : _saving;
         }
     }
+
+    private async Task<IReadOnlyList<SavingRun>> ListSavingAsync(CancellationToken cancellationToken)
+    {
+        List<SavingRun> found = [];
+        foreach (CampaignSummary run in runs)
+        {
+            try
+            {
+                found.Add(new SavingRun(
+                    run.Id,
+                    await client.ListActivitiesAsync(run.Id, new() { Outputs = OutputScope.Final }, cancellationToken)
+                        .Where(activity => activity.Layout.Saved.Count > 0)
+                        .ToDictionaryAsync(activity => activity.Name, null, cancellationToken).ConfigureAwait(false)));
+            }
+            catch (SwarmException)
+            {
+                // FindFoldersAsync names what may be that run's.
+            }
+        }
+
+        return found;
+    }
+
+    // The files in the folder that another run's activity saved there, and that are not among the current ones.
+    private async Task<OutputFile[]> SavedByAsync(
+        string run, ActivitySummary activity, HashSet<string> current, CancellationToken cancellationToken)
+    {
+        HashSet<string> found = [.. activity.Layout.Saved.SelectMany(saved => FilesAt(saved.Path))];
+        found.RemoveWhere(current.Contains);
+        if (found.Count == 0)
+        {
+            return [];
+        }
+
+        DataPlaces outputs = await OutputsAsync(run, activity.Name, cancellationToken).ConfigureAwait(false);
+        return [.. PlacedResults.Of(activity, outputs).Files.Where(file => found.Contains(file.Path))];
+    }
+
+    private async Task RemoveAsync(
+        IEnumerable<OutputFile> files, HashSet<string> candidates, CancellationToken cancellationToken)
+    {
+        foreach (OutputFile file in files.Where(file => candidates.Contains(file.Path)))
+        {
+            if (!isClaimed(file.Path) && await TryRemoveAsync(folder, file, cancellationToken).ConfigureAwait(false))
+            {
+                candidates.Remove(file.Path);
+                lock (_lock)
+                {
+                    _left.Remove(file.Path);
+                    _removed.Add(file.Path);
+                }
+            }
+        }
+    }
+
+    private IEnumerable<string> FilesAt(string path) => File.Exists(Path.Combine(folder, path))
+        ? [path] : FilesBelow(Path.Combine(folder, path)).Select(below => RefPath.Join(path, below));
 
     private static string Relative(string root, string path) =>
         Path.GetRelativePath(root, path).Replace(Path.DirectorySeparatorChar, '/');
@@ -114,9 +231,9 @@ internal sealed class StaleResults(SwarmClient client, string folder, IReadOnlyL
 
     private static bool IsLink(FileAttributes attributes) => attributes.HasFlag(FileAttributes.ReparsePoint);
 
-    private static async Task<bool> TryRemoveAsync(string own, OutputFile file, CancellationToken cancellationToken)
+    private static async Task<bool> TryRemoveAsync(string root, OutputFile file, CancellationToken cancellationToken)
     {
-        FileInfo found = new(Path.Combine(own, file.Path));
+        FileInfo found = new(Path.Combine(root, file.Path));
         try
         {
             if (IsLink(found.Attributes) || found.Length != file.SizeBytes
@@ -156,17 +273,19 @@ internal sealed class StaleResults(SwarmClient client, string folder, IReadOnlyL
         return digest.Finish();
     }
 
-    private async Task<IReadOnlyList<OutputFile>> OutputsAsync(
-        CampaignSummary run, string activity, CancellationToken cancellationToken)
+    private async Task<DataPlaces> OutputsAsync(string run, string activity, CancellationToken cancellationToken)
     {
         try
         {
-            return (await client.LocateAsync($"{run.Id}/{activity}", cancellationToken).ConfigureAwait(false)).Files;
+            return await client.LocateAsync($"{run}/{activity}", cancellationToken).ConfigureAwait(false);
         }
         catch (SwarmException)
         {
             // That run has no such result, or its list of files is gone.
-            return [];
+            return new DataPlaces([], []);
         }
     }
+
+    /// <summary>Another run, with its activities that save outputs by name.</summary>
+    private sealed record SavingRun(string Id, Dictionary<string, ActivitySummary> Activities);
 }

@@ -51,10 +51,17 @@ internal sealed class ActivityListing(ICoreReader reader, CampaignWatch watch)
                 && (request.Agent.Length == 0 || activity.Agent?.Text == request.Agent)
                 && (request.NamePattern.Length == 0 || FileSystemName.MatchesSimpleExpression(
                     request.NamePattern, campaign.Graph.Activities[index].Name, ignoreCase: false))
-                && HasOutputs(campaign.Graph, index, activity, request.Outputs))
+                && HasOutputs(campaign, index, activity, request))
             {
                 V1.ActivitySummary summary = SummaryMapper.Of(campaign, index, watch);
                 summary.Message = mayReadMessages ? summary.Message : "";
+                if (request is { WithResults: true, Outputs: V1.ListActivitiesRequest.Types.Outputs.Final })
+                {
+                    ResultLayout layout = LayoutOf(campaign, index);
+                    summary.Saved.AddRange(layout.Saved.Select(ActivityWriter.Write));
+                    summary.ReadOutputs.AddRange(layout.Read);
+                }
+
                 reply.Activities.Add(summary);
             }
         }
@@ -63,32 +70,28 @@ internal sealed class ActivityListing(ICoreReader reader, CampaignWatch watch)
         return reply;
     }
 
+    /// <summary>Whether some of its outputs are saved, or are read by no other activity.</summary>
+    internal static bool HasResults(CampaignQueries campaign, int index) =>
+        LayoutOf(campaign, index).MayHaveResults(campaign.Graph.Activities[index], campaign.Activity(index).Outputs);
+
     private static bool HasOutputs(
-        CampaignGraph graph, int index, ActivitySnapshot activity, V1.ListActivitiesRequest.Types.Outputs wanted) =>
-        wanted == V1.ListActivitiesRequest.Types.Outputs.Ignored
-        || (activity is { State: ActivityState.Completed, Outputs.Count: > 0 }
-            && !graph.Activities[index].IsIntermediate
-            && (wanted != V1.ListActivitiesRequest.Types.Outputs.Final || !IsRead(graph, index)));
-
-    /// <summary>Whether another activity reads its outputs. A hook or a mere ordering dependency does not.</summary>
-    internal static bool IsRead(CampaignGraph graph, int index)
+        CampaignQueries campaign, int index, ActivitySnapshot activity, V1.ListActivitiesRequest request)
     {
-        string name = graph.Activities[index].Name;
-        foreach (int child in graph.Children(index))
+        if (request.Outputs == V1.ListActivitiesRequest.Types.Outputs.Ignored)
         {
-            ActivitySpec reader = graph.Activities[child];
-            if (reader.Hook is not null)
-            {
-                continue;
-            }
-
-            if ((reader.After.Count == 0 && reader.GeneratedBy != name)
-                || reader.Inputs.Any(input => input.Ref is DataRef.Output output && output.Activity == name))
-            {
-                return true;
-            }
+            return true;
         }
 
-        return false;
+        if (activity is not { State: ActivityState.Completed, Outputs.Count: > 0 }
+            || campaign.Graph.Activities[index].IsIntermediate)
+        {
+            return false;
+        }
+
+        return request.Outputs != V1.ListActivitiesRequest.Types.Outputs.Final
+            || (request.WithResults ? HasResults(campaign, index) : LayoutOf(campaign, index).Read.Count == 0);
     }
+
+    private static ResultLayout LayoutOf(CampaignQueries campaign, int index) =>
+        ResultLayout.Of(campaign.Graph, index, campaign.State.IsFinal());
 }

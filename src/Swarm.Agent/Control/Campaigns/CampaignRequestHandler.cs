@@ -194,6 +194,7 @@ internal sealed class CampaignRequestHandler(
 
         CampaignGraph graph = campaign.Graph;
         reply.Warnings.AddRange(request.SkipPublished == 0 ? SummaryMapper.WarningsOf(graph, watch) : []);
+        reply.Launch = request.WithLaunch ? LaunchCodec.Encode(graph.Settings.Launch) : null;
         IEnumerable<int> listed = Enumerable.Range(0, graph.Activities.Count).Where(index => request.WithDestinations
             ? graph.Activities[index].Outputs.Any(output => output is DataRef.At or DataRef.Uri)
             : graph.Children(index).ToArray().All(child => graph.Activities[child].Hook is not null));

@@ -9,7 +9,7 @@ namespace Swarm.Agent.Control.Campaigns;
 /// <summary>Finds the results of a campaign that no reachable agent holds, for a retry to make again.</summary>
 internal sealed class LostResultFinder(LocalAgentInfo self, ICoreReader reader, DataFabric fabric, CopyFinder copies)
 {
-    /// <summary>The lost results among those of the named activities, or else among those that nothing reads.</summary>
+    /// <summary>The lost results among those of the named activities, or else among the saved and unread ones.</summary>
     /// <returns>Those that can be made again now, and a sentence about the others, which may be empty.</returns>
     internal async Task<(LostOutput[] Lost, string Warning)> FindAsync(
         CampaignId id, IReadOnlyList<int> named, CancellationToken cancellationToken)
@@ -43,8 +43,8 @@ internal sealed class LostResultFinder(LocalAgentInfo self, ICoreReader reader, 
         CampaignQueries campaign = CampaignSelector.Campaign(queries, id.Text);
         CampaignGraph graph = campaign.Graph;
         IEnumerable<int> wanted = named.Count > 0 ? named.Distinct() : Enumerable.Range(0, graph.Activities.Count)
-            .Where(index => graph.Activities[index] is { IsIntermediate: false } spec
-                && !spec.Outputs.Any(output => output is DataRef.Uri) && !ActivityListing.IsRead(graph, index));
+            .Where(index => !graph.Activities[index].Outputs.Any(output => output is DataRef.Uri)
+                && ActivityListing.HasResults(campaign, index));
         return
         [
             .. from index in wanted
