@@ -75,6 +75,7 @@ public sealed record Expansion(ExpansionKind Kind, string Join)
             After = join.After,
             Placement = join.Placement,
             Priority = join.Priority,
+            Step = join.Step,
             Expansion = this,
         },
         join with

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using Swarm.Sdk.Authoring;
+using Swarm.Sdk.Wire;
 
 namespace Swarm.Sdk;
 
@@ -19,7 +20,6 @@ public sealed partial class Campaign
     internal const string StrictMode = "set -euo pipefail; ";
 
     private readonly List<Activity> _activities = [];
-    private string? _resumes;
 
     /// <summary>Creates a campaign.</summary>
     /// <param name="name">The campaign's name.</param>
@@ -61,6 +61,8 @@ public sealed partial class Campaign
 
     internal List<Input> KeptAtSite { get; } = [];
 
+    internal string? Resumes { get; private set; }
+
     /// <summary>
     /// Keeps all activities at the site where the campaign is submitted: none is delegated to a linked one.
     /// </summary>
@@ -87,7 +89,7 @@ public sealed partial class Campaign
     /// <param name="earlier">An id, the beginning of one, or a name; null for your last campaign of this name.</param>
     public Campaign Resume(string? earlier = null)
     {
-        _resumes = earlier ?? CampaignResume.Last;
+        Resumes = earlier ?? CampaignResume.Last;
         return this;
     }
 
@@ -104,7 +106,7 @@ public sealed partial class Campaign
 
     /// <summary>Adds metadata to a bundled or outside input file, or to all files of a bundled folder.</summary>
     /// <param name="reference">
-    /// An input as given to <see cref="Activity.Reads"/>, or a path in a bundled folder.
+    /// An input as given to <see cref="Activity.Reads(Input[])"/>, or a path in a bundled folder.
     /// </param>
     /// <param name="key">The key, as for <see cref="Metadata"/>.</param>
     /// <param name="value">The value.</param>
@@ -113,12 +115,6 @@ public sealed partial class Campaign
         Annotations.Set(reference, key, value);
         return this;
     }
-
-    /// <summary>Reads a sample sheet: a CSV or TSV file whose first row names the columns.</summary>
-    /// <param name="path">Its path; a relative one starts at the folder of the campaign file.</param>
-    /// <exception cref="SwarmException">It cannot be read or is malformed; the message names the line.</exception>
-    public SampleSheet ReadSheet(string path) =>
-        Sheets.SheetReader.Read(CampaignFolder.Of(File).Resolve(path), path);
 
     /// <summary>
     /// Adds an activity that runs a Bash script with <c>-euo pipefail</c>: a failing command, a failing part of a pipe
@@ -290,13 +286,16 @@ public sealed partial class Campaign
     private async Task<IReadOnlyList<string>> SendAsync(
         SwarmClient client, FrozenCampaign frozen, CancellationToken cancellationToken)
     {
-        if ((CampaignResume.Requested ?? _resumes) is { } earlier && !CampaignFreezer.IsFresh)
+        if ((CampaignResume.Requested ?? frozen.Resumes) is { } earlier && !CampaignFreezer.IsFresh)
         {
             frozen = await CampaignResume.ApplyAsync(frozen, earlier, client, cancellationToken).ConfigureAwait(false);
         }
 
         IReadOnlyList<string> warnings =
-            [.. frozen.Warnings, .. await client.SubmitAsync(frozen, cancellationToken).ConfigureAwait(false)];
+        [
+            .. frozen.Warnings,
+            .. await LaunchRecorder.SubmitAsync(frozen, client, cancellationToken).ConfigureAwait(false),
+        ];
         await CampaignNotice.AnnounceAsync(frozen, warnings, cancellationToken).ConfigureAwait(false);
         return warnings;
     }

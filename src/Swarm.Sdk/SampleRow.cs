@@ -25,4 +25,13 @@ public sealed class SampleRow
     /// <summary>The text of a cell, quoted as one word for <see cref="Campaign.Bash"/> or a command line.</summary>
     /// <exception cref="SwarmException">There is no such column.</exception>
     public string Quoted(string column) => ShellWords.Quote(this[column]);
+
+    /// <summary>The file that a cell names. A relative path starts at the sheet's folder.</summary>
+    /// <exception cref="SwarmException">There is no such column, or the cell is empty.</exception>
+    public UserFile File(string column) => this[column] is { Length: > 0 } path
+        ? new UserFile(path, _sheet.Folder)
+        : throw new SwarmException(
+            ErrorCode.CampaignInvalid,
+            $"The sample sheet '{Printable.Of(_sheet.FileName)}' has no file in the column "
+            + $"'{Printable.Of(column, 60)}' of line {Line}. Add its path, or remove the line.");
 }

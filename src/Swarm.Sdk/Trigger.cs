@@ -2,7 +2,7 @@ namespace Swarm.Sdk;
 
 /// <summary>
 /// The new files of a campaign that <c>swarm trigger add --watch</c> starts. Pass them to
-/// <see cref="Activity.Reads"/>, or mention them in a command line, where they stand for their name in the working
+/// <see cref="Activity.Reads(Input[])"/>, or mention them in a command line, where they stand for their name in the working
 /// directory.
 /// </summary>
 public static class Trigger

@@ -90,4 +90,14 @@ internal sealed class ActivityDraft(string name, string plugin)
 
     /// <summary>Null until some is set, because most activities have none.</summary>
     internal MetadataDraft? Metadata { get; set; }
+
+    internal string? Step { get; set; }
+
+    internal IReadOnlyList<SavedDraft> Saved { get; set; } = [];
+
+    /// <summary>The outputs that its readers do not mean when they name the activity.</summary>
+    internal IReadOnlyList<string> Logs { get; set; } = [];
+
+    /// <summary>What was wrong with its script, each with its remedy.</summary>
+    internal IReadOnlyList<(string What, string Remedy)> Problems { get; set; } = [];
 }

@@ -60,7 +60,18 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
             FailurePatterns = _draft.FailurePatterns,
             Hook = _draft.Hook,
             NeedsApproval = _draft.NeedsApproval,
+            Step = _draft.Step,
         };
+        if (_draft.Saved.Count > 0)
+        {
+            written = Read(() => SavedDraft.ApplyTo(written, _draft.Saved), "correct the reference") ?? written;
+        }
+
+        foreach ((string what, string remedy) in _draft.Problems.Concat(StrayFiles.In(written)))
+        {
+            AddProblem(what, remedy);
+        }
+
         written = _draft.Metadata?.ApplyTo(written, AddProblem) ?? written;
         if (_draft.IsWebhook && WebhookAddress.ProblemOf(arguments[0]) is { } problem)
         {

@@ -23,14 +23,18 @@ internal sealed class CampaignFolder(string root)
         return new CampaignFolder(Directory.Exists(folder) ? Path.GetFullPath(folder) : Environment.CurrentDirectory);
     }
 
-    /// <summary>The full path of a file that is named relative to the campaign file.</summary>
-    internal string Resolve(string path) => Path.Combine(root, path);
+    /// <summary>The full path of a file that is named relative to the campaign file, or of a user's file.</summary>
+    internal string Resolve(string path) => UserFiles.PathOf(path) ?? Path.Combine(root, path);
+
+    /// <summary>The files of this machine that a campaign bundles.</summary>
+    internal LocalFile[] FilesOf(CampaignGraph graph) =>
+        [.. graph.Files.Where(file => file.Source.Length == 0).Select(file => new LocalFile(Resolve(file.Path), file))];
 
     /// <summary>Adds a file, or all files below a folder. Graph validation reports missing paths.</summary>
     /// <exception cref="FormatException">A file in the folder has an unsupported name.</exception>
     internal void Add(DataRef.Relative reference)
     {
-        string full = Path.Combine(root, reference.Path);
+        string full = Resolve(reference.Path);
         if (File.Exists(full))
         {
             _files[reference.Path] = full;
@@ -39,7 +43,7 @@ internal sealed class CampaignFolder(string root)
         {
             foreach (string file in Directory.EnumerateFiles(full, "*", SearchOption.AllDirectories))
             {
-                string path = Path.GetRelativePath(root, file);
+                string path = RefPath.Join(reference.Path, Path.GetRelativePath(full, file));
                 _files[RefPath.Normalize(path, path)] = file;
             }
         }
@@ -82,7 +86,9 @@ internal sealed class CampaignFolder(string root)
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
         {
             throw new SwarmException(
-                ErrorCode.BadReference, $"'{path}' cannot be read: {unreadable.Message} Make it readable.", unreadable);
+                ErrorCode.BadReference,
+                $"'{UserFiles.PathOf(path) ?? path}' cannot be read: {unreadable.Message} Make it readable.",
+                unreadable);
         }
     }
 

@@ -30,7 +30,8 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client)
         }
 
         CampaignId id = ReadId();
-        ActivitySpec[] activities = BlockFreezer.FreezeAll(campaign, _problems);
+        PipelineFreezer pipeline = new(campaign, _problems);
+        ActivitySpec[] activities = pipeline.Freeze();
         CampaignFolder folder = CampaignFolder.Of(campaign.File);
         activities = [.. activities.Select(new PythonImports(folder, activities).AddTo)];
         ActivitySpec[] withBodies = [.. activities.SelectMany(activity => activity.WithBodies())];
@@ -48,8 +49,11 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client)
         CampaignGraph graph = Check(id, activities, files, carried, KeptMarks.WithLinks(marks, folder, files));
         return new FrozenCampaign(graph, CampaignBytes.Encode(graph), files)
         {
+            Resumes = campaign.Resumes ?? (pipeline.ImpliesResume ? CampaignResume.Last : null),
+            Launch = LaunchRecorder.RecordOf(campaign.Launch, campaign.Parameters),
             Warnings =
             [
+                .. pipeline.Warnings,
                 .. new[] { UncheckedScripts.WarningFor(withBodies) }.OfType<string>(),
                 .. UnorderedGlobs.WarningsFor(withBodies),
                 .. KeptMarks.WarningsFor(marks, withBodies),

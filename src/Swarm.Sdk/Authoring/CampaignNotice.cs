@@ -21,6 +21,12 @@ internal sealed record CampaignNotice(string Id, string Name, string Agents, int
     /// <summary>Whether the SDK has seen the request to resume. One that predates resuming ignores it.</summary>
     public bool IsResuming { get; init; }
 
+    /// <summary>The campaign that the program itself asks to resume; null for none.</summary>
+    public string? Resumes { get; init; }
+
+    /// <summary>Whether the SDK reads the <see cref="LaunchRequest"/>. One that predates it does not.</summary>
+    public bool ReadsLaunch { get; init; }
+
     /// <summary>The path of the compiled program; empty from an older SDK.</summary>
     public string Program { get; init; } = "";
 
@@ -111,6 +117,8 @@ internal sealed record CampaignNotice(string Id, string Name, string Agents, int
     {
         Warnings = frozen.Warnings,
         IsResuming = CampaignResume.Requested is not null,
+        Resumes = frozen.Resumes,
+        ReadsLaunch = true,
         Program = Environment.GetCommandLineArgs()[0],
     };
 

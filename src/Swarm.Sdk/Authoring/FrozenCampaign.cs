@@ -8,4 +8,10 @@ internal sealed record FrozenCampaign(CampaignGraph Graph, ReadOnlyMemory<byte> 
 {
     /// <summary>Warnings for the author; one sentence each, without the full stop.</summary>
     internal IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <summary>The campaign that its program asks to resume; null for none.</summary>
+    internal string? Resumes { get; init; }
+
+    /// <summary>How it was started, which is added if the swarm can store that; null for no record.</summary>
+    internal LaunchRecord? Launch { get; init; }
 }

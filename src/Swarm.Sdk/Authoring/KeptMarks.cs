@@ -5,19 +5,17 @@ namespace Swarm.Sdk.Authoring;
 /// <summary>Completes and checks the marks of <see cref="Campaign.KeepAtSite"/> at the client.</summary>
 internal static class KeptMarks
 {
-    private const int MaxLinks = 40;
-
     /// <summary>Adds the bundled files that are, after links, in a marked file or folder of the campaign.</summary>
     internal static DataRef[] WithLinks(DataRef[] marks, CampaignFolder folder, IReadOnlyList<LocalFile> files)
     {
         DataRef.Relative[] bundled = [.. marks.Select(DataOverlap.ForAnyItem).OfType<DataRef.Relative>()];
-        string[] kept = [.. bundled.Select(mark => RealPathOf(folder.Resolve(mark.Path), MaxLinks))];
+        string[] kept = [.. bundled.Select(mark => RealPaths.Of(folder.Resolve(mark.Path)))];
         return
         [
             .. marks,
             .. files
                 .Where(file => kept.Length > 0 && !bundled.Any(mark => RefPath.IsWithin(file.Carried.Path, mark.Path))
-                    && kept.Any(real => RefPath.IsWithin(RealPathOf(file.FullPath, MaxLinks), real)))
+                    && kept.Any(real => RefPath.IsWithin(RealPaths.Of(file.FullPath), real)))
                 .Select(file => new DataRef.Relative(file.Carried.Path)),
         ];
     }
@@ -58,18 +56,4 @@ internal static class KeptMarks
     private static IEnumerable<DataRef> ReferencesOf(ActivitySpec activity) => activity.Inputs
         .Select(input => input.Ref).Concat(activity.Outputs)
         .Concat((activity.Expansion?.Bounds?.Data ?? []).Select(data => Campaign.Read(data)).OfType<DataRef>());
-
-    private static string RealPathOf(string path, int links)
-    {
-        path = Path.TrimEndingDirectorySeparator(path);
-        if (Path.GetDirectoryName(path) is not { } parent)
-        {
-            return path;
-        }
-
-        string above = RealPathOf(parent, links);
-        string here = Path.GetFullPath(Path.Combine(above, Path.GetFileName(path)));
-        return links > 0 && new FileInfo(here).LinkTarget is { } target
-            ? RealPathOf(Path.Combine(above, target), links - 1) : here;
-    }
 }

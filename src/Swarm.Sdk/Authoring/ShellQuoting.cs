@@ -36,6 +36,9 @@ internal sealed partial class ShellQuoting
     /// <summary>Whether an interpreter reads the language of POSIX shells.</summary>
     internal static bool IsPosix(string shell) => s_shells.Contains(RefPath.BaseName(shell));
 
+    /// <summary>Whether a position is outside all quotes and here-documents.</summary>
+    internal bool IsUnquoted(int position) => _contexts[position] == Context.Unquoted;
+
     /// <summary>The text that expands variables at a position without splitting them; null if there is none.</summary>
     internal string? Embed(string expansion, int position) => _contexts[position] switch
     {

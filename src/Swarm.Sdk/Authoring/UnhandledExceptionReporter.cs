@@ -11,6 +11,9 @@ internal static class UnhandledExceptionReporter
 
     private static int s_installed;
 
+    /// <summary>Throws the error that has caused any later one, if there is such an error.</summary>
+    internal static Action? BeforeReport { get; set; }
+
     /// <summary>Installs the handler, once per process.</summary>
     internal static void Install()
     {
@@ -22,10 +25,27 @@ internal static class UnhandledExceptionReporter
 
     private static void OnUnhandled(object sender, UnhandledExceptionEventArgs args)
     {
-        if (args.ExceptionObject is SwarmException error && Environment.GetEnvironmentVariable(DebugVariable) != "1")
+        if (Environment.GetEnvironmentVariable(DebugVariable) != "1" && CauseOf(args.ExceptionObject) is { } error)
         {
             Console.Error.WriteLine(error.Message);
             Environment.Exit(ExitCode.Of(error));
+        }
+    }
+
+    private static SwarmException? CauseOf(object exception)
+    {
+        try
+        {
+            if (exception is not CampaignInvalidException)
+            {
+                BeforeReport?.Invoke();
+            }
+
+            return exception as SwarmException;
+        }
+        catch (SwarmException cause)
+        {
+            return cause;
         }
     }
 }

@@ -27,7 +27,7 @@ internal sealed partial class SheetReader(string name)
     internal static SampleSheet Read(string path, string name)
     {
         SheetReader reader = new(name);
-        return reader.Parse(reader.TextOf(path));
+        return reader.Parse(reader.TextOf(path), Path.GetDirectoryName(Path.GetFullPath(path)) ?? "/");
     }
 
     private string TextOf(string path)
@@ -52,7 +52,7 @@ internal sealed partial class SheetReader(string name)
         }
     }
 
-    private SampleSheet Parse(string text)
+    private SampleSheet Parse(string text, string folder)
     {
         (int start, int skippedLines, char delimiter) = FindHeader(text);
         List<(int Line, string[] Cells)> rows = Records(text[start..], skippedLines, delimiter);
@@ -91,7 +91,7 @@ internal sealed partial class SheetReader(string name)
             }
         }
 
-        return new SampleSheet(name, header, rows);
+        return new SampleSheet(name, folder, header, rows);
     }
 
     // The header is the first line that is not blank, a comment or Excel's "sep=" line; it decides the delimiter.

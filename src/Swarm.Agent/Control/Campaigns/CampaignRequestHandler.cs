@@ -5,6 +5,7 @@ using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.Queries;
+using Swarm.Protocol;
 using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Control.Campaigns;

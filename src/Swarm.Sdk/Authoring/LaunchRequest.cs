@@ -1,0 +1,38 @@
+using System.Collections.ObjectModel;
+using System.Text.Json;
+
+namespace Swarm.Sdk.Authoring;
+
+/// <summary>What the <c>swarm</c> command tells a campaign program that it starts, in a private JSON file.</summary>
+internal sealed record LaunchRequest
+{
+    /// <summary>The path of that file.</summary>
+    internal const string Variable = "SWARM_CAMPAIGN_LAUNCH";
+
+    /// <summary>The request of this process, or its own arguments if <c>swarm</c> did not start it.</summary>
+    internal static LaunchRequest OfProcess => field ??=
+        Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } path && File.Exists(path)
+            ? JsonSerializer.Deserialize<LaunchRequest>(File.ReadAllBytes(path)) ?? new()
+            : new() { Arguments = Environment.GetCommandLineArgs()[1..] };
+
+    /// <summary>The program's arguments, without the options for pipelines.</summary>
+    public IReadOnlyList<string> Arguments { get; init; } = [];
+
+    /// <summary>The command's own options that follow the file, where a parameter may have been meant.</summary>
+    public IReadOnlyList<string> CommandOptions { get; init; } = [];
+
+    /// <summary>The command line for the record, without its secrets; empty if <c>swarm</c> did not start it.</summary>
+    public string CommandLine { get; init; } = "";
+
+    /// <summary>The source files for the record, without their secrets.</summary>
+    public IReadOnlyDictionary<string, string> Sources { get; init; } = ReadOnlyDictionary<string, string>.Empty;
+
+    /// <summary>Whether the campaign goes to the user's private agent on this machine.</summary>
+    public bool IsLocal { get; init; }
+
+    /// <summary>Whether the command draws the progress of uploads.</summary>
+    public bool ShowsProgress { get; init; }
+
+    /// <summary>The options for pipelines.</summary>
+    public PipelineOptions Pipeline { get; init; } = new();
+}

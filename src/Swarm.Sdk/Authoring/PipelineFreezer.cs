@@ -1,0 +1,64 @@
+namespace Swarm.Sdk.Authoring;
+
+/// <summary>Converts a campaign's drafts to specs, with the profile and the steps that its command line names.</summary>
+internal sealed class PipelineFreezer(Campaign campaign, List<CampaignProblem> problems)
+{
+    /// <summary>The warnings about the command line and the sheets.</summary>
+    internal List<string> Warnings { get; } = [.. campaign.Warnings.Distinct()];
+
+    /// <summary>Whether a step is forced, so that the others are to be reused.</summary>
+    internal bool ImpliesResume { get; private set; }
+
+    /// <exception cref="CampaignInvalidException">A parameter is missing, wrong or unknown.</exception>
+    internal ActivitySpec[] Freeze()
+    {
+        campaign.Parameters?.RequireComplete();
+        PipelineOptions options = OptionsFor();
+        problems.AddRange(options.Problems);
+        if (campaign.Parameters is null && options.Values.Count > 0)
+        {
+            problems.Add(new CampaignProblem(
+                null, "the campaign declares no parameters", "leave out --params, or add campaign.Parameter(...)"));
+        }
+
+        if (options.Profile.Count > 0)
+        {
+            new ProfileBinder(problems, Warnings).Apply(options.Profile, campaign);
+        }
+
+        ImpliesResume = options.Rerun.Count > 0;
+        ActivitySpec[] activities = new StepSelection(problems, Warnings)
+            .Apply(BlockFreezer.FreezeAll(campaign, problems), options.Until, options.Rerun);
+        return [.. activities.Select(WithUserFiles)];
+    }
+
+    // A program that was written before these options existed may have its own of the same names.
+    private PipelineOptions OptionsFor()
+    {
+        PipelineOptions options = campaign.Launch.Pipeline;
+        if (options.Given.Count == 0 || options.AreBeforeFile || campaign.Parameters is not null
+            || ProfileBinder.WithBodies(campaign).Any(activity => activity.Draft.Step is not null))
+        {
+            return options;
+        }
+
+        Warnings.Add(
+            $"only the program gets {string.Join(" and ", options.Given)}, because it has neither steps nor "
+            + "parameters; put an option before the file for Swarm, or after '--' to silence this");
+        return new PipelineOptions();
+    }
+
+    private ActivitySpec WithUserFiles(ActivitySpec activity)
+    {
+        if (activity.Expansion is { } block)
+        {
+            return activity with { Expansion = block with { Body = In(block.Body), Otherwise = In(block.Otherwise) } };
+        }
+
+        activity = UserFiles.WithoutMissing(activity, problems);
+        return campaign.Launch.IsLocal ? UserFiles.InPlace(activity) : activity;
+
+        SubCampaign? In(SubCampaign? body) =>
+            body is null ? null : body with { Activities = [.. body.Activities.Select(WithUserFiles)] };
+    }
+}

@@ -1,0 +1,31 @@
+using System.Collections.ObjectModel;
+
+namespace Swarm.Sdk.Authoring;
+
+/// <summary>
+/// The options <c>--params</c>, <c>--profile</c>, <c>--until</c> and <c>--rerun</c>. After the campaign file they also
+/// reach the program, and are its own unless it names steps or declares parameters.
+/// </summary>
+internal sealed record PipelineOptions
+{
+    /// <summary>The names of the options that were given.</summary>
+    public IReadOnlyList<string> Given { get; init; } = [];
+
+    /// <summary>Whether one of them comes before the file, so that all are meant for Swarm.</summary>
+    public bool AreBeforeFile { get; init; }
+
+    /// <summary>The values of the file of parameters; a list has several.</summary>
+    public IReadOnlyDictionary<string, string[]> Values { get; init; } = ReadOnlyDictionary<string, string[]>.Empty;
+
+    /// <summary>The entries of the profile, in order.</summary>
+    public IReadOnlyList<StepProfile> Profile { get; init; } = [];
+
+    /// <summary>The steps after which the campaign stops.</summary>
+    public IReadOnlyList<string> Until { get; init; } = [];
+
+    /// <summary>The steps that run again.</summary>
+    public IReadOnlyList<string> Rerun { get; init; } = [];
+
+    /// <summary>What is wrong with the options and their files.</summary>
+    public IReadOnlyList<CampaignProblem> Problems { get; init; } = [];
+}

@@ -1,0 +1,120 @@
+using System.IO.Enumeration;
+
+namespace Swarm.Sdk.Authoring;
+
+/// <summary>Gives activities the settings that a profile has for their steps. A later entry wins.</summary>
+internal sealed class ProfileBinder(List<CampaignProblem> problems, List<string> warnings)
+{
+    // These run no program of the user's, so resources and environments mean nothing for them.
+    private static readonly string[] s_withoutProgram = ["noop", "transfer", Expansion.Plugin, WebhookAddress.Plugin];
+
+    // These take more than a command line, which is all that a batch system runs.
+    private static readonly string[] s_engines = ["python", "function", "dask", "parsl", "snakemake", "cwltool"];
+
+    private readonly SortedSet<string> _kept = new(StringComparer.Ordinal);
+
+    internal void Apply(IReadOnlyList<StepProfile> profile, Campaign campaign)
+    {
+        ILookup<string, Activity> steps = WithBodies(campaign)
+            .Where(one => !s_withoutProgram.Contains(one.Draft.Plugin))
+            .ToLookup(one => one.Draft.Step ?? one.Name, StringComparer.Ordinal);
+        foreach (StepProfile entry in profile)
+        {
+            IGrouping<string, Activity>[] matching =
+                [.. steps.Where(step => FileSystemName.MatchesSimpleExpression(entry.Pattern, step.Key, false))];
+            foreach (IGrouping<string, Activity> step in matching)
+            {
+                foreach (Activity activity in step)
+                {
+                    Apply(entry, activity, step.Key);
+                }
+            }
+
+            if (matching.Length == 0)
+            {
+                ReportUnused(entry, steps.Select(step => step.Key).Except(profile.Select(other => other.Pattern)));
+            }
+        }
+
+        warnings.AddRange(_kept.Take(3).Select(
+            step => $"the profile's 'by' and its options do not apply to '{Printable.Of(step, 60)}', which has a "
+                + "plugin of its own; write its command with Bash to run it as a batch job"));
+    }
+
+    /// <summary>The activities of a campaign, and those of its blocks at any level.</summary>
+    internal static IEnumerable<Activity> WithBodies(Campaign scope) => scope.Activities.SelectMany(
+        activity => activity.Draft.Block is not { } block
+            ? [activity]
+            : new[] { block.Body, block.Otherwise }.OfType<BodyDraft>().SelectMany(body => WithBodies(body.Scope))
+                .Prepend(activity));
+
+    private static bool IsOfBatchSystem(string option) => !EnvironmentOptions.Includes(option)
+        && option is not (Campaign.ShellOption or ElementGrid.Option or "count" or "conda" or "module"
+            or CommonOptions.Sandbox or CommonOptions.Container);
+
+    private static void ApplyEnvironment(StepProfile entry, Activity activity)
+    {
+        foreach ((string name, string value) in entry.Env)
+        {
+            activity.Env(name, value);
+        }
+
+        // The site's way to get the tools replaces the author's.
+        if ((entry.Conda ?? entry.Modules) is not null || entry.Container is not null)
+        {
+            if (!s_engines.Contains(activity.Draft.Plugin))
+            {
+                activity.Draft.Options.Remove("conda");
+                activity.Draft.Options.Remove("module");
+            }
+
+            activity.Conda(entry.Conda ?? []).Modules(entry.Modules ?? []).Container(entry.Container ?? "");
+        }
+    }
+
+    private void Apply(StepProfile entry, Activity activity, string step)
+    {
+        ActivityDraft draft = activity.Draft;
+        NeedsDraft needs = draft.Needs;
+        draft.Needs = new(entry.Cores ?? needs.Cores, entry.Memory ?? needs.Memory, entry.Gpus ?? needs.Gpus);
+        draft.TimeLimit = entry.Time ?? draft.TimeLimit;
+        draft.Retries = entry.Retries ?? draft.Retries;
+        draft.Place = entry.On ?? draft.Place;
+        ApplyEnvironment(entry, activity);
+        if (entry.By is { } plugin && s_engines.Contains(draft.Plugin) && !s_engines.Contains(plugin))
+        {
+            _kept.Add(step);
+            return;
+        }
+
+        if (entry.By is "shell" or "map" && draft.Plugin is not ("shell" or "map"))
+        {
+            // The options of the batch system would be refused.
+            foreach (string option in draft.Options.Keys.Where(IsOfBatchSystem).ToArray())
+            {
+                draft.Options.Remove(option);
+            }
+        }
+
+        bool isMap = draft.HasGrid || draft.Options.ContainsKey("count");
+        draft.Plugin = entry.By is "shell" && isMap ? "map" : entry.By ?? draft.Plugin;
+        foreach ((string option, string value) in entry.Options)
+        {
+            activity.With(option, value);
+        }
+    }
+
+    // A step may be absent because of a parameter. A name that is close to that of another step is a typo.
+    private void ReportUnused(StepProfile entry, IEnumerable<string> otherSteps)
+    {
+        string what = $"the profile's entry '{Printable.Of(entry.Pattern, 60)}' matches no step that runs a program";
+        if (EditDistance.Nearest(entry.Pattern, otherSteps) is { } meant)
+        {
+            problems.Add(new CampaignProblem(null, what, $"did you mean '{Printable.Of(meant, 60)}'?"));
+        }
+        else
+        {
+            warnings.Add(what);
+        }
+    }
+}

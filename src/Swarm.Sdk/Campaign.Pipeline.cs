@@ -1,0 +1,94 @@
+using System.Globalization;
+using Swarm.Sdk.Authoring;
+using Swarm.Sdk.Sheets;
+
+namespace Swarm.Sdk;
+
+// The words of a pipeline: its parameters, its sheets and its steps.
+public sealed partial class Campaign
+{
+    private readonly Dictionary<string, Activity> _byName = new(StringComparer.Ordinal);
+    private int _indexed;
+
+    /// <summary>The command line that the parameters are read from; by default that of this process.</summary>
+    public IReadOnlyList<string> Arguments
+    {
+        get => Launch.Arguments;
+        init => Launch = Launch with { Arguments = value };
+    }
+
+    /// <summary>What the command that started this program was told.</summary>
+    internal LaunchRequest Launch { get; init; } = LaunchRequest.OfProcess;
+
+    /// <summary>The parameters that were declared; null for none.</summary>
+    internal ParameterSet? Parameters { get; private set; }
+
+    /// <summary>The warnings about its sheets.</summary>
+    internal List<string> Warnings { get; } = [];
+
+    private Campaign Root => Parent?.Root ?? this;
+
+    /// <summary>Declares a parameter that the user must give, as <c>--NAME VALUE</c> or with <c>--params</c>.</summary>
+    /// <typeparam name="T">
+    /// A string, Boolean, number, enumeration, <see cref="TimeSpan"/> or <see cref="UserFile"/>, or an array of those.
+    /// </typeparam>
+    /// <param name="name">Its name: letters, digits, '-' and '_'.</param>
+    /// <param name="description">What <c>--help</c> says about it.</param>
+    /// <returns>Its value. If that is missing or wrong, a stand-in; dispatch then reports all such problems.</returns>
+    public T Parameter<T>(string name, string description) =>
+        (T)Declared().Add(new ParameterDraft(name, description, typeof(T), IsRequired: true, null))!;
+
+    /// <summary>Declares a parameter with a default.</summary>
+    /// <typeparam name="T">As for a parameter without one.</typeparam>
+    /// <param name="name">Its name: letters, digits, '-' and '_'.</param>
+    /// <param name="description">What <c>--help</c> says about it.</param>
+    /// <param name="defaultValue">Its value unless the user gives another; it may be null.</param>
+    public T Parameter<T>(string name, string description, T defaultValue) =>
+        (T)Declared().Add(new ParameterDraft(name, description, typeof(T), IsRequired: false, defaultValue))!;
+
+    /// <summary>Reads a sample sheet: a CSV or TSV file whose first row names the columns.</summary>
+    /// <param name="path">Its path; a relative one starts at the folder of the campaign file.</param>
+    /// <exception cref="SwarmException">It cannot be read or is malformed; the message names the line.</exception>
+    public SampleSheet ReadSheet(string path)
+    {
+        Root.Parameters?.RequireValid(unless: path.Length > 0);
+        string full = CampaignFolder.Of(File).Resolve(path);
+        SampleSheet sheet = SheetReader.Read(full, path);
+        Root.Warnings.AddRange(SheetChecks.WarningsFor(sheet).Concat(SheetChecks.WarningsForPlace(path, full)));
+        return sheet;
+    }
+
+    /// <summary>Reads the user's sample sheet, which is usually the value of a parameter.</summary>
+    /// <exception cref="SwarmException">It cannot be read or is malformed; the message names the line.</exception>
+    public SampleSheet ReadSheet(UserFile file) => file.IsReference
+        ? throw new SwarmException(
+            ErrorCode.CampaignInvalid,
+            $"The sample sheet '{Printable.Of(DataRef.Redact(file.Path))}' is not a file of this machine. Fetch it, "
+            + "and give its path.")
+        : ReadSheet(file.Path);
+
+    /// <summary>Begins an activity of a step, as in <c>campaign.Step("align", sample).Bash($"…")</c>.</summary>
+    /// <param name="step">The step's name.</param>
+    /// <param name="keys">What tells its activities apart. The activity is named <c>STEP-KEY-KEY</c>.</param>
+    public StepBuilder Step(string step, params object[] keys)
+    {
+        // A block adds the key of its item by itself.
+        IEnumerable<string> words = keys.Select(key => string.Create(CultureInfo.InvariantCulture, $"{key}"))
+            .Where(key => !Placeholders.Any.IsMatch(key))
+            .Select(key => string.Concat(key.Select(c => c is '/' or '\\' || char.IsControl(c) ? '_' : c)));
+        return new StepBuilder(this, step, string.Join('-', words.Prepend(step)));
+    }
+
+    /// <summary>The activity of a name in this body or around it; null if there is none.</summary>
+    internal Activity? Find(string name)
+    {
+        for (; _indexed < _activities.Count; _indexed++)
+        {
+            _byName.TryAdd(_activities[_indexed].Name, _activities[_indexed]);
+        }
+
+        return _byName.GetValueOrDefault(name) ?? Parent?.Find(name);
+    }
+
+    private ParameterSet Declared() => Root.Parameters ??= new ParameterSet(Root.Name, Root.Launch);
+}

@@ -1,0 +1,84 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace Swarm.Sdk.Sheets;
+
+/// <summary>Finds signs that a sheet is not the intended one, or has a row that is no sample.</summary>
+internal static partial class SheetChecks
+{
+    /// <summary>Warnings about a first row of units and last rows of totals. They still count as samples.</summary>
+    internal static IEnumerable<string> WarningsFor(SampleSheet sheet)
+    {
+        if (sheet.Count > 1 && IsUnits(sheet))
+        {
+            yield return WarningFor(sheet, sheet[0], "units");
+        }
+
+        foreach (SampleRow row in sheet.Skip(1).TakeLast(3).Where(row => IsTotals(sheet, row)))
+        {
+            yield return WarningFor(sheet, row, "totals");
+        }
+    }
+
+    /// <summary>A warning if the current folder has another file at the relative path of a sheet.</summary>
+    /// <param name="path">The path as it was given.</param>
+    /// <param name="read">The file that was read.</param>
+    internal static IEnumerable<string> WarningsForPlace(string path, string read)
+    {
+        string here = Path.GetFullPath(path);
+        return here == Path.GetFullPath(read) || !File.Exists(here) || HaveSameContent(here, read) ? [] :
+        [
+            $"the sheet '{Printable.Of(path)}' was read from the campaign file's folder, as "
+                + $"'{Printable.Of(Path.GetFullPath(read), 300)}', and not from the current folder; for that one give "
+                + "its full path, or declare the sheet with campaign.Parameter<UserFile>(...)",
+        ];
+    }
+
+    private static bool HaveSameContent(string one, string other)
+    {
+        try
+        {
+            return new FileInfo(one).Length <= SheetReader.MaxBytes
+                && File.ReadAllBytes(one).AsSpan().SequenceEqual(File.ReadAllBytes(other));
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
+    private static string WarningFor(SampleSheet sheet, SampleRow row, string kind) =>
+        $"line {row.Line} of the sheet '{Printable.Of(sheet.FileName)}' looks like a row of {kind}, and counts as a "
+        + "sample; remove it, or begin it with '# '";
+
+    // A unit stands above a column of numbers, and the row has no number itself.
+    private static bool IsUnits(SampleSheet sheet) =>
+        sheet.Columns.All(column => NumberOf(sheet[0][column]) is null)
+        && sheet.Columns.Any(column => Unit().IsMatch(sheet[0][column]) && NumberOf(sheet[1][column]) is not null);
+
+    private static bool IsTotals(SampleSheet sheet, SampleRow row)
+    {
+        string label = sheet.Columns.Select(column => row[column]).FirstOrDefault(cell => cell.Length > 0, "");
+        return TotalLabel().IsMatch(label)
+            || (row == sheet[^1] && sheet.Count > 2 && row[sheet.Columns[0]].Length == 0
+                && sheet[0][sheet.Columns[0]].Length > 0 && sheet.Columns.Any(column => IsSum(sheet, column)));
+    }
+
+    private static bool IsSum(SampleSheet sheet, string column) =>
+        NumberOf(sheet[^1][column]) is { } total and not 0
+        && Math.Abs(sheet.SkipLast(1).Sum(row => NumberOf(row[column]) ?? 0) - total) <= Math.Abs(total) * 1e-6;
+
+    private static double? NumberOf(string cell) =>
+        double.TryParse(cell.Replace(',', '.'), NumberStyles.Float, CultureInfo.InvariantCulture, out double number)
+        && double.IsFinite(number) ? number : null;
+
+    [GeneratedRegex(
+        @"\A(?:(?:grand |sub-?)?totals?|sum|mean|average|summe|gesamt|somme):?\z",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex TotalLabel();
+
+    [GeneratedRegex(
+        @"\A(?:[(\[].{1,20}[)\]]|%|°[CF]?|min|h|d|days?|years?|bp|[kKMG]b|reads|counts?|ppm|rpm"
+        + @"|[pnuµμmckMG]?(?:[gmlLsMKVAW]|Hz|eV|Pa|mol|Da)(?:/[a-zA-Zµμ]{1,4}[23²³]?)?)\z")]
+    private static partial Regex Unit();
+}

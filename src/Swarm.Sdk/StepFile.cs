@@ -1,0 +1,44 @@
+namespace Swarm.Sdk;
+
+/// <summary>
+/// A file or folder that a step writes. In the script of <see cref="StepBuilder.Bash"/> it stands for its name, and
+/// declares the output. <c>using static Swarm.Sdk.StepFile;</c> lets a script say <c>{Out("x.bam")}</c>.
+/// </summary>
+public sealed class StepFile
+{
+    internal const string Marker = "step-file://";
+
+    private StepFile(string name, string? resultPath, bool isLog) =>
+        (Name, ResultPath, IsLog) = (name, resultPath, isLog);
+
+    /// <summary>Its name in the working directory, and among the activity's outputs.</summary>
+    public string Name { get; }
+
+    internal string? ResultPath { get; }
+
+    internal bool IsLog { get; }
+
+    /// <summary>An output for later steps. It is a result only if none of them reads it.</summary>
+    /// <param name="name">Its name, without a folder.</param>
+    public static StepFile Out(string name) => new(name.TrimEnd('/'), null, isLog: false);
+
+    /// <summary>An output that is saved in the results tree, whether or not later steps read it.</summary>
+    /// <param name="path">Its path in the results folder, such as <c>S1/bam/S1.bam</c>.</param>
+    public static StepFile Result(string path) => new(NameOf(path), path.TrimEnd('/'), isLog: false);
+
+    /// <summary>A result that later steps do not get when they name the activity.</summary>
+    /// <param name="path">Its path in the results folder.</param>
+    public static StepFile Log(string path) => new(NameOf(path), path.TrimEnd('/'), isLog: true);
+
+    /// <summary>A companion such as an index: <c>bam + ".bai"</c>. It is saved and staged beside the file.</summary>
+    public static StepFile operator +(StepFile file, string suffix) => Add(file, suffix);
+
+    /// <summary>The same as the operator <c>+</c>.</summary>
+    public static StepFile Add(StepFile file, string suffix) =>
+        new(file.Name + suffix, file.ResultPath is { } path ? path + suffix : null, file.IsLog);
+
+    /// <summary>A text that dispatch refuses in a command, because plain text declares no output.</summary>
+    public override string ToString() => Marker + Name;
+
+    private static string NameOf(string path) => RefPath.BaseName(path.TrimEnd('/'));
+}

@@ -1,0 +1,94 @@
+using Swarm.IntegrationTests.Execution;
+using Swarm.Model;
+using Swarm.Sdk;
+using Swarm.Sdk.Authoring;
+using Swarm.Sdk.Views;
+using Swarm.Sdk.Wire;
+using Xunit;
+using static Swarm.Sdk.StepFile;
+
+namespace Swarm.IntegrationTests.Agents;
+
+/// <summary>A pipeline's results reach their places in the tree, and a rerun leaves no stale one unnoticed.</summary>
+[Trait("Tier", "Full")]
+public sealed class ResultsTreeTests
+{
+    [RequiresTool("nats-server")]
+    public async Task Saved_and_unread_outputs_appear_as_they_complete_and_stale_ones_are_removed_or_named()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
+        using TempFolder folder = new();
+        List<string> warnings = [];
+        const string Odd = "it's a $(name)";
+
+        CampaignRun first = await Build("bam", [Odd, "gone"]).DispatchAsync(client);
+        ResultDownload download = new(client, folder.Below("out"), warnings.AddRange);
+        using (CancellationTokenSource stop = new())
+        {
+            Task following = download.FollowAsync(first.Id, stop.Token);
+            await TempFolder.WaitForFileAsync(folder.Below("out", "gone", "bam", "x.bam"));
+            await stop.CancelAsync();
+            await following;
+        }
+
+        await client.ApproveAsync(first.Id, "gate");
+        Assert.True((await first.Completion).Succeeded);
+        await download.SaveAsync(first.Id, OutputScope.Final, default);
+        Assert.Equal(["gone/bam/x.bam", $"{Odd}/bam/x.bam", "qc/qc.html", "report.txt"], Tree());
+        Assert.Equal($"{Odd}\ngone\ncount\n", File.ReadAllText(folder.Below("out", "report.txt")));
+        Assert.Empty(warnings);
+
+        CampaignRun second = await Build("aligned", [Odd]).DispatchAsync(client);
+        await client.ApproveAsync(second.Id, "gate");
+        Assert.True((await second.Completion).Succeeded);
+        await new ResultDownload(client, folder.Below("out"), warnings.AddRange)
+            .SaveAsync(second.Id, OutputScope.Final, default);
+        Assert.Equal(["gone/bam/x.bam", $"{Odd}/aligned/x.bam", "qc/qc.html", "report.txt"], Tree());
+        Assert.Collection(
+            warnings,
+            removed => Assert.EndsWith($"only another run produced: '{Odd}/bam/x.bam'", removed),
+            left => Assert.EndsWith("not a result of this run: 'gone/bam/x.bam'", left));
+
+        string[] Tree() =>
+        [
+            .. Directory.GetFiles(folder.Below("out"), "*", SearchOption.AllDirectories)
+                .Select(path => Path.GetRelativePath(folder.Below("out"), path)).Order(StringComparer.Ordinal),
+        ];
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task Two_files_for_one_place_are_an_error_and_the_first_record_of_an_id_stays()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
+        using TempFolder folder = new();
+
+        foreach (string line in (string[])["swarm first", "swarm second"])
+        {
+            Campaign campaign = new("clash", "fixed") { Launch = new() { CommandLine = line } };
+            campaign.Bash("a", "echo a > x.txt").WritesMatching("*.txt").SavesIn("all");
+            campaign.Bash("b", "echo b > x.txt").WritesMatching("*.txt").SavesIn("all");
+            Assert.True((await (await campaign.DispatchAsync(client)).Completion).Succeeded);
+        }
+
+        Assert.Equal("swarm first", (await LaunchRecorder.ReadAsync(client, "fixed", default))?.CommandLine);
+        SwarmException clash = await Assert.ThrowsAsync<SwarmException>(
+            () => client.SaveResultsAsync("fixed", folder.Below("out")));
+        Assert.Contains("another has the same place", clash.Message, StringComparison.Ordinal);
+    }
+
+    private static Campaign Build(string subfolder, string[] samples)
+    {
+        Campaign campaign = new("tree");
+        Activity[] aligned =
+        [
+            .. samples.Select(
+                name => campaign.Step("align", name).Bash($"echo '{name}' > {Result($"{name}/{subfolder}/x.bam")}")),
+        ];
+        Activity qc = campaign.Step("qc").Bash($"echo count > {Out("n")}; touch {Out("qc.html")}");
+        campaign.Step("report").Bash($"cat {aligned} {qc.Output["n"]} > {Result("report.txt")}")
+            .After(campaign.Approval("gate"));
+        return campaign;
+    }
+}

@@ -1,0 +1,156 @@
+using Swarm.Model;
+using Swarm.Sdk;
+using Xunit;
+using static Swarm.Sdk.StepFile;
+using static Swarm.UnitTests.Sdk.Pipelines.PipelineFolder;
+
+namespace Swarm.UnitTests.Sdk.Pipelines;
+
+/// <summary>A step's script declares the files that it names, and its values stay text.</summary>
+public sealed class StepScriptTests : IDisposable
+{
+    private readonly PipelineFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task A_script_declares_its_inputs_outputs_and_results()
+    {
+        Campaign campaign = _folder.Start();
+        UserFile first = new(_folder.Write("a/reads.fq")), second = new(_folder.Write("b/reads.fq"));
+        StepFile bam = Result("S1/bam/S1.bam");
+        Activity align = campaign.Step("align", "S1", 2)
+            .Bash($"align {first} {second} {first} 2> {Log("S1/log")} > {bam}; index {bam} {bam + ".bai"}");
+        campaign.Step("count").Bash($"count {align} > {Out("n")}");
+
+        CampaignGraph graph = await GraphOf(campaign);
+
+        (ActivitySpec writer, ActivitySpec reader) = (graph.Activities[0], graph.Activities[1]);
+        Assert.Equal(("align-S1-2", "align"), (writer.Name, writer.Step));
+        Assert.Equal(
+            "align in/reads.fq in/2/reads.fq in/reads.fq 2> log > S1.bam; index S1.bam S1.bam.bai", ScriptOf(writer));
+        Assert.Equal(2, graph.Files.Count);
+        Assert.Equal(
+            [new("log", "S1/log"), new("S1.bam", "S1/bam/S1.bam"), new SavedOutput("S1.bam.bai", "S1/bam/S1.bam.bai")],
+            writer.Results);
+        Assert.Equal("count in/align-S1-2/S1.bam > n", ScriptOf(reader));
+        Assert.Equal(["in/align-S1-2/S1.bam", "in/align-S1-2/S1.bam.bai"], reader.Inputs.Select(input => input.Name));
+        Assert.Empty(reader.Results);
+    }
+
+    [Fact]
+    public async Task Values_are_quoted_for_their_position_unless_they_are_raw()
+    {
+        Campaign campaign = _folder.Start();
+        const string Odd = "a b;$(x)'";
+        string[] list = ["x", "y z"];
+        campaign.Step("s").Bash($"t {Odd} '{Odd}' \"{0.5}\" {list} {"-v | y":raw} {true} {7:000} # {"1\n2"}");
+
+        ActivitySpec spec = (await GraphOf(campaign)).Activities[0];
+
+        Assert.Equal(
+            """t 'a b;$(x)'\''' ''"${SWARM_TEXT_1}"'' "0.5" x 'y z' -v | y true 007 # "${SWARM_TEXT_2}" """.TrimEnd(),
+            ScriptOf(spec));
+        Assert.Equal([Odd, "1\n2"], spec.Environment.Values);
+    }
+
+    [Fact]
+    public async Task Steps_are_the_kinds_whatever_the_samples_are_called()
+    {
+        Campaign campaign = _folder.Start();
+        foreach (string sample in (string[])["liver", "NA12878", "a/b"])
+        {
+            campaign.Step("align", sample).Bash($"tool {sample}");
+            campaign.Bash($"{sample.Length}-merge", "true").InStep("merge");
+        }
+
+        Assert.Equal(["align", "merge"], ActivityKinds.Of(await GraphOf(campaign)).All.Select(kind => kind.Name));
+    }
+
+    [Fact]
+    public async Task Mistakes_are_reported_together_with_their_remedies()
+    {
+        Campaign campaign = _folder.Start();
+        Activity two = campaign.Step("two").Bash($"t {Result("r/a")} {Out("b")}");
+        campaign.Step("which").Bash($"cat {two} {(string?)null}");
+        campaign.Step("again").Bash($"t {Result("r/a")} {Result("../x")}");
+        campaign.Step("gone").Bash($"cat {new UserFile(_folder.PathOf("none.fq"))}");
+        campaign.Bash("plain", $"t > {Out("x")}");
+        campaign.Step("joined").Bash("cat " + new UserFile(_folder.Write("there")));
+        campaign.Step("temporary").Bash($"t {Result("t")}").Intermediate();
+
+        string message = await RefusalOf(campaign);
+
+        Assert.All(
+            [
+                "'which': its script names 'two', which has several outputs",
+                "'which': its script has a value that is null",
+                "'again': it saves a result as 'r/a', and so does 'two'",
+                "'again': it saves a result as '../x'",
+                $"'gone': it reads '{_folder.PathOf("none.fq")}', which does not exist",
+                "'plain': its command has a file of",
+                "'joined': its command has a file of",
+                "'temporary': it saves intermediate outputs",
+                "has 8 problems",
+            ],
+            (string expected) => Assert.Contains(expected, message, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Saves_declares_an_output_and_Reads_takes_any_sequence()
+    {
+        Campaign campaign = _folder.Start();
+        Activity[] makers =
+        [
+            campaign.Bash("a", "true").Saves("S1/qc/a.txt").Saves("b.txt", "qc/"),
+            campaign.Bash("b", "true").Writes("d").Saves("d/x.txt", "x.tsv").SavesIn("./rest/"),
+        ];
+        campaign.Bash("c", "true").Reads(makers.Select(one => one.Output)).Reads([]);
+        campaign.Bash("d", "true").Reads(makers.Where(_ => true));
+
+        CampaignGraph graph = await GraphOf(campaign);
+
+        Assert.Equal(
+            ["a.txt S1/qc/a.txt", "b.txt qc/b.txt", "d/x.txt x.tsv", " rest"],
+            graph.Activities.SelectMany(one => one.Results).Select(saved => $"{saved.Output} {saved.Path}"));
+        Assert.Equal([2, 1, 0, 0], graph.Activities.Select(one => one.Outputs.Count));
+        Assert.Equal([0, 0, 2, 2], graph.Activities.Select(one => one.Inputs.Count));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_path_in_a_sheet_starts_at_its_folder_and_is_read_in_place_by_a_local_run(bool isLocal)
+    {
+        Campaign campaign = _folder.Start(new() { IsLocal = isLocal });
+        string reads = _folder.Write("data/r.fq", "ACGT");
+        SampleRow row = campaign.ReadSheet(
+            new UserFile(_folder.Write("project/s.csv", "near,far\n../data/r.fq,hpc://data/r2.fq\n")))[0];
+        campaign.Step("s").Bash($"t {row.File("near")} {row.File("far")}");
+
+        CampaignGraph graph = await GraphOf(campaign);
+
+        Assert.Equal(
+            [(isLocal ? $"file://{reads}" : $".swarm-files{reads}", isLocal), ("hpc://data/r2.fq", false)],
+            graph.Activities[0].Inputs.Select(input => (input.Ref.ToString(), input.IsReadOnly)));
+        Assert.Equal(isLocal ? [] : [4L], graph.Files.Select(file => file.SizeBytes));
+    }
+
+    [Theory]
+    [InlineData("id,mass\n,mg\na,1\nb,2\n", "line 2 of the sheet 's.csv' looks like a row of units")]
+    [InlineData("id,mass\na,1\nb,2\nTotal,3\n", "line 4 of the sheet 's.csv' looks like a row of totals")]
+    [InlineData("id,mass\na,1\nb,2\n,3\n", "line 4 of the sheet 's.csv' looks like a row of totals")]
+    [InlineData("id,mass\na,NA\nb,1\nc,2\nd,3\n", null)]
+    public async Task A_row_of_units_or_totals_gets_a_warning(string text, string? expected)
+    {
+        Campaign campaign = _folder.Start();
+        _folder.Write("pipeline/s.csv", text);
+        campaign.Noop($"rows-{campaign.ReadSheet("s.csv").Count}");
+
+        IReadOnlyList<string> warnings = (await campaign.FreezeAsync(default)).Warnings;
+
+        Assert.Equal(expected is null ? [] : [expected], warnings.Select(warning => warning.Split(',')[0]));
+    }
+
+    private static string ScriptOf(ActivitySpec spec) => spec.Arguments[0][Campaign.StrictMode.Length..];
+}
