@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Swarm.Cli.Campaign;
 using Swarm.Cli.Local;
 using Swarm.Cli.Output;
 using Swarm.Sdk;
@@ -12,6 +13,9 @@ internal sealed class CommandBinder(Terminal terminal, Func<string, string?> var
 {
     private readonly AgentLocator _locator = new(variable);
     private readonly Dictionary<Command, (Option<bool> Flag, LocalUse Use)> _local = [];
+
+    /// <summary>The command line, with its options for pipelines.</summary>
+    internal PipelineFlags Pipeline { get; init; } = PipelineFlags.None;
 
     /// <summary>The output format.</summary>
     internal Option<OutputForm> Output { get; } = new("--output", "-o")
@@ -86,6 +90,7 @@ internal sealed class CommandBinder(Terminal terminal, Func<string, string?> var
             Locator = _locator,
             Variable = variable,
             Time = time,
+            Pipeline = Pipeline,
         };
     }
 }

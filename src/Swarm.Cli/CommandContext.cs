@@ -1,3 +1,4 @@
+using Swarm.Cli.Campaign;
 using Swarm.Cli.Local;
 using Swarm.Cli.Output;
 using Swarm.Model;
@@ -30,6 +31,9 @@ internal sealed record CommandContext
 
     /// <summary>The clock.</summary>
     internal required TimeProvider Time { get; init; }
+
+    /// <summary>The command line, with its options for pipelines.</summary>
+    internal PipelineFlags Pipeline { get; init; } = PipelineFlags.None;
 
     /// <summary>The flag to append to a suggested command so that it uses the same agent.</summary>
     internal string AgentFlag =>

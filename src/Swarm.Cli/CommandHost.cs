@@ -40,7 +40,8 @@ internal sealed class CommandHost : IDisposable
     /// <summary>Runs a command line.</summary>
     internal async Task<int> RunAsync(string[] args, TimeProvider time, CancellationToken cancellationToken)
     {
-        CommandBinder binder = new(Terminal, _variable, time);
+        CommandBinder binder = new(Terminal, _variable, time) { Pipeline = new Campaign.PipelineFlags(args) };
+        args = binder.Pipeline.ForParser;
         ParseResult parsed = Pegasus.PegasusFlags.LeaveToProgram(SwarmCommands.Create(binder), args).Parse(
             args.Length == 0 ? ["--help"] : Campaign.ResumeOption.Disambiguate(args), s_noResponseFiles);
         if (parsed.Errors.Count > 0)
@@ -78,6 +79,12 @@ internal sealed class CommandHost : IDisposable
         foreach (string message in messages)
         {
             Terminal.WriteMessage(message);
+        }
+
+        if (parsed.Errors.Any(error => error.SymbolResult is ArgumentResult { Parent: OptionResult } or OptionResult)
+            && parsed.Tokens.Any(token => Path.GetExtension(token.Value) == ".cs"))
+        {
+            Terminal.WriteMessage("A parameter that is named like an option of this command goes after '--'.");
         }
 
         Terminal.WriteMessage($"See '{PathOf(parsed.CommandResult)} --help'.");

@@ -39,6 +39,7 @@ internal static class SwarmCommands
                 binder.WithLocal(Campaign.PlanCommand.Create(binder)),
                 binder.WithLocal(Campaign.ListCommand.Create(binder)),
                 binder.WithLocal(Campaign.ShowCommand.Create(binder)),
+                binder.WithLocal(Campaign.SourceCommand.Create(binder)),
                 binder.WithLocal(Campaign.WatchCommand.Create(binder)),
                 binder.WithLocal(Campaign.LogsCommand.Create(binder)),
                 binder.WithLocal(Campaign.CancelCommand.Create(binder)),

@@ -1,10 +1,12 @@
 using System.Diagnostics;
 using System.Net.Sockets;
+using System.Text.Json;
 using Swarm.Agent.Platform;
 using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Authoring;
+using Swarm.Sdk.Wire;
 
 namespace Swarm.Cli.Campaign;
 
@@ -20,21 +22,27 @@ internal sealed class CampaignProgram : IDisposable
     private readonly Socket _listener;
     private readonly Process _process;
     private readonly CommandContext _context;
+    private readonly ProgressLine _uploads;
     private CompiledProgram? _toRemember;
 
     private CampaignProgram(CampaignLaunch launch, CommandContext context)
     {
         _context = context;
+        _uploads = new ProgressLine(context);
         _pipe = SocketFolder.CreateFor("pipe");
         _listener = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         _listener.Bind(new UnixDomainSocketEndPoint(_pipe));
         OwnerOnly.Restrict(_pipe);
         _listener.Listen();
+        File.WriteAllBytes(RequestPath, JsonSerializer.SerializeToUtf8Bytes(LaunchRequests.For(launch, context)));
         _process = new Process { StartInfo = StartOf(launch, _pipe, context) };
     }
 
     /// <summary>The exit code, once the program has exited.</summary>
     internal int ExitCode => _process.ExitCode;
+
+    // The folder is the user's alone, so parameters from a file appear in no process list.
+    private string RequestPath => Path.Combine(Path.GetDirectoryName(_pipe)!, "launch.json");
 
     /// <summary>Starts a campaign file.</summary>
     /// <exception cref="HostConfigurationException">There is no dotnet.</exception>
@@ -118,6 +126,12 @@ internal sealed class CampaignProgram : IDisposable
         Kill();
         _process.Dispose();
         _listener.Dispose();
+        _uploads.Dispose();
+        if (File.Exists(RequestPath))
+        {
+            File.Delete(RequestPath);
+        }
+
         SocketFolder.Remove(_pipe);
     }
 
@@ -151,6 +165,7 @@ internal sealed class CampaignProgram : IDisposable
             {
                 [CampaignNotice.ModeVariable] = launch.Mode,
                 [CampaignNotice.PipeVariable] = pipe,
+                [LaunchRequest.Variable] = RequestPath,
                 [CampaignFolder.FolderVariable] = Path.GetDirectoryName(launch.File),
                 [AgentLocator.AgentVariable] = launch.Agents,
             },
@@ -202,6 +217,12 @@ internal sealed class CampaignProgram : IDisposable
 
     private void Forward(string line)
     {
+        if (UploadProgress.Read(line) is var (sent, total))
+        {
+            UploadBar.Show(_uploads, sent, total);
+            return;
+        }
+
         if (_context.Form == OutputForm.Table)
         {
             _context.Terminal.Console.Write(new Spectre.Console.Text(Printable.Of(line, 4000) + "\n"));

@@ -27,7 +27,12 @@ internal sealed record CampaignSources(string Own, string Others, bool NeedsDotn
             others.AddRange(s_buildFiles.Select(name => ContentOf(Path.Combine(above, name))));
         }
 
-        AddIncludes(file, source, [file], others);
+        AddIncludes(
+            file,
+            source,
+            [file],
+            (path, content) => others.AddRange([path, content]),
+            () => others.Add(Guid.NewGuid().ToString()));
         bool hasLaunchProfile = File.Exists(Path.ChangeExtension(file, ".run.json"))
             || File.Exists(Path.Combine(beside, "Properties", "launchSettings.json"));
 
@@ -38,13 +43,42 @@ internal sealed record CampaignSources(string Own, string Others, bool NeedsDotn
             hasLaunchProfile || DirectivesOf(source).Any());
     }
 
+    /// <summary>The paths and texts of a campaign file and its includes.</summary>
+    internal static List<(string Path, string Text)> TextsOf(string file)
+    {
+        List<(string Path, string Text)> texts = [(file, ContentOf(file))];
+        AddIncludes(file, texts[0].Text, [file], (path, text) => texts.Add((path, text)), () => { });
+        return texts;
+    }
+
+    /// <summary>Whether a campaign file or an include looks as if it declares parameters.</summary>
+    internal static bool DeclaresParameters(string file) => TextsOf(Path.GetFullPath(file)).Any(
+        one => one.Text.Contains(".Parameter(", StringComparison.Ordinal)
+            || one.Text.Contains(".Parameter<", StringComparison.Ordinal));
+
     internal static string HashOf(string text) => Digest.Of(Encoding.UTF8.GetBytes(text)).ToString();
+
+    /// <summary>The text of a file; empty if it is missing, unreadable or too long.</summary>
+    internal static string ContentOf(string path, long maxBytes = long.MaxValue)
+    {
+        try
+        {
+            return new FileInfo(path) is { Exists: true, Length: > 0 and var size } && size <= maxBytes
+                ? File.ReadAllText(path) : "";
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        {
+            // The build reports it, if it needs the file.
+            return "";
+        }
+    }
 
     private static IEnumerable<string> DirectivesOf(string source) => source.Split('\n')
         .Select(line => line.Trim())
         .Where(line => line.StartsWith("#:", StringComparison.Ordinal));
 
-    private static void AddIncludes(string file, string source, HashSet<string> seen, List<string> parts)
+    private static void AddIncludes(
+        string file, string source, HashSet<string> seen, Action<string, string> add, Action addUnknown)
     {
         foreach (string directive in DirectivesOf(source))
         {
@@ -57,15 +91,15 @@ internal sealed record CampaignSources(string Own, string Others, bool NeedsDotn
             if (pattern.Contains("$(", StringComparison.Ordinal))
             {
                 // Only MSBuild can tell which files these are, so they count as changed.
-                parts.Add(Guid.NewGuid().ToString());
+                addUnknown();
                 continue;
             }
 
             foreach (string included in FilesOf(pattern, Path.GetDirectoryName(file)!).Where(seen.Add))
             {
                 string content = ContentOf(included);
-                parts.AddRange([included, content]);
-                AddIncludes(included, content, seen, parts);
+                add(included, content);
+                AddIncludes(included, content, seen, add, addUnknown);
             }
         }
     }
@@ -90,18 +124,5 @@ internal sealed record CampaignSources(string Own, string Others, bool NeedsDotn
         return Directory.Exists(start)
             ? [.. Directory.EnumerateFiles(start, Path.GetFileName(pattern), options).Order(StringComparer.Ordinal)]
             : [];
-    }
-
-    private static string ContentOf(string path)
-    {
-        try
-        {
-            return File.Exists(path) ? File.ReadAllText(path) : "";
-        }
-        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
-        {
-            // The build reports it, if it needs the file.
-            return "";
-        }
     }
 }

@@ -20,6 +20,12 @@ internal static class PlanCommand
         /// <summary>How a Pegasus workflow is imported.</summary>
         internal PegasusImport Pegasus { get; init; } = new();
 
+        /// <summary>The campaign that it would resume; null for none.</summary>
+        internal string? Resume { get; init; }
+
+        /// <summary>Whether result reuse is disabled.</summary>
+        internal bool NoReuse { get; init; }
+
         /// <summary>Warnings about the command line.</summary>
         internal IReadOnlyList<string> Warnings { get; init; } = [];
     }
@@ -31,11 +37,11 @@ internal static class PlanCommand
         PegasusFlags pegasus = new();
         Argument<string[]> arguments = ProgramArguments.Create();
         return binder.Bind(
-            pegasus.AddTo(new Command(
+            pegasus.AddTo(PipelineFlags.AddTo(new Command(
                 "plan", "Check a campaign and show what it would do, without running it; needs no agent")
             {
                 file, replay.TimeScale, replay.SizeScale, replay.IgnoreNeeds, arguments,
-            }),
+            })),
             parsed =>
             {
                 FileInfo named = parsed.GetRequiredValue(file);
@@ -59,41 +65,58 @@ internal static class PlanCommand
         {
             FrozenCampaign frozen = await WorkflowFileImporter.ReadAsync(
                 options.File, options.Replay, options.Pegasus, context, cancellationToken);
-            return await WriteAsync(frozen.Graph.Name, frozen.Bytes, agents, context, cancellationToken);
+            return await WriteAsync(frozen, options.Resume, agents, context, cancellationToken);
         }
 
         CampaignLaunch launch =
-            CampaignLaunch.Of(options.File, CampaignNotice.PlanMode, null, options.Arguments, agents);
+            CampaignLaunch.Of(options.File, CampaignNotice.PlanMode, null, options.Arguments, agents) with
+            {
+                NoReuse = options.NoReuse,
+                ReadsInPlace = true,
+            };
         using CampaignProgram program = CampaignProgram.Start(launch, context);
         Task pump = program.PumpAsync(cancellationToken);
         (CampaignNotice Notice, byte[] Campaign)? received = await program.NextAsync(cancellationToken);
         await program.WaitAsync(cancellationToken);
         await pump;
         context.Terminal.Warn(received?.Notice.Warnings ?? []);
-        return received is { } found
-            ? await WriteAsync(found.Notice.Name, found.Campaign, agents, context, cancellationToken)
-            : ProgramExitReporter.WithoutCampaign(program.ExitCode, options.File, context);
+        if (received is not var (notice, bytes))
+        {
+            return program.ExitCode == ExitCode.Done && options.Arguments is ["--help"]
+                ? ExitCode.Done : ProgramExitReporter.WithoutCampaign(program.ExitCode, options.File, context);
+        }
+
+        FrozenCampaign planned = new(CampaignBytes.Decode(bytes), bytes, []);
+        string? resumes = options.NoReuse ? null : options.Resume ?? notice.Resumes;
+        return await WriteAsync(planned, resumes, agents, context, cancellationToken);
     }
 
     private static async Task<int> WriteAsync(
-        string name,
-        ReadOnlyMemory<byte> campaign,
+        FrozenCampaign campaign,
+        string? resumes,
         IReadOnlyList<AgentAddress> agents,
         CommandContext context,
         CancellationToken cancellationToken)
     {
         if (agents.Count == 0)
         {
-            context.Output.Write(PlanReports.WithoutAgent(CampaignBytes.Decode(campaign)));
+            context.Output.Write(PlanReports.WithoutAgent(campaign.Graph));
             context.Terminal.WriteMessage(
                 "The campaign is valid. No agent runs on this machine, so placement, plugins and resources were not "
-                + "checked; add --local or --agent for that.");
+                + $"checked{(resumes is null ? "" : ", nor what would be reused")}; add --local or --agent for that.");
             return ExitCode.Done;
         }
 
         using SwarmClient client = SwarmClient.Connect(agents);
-        CampaignPlan plan = await client.PlanAsync(campaign, cancellationToken);
-        context.Output.Write(PlanReports.Of(name, plan));
+        if (resumes is not null)
+        {
+            campaign = await CampaignResume.ApplyAsync(
+                campaign with { Warnings = [] }, resumes, client, cancellationToken);
+            context.Terminal.Warn(campaign.Warnings);
+        }
+
+        CampaignPlan plan = await client.PlanAsync(campaign.Bytes, cancellationToken);
+        context.Output.Write(PlanReports.Of(campaign.Graph.Name, plan));
         return plan.Problems.Count == 0 ? ExitCode.Done : ExitCode.NotFound;
     }
 }

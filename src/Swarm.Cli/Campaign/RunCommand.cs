@@ -57,26 +57,27 @@ internal static class RunCommand
             Description = "Run every activity, even if a cached result exists",
         };
         Option<string?> resume = ResumeOption.Create();
-        Option<bool> dryRun = new("--dry-run") { Description = "Run nothing; same as 'swarm campaign plan'" };
+        Option<bool> dryRun =
+            new("--dry-run") { Description = "Run nothing; with --resume, say what would run and why" };
         Option<bool> detach = new("--detach")
         {
             Description = "Print the campaign's id and exit; the campaign program exits instead of waiting",
         };
         Option<string?> results = new("--results")
         {
-            Description = "Save the final outputs as DIR/ACTIVITY/... when the campaign ends; for a Pegasus "
-                + "workflow, the staged-out files as DIR/NAME",
+            Description = "Save the results as they complete: the saved outputs at their places in DIR, and the "
+                + "unread ones as DIR/ACTIVITY/...; for a Pegasus workflow, the staged-out files as DIR/NAME",
             HelpName = "DIR",
         };
         ReplayOptions replay = new();
         PegasusFlags pegasus = new();
         Argument<string[]> arguments = ProgramArguments.Create();
         return binder.Bind(
-            pegasus.AddTo(new Command("run", "Run a campaign and follow it; Ctrl-C detaches")
+            pegasus.AddTo(PipelineFlags.AddTo(new Command("run", "Run a campaign and follow it; Ctrl-C detaches")
             {
                 file, id, resume, results, dryRun, detach, cancel, fresh,
                 replay.TimeScale, replay.SizeScale, replay.IgnoreNeeds, arguments,
-            }),
+            })),
             parsed =>
             {
                 FileInfo named = parsed.GetRequiredValue(file);
@@ -120,11 +121,13 @@ internal static class RunCommand
         context.Terminal.WriteMessage(options.Warnings);
         if (options.IsDryRun)
         {
-            context.Terminal.WriteMessage(options.Resume is null
-                ? "Dry run: nothing is submitted."
-                : "Dry run: nothing is submitted. The plan lists every activity, also those that would be reused.");
-            PlanCommand.Options plan =
-                new(options.File, options.Replay, options.Arguments) { Pegasus = options.Pegasus };
+            context.Terminal.WriteMessage("Dry run: nothing is submitted.");
+            PlanCommand.Options plan = new(options.File, options.Replay, options.Arguments)
+            {
+                Pegasus = options.Pegasus,
+                Resume = options.Resume,
+                NoReuse = options.NoReuse,
+            };
             return await PlanCommand.RunAsync(plan, context, cancellationToken);
         }
 
@@ -157,6 +160,7 @@ internal static class RunCommand
         {
             NoReuse = options.NoReuse,
             Resume = options.Resume,
+            ReadsInPlace = true,
         };
         open.IdleMessage = $"Interrupted; if '{options.File.Name}' was just sending a campaign, "
             + $"'swarm campaign list{context.AgentFlag}' shows whether it was accepted.";
@@ -174,6 +178,13 @@ internal static class RunCommand
                     context.Terminal.Warn(
                         [$"'{options.File.Name}' references an SDK that cannot resume, so everything runs; upgrade its "
                         + "Swarm.Sdk"]);
+                }
+
+                if (context.Pipeline.AreBeforeFile && !received.Notice.ReadsLaunch)
+                {
+                    context.Terminal.Warn(
+                        [$"'{options.File.Name}' references an SDK that ignores the options before the file; upgrade "
+                        + "its Swarm.Sdk"]);
                 }
 
                 int end = await FollowAsync(received.Notice, options, open, client, null, context, cancellationToken);
@@ -210,9 +221,10 @@ internal static class RunCommand
             frozen = await CampaignResume.ApplyAsync(frozen, earlier, client, cancellationToken);
         }
 
+        frozen = frozen with { Launch = new() { CommandLine = LaunchRequests.CommandLineOf(context.Pipeline) } };
         string id = frozen.Graph.Id.Text;
         open.Submitting = id;
-        IReadOnlyList<string> warnings = await client.SubmitAsync(frozen, cancellationToken);
+        IReadOnlyList<string> warnings = await LaunchRecorder.SubmitAsync(frozen, client, cancellationToken);
         open.Add(id);
         open.IdleMessage = "Interrupted; the campaign had ended.";
         CampaignNotice notice = new(id, frozen.Graph.Name, "", 0) { Warnings = [.. frozen.Warnings, .. warnings] };
@@ -240,17 +252,20 @@ internal static class RunCommand
             return ExitCode.Done;
         }
 
+        await using ResultSaver? saver = stageOut is null && options.Results is { } tree
+            ? new ResultSaver(client, notice.Id, tree, context.Terminal, cancellationToken) : null;
         CampaignReport report =
             await new CampaignFollower(client, context).FollowAsync(notice.Id, 0, cancellationToken);
+        string[] again = context.Pipeline.Around(options.File.ToString(), hasRerun: notice.Resumes is not null);
+        string[] results = options.Results is { } to ? ["--results", to] : [];
         open.End(notice.Id);
         CampaignOverview overview = new(client, context)
         {
             IsSummary = true,
             SuggestsFetch = options.Results is null,
-            File = options.File.ToString(),
-            Arguments = options.Arguments,
-            Flags =
-                stageOut is null ? options.Pegasus.Flags : [.. options.Pegasus.Flags, "--results", options.Results!],
+            File = again[0],
+            Arguments = context.Pipeline.Without(options.Arguments),
+            Flags = [.. again[1..], .. options.Pegasus.Flags, .. results],
             FetchesFlat = PegasusFlags.IsWorkflow(options.File.Name),
         };
         if (context.Form == OutputForm.Table)
@@ -266,8 +281,7 @@ internal static class RunCommand
         if (options.Results is { } folder)
         {
             int saved = stageOut is not null ? await stageOut.FinishAsync(context.Terminal, cancellationToken)
-                : (await new ResultDownload(client, folder, context.Terminal.Warn)
-                    .SaveAsync(notice.Id, OutputScope.Final, cancellationToken)).Count;
+                : await saver!.FinishAsync(cancellationToken);
             context.Terminal.WriteMessage(saved > 0
                 ? $"Saved {saved} file(s) in {Path.GetFullPath(folder)}"
                 : Data.GetCommand.NoResults(notice.Id, context));

@@ -15,6 +15,7 @@ internal static class CommandExamples
         "swarm campaign plan campaign.cs",
         "swarm campaign list --limit 5",
         "swarm campaign show --failed",
+        "swarm campaign source last",
         "swarm campaign watch last",
         "swarm campaign logs --failed --lines 20",
         "swarm campaign delete 0193a7c2 --dry-run",

@@ -35,8 +35,6 @@ internal sealed class WorkloadImporter(CommandContext context)
         byte[] bytes = received?.Campaign ?? throw new FormatException(
             $"'{file.Name}' dispatched no campaign. Check it with 'swarm campaign plan'.");
         Model.CampaignGraph graph = CampaignBytes.Decode(bytes);
-        return new FrozenCampaign(
-            graph, bytes,
-            [.. graph.Files.Select(one => new LocalFile(Path.Combine(file.DirectoryName!, one.Path), one))]);
+        return new FrozenCampaign(graph, bytes, new CampaignFolder(file.DirectoryName!).FilesOf(graph));
     }
 }

@@ -42,7 +42,9 @@ internal sealed class PegasusFlags
     /// <summary>Whether a file's name is that of a Pegasus workflow.</summary>
     internal static bool IsWorkflow(string file) => Path.GetExtension(file).ToLowerInvariant() is ".yml" or ".yaml";
 
-    /// <summary>Removes these options if the command line names a C# program, which then receives them.</summary>
+    /// <summary>
+    /// Removes these options and those for pipelines if the command line names a C# program, which then receives them.
+    /// </summary>
     internal static RootCommand LeaveToProgram(RootCommand root, string[] args)
     {
         string[] own = [.. args.TakeWhile(argument => argument != "--")];
@@ -58,7 +60,9 @@ internal sealed class PegasusFlags
 
         return root;
 
-        static bool IsFlag(Option option) => option.Description?.StartsWith(Prefix, StringComparison.Ordinal) == true;
+        static bool IsFlag(Option option) => option.Description is { } text
+            && (text.StartsWith(Prefix, StringComparison.Ordinal)
+                || text.StartsWith(Campaign.PipelineFlags.Prefix, StringComparison.Ordinal));
     }
 
     internal Command AddTo(Command command)

@@ -33,7 +33,7 @@ internal static class AddCommand
         }
 
         return binder.Bind(
-            command,
+            PipelineFlags.AddTo(command),
             parsed =>
             {
                 FileInfo named = parsed.GetRequiredValue(file);
@@ -66,11 +66,7 @@ internal static class AddCommand
         }
 
         CampaignGraph graph = CampaignBytes.Decode(bytes);
-        LocalFile[] files =
-        [
-            .. graph.Files.Where(file => file.Source.Length == 0)
-                .Select(file => new LocalFile(Path.Combine(options.File.DirectoryName!, file.Path), file)),
-        ];
+        LocalFile[] files = new CampaignFolder(options.File.DirectoryName!).FilesOf(graph);
         using SwarmClient client = SwarmClient.Connect(agents);
         (TriggerStatus trigger, IReadOnlyList<string> warnings) = await client.Triggers.AddAsync(
             options.Settings(context.Time.GetUtcNow()), new FrozenCampaign(graph, bytes, files), cancellationToken);

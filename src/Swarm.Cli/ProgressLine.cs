@@ -1,6 +1,6 @@
 using Swarm.Model;
 
-namespace Swarm.Cli.Lab;
+namespace Swarm.Cli;
 
 /// <summary>Shows the state of a run on standard error: in place on a terminal, and otherwise now and then.</summary>
 internal sealed class ProgressLine(CommandContext context) : IDisposable

@@ -1,0 +1,50 @@
+using Swarm.Model;
+using Swarm.Sdk;
+using Swarm.Sdk.Authoring;
+
+namespace Swarm.Cli.Campaign;
+
+/// <summary>Makes what a campaign's program is told about the command that starts it.</summary>
+internal static class LaunchRequests
+{
+    // The record is in the log, and in every agent's memory.
+    private const int MaxSourceLength = 128 * 1024;
+    private const int MaxCommandLength = 16 * 1024;
+
+    internal static LaunchRequest For(CampaignLaunch launch, CommandContext context)
+    {
+        PipelineFlags flags = context.Pipeline;
+        List<string> arguments = flags.Without(launch.Arguments);
+        bool isPlan = launch.Mode == CampaignNotice.PlanMode;
+        return new LaunchRequest
+        {
+            Arguments = arguments,
+            CommandOptions = [.. flags.Following.Where(word => word.StartsWith("--", StringComparison.Ordinal))],
+            CommandLine = CommandLineOf(flags),
+            Sources = isPlan ? [] : SourcesOf(launch.File, flags.Profiles),
+            IsLocal = context.Local is not null && launch.ReadsInPlace,
+            ShowsProgress = context.Terminal.IsInteractive && context.Form == Output.OutputForm.Table,
+            Pipeline = flags.Read(context.Variable),
+        };
+    }
+
+    /// <summary>The command line without its secrets; empty if there is none.</summary>
+    internal static string CommandLineOf(PipelineFlags flags) => flags.CommandLine.Count == 0 ? "" : Printable.Of(
+        ShellWords.Join(["swarm", .. ExportRedactor.Arguments(flags.CommandLine, [])]), MaxCommandLength);
+
+    private static Dictionary<string, string> SourcesOf(string file, string[] profiles)
+    {
+        Dictionary<string, string> sources = [];
+        int left = MaxSourceLength;
+        IEnumerable<(string Name, string Text)> files = CampaignSources.TextsOf(file)
+            .Select(one => (Path.GetRelativePath(Path.GetDirectoryName(file)!, one.Path), one.Text))
+            .Concat(profiles.Select(path => (path, CampaignSources.ContentOf(path, MaxSourceLength))));
+        foreach ((string name, string text) in files.Where(one => one.Text.Length > 0))
+        {
+            left -= text.Length;
+            sources[name] = left >= 0 ? ExportRedactor.Text(text) : "(too long to record)";
+        }
+
+        return sources;
+    }
+}

@@ -1,0 +1,102 @@
+using System.Globalization;
+using Swarm.Formats.Yaml;
+using Swarm.Model;
+using Swarm.Sdk;
+using Swarm.Sdk.Authoring;
+
+namespace Swarm.Formats.Pipelines;
+
+/// <summary>Reads the file of <c>--profile</c>: the settings of each step on one site.</summary>
+internal static class ProfileFile
+{
+    private static readonly string[] s_keys =
+        ["cores", "memory", "gpus", "time", "retries", "on", "by", "options", "env", "conda", "modules", "container"];
+
+    /// <summary>Its entries: those with wildcards first, so that a step's own entry wins.</summary>
+    /// <exception cref="CampaignInvalidException">The file is wrong; each problem names its line.</exception>
+    internal static StepProfile[] Read(string path, Func<string, string?> environment) => PipelineFile.Read(
+        path,
+        "write each step's name, and its settings below it",
+        environment,
+        root => root.All.Where(entry => !entry.Value.IsNull)
+            .Select(entry =>
+                YamlSection.Of(entry.Value, entry.Key, root.File) is { } step ? Read(entry.Key, step) : null)
+            .OfType<StepProfile>().OrderBy(entry => !entry.Pattern.AsSpan().ContainsAny('*', '?')).ToArray());
+
+    private static StepProfile Read(string pattern, YamlSection step)
+    {
+        Diagnostics diagnostics = step.File.Diagnostics;
+        foreach (YamlEntry unknown in step.All.Where(entry => !s_keys.Contains(entry.Key)))
+        {
+            diagnostics.Error(
+                step.File.At(unknown.Line),
+                $"{Diagnostics.Quote(unknown.Key)} is not a setting of a step",
+                $"{diagnostics.Suggest(unknown.Key, s_keys)}use {string.Join(", ", s_keys)}");
+        }
+
+        string[]? conda = Texts(step, "conda");
+        return new StepProfile(pattern)
+        {
+            Cores = Value(step, "cores", "a number above 0", CoresOf),
+            Memory = Memory(step),
+            Gpus = Value(step, "gpus", "a whole number", CountOf),
+            Time = Value(step, "time", $"a time such as {DurationParser.Forms}", DurationParser.Read),
+            Retries = Value(step, "retries", "a whole number", CountOf),
+            On = step.Text("on"),
+            By = step.Text("by"),
+            Options = Pairs(step, "options"),
+            Env = Pairs(step, "env"),
+            Conda = conda is [{ } only] && EnvironmentOptions.IsCondaFile(only) ? [FileOf(step, only)] : conda,
+            Modules = Texts(step, "modules"),
+            Container = step.Text("container") is { } image ? FileOf(step, image) : null,
+        };
+    }
+
+    private static double? CoresOf(string text) =>
+        double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double cores)
+        && cores is > 0 and < int.MaxValue ? cores : null;
+
+    private static int? CountOf(string text) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int count) ? count : null;
+
+    // A path starts at the profile's folder.
+    private static string FileOf(YamlSection step, string path) =>
+        path.Length == 0 ? "" : new UserFile(path, step.File.Folder).ToInput().Reference;
+
+    private static string[]? Texts(YamlSection step, string key) =>
+        step.Take(key) is { } value ? PipelineFile.TextsOf(step, key, value) : null;
+
+    private static Dictionary<string, string> Pairs(YamlSection step, string key) => step.Section(key) is { } pairs
+        ? pairs.All.ToDictionary(entry => entry.Key, entry => pairs.TextOf(entry.Key, entry.Value) ?? "") : [];
+
+    private static string? Memory(YamlSection step)
+    {
+        string? text = step.Text("memory")?.Replace('\u00A0', ' ');
+        try
+        {
+            _ = new NeedsDraft(1, text, 0).WithMemory(Resources.OneCore);
+        }
+        catch (FormatException)
+        {
+            Refuse(step, "memory", text!, "a size with its unit, such as 16 GiB");
+        }
+
+        return text;
+    }
+
+    private static T? Value<T>(YamlSection step, string key, string expected, Func<string, T?> read)
+        where T : struct
+    {
+        string? text = step.Text(key);
+        T? value = text is null ? null : read(text);
+        if (text is not null && value is null)
+        {
+            Refuse(step, key, text, expected);
+        }
+
+        return value;
+    }
+
+    private static void Refuse(YamlSection step, string key, string text, string expected) =>
+        step.File.Diagnostics.Error(step.PositionOf(key), $"'{key}' is {Diagnostics.Quote(text)}", $"write {expected}");
+}

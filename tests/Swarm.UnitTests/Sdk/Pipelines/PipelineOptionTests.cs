@@ -1,0 +1,122 @@
+using Swarm.Cli.Campaign;
+using Swarm.Model;
+using Swarm.Sdk;
+using Swarm.Sdk.Authoring;
+using Xunit;
+using static Swarm.Sdk.StepFile;
+using static Swarm.UnitTests.Sdk.Pipelines.PipelineFolder;
+
+namespace Swarm.UnitTests.Sdk.Pipelines;
+
+/// <summary>The options --params, --profile, --until and --rerun, from the command line to the campaign.</summary>
+public sealed class PipelineOptionTests : IDisposable
+{
+    private readonly PipelineFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task Until_keeps_a_step_with_what_it_needs_and_rerun_forces_one()
+    {
+        FrozenCampaign frozen = await Chain("x.cs", "--until", "merge", "--rerun=align").FreezeAsync(default);
+
+        Assert.Equal(
+            ["index", "align-a forced", "align-b forced", "merge", "end"],
+            frozen.Graph.Activities.Select(one => one.Name + (one.IsForced ? " forced" : "")));
+        Assert.Equal("last", frozen.Resumes);
+        Assert.Contains(
+            "there is no step 'allign'; did you mean 'align'?", await RefusalOf(Chain("x.cs", "--until", "allign")));
+        Assert.Contains("--rerun has no value", await RefusalOf(Chain("x.cs", "--rerun", "--local")));
+    }
+
+    [Theory]
+    [InlineData("x.cs --until a --params none", 2, 1)]
+    [InlineData("x.cs -- --until a", 2, 0)]
+    [InlineData("--until a x.cs", 1, 0)]
+    public async Task A_program_without_steps_keeps_its_own_options(string line, int activities, int warnings)
+    {
+        string[] words = line.Split(' ');
+        Campaign campaign = Start(words);
+        campaign.Noop("b").After(campaign.Noop("a"));
+
+        FrozenCampaign frozen = await campaign.FreezeAsync(default);
+
+        Assert.Equal((activities, warnings), (frozen.Graph.Activities.Count, frozen.Warnings.Count));
+        Assert.Equal(
+            ["campaign", "run", .. words.SkipWhile(word => word != "x.cs")],
+            new PipelineFlags(["campaign", "run", .. words]).ForParser);
+    }
+
+    [Theory]
+    [InlineData("p.yaml", "\uFEFFmin-qual: 30\r\nnames: [a, b c]\r\nunset:\r\n")]
+    [InlineData("p.json", "{\n\t\"min_qual\": 30,\n\t\"names\": [\"a\", \"b c\"]\n}")]
+    public void Parameters_come_from_YAML_or_JSON(string name, string text)
+    {
+        Campaign campaign = Start("x.cs", "--params", _folder.Write(name, text));
+
+        Assert.Equal(30, campaign.Parameter("min_qual", "", 20));
+        Assert.Equal(["a", "b c"], campaign.Parameter<string[]>("names", ""));
+    }
+
+    [Fact]
+    public async Task A_profile_sets_each_step_and_its_own_entry_wins()
+    {
+        string profile = _folder.Write("site/hpc.yaml", """
+            align:
+              cores: 8
+              memory: 16G
+              time: 2h
+              options: {partition: long}
+              modules: [bowtie2/2.5]
+            "*":
+              by: slurm
+              on: tag:hpc
+              options: {partition: short, account: lab}
+              env: {LC_ALL: C}
+            markdup: {cores: 2}
+            """);
+
+        FrozenCampaign frozen = await Chain("x.cs", "--profile", profile).FreezeAsync(default);
+
+        (ActivitySpec index, ActivitySpec align) = (frozen.Graph.Activities[0], frozen.Graph.Activities[1]);
+        Assert.Equal(
+            ("slurm", "short", "hpc", "C", Resources.OneCore),
+            (index.Plugin, index.Options["partition"], index.Placement.Tag, index.Environment["LC_ALL"],
+                index.Resources));
+        Assert.Equal(
+            (new Resources(8000, 16L << 30), TimeSpan.FromHours(2), "long", "lab", "bowtie2/2.5"),
+            (align.Resources, align.TimeLimit!.Value, align.Options["partition"], align.Options["account"],
+                align.Options[EnvironmentOptions.Modules]));
+        Assert.Equal("noop", frozen.Graph.Activities[^1].Plugin);
+        Assert.Contains("'markdup' matches no step", Assert.Single(frozen.Warnings));
+    }
+
+    [Theory]
+    [InlineData("align:\n  core: 2", "p.yaml:2: 'core' is not a setting of a step; did you mean 'cores'?")]
+    [InlineData("align:\n  memory: 16", "p.yaml:2: 'memory' is '16'; write a size with its unit")]
+    [InlineData("align:\n  cores: 1,5", "p.yaml:2: 'cores' is '1,5'")]
+    [InlineData("allign:\n  cores: 2", "'allign' matches no step that runs a program; did you mean 'align'?")]
+    [InlineData("- align", "p.yaml:1: the file is not a YAML mapping")]
+    public async Task A_wrong_profile_is_refused_with_its_line(string text, string expected) =>
+        Assert.Contains(expected, await RefusalOf(Chain("x.cs", "--profile", _folder.Write("p.yaml", text))));
+
+    [Fact]
+    public void The_recorded_command_line_has_no_secrets() => Assert.Equal(
+        "swarm campaign run x.cs --api-token '***' --name 'a b'",
+        LaunchRequests.CommandLineOf(new(["campaign", "run", "x.cs", "--api-token", "abcd1234", "--name", "a b"])));
+
+    private Campaign Start(params string[] words) =>
+        _folder.Start(new() { Pipeline = new PipelineFlags(["campaign", "run", .. words]).Read(_ => null) });
+
+    private Campaign Chain(params string[] words)
+    {
+        Campaign campaign = Start(words);
+        Activity index = campaign.Step("index").Bash($"t {Out("ref")}");
+        Activity[] aligned = [.. "ab".Select(key => campaign.Step("align", key).Bash($"t {index} {Out("bam")}"))];
+        Activity merged = campaign.Step("merge").Bash($"t {aligned} {Out("bam")}");
+        Activity report = campaign.Step("report").Bash($"t {merged}");
+        campaign.Noop("after-report").AsHook(HookEvent.Success, report);
+        campaign.Noop("end").AsHook(HookEvent.End);
+        return campaign;
+    }
+}
