@@ -1,0 +1,80 @@
+using Swarm.EndToEndTests.Support;
+using Xunit;
+
+namespace Swarm.EndToEndTests;
+
+/// <summary>A user runs the tumour/normal pipeline in a project folder, with one broken sample.</summary>
+[Collection(CheckoutBuildCollection.Name)]
+[Trait("Tier", "Full")]
+public sealed class PipelineTests
+{
+    private const string ByHand = """
+        bowtie2-build -q genome.fa genome
+        for s in P1_N P1_T; do
+          for l in L001 L002; do
+            bowtie2 -x genome -1 reads/${s}_${l}_R1.fq.gz -2 reads/${s}_${l}_R2.fq.gz --rg-id $s.$l --rg SM:$s |
+              samtools fixmate -m - - | samtools sort -o $s.$l.bam
+          done
+          samtools merge - $s.L00?.bam | samtools markdup - $s.bam
+          samtools index $s.bam
+        done
+        bcftools mpileup -Ou -f genome.fa P1_N.bam P1_T.bam | bcftools call -mv | bcftools view -H -i 'QUAL>=20' |
+          cut -f 1-5
+        """;
+
+    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(4);
+    private static readonly string s_pipeline = Path.Combine(SwarmBinary.Repository, "campaigns", "tumour-normal");
+
+    [RequiresTool(
+        "nats-server", "bowtie2", "samtools", "bcftools", "/usr/share/doc/bowtie2/examples/reads/longreads.fq.gz")]
+    public async Task The_others_get_their_results_and_a_resume_fills_the_gaps()
+    {
+        await using TestHome home = new();
+        await ShellAsync(home, $"{s_pipeline}/example-data.sh .");
+        string broken = home.File("reads/P2_R_L002_R1.fq.gz");
+        File.Move(broken, $"{broken}.good");
+        File.WriteAllText(broken, "not reads");
+
+        string help = (await RunAsync(home, "--help")).AssertSuccess().Output;
+        Assert.Contains("--min_qual N", help, StringComparison.Ordinal);
+        CommandResult first = await RunAsync(home, "--params", "params.yaml", "--results", "out");
+
+        Assert.True(first.ExitCode == 1, first.Output + first.Error);
+        Assert.Equal(["P1_N", "P1_T", "P1_T_vs_P1_N", "P2_N", "P2_T", "P2_T_vs_P2_N"], FoldersOf(home));
+        Assert.Equal("Missing: flagstat-P2_R stats-P2_R_vs_P2_N", File.ReadLines(home.File("out/report.txt")).Last());
+        Assert.Equal(
+            await ShellAsync(home, ByHand),
+            await ShellAsync(home, "bcftools view -H out/P1_T_vs_P1_N/P1_T_vs_P1_N.vcf.gz | cut -f 1-5"));
+
+        File.Move($"{broken}.good", broken, overwrite: true);
+        (await RunAsync(home, "--params", "params.yaml", "--results", "out", "--resume")).AssertSuccess();
+
+        Assert.Equal(
+            ["P1_N", "P1_T", "P1_T_vs_P1_N", "P2_N", "P2_R", "P2_R_vs_P2_N", "P2_T", "P2_T_vs_P2_N"], FoldersOf(home));
+        Assert.Equal("Missing:", File.ReadLines(home.File("out/report.txt")).Last());
+        System.Text.Json.JsonElement shown = (await home.RunAsync("campaign", "show", "--local", "-o", "json")).Json;
+        Assert.Equal(28, shown.GetProperty("reused").GetInt32());
+        string source = (await home.RunAsync("campaign", "source", "--local")).AssertSuccess().Output;
+        Assert.All(
+            ["--params params.yaml", "min_qual: 20", "c.Step(\"index\")"],
+            (string expected) => Assert.Contains(expected, source, StringComparison.Ordinal));
+    }
+
+    private static IEnumerable<string> FoldersOf(TestHome home) =>
+        new DirectoryInfo(home.File("out")).GetDirectories().Select(one => one.Name).Order(StringComparer.Ordinal);
+
+    private static async Task<CommandResult> RunAsync(TestHome home, params string[] arguments)
+    {
+        await using ChildProgram run = home.Start(
+            ["campaign", "run", Path.Combine(s_pipeline, "campaign.cs"), "--local", .. arguments],
+            TestPrograms.BuildVariables);
+        return await run.WaitAsync(s_limit);
+    }
+
+    private static async Task<string> ShellAsync(TestHome home, string script)
+    {
+        await using ChildProgram shell =
+            ChildProgram.Start(["/bin/bash", "-ec", script], AmbientEnvironment.Variables, home.Folder);
+        return (await shell.WaitAsync(s_limit)).AssertSuccess().Output;
+    }
+}
