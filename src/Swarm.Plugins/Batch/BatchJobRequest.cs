@@ -58,8 +58,7 @@ internal sealed partial class BatchJobRequest
         Prologue = system.Prologue(Needs, Words("launcher"));
         CheckProgram();
         _problems.AddRange(system.Validate(Needs));
-        _problems.AddRange(activity.Options.Keys.Except(s_known).Select(key =>
-            $"it has no option '{Printable.Of(key)}'; the options are {string.Join(", ", s_known)}"));
+        _problems.AddRange(UnknownOptions.In(activity, s_known));
     }
 
     /// <summary>What the job needs.</summary>

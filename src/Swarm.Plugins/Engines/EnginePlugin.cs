@@ -51,7 +51,7 @@ internal sealed class EnginePlugin : IActivityPlugin
     public IReadOnlyList<string> Check(ActivitySpec activity) =>
     [
         .. activity.Arguments.Count == 0 ? ["it names no workflow; give its file"] : Array.Empty<string>(),
-        .. activity.Options.Keys.Select(key => $"it has no option '{Printable.Of(key)}'; it takes none"),
+        .. UnknownOptions.In(activity),
     ];
 
     /// <inheritdoc/>

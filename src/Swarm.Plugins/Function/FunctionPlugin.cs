@@ -36,7 +36,7 @@ internal sealed class FunctionPlugin : IActivityPlugin
     [
         .. activity.Arguments.Count < FixedArguments || !activity.Arguments[1].Contains('.')
             ? ["it must name a program and a method, such as tool/tool.dll and Tool.Scores.Of"] : Array.Empty<string>(),
-        .. activity.Options.Keys.Select(key => $"it has no option '{Printable.Of(key)}'; it takes none"),
+        .. UnknownOptions.In(activity),
     ];
 
     /// <inheritdoc/>

@@ -95,9 +95,7 @@ internal sealed class MapPlugin : IActivityPlugin
     internal static List<string> CheckMap(ActivitySpec activity, params string[] others)
     {
         List<string> problems = [];
-        string[] known = [.. Options, .. others];
-        problems.AddRange(activity.Options.Keys.Where(key => !known.Contains(key))
-            .Select(key => $"it has no option '{Printable.Of(key)}'; the options are {string.Join(", ", known)}"));
+        problems.AddRange(UnknownOptions.In(activity, [.. Options, .. others]));
         if (NumberOf(activity, "tries", 1) is < 1 or > MaxTries || NumberOf(activity, AtOnce, 1) is < 1 or > MaxAtOnce)
         {
             problems.Add($"tries must be a number from 1 to {MaxTries}, and {AtOnce} from 1 to {MaxAtOnce}");

@@ -110,8 +110,10 @@ internal sealed class NoopPlugin : IActivityPlugin
                 };
                 if (!valid)
                 {
+                    string nearest = EditDistance.Nearest(key, ["sleep", "fail", "fail-times", "bytes"]) is { } near
+                        && near != key ? $"the nearest is '{near}', and " : "";
                     problems.Add(
-                        $"the option {Printable.Of(key)}={Printable.Of(value)} is invalid; the options are "
+                        $"the option {Printable.Of(key)}={Printable.Of(value)} is invalid; {nearest}the options are "
                         + "sleep=SECONDS, fail=CODE, fail-times=N and bytes=N[,N…]");
                 }
             }

@@ -49,8 +49,7 @@ internal sealed class ShellPlugin : IActivityPlugin
             }
         }
 
-        problems.AddRange(activity.Options.Keys.Where(key => key != ShellOption)
-            .Select(key => $"it has no option '{Printable.Of(key)}'; its only one is shell"));
+        problems.AddRange(UnknownOptions.In(activity, ShellOption));
         return problems;
     }
 
