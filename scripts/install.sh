@@ -18,6 +18,8 @@ declare -A PROOF=(
   [python3-distributed]=py:distributed [etcd-server]=etcd [faketime]=faketime [time]=/usr/bin/time
   [podman]=podman [runc]=runc [bubblewrap]=bwrap [cwltool]=cwltool
   [environment-modules]=/etc/profile.d/modules.sh [shellcheck]=shellcheck [git]=git [debootstrap]=debootstrap
+  [skopeo]=skopeo [lua5.3]=lua5.3 [lua-filesystem]=/usr/share/doc/lua-filesystem [lua-json]=/usr/share/doc/lua-json
+  [lua-posix]=/usr/share/doc/lua-posix [lua-term]=/usr/share/doc/lua-term
   [slurmctld]=slurmctld [slurmd]=slurmd [slurm-client]=sbatch [munge]=munged
   [slurm-wlm-basic-plugins]=/usr/share/doc/slurm-wlm-basic-plugins
   [socat]=socat [tmux]=tmux [chromium]=chromium [prometheus]=promtool [slurmdbd]=slurmdbd [mariadb-server-core]=mariadbd
@@ -27,7 +29,8 @@ SLURM="slurmctld slurmd slurm-client slurm-wlm-basic-plugins munge"
 ACCOUNTS="slurmdbd mariadb-server-core"
 CAMPAIGNS="bowtie2 bowtie2-examples samtools bcftools imagemagick montage"
 FLOWS="podman runc bubblewrap python3-distributed snakemake cwltool environment-modules"
-TEST="$RUN openssh-server $CAMPAIGNS $SLURM $ACCOUNTS $FLOWS strace iptables iproute2 gcc time xfsprogs"
+LMOD="lua5.3 lua-filesystem lua-json lua-posix lua-term"
+TEST="$RUN openssh-server $CAMPAIGNS $SLURM $ACCOUNTS $FLOWS $LMOD skopeo strace iptables iproute2 gcc time xfsprogs"
 TEST="$TEST python3-grpcio python3-grpc-tools shellcheck git debootstrap chromium prometheus socat tmux"
 FAULTS="$RUN strace iptables iproute2 faketime socat"
 BENCH="$RUN $SLURM bubblewrap time iproute2 openssh-server gcc parallel snakemake python3-distributed etcd-server"
@@ -103,12 +106,19 @@ htcondor() {
     || { tail -n 5 artifacts/htcondor.log >&2; echo "install.sh: HTCondor was not installed; see artifacts/htcondor.log" >&2; }
 }
 
+unpacked() {
+  [ "$tests" = yes ] || return 0
+  mkdir -p artifacts
+  scripts/install-unpacked.sh artifacts/tools >artifacts/unpacked.log 2>&1 \
+    || { tail -n 5 artifacts/unpacked.log >&2; echo "install.sh: Lmod and the registry were not unpacked" >&2; }
+}
+
 missing=()
 for package in $(printf '%s\n' "${words[@]}" | sort -u); do
   has "$package" || missing+=("$package")
 done
 if [ "$list" = yes ]; then [ ${#missing[@]} -eq 0 ] || printf '%s\n' "${missing[@]}"; exit 0; fi
-[ ${#missing[@]} -gt 0 ] || { htcondor; exit 0; }
+[ ${#missing[@]} -gt 0 ] || { htcondor; unpacked; exit 0; }
 
 as_root=()
 if [ "$(id -u)" != 0 ]; then as_root=(sudo -n); fi
@@ -145,3 +155,4 @@ for package in "${missing[@]}"; do
   has "$package" || { echo "install.sh: $package was installed, but ${PROOF[$package]} is not there; see $log" >&2; exit 1; }
 done
 htcondor
+unpacked
