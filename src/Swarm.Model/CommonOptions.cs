@@ -16,11 +16,8 @@ public static class CommonOptions
 
     /// <summary>Returns the activity without the common options, as its plugin sees it.</summary>
     public static ActivitySpec Without(ActivitySpec activity) =>
-        activity.Options.ContainsKey(Sandbox) || activity.Options.ContainsKey(Container)
-            ? activity with
-            {
-                Options = activity.Options.Where(option => option.Key is not (Sandbox or Container)).ToDictionary(),
-            }
+        activity.Options.Keys.Any(Includes)
+            ? activity with { Options = activity.Options.Where(option => !Includes(option.Key)).ToDictionary() }
             : activity;
 
     /// <summary>The input that the option <see cref="Container"/> names; null if there is none.</summary>
@@ -38,6 +35,9 @@ public static class CommonOptions
         return Array.Find(inputs, input => input == named || input.ToString() == image)
             ?? Array.Find(inputs, input => input == local);
     }
+
+    private static bool Includes(string option) =>
+        option is Sandbox or Container || EnvironmentOptions.Includes(option);
 
     private static DataRef? Parse(string text)
     {

@@ -7,6 +7,8 @@ namespace Swarm.Model;
 /// <param name="KeepMicros">Time spent hashing and storing outputs, in microseconds.</param>
 public sealed record RunFigures(long StagedBytes = 0, long StagingMicros = 0, long RunMicros = 0, long KeepMicros = 0)
 {
+    private const int MaxEnvironmentLength = 16_384;
+
     /// <summary>Nothing was measured.</summary>
     public static RunFigures None { get; } = new();
 
@@ -18,4 +20,13 @@ public sealed record RunFigures(long StagedBytes = 0, long StagingMicros = 0, lo
 
     /// <summary>In a resumed campaign, why the earlier result was not reused; otherwise empty.</summary>
     public string RerunReason { get; init; } = "";
+
+    /// <summary>
+    /// The software that the agent resolved for it: a line each that begins with <c>modules:</c>, <c>conda:</c> or
+    /// <c>image:</c>. Empty if it asked for none.
+    /// </summary>
+    public string Environment { get; init => field = Shorten(value); } = "";
+
+    private static string Shorten(string text) =>
+        text.Length <= MaxEnvironmentLength ? text : $"{text.AsSpan(0, MaxEnvironmentLength - 1)}…";
 }

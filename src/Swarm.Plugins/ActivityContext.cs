@@ -94,6 +94,9 @@ public sealed class ActivityContext
     /// </summary>
     public Func<bool> TryLeaveRunning { get; init; } = () => false;
 
+    /// <summary>Whether modules or a conda environment provide its programs, rather than the agent's PATH.</summary>
+    internal bool HasOwnPath { get; init; }
+
     /// <summary>Applies the activity's standard stream redirections and failure patterns to a process.</summary>
     public ProcessSpec WithStreams(ProcessSpec process) => process with
     {

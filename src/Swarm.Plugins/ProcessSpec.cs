@@ -39,4 +39,7 @@ public sealed record ProcessSpec
 
     /// <summary>Regular expressions for lines of both streams: see <see cref="ProcessResult.FailureMatch"/>.</summary>
     public IReadOnlyList<string> FailurePatterns { get; init; } = [];
+
+    /// <summary>The secrets to mask in <see cref="OutputPath"/>, <see cref="ErrorPath"/> and the tails.</summary>
+    internal IReadOnlyList<string> Masked { get; init; } = [];
 }

@@ -44,6 +44,7 @@ public static class ModelCodec
         Usage = Encode(figures.Usage),
         Reused = figures.IsReused,
         RerunReason = figures.RerunReason,
+        Environment = figures.Environment,
     };
 
     /// <summary>Encodes resource usage; null if nothing was measured.</summary>
@@ -80,6 +81,7 @@ public static class ModelCodec
                 Usage = Decode(wire.Usage),
                 IsReused = wire.Reused,
                 RerunReason = wire.RerunReason,
+                Environment = wire.Environment,
             }
             : throw new FormatException("a run's figures are negative");
     }

@@ -15,6 +15,9 @@ public sealed class RequiresToolAttribute : FactAttribute
     /// <summary>The Python of the conda-forge environment, which has the API of Pegasus.</summary>
     public const string ForgePython = "conda-forge/bin/python3";
 
+    /// <summary>The setup file of the Lmod that <c>scripts/install.sh</c> unpacks.</summary>
+    public const string Lmod = "lmod/init/bash";
+
     /// <summary>Takes program names, such as <c>nats-server</c>, or absolute paths.</summary>
     public RequiresToolAttribute(params string[] tools) => Skip = GetSkipReason(tools);
 
@@ -47,7 +50,7 @@ public sealed class RequiresToolAttribute : FactAttribute
     // Debian does not package these. scripts/install.sh installs them below the build output if micromamba is
     // available; otherwise they are optional.
     private static readonly string[] s_condaForgeTools =
-        [ForgePython, "apptainer", "conda", "grpcurl", "parsl-perf", "prov-convert", "weed"];
+        [ForgePython, "apptainer", "conda", "grpcurl", "micromamba", "parsl-perf", "prov-convert", "weed"];
     private static readonly string s_tools = Path.GetFullPath("../../../tools", AppContext.BaseDirectory);
 
     // scripts/install-htcondor.sh unpacks these, which only root can do.

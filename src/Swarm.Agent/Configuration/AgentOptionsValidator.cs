@@ -38,6 +38,7 @@ public sealed class AgentOptionsValidator : IValidateOptions<AgentOptions>
             .. options.GetAllowProblems().Concat(options.GetRelayProblems())
                 .Concat(options.Lab.GetProblems(options.Name))
                 .Concat(options.Webhooks.GetProblems())
+                .Concat(options.Execution.GetProblems())
                 .Concat(options.Adviser.GetProblems())
                 .Concat(options.Pool.GetProblems()).Select(problem => $"The setting {problem}."),
         ];

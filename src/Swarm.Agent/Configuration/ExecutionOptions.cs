@@ -69,6 +69,24 @@ public sealed record ExecutionOptions
     /// </summary>
     public IReadOnlyList<string> ContainerRun { get; init; } = [];
 
+    /// <summary>How conda environments are built.</summary>
+    public CondaOptions Conda { get; init; } = new();
+
+    /// <summary>How environment modules are loaded.</summary>
+    public ModuleOptions Modules { get; init; } = new();
+
+    /// <summary>Settings for registries of images. The longest matching prefix applies. Default: none.</summary>
+    public IReadOnlyList<RegistryOptions> Registries { get; init; } = [];
+
+    /// <summary>
+    /// Whether images are pulled only from <see cref="Registries"/>. Default false: any other registry is asked over
+    /// HTTPS, without credentials.
+    /// </summary>
+    public bool OnlyListedRegistries { get; init; }
+
+    /// <summary>The secrets that activities may ask for. Default: none.</summary>
+    public IReadOnlyList<SecretOptions> Secrets { get; init; } = [];
+
     /// <summary>
     /// Which workspaces are kept after their attempt ends. Default: those of failed attempts, for debugging.
     /// </summary>
@@ -82,4 +100,36 @@ public sealed record ExecutionOptions
     /// only a template or bounds, and another agent may have chosen the rest.
     /// </summary>
     public bool RefuseGenerated { get; init; }
+
+    /// <summary>The files of secrets and passwords, which sandboxes hide.</summary>
+    internal IEnumerable<string> SecretFiles =>
+        Secrets.Select(one => one.File).Concat(Registries.Select(one => one.PasswordFile).OfType<string>());
+
+    /// <summary>The configuration errors, each with its key.</summary>
+    internal IEnumerable<string> GetProblems()
+    {
+        foreach ((int i, SecretOptions secret) in Secrets.Index())
+        {
+            if (!EnvironmentOptions.IsSecretName(secret.Name) || !Path.IsPathRooted(secret.File)
+                || secret.Owners.Count == 0)
+            {
+                yield return $"'execution.secrets.{i}' needs a name in letters, digits, '-', '_' and '.', the absolute "
+                    + "path of a file, and owners";
+            }
+        }
+
+        foreach ((int i, RegistryOptions registry) in Registries.Index())
+        {
+            if (registry.Prefix.Length == 0 || registry.Prefix.Contains("://", StringComparison.Ordinal))
+            {
+                yield return $"'execution.registries.{i}.prefix' must be HOST, HOST:PORT or HOST/PATH";
+            }
+
+            if ((registry.User ?? registry.PasswordFile) is not null
+                && (registry.User is null || !Path.IsPathRooted(registry.PasswordFile) || registry.Owners.Count == 0))
+            {
+                yield return $"'execution.registries.{i}' needs a user, an absolute passwordFile and owners";
+            }
+        }
+    }
 }

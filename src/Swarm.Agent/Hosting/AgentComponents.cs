@@ -10,6 +10,7 @@ using Swarm.Agent.Control.History;
 using Swarm.Agent.Copies;
 using Swarm.Agent.EventLog;
 using Swarm.Agent.Execution.Attempts;
+using Swarm.Agent.Execution.Environments;
 using Swarm.Agent.Execution.PluginCalls;
 using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Lab;
@@ -263,10 +264,11 @@ internal static class AgentComponents
         return new PeerService(provider.Get<PeerIdentity>(), handlers, provider.Logger<PeerService>(), provider.Time());
     }
 
-    private static PluginCatalog CreatePlugins(AgentOptions options) => new(
+    private static PluginCatalog CreatePlugins(AgentOptions options) => new(ProviderPlugin.AddTo(
         OfferedPlugins.Of(options.Plugins)
             .Where(plugin => plugin.Name != Expansion.Plugin || !options.Execution.RefuseGenerated)
-            .Append(options.Webhooks.CreatePlugin(options.Movers.Http)).OfType<IActivityPlugin>());
+            .Append(options.Webhooks.CreatePlugin(options.Movers.Http)).OfType<IActivityPlugin>(),
+        options.Execution));
 
     private static ActivityRunner CreateRunner(IServiceProvider provider, AgentOptions options)
     {

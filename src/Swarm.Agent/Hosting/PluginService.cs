@@ -35,6 +35,7 @@ internal sealed class PluginService(
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         await new LeftoverSweep(folders, records, time, logger).RunAsync(cancellationToken);
+        FolderRemoval.Remove(folders.Scratch);
         Directory.CreateDirectory(folders.Plugins);
         plugins.Begin(new PluginSite
         {

@@ -52,6 +52,12 @@ internal sealed class AgentFolders(string root)
     /// <summary>Unpacked container images, by digest.</summary>
     internal string Images => Path.Combine(Own, "images");
 
+    /// <summary>The conda environments and their package cache.</summary>
+    internal string Environments => Path.Combine(Own, "conda");
+
+    /// <summary>The temporary folders of <see cref="InScratchAsync"/>, which a restart removes.</summary>
+    internal string Scratch => Path.Combine(Own, "scratch");
+
     /// <summary>The plugins' private files.</summary>
     internal string Plugins => Path.Combine(Own, "plugins");
 
@@ -70,6 +76,21 @@ internal sealed class AgentFolders(string root)
         real.Length > from.Length && Path.GetDirectoryName(real) is { } above
         && ((Path.GetFileName(real) == RefPath.Campaigns && Directory.Exists(Path.Combine(above, Hidden)))
             || EntersCampaigns(from, above));
+
+    /// <summary>Does some work in a new owner-only folder, and removes that afterwards.</summary>
+    internal async Task<T> InScratchAsync<T>(Func<string, Task<T>> work)
+    {
+        string folder = Path.Combine(Scratch, Guid.NewGuid().ToString("N"));
+        DurableFile.CreateFolder(folder);
+        try
+        {
+            return await work(folder);
+        }
+        finally
+        {
+            FolderRemoval.Remove(folder);
+        }
+    }
 
     /// <summary>Creates the folders that all attempts of a campaign share.</summary>
     internal void Prepare(CampaignId campaign)

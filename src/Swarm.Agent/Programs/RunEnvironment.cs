@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Collections.ObjectModel;
 using System.Globalization;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Storage.Workspaces;
@@ -76,8 +77,15 @@ internal sealed class RunEnvironment
     internal IReadOnlyDictionary<string, string> ForTools => _forTools;
 
     /// <summary>The variables of one attempt.</summary>
+    /// <param name="workspace">The attempt's workspace.</param>
+    /// <param name="threadCount">How many threads a program should start.</param>
+    /// <param name="gpuVariables">The variables that show its GPUs.</param>
+    /// <param name="software">The variables of its modules and conda environment; null for none.</param>
     internal IReadOnlyDictionary<string, string> Of(
-        Workspace workspace, int threadCount, IEnumerable<KeyValuePair<string, string>> gpuVariables)
+        Workspace workspace,
+        int threadCount,
+        IEnumerable<KeyValuePair<string, string>> gpuVariables,
+        IReadOnlyDictionary<string, string>? software = null)
     {
         ActivitySpec spec = workspace.Order.Spec;
         Dictionary<string, string> variables = new(_passed, StringComparer.Ordinal)
@@ -115,6 +123,20 @@ internal sealed class RunEnvironment
             foreach ((string name, string value) in gpuVariables)
             {
                 variables[name] = value;
+            }
+        }
+
+        foreach ((string name, string value) in software ?? ReadOnlyDictionary<string, string>.Empty)
+        {
+            string passed = _passed.GetValueOrDefault(name, "");
+            if (!spec.Environment.TryGetValue(name, out string? own))
+            {
+                // What Swarm sets for the attempt's resources stays.
+                variables[name] = _passed.ContainsKey(name) ? value : variables.GetValueOrDefault(name, value);
+            }
+            else if (name.EndsWith("PATH", StringComparison.Ordinal))
+            {
+                variables[name] = string.Join(':', value.Split(':').Except(passed.Split(':')).Append(own));
             }
         }
 

@@ -68,5 +68,6 @@ internal static class RemoteOutcomes
         Math.Clamp(figures.KeepMicros, 0, MaxMicros))
     {
         Usage = figures.Usage,
+        Environment = figures.Environment,
     };
 }

@@ -127,18 +127,17 @@ internal sealed class DataFabric : IAsyncDisposable
     internal FileDigestCache Outside => _outside;
 
     /// <summary>Creates the planner that resolves and fetches the inputs of an attempt.</summary>
-    internal InputPlanner PlannerFor(Workspace workspace, TransferTracker transfers)
+    internal InputPlanner PlannerFor(Workspace workspace, TransferTracker transfers) => new(
+        workspace.Order, _self, _local, _store, _fetcher, _small, RemoteInputsFor(workspace, transfers), Sites,
+        _mailbox, transfers, workspace.Pins);
+
+    /// <summary>Creates what fetches external content for the owner of an attempt.</summary>
+    internal RemoteInputs RemoteInputsFor(Workspace workspace, TransferTracker transfers) => new(
+        _self, _store, _fetcher, _remote, _movers, transfers, workspace.Pins, workspace.Order.Activity.Campaign.Text,
+        MoverCatalog.OwnerOf(workspace.Order))
     {
-        RunOrder order = workspace.Order;
-        RemoteInputs remote = new(
-            _self, _store, _fetcher, _remote, _movers, transfers, workspace.Pins, order.Activity.Campaign.Text,
-            MoverCatalog.OwnerOf(order))
-        {
-            MayFindByDigest = order.Owner.Site is null,
-        };
-        return new InputPlanner(
-            order, _self, _local, _store, _fetcher, _small, remote, Sites, _mailbox, transfers, workspace.Pins);
-    }
+        MayFindByDigest = workspace.Order.Owner.Site is null,
+    };
 
     /// <summary>Creates the fetcher of a manifest and its files for an attempt.</summary>
     internal ManifestFetcher ManifestFetcherFor(Workspace workspace, TransferTracker transfers, ActivityId? producer) =>

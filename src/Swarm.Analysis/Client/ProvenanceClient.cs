@@ -106,6 +106,7 @@ public static class ProvenanceClient
             Arguments = [.. wire.Arguments],
             Options = [.. wire.Options],
             Variables = [.. wire.Variables],
+            Environment = wire.Environment,
             Metadata = Decode(wire.Metadata),
             Usage = wire.Usage is { } used
                 ? new ProgramUsage(used.CpuMicros, used.PeakMemoryBytes, used.ReadBytes, used.WrittenBytes)

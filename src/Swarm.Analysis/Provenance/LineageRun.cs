@@ -27,6 +27,9 @@ public sealed record LineageRun(RunId Id, string Name, string Plugin, ActivitySt
     /// <summary>The names of its environment variables.</summary>
     public IReadOnlyList<string> Variables { get; init; } = [];
 
+    /// <summary>The modules, conda packages and image that its agent resolved, a line each.</summary>
+    public string Environment { get; init; } = "";
+
     public IReadOnlyDictionary<string, string> Metadata { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
     public ProgramUsage Usage { get; init; } = ProgramUsage.None;

@@ -120,6 +120,7 @@ public sealed class ProvJsonWriter
         _json.WriteString("swarm:plugin", run.Plugin);
         _json.WriteOptional("swarm:command", run.CommandLine);
         _json.WriteOptional("swarm:options", Sdk.ShellWords.Join(run.Options));
+        _json.WriteOptional("swarm:environment", run.Environment);
         _json.WriteOptional("swarm:variables", string.Join(' ', run.Variables));
         WriteNumber("swarm:attempt", run.Attempt);
         WriteNumber("swarm:cpuMicros", run.Usage.CpuMicros > 0 ? run.Usage.CpuMicros : null);

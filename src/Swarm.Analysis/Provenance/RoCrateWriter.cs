@@ -154,6 +154,7 @@ public sealed class RoCrateWriter
             ("swarm:attempt", Text(run.Attempt)),
             ("swarm:reused", run.IsReused ? "true" : ""),
             ("swarm:options", Sdk.ShellWords.Join(run.Options)),
+            ("swarm:environment", run.Environment),
             ("swarm:variables", string.Join(' ', run.Variables)))));
         Properties("resourceUsage", Optional(
             ("cpuMicros", run.Usage.CpuMicros > 0 ? Text(run.Usage.CpuMicros) : ""),

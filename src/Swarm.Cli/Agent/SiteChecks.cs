@@ -1,5 +1,6 @@
 using System.Collections;
 using Swarm.Agent.Configuration;
+using Swarm.Agent.Execution.Environments;
 using Swarm.Agent.Security.Administration;
 using Swarm.Model;
 using Swarm.Plugins;
@@ -17,7 +18,7 @@ internal sealed class SiteChecks(ResolvedAgentConfig config, CommandContext cont
         AgentOptions options = AgentHost.OptionsOf(config.Settings.Configuration);
         List<string> noBatch = [];
         (IReadOnlyList<IActivityPlugin> plugins, List<DoctorFinding> findings) = PluginsOf(options.Plugins);
-        foreach (IActivityPlugin plugin in plugins)
+        foreach (IActivityPlugin plugin in ProviderPlugin.AddTo(plugins, options.Execution))
         {
             PluginReport report = await ProbeAsync(plugin, cancellationToken);
             string what = string.Join("; ", [report.Version, .. report.Findings, .. report.Offers]).Trim(' ', ';');

@@ -13,7 +13,7 @@ internal static partial class PathTemplate
     private static readonly string[] s_names =
     [
         "State", "Socket", "Record", "Plugins", "Programs", "Executable", "Executables", "Data", "SandboxShows",
-        "SandboxHides", "Latencies", "Losses", "Scratch",
+        "SandboxHides", "Latencies", "Losses", "Scratch", "Program", "Home", "Paths",
     ];
 
     /// <summary>Whether a key, in the spelling of the options, holds a path.</summary>

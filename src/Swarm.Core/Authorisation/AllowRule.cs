@@ -77,6 +77,8 @@ public sealed record AllowRule(IReadOnlyList<string> Owners)
             ? $"only the plugins {Quote(EffectivePlugins)}, not '{activity.Plugin}'"
         : activity.GeneratedBy is not null && !IsListed(EffectivePlugins, Expansion.Plugin)
             ? $"no generated work, because its plugins do not include '{Expansion.Plugin}'"
+        : EffectivePlugins.Count > 0 && EnvironmentOptions.FindMissingPlugin(activity, EffectivePlugins) is { } provider
+            ? $"no such environment, because its plugins do not include '{provider}'"
         : Executables.Count > 0 && activity.Plugin == ProgramPlugin ? CheckProgram(activity) ?? CheckLimits(activity)
         : CheckLimits(activity);
 

@@ -7,6 +7,9 @@ namespace Swarm.Core.Messages;
 /// </summary>
 public static class ChangeSnapshot
 {
+    // Marks figures with an environment. Those without one have the form that they had before protocol 12.
+    private const int WithEnvironment = 2;
+
     /// <summary>Encodes all changes of a campaign, from its first.</summary>
     public static ReadOnlyMemory<byte> Save(IReadOnlyList<CampaignChange> changes)
     {
@@ -16,12 +19,16 @@ public static class ChangeSnapshot
         {
             to.Add(change.BrokerMicros - micros).Add(change.Activity - activity).Add((int)change.State)
                 .Add(change.Attempt.Number).Add(change.Agent ?? default).Add((int)change.Code).Add(change.Message)
-                .Add(change.Figures is not null);
+                .Add(change.Figures is null ? 0 : change.Figures.Environment.Length == 0 ? 1 : WithEnvironment);
             if (change.Figures is { Usage: var usage } figures)
             {
                 to.Add(figures.StagedBytes).Add(figures.StagingMicros).Add(figures.RunMicros).Add(figures.KeepMicros)
                     .Add(usage.CpuMicros).Add(usage.PeakMemoryBytes).Add(usage.ReadBytes).Add(usage.WrittenBytes)
                     .Add(figures.IsReused).Add(figures.RerunReason);
+                if (figures.Environment.Length > 0)
+                {
+                    to.Add(figures.Environment);
+                }
             }
 
             (micros, activity) = (change.BrokerMicros, change.Activity);
@@ -44,15 +51,16 @@ public static class ChangeSnapshot
             from.Agent() is { Text.Length: > 0 } agent ? agent : null,
             (ErrorCode)from.Int32(),
             from.Text(),
-            from.Flag() ? FiguresFrom(from) : null));
+            from.UpTo(WithEnvironment) is > 0 and var form ? FiguresFrom(from, form) : null));
     }
 
-    private static RunFigures FiguresFrom(SnapshotReader from) =>
+    private static RunFigures FiguresFrom(SnapshotReader from, int form) =>
         new(from.Int64(), from.Int64(), from.Int64(), from.Int64())
         {
             Usage = new ProgramUsage(from.Int64(), from.Int64(), from.Int64(), from.Int64()) is var usage
                 && usage != ProgramUsage.None ? usage : ProgramUsage.None,
             IsReused = from.Flag(),
             RerunReason = from.Text(),
+            Environment = form == WithEnvironment ? from.Text() : "",
         };
 }

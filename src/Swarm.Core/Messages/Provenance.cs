@@ -5,7 +5,9 @@ namespace Swarm.Core.Messages;
 /// Digests of the outside inputs in declaration order; the last of <see cref="MaxInputs"/> covers all the rest.
 /// A generator has one digest, of what it found in its input.
 /// </param>
-/// <param name="Host">A digest of the host's programs, for a repeatable activity.</param>
+/// <param name="Host">
+/// A digest of its modules, conda packages or image, and for a repeatable activity also of the host's programs.
+/// </param>
 public sealed record Provenance(IReadOnlyList<Digest> Inputs, Digest? Host)
 {
     /// <summary>The most digests of inputs in one result.</summary>

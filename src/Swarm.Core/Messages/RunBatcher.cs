@@ -24,8 +24,9 @@ public sealed class RunBatcher
         : ResultBytes + SizeOf(result.Checkpoint?.Files) + result.Outcome switch
         {
             ActivityOutcome.Succeeded succeeded => SizeOf(succeeded.Outputs) + SizeOf(succeeded.Figures.RerunReason)
-                + SizeOf(succeeded.Warning),
-            ActivityOutcome.Failed failed => SizeOf(failed.Message) + SizeOf(failed.Figures.RerunReason),
+                + SizeOf(succeeded.Warning) + SizeOf(succeeded.Figures.Environment),
+            ActivityOutcome.Failed failed => SizeOf(failed.Message) + SizeOf(failed.Figures.RerunReason)
+                + SizeOf(failed.Figures.Environment),
             ActivityOutcome.Released released => SizeOf(released.Message)
                 + ((long)LostOutputBytes * (result.Lost?.Count ?? 0)),
             _ => throw Invariant.Unreachable(result.Outcome),

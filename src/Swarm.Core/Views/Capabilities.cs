@@ -63,6 +63,11 @@ public sealed record Capabilities(
             return $"it has no plugin '{activity.Plugin}'";
         }
 
+        if (EnvironmentOptions.FindMissingPlugin(activity, Plugins) is { } provider)
+        {
+            return $"it has no plugin '{provider}' for the activity's environment ('swarm plugin list' says why)";
+        }
+
         return activity.Resources.FitsIn(Resources)
             ? null
             : $"it offers {Describe(Resources)}, the activity needs {Describe(activity.Resources)}";

@@ -40,7 +40,8 @@ internal sealed class PythonEnvironment
             // Unbuffered, so that output appears in the log at once.
             ["PYTHONUNBUFFERED"] = "1",
         };
-        bool isHere = Option("venv") is null && Option("conda") is null && Option("module") is null;
+        bool isHere = Option("venv") is null && Option("conda") is null && Option("module") is null
+            && !context.HasOwnPath;
         _program = Option("python") ?? (isHere ? defaultInterpreter : DefaultInterpreter);
         if (Option("module") is { } modules)
         {
@@ -68,10 +69,9 @@ internal sealed class PythonEnvironment
     /// <summary>Validates an activity's Python options.</summary>
     internal static IEnumerable<string> Check(ActivitySpec activity, params string[] others)
     {
-        foreach (string key in activity.Options.Keys.Where(key => !Options.Contains(key) && !others.Contains(key)))
+        foreach (string problem in UnknownOptions.In(activity, [.. Options, .. others]))
         {
-            yield return
-                $"it has no option '{Printable.Of(key)}'; the options are {string.Join(", ", Options.Concat(others))}";
+            yield return problem;
         }
 
         if (activity.Options.ContainsKey("venv") && activity.Options.ContainsKey("conda"))

@@ -8,9 +8,6 @@ internal static partial class EnvironmentDraft
     private const string CondaAlias = "conda";
     private const string ModuleAlias = "module";
 
-    // A glob in the command does not match it, and it cannot clash with a file of the author's.
-    private const string CondaFilePrefix = ".conda-";
-
     // For these plugins, the aliases name an existing environment and modules that the plugin loads itself.
     private static readonly string[] s_pythonPlugins = ["python", "dask", "parsl"];
 
@@ -49,15 +46,21 @@ internal static partial class EnvironmentDraft
         options[EnvironmentOptions.Secrets] = string.Join(' ', others.Append($"{variable}={name.Replace(' ', '?')}"));
     }
 
-    /// <summary>The draft's options, with <c>conda</c> and <c>module</c> replaced by what they stand for.</summary>
+    /// <summary>The draft's options, with aliases and a registry image replaced by what they stand for.</summary>
     internal static Dictionary<string, string> OptionsOf(ActivityDraft draft)
     {
         bool hasAliases = s_aliasPlugins.Contains(draft.Plugin);
-        bool isConda = draft.Options.TryGetValue(CondaAlias, out string? conda) && (EnvironmentOptions.IsCondaFile(conda)
+        string conda = draft.Options.GetValueOrDefault(CondaAlias, "");
+        bool isConda = EnvironmentOptions.IsCondaFile(conda)
             ? hasAliases || s_pythonPlugins.Contains(draft.Plugin)
-            : hasAliases && conda.AsSpan().ContainsAny("=<>: "));
+            : hasAliases && conda.AsSpan().ContainsAny("=<>: ");
+
+        // An input that begins like this is a file of an agent called 'docker'.
+        string image = draft.Options.GetValueOrDefault(CommonOptions.Container, "");
+        bool isInRegistry = image.StartsWith(EnvironmentOptions.RegistryScheme, StringComparison.Ordinal)
+            && !draft.Inputs.Exists(input => input.Input.Reference == image);
         bool isModule = hasAliases && draft.Options.ContainsKey(ModuleAlias);
-        if (!isConda && !isModule)
+        if (!isConda && !isModule && !isInRegistry)
         {
             return draft.Options;
         }
@@ -67,13 +70,18 @@ internal static partial class EnvironmentDraft
         if (isConda && options.Remove(CondaAlias) && !options.ContainsKey(EnvironmentOptions.CondaFile)
             && !options.ContainsKey(EnvironmentOptions.CondaPackages))
         {
-            SetConda(options, [conda!]);
+            SetConda(options, [conda]);
         }
 
         if (isModule && options.Remove(ModuleAlias, out string? modules)
             && !options.ContainsKey(EnvironmentOptions.Modules))
         {
             SetModules(options, [modules]);
+        }
+
+        if (isInRegistry && options.Remove(CommonOptions.Container))
+        {
+            options[EnvironmentOptions.Image] = image;
         }
 
         return options;
@@ -85,7 +93,7 @@ internal static partial class EnvironmentDraft
         List<InputDraft> inputs = [.. draft.Inputs];
         if (OptionsOf(draft).TryGetValue(EnvironmentOptions.CondaFile, out string? file))
         {
-            Add(new Input(file, CondaFilePrefix + Path.GetFileName(file)));
+            Add(new Input(file, EnvironmentOptions.CondaFilePrefix + Path.GetFileName(file)));
         }
 
         if (draft.ReadsImage && draft.Options.TryGetValue(CommonOptions.Container, out string? image)

@@ -1,3 +1,4 @@
+using Swarm.Agent.Execution.Environments;
 using Swarm.Agent.Execution.Isolation;
 using Swarm.Agent.Execution.PluginCalls;
 using Swarm.Plugins;
@@ -56,6 +57,7 @@ internal sealed class SettingCheck(PluginCatalog own)
             objections.AddRange(StreamSupport.Check(plugin, seen));
         }
 
+        objections.AddRange(isComplete ? EnvironmentRules.ProblemsOf(spec, plugin) : []);
         if (isComplete && Container.GetRefusalReason(spec) is { } refusal)
         {
             objections.Add(refusal);
@@ -78,7 +80,14 @@ internal sealed class SettingCheck(PluginCatalog own)
             yield return (".Repeatable()", "a hook runs for each event; remove it");
         }
 
-        if (spec.Options.ContainsKey(CommonOptions.Container))
+        // Release 0.2.0 ran these with any option.
+        if (spec.Plugin is "transfer" or "webhook"
+            && CommonOptions.Without(spec).Options.Keys.FirstOrDefault() is { } option)
+        {
+            yield return ($"the option '{Printable.Of(option, 60)}'", $"plugin '{spec.Plugin}' has none; remove it");
+        }
+
+        if (EnvironmentOptions.HasContainer(spec))
         {
             if (spec.Environment.Keys.FirstOrDefault(Container.IsDefinedByImage) is { } name)
             {

@@ -87,6 +87,12 @@ internal sealed class ActivityRequestHandler(
             string earlier = graph.Settings.ResumeFrom is { } id ? $"the result of campaign {id}" : "an earlier result";
             yield return $"{earlier} was not reused: {Printable.Of(rerun.Figures!.RerunReason, 500)}";
         }
+
+        string environment = history.LastOrDefault(change => change.Figures is not null)?.Figures?.Environment ?? "";
+        foreach (string line in environment.Split('\n', StringSplitOptions.RemoveEmptyEntries))
+        {
+            yield return $"its {Printable.Of(line, line.Length)}";
+        }
     }
 
     // Reports inputs and outputs of an activity that this agent has quarantined as corrupt.

@@ -53,6 +53,7 @@ internal static class ProvenanceEncoder
         {
             RunFigures figures = last.Figures ?? RunFigures.None;
             wire.Reused |= figures.IsReused;
+            wire.Environment = figures.Environment;
             wire.EndedMicros = last.BrokerMicros;
             wire.StartedMicros =
                 Math.Clamp(last.BrokerMicros - figures.KeepMicros - figures.RunMicros, 0, last.BrokerMicros);

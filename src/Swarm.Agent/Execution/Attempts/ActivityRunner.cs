@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Configuration;
+using Swarm.Agent.Execution.Environments;
 using Swarm.Agent.Execution.Isolation;
 using Swarm.Agent.Execution.PluginCalls;
 using Swarm.Agent.Execution.Processes;
@@ -37,6 +38,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
     private readonly ILogger _logger;
     private readonly AgentMailbox _mailbox;
     private readonly RunEnvironment _environment;
+    private readonly EnvironmentResolver _software;
     private readonly WorkspaceRetention _kept;
     private readonly DetachedJobs _detached;
     private readonly InputPrefetcher _prefetcher;
@@ -67,11 +69,13 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         _fabric = fabric;
         _mailbox = mailbox;
         _environment = new RunEnvironment(options, agent);
+        _software = new EnvironmentResolver(processes, fabric);
         _kept = new WorkspaceRetention(options, fabric.Folders, time);
         InputDigests digests = new(fabric.Outside);
         _resume = new ResumeServices(
             digests,
-            new ReuseChecker(fabric, digests, agent, (campaign, token) => GetOwnerError!(campaign, token), time),
+            new ReuseChecker(
+                fabric, digests, _software, agent, (campaign, token) => GetOwnerError!(campaign, token), time),
             (order, token) => CheckpointPeers!(order, token));
         _prefetcher = new InputPrefetcher(fabric, _tasks, _stopToken);
         _detached = new DetachedJobs(fabric.Folders);
@@ -138,6 +142,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
             CheckGenerated = (activities, token) => CheckGenerated(order.Owner, activities, token),
             HasUntriedAgent = token => HasUntriedAgent(order.Activity, token),
             Destinations = Destinations,
+            Software = _software,
             Prefetched = _prefetcher.Take(order.Activity, order.Attempt),
         };
         RunState state = new(run, _stopToken);
@@ -280,6 +285,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         await _stopping.CancelAsync();
         await _tasks.WhenAllAsync();
         _resume.Checker.Dispose();
+        _software.Dispose();
         _stopping.Dispose();
     }
 

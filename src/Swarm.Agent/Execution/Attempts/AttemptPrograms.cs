@@ -1,5 +1,6 @@
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Execution.Cgroups;
+using Swarm.Agent.Execution.Environments;
 using Swarm.Agent.Execution.Isolation;
 using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Platform;
@@ -19,7 +20,9 @@ internal sealed class AttemptPrograms(
     ProcessRunner runner, ReadOnlyMounts mounts, Workspace workspace, IReadOnlyList<string> hidden)
     : IProcessRunner, IAsyncDisposable
 {
-    private const string ImageFile = "image";
+    /// <summary>The name of an image beside the work folders, where programs cannot replace it.</summary>
+    internal const string ImageFile = "image";
+
     private const string InputFile = "stdin";
 
     private readonly Lock _gate = new();
@@ -49,6 +52,15 @@ internal sealed class AttemptPrograms(
 
     /// <summary>How many threads each of them should start.</summary>
     internal int Threads { get; init; } = 1;
+
+    /// <summary>The secrets that they get.</summary>
+    internal AttemptSecrets Secrets { get; init; } = AttemptSecrets.None;
+
+    /// <summary>The archive of their registry image; null for none.</summary>
+    internal StagedInput? PulledImage { get; init; }
+
+    /// <summary>The folder of their conda environment, which a sandbox has to show; null for none.</summary>
+    internal string? CondaFolder { get; init; }
 
     /// <summary>The variables that show their GPUs. A batch system assigns those of its jobs itself.</summary>
     internal IEnumerable<KeyValuePair<string, string>> GpuVariables =>
@@ -87,16 +99,17 @@ internal sealed class AttemptPrograms(
             return CheckExternalIsolation(spec);
         }
 
-        if (spec.Options.TryGetValue(CommonOptions.Container, out string? image))
+        if (EnvironmentOptions.HasContainer(spec))
         {
             DataRef? reference = CommonOptions.ImageOf(spec);
-            if (inputs.FirstOrDefault(input => input.Ref == reference) is not { } found)
+            if ((PulledImage ?? inputs.FirstOrDefault(input => input.Ref == reference)) is not { } found)
             {
+                string image = spec.Options.GetValueOrDefault(CommonOptions.Container, "");
                 return new PluginOutcome(ErrorCode.PluginRefused, Container.DescribeMissing(image));
             }
 
             _container = await Container.ChooseAsync(
-                runner, workspace, IsExternal ? SetAside(found) : found, cancellationToken);
+                runner, workspace, IsExternal && PulledImage is null ? SetAside(found) : found, cancellationToken);
             string? refused = IsExternal
                 ? await _container.CheckAsync(cancellationToken) : await _container.PrepareAsync(cancellationToken);
             if (refused is null && !IsExternal
@@ -118,6 +131,11 @@ internal sealed class AttemptPrograms(
         }
 
         IsSandboxed = Options.Sandbox == SandboxUse.Always || isRequested;
+        if (IsSandboxed && CondaFolder is not null)
+        {
+            workspace.Mounts.Add(new InputMount(CondaFolder, CondaFolder));
+        }
+
         if (IsSandboxed && NeedsNetwork && !IsExternal)
         {
             _network = await SandboxNetwork.StartAsync(runner, workspace, cancellationToken);
@@ -136,15 +154,17 @@ internal sealed class AttemptPrograms(
     internal (Enclosure? Enclosure, IReadOnlyDictionary<string, string> Environment) EncloseExternal(
         IReadOnlyDictionary<string, string> environment)
     {
-        if (!IsExternal || (_container is null && !IsSandboxed))
+        if (!IsExternal || (_container is null && !IsSandboxed && Secrets.IsEmpty))
         {
             return (null, environment);
         }
 
         (string script, IReadOnlyDictionary<string, string> seen) = _container is { } container
             ? container.ScriptOf(environment)
-            : Sandbox.ScriptOf(environment, hidden, workspace, Options);
-        script = (_container is null ? "" : EnclosedWriters.ForJob(workspace)) + script;
+            : IsSandboxed ? Sandbox.ScriptOf(environment, hidden, workspace, Options)
+            : ("exec \"$@\"", environment);
+        script = (Secrets.IsEmpty ? "" : AttemptSecrets.ScriptOf(workspace))
+            + (_container is null ? "" : EnclosedWriters.ForJob(workspace)) + script;
         Enclosure enclosure = new(JobEnclosure.Write(workspace, script), _container is { IsOutsideProcessTree: true })
         {
             IsRequired = Options.Sandbox == SandboxUse.Always,
@@ -222,7 +242,7 @@ internal sealed class AttemptPrograms(
 
     // The plugin cannot isolate its programs, so refuse rather than silently run them without isolation.
     private PluginOutcome? CheckExternalIsolation(ActivitySpec spec) =>
-        spec.Options.ContainsKey(CommonOptions.Container) || spec.Options.ContainsKey(CommonOptions.Sandbox)
+        EnvironmentOptions.HasContainer(spec) || spec.Options.ContainsKey(CommonOptions.Sandbox)
             ? new PluginOutcome(
                 ErrorCode.PluginRefused,
                 $"plugin '{Printable.Of(spec.Plugin)}' supports neither sandboxes nor containers; start one in the "
@@ -236,6 +256,7 @@ internal sealed class AttemptPrograms(
     /// <inheritdoc/>
     public async ValueTask<ProcessResult> RunAsync(ProcessSpec process, CancellationToken cancellationToken)
     {
+        process = IsExternal ? process : Secrets.AddTo(process);
         Confinement confinement;
         lock (_gate)
         {

@@ -1,4 +1,6 @@
+using System.Text;
 using Microsoft.Extensions.Logging;
+using Swarm.Agent.Execution.Environments;
 using Swarm.Agent.Execution.Isolation;
 using Swarm.Agent.Execution.PluginCalls;
 using Swarm.Agent.Execution.Processes;
@@ -36,6 +38,7 @@ internal sealed class AttemptRun(
 {
     private const int MaxReasonLength = 300;
     private const int MaxWarningLength = 400;
+    private const string EnvironmentFile = "environment";
 
     private RunFigures _figures = RunFigures.None;
     private Provenance? _generatedFrom;
@@ -43,6 +46,8 @@ internal sealed class AttemptRun(
     private RunProgress _progress = null!;
     private StagedDigests _digests = StagedDigests.None;
     private Checkpointer? _checkpointer;
+    private ResolvedEnvironment _software = ResolvedEnvironment.None;
+    private AttemptSecrets _secrets = AttemptSecrets.None;
     private string _startNote = "";
     private (string OfPlugin, string OfPrograms) _warnings = ("", "");
     private bool _hasProgramStarted;
@@ -90,6 +95,9 @@ internal sealed class AttemptRun(
 
     /// <summary>Whether another agent could run the activity and has not failed at it yet.</summary>
     internal required Func<CancellationToken, Task<bool>> HasUntriedAgent { get; init; }
+
+    /// <summary>Provides its modules, conda environment and registry image.</summary>
+    internal required EnvironmentResolver Software { get; init; }
 
     /// <summary>Compares its destinations with those of other agents' activities; null if there are none.</summary>
     internal DestinationGuard? Destinations { get; init; }
@@ -172,7 +180,8 @@ internal sealed class AttemptRun(
             return Failed(ErrorCode.PluginRefused, $"agent '{agent}' has no plugin '{order.Spec.Plugin}'");
         }
 
-        _progress = new RunProgress(advance, plugin.WaitsElsewhere, time, cancellationToken);
+        _progress = new RunProgress(
+            (state, note) => advance(state, _secrets.Mask(note)), plugin.WaitsElsewhere, time, cancellationToken);
         try
         {
             if (order.Spec is { Expansion: not null }
@@ -261,6 +270,26 @@ internal sealed class AttemptRun(
         CancellationToken cancellationToken)
     {
         _hasProgramStarted = true;
+        try
+        {
+            return await RunWithCheckpointsAsync(plugin, context, workspace, handle, cancellationToken);
+        }
+        finally
+        {
+            if (plugin.WaitsElsewhere && !HasDetached)
+            {
+                _secrets.EndJob(workspace, Workspace);
+            }
+        }
+    }
+
+    private async ValueTask<PluginOutcome?> RunWithCheckpointsAsync(
+        IActivityPlugin plugin,
+        ActivityContext context,
+        Workspace workspace,
+        string? handle,
+        CancellationToken cancellationToken)
+    {
         if (_checkpointer is null)
         {
             return await PluginCall.RunInTimeAsync(plugin, context, _progress, handle, cancellationToken);
@@ -305,8 +334,14 @@ internal sealed class AttemptRun(
         IActivityPlugin plugin, Func<ActivityState, string, ValueTask> advance, CancellationToken cancellationToken)
     {
         ActivitySpec spec = order.Spec;
+        if (EnvironmentRules.ProblemsOf(spec, plugin).FirstOrDefault() is { } problem)
+        {
+            return Failed(ErrorCode.PluginRefused, problem);
+        }
+
+        _secrets = AttemptSecrets.Of(order, processes.Options);
         if (spec.Inputs.Count > 0 || spec.Outputs.Count > 0 || plugin.NeedsFolder(spec)
-            || spec.Checkpoint is not null)
+            || spec.Checkpoint is not null || EnvironmentOptions.AreUsedBy(spec))
         {
             Workspace.Create();
             fabric.CheckDestinations(Workspace);
@@ -333,7 +368,9 @@ internal sealed class AttemptRun(
             }
         }
 
-        UseDigests(await StagedDigests.OfAsync(spec, _staging.Plans, resume.Digests, cancellationToken));
+        await (EnvironmentOptions.AreUsedBy(spec) ? ResolveEnvironmentAsync(advance, cancellationToken) : default);
+        UseDigests(
+            await StagedDigests.OfAsync(spec, _staging.Plans, resume.Digests, _software.Identity, cancellationToken));
         if (_checkpointer is not null)
         {
             long start = time.GetTimestamp();
@@ -349,10 +386,54 @@ internal sealed class AttemptRun(
         return null;
     }
 
+    private async ValueTask ResolveEnvironmentAsync(
+        Func<ActivityState, string, ValueTask> advance, CancellationToken cancellationToken)
+    {
+        long start = time.GetTimestamp();
+        _software = await Software.ResolveAsync(
+            Workspace, note => advance(ActivityState.StagingIn, note), cancellationToken);
+        _figures = _figures with
+        {
+            StagingMicros = _figures.StagingMicros + MicrosSince(start),
+            Environment = _software.Description,
+        };
+
+        // The cache is shared by all owners, but the same name may be another secret for each.
+        if (Workspace.ReuseKey is { } key)
+        {
+            Workspace.ReuseKey = Digest.Of(
+                Encoding.UTF8.GetBytes($"{key} {_software.Identity} {(_secrets.IsEmpty ? "" : order.Owner.Name)}"));
+        }
+    }
+
+    private async ValueTask<StagedInput?> StageImageAsync(
+        Func<ActivityState, string, ValueTask> advance, CancellationToken cancellationToken)
+    {
+        if (_software.Image is not { } image)
+        {
+            return null;
+        }
+
+        long start = time.GetTimestamp();
+        (StagedInput archive, long bytes) = await Software.StageImageAsync(
+            image,
+            Workspace,
+            Path.Combine(Workspace.Root, AttemptPrograms.ImageFile),
+            note => advance(ActivityState.StagingIn, note),
+            cancellationToken);
+        _figures = _figures with
+        {
+            StagedBytes = _figures.StagedBytes + bytes,
+            StagingMicros = _figures.StagingMicros + MicrosSince(start),
+        };
+        return archive;
+    }
+
     private async ValueTask<ActivityOutcome?> ExecuteAsync(
         IActivityPlugin plugin, Func<ActivityState, string, ValueTask> advance, CancellationToken cancellationToken)
     {
-        await using AttemptPrograms programs = ProgramsOf(Workspace, plugin);
+        await using AttemptPrograms programs =
+            ProgramsOf(Workspace, plugin, _secrets, await StageImageAsync(advance, cancellationToken));
         await using LogTruncator? cap = CapOf(Workspace, plugin);
         if (await programs.EncloseAsync(_staging.Inputs, cancellationToken) is { } refusal)
         {
@@ -363,11 +444,16 @@ internal sealed class AttemptRun(
         PluginOutcome outcome = await PluginCall.PrepareAsync(plugin, context, cancellationToken);
         if (!outcome.IsDone)
         {
-            return Failed(outcome.Code, outcome.Message);
+            return Failed(outcome.Code, _secrets.Mask(outcome.Message));
         }
 
         await advance(plugin.WaitsElsewhere ? ActivityState.StagingIn : ActivityState.Running, _startNote);
         _progress.Restart();
+        if (plugin.WaitsElsewhere)
+        {
+            _secrets.BeginJob(Workspace);
+        }
+
         outcome = (await RunPluginAsync(plugin, context, Workspace, null, cancellationToken))!;
         return Evaluate(outcome, programs);
     }
@@ -378,9 +464,13 @@ internal sealed class AttemptRun(
         IActivityPlugin plugin, DetachedJobs.Job detached, CancellationToken cancellationToken)
     {
         PluginOutcome? outcome = null;
-        await using AttemptPrograms programs = ProgramsOf(Workspace, plugin);
-        await using LogTruncator? cap = CapOf(Workspace, plugin);
         Workspace old = new(fabric.Folders, order with { Attempt = detached.Attempt }, Workspace.Pins);
+
+        // A job already has its secrets, which are needed here only to mask its output.
+        _secrets = plugin.WaitsElsewhere ? AttemptSecrets.OfJob(old) : AttemptSecrets.Of(order, processes.Options);
+        await using AttemptPrograms programs =
+            ProgramsOf(Workspace, plugin, plugin.WaitsElsewhere ? AttemptSecrets.None : _secrets, null);
+        await using LogTruncator? cap = CapOf(_secrets.IsEmpty ? Workspace : old, plugin);
 
         // An external job already has its sandbox or container.
         if (detached.Run.Matches(order)
@@ -390,6 +480,11 @@ internal sealed class AttemptRun(
             FileCalls.TryLink(old.ErrorLog, Workspace.ErrorLog);
             ActivityContext context = ContextOf(old, [], programs);
             UseDigests(StagedDigests.Read(old.Root));
+            string resolved = Path.Combine(old.Root, EnvironmentFile);
+            _figures = _figures with
+            {
+                Environment = File.Exists(resolved) ? await File.ReadAllTextAsync(resolved, cancellationToken) : "",
+            };
             bool isLost = false;
             try
             {
@@ -432,24 +527,31 @@ internal sealed class AttemptRun(
         return (true, Evaluate(outcome, programs));
     }
 
-    private AttemptPrograms ProgramsOf(Workspace workspace, IActivityPlugin plugin) =>
+    private AttemptPrograms ProgramsOf(
+        Workspace workspace, IActivityPlugin plugin, AttemptSecrets secrets, StagedInput? pulledImage) =>
         new(processes, mounts, workspace, [.. hiddenPaths, fabric.Folders.Root])
         {
             IsExternal = plugin.WaitsElsewhere,
             IsExternallyEnclosed = plugin.EnclosesElsewhere,
             NeedsNetwork = plugin.ProgramsTalk,
+            Secrets = secrets,
+            PulledImage = pulledImage,
+            CondaFolder = _software.CondaFolder,
             Threads = plugin.ThreadsPerProgram(workspace.Order.Spec),
         };
 
-    private LogTruncator? CapOf(Workspace workspace, IActivityPlugin plugin) => plugin.WaitsElsewhere
-        ? new LogTruncator(processes.Options.MaxLogBytes, time, workspace.OutputLog, workspace.ErrorLog) : null;
+    private LogTruncator? CapOf(Workspace workspace, IActivityPlugin plugin) =>
+        plugin.WaitsElsewhere && AttemptSecrets.JobLogsOf(workspace) is var (output, error)
+            ? new LogTruncator(processes.Options.MaxLogBytes, time, output, error) : null;
 
     private ActivityContext ContextOf(
         Workspace workspace, IReadOnlyList<StagedInput> inputs, AttemptPrograms programs)
     {
         ArgumentExpansion expansion = new(workspace, inputs);
-        (Enclosure? enclosure, IReadOnlyDictionary<string, string> variables) =
-            programs.EncloseExternal(environment.Of(workspace, programs.Threads, programs.GpuVariables));
+        (Enclosure? enclosure, IReadOnlyDictionary<string, string> variables) = programs.EncloseExternal(
+            environment.Of(workspace, programs.Threads, programs.GpuVariables, _software.Variables));
+        (string outputLog, string errorLog) =
+            programs.IsExternal ? AttemptSecrets.JobLogsOf(workspace) : (workspace.OutputLog, workspace.ErrorLog);
         return new ActivityContext
         {
             Id = order.Activity,
@@ -464,8 +566,9 @@ internal sealed class AttemptRun(
             Environment = variables,
             Enclosure = enclosure,
             StandardInputPath = programs.StandardInputPath,
-            OutputLogPath = workspace.OutputLog,
-            ErrorLogPath = workspace.ErrorLog,
+            OutputLogPath = outputLog,
+            ErrorLogPath = errorLog,
+            HasOwnPath = _software.Variables.Count > 0,
             Processes = programs,
             HasNetwork = !programs.IsSandboxed,
             Time = time,
@@ -488,6 +591,11 @@ internal sealed class AttemptRun(
             {
                 _digests.Write(folder);
             }
+
+            if (_software.Description.Length > 0)
+            {
+                File.WriteAllText(Path.Combine(folder, EnvironmentFile), _software.Description);
+            }
         }
         else
         {
@@ -498,6 +606,15 @@ internal sealed class AttemptRun(
     private ActivityOutcome.Failed? Evaluate(PluginOutcome outcome, AttemptPrograms programs)
     {
         outcome = programs.Explain(outcome);
+        if (!_secrets.IsEmpty)
+        {
+            outcome = outcome with
+            {
+                Message = _secrets.Mask(outcome.Message),
+                Warning = _secrets.Mask(outcome.Warning),
+            };
+        }
+
         _figures = _figures with
         {
             RunMicros = MicrosSince(_progress.Since),
@@ -568,7 +685,10 @@ internal sealed class AttemptRun(
         if (_warnings is not ("", ""))
         {
             Workspace.ReuseKey = null;
-            _digests = _digests with { Provenance = _digests.Provenance is { } run ? run with { Host = null } : null };
+            if (order.Spec.IsRepeatable && _digests.Provenance is { } run)
+            {
+                _digests = _digests with { Provenance = run with { Host = null } };
+            }
         }
 
         long start = time.GetTimestamp();

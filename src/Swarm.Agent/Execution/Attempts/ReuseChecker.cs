@@ -1,3 +1,4 @@
+using Swarm.Agent.Execution.Environments;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Staging;
 using Swarm.Agent.Staging.Inputs;
@@ -16,6 +17,7 @@ namespace Swarm.Agent.Execution.Attempts;
 internal sealed class ReuseChecker(
     DataFabric fabric,
     InputDigests digests,
+    EnvironmentResolver environments,
     AgentId agent,
     Func<CampaignId, CancellationToken, Task<string?>> getOwnerError,
     TimeProvider time) : IDisposable
@@ -34,10 +36,12 @@ internal sealed class ReuseChecker(
         await _slots.WaitAsync(cancellationToken);
         long start = time.GetTimestamp();
         TransferTracker transfers = new(announce);
+        ResolvedEnvironment environment = ResolvedEnvironment.None;
         string? reason;
         try
         {
-            reason = await CheckOwnerAndHostAsync(workspace.Order.Spec, candidate, cancellationToken)
+            environment = await environments.ResolveAsync(workspace, _ => announce(), cancellationToken);
+            reason = await CheckOwnerAndHostAsync(workspace.Order.Spec, candidate, environment, cancellationToken)
                 ?? await FindChangedInputAsync(workspace, candidate, transfers, cancellationToken)
                 ?? await AdoptAsync(workspace, candidate, transfers, cancellationToken);
         }
@@ -59,12 +63,16 @@ internal sealed class ReuseChecker(
         long micros = (long)time.GetElapsedTime(start).TotalMicroseconds;
         return reason is null
             ? new ActivityOutcome.Succeeded(
-                candidate.Outputs, new RunFigures(transfers.Bytes, micros) { IsReused = true })
+                candidate.Outputs,
+                new RunFigures(transfers.Bytes, micros) { IsReused = true, Environment = environment.Description })
             : new ActivityOutcome.Released(ErrorCode.InputMissing, Printable.Of(reason, 500));
     }
 
     private async Task<string?> CheckOwnerAndHostAsync(
-        ActivitySpec spec, ReuseCandidate candidate, CancellationToken cancellationToken)
+        ActivitySpec spec,
+        ReuseCandidate candidate,
+        ResolvedEnvironment environment,
+        CancellationToken cancellationToken)
     {
         if (await getOwnerError(candidate.Activity.Campaign, cancellationToken) is { } error)
         {
@@ -74,7 +82,10 @@ internal sealed class ReuseChecker(
         // The log does not ask for this check if it found the result in a resumed campaign.
         if (!candidate.ChecksHost && !spec.IsRepeatable)
         {
-            return null;
+            // The earlier run may have been repeatable.
+            return environment.Identity is not { } identity || candidate.Provenance.Host == identity
+                || candidate.Provenance.Host == InputDigests.HostOf(spec, identity)
+                ? null : "its modules, conda packages or image changed";
         }
 
         if (candidate.Provenance.Host is not { } host)
@@ -82,7 +93,8 @@ internal sealed class ReuseChecker(
             return "its program was not recorded, because the earlier run was not repeatable or had a warning";
         }
 
-        return InputDigests.HostOf(spec) == host ? null : $"its program or environment on {agent} changed";
+        return InputDigests.HostOf(spec, environment.Identity) == host
+            ? null : $"its program or environment on {agent} changed";
     }
 
     private async Task<string?> FindChangedInputAsync(

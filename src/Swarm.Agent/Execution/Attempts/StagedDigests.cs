@@ -15,14 +15,15 @@ internal sealed record StagedDigests(Provenance? Provenance, Digest? AllInputs)
     /// <summary>Nothing is recorded.</summary>
     internal static StagedDigests None { get; } = new(null, null);
 
-    /// <summary>Computes them from the files of each input.</summary>
+    /// <summary>Computes them from the files of each input, and the identity of the environment.</summary>
     internal static async ValueTask<StagedDigests> OfAsync(
         ActivitySpec spec,
         IReadOnlyList<IReadOnlyList<PlannedFile>> plans,
         InputDigests digests,
+        Digest? environment,
         CancellationToken cancellationToken)
     {
-        bool hasProvenance = spec.IsRepeatable || spec.Inputs.Any(Provenance.IsOutside);
+        bool hasProvenance = spec.IsRepeatable || environment is not null || spec.Inputs.Any(Provenance.IsOutside);
         if (!hasProvenance && spec.Checkpoint is null)
         {
             return None;
@@ -33,7 +34,7 @@ internal sealed record StagedDigests(Provenance? Provenance, Digest? AllInputs)
             hasProvenance
                 ? new Provenance(
                     await digests.OfOutsideAsync(spec, outside, cancellationToken),
-                    spec.IsRepeatable ? InputDigests.HostOf(spec) : null)
+                    spec.IsRepeatable ? InputDigests.HostOf(spec, environment) : environment)
                 : null,
             spec.Checkpoint is null
                 ? null : InputDigests.Combine(await digests.OfEachAsync(spec, plans, cancellationToken)));

@@ -35,10 +35,11 @@ internal abstract class Container(
     private static readonly string[] s_jobGpuVariables =
         ["CUDA_DEVICE_ORDER", "HIP_VISIBLE_DEVICES", "GPU_DEVICE_ORDINAL", "ZE_AFFINITY_MASK"];
 
-    /// <summary>The variables that a batch system sets for a job, or a job for its elements.</summary>
+    /// <summary>The variables that a batch system sets for a job, a job for its elements, and its secrets.</summary>
     protected IReadOnlyList<string> JobVariables =>
     [
         "SWARM_ELEMENT", RunEnvironment.JobVariable, "SLURM_*", "LSB_*", "PBS_*", "FLUX_*", "_CONDOR_*",
+        .. EnvironmentOptions.SecretsOf(workspace.Order.Spec).Select(secret => secret.Variable),
         .. GpuPool.Variables.Concat(s_jobGpuVariables)
             .Where(name => !workspace.Order.Spec.Environment.ContainsKey(name)),
     ];
@@ -83,14 +84,15 @@ internal abstract class Container(
     {
         if (!spec.Options.TryGetValue(CommonOptions.Container, out string? image))
         {
-            return null;
+            return EnvironmentOptions.HasContainer(spec) ? CheckVariables(spec) : null;
         }
 
         return CommonOptions.ImageOf(spec) is null ? DescribeMissing(image) : CheckVariables(spec);
     }
 
     internal static string DescribeMissing(string image) =>
-        $"its image '{Printable.Of(DataRef.Redact(image))}' is not one of its inputs; declare it with .Reads(…)";
+        $"its image '{Printable.Of(DataRef.Redact(image))}' is not one of its inputs; declare it with .Reads(…)"
+        + ", or write docker://HOST/NAME:TAG for an image in a registry";
 
     /// <summary>Whether a variable has the image's value, whatever the activity sets.</summary>
     internal static bool IsDefinedByImage(string variable) => s_imageVariables.Contains(variable);

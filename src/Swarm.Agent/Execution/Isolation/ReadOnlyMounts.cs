@@ -35,7 +35,7 @@ internal sealed class ReadOnlyMounts(ProcessRunner runner)
 
         SandboxUse sandbox = runner.Options.Sandbox;
         bool isEnclosed = sandbox == SandboxUse.Always
-            || spec.Options.ContainsKey(CommonOptions.Container) || spec.Options.ContainsKey(CommonOptions.Sandbox);
+            || EnvironmentOptions.HasContainer(spec) || spec.Options.ContainsKey(CommonOptions.Sandbox);
         bool mayMount = !plugin.WaitsElsewhere
             && (isEnclosed || (sandbox != SandboxUse.Never && await WorksAsync(cancellationToken)));
         return new InputSharing(MayLink: !isEnclosed, mayMount);

@@ -114,7 +114,8 @@ internal static class Sandbox
     }
 
     private static IEnumerable<string> HiddenWith(IEnumerable<string> hidden, ExecutionOptions options) =>
-        hidden.Concat(options.SandboxHides).Prepend(Sockets).Prepend(Temporary).Where(path => path.Length > 1);
+        hidden.Concat(options.SandboxHides).Concat(options.SecretFiles)
+            .Prepend(Sockets).Prepend(Temporary).Where(path => path.Length > 1);
 
     // The arguments between the hidden paths and the program, and bubblewrap's environment without the loader
     // variables.
@@ -152,6 +153,7 @@ internal static class Sandbox
         }
     }
 
-    private static bool IsLoaderVariable(string variable) =>
+    /// <summary>Whether a variable makes the C library load code.</summary>
+    internal static bool IsLoaderVariable(string variable) =>
         variable.StartsWith("LD_", StringComparison.Ordinal) || s_loaderVariables.Contains(variable);
 }

@@ -140,8 +140,8 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
         Stack<int> opened = new();
         try
         {
-            (OutputPipe output, int outputEnd) = Open(process.OutputPath, streams.OutputLines, opened);
-            (OutputPipe error, int errorEnd) = Open(process.ErrorPath, streams.ErrorLines, opened);
+            (OutputPipe output, int outputEnd) = Open(process.OutputPath, streams.OutputLines, process, opened);
+            (OutputPipe error, int errorEnd) = Open(process.ErrorPath, streams.ErrorLines, process, opened);
             int pid = 0;
             (int toOutput, int toError) = (EndOf(streams.Output, outputEnd), EndOf(streams.Error, errorEnd));
             refused = confinement.Start(
@@ -170,12 +170,14 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
 
     private static int EndOf(SafeFileHandle? file, int pipe) => file is null ? pipe : (int)file.DangerousGetHandle();
 
-    private (OutputPipe Pipe, int WriteEnd) Open(string? path, LineMatcher? lines, Stack<int> opened)
+    private (OutputPipe Pipe, int WriteEnd) Open(
+        string? path, LineMatcher? lines, ProcessSpec process, Stack<int> opened)
     {
         (int read, int write) = Libc.OpenPipe();
         opened.Push(read);
         opened.Push(write);
-        return (new OutputPipe(read, path, options.MaxLogBytes, TailSizeBytes) { Lines = lines }, write);
+        StreamMask? mask = process.Masked.Count == 0 ? null : new StreamMask(process.Masked);
+        return (new OutputPipe(read, path, options.MaxLogBytes, TailSizeBytes) { Lines = lines, Mask = mask }, write);
     }
 
     // Kill a program that cannot be recorded, because a restarted agent would not find it.

@@ -28,6 +28,9 @@ internal sealed class OutputPipe(int descriptor, string? path, long capBytes, in
     /// <summary>Sees all output, also beyond the cap.</summary>
     internal LineMatcher? Lines { get; init; }
 
+    /// <summary>Hides secrets before anything else sees the output; null if the program has none.</summary>
+    internal StreamMask? Mask { get; init; }
+
     /// <summary>The descriptor to wait on.</summary>
     internal int Descriptor { get; } = descriptor;
 
@@ -35,7 +38,15 @@ internal sealed class OutputPipe(int descriptor, string? path, long capBytes, in
     internal string Tail => _tail.ToString();
 
     /// <inheritdoc/>
-    public void Dispose() => _file?.Dispose();
+    public void Dispose()
+    {
+        if (Mask is not null)
+        {
+            Store(Mask.Finish());
+        }
+
+        _file?.Dispose();
+    }
 
     /// <summary>Reads the available bytes; false at the end of the output.</summary>
     internal bool TryRead(byte[] buffer)
@@ -68,8 +79,15 @@ internal sealed class OutputPipe(int descriptor, string? path, long capBytes, in
     private static bool IsOver() =>
         System.Runtime.InteropServices.Marshal.GetLastPInvokeError() is not (Libc.TryAgain or Libc.Interrupted);
 
-    private void Append(ReadOnlySpan<byte> bytes)
+    private void Append(ReadOnlySpan<byte> bytes) => Store(Mask is null ? bytes : Mask.Pass(bytes));
+
+    private void Store(ReadOnlySpan<byte> bytes)
     {
+        if (bytes.IsEmpty)
+        {
+            return;
+        }
+
         _tail.Add(bytes);
         Lines?.Add(bytes);
         if (_isCut)

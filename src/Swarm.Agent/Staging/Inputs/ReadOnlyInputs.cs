@@ -74,5 +74,5 @@ internal sealed class ReadOnlyInputs(Workspace workspace, IReadOnlyList<IReadOnl
 
     // Container runtimes split a mount's description at these characters.
     private bool IsNameable(string path) =>
-        !workspace.Order.Spec.Options.ContainsKey(CommonOptions.Container) || !path.AsSpan().ContainsAny(':', ',');
+        !EnvironmentOptions.HasContainer(workspace.Order.Spec) || !path.AsSpan().ContainsAny(':', ',');
 }

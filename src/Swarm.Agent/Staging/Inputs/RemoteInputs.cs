@@ -44,6 +44,39 @@ internal sealed class RemoteInputs(
         return [.. outcome.Files.Select(file => Plan(file, input))];
     }
 
+    /// <summary>Pins a content that the owner may have by its digest alone, and fetches it from a peer.</summary>
+    /// <returns>Whether it is in the store now.</returns>
+    internal async Task<bool> TryFetchAsync(Digest digest, CancellationToken cancellationToken) =>
+        MayFindByDigest && remote.Protected.Allows(digest, ProtectedContent.ScopeOf(owner))
+        && await FindAsync(digest, ActivityInput.Of(new DataRef.Relative("content")), cancellationToken) is not null;
+
+    /// <summary>The same for a content to which the owner's credentials are known to give access.</summary>
+    internal async Task<bool> TryFetchGrantedAsync(Digest digest, long sizeBytes, CancellationToken cancellationToken)
+    {
+        pins.Pin(digest);
+        if (store.SizeOf(digest) is not null)
+        {
+            return true;
+        }
+
+        remote.Protected.Add(digest, ProtectedContent.ScopeOf(owner));
+        FetchOutcome outcome = await fetcher.FetchAsync(digest, sizeBytes, campaign, cancellationToken);
+        travel.Add(outcome.Moved.Claim());
+        return outcome.Succeeded;
+    }
+
+    /// <summary>Stores and pins a file that was downloaded for the owner, with credentials or without.</summary>
+    internal async Task<Digest> AddAsync(string path, bool isProtected, CancellationToken cancellationToken)
+    {
+        Digest digest = (await store.ImportFileAsync(path, pins, cancellationToken)).Digest;
+        if (isProtected)
+        {
+            remote.Protected.Add(digest, ProtectedContent.ScopeOf(owner));
+        }
+
+        return digest;
+    }
+
     private PlannedFile Plan(OutputFile file, ActivityInput input)
     {
         pins.Pin(file.Digest);

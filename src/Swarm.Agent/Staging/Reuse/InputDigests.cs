@@ -19,8 +19,13 @@ internal sealed class InputDigests(FileDigestCache shared)
     private readonly FileDigestCache _private = new();
 
     /// <summary>A digest of the programs and variables that an activity finds on this host.</summary>
-    internal static Digest HostOf(ActivitySpec spec) =>
-        Digest.Of(Encoding.UTF8.GetBytes(string.Join('\0', HostFingerprint.Of(spec))));
+    /// <param name="spec">The activity.</param>
+    /// <param name="environment">The identity of its modules, conda packages or image; null for none.</param>
+    internal static Digest HostOf(ActivitySpec spec, Digest? environment)
+    {
+        Digest host = Digest.Of(Encoding.UTF8.GetBytes(string.Join('\0', HostFingerprint.Of(spec))));
+        return environment is { } identity ? Combine([host, identity]) : host;
+    }
 
     /// <summary>One digest of several.</summary>
     internal static Digest Combine(IEnumerable<Digest> digests) =>

@@ -985,6 +985,11 @@ internal sealed partial class CampaignLedger
             ? null : campaign.Activities[index].Holder.Agent;
         RunFigures? figures = reason.Figures is { IsReused: false } ran
             && campaign.RerunReason(index) is { Length: > 0 } why ? ran with { RerunReason = why } : reason.Figures;
+        if (figures is { Environment.Length: > 0 } && _protocol < ProtocolVersion.Pipelines)
+        {
+            figures = figures with { Environment = "" };
+        }
+
         applied.Changes.Add(new CampaignChange(
             campaign.Graph.Id,
             campaign.LastChange,

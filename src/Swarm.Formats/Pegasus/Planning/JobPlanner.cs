@@ -82,6 +82,10 @@ internal sealed class JobPlanner(ImportContext context, WorkflowScope scope)
                 Options = new Dictionary<string, string> { [CommonOptions.Container] = image.ToString() },
             };
         }
+        else if (program.RegistryImage is { } url)
+        {
+            activity = activity with { Options = new Dictionary<string, string> { [EnvironmentOptions.Image] = url } };
+        }
 
         activity = outputs.ApplyTo(command.ApplyTo(activity), job.At, context.Diagnostics);
         return ProfileMapping.Apply(activity, annotations.Profiles, scope.RootName);

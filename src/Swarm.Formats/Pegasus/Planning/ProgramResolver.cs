@@ -14,7 +14,7 @@ internal sealed class ProgramResolver(ImportContext context, CatalogSet catalogs
 
     private const string ImageFolder = BundledFiles.PrivateFolder + "/images";
 
-    private static readonly string[] s_registries = ["docker:", "shub:", "library:", "oras:", "shifter:"];
+    private static readonly string[] s_registries = ["shub:", "library:", "oras:", "shifter:"];
 
     private readonly Dictionary<(TransformationName, string? Site, string? Pfn), ResolvedProgram[]> _choices = [];
 
@@ -152,6 +152,7 @@ internal sealed class ProgramResolver(ImportContext context, CatalogSet catalogs
         AddFiles(program, site, inputs);
         Annotations annotations = entry.Annotations;
         DataRef? image = null;
+        string? registryImage = null;
         if (entry.Container is { } name)
         {
             if (catalogs.FindContainer(name) is not { } container)
@@ -162,7 +163,13 @@ internal sealed class ProgramResolver(ImportContext context, CatalogSet catalogs
             }
 
             annotations = annotations.Over(container.Annotations);
-            if (ImageOf(container) is { } input)
+            string url = container.Image.Copies[0].Pfn;
+            if (ArchiveOf(container, context.Options) is null
+                && url.StartsWith(EnvironmentOptions.RegistryScheme, StringComparison.Ordinal))
+            {
+                registryImage = url;
+            }
+            else if (ImageOf(container) is { } input)
             {
                 inputs.Add(input);
                 image = input.Ref;
@@ -177,7 +184,10 @@ internal sealed class ProgramResolver(ImportContext context, CatalogSet catalogs
             inputs,
             image,
             context.Options.Sites.GetValueOrDefault(site, Placement.Anywhere),
-            annotations.Over(Annotations.None with { Profiles = catalogs.ProfilesOf(site) }));
+            annotations.Over(Annotations.None with { Profiles = catalogs.ProfilesOf(site) }))
+        {
+            RegistryImage = registryImage,
+        };
     }
 
     private void AddFiles(Transformation main, string site, List<ActivityInput> inputs)
@@ -221,7 +231,7 @@ internal sealed class ProgramResolver(ImportContext context, CatalogSet catalogs
         {
             Diagnostics.Error(
                 image.At,
-                $"there is no archive of the image {Diagnostics.Quote(url)}, and agents do not pull from registries",
+                $"there is no archive of the image {Diagnostics.Quote(url)}, and agents pull only docker:// images",
                 "save it with 'podman save' or 'apptainer pull', and add --image "
                 + Printable.Of(ShellWords.Quote(container.Name + "=FILE")));
             return null;

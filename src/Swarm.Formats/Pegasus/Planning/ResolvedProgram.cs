@@ -10,4 +10,8 @@ namespace Swarm.Formats.Pegasus.Planning;
 /// <param name="Placement">The agents that stand for the site.</param>
 /// <param name="Annotations">Those of the transformation, its container and the site.</param>
 internal sealed record ResolvedProgram(
-    string Path, IReadOnlyList<ActivityInput> Inputs, DataRef? Image, Placement Placement, Annotations Annotations);
+    string Path, IReadOnlyList<ActivityInput> Inputs, DataRef? Image, Placement Placement, Annotations Annotations)
+{
+    /// <summary>The <c>docker://</c> reference of its image, if agents have to pull that.</summary>
+    internal string? RegistryImage { get; init; }
+}

@@ -154,7 +154,10 @@ public sealed class PegasusPlanningTests : IDisposable
               containers: [{name: box, type: docker, image: 'docker:///me/box:1', profiles: {env: {IN: box}}}]
             jobs: [{id: a, namespace: n, name: main}]
             """;
-        _folder.AssertErrors(Workflow, "workflow.yml:9: there is no archive of the image 'docker:///me/box:1'");
+        Assert.Equal("docker:///me/box:1", _folder.Import(Workflow).Activities[0].Options[EnvironmentOptions.Image]);
+        _folder.AssertErrors(
+            Workflow.Replace("docker:///", "shub://", StringComparison.Ordinal),
+            "workflow.yml:9: there is no archive of the image 'shub://me/box:1'");
 
         _folder.Options = new()
         {

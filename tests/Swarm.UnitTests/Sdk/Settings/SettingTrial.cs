@@ -30,7 +30,8 @@ internal sealed class SettingTrial
     private static readonly SettingCheck s_check = new(new PluginCatalog([]));
 
     private static readonly Capabilities s_offer = new(
-        ["shell", "map", "slurm", "lsf", Expansion.Plugin], ["gpu"], [], new Resources(4000, 1L << 32, 1), 1000);
+        ["shell", "map", "slurm", "lsf", Expansion.Plugin, "conda", "modules", "registry"], ["gpu"], [],
+        new Resources(4000, 1L << 32, 1), 1000);
 
     private readonly LogBuilder _log = new();
     private readonly CoreQueries _queries;

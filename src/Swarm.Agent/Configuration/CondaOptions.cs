@@ -1,0 +1,13 @@
+namespace Swarm.Agent.Configuration;
+
+/// <summary>How the agent builds conda environments.</summary>
+public sealed record CondaOptions
+{
+    /// <summary>The path of micromamba, mamba or conda. Default: the first of these on PATH.</summary>
+    public string? Program { get; init; }
+
+    /// <summary>
+    /// The channels for a list of packages, and for a file that names none, as names or URLs. Default: conda-forge.
+    /// </summary>
+    public IReadOnlyList<string> Channels { get; init; } = [];
+}

@@ -1,0 +1,129 @@
+using Swarm.Agent.Execution.Processes;
+using Swarm.Agent.Platform;
+using Swarm.Plugins;
+
+namespace Swarm.Agent.Execution.Environments;
+
+/// <summary>
+/// Builds each conda environment once, one at a time because they share a package cache. An environment cannot be
+/// moved, so it is built in place and counts only when its mark has been written.
+/// </summary>
+internal sealed class CondaBuilder(ProcessRunner runner, AgentFolders folders) : IDisposable
+{
+    private const int MaxRemembered = 1000;
+    private const string MarkSuffix = ".complete";
+
+    private static readonly TimeSpan s_buildLimit = TimeSpan.FromHours(4);
+    private static readonly TimeSpan s_maxIdle = TimeSpan.FromDays(90);
+
+    private readonly SharedWork<string, CondaPrefix> _built = new(MaxRemembered);
+
+    /// <inheritdoc/>
+    public void Dispose() => _built.Dispose();
+
+    /// <summary>The environment, which is built first if necessary.</summary>
+    /// <param name="request">What it consists of.</param>
+    /// <param name="announce">Called if the attempt has to wait for a build.</param>
+    /// <param name="cancellationToken">Ends the build.</param>
+    /// <exception cref="SwarmException">It cannot be built.</exception>
+    internal async Task<CondaPrefix> GetAsync(
+        CondaRequest request, Func<ValueTask> announce, CancellationToken cancellationToken)
+    {
+        if (EnvironmentTools.GetCondaProblem(runner.Options) is { } problem)
+        {
+            throw new SwarmException(ErrorCode.PluginRefused, problem);
+        }
+
+        string folder = Path.Combine(folders.Environments, request.Key);
+        await (TryUse(folder) ? ValueTask.CompletedTask : announce());
+        return await _built.GetAsync(folder, _ => TryUse(folder), MakeAsync, cancellationToken);
+
+        async Task<CondaPrefix> MakeAsync()
+        {
+            await (TryUse(folder) ? Task.CompletedTask : BuildAsync(request, folder, cancellationToken));
+            return CondaPrefix.Read(folder);
+        }
+    }
+
+    // The time of the mark is that of the last use.
+    private bool TryUse(string folder)
+    {
+        if (!File.Exists(folder + MarkSuffix) || !Directory.Exists(folder))
+        {
+            return false;
+        }
+
+        File.SetLastWriteTimeUtc(folder + MarkSuffix, runner.Time.GetUtcNow().UtcDateTime);
+        return true;
+    }
+
+    private async Task BuildAsync(CondaRequest request, string folder, CancellationToken cancellationToken)
+    {
+        string source = Path.Combine(folders.Environments, "source");
+        Directory.CreateDirectory(folders.Environments);
+        RemoveIdle();
+        Remove(folder);
+        FolderRemoval.Remove(source);
+        Directory.CreateDirectory(source);
+        try
+        {
+            if (request.FileName.Length > 0)
+            {
+                await File.WriteAllTextAsync(Path.Combine(source, request.FileName), request.Text, cancellationToken);
+            }
+
+            string tool = EnvironmentTools.FindConda(runner.Options) ?? "conda";
+            ProcessSpec build = new()
+            {
+                FileName = tool,
+                Arguments = request.ArgumentsFor(tool, folder),
+                WorkingDirectory = source,
+                Environment = VariablesFor(request),
+                TimeLimit = s_buildLimit,
+            };
+            EnvironmentTools.Require(
+                await runner.RunAsync(build, cancellationToken),
+                $"{Path.GetFileName(tool)} cannot build its environment; check the packages and their channels");
+
+            // The mark must not reach the disk before the files do.
+            await runner.RunAsync(build with { FileName = "sync", Arguments = ["-f", folder] }, cancellationToken);
+            DurableFile.Replace(folder + MarkSuffix, "");
+        }
+        catch
+        {
+            Remove(folder);
+            throw;
+        }
+    }
+
+    private static void Remove(string folder)
+    {
+        File.Delete(folder + MarkSuffix);
+        FolderRemoval.Remove(folder);
+    }
+
+    private void RemoveIdle()
+    {
+        foreach (string mark in Directory.GetFiles(folders.Environments, "*" + MarkSuffix)
+            .Where(mark => runner.Time.GetUtcNow().UtcDateTime - File.GetLastWriteTimeUtc(mark) > s_maxIdle))
+        {
+            Remove(mark[..^MarkSuffix.Length]);
+        }
+    }
+
+    private Dictionary<string, string> VariablesFor(CondaRequest request)
+    {
+        Dictionary<string, string> variables = EnvironmentTools.NetworkVariables(runner.Options);
+        variables["MAMBA_ROOT_PREFIX"] = Path.Combine(folders.Environments, "cache");
+        variables["CONDA_PKGS_DIRS"] = Path.Combine(folders.Environments, "cache", "pkgs");
+        variables["CONDA_REGISTER_ENVS"] = "false";
+        variables["CONDA_NOTIFY_OUTDATED_CONDA"] = "false";
+        variables["CONDA_NUMBER_CHANNEL_NOTICES"] = "0";
+        if (request.Channels.Count > 0)
+        {
+            variables["CONDA_CHANNELS"] = string.Join(',', request.Channels);
+        }
+
+        return variables;
+    }
+}

@@ -1,0 +1,101 @@
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Programs;
+using Swarm.Plugins;
+
+namespace Swarm.Agent.Execution.Environments;
+
+/// <summary>Finds and runs the programs that provide environments: conda, a module system and skopeo.</summary>
+internal static class EnvironmentTools
+{
+    /// <summary>The shell that loads modules and activates conda environments.</summary>
+    internal const string Bash = "/bin/bash";
+
+    private const string Profiles = "/etc/profile.d";
+    private const int MaxLines = 10;
+    private const int MaxLineLength = 200;
+
+    private static readonly string[] s_network =
+    [
+        "http_proxy", "https_proxy", "no_proxy", "HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY", "SSL_CERT_FILE",
+        "SSL_CERT_DIR", "REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE", "CONDARC", "MAMBARC", "CONDA_SSL_VERIFY",
+        "MAMBA_SSL_VERIFY",
+    ];
+
+    /// <summary>The variables of a tool that downloads.</summary>
+    internal static Dictionary<string, string> NetworkVariables(ExecutionOptions options) =>
+        RunEnvironment.Read(options, s_network);
+
+    /// <summary>The path of micromamba, mamba or conda; null if there is none.</summary>
+    /// <remarks>In an interactive shell they are functions, and only the variables name the programs.</remarks>
+    internal static string? FindConda(ExecutionOptions options) => options.Conda.Program is { Length: > 0 } named
+        ? Find(named, options)
+        : Find("micromamba", options) ?? Find(Environment.GetEnvironmentVariable("MAMBA_EXE"), options)
+            ?? Find("mamba", options) ?? Find("conda", options)
+            ?? Find(Environment.GetEnvironmentVariable("CONDA_EXE"), options);
+
+    /// <summary>The shell file that defines the command <c>module</c>; null if there is none.</summary>
+    internal static string? FindModuleSetup(ExecutionOptions options)
+    {
+        if ((options.Modules.Home ?? Environment.GetEnvironmentVariable("MODULESHOME")) is { Length: > 0 } home)
+        {
+            string setup = Path.Combine(home, "init", "bash");
+            return File.Exists(setup) ? setup : null;
+        }
+
+        bool isInProfile = Directory.Exists(Profiles) && Directory.EnumerateFiles(Profiles, "*.sh")
+            .Select(file => Path.GetFileName(file))
+            .Any(name => name.Contains("lmod", StringComparison.OrdinalIgnoreCase)
+                || name.Contains("module", StringComparison.OrdinalIgnoreCase));
+        return isInProfile ? "/etc/profile" : null;
+    }
+
+    /// <summary>The path of skopeo; null if there is none.</summary>
+    internal static string? FindSkopeo(ExecutionOptions options) => Find("skopeo", options);
+
+    /// <summary>Why the agent cannot build conda environments; null if it can.</summary>
+    internal static string? GetCondaProblem(ExecutionOptions options)
+    {
+        if (options.Sandbox == SandboxUse.Always)
+        {
+            return "this agent has execution.sandbox: always, and installing a conda package runs its code outside "
+                + "the sandbox; use a container or modules";
+        }
+
+        return FindConda(options) is null
+            ? "there is neither micromamba nor conda on PATH; install one, or set execution.conda.program" : null;
+    }
+
+    /// <summary>Why the agent cannot load modules; null if it can.</summary>
+    internal static string? GetModulesProblem(ExecutionOptions options) => FindModuleSetup(options) is null
+        ? "there is neither Lmod nor Environment Modules; install one, or set execution.modules.home" : null;
+
+    /// <summary>Why the agent cannot pull images; null if it can.</summary>
+    internal static string? GetRegistryProblem(ExecutionOptions options) => FindSkopeo(options) is null
+        ? "there is no skopeo on PATH; install it (Debian: apt-get install skopeo)" : null;
+
+    /// <summary>Throws unless a tool has succeeded.</summary>
+    /// <param name="result">How the tool ended.</param>
+    /// <param name="what">What has failed, with the remedy. The tool's output follows it.</param>
+    /// <exception cref="SwarmException">The tool has failed.</exception>
+    internal static void Require(ProcessResult result, string what)
+    {
+        if (result is { End: ProcessEnd.Exited, ExitCode: 0 })
+        {
+            return;
+        }
+
+        string said = result.End == ProcessEnd.TimedOut ? "it took too long"
+            : result.ErrorTail.Trim().Length > 0 ? result.ErrorTail : result.OutputTail;
+        string[] lines = DataRef.Redact(said)
+            .Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        lines = lines.Length <= MaxLines ? lines : [.. lines[..(MaxLines / 2)], "…", .. lines[^(MaxLines / 2)..]];
+        throw new SwarmException(
+            DiskFailure.IsMentionedIn(said) ? ErrorCode.DiskFull : ErrorCode.PluginRefused,
+            string.Join('\n', [what, .. lines.Select(line => Printable.Of(line, MaxLineLength))]));
+    }
+
+    private static string? Find(string? program, ExecutionOptions options) =>
+        program is { Length: > 0 } && ProgramFinder.FindOwn(program, options) is var path && File.Exists(path)
+            ? path : null;
+}

@@ -1,0 +1,143 @@
+using System.Security.Cryptography;
+using System.Text.Json.Nodes;
+using Swarm.Agent.Configuration;
+using Swarm.Core.Messages;
+using Swarm.IntegrationTests.Execution;
+using Swarm.IntegrationTests.Movers;
+using Swarm.IntegrationTests.Staging;
+using Swarm.Model;
+using Xunit;
+
+namespace Swarm.IntegrationTests.Environments;
+
+/// <summary>Conda environments from a channel in a local folder.</summary>
+[Trait("Tier", "Full")]
+public sealed class CondaTests : EnvironmentTestBase
+{
+    private const string Packages = "environment.conda";
+
+    private readonly JsonObject _index = [];
+
+    private string Channel => $"file://{Folder.Below("channel")}";
+
+    private int Builds => File.ReadAllLines(Folder.Below("builds")).Length;
+
+    [RequiresTool("micromamba", "bzip2", "bwrap")]
+    public async Task Concurrent_commands_of_every_kind_share_one_build()
+    {
+        TestSite site = SiteWith("micromamba");
+        (string, string) beam = (Packages, "beam<2");
+        RunOrder[] all =
+        [
+            Orders.Single(Line("shell", "beam > x", beam)),
+            Orders.Single(Line("shell", "! touch $CONDA_PREFIX/y && beam > x", beam, ("sandbox", "yes"))),
+            Orders.Single(Line("map", "beam > \"$SWARM_WORKINGDIR/x\"", beam, ("count", "1"))),
+            Orders.Single(Line("pbs", "beam > x", beam)),
+            Orders.Single(Line("pbs", "beam > x", beam, ("sandbox", "yes"))),
+        ];
+
+        Assert.All(await Task.WhenAll(all.Select(one => RunAsync(site, one))), made => Assert.Equal("1.0 7", made));
+        Assert.Equal("conda: beam=1.0=0", FiguresOf(site, all[0]).Environment);
+        Assert.Equal("", await ResumeAsync(site, all[0]));
+        Assert.Equal(1, Builds);
+    }
+
+    [RequiresTool("micromamba", "bzip2")]
+    public Task Micromamba_builds_from_packages_and_files() => BuildsFromEachSourceAsync("micromamba");
+
+    [RequiresTool("conda", "bzip2")]
+    public Task Conda_builds_from_packages_and_files() => BuildsFromEachSourceAsync("conda");
+
+    [RequiresTool("micromamba", "bzip2")]
+    public async Task An_interrupted_build_is_not_used()
+    {
+        string hang = Folder.Write("hang", "");
+        TestSite site = SiteWith("micromamba", $"[ -e {hang} ] && rm {hang} && touch {hang}.began && sleep 300");
+        RunOrder first = Orders.Single(Line("shell", "beam > x", (Packages, "beam")));
+        _ = site.Start(first);
+        await TempFolder.WaitForFileAsync($"{hang}.began");
+        string half = Directory.GetDirectories(site.Folders.Environments).Single(one => Directory.Exists($"{one}/bin"));
+
+        site.Runner.Cancel(first.Activity, first.Attempt, "canceled");
+        await site.WaitUntilIdleAsync();
+
+        // This is what a crash of the agent leaves.
+        Directory.CreateDirectory($"{half}/conda-meta");
+        Assert.Equal("2.0 7", await RunAsync(site, first.Spec));
+        Assert.Equal(2, Builds);
+    }
+
+    [RequiresTool("micromamba", "bzip2")]
+    public async Task An_unknown_package_and_a_missing_tool_are_explained()
+    {
+        RunOrder order = Orders.Single(Line("shell", "true > x", (Packages, "no-such-beam")));
+        TestSite without = Net.Add("beta", new ExecutionOptions { Conda = new() { Program = Folder.Below("none") } });
+
+        Assert.Contains("no-such-beam", (await SiteWith("micromamba").Fail(order)).Message, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "there is neither micromamba nor conda", (await without.Fail(order)).Message, StringComparison.Ordinal);
+    }
+
+    private async Task BuildsFromEachSourceAsync(string tool)
+    {
+        TestSite site = SiteWith(tool);
+        Task<string> FromAsync(string file, string text)
+        {
+            site.Write(file, text);
+            string reference = $"alpha://{file}";
+            return RunAsync(
+                site, Line("shell", "echo $(beam) $MORE > x", ("environment.conda-file", reference)).Reads(reference));
+        }
+
+        Assert.Equal("2.0 7", await RunAsync(site, Line("shell", "beam > x", (Packages, $"{Channel}::beam"))));
+        Assert.Equal(
+            "1.0 7 yes",
+            await FromAsync(
+                "env.yaml",
+                $"name: a\nchannels: ['{Channel}']\ndependencies: [beam=1]\nvariables:\n  MORE: 'yes'\n"));
+        Assert.Equal("1.0 7", await FromAsync("env.lock", $"@EXPLICIT\n{Channel}/noarch/beam-1.0-0.tar.bz2\n"));
+    }
+
+    // The tool counts its builds. The alias keeps any channel that it knows by name off the network.
+    private TestSite SiteWith(string tool, string afterBuild = "")
+    {
+        Array.ForEach(["1.0", "2.0"], AddPackage);
+        string program = Folder.Write($"bin/{tool}", $"""
+            #!/bin/sh
+            echo >> {Folder.Below("builds")}
+            export HOME={Folder.Path} CONDA_CHANNEL_ALIAS={Channel}/none MAMBA_CHANNEL_ALIAS={Channel}/none
+            export CONDA_DEFAULT_CHANNELS={Channel}
+            {RequiresToolAttribute.Find(tool)} "$@" || exit
+            {afterBuild}
+            exit 0
+            """, executable: true);
+        return Net.Add("alpha", new ExecutionOptions { Conda = new() { Program = program, Channels = [Channel] } });
+    }
+
+    private void AddPackage(string version)
+    {
+        const string Activation = "etc/conda/activate.d/beam.sh";
+        JsonObject record = new()
+        {
+            ["name"] = "beam",
+            ["version"] = version,
+            ["build"] = "0",
+            ["build_number"] = 0,
+            ["subdir"] = "noarch",
+            ["noarch"] = "generic",
+            ["depends"] = new JsonArray(),
+        };
+        Folder.Write($"{version}/info/index.json", record.ToJsonString());
+        Folder.Write($"{version}/info/files", $"bin/beam\n{Activation}\n");
+        Folder.Write($"{version}/bin/beam", $"#!/bin/sh\necho {version} $BEAM\n", executable: true);
+        Folder.Write($"{version}/{Activation}", "export BEAM=7\n");
+        string package = Folder.Write($"channel/noarch/beam-{version}-0.tar.bz2", "");
+        ToolDaemon.Run(
+            "tar", "-C", Folder.Below(version), "-cjf", package, "info/index.json", "info/files",
+            "bin/beam", Activation);
+        record["sha256"] = Convert.ToHexStringLower(SHA256.HashData(File.ReadAllBytes(package)));
+        record["size"] = new FileInfo(package).Length;
+        _index[Path.GetFileName(package)] = record;
+        Folder.Write("channel/noarch/repodata.json", $$"""{"info": {"subdir": "noarch"}, "packages": {{_index}} }""");
+    }
+}

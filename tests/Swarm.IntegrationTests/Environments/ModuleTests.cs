@@ -1,0 +1,94 @@
+using Swarm.Agent.Configuration;
+using Swarm.Core.Messages;
+using Swarm.IntegrationTests.Staging;
+using Swarm.Model;
+using Xunit;
+
+namespace Swarm.IntegrationTests.Environments;
+
+/// <summary>Activities with the modules of Lmod and of Environment Modules.</summary>
+[Trait("Tier", "Full")]
+public sealed class ModuleTests : EnvironmentTestBase
+{
+    private const string Option = "environment.modules";
+
+    private static string LmodHome =>
+        Path.GetFullPath("../..", RequiresToolAttribute.Find(RequiresToolAttribute.Lmod)!);
+
+    [RequiresTool(RequiresToolAttribute.Lmod, "lua5.3", "bwrap", "python3")]
+    public async Task Every_kind_of_command_gets_the_modules_of_Lmod()
+    {
+        AddLua("1.0");
+        TestSite site = Net.Add("alpha", OptionsFor(LmodHome) with { SandboxShows = [Folder.Path] });
+        (string, string) beam = (Option, "beam");
+        ActivitySpec[] all =
+        [
+            Line("shell", "beam > x", beam),
+            Line("shell", "beam > x", beam, ("sandbox", "yes")),
+            Line("shell", "beam > x", beam) with { Environment = new Dictionary<string, string> { ["PATH"] = "/bin" } },
+            Line("map", "beam > \"$SWARM_WORKINGDIR/x\"", beam, ("count", "1")),
+            Line("pbs", "beam > x", beam),
+            Orders.Spec("python", ["-c", "import os; os.system('beam > x')"], "x", beam),
+        ];
+
+        Assert.All(await Task.WhenAll(all.Select(spec => RunAsync(site, spec))), made => Assert.Equal("1.0 7", made));
+    }
+
+    [RequiresTool(RequiresToolAttribute.Lmod, "lua5.3")]
+    public async Task A_new_default_version_is_recorded_and_prevents_reuse()
+    {
+        AddLua("1.0");
+        TestSite site = Net.Add("alpha", OptionsFor(LmodHome));
+        ActivitySpec spec = Line("shell", "beam > x", (Option, "beam"));
+        RunOrder[] runs = [.. Enumerable.Range(0, 3).Select(_ => Orders.Single(spec with { IsRepeatable = true }))];
+        RunOrder plain = Orders.Single(spec);
+        await site.Succeed(plain);
+        await site.Succeed(runs[0]);
+        await site.Succeed(runs[1]);
+        Assert.Equal("modules: beam/1.0", FiguresOf(site, plain).Environment);
+        Assert.True(FiguresOf(site, runs[1]).IsReused);
+        Assert.Equal(["", ""], [await ResumeAsync(site, plain), await ResumeAsync(site, runs[0])]);
+
+        AddLua("2.0");
+
+        Assert.Equal("its modules, conda packages or image changed", await ResumeAsync(site, plain));
+        Assert.Equal("its program or environment on alpha changed", await ResumeAsync(site, runs[0]));
+        Assert.Equal("2.0 7", await RunAsync(site, runs[2]));
+    }
+
+    [RequiresTool(RequiresToolAttribute.Lmod, "lua5.3")]
+    public async Task An_unknown_module_is_named_and_left_to_another_agent()
+    {
+        AddLua("1.0");
+        ActivityOutcome.Failed failed = await Net.Add("alpha", OptionsFor(LmodHome))
+            .Fail(Orders.Single(Line("shell", "true > x", (Option, "beam beam/9"))));
+
+        Assert.Equal(ErrorCode.PluginRefused, failed.Code);
+        Assert.Contains("\"beam/9\"", failed.Message, StringComparison.Ordinal);
+    }
+
+    [RequiresTool("/etc/profile.d/modules.sh")]
+    public async Task The_module_system_of_the_system_profile_is_the_default()
+    {
+        Folder.Write("modules/beam/1.2", "#%Module\nsetenv BEAM 7\n");
+        TestSite site = Net.Add("alpha", OptionsFor(null));
+
+        Assert.Equal(
+            $"7 {Environment.GetEnvironmentVariable("PATH")}",
+            await RunAsync(site, Line("shell", "echo \"$BEAM $PATH\" > x", (Option, "beam"))));
+        Assert.Contains(
+            "'nothing'",
+            (await site.Fail(Orders.Single(Line("shell", "true > x", (Option, "nothing beam"))))).Message,
+            StringComparison.Ordinal);
+    }
+
+    private ExecutionOptions OptionsFor(string? home) =>
+        new() { Modules = new ModuleOptions { Home = home, Paths = [Folder.Below("modules")] } };
+
+    private void AddLua(string version)
+    {
+        Folder.Write($"{version}/beam", $"#!/bin/sh\necho {version} $BEAM\n", executable: true);
+        Folder.Write(
+            $"modules/beam/{version}.lua", $"prepend_path('PATH', '{Folder.Below(version)}')\nsetenv('BEAM', '7')\n");
+    }
+}
