@@ -44,6 +44,7 @@ nav:
       - authors/external-data.md
       - authors/sites.md
       - authors/limits.md
+      - authors/environments.md
       - authors/batch.md
       - authors/engines.md
       - authors/pegasus.md
@@ -64,6 +65,7 @@ nav:
       - operators/storage.md
       - operators/movers.md
       - operators/isolation.md
+      - operators/environments.md
       - operators/batch-sites.md
       - operators/pilots.md
       - operators/monitoring.md
