@@ -55,6 +55,9 @@ internal sealed class ActivityKinds
     /// <summary>The index in <see cref="All"/> of an activity's kind.</summary>
     internal int IndexOf(int activity) => _indexes[activity];
 
+    /// <summary>The name of an activity's kind, which users know as its step.</summary>
+    internal string NameOf(int activity) => _kinds[_indexes[activity]].Name;
+
     // Gives the activities without a pattern the guessed one, if enough of them share it.
     private static void AdoptSeries(
         string?[] patterns, Func<int, (string Name, string Plugin)> activity, Func<string, string?, string?> guess)

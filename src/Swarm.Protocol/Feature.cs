@@ -114,6 +114,10 @@ internal sealed record Feature(string Name, string Description)
         new("strict-campaigns", "refusing campaigns with unknown fields"),
         new("activity-lists",
             "listing activities") { IsUsedByRequest = request => request is V1.ListActivitiesRequest },
+        new("step-filters", "selecting activities by step")
+        {
+            IsUsedByRequest = request => request is V1.ListActivitiesRequest { Step.Length: > 0 },
+        },
         new("activity-cancel", "canceling single activities")
         {
             IsUsedByRequest = request => request is V1.CancelActivitiesRequest,

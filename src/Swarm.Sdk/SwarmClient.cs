@@ -158,6 +158,7 @@ public sealed class SwarmClient : IDisposable
             Agent = filter.Agent,
             NamePattern = filter.Name,
             WithResults = filter.Outputs == OutputScope.Final,
+            Step = filter.Step,
             Outputs = filter.Outputs switch
             {
                 OutputScope.Final => ListActivitiesRequest.Types.Outputs.Final,

@@ -45,6 +45,39 @@ public static class HistoryClient
             : Apply(trace, replies, int.MaxValue);
     }
 
+    /// <summary>Reads a campaign's activities without their history; null if it grew meanwhile.</summary>
+    public static async Task<CampaignTrace?> ReadGraphAsync(
+        this SwarmClient client, string campaign, CancellationToken cancellationToken) =>
+        await ReadDefinitionsAsync(
+            client, await ReadPageAsync(client, campaign, 0, 0, cancellationToken), cancellationToken);
+
+    /// <summary>Reads how a campaign was started and what its steps run.</summary>
+    public static async Task<CampaignDefinition> ReadDefinitionAsync(
+        this SwarmClient client, string campaign, CancellationToken cancellationToken)
+    {
+        V1.TraceReply reply = await client.Connection.CallAsync(
+            (control, request, options) => control.ReadTraceAsync(request, options),
+            new V1.TraceRequest
+            {
+                Campaign = campaign,
+                FromActivity = int.MaxValue,
+                AfterChange = long.MaxValue,
+                WithDefinition = true,
+            },
+            cancellationToken);
+        return reply.Definition is not { } definition ? CampaignDefinition.Unknown : new CampaignDefinition(
+            definition.Launch is not { } launch ? null : new LaunchRecord
+            {
+                CommandLine = launch.CommandLine,
+                Parameters = launch.Parameters,
+                Sources = launch.Sources,
+            },
+            [
+                .. definition.Steps.Select(step => new CampaignDefinition.StepDefinition(
+                    step.Name, step.Activity, CommandText.Of(step.Command), [.. step.Environments])),
+            ]);
+    }
+
     public static async Task<SwarmHistory> ReadSwarmHistoryAsync(
         this SwarmClient client, CancellationToken cancellationToken)
     {

@@ -47,16 +47,12 @@ public static class CampaignAnalyzer
     private static string Summarize(CampaignTrace trace, Finding[] findings)
     {
         ActivityCounts counts = trace.Activities.Aggregate(default(ActivityCounts), (sum, one) => sum.Plus(one));
-        string states = Join(
-            (counts.Completed, "completed"), (counts.Reused, "reused"), (counts.Failed, "failed"),
-            (counts.Canceled, "canceled"), (counts.Skipped, "skipped"), (counts.Running, "running"),
-            (counts.Queued, "queued"), (counts.Waiting, "waiting"));
         (int, string) Of(Severity severity, string noun) =>
             findings.Count(finding => finding.Severity == severity) is var count && count == 1
                 ? (count, noun) : (count, noun + "s");
         string found =
             Join(Of(Severity.Error, "root cause"), Of(Severity.Warning, "warning"), Of(Severity.Info, "note"));
-        return $"{Quantities.Activities(counts.Total)}: {states}. "
+        return $"{Quantities.Activities(counts.Total)}: {counts.Describe()}. "
             + (findings.Length == 0 ? "No problems were found." : $"Found {found}.");
     }
 

@@ -5,15 +5,33 @@ namespace Swarm.Analysis.Statistics;
 /// <param name="Reused">Those that completed with an earlier result.</param>
 /// <param name="Running">Those that are assigned, staging or running.</param>
 /// <param name="Queued">Those that are ready and wait for an agent.</param>
-/// <param name="Waiting">Those that wait for other activities.</param>
+/// <param name="Waiting">Those in the state Created, which wait for other activities.</param>
 public readonly record struct ActivityCounts(
     int Completed, int Reused, int Failed, int Canceled, int Skipped, int Running, int Queued, int Waiting)
 {
     public int Total => Completed + Reused + Failed + Canceled + Skipped + Running + Queued + Waiting;
 
-    internal ActivityCounts Plus(Traces.TracedActivity activity) => activity.State switch
+    /// <summary>The counts in words, such as "25 completed (21 reused), 1 failed".</summary>
+    public string Describe()
     {
-        ActivityState.Completed when activity.IsReused => this with { Reused = Reused + 1 },
+        string reused = Reused > 0 ? $" ({Quantities.Count(Reused, "reused", "reused")})" : "";
+        (int Count, string State)[] parts =
+        [
+            (Completed + Reused, $"completed{reused}"), (Failed, "failed"), (Canceled, "canceled"),
+            (Skipped, "skipped"), (Running, "running"), (Queued, "queued"), (Waiting, "created"),
+        ];
+        return string.Join(
+            ", ",
+            parts.Where(part => part.Count > 0).Select(part => Quantities.Count(part.Count, part.State, part.State)));
+    }
+
+    /// <summary>The counts with one more activity.</summary>
+    public ActivityCounts Plus(Traces.TracedActivity activity) => Plus(activity.State, activity.IsReused);
+
+    /// <summary>The counts with one more activity in a state.</summary>
+    public ActivityCounts Plus(ActivityState state, bool isReused) => state switch
+    {
+        ActivityState.Completed when isReused => this with { Reused = Reused + 1 },
         ActivityState.Completed => this with { Completed = Completed + 1 },
         ActivityState.Failed => this with { Failed = Failed + 1 },
         ActivityState.Canceled => this with { Canceled = Canceled + 1 },

@@ -19,9 +19,12 @@ internal sealed class FilterOptions
     private readonly Option<string?> _name =
         new("--name") { Description = "Only activities whose name matches (wildcards: * and ?)", HelpName = "PATTERN" };
 
+    private readonly Option<string?> _step =
+        new("--step") { Description = "Only activities of this step", HelpName = "STEP" };
+
     internal void AddTo(Command command)
     {
-        foreach (Option option in (Option[])[_states, _failed, _agent, _name])
+        foreach (Option option in (Option[])[_states, _failed, _agent, _name, _step])
         {
             command.Add(option);
         }
@@ -38,6 +41,7 @@ internal sealed class FilterOptions
         ],
         Agent = parsed.GetValue(_agent) ?? "",
         Name = parsed.GetValue(_name) ?? "",
+        Step = parsed.GetValue(_step) ?? "",
     };
 
     private static string Names() => string.Join(", ", Enum.GetNames<ActivityState>()).ToLowerInvariant();

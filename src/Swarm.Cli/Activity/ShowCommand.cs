@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Swarm.Analysis.Traces;
 using Swarm.Cli.Campaign;
 using Swarm.Cli.Output;
 using Swarm.Model;
@@ -41,12 +42,13 @@ internal static class ShowCommand
             .Field("state", "state", Cell.Of(summary.State))
             .Field("reused", "reused", new Cell(summary.IsReused, summary.IsReused ? "yes, it did not run" : ""))
             .Field("progress", "progress", new Cell(report.Progress, Printable.Of(report.Progress, 200)))
+            .Field("step", "step", summary.Step)
             .Field("plugin", "plugin", summary.Plugin)
-            .Field("command", "command", new Cell(report.Command, Printable.Of(ShellWords.Join(report.Command), 400)))
+            .Field("command", "command", new Cell(report.Command, CommandText.Of(report.Command)))
             .Field("inputs", "reads", Cell.Of(report.Inputs))
             .Field("declaredOutputs", "writes", Cell.Of(report.DeclaredOutputs))
             .Field("agent", "agent", summary.Agent)
-            .Field("attempts", "attempts", Cell.Of(summary.Attempt))
+            .Field("attempts", "attempts", CampaignReports.AttemptsOf(summary))
             .Field("waitedMicros", "waited", Cell.Of(summary.Waited))
             .Field("stagingMicros", "staging", Cell.Of(summary.Staging))
             .Field("stagedBytes", "staged", Cell.Bytes(summary.StagedBytes))
@@ -66,15 +68,16 @@ internal static class ShowCommand
 
     private static Grid History(IReadOnlyList<CampaignEvent> history) => Grid.Of(
         history,
-        new Column<CampaignEvent>("number", "change", e => Cell.Of(e.Number), IsNumber: true),
+        new Column<CampaignEvent>("number", "change", e => Cell.Of(e.Number), IsNumber: true, Rank: Rank.Low),
         new("timeMicros", "time", e => Cell.Of((DateTimeOffset?)e.Time)),
-        new("state", "state", e => Cell.Of(e.State)),
+        new("state", "state", e => Cell.Of(e.State), Rank: Rank.High),
         new("attempt", "attempt", e => Cell.Count(e.Attempt), IsNumber: true),
         new("agent", "agent", e => Cell.Of(e.Agent)),
-        new("cpuMicros", "CPU time", e => Cell.Of(TimeSpan.FromMicroseconds(e.Cost.Usage.CpuMicros)), IsNumber: true),
-        new("peakMemoryBytes", "memory", e => Cell.Bytes(e.Cost.Usage.PeakMemoryBytes), IsNumber: true),
+        new("cpuMicros", "CPU time", e => Cell.Of(TimeSpan.FromMicroseconds(e.Cost.Usage.CpuMicros)), IsNumber: true,
+            Rank: Rank.Low),
+        new("peakMemoryBytes", "memory", e => Cell.Bytes(e.Cost.Usage.PeakMemoryBytes), IsNumber: true, Rank: Rank.Low),
         new("message", "message", e => Cell.Of(Printable.Of(e.Message, 100)) with
         {
             Text = Printable.Of(CampaignEvent.Headline(e.Message), 100),
-        }));
+        }, Rank: Rank.High));
 }

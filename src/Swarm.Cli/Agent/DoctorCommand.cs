@@ -30,10 +30,11 @@ internal static class DoctorCommand
                 findings,
                 new Column<DoctorFinding>("check", "check", f => Cell.Of(f.Check)),
                 new("verdict", "status", f => Cell.Of(f.VerdictText, f.Verdict)),
-                new("finding", "finding", f => Cell.Of(f.What))))
+                new("finding", "finding", f => Cell.Of(f.What) with { IsEssential = f.Verdict != Tone.Good },
+                    Rank: Rank.High)))
             .Table("settings", "settings", Grid.Of(
                 Settings(config.Settings),
-                new Column<Setting>("key", "setting", s => Cell.Of(KnownKeys.YamlOf(s.Key))),
+                new Column<Setting>("key", "setting", s => Cell.Of(KnownKeys.YamlOf(s.Key)), Rank: Rank.Whole),
                 new("value", "value", s => Cell.Of(s.Value ?? "", s.Place == Default ? Tone.Faint : Tone.Plain)),
                 new("source", "source", s => Cell.Of(s.Place, s.Place == Default ? Tone.Faint : Tone.Plain))))
             .WithQuiet(findings.Where(finding => finding.Verdict == Tone.Bad).Select(finding => finding.Check)));

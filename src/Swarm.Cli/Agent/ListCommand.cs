@@ -30,20 +30,21 @@ internal static class ListCommand
             roster.Agents,
             new Column<AgentEntry>("agent", "agent", a => Cell.Of(a.Agent)),
             new("state", "state", a => Cell.Of(
-                a.State, a.State is "suspected" or "lost" or "barred" or "evicted" ? Tone.Bad : Tone.Plain)),
-            new("incarnation", "incarnation", a => Cell.Count(a.Incarnation), IsNumber: true),
-            new("endpoint", "endpoint", a => Cell.Of(a.Endpoint)),
-            new("roundTripMicros", "round trip", a => Cell.Of(a.RoundTrip), IsNumber: true),
+                a.State, a.State is "suspected" or "lost" or "barred" or "evicted" ? Tone.Bad : Tone.Plain),
+                Rank: Rank.High),
+            new("incarnation", "incarnation", a => Cell.Count(a.Incarnation), IsNumber: true, Rank: Rank.Low),
+            new("endpoint", "endpoint", a => Cell.Of(a.Endpoint), Rank: Rank.Low),
+            new("roundTripMicros", "round trip", a => Cell.Of(a.RoundTrip), IsNumber: true, Rank: Rank.Low),
             new("silentMicros", "last seen", a => Cell.Of(a.Silent), IsNumber: true),
-            new("observers", "observed by", a => Observers(a, roster)),
-            new("offered", "resources", a => Cell.Of(a.Offered)),
+            new("observers", "observed by", a => Observers(a, roster), Rank: Rank.Low),
+            new("offered", "resources", a => Cell.Of(a.Offered), Rank: Rank.High),
             new("speedPermille", "speed", a => new Cell(
-                (long)a.SpeedPermille, $"{a.SpeedPermille / 10} %"), IsNumber: true),
+                (long)a.SpeedPermille, $"{a.SpeedPermille / 10} %"), IsNumber: true, Rank: Rank.Low),
             new("holding", "assigned", a => Cell.Count(a.Holding), IsNumber: true),
-            new("plugins", "plugins", a => Cell.Of(a.Plugins)),
+            new("plugins", "plugins", a => Cell.Of(a.Plugins), Rank: Rank.Low),
             new("tags", "tags", a => Cell.Of(a.Tags)),
-            new("aliases", "aliases", a => Cell.Of(a.Aliases)),
-            new("why", why, a => Cell.Of(a.Why)))));
+            new("aliases", "aliases", a => Cell.Of(a.Aliases), Rank: Rank.Low),
+            new("why", why, a => Cell.Reason(a.Why)))));
         return ExitCode.Done;
     }
 

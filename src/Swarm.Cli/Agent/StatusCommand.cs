@@ -91,7 +91,7 @@ internal static class StatusCommand
             new("count", "messages", one => Cell.Of(one.Value), IsNumber: true)))
         .Table("runs", "running activities", Grid.Of(
             agent.Runs,
-            new Column<RunningActivity>("campaign", "campaign", run => Cell.Of(run.CampaignId)),
+            new Column<RunningActivity>("campaign", "campaign", run => Cell.Id(run.CampaignId)),
             new("activity", "activity", run => Cell.Of(run.Activity)),
             new("attempt", "attempt", run => Cell.Of(run.Attempt), IsNumber: true),
             new("state", "state", run => Cell.Of(run.State)),
@@ -101,6 +101,6 @@ internal static class StatusCommand
             new Column<Pilot>("agent", "agent", pilot => Cell.Of(pilot.Agent)),
             new("job", "job", pilot => Cell.Of(pilot.Job)),
             new("state", "state", pilot => Cell.Of(pilot.State)),
-            new("note", "note", pilot => Cell.Of(pilot.Note))))
+            new("note", "note", pilot => Cell.Reason(pilot.Note))))
         .WithQuiet(agent.State);
 }

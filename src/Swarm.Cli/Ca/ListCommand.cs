@@ -51,15 +51,15 @@ internal static class ListCommand
         certificates,
         new Column<CertificateReport>("name", "name", c => Cell.Of(c.Name)),
         new("kind", "kind", c => CaOptions.Of(c.Kind)),
-        new("serial", "serial", c => Cell.Of(c.Serial)),
-        new("issuedAtMicros", "issued", c => Cell.Of(c.IssuedAt)),
+        new("serial", "serial", c => Cell.Of(c.Serial), Rank: Rank.Whole),
+        new("issuedAtMicros", "issued", c => Cell.Of(c.IssuedAt), Rank: Rank.Low),
         new("notAfterMicros", "valid until", c => Cell.Of(c.NotAfter)),
         new("revoked", "revoked", c => c.Revoked.Length == 0
-            ? new Cell("", "-", Tone.Faint) : Cell.Of(c.Revoked, Tone.Bad)));
+            ? new Cell("", "-", Tone.Faint) : Cell.Of(c.Revoked, Tone.Bad), Rank: Rank.High));
 
     private static Grid Tokens(IReadOnlyList<TokenReport> tokens) => Grid.Of(
         tokens,
-        new Column<TokenReport>("id", "token", t => Cell.Of(t.Id)),
+        new Column<TokenReport>("id", "token", t => Cell.Of(t.Id), Rank: Rank.Whole),
         new("kind", "kind", t => CaOptions.Of(t.Kind)),
         new("name", "name", t => Cell.Of(t.Name.Length == 0 ? "(any)" : t.Name)),
         new("untilMicros", "valid until", t => Cell.Of(t.Until)),

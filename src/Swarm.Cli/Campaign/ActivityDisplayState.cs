@@ -16,6 +16,7 @@ internal sealed class ActivityDisplayState(string name)
 
     internal string Agent { get; private set; } = "";
 
+    /// <summary>The number of the last attempt that was assigned; 0 if none was.</summary>
     internal int Attempt { get; private set; }
 
     internal string Message { get; private set; } = "";
@@ -24,6 +25,8 @@ internal sealed class ActivityDisplayState(string name)
 
     /// <summary>The resource usage of the last finished attempt.</summary>
     internal RunFigures Cost { get; private set; } = RunFigures.None;
+
+    internal bool IsReused => State == ActivityState.Completed && Cost.IsReused;
 
     /// <summary>The time from ready to started, excluding staging once that is known.</summary>
     internal TimeSpan Waited
@@ -45,7 +48,7 @@ internal sealed class ActivityDisplayState(string name)
     internal void Apply(CampaignEvent change)
     {
         State = change.State;
-        Attempt = Math.Max(Attempt, change.Attempt);
+        Attempt = change.Agent.Length > 0 ? Math.Max(Attempt, change.Attempt) : Attempt;
         Agent = change.Agent.Length > 0 || change.State == ActivityState.Queued ? change.Agent : Agent;
         Message = change.Message;
         Code = change.Code;

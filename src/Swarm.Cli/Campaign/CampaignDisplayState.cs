@@ -1,3 +1,5 @@
+using Swarm.Analysis.Statistics;
+using Swarm.Analysis.Traces;
 using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Views;
@@ -9,6 +11,8 @@ internal sealed class CampaignDisplayState
 {
     private readonly List<ActivityDisplayState> _activities = [];
     private readonly Dictionary<string, ActivityDisplayState> _byName = new(StringComparer.Ordinal);
+    private Dictionary<string, string> _stepOf = [];
+    private KeyValuePair<string, int>[] _stepSizes = [];
     private long _expectedEndTicks;
 
     internal CampaignDisplayState(CampaignReport report)
@@ -21,6 +25,8 @@ internal sealed class CampaignDisplayState
         {
             Add(new ActivityDisplayState(activity.Name));
         }
+
+        SetSteps([.. report.Activities.Where(one => one.Step.Length > 0).Select(one => (one.Name, one.Step))]);
     }
 
     internal string Id { get; }
@@ -46,15 +52,23 @@ internal sealed class CampaignDisplayState
         set => Volatile.Write(ref _expectedEndTicks, value?.UtcTicks ?? 0);
     }
 
+    /// <summary>Whether the campaign has activities whose steps are not known.</summary>
+    internal bool LacksSteps => _stepOf.Count < Total;
+
     /// <summary>How many activities are in each state.</summary>
-    internal IReadOnlyDictionary<ActivityState, int> Counts()
+    internal ActivityCounts Counts() => Count(_activities, Total);
+
+    /// <summary>The same for each step, in the order in which the author added them.</summary>
+    internal IReadOnlyList<(string Step, ActivityCounts Counts)> Steps()
     {
-        Dictionary<ActivityState, int> counts = _activities.GroupBy(a => a.State).ToDictionary(
-            g => g.Key, g => g.Count());
-        counts[ActivityState.Created] = counts.GetValueOrDefault(ActivityState.Created) + Math.Max(
-            0, Total - _activities.Count);
-        return counts;
+        ILookup<string?, ActivityDisplayState> members =
+            _activities.ToLookup(one => _stepOf.GetValueOrDefault(one.Name));
+        return [.. _stepSizes.Select(step => (step.Key, Count(members[step.Key], step.Value)))];
     }
+
+    /// <summary>Takes the steps from the campaign's whole graph.</summary>
+    internal void SetSteps(CampaignTrace graph) =>
+        SetSteps([.. graph.Activities.Select(one => (one.Name, one.Definition.Kind.Name))]);
 
     internal void Apply(CampaignEvent change)
     {
@@ -69,6 +83,21 @@ internal sealed class CampaignDisplayState
 
             activity.Apply(change);
         }
+    }
+
+    // Activities without an event so far are in the state Created.
+    private static ActivityCounts Count(IEnumerable<ActivityDisplayState> known, int total)
+    {
+        ActivityCounts counts =
+            known.Aggregate(default(ActivityCounts), (sum, one) => sum.Plus(one.State, one.IsReused));
+        return counts with { Waiting = counts.Waiting + Math.Max(0, total - counts.Total) };
+    }
+
+    private void SetSteps((string Name, string Step)[] activities)
+    {
+        _stepOf = activities.ToDictionary(StringComparer.Ordinal);
+        _stepSizes = [.. activities.CountBy(one => one.Step)];
+        Total = Math.Max(Total, activities.Length);
     }
 
     private ActivityDisplayState Add(ActivityDisplayState activity)

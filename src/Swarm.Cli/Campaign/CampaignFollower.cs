@@ -1,4 +1,7 @@
 using Spectre.Console;
+using Swarm.Analysis.Client;
+using Swarm.Analysis.Traces;
+using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Views;
 
@@ -8,6 +11,7 @@ namespace Swarm.Cli.Campaign;
 internal sealed class CampaignFollower(SwarmClient client, CommandContext context)
 {
     private static readonly TimeSpan s_refresh = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan s_graphPause = TimeSpan.FromSeconds(2);
 
     // Short campaigns end before the first estimate, and so cost no further calls.
     private static readonly TimeSpan s_boardEstimates = TimeSpan.FromSeconds(2);
@@ -95,6 +99,8 @@ internal sealed class CampaignFollower(SwarmClient client, CommandContext contex
         await using IAsyncEnumerator<CampaignEvent> changes =
             client.WatchAsync(progress.Id, 0, cancellationToken).GetAsyncEnumerator(cancellationToken);
         Task<bool> next = changes.MoveNextAsync().AsTask();
+        using CancellationTokenSource ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        Task<CampaignTrace?>? graph = progress.LacksSteps ? ReadGraphAsync(progress.Id, default, ended.Token) : null;
         bool hasMore = true;
         while (hasMore)
         {
@@ -116,7 +122,36 @@ internal sealed class CampaignFollower(SwarmClient client, CommandContext contex
                 hasMore = await next;
             }
 
+            if (graph is { IsCompleted: true })
+            {
+                if (await graph is { } whole)
+                {
+                    progress.SetSteps(whole);
+                }
+
+                graph = null;
+            }
+
+            graph ??= progress.LacksSteps ? ReadGraphAsync(progress.Id, s_graphPause, ended.Token) : null;
             live.UpdateTarget(ProgressBoard.Draw(progress, context.Time.GetUtcNow(), console.Profile.Height));
+        }
+
+        await ended.CancelAsync();
+        await (graph ?? Task.CompletedTask);
+    }
+
+    // The first report has only a page of the activities, and none that are generated later.
+    private async Task<CampaignTrace?> ReadGraphAsync(string id, TimeSpan pause, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await Task.Delay(pause, context.Time, cancellationToken);
+            return await client.ReadGraphAsync(id, cancellationToken);
+        }
+        catch (Exception failure) when (failure is SwarmException or OperationCanceledException)
+        {
+            // The display is still useful with the steps that it has.
+            return null;
         }
     }
 }

@@ -17,10 +17,13 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
     private const int MaxOutputs = 20;
     private const int MaxFetched = 20_000;
 
-    /// <summary>Whether a large campaign gets a row for each group of activities instead of each activity.</summary>
+    /// <summary>Whether a large campaign gets a row for each step instead of each activity.</summary>
     internal bool IsSummary { get; init; }
 
-    /// <summary>Whether it ends with the command that fetches the results.</summary>
+    /// <summary>Whether outputs have their SHA-256, unless there are too many to list.</summary>
+    internal bool ShowsDigests { get; init; }
+
+    /// <summary>Whether it ends with the outputs and the command that fetches them, which were not saved.</summary>
     internal bool SuggestsFetch { get; init; } = true;
 
     /// <summary>The campaign file for the suggested resume command.</summary>
@@ -42,7 +45,7 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
         string id = summary.Id;
         Report overview = CampaignReports.Head(summary, context.Time);
         await RemainingTime.AddToAsync(overview, client, summary, context.Time, cancellationToken);
-        if (!IsSummary || summary.Activities <= MaxRows)
+        if (!IsSummary || summary.Activities <= (context.Terminal.IsInteractive ? MaxGroups : MaxRows))
         {
             overview.Table("", "", CampaignReports.Activities(report.Activities));
         }
@@ -68,7 +71,7 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
         new FailureGroups(id, context.AgentFlag).AddTo(overview, failed, report.RootCause);
         overview.Lines("", "warnings", [.. report.Warnings.SelectMany(CampaignReports.LinesOf)], Tone.Strong);
         OutputWhereabouts places = await OutputWhereabouts.ReadAsync(client, report, cancellationToken);
-        overview.Lines("", "outputs", Outputs(report, places));
+        overview.Lines("", "outputs", SuggestsFetch ? Outputs(report, places) : []);
         if (report.Published.Any(places.IsLost))
         {
             overview.Lines("", "make the lost outputs again", [$"swarm campaign retry {id}{context.AgentFlag}"]);
@@ -92,27 +95,31 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
             "", "fetch the results", hasResults ? [$"swarm data get {id} results{flat}{context.AgentFlag}"] : []);
     }
 
-    /// <summary>One row for each kind of activity, such as <c>align-*</c>.</summary>
+    /// <summary>One row for each step.</summary>
     internal static Grid Groups(IReadOnlyList<ActivitySummary> activities)
     {
-        ActivityKinds kinds = new(activities.Count, i => (activities[i].Name, activities[i].Plugin));
+        // An agent of 0.2.0 names no steps.
+        ActivityKinds kinds = new(
+            activities.Count,
+            i => (activities[i].Name, activities[i].Plugin),
+            i => activities[i].Step is { Length: > 0 } step ? step : null);
         IGrouping<string, ActivitySummary>[] groups =
-            [.. activities.Index().GroupBy(one => kinds.All[kinds.IndexOf(one.Index)].Name, one => one.Item)];
+            [.. activities.Index().GroupBy(one => kinds.NameOf(one.Index), one => one.Item)];
         string[] shown =
             [.. groups.OrderByDescending(group => group.Count()).Take(MaxGroups).Select(group => group.Key)];
         return Grid.Of(
             groups.SelectMany(
                 group => group.Select(one => (Key: shown.Contains(group.Key) ? group.Key : "(others)", One: one)))
                 .GroupBy(row => row.Key, row => row.One),
-            new Column<IGrouping<string, ActivitySummary>>(
-                "", "activities", g => Cell.Of(g.Count() == 1 ? g.First().Name : g.Key)),
+            new Column<IGrouping<string, ActivitySummary>>("", "step", g => Cell.Of(g.Key)),
             new("", "count", g => Cell.Of(g.Count()), IsNumber: true),
-            new("", "done", g => Cell.Count(g.Count(one => one.State == ActivityState.Completed)), IsNumber: true),
+            new("", "completed", g => Cell.Count(
+                g.Count(one => one.State == ActivityState.Completed)), IsNumber: true),
             new("", "reused", g => Cell.Count(g.Count(one => one.IsReused)), IsNumber: true),
             new("", "failed", g => Cell.Count(g.Count(one => one.State == ActivityState.Failed)), IsNumber: true),
             new("", "not run", g => Cell.Count(
                 g.Count(one => one.State is ActivityState.Skipped or ActivityState.Canceled)), IsNumber: true),
-            new("", "staged", g => Cell.Bytes(g.Sum(one => one.StagedBytes)), IsNumber: true),
+            new("", "staged", g => Cell.Bytes(g.Sum(one => one.StagedBytes)), IsNumber: true, Rank: Rank.Low),
             new("", "total runtime", g => Cell.Of(TimeSpan.FromTicks(g.Sum(one => one.Ran.Ticks))), IsNumber: true),
             new("", "longest", g => Cell.Of(g.Max(one => one.Ran)), IsNumber: true));
     }
@@ -121,9 +128,10 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
     private string[] Outputs(CampaignReport report, OutputWhereabouts places)
     {
         int shown = IsSummary ? MaxOutputs : report.Published.Count;
+        bool hasDigests = ShowsDigests && report.Published.Count <= shown;
         IEnumerable<string> lines = report.Published.Take(shown).Select(file =>
             $"{Printable.Of(file.Path, 4096)}  ({Quantities.Bytes(file.File.SizeBytes)}{places.Describe(file)}"
-            + (IsSummary ? ")" : $", SHA-256 {file.File.Digest})"));
+            + (hasDigests ? $", SHA-256 {file.File.Digest})" : ")"));
         return report.Published.Count > shown
             ? [.. lines, $"and more: swarm data ls {report.Summary.Id}{context.AgentFlag}"]
             : [.. lines];

@@ -13,18 +13,18 @@ internal static class CampaignReports
     /// <summary>A list of campaigns.</summary>
     internal static Grid List(IReadOnlyList<CampaignSummary> campaigns, TimeProvider time) => Grid.Of(
         campaigns,
-        new Column<CampaignSummary>("id", "id", c => Cell.Of(c.Id)),
-        new("name", "name", c => Cell.Of(c.Name)),
-        new("owner", "owner", c => Cell.Of(c.Owner)),
-        new("state", "state", c => Cell.Of(c.State)),
+        new Column<CampaignSummary>("id", "id", c => Cell.Id(c.Id), Rank: Rank.Whole),
+        new("name", "name", c => Cell.Of(c.Name), Rank: Rank.High),
+        new("owner", "owner", c => Cell.Of(c.Owner), Rank: Rank.Low),
+        new("state", "state", c => Cell.Of(c.State), Rank: Rank.High),
         new("activities", "activities", c => Cell.Of(c.Activities), IsNumber: true),
-        new("completed", "done", c => Cell.Count(c.Completed), IsNumber: true),
+        new("completed", "completed", c => Cell.Count(c.Completed), IsNumber: true),
         new("reused", "", c => Cell.Count(c.Reused)),
-        new("running", "running", c => Cell.Count(c.Running), IsNumber: true),
+        new("running", "running", c => Cell.Count(c.Running), IsNumber: true, Rank: Rank.Low),
         new("failed", "failed", c => Cell.Count(c.Failed), IsNumber: true),
-        new("skipped", "skipped", c => Cell.Count(c.Skipped), IsNumber: true),
-        new("canceled", "canceled", c => Cell.Count(c.Canceled), IsNumber: true),
-        new("submittedMicros", "submitted", c => Cell.Of((DateTimeOffset?)c.Submitted)),
+        new("skipped", "skipped", c => Cell.Count(c.Skipped), IsNumber: true, Rank: Rank.Low),
+        new("canceled", "canceled", c => Cell.Count(c.Canceled), IsNumber: true, Rank: Rank.Low),
+        new("submittedMicros", "submitted", c => Cell.Of((DateTimeOffset?)c.Submitted), Rank: Rank.High),
         new("tookMicros", "took", c => Cell.Of(Took(c, time)), IsNumber: true));
 
     /// <summary>
@@ -61,9 +61,16 @@ internal static class CampaignReports
 
     /// <summary>Formats a state, marking an activity that reused an earlier result or waits for approval.</summary>
     internal static Cell StateOf(ActivityState state, bool isReused, ErrorCode code) =>
-        isReused ? Cell.Of(state) with { Text = $"{state} (reused)" }
+        isReused ? Cell.Of(state) with { Text = $"{state} (reused)", Short = "Reused" }
         : code == ErrorCode.AwaitsApproval ? Cell.Of(state) with { Text = "Needs approval" }
         : Cell.Of(state);
+
+    /// <summary>The attempts that were assigned. JSON has the attempt's number, which may be that of the next.</summary>
+    internal static Cell AttemptsOf(ActivitySummary activity) =>
+        Cell.Count(activity.Agent.Length > 0 ? activity.Attempt : Math.Max(0, activity.Attempt - 1)) with
+        {
+            Value = (long)activity.Attempt,
+        };
 
     /// <summary>Activities in topological order.</summary>
     internal static Grid Activities(IReadOnlyList<ActivitySummary> activities) => Rows(Waves.InOrder(activities));
@@ -72,27 +79,28 @@ internal static class CampaignReports
     internal static Grid Rows(IEnumerable<ActivitySummary> activities) => Grid.Of(
         activities,
         new Column<ActivitySummary>("activity", "activity", a => Cell.Of(a.Name)),
-        new("index", "#", a => Cell.Of(a.Index), IsNumber: true),
-        new("state", "state", a => StateOf(a.State, a.IsReused, a.Code)),
+        new("index", "#", a => Cell.Of(a.Index), IsNumber: true, Rank: Rank.Low),
+        new("state", "state", a => StateOf(a.State, a.IsReused, a.Code), Rank: Rank.High),
         new("reused", "", a => Cell.Of(a.IsReused)),
         new("agent", "agent", a => Cell.Of(a.Agent)),
-        new("attempts", "attempts", a => Cell.Count(a.Attempt), IsNumber: true),
-        new("waitedMicros", "waited", a => Cell.Of(a.Waited), IsNumber: true),
-        new("stagedBytes", "staged", a => Cell.Bytes(a.StagedBytes), IsNumber: true),
-        new("ranMicros", "ran", a => Cell.Of(a.Ran), IsNumber: true),
+        new("attempts", "attempts", a => AttemptsOf(a), IsNumber: true),
+        new("waitedMicros", "waited", a => Cell.Of(a.Waited), IsNumber: true, Rank: Rank.Low),
+        new("stagedBytes", "staged", a => Cell.Bytes(a.StagedBytes), IsNumber: true, Rank: Rank.Low),
+        new("ranMicros", "ran", a => Cell.Of(a.Ran), IsNumber: true, Rank: Rank.High),
         new("code", "error", a => a.Code == ErrorCode.AwaitsApproval
             ? Cell.Of(a.Code.ToString()) with { Text = "" }
             : Cell.Of(a.Code == ErrorCode.None ? "" : a.Code.ToString(), Tone.Bad)),
-        new("message", "", a => Cell.Of(a.Message)));
+        new("message", "", a => Cell.Of(a.Message)),
+        new("step", "", a => Cell.Of(a.Step)));
 
     /// <summary>Files that were published.</summary>
     internal static Grid Published(IReadOnlyList<PublishedFile> files) => Grid.Of(
         files,
         new Column<PublishedFile>("activity", "activity", f => Cell.Of(f.Activity)),
         new("agent", "agent", f => Cell.Of(f.Agent)),
-        new("path", "path", f => Cell.Of(f.Path)),
+        new("path", "path", f => Cell.Of(f.Path), Rank: Rank.Whole),
         new("sizeBytes", "size", f => Cell.Bytes(f.File.SizeBytes), IsNumber: true),
-        new("sha256", "sha-256", f => Cell.Of(f.File.Digest.ToString())));
+        new("sha256", "sha-256", f => Cell.Id(f.File.Digest.ToString()), Rank: Rank.Low));
 
     /// <summary>The machine-readable form of an event.</summary>
     internal static Report Of(CampaignEvent change, string campaign) => new Report()
@@ -118,7 +126,7 @@ internal static class CampaignReports
         // The keys are those of a list of campaigns.
         (string Key, int Count, string Word)[] counts =
         [
-            ("activities", summary.Activities, "total"), ("completed", summary.Completed, "done"),
+            ("activities", summary.Activities, "total"), ("completed", summary.Completed, "completed"),
             ("running", summary.Running, "running"), ("failed", summary.Failed, "failed"),
             ("skipped", summary.Skipped, "skipped"), ("canceled", summary.Canceled, "canceled"),
         ];

@@ -47,6 +47,12 @@ internal sealed class LogsCommand(SwarmClient client, CommandContext context)
     {
         using SwarmClient client = context.Connect();
         string id = await client.IdOfAsync(options.Campaign, cancellationToken);
+        if (options is { Follow: true, Filter.Step.Length: > 0 })
+        {
+            // Events do not name steps, so only a list makes the agent refuse one that does not exist.
+            await client.ListActivitiesAsync(id, options.Filter, cancellationToken).AnyAsync(cancellationToken);
+        }
+
         LogsCommand logs = new(client, context);
         await Parallel.ForEachAsync(
             options.Follow ? logs.AttemptsAsync(id, options, cancellationToken)
@@ -78,7 +84,9 @@ internal sealed class LogsCommand(SwarmClient client, CommandContext context)
                 && (filter.Name.Length == 0
                     || FileSystemName.MatchesSimpleExpression(filter.Name, name, ignoreCase: false)))
             .Select(change => new LogQuery(id, change.Activity!, change.Attempt, true, options.Lines))
-            .Distinct();
+            .Distinct()
+            .Where(async (query, token) => filter.Step.Length == 0
+                || (await client.ShowActivityAsync(id, query.Activity, token)).Summary.Step == filter.Step);
     }
 
     private async ValueTask PrintAsync(LogQuery query, CancellationToken cancellationToken)

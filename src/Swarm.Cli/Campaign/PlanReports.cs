@@ -17,7 +17,8 @@ internal static class PlanReports
             new Column<PlannedActivity>("activity", "activity", a => Cell.Of(a.Name)),
             new("wave", "wave", a => Cell.Of(a.Wave), IsNumber: true),
             new("best", "best agent", a => Best(a) is { } best ? Cell.Of(best.Agent) : Cell.Of("none", Tone.Bad)),
-            new("others", "other agents", a => Cell.Of([.. Eligible(a).Skip(1).Select(candidate => candidate.Agent)])),
+            new("others", "other agents", a => Cell.Of([.. Eligible(a).Skip(1).Select(candidate => candidate.Agent)]),
+                Rank: Rank.Low),
             new("moveBytes", "transfer", a => Cell.Bytes(Best(a)?.MoveBytes ?? 0), IsNumber: true),
             new("waitMicros", "est. wait", a => Cell.Of(Best(a)?.Wait ?? default), IsNumber: true),
             new("runMicros", "est. runtime", a => Cell.Of(Best(a)?.Run ?? default), IsNumber: true)))
@@ -58,11 +59,11 @@ internal static class PlanReports
         new Column<Candidate>("agent", "agent", c => Cell.Of(c.Agent)),
         new("waitMicros", "wait", c => Cell.Of(c.Wait), IsNumber: true),
         new("moveBytes", "transfer", c => Cell.Bytes(c.MoveBytes), IsNumber: true),
-        new("moveMicros", "transfer time", c => Cell.Of(c.Move), IsNumber: true),
+        new("moveMicros", "transfer time", c => Cell.Of(c.Move), IsNumber: true, Rank: Rank.Low),
         new("runMicros", "runtime", c => Cell.Of(c.Run), IsNumber: true),
-        new("totalMicros", "total", c => Cell.Of(c.Total), IsNumber: true),
-        new("ageMicros", "estimate age", c => Cell.Of(c.Age), IsNumber: true),
-        new("refusal", "ineligible because", c => Cell.Of(c.Refusal, Tone.Bad)));
+        new("totalMicros", "total", c => Cell.Of(c.Total), IsNumber: true, Rank: Rank.High),
+        new("ageMicros", "estimate age", c => Cell.Of(c.Age), IsNumber: true, Rank: Rank.Low),
+        new("refusal", "ineligible because", c => Cell.Reason(c.Refusal, Tone.Bad), Rank: Rank.High));
 
     private static IEnumerable<Candidate> Eligible(PlannedActivity activity) =>
         activity.Candidates.Where(candidate => candidate.Refusal.Length == 0);

@@ -7,107 +7,165 @@ using Grid = Swarm.Cli.Output.Grid;
 
 namespace Swarm.Cli.Campaign;
 
-/// <summary>Renders a running campaign: a header, a bar of states, and the activities that fit on the screen.</summary>
-internal static class ProgressBoard
+/// <summary>Renders a running campaign within the screen: its progress by step, and some activities.</summary>
+internal sealed class ProgressBoard : Renderable
 {
-    private const int LinesAroundRows = 9;
-    private const int MaxReason = 48;
+    private const int StepBarWidth = 12;
+    private const int MinActivityRows = 4;
 
-    private static readonly ActivityState[] s_bar =
-    [
-        ActivityState.Completed, ActivityState.Running, ActivityState.StagingIn, ActivityState.Assigned,
-        ActivityState.Queued, ActivityState.Failed, ActivityState.Canceled, ActivityState.Skipped,
-        ActivityState.Created,
-    ];
+    // A table has an empty line and a heading before its rows.
+    private const int TableOverhead = 2;
+
+    private readonly string _head;
+    private readonly ActivityCounts _counts;
+    private readonly List<Grid> _tables = [];
+    private readonly string _foot;
+    private readonly int _maxLines;
+
+    // It copies what it shows, because a message from another thread can make the console draw it again.
+    private ProgressBoard(CampaignDisplayState progress, DateTimeOffset now, int height)
+    {
+        // The last line of the screen is left to the cursor.
+        _maxLines = Math.Max(1, height - 1);
+        (_head, _counts) = (Head(progress, now), progress.Counts());
+        int room = _maxLines - 4 - TableOverhead;
+        IReadOnlyList<(string Step, ActivityCounts Counts)> steps = progress.Steps();
+        int maxSteps = Math.Max(1, room - TableOverhead - MinActivityRows);
+        string hiddenSteps = "";
+
+        // Steps of one activity each would repeat the other table.
+        if (steps.Any(step => step.Counts.Total > 1))
+        {
+            _tables.Add(Steps(Choose(steps, maxSteps, step => Interest(step.Item.Counts))));
+            room -= TableOverhead + _tables[0].Rows.Count;
+            hiddenSteps = steps.Count > maxSteps ? $"{Quantities.Count(steps.Count - maxSteps, "step")} and " : "";
+        }
+
+        IReadOnlyList<ActivityDisplayState> shown = Choose(progress.Activities, Math.Max(0, room), Interest);
+        _tables.Add(Activities(shown, now));
+        _foot = progress.Total > shown.Count
+            ? $"… {hiddenSteps}{Quantities.Activities(progress.Total - shown.Count)} more" : "";
+    }
 
     /// <summary>Renders the board.</summary>
     /// <param name="progress">The campaign's progress.</param>
     /// <param name="now">The current time, by the broker's clock as far as it is known.</param>
     /// <param name="height">The screen's height in lines.</param>
-    internal static IRenderable Draw(CampaignDisplayState progress, DateTimeOffset now, int height)
+    internal static IRenderable Draw(CampaignDisplayState progress, DateTimeOffset now, int height) =>
+        new ProgressBoard(progress, now, height);
+
+    /// <inheritdoc/>
+    protected override IEnumerable<Segment> Render(RenderOptions options, int maxWidth) =>
+        Lines(maxWidth).Take(_maxLines).SelectMany((line, index) =>
+            Crop(line, maxWidth).Prepend(index == 0 ? Segment.Empty : Segment.LineBreak));
+
+    // The rows that fit: the most interesting ones, in their original order.
+    private static IReadOnlyList<T> Choose<T>(
+        IReadOnlyList<T> rows, int maxRows, Func<(int Index, T Item), (int, int)> interest) => rows.Count <= maxRows
+        ? rows : [.. rows.Index().OrderBy(interest).Take(maxRows).OrderBy(row => row.Index).Select(row => row.Item)];
+
+    private static (int, int) Interest((int Index, ActivityDisplayState Item) activity) => activity.Item switch
     {
-        IReadOnlyList<ActivityDisplayState> shown = Choose(progress.Activities, Math.Max(3, height - LinesAroundRows));
-        List<IRenderable> parts = [Head(progress, now), Bar(progress), Rows(shown, now)];
-        int hidden = progress.Total - shown.Count;
-        if (hidden > 0)
-        {
-            parts.Add(
-                new Text($"  … and {hidden} more: swarm campaign show {progress.Id}", Terminal.StyleOf(Tone.Faint)));
-        }
-
-        return new Rows(parts);
-    }
-
-    /// <summary>
-    /// Selects the rows that fit: failed and running activities first, then queued, then finished. They are shown in
-    /// the campaign's order.
-    /// </summary>
-    internal static IReadOnlyList<ActivityDisplayState> Choose(
-        IReadOnlyList<ActivityDisplayState> activities, int maxRows) =>
-        activities.Count <= maxRows
-            ? activities
-            : [.. activities.Index()
-                .OrderBy(a => a.Item.Code == ErrorCode.AwaitsApproval ? 0 : Interest(a.Item.State))
-                .ThenBy(a => a.Item.State.IsFinal() ? -a.Index : a.Index)
-                .Take(maxRows).OrderBy(a => a.Index).Select(a => a.Item)];
-
-    private static int Interest(ActivityState state) => state switch
-    {
-        ActivityState.Failed => 0,
-        ActivityState.Running or ActivityState.StagingIn or ActivityState.Assigned => 1,
-        ActivityState.Queued => 2,
-        ActivityState.Completed => 3,
-        _ => 4,
+        { State: ActivityState.Failed } or { Code: ErrorCode.AwaitsApproval } => (0, -activity.Index),
+        { State: ActivityState.Running or ActivityState.StagingIn } => (1, activity.Index),
+        { State: ActivityState.Assigned } => (2, activity.Index),
+        { State: ActivityState.Queued } => (3, activity.Index),
+        { State: ActivityState.Completed } => (4, -activity.Index),
+        _ => (5, activity.Index),
     };
 
-    private static Text Head(CampaignDisplayState progress, DateTimeOffset now)
+    private static (int, int) Interest(ActivityCounts step) => step switch
+    {
+        { Running: > 0 } => (0, 0),
+        { Failed: > 0 } => (1, 0),
+        { Queued: > 0 } => (2, 0),
+        _ => (3, -step.Waiting),
+    };
+
+    private static string Head(CampaignDisplayState progress, DateTimeOffset now)
     {
         TimeSpan elapsed = now > progress.Submitted ? now - progress.Submitted : TimeSpan.Zero;
         string end = RemainingTime.Describe(progress.ExpectedEnd, now) is { } left ? $"  {left}" : "";
-        return new Text(
-            $"{Printable.Of(progress.Name)}  {progress.Id}  {Quantities.Duration(elapsed)}{end}",
-            Terminal.StyleOf(Tone.Strong));
+        return $"{Printable.Of(progress.Name, 30)}  {Cell.ShortId(progress.Id)}  {Quantities.Duration(elapsed)}{end}";
     }
 
-    private static BreakdownChart Bar(CampaignDisplayState progress)
+    private static Grid Steps(IReadOnlyList<(string Step, ActivityCounts Counts)> steps) => Grid.Of(
+        steps,
+        new Column<(string Step, ActivityCounts Counts)>("", "step", one => Cell.Of(one.Step)),
+        new("", "progress", one => Cell.Of(
+            new string('█', (int)((long)StepBarWidth * Succeeded(one.Counts) / one.Counts.Total))
+                .PadRight(StepBarWidth, '░'),
+            one.Counts.Failed > 0 ? Tone.Bad : Tone.Good)),
+        new("", "completed", one => Cell.Of($"{Succeeded(one.Counts)}/{one.Counts.Total}"), true, Rank.High),
+        new("", "reused", one => Cell.Count(one.Counts.Reused), true, Rank.Low),
+        new("", "running", one => Cell.Count(one.Counts.Running), true),
+        new("", "queued", one => Cell.Count(one.Counts.Queued), true, Rank.Low),
+        new("", "failed", one => Cell.Count(one.Counts.Failed), true, Rank.High));
+
+    private static int Succeeded(ActivityCounts counts) => counts.Completed + counts.Reused;
+
+    private static Grid Activities(IReadOnlyList<ActivityDisplayState> shown, DateTimeOffset now) => Grid.Of(
+        shown,
+        new Column<ActivityDisplayState>("", "activity", a => Cell.Of(a.Name)),
+        new("", "state", a => CampaignReports.StateOf(a.State, a.IsReused, a.Code), Rank: Rank.High),
+        new("", "agent", a => Cell.Of(a.Agent)),
+        new("", "attempts", a => Cell.Count(a.Attempt), true, Rank.Low),
+        new("", "waited", a => Cell.Of(a.Waited), true, Rank.Low),
+        new("", "staged", a => Cell.Bytes(a.Cost.StagedBytes), true, Rank.Low),
+        new("", "ran", a => Cell.Of(a.RanAt(now)), true, Rank.High),
+        new("", shown.Any(a => a.State == ActivityState.Failed) ? "error" : "", ReasonOf, Rank: Rank.High));
+
+    private static Cell ReasonOf(ActivityDisplayState activity) =>
+        Cell.Of(activity.State == ActivityState.Failed ? Sdk.CampaignEvent.Headline(activity.Message) : "", Tone.Bad);
+
+    private static IEnumerable<Segment> Crop(IEnumerable<Segment> line, int room)
     {
-        BreakdownChart chart = new BreakdownChart().FullSize().ShowTagValues();
-        IReadOnlyDictionary<ActivityState, int> counts = progress.Counts();
-        foreach (ActivityState state in s_bar.Where(state => counts.GetValueOrDefault(state) > 0))
+        foreach (Segment segment in line)
         {
-            chart.AddItem(state.ToString().ToLowerInvariant(), counts[state], ColorOf(state));
+            string text = TextWidth.CutEnd(segment.Text, room);
+            room -= TextWidth.Of(text);
+            yield return new Segment(text, segment.Style);
+        }
+    }
+
+    private static Segment Styled(string text, Tone tone) => new(text, Terminal.StyleOf(tone));
+
+    private IEnumerable<IEnumerable<Segment>> Lines(int width)
+    {
+        yield return [Styled(_head, Tone.Strong)];
+        yield return Bar(width);
+        yield return [Styled(_counts.Describe(), Tone.Plain)];
+        foreach (Grid table in _tables.Where(table => table.Rows.Count > 0))
+        {
+            yield return [Styled(" ", Tone.Plain)];
+            foreach ((string Text, Tone Tone)[] line in new TableLayout(table, width).Lines)
+            {
+                yield return line.Select(cell => Styled(cell.Text, cell.Tone));
+            }
         }
 
-        return chart;
+        if (_foot.Length > 0)
+        {
+            yield return [Styled(_foot, Tone.Faint)];
+        }
     }
 
-    private static Table Rows(IReadOnlyList<ActivityDisplayState> shown, DateTimeOffset now) => SpectreTable.Of(Grid.Of(
-        shown,
-        new Column<ActivityDisplayState>("activity", "activity", a => Cell.Of(a.Name)),
-        new("state", "state", a =>
-            CampaignReports.StateOf(a.State, a.State == ActivityState.Completed && a.Cost.IsReused, a.Code)),
-        new("agent", "agent", a => Cell.Of(a.Agent)),
-        new("attempts", "attempts", a => Cell.Count(a.Attempt), IsNumber: true),
-        new("waited", "waited", a => Cell.Of(a.Waited), IsNumber: true),
-        new("staged", "staged", a => Cell.Bytes(a.Cost.StagedBytes), IsNumber: true),
-        new("ran", "ran", a => Cell.Of(a.RanAt(now)), IsNumber: true),
-        new("why", shown.Any(a => a.State == ActivityState.Failed) ? "error" : "", ReasonOf)).WithVisibleColumns());
-
-    private static Cell ReasonOf(ActivityDisplayState activity) => Cell.Of(
-        activity.State == ActivityState.Failed
-            ? Printable.Of(Sdk.CampaignEvent.Headline(activity.Message), MaxReason) : "",
-        Tone.Bad);
-
-    private static Color ColorOf(ActivityState state) => state switch
+    // The shades tell ended, running and other activities apart without colours.
+    private IEnumerable<Segment> Bar(int width)
     {
-        ActivityState.Completed => Color.Green,
-        ActivityState.Running => Color.Blue,
-        ActivityState.StagingIn => Color.SteelBlue1,
-        ActivityState.Assigned => Color.SkyBlue1,
-        ActivityState.Queued => Color.Yellow,
-        ActivityState.Failed => Color.Red,
-        ActivityState.Canceled => Color.Fuchsia,
-        ActivityState.Skipped => Color.Orange1,
-        _ => Color.Grey35,
-    };
+        (int Count, char Shade, Color Color)[] parts =
+        [
+            (_counts.Reused, '█', Color.Teal), (_counts.Completed, '█', Color.Green), (_counts.Failed, '█', Color.Red),
+            (_counts.Canceled + _counts.Skipped, '█', Color.Grey), (_counts.Running, '▒', Color.Blue),
+            (_counts.Queued, '░', Color.Yellow), (_counts.Waiting, '░', Color.Grey),
+        ];
+        (long counted, int drawn) = (0, 0);
+        foreach ((int count, char shade, Color color) in parts)
+        {
+            counted += count;
+            int end = (int)(counted * width / Math.Max(1, _counts.Total));
+            yield return new Segment(new string(shade, end - drawn), new Style(color));
+            drawn = end;
+        }
+    }
 }

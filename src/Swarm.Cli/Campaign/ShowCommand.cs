@@ -17,7 +17,10 @@ internal static class ShowCommand
         Argument<string> campaign = CampaignArgument.OrLast();
         Option<bool> failed = new("--failed") { Description = "Only activities that did not succeed" };
         Option<int> skip = new("--skip") { Description = "Number of activities to skip" };
-        Option<int> limit = new("--limit", "-n") { Description = "Maximum number of activities; 0 for 1000" };
+        Option<int> limit = new("--limit", "-n")
+        {
+            Description = "Number of activities to list (default: a table of steps if there are many; 1000 in JSON)",
+        };
         return binder.Bind(
             new Command("show", "Show a campaign with its activities") { campaign, failed, skip, limit },
             parsed => new Options(
@@ -33,8 +36,13 @@ internal static class ShowCommand
         ActivityPage page = new(options.Skip, options.Limit, options.OnlyFailed);
         CampaignReport report = await CampaignReports.FetchAsync(
             client, context, options.Campaign, page, cancellationToken);
+        CampaignOverview overview = new(client, context)
+        {
+            IsSummary = options is { OnlyFailed: false, Skip: 0, Limit: 0 },
+            ShowsDigests = true,
+        };
         Output.Report shown = context.Form == Output.OutputForm.Table
-            ? await new CampaignOverview(client, context).OfAsync(report, cancellationToken)
+            ? await overview.OfAsync(report, cancellationToken)
             : CampaignReports.Of(report, context.Time);
         if (context.Form == Output.OutputForm.Json)
         {

@@ -31,7 +31,7 @@ internal static class GcCommand
             new Column<CollectedGarbage>("agent", "agent", row => Cell.Of(row.Agent)),
             new("files", "files", row => Cell.Of(row.Files), IsNumber: true),
             new("bytes", isDryRun ? "would free" : "freed", row => Cell.Bytes(row.Bytes), IsNumber: true),
-            new("problem", "problem", row => Cell.Of(row.Problem, Tone.Bad)))));
+            new("problem", "problem", row => Cell.Reason(row.Problem, Tone.Bad)))));
         return agents.All(row => row.Problem.Length == 0) ? ExitCode.Done : ExitCode.Failed;
     }
 }

@@ -70,7 +70,7 @@ internal static class GetCommand
 
         context.Output.Write(Report.OfList(Grid.Of(
             written,
-            new Column<string>("path", "saved", path => Cell.Of(path)),
+            new Column<string>("path", "saved", path => Cell.Of(path), Rank: Rank.Whole),
             new("sizeBytes", "size", path =>
                 Cell.Bytes(File.Exists(path) ? new FileInfo(path).Length : 0), IsNumber: true))));
         return ExitCode.Done;

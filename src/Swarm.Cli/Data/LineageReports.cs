@@ -1,5 +1,6 @@
 using Swarm.Analysis.Provenance;
 using Swarm.Analysis.Statistics;
+using Swarm.Analysis.Traces;
 using Swarm.Cli.Output;
 using Swarm.Model;
 
@@ -62,7 +63,11 @@ internal static class LineageReports
             Describe(run.Metadata));
         if (run.ReusedFrom is null && run.Arguments.Count > 0)
         {
-            yield return $"  {run.Plugin}: {run.CommandLine.Replace('\n', ' ')}";
+            string label = $"  {run.Plugin}: ";
+            foreach ((int index, string line) in CommandText.Of(run.Arguments).Split('\n').Index())
+            {
+                yield return (index == 0 ? label : new string(' ', label.Length)) + line;
+            }
         }
 
         foreach (string line in Cut(run.Inputs, MaxInputsOfRun, file =>

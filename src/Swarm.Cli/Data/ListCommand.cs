@@ -75,7 +75,10 @@ internal static class ListCommand
 
         context.Output.Write(Report.OfList(Grid.Of(
             rows,
-            new Column<Row>("reference", "reference", row => Cell.Of($"{id}/{row.Activity}/{row.File.Path}")),
+            new Column<Row>("reference", "reference", row => Cell.Of($"{id}/{row.Activity}/{row.File.Path}") with
+            {
+                Short = Cell.Of($"{Cell.ShortId(id)}/{row.Activity}/{row.File.Path}").Text,
+            }, Rank: Rank.Whole),
             new("activity", "", row => Cell.Of(row.Activity)),
             new("path", "", row => Cell.Of(row.File.Path)),
             new("sizeBytes", "size", row => Cell.Bytes(row.File.SizeBytes), IsNumber: true),

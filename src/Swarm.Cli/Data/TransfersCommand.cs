@@ -31,7 +31,7 @@ internal static class TransfersCommand
         context.Output.Write(Report.OfList(Grid.Of(
             await client.TransfersAsync(options.Campaign, cancellationToken),
             new Column<LinkTraffic>("link", "link", row => Cell.Of(row.Link)),
-            new("campaignId", "campaign", row => Cell.Of(row.CampaignId)),
+            new("campaignId", "campaign", row => Cell.Id(row.CampaignId)),
             new("transfers", "transfers", row => Cell.Of(row.Transfers), IsNumber: true),
             new("bytes", "bytes", row => Cell.Bytes(row.Bytes), IsNumber: true),
             new("busyMicros", "took", row => Cell.Of(row.Busy), IsNumber: true))));

@@ -13,7 +13,7 @@ internal static class SpreadsheetCsv
     internal static void Write(Grid grid, TextWriter target)
     {
         using CsvWriter csv = new(target, CultureInfo.InvariantCulture, leaveOpen: true);
-        foreach ((string key, _, _) in grid.Heads)
+        foreach ((string key, _, _, _) in grid.Heads)
         {
             csv.WriteField(key);
         }

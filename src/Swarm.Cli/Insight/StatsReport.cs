@@ -25,13 +25,16 @@ internal static class StatsReport
             .Field("campaign", "campaign", trace.Id)
             .Field("name", "name", trace.Name)
             .Field("state", "state", Cell.Of(trace.State))
-            .Field("activities", "activities", Sum(StatsTables.Parts(total.Activities)))
+            .Field("activities", "activities", Sum(StatsTables.Parts(total.Activities)) with
+            {
+                Text = $"{Quantities.Count(total.Activities.Total, "total", "total")}, {total.Activities.Describe()}",
+            })
             .Field("attempts", "attempts", Sum(StatsTables.Parts(total.Attempts)))
             .Field("wallMicros", "wall time", StatsTables.Span(stats.WallMicros))
             .Field("cumulativeMicros", "cumulative time",
                 Noted(total.CumulativeMicros, $"{stats.Parallelism:0.0#} at a time on average"))
             .Field(
-                "badputMicros", "badput",
+                "badputMicros", "wasted time",
                 Noted(total.BadputMicros,
                     $"{100.0 * total.BadputMicros / total.CumulativeMicros:0.#}% of the cumulative time"))
             .Field("cpuMicros", "CPU time", StatsTables.Span(total.CpuMicros))
@@ -40,7 +43,7 @@ internal static class StatsReport
             .Field("outputBytes", "outputs", Cell.Bytes(total.OutputBytes))
             .Field("criticalPathMicros", "critical path",
                 Noted(path.Sum(step => step.TotalMicros), $"{Text(path.Sum(step => step.RunMicros))} of it running"))
-            .Table("kinds", Title("By kind", stats.Kinds.Count, "kinds"), StatsTables.Kinds(stats.Kinds.Take(max)))
+            .Table("kinds", Title("By step", stats.Kinds.Count, "kinds"), StatsTables.Kinds(stats.Kinds.Take(max)))
             .Table(
                 "agents",
                 Title("By agent", stats.Agents.Count, "agents"),

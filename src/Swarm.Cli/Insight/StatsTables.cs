@@ -13,7 +13,7 @@ internal static class StatsTables
     internal static Grid Kinds(IEnumerable<GroupStatistics> kinds) => Grid.Of(
         kinds,
         [
-            new("kind", "Kind", one => Cell.Of(one.Name)),
+            new("kind", "Step", one => Cell.Of(one.Name)),
             new("plugin", "", one => Cell.Of(one.Plugin)),
             .. Figures(isByAgent: false),
         ]);
@@ -32,7 +32,7 @@ internal static class StatsTables
 
     internal static Grid Resources(IEnumerable<ResourceUse> uses) => Grid.Of<ResourceUse>(
         uses,
-        new("kind", "Kind", one => Cell.Of(one.Kind.Name)),
+        new("kind", "Step", one => Cell.Of(one.Kind.Name)),
         new("plugin", "", one => Cell.Of(one.Kind.Plugin)),
         new("requestedMilliCores", "Cores", one => Cores(one.Requested.MilliCores), true),
         new("usedMilliCores", "Used p95", one => Cores(one.UsedMilliCores), true),
@@ -113,7 +113,7 @@ internal static class StatsTables
             isByAgent && part.Key == "failed" ? "Failed" : "",
             one => Cell.Count(Parts(one.Attempts)[i].Count), true)),
         new("cumulativeMicros", "Time", one => Span(one.CumulativeMicros), true),
-        new("badputMicros", "Badput", one => Span(one.BadputMicros), true),
+        new("badputMicros", "Wasted", one => Span(one.BadputMicros), true, Rank: Rank.Low),
         new("stagingMicros", "", one => Raw(one.StagingMicros)),
         new("runMinMicros", "", one => Raw(one.RunMicros.Min)),
         new("runMeanMicros", "", one => Raw(one.RunMicros.Mean)),
@@ -121,15 +121,15 @@ internal static class StatsTables
         new("runP95Micros", "", one => Raw(one.RunMicros.P95)),
         new("runMaxMicros", "Run max", one => Span(one.RunMicros.Max), true),
         new("waitMeanMicros", "", one => Raw(one.WaitMicros.Mean)),
-        new("waitMedianMicros", "Wait p50", one => Span(one.WaitMicros.Median), true),
+        new("waitMedianMicros", "Wait p50", one => Span(one.WaitMicros.Median), true, Rank: Rank.Low),
         new("waitP95Micros", "", one => Raw(one.WaitMicros.P95)),
         new("waitMaxMicros", "", one => Raw(one.WaitMicros.Max)),
         new("memoryMedianBytes", "", one => Raw(one.PeakMemoryBytes.Median)),
         new("memoryMaxBytes", "Memory", one => Cell.Bytes(one.PeakMemoryBytes.Max), true),
         new("cpuMicros", "", one => Raw(one.CpuMicros)),
         new("cpuEfficiencyPercent", "CPU", one => Percent(one.CpuEfficiency), true),
-        new("stagedBytes", "Staged", one => Cell.Bytes(one.StagedBytes), true),
-        new("outputBytes", "Output", one => Cell.Bytes(one.OutputBytes), true),
+        new("stagedBytes", "Staged", one => Cell.Bytes(one.StagedBytes), true, Rank: Rank.Low),
+        new("outputBytes", "Output", one => Cell.Bytes(one.OutputBytes), true, Rank: Rank.Low),
         new("readBytes", "", one => Raw(one.ReadBytes)),
         new("writtenBytes", "", one => Raw(one.WrittenBytes)),
     ];

@@ -13,6 +13,25 @@ namespace Swarm.Cli.Output;
 /// <param name="Tone">The highlighting.</param>
 internal readonly record struct Cell(object? Value, string Text, Tone Tone = Tone.Plain)
 {
+    // The first 12 digits of a generated id are its time in milliseconds.
+    private const int ShortIdLength = 12;
+
+    /// <summary>A shorter text for a narrow terminal; null if there is none.</summary>
+    internal string? Short { get; init; }
+
+    /// <summary>Whether the text is repeated below a table that has no room for it, as a remedy must be.</summary>
+    internal bool IsEssential { get; init; }
+
+    /// <summary>A campaign's id or a digest. Its short form is a prefix, which commands accept for a campaign.</summary>
+    internal static Cell Id(string id) => Of(id) with { Short = ShortId(id) };
+
+    /// <summary>A prefix of a generated id or a digest; an id that a user chose stays whole.</summary>
+    internal static string ShortId(string id) =>
+        id.Length >= 32 && id.All(char.IsAsciiHexDigitLower) ? id[..ShortIdLength] : Printable.Of(id, 2000);
+
+    /// <summary>A problem or its remedy, which is always shown in full.</summary>
+    internal static Cell Reason(string text, Tone tone = Tone.Plain) => Of(text, tone) with { IsEssential = true };
+
     /// <summary>A string. Control characters are escaped, never sent to the terminal.</summary>
     internal static Cell Of(string? text, Tone tone = Tone.Plain) => new(text ?? "", Printable.Of(text, 2000), tone);
 
@@ -34,7 +53,10 @@ internal readonly record struct Cell(object? Value, string Text, Tone Tone = Ton
     /// <summary>A timestamp; microseconds since 1970 in JSON.</summary>
     internal static Cell Of(DateTimeOffset? time) => time is not { } at || at == DateTimeOffset.UnixEpoch
         ? new(null, "-", Tone.Faint)
-        : new((at - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond, Quantities.Time(at));
+        : new((at - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond, Quantities.Time(at))
+        {
+            Short = at.ToLocalTime().ToString("yyyy-MM-dd HH:mm", CultureInfo.InvariantCulture),
+        };
 
     /// <summary>An amount of bytes.</summary>
     internal static Cell Bytes(long sizeBytes) =>

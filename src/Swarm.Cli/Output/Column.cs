@@ -5,4 +5,6 @@ namespace Swarm.Cli.Output;
 /// <param name="Title">The table heading; empty for a JSON-only column.</param>
 /// <param name="Cell">Computes a row's value.</param>
 /// <param name="IsNumber">Whether the column is right-aligned.</param>
-internal sealed record Column<T>(string Key, string Title, Func<T, Cell> Cell, bool IsNumber = false);
+/// <param name="Rank">How long it is kept on a narrow terminal.</param>
+internal sealed record Column<T>(
+    string Key, string Title, Func<T, Cell> Cell, bool IsNumber = false, Rank Rank = Rank.Normal);

@@ -1,13 +1,14 @@
 namespace Swarm.Cli.Output;
 
 /// <summary>A table of cells.</summary>
-/// <param name="Heads">The key, heading and alignment of each column.</param>
+/// <param name="Heads">The key, heading, alignment and rank of each column.</param>
 /// <param name="Rows">The cells.</param>
-internal sealed record Grid(IReadOnlyList<(string Key, string Title, bool IsNumber)> Heads, IReadOnlyList<Cell[]> Rows)
+internal sealed record Grid(
+    IReadOnlyList<(string Key, string Title, bool IsNumber, Rank Rank)> Heads, IReadOnlyList<Cell[]> Rows)
 {
     /// <summary>Builds a grid with one row for each item.</summary>
     internal static Grid Of<T>(IEnumerable<T> rows, params Column<T>[] columns) => new(
-        [.. columns.Select(column => (column.Key, column.Title, column.IsNumber))],
+        [.. columns.Select(column => (column.Key, column.Title, column.IsNumber, column.Rank))],
         [.. rows.Select(row => columns.Select(column => column.Cell(row)).ToArray())]);
 
     /// <summary>The columns that have a heading.</summary>

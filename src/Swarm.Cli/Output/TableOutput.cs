@@ -1,9 +1,7 @@
-using Spectre.Console;
-
 namespace Swarm.Cli.Output;
 
 /// <summary>
-/// Writes human-readable output: bordered, coloured tables on a terminal, and plain columns in a pipe so that other
+/// Writes human-readable output: coloured tables that fit a terminal, and every column in full in a pipe so that other
 /// tools can cut them.
 /// </summary>
 internal sealed class TableOutput(Terminal terminal) : IOutput
@@ -54,7 +52,8 @@ internal sealed class TableOutput(Terminal terminal) : IOutput
         {
             case ReportPart.Field field:
                 terminal.Write(field.Label.PadRight(width + 2), Tone.Faint);
-                terminal.WriteLine(field.Cell.Text, field.Cell.Tone);
+                terminal.WriteLine(
+                    field.Cell.Text.Replace("\n", "\n".PadRight(width + 3), StringComparison.Ordinal), field.Cell.Tone);
                 break;
             case ReportPart.Table table:
                 WriteTitle(table.Title);
@@ -79,42 +78,22 @@ internal sealed class TableOutput(Terminal terminal) : IOutput
         }
     }
 
-    private void WriteGrid(Grid whole)
+    private void WriteGrid(Grid grid)
     {
-        Grid grid = whole.WithVisibleColumns();
-        if (terminal.IsInteractive && !WouldWrapPath(grid))
+        TableLayout layout = new(grid, terminal.IsInteractive ? terminal.Console.Profile.Width : null);
+        foreach ((string Text, Tone Tone)[] line in layout.Lines)
         {
-            terminal.Console.Write(SpectreTable.Of(grid));
+            foreach ((string text, Tone tone) in line)
+            {
+                terminal.Write(text, tone);
+            }
+
+            terminal.Output.WriteLine();
         }
-        else
+
+        foreach ((int index, (string text, Tone tone)) in layout.Notes.Index())
         {
-            WritePlain(grid);
+            terminal.WriteLine(index == 0 ? $"\n{text}" : text, tone);
         }
-    }
-
-    // A path that is broken over the lines of a cell cannot be copied. Each column has three characters of border.
-    private bool WouldWrapPath(Grid grid) =>
-        grid.Heads.Any(head => head.Key is "path" or "reference")
-        && WidthsOf(grid).Sum(width => width + 3) + 1 > terminal.Console.Profile.Width;
-
-    private static int[] WidthsOf(Grid grid) =>
-        [.. grid.Heads.Select(
-            (head, i) => grid.Rows.Select(row => row[i].Text.Length).Append(head.Title.Length).Max())];
-
-    private void WritePlain(Grid grid)
-    {
-        int[] widths = WidthsOf(grid);
-        WriteRow(grid, widths, [.. grid.Heads.Select(head => head.Title.ToUpperInvariant())]);
-        foreach (Cell[] row in grid.Rows)
-        {
-            WriteRow(grid, widths, [.. row.Select(cell => cell.Text.Length == 0 ? "-" : cell.Text)]);
-        }
-    }
-
-    private void WriteRow(Grid grid, int[] widths, string[] texts)
-    {
-        IEnumerable<string> padded = texts.Select(
-            (text, i) => grid.Heads[i].IsNumber ? text.PadLeft(widths[i]) : text.PadRight(widths[i]));
-        terminal.Output.WriteLine(string.Join("  ", padded).TrimEnd());
     }
 }

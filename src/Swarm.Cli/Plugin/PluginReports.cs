@@ -9,10 +9,13 @@ internal static class PluginReports
     internal static Grid List(IReadOnlyList<PluginEntry> plugins) => Grid.Of(
         plugins,
         new Column<PluginEntry>("plugin", "plugin", p => Cell.Of(p.Name)),
-        new("isMover", "role", p => new Cell(p.IsMover, p.IsMover ? "moves data" : "runs activities")),
+        new("isMover", "role", p => new Cell(p.IsMover, p.IsMover ? "moves data" : "runs activities"), Rank: Rank.Low),
         new("usable", "usable", p => p.IsUsable ? new Cell(true, "yes", Tone.Good) : new Cell(false, "no", Tone.Bad)),
-        new("version", "version", p => Cell.Of(p.Version)),
+        new("version", "version", p => Cell.Of(p.Version), Rank: Rank.Low),
         new("description", "description", p => Cell.Of(p.Description)),
-        new("findings", "findings", p => new Cell(p.Findings, string.Join("; ", p.Findings))),
-        new("offers", "offers", p => new Cell(p.Offers, string.Join("; ", p.Offers))));
+        new("findings", "findings", p => new Cell(p.Findings, string.Join("; ", p.Findings))
+        {
+            IsEssential = !p.IsUsable,
+        }),
+        new("offers", "offers", p => new Cell(p.Offers, string.Join("; ", p.Offers)), Rank: Rank.Low));
 }

@@ -46,7 +46,7 @@ internal static class ShowCommand
             policy.Estimates,
             new Column<PolicyReport.Estimate>("agent", "agent", one => Cell.Of(one.Agent)),
             new("owner", "owner", one => Cell.Of(one.Owner)),
-            new("kind", "kind", one => Cell.Of(one.Kind)),
+            new("kind", "step", one => Cell.Of(one.Kind)),
             new("runs", "runs", one => Cell.Of(one.Runs), IsNumber: true),
             new("successPermille", "success",
                 one => new Cell((long)one.SuccessPermille, $"{one.SuccessPermille / 10} %"), IsNumber: true)));
@@ -64,9 +64,9 @@ internal static class ShowCommand
         .Field("problem", "last call", Cell.Of(policy.Problem, Tone.Bad))
         .Table("decisions", "recent decisions", Grid.Of(
             policy.Decisions,
-            new Column<PolicyReport.Decision>("campaign", "campaign", one => Cell.Of(one.Campaign)),
+            new Column<PolicyReport.Decision>("campaign", "campaign", one => Cell.Id(one.Campaign)),
             new("activity", "activity", one => Cell.Of(one.Activity)),
             new("action", "action", one => Cell.Of(one.Action)),
             new("ageMicros", "age", one => Cell.Of(one.Age), IsNumber: true),
-            new("reason", "reason", one => Cell.Of(one.Reason))));
+            new("reason", "reason", one => Cell.Reason(one.Reason))));
 }

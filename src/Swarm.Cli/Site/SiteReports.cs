@@ -27,7 +27,7 @@ internal static class SiteReports
         ("perHour", "activities an hour", false, one => Cell.Of(one.Quota.PerHour)),
         ("inputBytes", "inputs", false, one => Cell.Bytes(one.Quota.InputBytes)),
         ("reclaimAfterMicros", "reclaim after", false, one => Cell.Of(one.Quota.ReclaimAfter)),
-        ("note", "note", true, one => Cell.Of(one.Note)),
+        ("note", "note", true, one => Cell.Reason(one.Note)),
     ];
 
     internal static Report Of(SiteStatus site) => s_fields

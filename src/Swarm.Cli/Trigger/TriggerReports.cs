@@ -29,11 +29,11 @@ internal static class TriggerReports
         ("ratePeriodMicros", "", false, one => Cell.Of(one.Settings.RatePeriod) with { Text = "" }),
         ("started", "started", true, one => Cell.Count(one.Fired)),
         ("running", "running", true, one => Cell.Count(one.Running)),
-        ("lastCampaign", "last campaign", true, one => Cell.Of(one.LastCampaign)),
+        ("lastCampaign", "last campaign", true, one => Cell.Id(one.LastCampaign)),
         ("lastMicros", "last start", false, one => Cell.Of(one.Last)),
         ("nextMicros", "next start", true, one => one.Settings.Cron.Length == 0 ? None : Cell.Of(one.Next)),
         ("expiresMicros", "expires", true, one => Cell.Of(one.Settings.Expires)),
-        ("why", "reason", true, one => Cell.Of(one.Why)),
+        ("why", "reason", true, one => Cell.Reason(one.Why)),
     ];
 
     private static Cell None => new(null, "");

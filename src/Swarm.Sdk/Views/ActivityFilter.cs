@@ -12,6 +12,9 @@ public sealed record ActivityFilter
     /// <summary>Only those whose name matches, with <c>*</c> and <c>?</c> as wildcards; empty for all.</summary>
     public string Name { get; init; } = "";
 
+    /// <summary>Only those of this <see cref="ActivitySummary.Step"/>; empty for all.</summary>
+    public string Step { get; init; } = "";
+
     /// <summary>Only completed ones with such outputs; null for all.</summary>
     public OutputScope? Outputs { get; init; }
 }

@@ -26,4 +26,7 @@ public sealed record ActivitySummary(
 
     /// <summary>Where its results go; set in a listing of <see cref="OutputScope.Final"/> outputs.</summary>
     internal ResultLayout Layout { get; init; } = ResultLayout.Plain;
+
+    /// <summary>Its step, or a pattern of like names such as <c>align-*</c>; empty from an agent of 0.2.0.</summary>
+    public string Step { get; init; } = "";
 }

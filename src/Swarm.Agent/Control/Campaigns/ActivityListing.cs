@@ -40,6 +40,11 @@ internal sealed class ActivityListing(ICoreReader reader, CampaignWatch watch)
             CampaignAccess.Require(caller, campaign, "read its outputs");
         }
 
+        if (request is { Step.Length: > 0, FromIndex: 0 })
+        {
+            CampaignSelector.RequireStep(campaign, request.Step);
+        }
+
         V1.ListActivitiesReply reply = new() { CampaignId = campaign.Graph.Id.Text };
         bool mayReadMessages = CampaignAccess.Has(caller, campaign);
         int count = campaign.Graph.Activities.Count;
@@ -49,6 +54,7 @@ internal sealed class ActivityListing(ICoreReader reader, CampaignWatch watch)
             ActivitySnapshot activity = campaign.Activity(index);
             if ((states.Count == 0 || states.Contains(activity.State))
                 && (request.Agent.Length == 0 || activity.Agent?.Text == request.Agent)
+                && (request.Step.Length == 0 || ActivityKinds.Of(campaign.Graph).NameOf(index) == request.Step)
                 && (request.NamePattern.Length == 0 || FileSystemName.MatchesSimpleExpression(
                     request.NamePattern, campaign.Graph.Activities[index].Name, ignoreCase: false))
                 && HasOutputs(campaign, index, activity, request))

@@ -89,6 +89,21 @@ internal static class CampaignSelector
                 + $"'swarm campaign show {campaign.Graph.Id}' lists them");
     }
 
+    /// <summary>Checks that a campaign has a step, or may still generate it.</summary>
+    /// <exception cref="SwarmException">It has no such step.</exception>
+    internal static void RequireStep(CampaignQueries campaign, string step)
+    {
+        IEnumerable<string> steps = ActivityKinds.Of(campaign.Graph).All.Select(kind => kind.Name);
+        if (!steps.Contains(step)
+            && (campaign.State.IsFinal() || campaign.Graph.Activities.All(activity => activity.Expansion is null)))
+        {
+            throw new SwarmException(
+                ErrorCode.UnknownActivity,
+                $"campaign {campaign.Graph.Id} has no step '{Printable.Of(step, 60)}'{Hint(step, steps)}; "
+                + $"'swarm campaign stats {campaign.Graph.Id}' lists them");
+        }
+    }
+
     private static CampaignHeader[] BegunBy(CoreQueries queries, string selector) =>
     [
         .. queries.Headers.Where(

@@ -51,6 +51,7 @@ internal static class SummaryMapper
             Index = index,
             Name = spec.Name,
             Plugin = spec.Plugin,
+            Step = ActivityKinds.Of(campaign.Graph).NameOf(index),
             State = ModelCodec.Encode(activity.State),
             Attempt = activity.Attempt.Number,
             Agent = activity.Agent?.Text ?? "",

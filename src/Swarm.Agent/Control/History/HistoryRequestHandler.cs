@@ -31,6 +31,7 @@ internal sealed class HistoryRequestHandler(
                 });
             },
             cancellationToken);
+        reply.Definition = request.WithDefinition && reply.HasMessages ? DefinitionEncoder.Of(graph) : null;
         if (request.FromActivity < graph.Activities.Count)
         {
             reply.Activities = TraceEncoder.Activities(graph, Math.Max(0, request.FromActivity));

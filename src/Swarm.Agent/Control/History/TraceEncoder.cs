@@ -21,7 +21,7 @@ internal static class TraceEncoder
             int kind = kinds.IndexOf(i);
             bytes += 48 + (3 * graph.Parents(i).Length)
                 + (MaxUtf8BytesPerChar * (kind == known
-                    ? (2 * spec.Name.Length) + spec.Plugin.Length : spec.Name.Length));
+                    ? kinds.NameOf(i).Length + spec.Name.Length + spec.Plugin.Length : spec.Name.Length));
             if (bytes > PageBytes && i > from)
             {
                 break;

@@ -1,0 +1,57 @@
+using Swarm.Protocol;
+using V1 = Swarm.Protocol.V1;
+
+namespace Swarm.Agent.Control.History;
+
+/// <summary>Encodes how a campaign was started and what its steps run, for reports that people share.</summary>
+internal static class DefinitionEncoder
+{
+    private const int MaxSteps = 200;
+    private const int MaxEnvironments = 8;
+    private const int MaxCommandLength = 2000;
+    private const int MaxEnvironmentLength = 300;
+
+    private static readonly string[] s_environmentOptions = ["conda", "module", CommonOptions.Container];
+
+    internal static V1.CampaignDefinition Of(CampaignGraph graph)
+    {
+        ActivityKinds kinds = ActivityKinds.Of(graph);
+        V1.CampaignDefinition definition = new() { Launch = LaunchCodec.Encode(graph.Settings.Launch) };
+        foreach (IGrouping<string, ActivitySpec> step in graph.Activities.Index()
+            .Where(one => kinds.IndexOf(one.Index) < MaxSteps)
+            .GroupBy(one => kinds.NameOf(one.Index), one => one.Item))
+        {
+            ActivitySpec first = step.First();
+            definition.Steps.Add(new V1.CampaignDefinition.Types.Step
+            {
+                Name = step.Key,
+                Activity = first.Name,
+                Command = { Cut(ExportRedactor.Arguments(first.Arguments, first.Environment.Values), MaxCommandLength) },
+                Environments =
+                {
+                    step.SelectMany(spec => spec.Options).Where(option => s_environmentOptions.Contains(option.Key))
+                        .Distinct().Take(MaxEnvironments).OrderBy(option => option.Key, StringComparer.Ordinal)
+                        .SelectMany(option =>
+                            Cut([$"{option.Key}={ExportRedactor.Text(option.Value)}"], MaxEnvironmentLength)),
+                },
+            });
+        }
+
+        return definition;
+    }
+
+    private static IEnumerable<string> Cut(IEnumerable<string> words, int room)
+    {
+        foreach (string word in words)
+        {
+            if (word.Length >= room)
+            {
+                yield return $"{word[..room]}…";
+                yield break;
+            }
+
+            room -= word.Length + 1;
+            yield return word;
+        }
+    }
+}

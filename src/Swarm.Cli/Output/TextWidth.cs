@@ -1,0 +1,37 @@
+using System.Globalization;
+using System.Text;
+using Spectre.Console.Rendering;
+
+namespace Swarm.Cli.Output;
+
+/// <summary>Measures and cuts text in terminal columns, of which a CJK character or an emoji takes two.</summary>
+internal static class TextWidth
+{
+    internal static int Of(string text) => Ascii.IsValid(text) ? text.Length : new Segment(text).CellCount();
+
+    /// <summary>Cuts the end off a text that is too wide.</summary>
+    internal static string CutEnd(string text, int width) => Cut(text, width, 0);
+
+    /// <summary>Cuts the middle out of a name that is too wide, because like names differ at either end.</summary>
+    internal static string CutMiddle(string text, int width) => Cut(text, width, width / 2);
+
+    private static string Cut(string text, int width, int endWidth)
+    {
+        if (Of(text) <= width)
+        {
+            return text;
+        }
+
+        List<string> characters = [];
+        for (TextElementEnumerator each = StringInfo.GetTextElementEnumerator(text); each.MoveNext();)
+        {
+            characters.Add(each.GetTextElement());
+        }
+
+        string end = string.Concat(Take(Enumerable.Reverse(characters), endWidth).Reverse());
+        return width < 1 ? "" : $"{string.Concat(Take(characters, width - 1 - Of(end)))}…{end}";
+    }
+
+    private static IEnumerable<string> Take(IEnumerable<string> characters, int width) =>
+        characters.TakeWhile(character => (width -= Of(character)) >= 0);
+}
