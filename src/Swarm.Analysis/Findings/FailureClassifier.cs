@@ -60,6 +60,9 @@ internal static partial class FailureClassifier
         message.LastIndexOf('\n') is >= 0 and int last && message[last..].StartsWith(WorkspaceNote)
             ? message[..last] : message;
 
+    /// <summary>The words of a message that name a script's line, such as "in line 2 (sort)"; else empty.</summary>
+    internal static string PlaceOf(string message) => Place().Match(message).Groups[1].Value;
+
     /// <summary>Looks for the cause in more output than the message has, if the message showed none.</summary>
     internal static Diagnosis Refine(Diagnosis diagnosis, string logTail)
     {
@@ -89,7 +92,8 @@ internal static partial class FailureClassifier
             SignalBase + 9 => isNearLimit ? FailureRule.OutOfMemory : FailureRule.Killed,
             SignalBase + 4 => FailureRule.WrongArchitecture,
             SignalBase + 6 or SignalBase + 7 or SignalBase + 8 or SignalBase + 11 => FailureRule.Crashed,
-            SignalBase + 1 or SignalBase + 2 or SignalBase + 13 or SignalBase + 15 => FailureRule.Terminated,
+            SignalBase + 1 or SignalBase + 2 or SignalBase + 15 => FailureRule.Terminated,
+            SignalBase + 13 => FailureRule.BrokenPipe,
             127 => FailureRule.CommandNotFound,
             126 => FailureRule.NotExecutable,
             75 => FailureRule.Temporary,
@@ -131,4 +135,7 @@ internal static partial class FailureClassifier
 
     [GeneratedRegex("(?:exit code|signal) [0-9]{1,3}")]
     private static partial Regex Status();
+
+    [GeneratedRegex(@"^(?:exit code [0-9]+|ended by [^;\n]*?) (in line [0-9]+(?: \([^)\n]*\))?)")]
+    private static partial Regex Place();
 }

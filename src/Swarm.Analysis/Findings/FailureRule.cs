@@ -70,6 +70,11 @@ internal sealed record FailureRule(
     internal static readonly FailureRule Terminated = new(
         "terminated", "the program was ended by a signal", "Find out what sent the signal on the agent's host");
 
+    internal static readonly FailureRule BrokenPipe = new(
+        "broken-pipe", "a program wrote to a pipe whose reader had exited",
+        "If the reader is meant to stop early, as 'head' does, write the first part as { PROGRAM || true; } | head",
+        FaultOrigin.Activity, true);
+
     internal static readonly FailureRule Usage = new(
         "usage-error", "the program rejected its arguments", "Correct the command", FaultOrigin.Activity, true);
 

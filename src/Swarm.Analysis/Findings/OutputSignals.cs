@@ -50,7 +50,8 @@ internal static class OutputSignals
         [.. s_signals.Select(signal => SearchValues.Create(signal.Phrases, StringComparison.OrdinalIgnoreCase))];
 
     private static readonly SearchValues<string> s_errorWords = SearchValues.Create(
-        ["error", "exception", "fatal", "panic", "failed", "cannot", "invalid"], StringComparison.OrdinalIgnoreCase);
+        ["error", "exception", "fatal", "panic", "failed", "cannot", "invalid", "[E::"],
+        StringComparison.OrdinalIgnoreCase);
 
     private static readonly SearchValues<string> s_exceptionHeads = SearchValues.Create(
         ["Traceback (most recent call last)", "Exception in thread", "Unhandled exception", "Execution halted",
@@ -101,7 +102,8 @@ internal static class OutputSignals
         return [];
     }
 
+    // HTSlib begins errors with "[E::" and warnings with "[W::".
     private static bool IsWarning(ReadOnlySpan<char> line) =>
-        line.Contains("warning:", StringComparison.OrdinalIgnoreCase)
+        line.Contains("warning:", StringComparison.OrdinalIgnoreCase) || line.StartsWith("[W::")
         || line.TrimStart("[ ").StartsWith("warn", StringComparison.OrdinalIgnoreCase);
 }

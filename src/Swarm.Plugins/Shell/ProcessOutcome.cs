@@ -10,6 +10,9 @@ internal static class ProcessOutcome
     private const int MaxLines = 5;
     private const int MaxTailLength = 1500;
 
+    // How a shell reports a program that SIGPIPE ended.
+    private const int BrokenPipe = 141;
+
     private static readonly Dictionary<int, string> s_signals = new()
     {
         [1] = "SIGHUP",
@@ -27,7 +30,23 @@ internal static class ProcessOutcome
         [25] = "SIGXFSZ",
     };
 
-    internal static PluginOutcome Describe(ProcessResult result, TimeSpan? limit) => result switch
+    /// <summary>Describes how a program ended.</summary>
+    /// <param name="result">Its result.</param>
+    /// <param name="limit">Its time limit.</param>
+    /// <param name="script">The script that it ran, if it is a shell.</param>
+    internal static PluginOutcome Describe(ProcessResult result, TimeSpan? limit, BashScript? script = null)
+    {
+        (string errorTail, int line) = BashScript.TakeNote(result.ErrorTail);
+        string place = script?.Locate(line, result) ?? (line > 0 ? $" in line {line}" : "");
+        return Describe(result with { ErrorTail = errorTail }, limit, place);
+    }
+
+    /// <summary>A message on one line, for a table or a list.</summary>
+    internal static string OneLine(string message) =>
+        string.Join(" | ", message.Replace(":\n", ": ", StringComparison.Ordinal)
+            .Split('\n', StringSplitOptions.TrimEntries));
+
+    private static PluginOutcome Describe(ProcessResult result, TimeSpan? limit, string place) => result switch
     {
         { FailureMatch: { } match } => new PluginOutcome(ErrorCode.ExitCode, $"exit code 0, but {match}"),
         { End: ProcessEnd.Exited, ExitCode: 0 } => PluginOutcome.Done,
@@ -35,17 +54,17 @@ internal static class ProcessOutcome
             ErrorCode.OutOfMemory,
             "exceeded its memory request and was killed; raise it with .Needs(memory: \"…\")",
             result),
-        { End: ProcessEnd.Exited } => Failed(ErrorCode.ExitCode, $"exit code {result.ExitCode}", result),
-        { End: ProcessEnd.Signaled } => Failed(ErrorCode.Signal, $"ended by {SignalName(result.ExitCode)}", result),
+        { End: ProcessEnd.Exited, ExitCode: BrokenPipe } => Failed(
+            ErrorCode.ExitCode,
+            $"exit code {BrokenPipe}{place}: a program wrote to a pipe whose reader had exited (SIGPIPE)",
+            result),
+        { End: ProcessEnd.Exited } => Failed(ErrorCode.ExitCode, $"exit code {result.ExitCode}{place}", result),
+        { End: ProcessEnd.Signaled } => Failed(
+            ErrorCode.Signal, $"ended by {SignalName(result.ExitCode)}{place}", result),
         { End: ProcessEnd.TimedOut } => Failed(
             ErrorCode.TimedOut, $"ran longer than its limit of {limit?.TotalSeconds} s", result),
         _ => new PluginOutcome(ErrorCode.CannotStart, result.ErrorTail),
     };
-
-    /// <summary>A message on one line, for a table or a list.</summary>
-    internal static string OneLine(string message) =>
-        string.Join(" | ", message.Replace(":\n", ": ", StringComparison.Ordinal)
-            .Split('\n', StringSplitOptions.TrimEntries));
 
     private static PluginOutcome Failed(ErrorCode code, string what, ProcessResult result)
     {

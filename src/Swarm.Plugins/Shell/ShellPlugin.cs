@@ -62,12 +62,13 @@ internal sealed class ShellPlugin : IActivityPlugin
     /// <inheritdoc/>
     public async ValueTask<PluginOutcome> ExecuteAsync(ActivityContext context, CancellationToken cancellationToken)
     {
-        bool byShell = context.Spec.Options.TryGetValue(ShellOption, out string? shell);
+        BashScript? script = context.Spec.Options.TryGetValue(ShellOption, out string? shell)
+            ? new BashScript(shell, context.Spec.Arguments[0]) : null;
         ProcessResult result = await context.Processes.RunAsync(
             context.WithStreams(new ProcessSpec
             {
-                FileName = byShell ? shell! : context.Arguments[0],
-                Arguments = byShell ? ["-c", context.Spec.Arguments[0]] : [.. context.Arguments.Skip(1)],
+                FileName = shell ?? context.Arguments[0],
+                Arguments = script is not null ? ["-c", script.Text] : [.. context.Arguments.Skip(1)],
                 WorkingDirectory = context.WorkingDirectory,
                 Environment = context.Environment,
                 TimeLimit = context.Spec.TimeLimit,
@@ -75,6 +76,6 @@ internal sealed class ShellPlugin : IActivityPlugin
                 ErrorPath = context.ErrorLogPath,
             }),
             cancellationToken);
-        return ProcessOutcome.Describe(result, context.Spec.TimeLimit);
+        return ProcessOutcome.Describe(result, context.Spec.TimeLimit, script);
     }
 }

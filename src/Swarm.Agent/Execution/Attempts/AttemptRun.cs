@@ -622,9 +622,11 @@ internal sealed class AttemptRun(
         };
         IsDone = outcome.IsDone;
         _warnings = (Printable.Of(outcome.Warning, MaxWarningLength), IsDone ? programs.TakeWarning() : "");
+        ErrorCode cause = Cause(outcome);
         return IsDone ? null : Failed(
-            Cause(outcome),
-            AttemptLimits.Explain(AttemptLimits.ForJob(order), outcome.Code, outcome.Message, _figures.Usage));
+            cause,
+            (cause == outcome.Code ? "" : "the disk is full, or the program said so: ")
+            + AttemptLimits.Explain(AttemptLimits.ForJob(order), outcome.Code, outcome.Message, _figures.Usage));
     }
 
     // Reclassifies a failure as a full disk, which is not the program's fault and may not recur on another agent. If
