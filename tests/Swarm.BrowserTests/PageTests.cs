@@ -23,6 +23,7 @@ public sealed class PageTests(DashboardFixture fixture)
             (Campaign + "/activities", "#activity-2", DashboardFixture.Markup),
             (Campaign + "/data", "#results", "plot.svg"),
             (Campaign + "/statistics", "#agents", "solo"),
+            (Campaign + "/definition", "#commands", "echo 42"),
             (Campaign + "/activities/draw", "#stdout", "<script>alert(1)</script>"),
             (Campaign + "/activities/2", "#message", "is broken"),
             (Campaign + "/activities/draw/lineage", "#runs", "echo 42"),
@@ -47,13 +48,18 @@ public sealed class PageTests(DashboardFixture fixture)
         await tab.Expect("img[alt$='plot.png']").ToHaveJSPropertyAsync("naturalWidth", 1);
         await tab.Expect("img[alt$='plot.svg']").ToHaveCountAsync(0);
         await tab.Expect("#placement").ToContainTextAsync("solo (chosen)");
-        await tab.Expect("#placement").ToContainTextAsync("Signed by");
+        await tab.Expect("#placement").ToContainTextAsync("signed by");
         await tab.Expect("#upstream").ToContainTextAsync("measure");
 
         await tab.Page.ClickAsync("#inputs td:first-child a");
-        IDownload download = await tab.Page.RunAndWaitForDownloadAsync(() => tab.Page.ClickAsync("#files td a"));
+        IDownload download =
+            await tab.Page.RunAndWaitForDownloadAsync(() => tab.Page.ClickAsync("#files td a:first-child"));
         Assert.Equal("raw.txt", download.SuggestedFilename);
         Assert.Equal("42\n", await File.ReadAllTextAsync(await download.PathAsync()));
+
+        await tab.Page.ClickAsync("#files a:text('Preview')");
+        await tab.Expect("#preview pre").ToHaveTextAsync("42");
+        await tab.AssertAccessibleAsync();
     }
 
     [RequiresTool("nats-server", "chromium")]
@@ -89,7 +95,7 @@ public sealed class PageTests(DashboardFixture fixture)
         await axis.DragToAsync(
             axis, new() { SourcePosition = new() { X = 200, Y = 5 }, TargetPosition = new() { X = 800, Y = 5 } });
         await tab.Expect("#gantt").ToContainTextAsync("Zoom out");
-        await tab.Page.ClickAsync("text=Group by kind");
+        await tab.Page.ClickAsync("text=Group by step");
         await tab.Expect("#graph").ToContainTextAsync("4 activities in 4 groups");
         Assert.Matches(
             @"\?graph=kinds&from=[0-9.]+&to=[0-9.]+$", await tab.Page.EvaluateAsync<string>("location.href"));
@@ -168,6 +174,9 @@ public sealed class PageTests(DashboardFixture fixture)
         await tab.Expect("#gantt .attempt rect.failed").Not.ToHaveCountAsync(0);
         await tab.Expect("#findings").ToContainTextAsync($"{DashboardFixture.Markup} is broken");
         await tab.Expect("#kinds").ToContainTextAsync("measure");
+        await tab.Expect("#activities tbody tr").ToHaveCountAsync(4);
+        await tab.Expect("#commands").ToContainTextAsync("echo 42");
+        await tab.Expect("#commands").Not.ToContainTextAsync("pipefail");
         await tab.Expect("script, link, form, [src], [href]:not([href^='#'])").ToHaveCountAsync(0);
         await tab.AssertAccessibleAsync();
         Assert.Empty(tab.Faults);

@@ -94,10 +94,10 @@ public static class AnalysisContextReader
             .. trace.Activities.Where(one => one.State == ActivityState.Failed).OrderBy(one => one.SinceMicros)
                 .DistinctBy(one => (one.Definition.Kind, one.Code)).Take(MaxInspected),
         ];
-        Task<Dictionary<int, string>> commands = EachAsync(
+        Task<Dictionary<int, string[]>> commands = EachAsync(
             failed,
-            async (activity, token) => ShellWords.Join(
-                ExportRedactor.Arguments((await client.ShowActivityAsync(trace.Id, activity, token)).Command, [])));
+            async (activity, token) => ExportRedactor.Arguments(
+                (await client.ShowActivityAsync(trace.Id, activity, token)).Command, []).ToArray());
         Task<Dictionary<int, string>> tails = EachAsync(
             failed.Where(one => one.Code == ErrorCode.ExitCode
                 && FailureClassifier.Of(one.Code, one.Message).Rule == FailureRule.ExitCode),

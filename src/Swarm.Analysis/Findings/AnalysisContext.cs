@@ -24,8 +24,8 @@ public sealed record AnalysisContext
     /// <summary>The end of the output of some failed activities.</summary>
     public IReadOnlyDictionary<int, string> LogTails { get; init; } = ReadOnlyDictionary<int, string>.Empty;
 
-    /// <summary>The commands of some failed activities.</summary>
-    public IReadOnlyDictionary<int, string> Commands { get; init; } = ReadOnlyDictionary<int, string>.Empty;
+    /// <summary>The commands of some failed activities, without secrets.</summary>
+    public IReadOnlyDictionary<int, string[]> Commands { get; init; } = ReadOnlyDictionary<int, string[]>.Empty;
 
     /// <summary>Some final outputs that no running agent holds.</summary>
     public IReadOnlyList<PublishedFile> LostOutputs { get; init; } = [];

@@ -87,12 +87,18 @@ internal sealed class AnalysisScope(CampaignTrace trace, AnalysisContext context
         // A name that looks like an index, or that cannot be printed, is replaced by the index.
         string name = activity.Name.StartsWith('@') || activity.Name.Any(char.IsControl)
             ? $"@{activity.Index}" : activity.Name;
-        return Step(text, $"activity {verb} {ShellWords.Quote($"{trace.Id}/{name}")}{options}");
+        return Step(text, $"activity {verb} {ShellWords.Quote($"{trace.Id}/{name}")}{options}") with
+        {
+            Activity = verb is "show" or "logs" or "explain" ? activity.Index : null,
+        };
     }
 
-    internal NextStep LogsStep(TracedActivity activity, TracedAttempt attempt) => ActivityStep(
-        "Read its output", "logs", activity,
-        ReferenceEquals(attempt, activity.Latest) && activity.State.IsFinal() ? "" : $" --attempt {attempt.Number}");
+    internal NextStep LogsStep(TracedActivity activity, TracedAttempt attempt)
+    {
+        bool isLast = ReferenceEquals(attempt, activity.Latest) && activity.State.IsFinal();
+        NextStep step = ActivityStep("Read its output", "logs", activity, isLast ? "" : $" --attempt {attempt.Number}");
+        return step with { Attempt = isLast ? null : attempt.Number };
+    }
 
     /// <summary>A command about one agent, which is run on that agent's host.</summary>
     internal static NextStep HostStep(string text, string verb, string agent, string options = "") => new(

@@ -67,7 +67,7 @@ internal static class BadAgentRule
                     own.Key,
                     [.. failures.Where(one => one.Agent == own.Key && compared.Contains(one.Activity.Definition.Kind))],
                     $"{failedHere} of {failedHere + passedHere} activities failed on it, and {failedElsewhere} of "
-                    + $"{failedElsewhere + passedElsewhere} of the same kinds on other agents."));
+                    + $"{failedElsewhere + passedElsewhere} of the same steps on other agents."));
             }
         }
 
@@ -103,7 +103,7 @@ internal static class BadAgentRule
             Details = [comparison],
             Activities = Setback.ActivitiesOf(setbacks.Prepend(first)),
             Attempt = first.Attempt!.Number,
-            Command = AnalysisScope.Line(scope.Context.Commands.GetValueOrDefault(first.Activity.Index, "")),
+            Arguments = scope.Context.Commands.GetValueOrDefault(first.Activity.Index, []),
             Micros = setbacks[0].Micros,
             WastedAttempts = setbacks.Length,
             BadputMicros = setbacks.Sum(setback => setback.BadputMicros),

@@ -90,7 +90,7 @@ internal sealed class FailedActivityRule(AnalysisScope scope, OutcomeTable succe
             Activities = activities,
             Attempt = first.Attempt?.Number ?? 0,
             Agent = first.Agent,
-            Command = AnalysisScope.Line(scope.Context.Commands.GetValueOrDefault(activity.Index, "")),
+            Arguments = scope.Context.Commands.GetValueOrDefault(activity.Index, []),
             NextSteps = [.. Steps(first, rule, group)],
         };
     }
@@ -130,10 +130,10 @@ internal sealed class FailedActivityRule(AnalysisScope scope, OutcomeTable succe
         int here = runs.ByAgent.GetValueOrDefault(agents[0]);
         return !group[0].IsFinal ? (FaultOrigin.Undetermined, "")
             : here > 0 ? (FaultOrigin.Activity,
-                $"Agent {agent} completed {Quantities.Activities(here)} of the same kind, so the cause is probably in "
+                $"Agent {agent} completed {Quantities.Activities(here)} of the same step, so the cause is probably in "
                 + "the activity or its input.")
             : runs.Total > 0 ? (FaultOrigin.Undetermined,
-                $"This kind succeeded only on other agents than {agent}; a retry shows whether that agent is at fault.")
+                $"This step succeeded only on other agents than {agent}; a retry shows whether that agent is at fault.")
             : (FaultOrigin.Undetermined, "");
     }
 
@@ -142,6 +142,11 @@ internal sealed class FailedActivityRule(AnalysisScope scope, OutcomeTable succe
         if (!scope.Trace.HasMessages)
         {
             yield return "Only the campaign's owner and operators can see the message.";
+        }
+
+        if (FailureClassifier.PlaceOf(first.Message) is { Length: > 0 } place)
+        {
+            yield return AnalysisScope.Line($"The script failed {place}.");
         }
 
         if (rule == FailureRule.MissingOutput && first.Message.Split('\n') is [_, var created, ..]
@@ -157,7 +162,7 @@ internal sealed class FailedActivityRule(AnalysisScope scope, OutcomeTable succe
                 && successes[parent.Definition.Kind] is var runs && 2 * runs.WithOutput > runs.Total).Take(1))
         {
             yield return $"It depends on {AnalysisScope.Quoted(parent.Name)}, which succeeded with empty outputs, "
-                + "unlike most activities of its kind.";
+                + "unlike most activities of its step.";
         }
     }
 

@@ -25,8 +25,11 @@ public sealed record Finding(string Rule, Severity Severity, string Title)
     /// <summary>The agent that it concerns, or from which the evidence is; empty for none.</summary>
     public string Agent { get; init; } = "";
 
-    /// <summary>The command of the first activity; empty if it was not read.</summary>
-    public string Command { get; init; } = "";
+    /// <summary>The arguments of the first activity; empty if they were not read.</summary>
+    public IReadOnlyList<string> Arguments { get; init; } = [];
+
+    /// <summary>The same as one line for a shell.</summary>
+    public string Command => AnalysisScope.Line(Sdk.ShellWords.Join(Arguments));
 
     /// <summary>When it first showed, in broker time.</summary>
     public long Micros { get; init; }

@@ -47,7 +47,7 @@ internal static class SlowAgentRule
                 && !findings.Exists(finding => finding.Agent == name))
             {
                 findings.Add(Describe(scope, Slow, Severity.Info, "is slower than the other agents", agent.Runs, ratio,
-                    $"its {agent.Runs.Length} runs took {Quantities.Times(ratio)} as long as the same kinds elsewhere, "
+                    $"its {agent.Runs.Length} runs took {Quantities.Times(ratio)} as long as the same steps elsewhere, "
                     + "after allowing for its declared speed"));
             }
         }

@@ -100,7 +100,7 @@ internal static class StallRule
                         + (isIdle ? ", and nothing of this campaign is running." : "."),
                     .. examined is 0 || examined == activities.Length ? [] : new[]
                     {
-                        $"{examined} of them were examined; the others have the same kind and request.",
+                        $"{examined} of them were examined; the others have the same step and request.",
                     },
                 ],
                 Activities = activities,

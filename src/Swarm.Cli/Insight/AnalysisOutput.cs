@@ -11,6 +11,7 @@ namespace Swarm.Cli.Insight;
 internal sealed class AnalysisOutput(CampaignTrace trace, CampaignAnalysis analysis)
 {
     private const int LabelWidth = 14;
+    private const int MaxCommandLines = 20;
 
     private static readonly JsonSerializerOptions s_json = new()
     {
@@ -78,6 +79,12 @@ internal sealed class AnalysisOutput(CampaignTrace trace, CampaignAnalysis analy
     private static string Lower<T>(T value)
         where T : struct, Enum => value.ToString().ToLowerInvariant();
 
+    private static IEnumerable<string> CommandOf(Finding finding)
+    {
+        string[] lines = CommandText.Of(finding.Arguments).Split('\n');
+        return lines.Length <= MaxCommandLines ? lines : [.. lines[..MaxCommandLines], "…"];
+    }
+
     private IEnumerable<string> NamesOf(IReadOnlyList<int> indexes) => indexes.Select(i => trace.Activities[i].Name);
 
     private (string Label, IEnumerable<string> Lines)[] PartsOf(Finding finding) =>
@@ -87,7 +94,7 @@ internal sealed class AnalysisOutput(CampaignTrace trace, CampaignAnalysis analy
             ? [$"{Printable.Of(trace.Activities[first].Name, 200)}, attempt {finding.Attempt} on "
                 + Printable.Of(finding.Agent)]
             : []),
-        ("command", [finding.Command]),
+        ("command", CommandOf(finding)),
         ("details", finding.Details),
         ("blocks", finding.Blocked == 0 ? [] : [finding.Blocked == 1 ? "1 activity" : $"{finding.Blocked} activities"]),
         ("effects", finding.Consequences.Select(consequence => consequence.Text)),

@@ -41,7 +41,7 @@ internal static class GraphCommand
         format.AcceptOnlyFromAmong(Dot, Mermaid, Svg);
         Option<FileInfo?> to =
             new("--to") { Description = "Output file (default: standard output)", HelpName = "FILE" };
-        Option<bool> collapse = new("--collapse") { Description = "Draw one node for each kind of activity" };
+        Option<bool> collapse = new("--collapse") { Description = "Draw one node for each step" };
         PegasusFlags pegasus = new();
         Argument<string[]> arguments = ProgramArguments.Create();
         return binder.Bind(

@@ -38,6 +38,10 @@ public sealed class CampaignView
 
     public StateCounts Counts => field ??= StateCounts.Of(Trace.Activities);
 
+    /// <summary>The counts of each step, in the order in which the author added them.</summary>
+    public IReadOnlyList<(string Name, StateCounts Counts)> Steps => field ??=
+        [.. Trace.Activities.GroupBy(one => one.Definition.Kind.Name).Select(step => (step.Key, StateCounts.Of(step)))];
+
     public IReadOnlyList<TracedActivity> CriticalPath => field ??= Analysis.Traces.CriticalPath.Of(Trace);
 
     public CampaignStatistics Statistics => field ??= CampaignStatistics.Of(Trace, Baselines);

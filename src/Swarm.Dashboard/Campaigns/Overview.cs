@@ -21,6 +21,9 @@ public sealed record Overview(
     /// <summary>The expected end; null if the campaign has ended or too little is known.</summary>
     public EndEstimate? End { get; init; }
 
+    /// <summary>How the campaign was started. Only the report reads it.</summary>
+    public CampaignDefinition Definition { get; init; } = CampaignDefinition.Unknown;
+
     internal static async Task<Overview> ReadAsync(
         SwarmClient client, CampaignView view, OverviewOptions options, string agentFlag,
         CancellationToken cancellationToken)

@@ -20,6 +20,9 @@ public readonly record struct AttemptSpan(TracedActivity Activity, TracedAttempt
     /// <summary>Whether it ended without a result, or with one that had to be computed again.</summary>
     public bool IsWasted => Attempt.IsWasted(Activity);
 
+    /// <summary>Whether it only looked for an earlier result, and ran nothing.</summary>
+    public bool IsReuseCheck => Attempt.Outcome() == AttemptOutcome.ReuseCheck;
+
     /// <summary>All attempts of a campaign.</summary>
     public static IEnumerable<AttemptSpan> AllOf(CampaignTrace trace)
     {

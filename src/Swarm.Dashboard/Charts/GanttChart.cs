@@ -9,6 +9,7 @@ namespace Swarm.Dashboard.Charts;
 public sealed class GanttChart
 {
     private const int MaxBars = 800;
+    private const int FewLanes = 6;
     private const int MaxLanesWithWaits = 32;
     private const int MaxLanes = 96;
     private const int MaxRows = 32;
@@ -17,6 +18,7 @@ public sealed class GanttChart
     public GanttChart(CampaignTrace trace, IReadOnlyList<TracedActivity> criticalPath, TimeWindow window)
     {
         Window = window;
+        Colors = new StepColors(trace);
         Dictionary<string, List<AttemptSpan>> byAgent = [];
         foreach (AttemptSpan span in AttemptSpan.AllOf(trace))
         {
@@ -32,9 +34,13 @@ public sealed class GanttChart
         }
 
         (string Agent, List<AttemptSpan> Spans)[] groups = [.. Bounded(byAgent)];
-        Bar[][]? bars = Pack(groups, withWaits: true, MaxLanesWithWaits);
-        HasWaitsInBars = bars is not null;
-        bars ??= Pack(groups, withWaits: false, MaxLanes);
+        Bar[][]? bars = Pack(groups, withWaits: false, MaxLanes);
+
+        // Lanes read as busy cores, so waits must not add many.
+        int busyLanes = bars?.Sum(row => row.Select(bar => bar.Lane + 1).DefaultIfEmpty().Max()) ?? 0;
+        Bar[][]? withWaits = Pack(groups, withWaits: true, Math.Clamp(2 * busyLanes, FewLanes, MaxLanesWithWaits));
+        HasWaitsInBars = withWaits is not null;
+        bars = withWaits ?? bars;
         IsBinned = bars is null;
         Rows = [.. groups.Select((group, i) => RowOf(group.Agent, group.Spans, bars?[i] ?? []))];
 
@@ -59,6 +65,8 @@ public sealed class GanttChart
     }
 
     public TimeWindow Window { get; }
+
+    public StepColors Colors { get; }
 
     /// <summary>Whether each bar includes its waiting time.</summary>
     public bool HasWaitsInBars { get; }
@@ -131,17 +139,31 @@ public sealed class GanttChart
     private Row RowOf(string agent, List<AttemptSpan> spans, Bar[] bars)
     {
         Occupancy waiting = new(Window), staging = new(Window), running = new(Window), wasted = new(Window);
+        Occupancy?[] steps = new Occupancy?[StepColors.Count];
         foreach (AttemptSpan span in spans)
         {
             (long start, long run) = (span.StartMicros, span.RunMicros);
             waiting.Add(span.ReadyMicros, start);
             (span.IsWasted ? wasted : staging).Add(start, run);
             (span.IsWasted ? wasted : running).Add(run, span.EndMicros);
+            if (IsBinned && !span.IsWasted)
+            {
+                (steps[Colors.Of(span.Activity)] ??= new Occupancy(Window)).Add(run, span.EndMicros);
+            }
+        }
+
+        List<(int Color, double[] Running)> stacked = [];
+        foreach ((int color, Occupancy? step) in steps.Index().Where(step => step.Item is not null))
+        {
+            stacked.Insert(0, (color, step!.Means(stacked.Count > 0 ? stacked[0].Running : null)));
         }
 
         double[] useful = running.Means();
         double[] busy = staging.Means(useful);
-        return new Row(agent, spans.Count, bars, waiting.Means(), useful, busy, wasted.Means(busy));
+        return new Row(agent, spans.Count, bars, waiting.Means(), useful, busy, wasted.Means(busy))
+        {
+            Steps = stacked,
+        };
     }
 
     public sealed record Bar(AttemptSpan Span, int Lane);
@@ -151,6 +173,9 @@ public sealed class GanttChart
         string Agent, int Attempts, IReadOnlyList<Bar> Bars, double[] Waiting, double[] Running, double[] WithStaging,
         double[] WithWasted)
     {
+        /// <summary><see cref="Running"/> by colour in a binned chart: cumulative, highest first.</summary>
+        public IReadOnlyList<(int Color, double[] Running)> Steps { get; init; } = [];
+
         public int Lanes => Bars.Count == 0 ? 1 : Bars.Max(bar => bar.Lane) + 1;
     }
 }

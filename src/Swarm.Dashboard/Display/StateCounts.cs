@@ -1,54 +1,57 @@
+using Swarm.Analysis.Statistics;
 using Swarm.Analysis.Traces;
 using Swarm.Sdk.Views;
 
 namespace Swarm.Dashboard.Display;
 
-/// <summary>The number of activities in each state, without the states that have none.</summary>
+/// <summary>The number of activities in each state, counted as the terminal and the findings count them.</summary>
 public sealed class StateCounts
 {
     // A group of activities is shown in the first of these states that one of them has.
     private static readonly StateStyle[] s_precedence =
     [
-        StateStyle.Failed, StateStyle.Running, StateStyle.Staging, StateStyle.Queued, StateStyle.Pending,
-        StateStyle.Canceled, StateStyle.Skipped, StateStyle.Completed,
+        StateStyle.Failed, StateStyle.Running, StateStyle.Queued, StateStyle.Pending, StateStyle.Canceled,
+        StateStyle.Skipped, StateStyle.Completed, StateStyle.Reused,
     ];
 
-    private StateCounts(IEnumerable<(StateStyle State, int Count)> parts)
+    private readonly ActivityCounts _counts;
+
+    private StateCounts(ActivityCounts counts)
     {
+        _counts = counts;
+        (StateStyle State, int Count)[] parts =
+        [
+            (StateStyle.Reused, counts.Reused), (StateStyle.Completed, counts.Completed),
+            (StateStyle.Failed, counts.Failed), (StateStyle.Canceled, counts.Canceled),
+            (StateStyle.Skipped, counts.Skipped), (StateStyle.Running, counts.Running),
+            (StateStyle.Queued, counts.Queued), (StateStyle.Pending, counts.Waiting),
+        ];
         Parts = [.. parts.Where(part => part.Count > 0)];
-        Total = Parts.Sum(part => part.Count);
     }
 
+    /// <summary>The states that have activities. Each activity is in one, so reused ones are apart.</summary>
     public IReadOnlyList<(StateStyle State, int Count)> Parts { get; }
 
-    public int Total { get; }
+    public int Total => _counts.Total;
+
+    /// <summary>The activities that have completed, including the reused ones.</summary>
+    public int Completed => _counts.Completed + _counts.Reused;
 
     /// <summary>The state that represents all of them.</summary>
     public StateStyle Overall => s_precedence.FirstOrDefault(state => this[state] > 0) ?? StateStyle.Pending;
 
     public int this[StateStyle state] => Parts.FirstOrDefault(part => part.State == state).Count;
 
-    public static StateCounts Of(IEnumerable<TracedActivity> activities)
+    public static StateCounts Of(IEnumerable<TracedActivity> activities) =>
+        new(activities.Aggregate(default(ActivityCounts), (sum, one) => sum.Plus(one)));
+
+    public static StateCounts Of(CampaignSummary campaign)
     {
-        ActivityState[] states = Enum.GetValues<ActivityState>();
-        int[] counts = new int[states.Length];
-        foreach (TracedActivity activity in activities)
-        {
-            counts[(int)activity.State]++;
-        }
-
-        return new StateCounts(StateStyle.All.Select(style =>
-            (style, states.Where(state => StateStyle.Of(state) == style).Sum(state => counts[(int)state]))));
+        ActivityCounts known = new(
+            campaign.Completed - campaign.Reused, campaign.Reused, campaign.Failed, campaign.Canceled,
+            campaign.Skipped, campaign.Running, Queued: 0, Waiting: 0);
+        return new StateCounts(known with { Waiting = campaign.Activities - known.Total });
     }
-
-    public static StateCounts Of(CampaignSummary campaign) => new(
-    [
-        (StateStyle.Completed, campaign.Completed), (StateStyle.Failed, campaign.Failed),
-        (StateStyle.Canceled, campaign.Canceled), (StateStyle.Skipped, campaign.Skipped),
-        (StateStyle.Running, campaign.Running),
-        (StateStyle.Pending, campaign.Activities - campaign.Completed - campaign.Failed - campaign.Canceled
-            - campaign.Skipped - campaign.Running),
-    ]);
 
     /// <summary>Each state's start and width as fractions of the total.</summary>
     public IEnumerable<(StateStyle State, double Start, double Width)> Segments()
@@ -61,6 +64,5 @@ public sealed class StateCounts
         }
     }
 
-    public override string ToString() =>
-        string.Join(", ", Parts.Select(part => $"{Format.Number(part.Count)} {part.State.Key}"));
+    public override string ToString() => _counts.Describe();
 }

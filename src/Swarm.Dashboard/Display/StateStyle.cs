@@ -3,13 +3,15 @@ using Swarm.Analysis.Traces;
 namespace Swarm.Dashboard.Display;
 
 /// <summary>How a state is shown.</summary>
-/// <param name="Label">Its name; in lower case, also its CSS class and its value in a URL.</param>
+/// <param name="Label">Its name, as in the terminal.</param>
 /// <param name="Symbol">A mark that tells states apart without colour.</param>
 /// <param name="Fill">The background in exported graphs, which have no style sheet.</param>
 /// <param name="Stroke">The outline in exported graphs.</param>
 public sealed record StateStyle(string Label, string Symbol, string Fill, string Stroke)
 {
     public static StateStyle Completed { get; } = new("Completed", "✓", "#e3f5ea", "#1f9254");
+
+    public static StateStyle Reused { get; } = new("Reused", "↺", "#f3faf8", "#6fb5a8");
 
     public static StateStyle Failed { get; } = new("Failed", "✕", "#fde8e8", "#d63b3b");
 
@@ -23,13 +25,25 @@ public sealed record StateStyle(string Label, string Symbol, string Fill, string
 
     public static StateStyle Queued { get; } = new("Queued", "○", "#efeafd", "#8668e0");
 
-    public static StateStyle Pending { get; } = new("Pending", "·", "#ffffff", "#aab1bf");
+    public static StateStyle Pending { get; } = new("Created", "·", "#ffffff", "#aab1bf") { Key = "pending" };
 
     /// <summary>All styles, in the order of a progress bar.</summary>
     public static IReadOnlyList<StateStyle> All { get; } =
-        [Completed, Failed, Canceled, Skipped, Running, Staging, Queued, Pending];
+        [Reused, Completed, Failed, Canceled, Skipped, Running, Staging, Queued, Pending];
 
-    public string Key { get; } = Label.ToLowerInvariant();
+    /// <summary>Its CSS class, and its value in a URL and in exported graphs.</summary>
+    public string Key { get; private init; } = Label.ToLowerInvariant();
+
+    /// <summary>Its name after a count.</summary>
+    public string Word => Label.ToLowerInvariant();
+
+    /// <summary>The state of an activity, or that it was reused.</summary>
+    public static StateStyle Of(TracedActivity activity) => activity.IsReused ? Reused : Of(activity.State);
+
+    /// <summary>Whether a filter's value selects an activity, either by its state or by how it is counted.</summary>
+    public static bool Selects(string key, TracedActivity activity) =>
+        Of(activity).Key == key || Of(activity.State).Key == key
+        || (key == Running.Key && activity.State == ActivityState.StagingIn);
 
     public static StateStyle Of(ActivityState state) => state switch
     {
@@ -39,11 +53,13 @@ public sealed record StateStyle(string Label, string Symbol, string Fill, string
         ActivityState.Skipped => Skipped,
         ActivityState.Running => Running,
         ActivityState.StagingIn => Staging,
-        ActivityState.Queued or ActivityState.Assigned => Queued,
+        ActivityState.Assigned => Running with { Label = "Assigned", Symbol = "○" },
+        ActivityState.Queued => Queued,
         _ => Pending,
     };
 
     public static StateStyle Of(TracedAttempt attempt) => attempt.Code == ErrorCode.AgentLost ? Failed
+        : attempt.Figures is { IsReused: true } ? Reused
         : attempt.State is ActivityState.Created or ActivityState.Queued ? Skipped : Of(attempt.State);
 
     /// <summary>The outcome of an attempt in words.</summary>

@@ -11,6 +11,8 @@ public static class Urls
 
     public static string Preview(OutputFile file) => $"/previews/{file.Digest}";
 
+    public static string Text(OutputFile file) => $"/texts/{file.Digest}".With("name", RefPath.BaseName(file.Path));
+
     /// <summary>The page that lists the files of a data reference.</summary>
     public static string Data(string reference) => "/data".With("ref", reference);
 

@@ -19,7 +19,7 @@ public sealed record ActivitiesModel(
         string search = Search.Trim();
         TracedActivity[] matching =
         [
-            .. View.Trace.Activities.Where(activity => (State.Length == 0 || StateStyle.Of(activity.State).Key == State)
+            .. View.Trace.Activities.Where(activity => (State.Length == 0 || StateStyle.Selects(State, activity))
                 && (Kind.Length == 0 || activity.Definition.Kind.Name == Kind)
                 && (Agent.Length == 0 || activity.Attempts.Any(attempt => attempt.Agent == Agent))
                 && activity.Name.Contains(search, StringComparison.OrdinalIgnoreCase)),

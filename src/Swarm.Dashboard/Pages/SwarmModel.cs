@@ -13,7 +13,21 @@ public sealed record SwarmModel(AgentStatus Status, AgentRoster Roster, OverlayR
 
     internal static async Task<SwarmModel> ReadAsync(SwarmClient client, CancellationToken cancellationToken) => new(
         await client.StatusAsync(cancellationToken),
-        await client.AgentsAsync(all: false, cancellationToken),
+        await ReadRosterAsync(client, cancellationToken),
         await client.OverlayAsync(isDrawn: false, cancellationToken),
         await client.ReadSwarmHistoryAsync(cancellationToken));
+
+    private static async Task<AgentRoster> ReadRosterAsync(SwarmClient client, CancellationToken cancellationToken)
+    {
+        AgentRoster roster = await client.AgentsAsync(all: true, cancellationToken);
+        return roster with { Agents = [.. roster.Agents.Where(IsShown)] };
+    }
+
+    // A lost agent needs attention for longer than the ten minutes for which an agent lists those that have gone.
+    internal static bool IsShown(AgentEntry agent) => agent.State switch
+    {
+        "lost" => agent.Silent <= TimeSpan.FromDays(1),
+        "left" or "evicted" or "joining" => agent.Silent <= TimeSpan.FromMinutes(10),
+        _ => true,
+    };
 }

@@ -17,7 +17,7 @@ internal sealed class FileRoutes(AgentConnection agents)
         routes.MapGet("/campaigns/{campaign}/activities/{activity:int}/attempts/{attempt:int}/log", LogAsync);
     }
 
-    private static Digest DigestOf(HttpContext http) =>
+    internal static Digest DigestOf(HttpContext http) =>
         Digest.TryParse((string?)http.GetRouteValue("digest"), out Digest digest) ? digest
         : throw new SwarmException(ErrorCode.BadReference, "A file is named by a digest of 64 hexadecimal digits.");
 

@@ -27,9 +27,11 @@ internal sealed class PageRoutes(AgentConnection agents)
         routes.MapGet("/swarm", Connected(async http => await PageResults.PageAsync<SwarmPage>(
             http, await SwarmModel.ReadAsync(_client, http.RequestAborted))));
         routes.MapGet("/data", Connected(http => ShowFilesAsync(http, Query(http, "ref"))));
+        routes.MapGet("/texts/{digest}", Connected(ShowTextAsync));
         routes.MapGet(Campaign, OfCampaign(ShowOverviewAsync));
         routes.MapGet(Campaign + "/activities", OfCampaign(ShowActivitiesAsync));
         routes.MapGet(Campaign + "/statistics", OfCampaign(ShowStatisticsAsync));
+        routes.MapGet(Campaign + "/definition", OfCampaign(ShowDefinitionAsync));
         routes.MapGet(Campaign + "/data", OfCampaign(async (http, view) => await PageResults.PageAsync<DataPage>(
             http, await DataModel.ReadAsync(_client, view, agents.Time, http.RequestAborted))));
         routes.MapGet(Activity, OfCampaign(async (http, view) => await PageResults.PageAsync<ActivityPage>(
@@ -97,6 +99,14 @@ internal sealed class PageRoutes(AgentConnection agents)
         view.Baselines ??= await _client.ReadBaselinesAsync(view.Trace, http.RequestAborted);
         await PageResults.PageAsync<StatisticsPage>(http, view);
     }
+
+    private async Task ShowDefinitionAsync(HttpContext http, CampaignView view) =>
+        await PageResults.PageAsync<DefinitionPage>(
+            http, (view, await _client.ReadDefinitionAsync(view.Trace.Id, http.RequestAborted)));
+
+    private async Task ShowTextAsync(HttpContext http) => await PageResults.PageAsync<TextPage>(
+        http,
+        await TextPreview.ReadAsync(_client, FileRoutes.DigestOf(http), Query(http, "name"), http.RequestAborted));
 
     private async Task ShowLineageAsync(HttpContext http, CampaignView view) =>
         await PageResults.PageAsync<LineagePage>(

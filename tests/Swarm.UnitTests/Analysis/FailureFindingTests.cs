@@ -27,7 +27,7 @@ public sealed class FailureFindingTests
             CampaignAnalyzer.Analyze(_campaign.Trace(ActivityState.Completed), AnalysisContext.Empty);
 
         Assert.Empty(analysis.Findings);
-        Assert.Equal("2 activities: 1 completed, 1 reused. No problems were found.", analysis.Summary);
+        Assert.Equal("2 activities: 2 completed (1 reused). No problems were found.", analysis.Summary);
     }
 
     [Fact]

@@ -183,7 +183,8 @@ public sealed class AnalyzeCommandTests : IAsyncLifetime
             $"exit code 1; stderr ends:\nann: /home/bob/x/a.csv {Key}: No such file or directory");
         campaign.Skip(campaign.Add("plot", load));
         CampaignTrace trace = campaign.Trace() with { Owner = "ann" };
-        AnalysisContext facts = new() { Commands = new Dictionary<int, string> { [load] = "load --password hunter2" } };
+        AnalysisContext facts =
+            new() { Commands = new Dictionary<int, string[]> { [load] = ["load", "--password", "hunter2"] } };
         CommandContext context = _cli.Reset(form);
         return AnalyzeCommand.ReportAsync(
             new AnalyzeCommand.Options("last", ai, showsPrompt, null, null), trace, facts, context,
