@@ -28,6 +28,8 @@ nav:
       - tutorials/experiment.md
   - Authors:
       - authors/concepts.md
+      - authors/pipelines.md
+      - authors/nextflow-snakemake.md
       - authors/writing.md
       - authors/running.md
       - authors/dashboard.md

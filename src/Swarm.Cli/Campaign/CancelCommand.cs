@@ -16,11 +16,10 @@ internal static class CancelCommand
         Option<string> reason = new("--reason", "-r")
         {
             Description = "Reason to record with the campaign",
-            DefaultValueFactory = _ => "",
         };
         return binder.Bind(
             new Command("cancel", "Cancel a campaign; has no effect if it has already ended") { campaign, reason },
-            parsed => new Options(parsed.GetRequiredValue(campaign), parsed.GetRequiredValue(reason)),
+            parsed => new Options(parsed.GetRequiredValue(campaign), parsed.GetValue(reason) ?? ""),
             RunAsync);
     }
 

@@ -23,7 +23,7 @@ internal static class GetCommand
     internal static Command Create(CommandBinder binder)
     {
         Argument<string> reference = DataArgument.Create();
-        reference.Description = "CAMPAIGN for its final outputs; or " + reference.Description;
+        reference.Description = reference.Description + "; or CAMPAIGN for its results";
         Option<bool> all = DataArgument.All();
         Option<bool> flat = new("--flat")
         {
