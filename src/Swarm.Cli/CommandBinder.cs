@@ -56,7 +56,7 @@ internal sealed class CommandBinder(Terminal terminal, Func<string, string?> var
     {
         command.SetAction(async (parsed, cancellationToken) =>
         {
-            CommandContext context = ContextOf(parsed);
+            CommandContext context = ContextOf(parsed.GetValue(Output), parsed.GetValue(Agent));
             try
             {
                 TOptions options = read(parsed);
@@ -73,9 +73,11 @@ internal sealed class CommandBinder(Terminal terminal, Func<string, string?> var
         return command;
     }
 
-    private CommandContext ContextOf(ParseResult parsed)
+    /// <summary>The context of a command with the default output format.</summary>
+    internal CommandContext ContextOf(string? agent) => ContextOf(OutputForm.Table, agent);
+
+    private CommandContext ContextOf(OutputForm form, string? agent)
     {
-        OutputForm form = parsed.GetValue(Output);
         return new CommandContext
         {
             Terminal = terminal,
@@ -86,7 +88,7 @@ internal sealed class CommandBinder(Terminal terminal, Func<string, string?> var
                 OutputForm.Quiet => new QuietOutput(terminal.Output),
                 _ => new TableOutput(terminal),
             },
-            Agent = parsed.GetValue(Agent),
+            Agent = agent,
             Locator = _locator,
             Variable = variable,
             Time = time,

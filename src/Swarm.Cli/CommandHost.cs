@@ -41,6 +41,12 @@ internal sealed class CommandHost : IDisposable
     internal async Task<int> RunAsync(string[] args, TimeProvider time, CancellationToken cancellationToken)
     {
         CommandBinder binder = new(Terminal, _variable, time) { Pipeline = new Campaign.PipelineFlags(args) };
+        if (Completion.Completer.LineOf(args) is { } line)
+        {
+            return await new Completion.Completer(binder, SwarmCommands.Create(binder))
+                .RunAsync(line, cancellationToken);
+        }
+
         args = binder.Pipeline.ForParser;
         ParseResult parsed = Pegasus.PegasusFlags.LeaveToProgram(SwarmCommands.Create(binder), args).Parse(
             args.Length == 0 ? ["--help"] : Campaign.ResumeOption.Disambiguate(args), s_noResponseFiles);
@@ -92,8 +98,8 @@ internal sealed class CommandHost : IDisposable
     }
 
     private static string Hint(string word, Command command) =>
-        EditDistance.Nearest(word, command.Subcommands.Where(verb => !verb.Hidden).Select(verb => verb.Name))
-            is { } nearest ? $"; did you mean '{nearest}'?" : ".";
+        Help.CommandHints.Meant(word, command) is not { } meant ? "."
+        : $"; did you mean '{(meant.Contains(' ', StringComparison.Ordinal) ? "swarm " : "")}{meant}'?";
 
     private static string PathOf(CommandResult command) =>
         command.Parent is CommandResult parent ? $"{PathOf(parent)} {command.Command.Name}" : "swarm";

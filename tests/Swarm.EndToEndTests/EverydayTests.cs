@@ -50,7 +50,8 @@ public sealed class EverydayTests(TestPrograms programs, ITestOutputHelper outpu
 
         Directory.Delete(swarm.Home.File("reads/s2.fa"), recursive: true);
         File.Move(swarm.Home.File("s2.fa"), swarm.Home.File("reads/s2.fa"));
-        Assert.Contains("4 done (2 reused)", (await RunAsync("--resume", "--results", "out")).AssertSuccess().Output,
+        Assert.Contains("4 completed (2 reused)",
+            (await RunAsync("--resume", "--results", "out")).AssertSuccess().Output,
             StringComparison.Ordinal);
 
         Assert.Equal(

@@ -34,14 +34,42 @@ public sealed class TerminalTests(SoloSwarm solo, ITestOutputHelper output) : IC
             "solo", "live", "--bash", "align", swarm.WaitFor("aligned"), "--noop", "report", "--after", "align");
         await using TestTerminal terminal = await TestTerminal.StartSwarmAsync(swarm.Home, "campaign", "watch", id);
 
-        string[] live = await terminal.WaitForTextAsync("running 1");
+        string[] live = await terminal.WaitForTextAsync("1 running");
         swarm.Open("aligned");
 
         Assert.Equal(0, await terminal.WaitForExitAsync());
         string[] rows = await terminal.ReadScrollbackAsync();
-        Assert.DoesNotContain(live, row => row.Contains("2 done", StringComparison.Ordinal));
-        Assert.Single(rows, row => row.Contains("2 done", StringComparison.Ordinal));
+        Assert.DoesNotContain(live, row => row.Contains("2 total, 2 completed", StringComparison.Ordinal));
+        Assert.Single(rows, row => row.Contains("2 total, 2 completed", StringComparison.Ordinal));
         Assert.DoesNotContain(rows, row => row.Contains("Running", StringComparison.Ordinal));
+    }
+
+    [RequiresTool("nats-server", "tmux")]
+    [Trait("Tier", "Full")]
+    public async Task The_live_display_and_the_lists_fit_the_screen()
+    {
+        TestSwarm swarm = await solo.UseAsync();
+        string id = await swarm.DispatchAsync(
+            "solo",
+            "a-wide-campaign",
+            [
+                .. Enumerable.Range(0, 40).SelectMany(i => (string[])
+                    ["--bash", $"haplotypecaller-NA12878_tumour_replicate{i}-chromosome{i}", swarm.WaitFor("called")]),
+            ]);
+        await using TestTerminal watch = await TestTerminal.StartSwarmAsync(swarm.Home, "campaign", "watch", id);
+
+        string[] live = await watch.WaitForTextAsync("activities more");
+        swarm.Open("called");
+
+        Assert.StartsWith("a-wide-campaign  ", live[0], StringComparison.Ordinal);
+        Assert.Single(live, row => row.StartsWith("haplotypecaller-*  ░", StringComparison.Ordinal));
+        Assert.Equal(0, await watch.WaitForExitAsync());
+
+        await using TestTerminal agents = await TestTerminal.StartSwarmAsync(swarm.Home, "agent", "list");
+        Assert.Equal(0, await agents.WaitForExitAsync());
+        Assert.Equal(
+            ["AGENT", "solo"],
+            (await agents.ReadScreenAsync()).Where(row => row.Length > 0).Select(row => row.Split(' ')[0]));
     }
 
     [RequiresTool("nats-server", "tmux")]

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net.Sockets;
+using System.Text;
 using System.Text.Json;
 using Swarm.Agent.Platform;
 using Swarm.Cli.Output;
@@ -16,18 +17,23 @@ namespace Swarm.Cli.Campaign;
 /// </summary>
 internal sealed class CampaignProgram : IDisposable
 {
+    private const int MaxKeptOutput = 64 * 1024;
+
     private static readonly TimeSpan s_drainTimeout = TimeSpan.FromSeconds(5);
 
     private readonly string _pipe;
     private readonly Socket _listener;
     private readonly Process _process;
     private readonly CommandContext _context;
+    private readonly DotnetFolders _folders;
+    private readonly StringBuilder _firstOutput = new();
     private readonly ProgressLine _uploads;
     private CompiledProgram? _toRemember;
 
     private CampaignProgram(CampaignLaunch launch, CommandContext context)
     {
         _context = context;
+        _folders = DotnetFolders.Create(context.Variable);
         _uploads = new ProgressLine(context);
         _pipe = SocketFolder.CreateFor("pipe");
         _listener = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
@@ -94,12 +100,22 @@ internal sealed class CampaignProgram : IDisposable
         return received;
     }
 
-    /// <summary>Passes on what the program prints until it ends.</summary>
-    internal Task PumpAsync(CancellationToken cancellationToken) => _process.StartInfo.RedirectStandardOutput
-        ? Task.WhenAll(
-            ForwardAsync(_process.StandardOutput, cancellationToken),
-            ForwardAsync(_process.StandardError, cancellationToken))
-        : Task.CompletedTask;
+    /// <summary>Passes on what the program prints until it ends, and then explains errors of the compiler.</summary>
+    internal async Task PumpAsync(CancellationToken cancellationToken)
+    {
+        if (_process.StartInfo.RedirectStandardError)
+        {
+            await Task.WhenAll(
+                ForwardAsync(_process.StandardOutput, cancellationToken),
+                ForwardAsync(_process.StandardError, cancellationToken));
+        }
+        else if (_process.StartInfo.RedirectStandardOutput)
+        {
+            await CopyAsync(_process.StandardOutput.BaseStream, cancellationToken);
+        }
+
+        _context.Terminal.WriteMessage(CompilerHints.For(_firstOutput.ToString(), CompilerHints.ReadSource));
+    }
 
     /// <summary>Waits for the program's end.</summary>
     internal Task WaitAsync(CancellationToken cancellationToken) => _process.WaitForExitAsync(cancellationToken);
@@ -154,9 +170,6 @@ internal sealed class CampaignProgram : IDisposable
     {
         // The program must not write directly into the live display or into machine-readable output.
         bool forward = context.Terminal.IsInteractive || context.Form != OutputForm.Table;
-        // 'dotnet run' builds below this folder, and fails with a misleading error about Windows if it does not exist.
-        string data = Environment.GetFolderPath(
-            Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.Create);
         ProcessStartInfo start = new(context.Variable("DOTNET_HOST_PATH") ?? "dotnet")
         {
             RedirectStandardOutput = forward,
@@ -185,10 +198,18 @@ internal sealed class CampaignProgram : IDisposable
             start.Environment[CampaignFreezer.FreshVariable] = "1";
         }
 
-        foreach (string argument in CommandFor(launch.File, data).Concat(launch.Arguments))
+        if (_folders.Home is { } home)
+        {
+            start.Environment[DotnetFolders.HomeVariable] = home;
+        }
+
+        foreach (string argument in CommandFor(launch.File, _folders.Data).Concat(launch.Arguments))
         {
             start.ArgumentList.Add(argument);
         }
+
+        // The compiler's errors are needed for hints.
+        start.RedirectStandardOutput |= _toRemember is not null;
 
         return start;
     }
@@ -211,7 +232,27 @@ internal sealed class CampaignProgram : IDisposable
     {
         while (await from.ReadLineAsync(cancellationToken) is { } line)
         {
+            Keep($"{line}\n");
             Forward(line);
+        }
+    }
+
+    private async Task CopyAsync(Stream from, CancellationToken cancellationToken)
+    {
+        await using Stream output = Console.OpenStandardOutput();
+        byte[] buffer = new byte[MaxKeptOutput];
+        while (await from.ReadAsync(buffer, cancellationToken) is > 0 and int count)
+        {
+            Keep(Encoding.UTF8.GetString(buffer, 0, count));
+            await output.WriteAsync(buffer.AsMemory(0, count), cancellationToken);
+        }
+    }
+
+    private void Keep(string text)
+    {
+        lock (_firstOutput)
+        {
+            _firstOutput.Append(_firstOutput.Length < MaxKeptOutput ? text : "");
         }
     }
 

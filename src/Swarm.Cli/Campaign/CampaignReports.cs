@@ -65,7 +65,7 @@ internal static class CampaignReports
         : code == ErrorCode.AwaitsApproval ? Cell.Of(state) with { Text = "Needs approval" }
         : Cell.Of(state);
 
-    /// <summary>The attempts that were assigned. JSON has the attempt's number, which may be that of the next.</summary>
+    /// <summary>The attempts that were assigned. JSON has a number, which may be the next attempt's.</summary>
     internal static Cell AttemptsOf(ActivitySummary activity) =>
         Cell.Count(activity.Agent.Length > 0 ? activity.Attempt : Math.Max(0, activity.Attempt - 1)) with
         {

@@ -106,14 +106,14 @@ internal sealed class ProgressBoard : Renderable
 
     private static Grid Activities(IReadOnlyList<ActivityDisplayState> shown, DateTimeOffset now) => Grid.Of(
         shown,
-        new Column<ActivityDisplayState>("", "activity", a => Cell.Of(a.Name)),
-        new("", "state", a => CampaignReports.StateOf(a.State, a.IsReused, a.Code), Rank: Rank.High),
-        new("", "agent", a => Cell.Of(a.Agent)),
-        new("", "attempts", a => Cell.Count(a.Attempt), true, Rank.Low),
-        new("", "waited", a => Cell.Of(a.Waited), true, Rank.Low),
-        new("", "staged", a => Cell.Bytes(a.Cost.StagedBytes), true, Rank.Low),
-        new("", "ran", a => Cell.Of(a.RanAt(now)), true, Rank.High),
-        new("", shown.Any(a => a.State == ActivityState.Failed) ? "error" : "", ReasonOf, Rank: Rank.High));
+        new Column<ActivityDisplayState>("activity", "activity", a => Cell.Of(a.Name)),
+        new("state", "state", a => CampaignReports.StateOf(a.State, a.IsReused, a.Code), Rank: Rank.High),
+        new("agent", "agent", a => Cell.Of(a.Agent)),
+        new("attempts", "attempts", a => Cell.Count(a.Attempt), true, Rank.Low),
+        new("waited", "waited", a => Cell.Of(a.Waited), true, Rank.Low),
+        new("staged", "staged", a => Cell.Bytes(a.Cost.StagedBytes), true, Rank.Low),
+        new("ran", "ran", a => Cell.Of(a.RanAt(now)), true, Rank.High),
+        new("why", shown.Any(a => a.State == ActivityState.Failed) ? "error" : "", ReasonOf, Rank: Rank.High));
 
     private static Cell ReasonOf(ActivityDisplayState activity) =>
         Cell.Of(activity.State == ActivityState.Failed ? Sdk.CampaignEvent.Headline(activity.Message) : "", Tone.Bad);

@@ -22,7 +22,7 @@ internal readonly record struct Cell(object? Value, string Text, Tone Tone = Ton
     /// <summary>Whether the text is repeated below a table that has no room for it, as a remedy must be.</summary>
     internal bool IsEssential { get; init; }
 
-    /// <summary>A campaign's id or a digest. Its short form is a prefix, which commands accept for a campaign.</summary>
+    /// <summary>A campaign's id or a digest. Its short form is a prefix, which selects a campaign.</summary>
     internal static Cell Id(string id) => Of(id) with { Short = ShortId(id) };
 
     /// <summary>A prefix of a generated id or a digest; an id that a user chose stays whole.</summary>

@@ -74,8 +74,8 @@ internal sealed class TableLayout
         Stack<Shown> dropped = [];
         foreach (Shown column in candidates)
         {
-            // An empty column goes before any text is cut, and an important one only if cutting does not help.
-            Func<Shown, int> needed = IsEmpty(column) ? one => one.Width
+            // An empty column or a detail goes before any text is cut, an important one only if cutting does not help.
+            Func<Shown, int> needed = IsEmpty(column) || RankOf(column) == Rank.Low ? one => one.Width
                 : RankOf(column) == Rank.High ? Least : Comfortable;
             if (Total(needed) > room)
             {
@@ -133,7 +133,7 @@ internal sealed class TableLayout
 
     private int Least(Shown column) => CutTo(column, column.Index == 0 ? TextColumnWidth : LeastWidth);
 
-    private int CutTo(Shown column, int width) => _grid.Heads[column.Index] is { IsNumber: true } or { Rank: Rank.Whole }
+    private int CutTo(Shown column, int width) => _grid.Heads[column.Index].IsNumber || RankOf(column) == Rank.Whole
         ? column.Width : Math.Min(column.Width, width);
 
     // The first text is the heading.

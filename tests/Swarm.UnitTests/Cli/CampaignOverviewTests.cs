@@ -78,7 +78,8 @@ public sealed class CampaignOverviewTests
         string path = "/data/" + new string('p', 100);
 
         new TableOutput(terminal)
-            .Write(Report.OfList(Grid.Of([path], new Column<string>("path", "path", text => Cell.Of(text)))));
+            .Write(Report.OfList(Grid.Of([path], new Column<string>(
+                "path", "path", text => Cell.Of(text), Rank: Rank.Whole))));
 
         Assert.Contains(path, output.ToString(), StringComparison.Ordinal);
     }

@@ -28,6 +28,9 @@ public sealed class CommandTests : IAsyncLifetime
     [InlineData("--nonsense", "--nonsense")]
     [InlineData("campaign explode", "'swarm campaign' has no command 'explode'.")]
     [InlineData("agent strat --name a", "'swarm agent' has no command 'strat'; did you mean 'start'?")]
+    [InlineData("run x.cs", "'swarm' has no command 'run'; did you mean 'swarm campaign run'?")]
+    [InlineData("x.cs", "did you mean 'swarm campaign run x.cs'?")]
+    [InlineData("campaign status", "'swarm campaign' has no command 'status'; did you mean 'show'?")]
     [InlineData("campaign show --limit many", "many")]
     [InlineData("campaign list --output xml", "xml")]
     [InlineData("campaign", "Required command")]
@@ -66,6 +69,26 @@ public sealed class CommandTests : IAsyncLifetime
 
         Assert.Equal(0, await swarm.RunAsync("[suggest:17]", "swarm campaign ca"));
         Assert.Equal(["cancel"], swarm.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries));
+    }
+
+    [Theory]
+    [InlineData("swarm campaign show ", "nightly", "last nightly")]
+    [InlineData("swarm campaign show c", "nightly", "c1")]
+    [InlineData("swarm campaign run x.cs --resume n", "nightly", "nightly")]
+    [InlineData("swarm campaign show ", "two words", "last")]
+    [InlineData("swarm campaign list --output ", "nightly", "json quiet table")]
+    [InlineData("swarm campaign list --li", "nightly", "--limit")]
+    [InlineData("swarm campaign run ", "nightly", "")]
+    [InlineData("swarm campaign show --agent /no/such.sock ", "nightly", "")]
+    [InlineData("swarm activity list --on h", "nightly", "hpc")]
+    public async Task Shell_completion_suggests_names(string line, string campaign, string expected)
+    {
+        _agent.Campaign = new() { Summary = new() { Id = "c1", Name = campaign } };
+        _agent.Agents = new() { Agents = { new Swarm.Protocol.V1.AgentEntry { Agent = "hpc" } } };
+        CliRunner swarm = new(("SWARM_AGENT", _agent.Socket));
+
+        Assert.Equal(0, await swarm.RunAsync($"[suggest:{line.Length}]", line));
+        Assert.Equal(expected, swarm.Output.Replace('\n', ' ').Trim());
     }
 
     [Fact]

@@ -25,9 +25,9 @@ public sealed class StatsCommandTests
         }
 
         Write(null);
-        Assert.Contains("31 = 30 completed + 1 failed", _cli.Output, StringComparison.Ordinal);
+        Assert.Contains("31 total, 30 completed, 1 failed", _cli.Output, StringComparison.Ordinal);
         Assert.Contains("10 s (25% of the cumulative time)", _cli.Output, StringComparison.Ordinal);
-        Assert.Contains("By kind (the 25 with the most time of 31", _cli.Output, StringComparison.Ordinal);
+        Assert.Contains("By step (the 25 with the most time of 31", _cli.Output, StringComparison.Ordinal);
 
         Write(null, OutputForm.Json);
         JsonElement json = _cli.Json;

@@ -22,11 +22,12 @@ internal static class DefinitionEncoder
             .GroupBy(one => kinds.NameOf(one.Index), one => one.Item))
         {
             ActivitySpec first = step.First();
+            IEnumerable<string> command = ExportRedactor.Arguments(first.Arguments, first.Environment.Values);
             definition.Steps.Add(new V1.CampaignDefinition.Types.Step
             {
                 Name = step.Key,
                 Activity = first.Name,
-                Command = { Cut(ExportRedactor.Arguments(first.Arguments, first.Environment.Values), MaxCommandLength) },
+                Command = { Cut(command, MaxCommandLength) },
                 Environments =
                 {
                     step.SelectMany(spec => spec.Options).Where(option => s_environmentOptions.Contains(option.Key))

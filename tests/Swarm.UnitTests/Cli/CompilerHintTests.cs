@@ -1,0 +1,31 @@
+using Swarm.Cli.Campaign;
+using Xunit;
+
+namespace Swarm.UnitTests.Cli;
+
+/// <summary>Hints for shell commands in C# strings. The codes and places are those that the compiler reports.</summary>
+public sealed class CompilerHintTests
+{
+    [Theory]
+    [InlineData("c.Bash(\"a\", $\"awk '{print ^$1}' {x}\");", "CS1056", "double them ({{print $1}})")]
+    [InlineData("c.Bash(\"a\", $\"echo ${^HOME}\");", "CS0103", "double them")]
+    [InlineData("c.Bash(\"a\", $\"\"\"\n  echo ${^HOME}\n  \"\"\");", "CS0103", "cannot be doubled")]
+    [InlineData("c.Bash(\"a\", $\"\"\"\n  awk '^{{print}}'\n  \"\"\");", "CS9006", "cannot be doubled")]
+    [InlineData("c.Bash(\"a\", ^$$\"echo\");", "CS9008", "only a raw string")]
+    [InlineData("c.Bash(\"a\", \"grep '^\\.' x\");", "CS1009", "backslash")]
+    [InlineData("c.Bash(\"a\", $$\"\"\"\n  echo {{^smaple}}\n  \"\"\");", "CS0103", null)]
+    [InlineData("if (x) { ^smaple.Run(); }", "CS0103", null)]
+    [InlineData("c.Bash(\"a\", $\"echo {x}\").Reads(^smaple);", "CS0103", null)]
+    public void A_mistake_within_a_string_gets_a_hint(string source, string code, string? hint)
+    {
+        string[] before = source[..source.IndexOf('^', StringComparison.Ordinal)].Split('\n');
+        string error = $"/p/c.cs({before.Length},{before[^1].Length + 1}): error {code}: text\n";
+
+        string[] hints =
+            [.. CompilerHints.For(error + error, _ => source.Replace("^", "", StringComparison.Ordinal).Split('\n'))];
+
+        Assert.Equal(hint is null ? 0 : 1, hints.Length);
+        Assert.All(hints, one => Assert.StartsWith($"Hint for line {before.Length} of c.cs: ", one));
+        Assert.All(hints, one => Assert.Contains(hint!, one));
+    }
+}
