@@ -38,6 +38,7 @@ nav:
       - authors/local.md
       - authors/sample-sheets.md
       - authors/dynamic.md
+      - authors/survivors.md
       - authors/hooks.md
       - authors/resume.md
       - authors/triggers.md

@@ -17,8 +17,8 @@ public sealed record ActivityInput(DataRef Ref, string Name, bool Executable = f
     public bool IsWritable { get; init; }
 
     /// <summary>
-    /// Whether the activity runs without it if its producer fails, is skipped or is canceled. It applies only to a
-    /// <see cref="DataRef.Output"/>, and only if all inputs from that producer have it.
+    /// Whether the activity runs without it if its producer fails, is skipped or is canceled. Only a
+    /// <see cref="DataRef.Output"/> can have it, and then all inputs from that producer must.
     /// </summary>
     public bool IsIfCompleted { get; init; }
 

@@ -21,6 +21,7 @@ internal sealed class ActivityValidator(ActivitySpec activity, ProblemList probl
         CheckFolder(activity.OutputDirectory, NamedFolder.OutputDir, "output directory");
         new RunControlValidator(activity, problems).Run();
         ResultValidator.Check(activity, problems);
+        SurvivorValidator.Run(activity, problems);
         return InferPlacement();
     }
 

@@ -25,6 +25,7 @@ public sealed class CampaignGraph
         _indexes = check.Indexes;
         _parents = parents;
         _children = parents.Reversed();
+        OptionalParents = new OptionalParents(check.Resolved, _indexes);
         _ranks = CriticalPath.Ranks(check.Resolved, _parents, _children);
         _kinds = KindsOf(check.Resolved);
         NamedKinds = new ActivityKinds(
@@ -50,6 +51,9 @@ public sealed class CampaignGraph
 
     /// <summary>The groups of activities by name, which unlike <see cref="Kind"/> recur in other campaigns.</summary>
     internal ActivityKinds NamedKinds { get; }
+
+    /// <summary>The parents that each activity can run without.</summary>
+    internal OptionalParents OptionalParents { get; }
 
     /// <summary>The indexes of the hooks, by the index of their target or -1 for the campaign.</summary>
     internal ILookup<int, int> Hooks { get; }
@@ -86,7 +90,9 @@ public sealed class CampaignGraph
         IReadOnlyList<CarriedFile> files,
         CampaignSettings settings) => Create(id, name, new CampaignValidator(name, activities, files, settings));
 
-    /// <summary>The activities that must succeed before this one starts.</summary>
+    /// <summary>
+    /// The activities that must succeed before this one starts, or only end if it can run without them.
+    /// </summary>
     public ReadOnlySpan<int> Parents(int index) => _parents.Of(index);
 
     /// <summary>The activities that wait for this one.</summary>

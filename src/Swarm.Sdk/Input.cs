@@ -45,6 +45,7 @@ public readonly record struct Input(string Reference, string? Name = null)
     /// <summary>Creates an input from another activity's output.</summary>
     public static implicit operator Input(Output output) => FromOutput(output);
 
-    /// <summary>The reference.</summary>
-    public override string ToString() => Reference;
+    /// <summary>The reference, with a mark that keeps <see cref="IfCompleted"/> in a command line.</summary>
+    public override string ToString() => IsIfCompleted && Campaign.Read(this) is DataRef.Output
+        ? Reference + Authoring.OptionalMentions.Suffix : Reference;
 }

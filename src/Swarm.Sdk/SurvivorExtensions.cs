@@ -20,6 +20,7 @@ public static class SurvivorExtensions
     internal static bool HasDefaultName(Input input) =>
         input.IsIfCompleted && Campaign.Read(input) is DataRef.Output output && input.Name == NameOf(output);
 
-    private static string NameOf(DataRef.Output output) =>
+    /// <summary>The path at which a survivor's output is staged.</summary>
+    internal static string NameOf(DataRef.Output output) =>
         output.Path.Length == 0 ? output.Activity : $"{output.Activity}/{output.BaseName}";
 }

@@ -31,7 +31,8 @@ public sealed class Simulator
         policy += options.IsChangingPolicy ? " --policies" : "";
         string upgrade = (options.IsUpgrading ? " --upgrade" : "") + (options.IsResuming ? " --resume" : "")
             + (options.HasSnapshots ? " --checkpoints" : "") + (options.IsDynamic ? " --dynamic" : "")
-            + (options.IsTriggering ? " --triggers" : "") + (options.IsRemaking ? " --remakes" : "");
+            + (options.IsTriggering ? " --triggers" : "") + (options.IsRemaking ? " --remakes" : "")
+            + (options.HasSurvivors ? " --survivors" : "");
         _monitor = new InvariantMonitor(seed, options.Scale.Flag + policy + signs + upgrade + keeps, transcript);
         _world = new SimWorld(seed, options, _monitor);
         _monitor.Attach(_world);
@@ -78,6 +79,9 @@ public sealed class Simulator
 
     /// <summary>How many results a retry reopened, and how often the count of copies changed.</summary>
     public (int Remade, int Changes) Remakes => (_monitor.Remakes.Remade, _monitor.Remakes.Changes);
+
+    /// <summary>How many attempts lacked an input, and how many got one that an earlier attempt had lacked.</summary>
+    public (int Gaps, int Filled) Survivors => (_monitor.Survivors?.Gaps ?? 0, _monitor.Survivors?.Filled ?? 0);
 
     /// <summary>How often an activity was assigned again with another version of an input.</summary>
     public int Reread => _monitor.Versions.Reread;

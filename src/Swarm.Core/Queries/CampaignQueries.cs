@@ -77,8 +77,8 @@ public sealed class CampaignQueries
     public ActivityId? OriginOf(int index) => _campaign.Reuse.OriginOf(index)?.Activity;
 
     /// <summary>The outputs of a producer as an activity read them, even if the producer ran again since.</summary>
-    public OutputManifest? InputFrom(int index, int producer) =>
-        _campaign.Reuse.ReplacedInput(index, producer) ?? _campaign.Activities[producer].Outputs;
+    public OutputManifest? InputFrom(int index, int producer) => MissingInputs.IsMissing(_campaign, index, producer)
+        ? null : _campaign.Reuse.ReplacedInput(index, producer) ?? _campaign.Activities[producer].Outputs;
 
     /// <summary>The digests of an activity's outside inputs, in the form of <c>Provenance.Inputs</c>.</summary>
     public IReadOnlyList<Digest> OutsideDigests(int index) => _campaign.Reuse.ProvenanceOf(index).Inputs;

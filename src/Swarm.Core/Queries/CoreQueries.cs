@@ -327,7 +327,17 @@ public sealed class CoreQueries
             ActivityState.Completed => [$"it was completed by {record.Holder.Agent} in attempt {record.Attempt}"],
             _ => [$"it is {record.State.ToString().ToLowerInvariant()}"],
         };
-        return [.. reasons, .. sites];
+        return [.. reasons, .. ExplainMissing(campaign, index), .. sites];
+    }
+
+    private static IEnumerable<string> ExplainMissing(CampaignRecord campaign, int index)
+    {
+        const int MaxNamed = 10;
+        if (MissingInputs.NamesFor(campaign, index) is { Count: > 0 } names)
+        {
+            string more = names.Count > MaxNamed ? $" and {names.Count - MaxNamed} more" : "";
+            yield return $"it does without '{string.Join("', '", names.Take(MaxNamed))}'{more}, which did not complete";
+        }
     }
 
     private bool CanPilotsRun(Member member, CampaignOwner owner, ActivitySpec activity) =>
@@ -344,7 +354,7 @@ public sealed class CoreQueries
         foreach (int parent in campaign.Graph.Parents(index).ToArray())
         {
             ActivityState state = campaign.Activities[parent].State;
-            if (state != ActivityState.Completed)
+            if (!state.IsFinal())
             {
                 yield return $"it waits for '{campaign.Graph.Activities[parent].Name}', "
                     + $"which is {state.ToString().ToLowerInvariant()}";

@@ -222,6 +222,7 @@ internal sealed partial class ReplicatedState
     // The steps that follow from the changes of any entry.
     private void EndEntry(AgentInput.LogEntryRead entry, ApplyResult result)
     {
+        Ledger.ReleaseUnblocked(result);
         HookTransitions.Settle(Ledger, result);
         UpdateStatistics(result);
         Sites.Track(result);
@@ -248,6 +249,7 @@ internal sealed partial class ReplicatedState
     {
         while (settled < result.Changes.Count)
         {
+            Ledger.ReleaseUnblocked(result);
             HookTransitions.Settle(Ledger, result);
             settled = result.Changes.Count;
             Ledger.AssignChecks(result);

@@ -60,6 +60,8 @@ internal sealed class ActivityDraft(string name, string plugin)
 
     internal bool IsInOrder { get; set; }
 
+    internal ItemsDraft Items { get; set; }
+
     internal IReadOnlyList<ConcurrencyLimit> Limits { get; set; } = [];
 
     internal RetryPolicy? RetryPolicy { get; set; }

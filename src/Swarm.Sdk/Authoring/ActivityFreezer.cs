@@ -78,7 +78,7 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
             AddProblem(problem, "");
         }
 
-        written = TriggerMentions.Resolve(written);
+        written = OptionalMentions.Resolve(TriggerMentions.Resolve(written));
         return activity.Campaign.Parent is null
             ? OutputMentions.Resolve(written, activity.Campaign, AddProblem)
             : ItemMentions.Resolve(written, activity.Campaign, AddProblem);

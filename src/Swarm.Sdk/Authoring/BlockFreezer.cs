@@ -16,9 +16,10 @@ internal static class BlockFreezer
                     spec.Name, "it has no items to order", "call InOrder() on a ForEachLine or a ForEachFile"));
             }
 
+            CheckItems(activity.Draft, problems);
             if (activity.Draft.Block is { } block)
             {
-                all.AddRange(Freeze(spec, block, problems));
+                all.AddRange(Freeze(spec, block, activity.Draft.Items, problems));
                 if (activity.Draft.IsInOrder)
                 {
                     all[^1] = all[^1] with { Arguments = [Expansion.Gather, Expansion.InOrder] };
@@ -37,8 +38,32 @@ internal static class BlockFreezer
     internal static IEnumerable<string> OuterNames(SubCampaign body) =>
         body.Activities.SelectMany(spec => spec.Dependencies()).Except(body.Activities.Select(spec => spec.Name));
 
+    private static void CheckItems(ActivityDraft draft, List<CampaignProblem> problems)
+    {
+        ExpansionKind? kind = draft.Block?.Expansion.Kind;
+        if (draft.Items.GathersSurvivors && kind is not (ExpansionKind.EachFile or ExpansionKind.EachLine))
+        {
+            problems.Add(new CampaignProblem(
+                draft.Name,
+                "it has no items that could survive",
+                "call Survivors() on a ForEachLine, a ForEachFile or a list of activities, or read its output with "
+                + ".IfCompleted()"));
+        }
+    }
+
+    private static SubCampaign WithSurvivors(SubCampaign body, string join, List<CampaignProblem> problems)
+    {
+        if (body.Results.Count == 0)
+        {
+            problems.Add(new CampaignProblem(
+                join, "it gathers survivors, but its body has no results", "return an activity with .Writes(...)"));
+        }
+
+        return body with { Results = [.. body.Results.Select(result => result with { IsIfCompleted = true })] };
+    }
+
     private static IReadOnlyList<ActivitySpec> Freeze(
-        ActivitySpec join, BlockDraft block, List<CampaignProblem> problems)
+        ActivitySpec join, BlockDraft block, ItemsDraft items, List<CampaignProblem> problems)
     {
         if (join.Inputs.Count + join.Outputs.Count + join.OutputPatterns.Count + join.Environment.Count + join.Retries
             + join.Options.Count + join.Limits.Count + join.FailurePatterns.Count > 0
@@ -56,6 +81,11 @@ internal static class BlockFreezer
             Body = block.Body is { } body ? Freeze(body, block.Expansion, problems) : null,
             Otherwise = block.Otherwise is { } otherwise ? Freeze(otherwise, block.Expansion, problems) : null,
         };
+
+        if (items.GathersSurvivors && expansion.Body is { } each)
+        {
+            expansion = expansion with { Body = WithSurvivors(each, join.Name, problems) };
+        }
 
         // The generator waits for all that its activities will need, which also keeps intermediate outputs for them.
         IEnumerable<string> needed = new[] { expansion.Body, expansion.Otherwise }.OfType<SubCampaign>()
@@ -75,6 +105,16 @@ internal static class BlockFreezer
             .Where(spec => spec.Hook is { } hook && activities.All(one => one.Name != hook.Target))
             .Select(spec => new CampaignProblem(
                 spec.Name, "it is in a body, and is not a hook of an activity there", "name one, or move it out")));
+
+        // The generator waits for everything outside the body, and is skipped unless that completes.
+        problems.AddRange(
+            from spec in activities
+            from input in spec.Inputs
+            where input is { IsIfCompleted: true, Ref: DataRef.Output output } && outer.Contains(output.Activity)
+            select new CampaignProblem(
+                spec.Name,
+                $"it is in a body, so it cannot run without '{Printable.Of($"{input.Ref}")}', which is outside",
+                "remove IfCompleted, or read an activity outside the block that gathers the survivors"));
 
         ActivitySpec? result = Array.Find(activities, spec => spec.Name == body.Result && spec.Hook is null);
         if (result is null)

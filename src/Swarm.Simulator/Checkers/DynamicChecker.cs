@@ -135,7 +135,8 @@ internal sealed class DynamicChecker
             ActivityState.Queued when spec is { Plugin: Expansion.Plugin, Expansion: null } =>
                 IndexesOf(graph, one => one.Hook is null
                     && GeneratorsAbove(graph, one).Any(by => by.Expansion!.Join == spec.Name))
-                    .Where(index => !_completed.Contains(id with { Index = index }))
+                    .Where(index => !_completed.Contains(id with { Index = index })
+                        && !SurvivorChecker.IsOptional(graph, id.Index, index))
                     .Select(index => $"the join {id} is ready before activity {index}").FirstOrDefault(),
             _ => null,
         };

@@ -60,6 +60,9 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
     /// <summary>Checks generators, approvals and hooks; null if the campaigns have none.</summary>
     internal DynamicChecker? Dynamic { get; private set; }
 
+    /// <summary>Checks the activities that run without some inputs; null if the campaigns have none.</summary>
+    internal SurvivorChecker? Survivors { get; private set; }
+
     /// <summary>Checks and counts the firings of triggers.</summary>
     internal TriggerChecker Triggers { get; } = new();
 
@@ -83,8 +86,9 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
     internal void Attach(SimWorld world)
     {
         _world = world;
-        Resume = world.Runs.Resume is null ? null : new ResumeChecker();
+        Resume = world.Runs.Resume is null ? null : new ResumeChecker(world.Runs.Survivors is not null);
         Dynamic = world.Runs.Dynamic is null ? null : new DynamicChecker();
+        Survivors = world.Runs.Survivors is null ? null : new SurvivorChecker();
         _log = new LogChecker(world.Signer, world.Rules, Limits);
         _votes = new VoteChecker(world.Rules.Mode);
         _agreement = new AgreementChecker(world.Rules.Mode);
@@ -115,6 +119,7 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
             ThrowIfViolated(_log.Check(stored, events, process.Core.Queries));
             ThrowIfViolated(Sites.Check(stored, events, process.Core.Queries.View));
             ThrowIfViolated(Resume?.Check(stored, events, process.Core.Queries));
+            ThrowIfViolated(Survivors?.Check(events, process.Core.Queries));
             ThrowIfViolated(Dynamic?.Check(stored, events, process.Core.Queries));
             events.ForEach(seen => _world.Runs.Dynamic?.OnEvent(seen));
             ThrowIfViolated(
@@ -178,6 +183,7 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
     {
         ThrowIfViolated(_log.OnRun(process.Self, order));
         ThrowIfViolated(Resume?.OnRun(order));
+        ThrowIfViolated(Survivors?.OnRun(order));
         ThrowIfViolated(_singleRun.OnRun(order.Activity, order.Attempt, process.Self));
     }
 

@@ -251,7 +251,9 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
     {
         foreach (int parent in _graphs[activity.Campaign].Parents(activity.Index))
         {
-            if (_lifecycles[activity with { Index = parent }].State != ActivityState.Completed)
+            ActivityState state = _lifecycles[activity with { Index = parent }].State;
+            if (state != ActivityState.Completed
+                && !(state.IsFinal() && SurvivorChecker.IsOptional(_graphs[activity.Campaign], activity.Index, parent)))
             {
                 return $"it is ready before activity {parent}, on which it depends";
             }
@@ -370,8 +372,8 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
         AgentInput.LogEntryRead entry, ActivityId activity, Lifecycle lifecycle, CampaignChange change)
     {
         if (entry.Event is LogEntry.CampaignRetried retried && change.State == ActivityState.Created
-            && (lifecycle.State.IsFinal() || (lifecycle.State == ActivityState.Queued && retried.Lost.Any(
-                lost => _graphs[activity.Campaign].Parents(activity.Index).Contains(lost.Producer)))))
+            && (lifecycle.State.IsFinal()
+                || (lifecycle.State == ActivityState.Queued && AwaitsAgain(retried, activity))))
         {
             return null;
         }
@@ -429,6 +431,13 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
         };
         return isAllowed ? null : $"it is closed without a result from its holder {lifecycle.Holder}";
     }
+
+    // A retry reopens a parent whose result is lost, or one that the activity was to run without.
+    private bool AwaitsAgain(LogEntry.CampaignRetried retried, ActivityId activity) =>
+        _graphs[activity.Campaign].Parents(activity.Index).ToArray().Any(parent =>
+            retried.Lost.Any(lost => lost.Producer == parent)
+            || _lifecycles[activity with { Index = parent }].State
+                is ActivityState.Failed or ActivityState.Canceled or ActivityState.Skipped);
 
     private bool AnotherCouldRun(ActivityId activity, Lifecycle lifecycle) => _view.Members.Any(member =>
         !lifecycle.MayAvoid(member.Agent) && _silentUntil.GetValueOrDefault(member.Agent) < _micros

@@ -9,7 +9,8 @@ namespace Swarm.Simulation.Checkers;
 /// A reused result is the one that a run would give. An attempt gets the last checkpoint that the log accepted, and the
 /// limits that its retry policy prescribes. A canceled activity ends together with everything that depends on it.
 /// </summary>
-internal sealed class ResumeChecker
+/// <param name="hasSurvivors">Whether inputs may be missing, so that a result depends on when it was assigned.</param>
+internal sealed class ResumeChecker(bool hasSurvivors)
 {
     private const long AgentMemoryBytes = 1L << 30;
 
@@ -60,7 +61,9 @@ internal sealed class ResumeChecker
     {
         IEnumerable<int> ended = events.OfType<AgentEvent.CampaignChanged>()
             .Select(seen => seen.Change.Activity).Where(index => index >= 0);
-        return canceled.Activities.Concat(ended.SelectMany(index => campaign.Graph.Children(index).ToArray()))
+        return canceled.Activities.Concat(ended.Where(index => campaign.Activity(index).State.IsFinal())
+                .SelectMany(index => campaign.Graph.Children(index).ToArray()
+                    .Where(child => !SurvivorChecker.IsOptional(campaign.Graph, child, index))))
             .Where(index => !campaign.Activity(index).State.IsFinal())
             .Select(index => $"{canceled.Campaign}/{index} goes on although it, or what it depends on, was canceled")
             .FirstOrDefault();
@@ -91,6 +94,12 @@ internal sealed class ResumeChecker
         if (change.State == ActivityState.Assigned)
         {
             _assigned[(id, change.Attempt)] = next;
+        }
+
+        if (change.State == ActivityState.Assigned && hasSurvivors)
+        {
+            _outputs[id] = SimResume.OutputOf(
+                campaign.Graph, change.Activity, producer => campaign.Activity(producer).Outputs?.Digest ?? default);
         }
 
         Reused += change.Figures is { IsReused: true } ? 1 : 0;

@@ -53,6 +53,7 @@ internal sealed class SimDynamic(SimWorld world, Rng rng)
             .. Enum.GetValues<HookEvent>().Select(on => Step($"on-{on}") with { Hook = new(on), Retries = 0 }),
             Step("began") with { Hook = new(HookEvent.Start, "each") },
             Step("broke") with { Hook = new(HookEvent.Failure, "each") },
+            .. world.Runs.Survivors is null ? [] : SurvivorsOf(body, source),
         ];
         return campaign with { Graph = CampaignGraph.Create(graph.Id, graph.Name, specs, []) };
     }
@@ -109,6 +110,14 @@ internal sealed class SimDynamic(SimWorld world, Rng rng)
             Step(expansion.Join) with { After = [source], Outputs = [] },
             expansion.Kind == ExpansionKind.Loop ? null : new DataRef.Output(source, ""))
         .Select(spec => spec with { Retries = 1000, TimeLimit = TimeSpan.FromSeconds(5) });
+
+    private static IEnumerable<ActivitySpec> SurvivorsOf(SubCampaign body, string source) => Block(
+        new Expansion(ExpansionKind.EachLine, "some")
+        {
+            Body = body with { Results = [body.Results[0] with { IsIfCompleted = true }] },
+            MaxItems = MaxItems,
+        },
+        source).Append(Step("table", "some"));
 
     private ExpansionResult Draw(Expansion expansion)
     {

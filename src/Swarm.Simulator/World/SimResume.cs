@@ -67,7 +67,10 @@ internal sealed class SimResume(SimWorld world, Rng rng)
             {
                 Outputs = succeeded.Outputs with
                 {
-                    Digest = OutputOf(order.Graph, order.Activity.Index, i => order.Inputs[i].Manifest.Digest),
+                    Digest = OutputOf(
+                        order.Graph,
+                        order.Activity.Index,
+                        producer => order.Inputs.GetValueOrDefault(producer)?.Manifest.Digest ?? default),
                 },
             },
             Provenance = order.Spec.IsRepeatable ? new Provenance([], Digest.Of([])) : null,

@@ -27,6 +27,9 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
     /// <summary>Plays generators and approvals; null if the campaigns have none.</summary>
     internal SimDynamic? Dynamic { get; set; }
 
+    /// <summary>Makes runs fail for good; null if no activity can run without an input.</summary>
+    internal SimSurvivors? Survivors { get; set; }
+
     /// <summary>Fetches an output that another site produced; null in a swarm without links.</summary>
     internal Func<SimProcess, RunOrder, int, ErrorCode>? Import { get; set; }
 
@@ -311,6 +314,7 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
         Witness?.Invoke(process.Agent, order, outcome);
         Ended[(order.Activity, order.Attempt)] = (process, clock.Now);
         RunResult result = new(order.Activity, order.Attempt, outcome) { Lost = lost };
+        result = Survivors?.Complete(order, result) ?? result;
         result = Dynamic?.Complete(order, result) ?? result;
         process.Post(new AgentInput.RunEnded(Resume is null ? result : SimResume.Complete(order, result)));
     }

@@ -107,6 +107,7 @@ internal sealed class SimWorld
         Runs.Dynamic = options.IsDynamic ? new SimDynamic(this, Stream(seed, 61)) : null;
         _policies = options.IsChangingPolicy ? new SimPolicies(this, Stream(seed, 80)) : null;
         _remakes = options.IsRemaking ? new SimRemakes(this, Stream(seed, 90)) : null;
+        Runs.Survivors = options.HasSurvivors ? new SimSurvivors(this, Stream(seed, 95)) : null;
         Triggers = options.IsTriggering ? new SimTriggers(this, Stream(seed, 51)) : null;
         PlanWork(Stream(seed, 7), Stream(seed, 21), options);
     }
@@ -158,6 +159,7 @@ internal sealed class SimWorld
     {
         _policies?.Step();
         _remakes?.Step();
+        Runs.Survivors?.Step();
         Triggers?.Step();
         foreach (SimAgent agent in Agents)
         {
@@ -271,6 +273,7 @@ internal sealed class SimWorld
             share = Math.Max(1, share);
             Activities += share;
             LogEntry.CampaignSubmitted campaign = Workload.Draw(rng, i, share);
+            campaign = Runs.Survivors?.AddTo(campaign) ?? campaign;
             if (Runs.Resume is { } resume)
             {
                 resumed += resume.Plan(campaign.Graph, 100_000 + rng.Below(10_000_000)) - 1;

@@ -64,7 +64,7 @@ internal sealed class ExpansionRun(Workspace workspace, DataFabric fabric, Trans
     internal async Task<OutputManifest> GatherAsync(CancellationToken cancellationToken)
     {
         IReadOnlyList<PlannedFile>[] plans = await _planner.PlanAllAsync(
-            IsInOrder(_order.Spec) ? [.. Numbered(_order.Spec.Inputs)] : _order.Spec.Inputs, cancellationToken);
+            IsInOrder(_order.Spec) ? [.. Numbered()] : _order.Spec.Inputs, cancellationToken);
         OutputFile[] files =
         [
             .. plans.SelectMany(plan => plan).Select(file =>
@@ -90,13 +90,17 @@ internal sealed class ExpansionRun(Workspace workspace, DataFabric fabric, Trans
 
     private static bool IsInOrder(ActivitySpec join) => join.Arguments is [_, Expansion.InOrder];
 
-    // A join has one input for each item, in the items' order. The key of a line is its number already.
-    private static IEnumerable<ActivityInput> Numbered(IReadOnlyList<ActivityInput> inputs)
+    // A join has one input for each item, in the items' order. The key of a line is its number already. An item
+    // keeps its number if others are missing.
+    private IEnumerable<ActivityInput> Numbered()
     {
+        IReadOnlyList<ActivityInput> inputs = _order.Graph.Activities[_order.Activity.Index].Inputs;
+        HashSet<DataRef> present = [.. _order.Spec.Inputs.Select(input => input.Ref)];
         int width = Math.Max(MinDigits, $"{inputs.Count}".Length);
         bool hasKeys = inputs.Where((input, i) => input.Name != $"{i + 1}").Any();
         return inputs.Select((input, i) =>
-            input with { Name = $"{i + 1}".PadLeft(width, '0') + (hasKeys ? $"-{input.Name}" : "") });
+            input with { Name = $"{i + 1}".PadLeft(width, '0') + (hasKeys ? $"-{input.Name}" : "") })
+            .Where(input => present.Contains(input.Ref));
     }
 
     private async Task<ExpansionResult> ReadAsync(Expansion expansion, CancellationToken cancellationToken)

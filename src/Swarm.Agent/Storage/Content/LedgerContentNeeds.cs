@@ -116,7 +116,10 @@ internal sealed class LedgerContentNeeds(AgentId self, ICoreReader reader, TimeP
         {
             ActivityState state = campaign.Activity(reader).State;
             bool isUnusedHook = state == ActivityState.Skipped && campaign.State == ActivityState.Completed;
-            if (state != ActivityState.Completed && !isUnusedHook)
+
+            // A reader of survivors runs again when a gap is filled.
+            bool mayRunAgain = campaign.State != ActivityState.Completed && campaign.Graph.OptionalParents.Any(reader);
+            if ((state != ActivityState.Completed && !isUnusedHook) || mayRunAgain)
             {
                 return false;
             }

@@ -45,6 +45,9 @@ internal sealed class ApplyResult
     /// <summary>The activities that began to wait for approval and are not announced yet.</summary>
     internal List<(CampaignRecord Campaign, int Index)> AwaitingApproval { get; } = [];
 
+    /// <summary>The activities whose last optional parent may have ended, and that are not recounted yet.</summary>
+    internal SortedSet<ActivityId> Unblocked { get; } = [];
+
     /// <summary>Whether a link, a delegated attempt or a campaign of another site changed.</summary>
     internal bool AffectsSites { get; set; }
 

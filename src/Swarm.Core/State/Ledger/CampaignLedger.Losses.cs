@@ -94,7 +94,8 @@ internal sealed partial class CampaignLedger
             && RecomputePlan.CanBeLost(campaign, one.Producer)
             && campaign.Activities[one.Producer].Attempt == one.Attempt)];
         AgentId witness = campaign.Activities[reader].Holder.Agent;
-        HashSet<int> inputs = [.. campaign.Graph.Parents(reader)];
+        HashSet<int> inputs =
+            [.. campaign.Graph.Parents(reader).ToArray().Where(parent => !IsLeftOut(campaign, reader, parent))];
         bool isStale = inputs.Any(input => campaign.Activities[input].State != ActivityState.Completed
             || campaign.Activities[input].ReadyMicros > campaign.Activities[reader].ReadyMicros);
         bool isNews = false;

@@ -274,6 +274,7 @@ internal sealed partial class CampaignLedger
         campaign.RootCauseMessage = "";
         HookTransitions.Rearm(campaign, chosen);
         RecordChange(campaign, -1, ActivityState.Running, applied, ChangeReason.None);
+        ReopenGaps(campaign, chosen, applied);
         foreach (int index in lost)
         {
             ReopenLost(campaign, index, applied);
@@ -608,7 +609,11 @@ internal sealed partial class CampaignLedger
         int[] outdated = ApprovalTransitions.WithdrawOutdated(this, campaign, index, readers);
         foreach (int child in campaign.Graph.Children(index))
         {
-            if (campaign.Activities[child].State == ActivityState.Created
+            if (campaign.Graph.OptionalParents.Any(child))
+            {
+                OnParentEnded(campaign, child, applied);
+            }
+            else if (campaign.Activities[child].State == ActivityState.Created
                 && --campaign.Activities[child].OpenParents == 0)
             {
                 MakeReady(campaign, child, applied);
@@ -722,23 +727,29 @@ internal sealed partial class CampaignLedger
 
         foreach (int child in campaign.Graph.Children(producer))
         {
-            ref ActivityRecord record = ref campaign.Activities[child];
-            if (record.State == ActivityState.Queued)
-            {
-                Ready.Remove(campaign.Ready(child));
-                campaign.Set(child, ActivityState.Created);
-                RecordChange(campaign, child, ActivityState.Created, applied, ChangeReason.None);
-            }
-
-            record.OpenParents += record.State == ActivityState.Created ? 1 : 0;
-            if (record.State != ActivityState.Created || ApprovalTransitions.IsGiven(this, campaign, child))
-            {
-                campaign.Reuse.ReplaceInput(child, producer, campaign.Activities[producer].Outputs!);
-            }
+            AwaitAgain(campaign, child, producer, campaign.Activities[producer].Outputs!, applied);
         }
 
         campaign.Activities[producer].Outputs = null;
         campaign.Reuse.Forget(producer);
+    }
+
+    /// <summary>Makes an activity wait for a parent that runs again, or else records what it got from it.</summary>
+    private void AwaitAgain(CampaignRecord campaign, int child, int producer, OutputManifest read, ApplyResult applied)
+    {
+        ref ActivityRecord record = ref campaign.Activities[child];
+        if (record.State == ActivityState.Queued)
+        {
+            Ready.Remove(campaign.Ready(child));
+            campaign.Set(child, ActivityState.Created);
+            RecordChange(campaign, child, ActivityState.Created, applied, ChangeReason.None);
+        }
+
+        record.OpenParents += record.State == ActivityState.Created ? 1 : 0;
+        if (record.State != ActivityState.Created || ApprovalTransitions.IsGiven(this, campaign, child))
+        {
+            campaign.Reuse.ReplaceInput(child, producer, read);
+        }
     }
 
     /// <summary>Revokes an attempt from a holder that reports no progress.</summary>
@@ -820,7 +831,11 @@ internal sealed partial class CampaignLedger
         {
             foreach (int child in campaign.Graph.Children(node))
             {
-                if (!campaign.Activities[child].State.IsFinal())
+                if (CanRunWithout(campaign, child, node))
+                {
+                    OnParentEnded(campaign, child, applied);
+                }
+                else if (!campaign.Activities[child].State.IsFinal())
                 {
                     Close(campaign, child, false, applied);
                     Finish(
@@ -840,13 +855,19 @@ internal sealed partial class CampaignLedger
 
     /// <summary>
     /// Makes a created activity ready if all its parents are completed. The parents are recounted because some may have
-    /// been reopened. If one of them did not succeed, the activity is skipped.
+    /// been reopened. If one of them did not succeed, the activity is skipped, unless it can run without that one.
     /// </summary>
     internal void AwaitParents(CampaignRecord campaign, int index, ApplyResult applied)
     {
+        applied.Unblocked.Remove(new ActivityId(campaign.Graph.Id, index));
         int open = 0;
         foreach (int parent in campaign.Graph.Parents(index))
         {
+            if (IsLeftOut(campaign, index, parent))
+            {
+                continue;
+            }
+
             ActivityState state = campaign.Activities[parent].State;
             open += state == ActivityState.Completed ? 0 : 1;
             if (state.IsFinal() && state != ActivityState.Completed)

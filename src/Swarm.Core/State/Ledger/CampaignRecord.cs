@@ -180,6 +180,11 @@ internal sealed partial class CampaignRecord
         SortedDictionary<int, ProducedOutput> inputs = [];
         foreach (int parent in Graph.Parents(index))
         {
+            if (MissingInputs.IsMissing(this, index, parent))
+            {
+                continue;
+            }
+
             ActivityRecord producer = Activities[parent];
             inputs[parent] = new ProducedOutput(producer.Holder.Agent, producer.Outputs ?? OutputManifest.Empty)
             {
@@ -189,12 +194,14 @@ internal sealed partial class CampaignRecord
         }
 
         ActivitySpec spec = HookTransitions.WithEvent(this, index, AttemptSpec(index));
+        spec = MissingInputs.Without(this, index, spec);
         return new RunOrder(new ActivityId(Graph.Id, index), attempt, Graph, inputs)
         {
             Adjusted = ReferenceEquals(spec, Graph.Activities[index]) ? null : spec,
             Reuse = Reuse.CheckOf(index)?.Candidate,
             Checkpoint = Checkpoints.Of(index),
             EarlierOutputs = attempt == Attempt.First ? null : Graph.Children(index).ToArray()
+                .Where(reader => !MissingInputs.IsMissing(this, reader, index))
                 .Select(reader => Reuse.ReplacedInput(reader, index)).FirstOrDefault(read => read is not null),
             EarlierProvenance = Reuse.ProvenanceOf(index),
             Owner = Owner,
@@ -219,12 +226,13 @@ internal sealed partial class CampaignRecord
     /// <summary>An activity as the bandit sees it.</summary>
     internal WorkKind KindOf(int index) => WorkKind.Of(Owner.Name, Graph, index);
 
-    /// <summary>The activities whose outputs one reads, once for each input.</summary>
+    /// <summary>The activities whose outputs one reads, once for each input that is not missing.</summary>
     internal IEnumerable<int> ProducersOf(int index)
     {
         foreach (ActivityInput input in Graph.Activities[index].Inputs)
         {
-            if (input.Ref is DataRef.Output output && Graph.TryFind(output.Activity, out int producer))
+            if (input.Ref is DataRef.Output output && Graph.TryFind(output.Activity, out int producer)
+                && !MissingInputs.IsMissing(this, index, producer))
             {
                 yield return producer;
             }

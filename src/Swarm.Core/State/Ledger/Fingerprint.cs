@@ -38,6 +38,11 @@ internal sealed class Fingerprint
         {
             AddContent(campaign, index, input);
         }
+
+        if (MissingInputs.NamesFor(campaign, index) is { Count: > 0 } missing)
+        {
+            Add("the list of missing activities", missing);
+        }
     }
 
     /// <summary>
@@ -98,7 +103,12 @@ internal sealed class Fingerprint
         else if (input.Ref is DataRef.Output output && campaign.Graph.TryFind(output.Activity, out int producer))
         {
             string name = $"the output of '{Printable.Of(output.Activity)}'";
-            if ((campaign.Reuse.ReplacedInput(index, producer) ?? campaign.Activities[producer].Outputs) is { } outputs)
+            if (MissingInputs.IsMissing(campaign, index, producer))
+            {
+                _parts.Add((name, MissingInputs.Marker.Digest));
+            }
+            else if ((campaign.Reuse.ReplacedInput(index, producer) ?? campaign.Activities[producer].Outputs)
+                is { } outputs)
             {
                 _parts.Add((name, ProducedDigest(outputs, output.Path)));
             }

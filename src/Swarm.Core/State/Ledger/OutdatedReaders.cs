@@ -39,7 +39,9 @@ internal static class OutdatedReaders
                 ledger.Close(campaign, reader, false, applied);
             }
 
-            string why = Explain(campaign, producer);
+            string why = MissingInputs.IsMissing(campaign, reader, producer)
+                ? $"'{campaign.Graph.Activities[producer].Name}' was missing, and has now completed"
+                : Explain(campaign, producer);
             campaign.Reuse.MustRun(reader, why);
             ledger.NextAttempt(campaign, reader, new ChangeReason(ErrorCode.None, why), applied);
         }

@@ -19,6 +19,8 @@ internal static class SettingTable
             spec => InputOf(spec) is { IsReadOnly: true }),
         new("+R++++++++", "Writable/0", (it, other) => it.Reads(other.Output["x"].Writable()),
             spec => InputOf(spec) is { IsWritable: true }),
+        new("+RR+++++++", "IfCompleted/0", (it, other) => it.Reads(other.Output["x"].IfCompleted()),
+            spec => InputOf(spec) is { IsIfCompleted: true }),
         new("+R++++++++", "Writes/1", (it, _) => it.Writes("z"), spec => spec.Outputs.Any(one => one.BaseName == "z")),
         new("+R++++++++", "MayWrite/1", (it, _) => it.MayWrite("z"), spec => spec.OptionalOutputs.Count == 1),
         new("+R++++++++", "WritesMatching/2", (it, _) => it.WritesMatching("*.z"),
@@ -34,6 +36,8 @@ internal static class SettingTable
         new("+++++++++R", "Copies/1", (it, _) => it.Copies(2), spec => spec.Copies == 2),
         new("+w++w++++w", "Repeatable/0", (it, _) => it.Repeatable(), spec => spec.IsRepeatable),
         new("R+RRRRRRRR", "InOrder/0", (it, _) => it.InOrder(), spec => spec.Arguments.Contains(Expansion.InOrder)),
+        new("R+RRRRRRRR", "Survivors/0", (it, _) => it.Survivors(),
+            spec => spec.Expansion?.Body?.Results is [{ IsIfCompleted: true }]),
 
         new("+R++++++++", "Stdin/1", (it, other) => it.Stdin(other.Output["x"]), spec => spec.StandardInput == "x"),
         new("+R+R+++R++", "Stdout/1", (it, _) => it.Stdout("z"), spec => spec.StandardOutput == "z"),

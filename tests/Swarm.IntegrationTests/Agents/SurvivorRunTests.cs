@@ -1,0 +1,43 @@
+using Swarm.Core.Queries;
+using Swarm.Model;
+using Swarm.Sdk;
+using Xunit;
+
+namespace Swarm.IntegrationTests.Agents;
+
+/// <summary>Activities that gather what succeeded, at a real agent.</summary>
+[Trait("Tier", "Full")]
+public sealed class SurvivorRunTests
+{
+    [RequiresTool("nats-server")]
+    public async Task A_table_has_the_survivors_of_a_list_and_of_a_block_and_a_retry_completes_it()
+    {
+        Campaign campaign = new("survivors");
+        const string FailsFirst = "[ $s != b ] || [ $SWARM_ATTEMPT != 1 ]; echo $s > row";
+        Activity[] checks = [.. "abc".Select(s => campaign.Bash($"check-{s}", $"s={s}; {FailsFirst}").Writes("row"))];
+        Activity list = campaign.Bash("list", "printf '%s\\n' a b c > list").Writes("list");
+        Activity each = campaign.ForEachLine(
+            "each", list.Output["list"], (body, line) => body.Bash("check", $"s={line}; {FailsFirst}").Writes("row"));
+        campaign.Bash("table", "echo check-*/row each/*/row missing $SWARM_MISSING_COUNT: $SWARM_MISSING > table")
+            .Reads([.. checks.Survivors(), each.InOrder().Survivors().Output.As("each")]).Writes("table");
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        LiveAgent agent = swarm["alpha"];
+        using SwarmClient client = SwarmClient.Connect(agent.Options.Socket);
+
+        using CampaignRun run = await campaign.DispatchAsync(client);
+        CampaignQueries ended = await agent.WaitForEndAsync(CampaignId.Parse(run.Id));
+
+        Assert.Equal(ActivityState.Failed, ended.State);
+        Assert.Equal(
+            "check-a/row check-c/row each/00001/row each/00003/row missing 2: check-b each.check.2\n",
+            agent.Read($"campaigns/{run.Id}/table/table"));
+
+        await agent.Client.RetryCampaignAsync(new Protocol.V1.RetryCampaignRequest { Campaign = run.Id });
+        ended = await agent.WaitForEndAsync(CampaignId.Parse(run.Id));
+
+        Assert.Equal(ActivityState.Completed, ended.State);
+        Assert.Equal(
+            "check-a/row check-b/row check-c/row each/00001/row each/00002/row each/00003/row missing 0:\n",
+            agent.Read($"campaigns/{run.Id}/table/table"));
+    }
+}
