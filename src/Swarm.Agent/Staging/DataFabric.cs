@@ -253,7 +253,8 @@ internal sealed class DataFabric : IAsyncDisposable
     /// <exception cref="SwarmException">The disk is full.</exception>
     internal async ValueTask<OutputManifest?> TryReuseAsync(Workspace workspace, CancellationToken cancellationToken)
     {
-        if (workspace.ReuseKey is not { } key || _resultCache.Find(key, workspace.Pins) is not { } outputs)
+        if (workspace.Order.Spec.IsForced || workspace.ReuseKey is not { } key
+            || _resultCache.Find(key, workspace.Pins) is not { } outputs)
         {
             return null;
         }

@@ -6,6 +6,7 @@ namespace Swarm.Simulation.Checkers;
 /// <summary>
 /// An activity is skipped only for a parent that it needs. It is ordered to run without exactly those producers that
 /// had not completed when it was assigned, and no campaign ends with a result that lacks one that has completed since.
+/// A forced activity is never reused.
 /// </summary>
 internal sealed class SurvivorChecker
 {
@@ -76,6 +77,11 @@ internal sealed class SurvivorChecker
                 IsOptional(graph, id.Index, parent) || campaign.Activity(parent).State == ActivityState.Completed))
         {
             return $"{id} is skipped, although it can run without all that did not complete";
+        }
+
+        if (change.Figures is { IsReused: true } && graph.Activities[id.Index].IsForced)
+        {
+            return $"{id} is reused, although it is forced to run";
         }
 
         if (change.State == ActivityState.Assigned)

@@ -4,8 +4,8 @@ using Swarm.Core.Primitives;
 namespace Swarm.Simulation.World;
 
 /// <summary>
-/// Lets activities run without some of their inputs, makes runs fail for good, and retries and cancels activities while
-/// their campaigns are running.
+/// Lets activities run without some of their inputs, forces some to run, makes runs fail for good, and retries and
+/// cancels activities while their campaigns are running.
 /// </summary>
 internal sealed class SimSurvivors(SimWorld world, Rng rng)
 {
@@ -62,6 +62,7 @@ internal sealed class SimSurvivors(SimWorld world, Rng rng)
 
     private ActivitySpec WithOptionalInputs(ActivitySpec spec) => spec with
     {
+        IsForced = rng.Below(8) == 0,
         Inputs =
         [
             .. spec.Inputs.Select(input => input with

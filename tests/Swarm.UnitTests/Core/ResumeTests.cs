@@ -82,6 +82,7 @@ public sealed class ResumeTests
             "IsRepeatable" => (spec with { IsRepeatable = true }, ""),
             "IsIntermediate" => (spec with { IsIntermediate = true }, ""),
             "Step" => (spec with { Step = "other" }, ""),
+            "IsForced" => (spec with { IsForced = true }, "it is forced to run again"),
             "Results" => (spec with { Results = [new SavedOutput("", "saved")] }, ""),
             "StaysAtSite" => (spec with { StaysAtSite = true }, ""),
             "Copies" => (spec with { Copies = 2 }, ""),

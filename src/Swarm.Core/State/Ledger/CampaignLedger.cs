@@ -59,6 +59,9 @@ internal sealed partial class CampaignLedger
     /// <summary>The transitions for reuse checks.</summary>
     internal ReuseTransitions Reuse { get; }
 
+    /// <summary>Finds earlier results.</summary>
+    internal ReuseFinder Finder => _finder;
+
     /// <summary>The archived campaigns, and the transitions into and out of memory.</summary>
     internal ArchiveTransitions Archive { get; }
 

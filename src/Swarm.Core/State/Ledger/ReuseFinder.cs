@@ -18,7 +18,11 @@ internal sealed class ReuseFinder(
     internal const int MaxResumed = 64;
 
     /// <summary>The results of repeatable activities.</summary>
-    internal RepeatableResults Repeatable { get; } = new(find);
+    internal RepeatableResults Repeatable { get; private init; } = new(find);
+
+    /// <summary>A finder with the same results that looks for resumed campaigns elsewhere, as in the archive.</summary>
+    internal ReuseFinder With(Func<CampaignId, CampaignRecord?> findResumed) =>
+        new(capabilitiesOf, findResumed, protocol) { Repeatable = Repeatable };
 
     /// <summary>Remembers the result of a repeatable activity that has just run.</summary>
     internal void Add(CampaignRecord campaign, int index)
@@ -53,6 +57,12 @@ internal sealed class ReuseFinder(
         if (!campaign.HasControls || (campaign.Reuse.Resumes is null && !isRepeatable)
             || campaign.Reuse.RerunReason(index).Length > 0)
         {
+            return null;
+        }
+
+        if (campaign.Graph.Activities[index].IsForced && protocol() >= ProtocolVersion.Pipelines)
+        {
+            campaign.Reuse.MustRun(index, "it is forced to run again");
             return null;
         }
 
