@@ -283,14 +283,16 @@ public sealed partial class Campaign
     internal Task<FrozenCampaign> FreezeAsync(SwarmClient? client, CancellationToken cancellationToken) =>
         new CampaignFreezer(this, client).FreezeAsync(cancellationToken);
 
+    /// <summary>The frozen campaign with the id of the one that it resumes, if it is to resume one.</summary>
+    internal static Task<FrozenCampaign> WithResumeAsync(
+        FrozenCampaign frozen, SwarmClient client, CancellationToken cancellationToken) =>
+        (CampaignResume.Requested ?? frozen.Resumes) is { } earlier && !CampaignFreezer.IsFresh
+            ? CampaignResume.ApplyAsync(frozen, earlier, client, cancellationToken) : Task.FromResult(frozen);
+
     private async Task<IReadOnlyList<string>> SendAsync(
         SwarmClient client, FrozenCampaign frozen, CancellationToken cancellationToken)
     {
-        if ((CampaignResume.Requested ?? frozen.Resumes) is { } earlier && !CampaignFreezer.IsFresh)
-        {
-            frozen = await CampaignResume.ApplyAsync(frozen, earlier, client, cancellationToken).ConfigureAwait(false);
-        }
-
+        frozen = await WithResumeAsync(frozen, client, cancellationToken).ConfigureAwait(false);
         IReadOnlyList<string> warnings =
         [
             .. frozen.Warnings,

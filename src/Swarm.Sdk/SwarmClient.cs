@@ -73,11 +73,12 @@ public sealed class SwarmClient : IDisposable
         return await PutHereAsync(content, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Plans a campaign without running it.</summary>
+    /// <summary>Plans a campaign without running it. If it resumes another, the plan says what is reused.</summary>
     /// <exception cref="CampaignInvalidException">The campaign is invalid; all problems are listed.</exception>
     public async Task<CampaignPlan> PlanAsync(Campaign campaign, CancellationToken cancellationToken = default)
     {
         FrozenCampaign frozen = await campaign.FreezeAsync(this, cancellationToken).ConfigureAwait(false);
+        frozen = await Campaign.WithResumeAsync(frozen, this, cancellationToken).ConfigureAwait(false);
         return await PlanAsync(frozen.Bytes, cancellationToken).ConfigureAwait(false);
     }
 

@@ -7,23 +7,35 @@ namespace Swarm.Cli.Campaign;
 /// <summary>Formats plans as reports.</summary>
 internal static class PlanReports
 {
-    internal static Report Of(string name, CampaignPlan plan) => new Report()
-        .Field("name", "campaign", name)
-        .Field("placementChecked", "", new Cell(true, ""))
-        .Field("waves", "waves", Cell.Of(plan.Activities.Select(activity => activity.Wave + 1).DefaultIfEmpty(0).Max()))
-        .Field("bytesToMove", "to transfer", Cell.Bytes(plan.BytesToMove))
-        .Table("activities", "", Grid.Of(
-            plan.Activities,
-            new Column<PlannedActivity>("activity", "activity", a => Cell.Of(a.Name)),
-            new("wave", "wave", a => Cell.Of(a.Wave), IsNumber: true),
-            new("best", "best agent", a => Best(a) is { } best ? Cell.Of(best.Agent) : Cell.Of("none", Tone.Bad)),
-            new("others", "other agents", a => Cell.Of([.. Eligible(a).Skip(1).Select(candidate => candidate.Agent)]),
-                Rank: Rank.Low),
-            new("moveBytes", "transfer", a => Cell.Bytes(Best(a)?.MoveBytes ?? 0), IsNumber: true),
-            new("waitMicros", "est. wait", a => Cell.Of(Best(a)?.Wait ?? default), IsNumber: true),
-            new("runMicros", "est. runtime", a => Cell.Of(Best(a)?.Run ?? default), IsNumber: true)))
-        .Lines("problems", "no agent can run", plan.Problems, Tone.Bad)
-        .WithQuiet(plan.Activities.Select(activity => activity.Name));
+    /// <summary>The plan of an agent. That of a resumed campaign shows its forecast instead of the placement.</summary>
+    internal static Report Of(string name, CampaignPlan plan)
+    {
+        Report report = new Report()
+            .Field("name", "campaign", name)
+            .Field("placementChecked", "", new Cell(true, ""))
+            .Field("waves", "waves", Cell.Of(plan.Activities.Select(one => one.Wave + 1).DefaultIfEmpty(0).Max()))
+            .Field("bytesToMove", "to transfer", Cell.Bytes(plan.BytesToMove));
+        Column<PlannedActivity>[] columns = [new("activity", "activity", a => Cell.Of(a.Name)), .. PlacementColumns()];
+        if (plan.ResumedFrom.Length > 0)
+        {
+            Cell Count(ReuseForecast forecast) => Cell.Of(plan.Activities.Count(one => one.Forecast == forecast));
+            report = report.Field("resumedFrom", "resumes", plan.ResumedFrom)
+                .Field("reused", "would be reused", Count(ReuseForecast.Reused))
+                .Field("runs", "would run", Count(ReuseForecast.Runs))
+                .Field("depends", "may run", Count(ReuseForecast.Depends));
+            columns =
+            [
+                columns[0],
+                .. columns[1..].Select(column => column with { Header = "" }),
+                new("forecast", "forecast", a => Cell.Of(ForecastOf(a))),
+                new("reason", "reason", a => Cell.Of(a.ForecastReason)),
+            ];
+        }
+
+        return report.Table("activities", "", Grid.Of(plan.Activities, columns))
+            .Lines("problems", "no agent can run", plan.Problems, Tone.Bad)
+            .WithQuiet(plan.Activities.Select(activity => activity.Name));
+    }
 
     /// <summary>
     /// The plan without an agent. JSON output has the keys of <see cref="Of"/> too, with empty values.
@@ -64,6 +76,24 @@ internal static class PlanReports
         new("totalMicros", "total", c => Cell.Of(c.Total), IsNumber: true, Rank: Rank.High),
         new("ageMicros", "estimate age", c => Cell.Of(c.Age), IsNumber: true, Rank: Rank.Low),
         new("refusal", "ineligible because", c => Cell.Reason(c.Refusal, Tone.Bad), Rank: Rank.High));
+
+    private static Column<PlannedActivity>[] PlacementColumns() =>
+    [
+        new("wave", "wave", a => Cell.Of(a.Wave), IsNumber: true),
+        new("best", "best agent", a => Best(a) is { } best ? Cell.Of(best.Agent) : Cell.Of("none", Tone.Bad)),
+        new("others", "other agents", a => Cell.Of([.. Eligible(a).Skip(1).Select(candidate => candidate.Agent)]),
+            Rank: Rank.Low),
+        new("moveBytes", "transfer", a => Cell.Bytes(Best(a)?.MoveBytes ?? 0), IsNumber: true),
+        new("waitMicros", "est. wait", a => Cell.Of(Best(a)?.Wait ?? default), IsNumber: true),
+        new("runMicros", "est. runtime", a => Cell.Of(Best(a)?.Run ?? default), IsNumber: true),
+    ];
+
+    private static string ForecastOf(PlannedActivity activity) => activity.Forecast switch
+    {
+        ReuseForecast.Reused => "reused",
+        ReuseForecast.Runs => "runs",
+        _ => "depends",
+    };
 
     private static IEnumerable<Candidate> Eligible(PlannedActivity activity) =>
         activity.Candidates.Where(candidate => candidate.Refusal.Length == 0);

@@ -45,6 +45,9 @@ public sealed class CoreQueries
         _authorizer = permit;
     }
 
+    /// <summary>The ledger's rules for reuse.</summary>
+    internal ReuseFinder ReuseFinder => _state.Ledger.Finder;
+
     /// <summary>The swarm's id; zero before it is founded.</summary>
     public Digest Swarm => _state.Views.Swarm;
 

@@ -61,7 +61,10 @@ internal static class CampaignMapper
         });
 
     internal static CampaignPlan Of(PlanReply wire) =>
-        new([.. wire.Activities.Select(Of)], [.. wire.Problems], (long)wire.BytesToMove);
+        new([.. wire.Activities.Select(Of)], [.. wire.Problems], (long)wire.BytesToMove)
+        {
+            ResumedFrom = wire.ResumedFrom,
+        };
 
     internal static Explanation Of(ExplainReply wire) => new([.. wire.Reasons], [.. wire.Candidates.Select(Of)]);
 
@@ -83,7 +86,11 @@ internal static class CampaignMapper
         TimeSpan.FromTicks(long.CreateSaturating((Int128)micros * TimeSpan.TicksPerMicrosecond));
 
     private static Views.PlannedActivity Of(Protocol.V1.PlannedActivity wire) =>
-        new(wire.Name, wire.Wave, [.. wire.Candidates.Select(Of)]);
+        new(wire.Name, wire.Wave, [.. wire.Candidates.Select(Of)])
+        {
+            Forecast = (ReuseForecast)wire.Forecast,
+            ForecastReason = wire.ForecastReason,
+        };
 
     private static Views.Candidate Of(Protocol.V1.Candidate wire) => new(
         wire.Agent, wire.Refusal, Span(wire.WaitMicros), wire.MoveBytes, Span(wire.MoveMicros), Span(wire.RunMicros),

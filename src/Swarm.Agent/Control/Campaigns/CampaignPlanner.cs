@@ -6,8 +6,8 @@ using V1 = Swarm.Protocol.V1;
 namespace Swarm.Agent.Control.Campaigns;
 
 /// <summary>
-/// Plans a dry run of a campaign: its waves, the candidate agents and the bytes to transfer. It queries the event loop
-/// in small batches, because each query blocks the agent's decisions.
+/// Plans a dry run of a campaign: its waves, the candidate agents, the bytes to transfer and what a resume would reuse.
+/// It queries the event loop in small batches, because each query blocks the agent's decisions.
 /// </summary>
 internal static class CampaignPlanner
 {
@@ -29,6 +29,8 @@ internal static class CampaignPlanner
                 return core.Queries.View.Members.Count;
             },
             cancellationToken);
+        ResumeForecaster? resume = await ForecasterOfAsync(graph, owner, reader, cancellationToken);
+        reply.ResumedFrom = graph.Settings.ResumeFrom?.Text ?? "";
         int[] waves = Waves(graph);
         foreach (int[] batch in Batches(waves, members))
         {
@@ -36,12 +38,23 @@ internal static class CampaignPlanner
                 (core, now) =>
                     batch.Select(index => core.Queries.EstimateCandidates(graph, index, owner, self, now)).ToArray(),
                 cancellationToken);
-            foreach ((int index, IReadOnlyList<CandidateSnapshot> able) in batch.Zip(candidates))
+            (ReuseForecast, string)[] forecasts = resume is null
+                ? [.. batch.Select(_ => (ReuseForecast.None, ""))]
+                : await reader.QueryAsync(
+                    (core, _) => batch.Select(index => resume.Next(core.Queries, index)).ToArray(), cancellationToken);
+            foreach ((int index, IReadOnlyList<CandidateSnapshot> able, (ReuseForecast forecast, string reason))
+                in batch.Zip(candidates, forecasts))
             {
-                V1.PlannedActivity planned = new() { Name = graph.Activities[index].Name, Wave = waves[index] };
+                V1.PlannedActivity planned = new()
+                {
+                    Name = graph.Activities[index].Name,
+                    Wave = waves[index],
+                    Forecast = (V1.PlannedActivity.Types.Forecast)forecast,
+                    ForecastReason = reason,
+                };
                 planned.Candidates.AddRange(able.Select(SummaryMapper.Of));
                 V1.Candidate? likely = planned.Candidates.FirstOrDefault(one => one.Refusal.Length == 0);
-                reply.BytesToMove += (ulong)(likely?.MoveBytes ?? 0);
+                reply.BytesToMove += forecast == ReuseForecast.Reused ? 0 : (ulong)(likely?.MoveBytes ?? 0);
                 reply.Activities.Add(planned);
             }
         }
@@ -55,6 +68,25 @@ internal static class CampaignPlanner
             .OrderBy(index => waves[index])
             .Take(Math.Min(MaxPlanned, MaxPrices / Math.Max(1, members)))
             .Chunk(Math.Max(1, MaxPricesAtOnce / Math.Max(1, members)));
+
+    private static async Task<ResumeForecaster?> ForecasterOfAsync(
+        CampaignGraph graph, CampaignOwner owner, ICoreReader reader, CancellationToken cancellationToken)
+    {
+        if (graph.Settings.ResumeFrom is not { } earlier)
+        {
+            return null;
+        }
+
+        ResumeForecaster forecaster = new(graph, owner);
+        await reader.QueryAsync(
+            (core, _) =>
+            {
+                CampaignPreconditions.RequireResumable(earlier, owner, core.Queries);
+                return forecaster.ReadEarlier(core.Queries);
+            },
+            cancellationToken);
+        return forecaster;
+    }
 
     // An activity's wave is one more than the highest wave of its parents.
     private static int[] Waves(CampaignGraph graph)

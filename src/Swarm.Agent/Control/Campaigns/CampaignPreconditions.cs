@@ -44,11 +44,15 @@ internal static class CampaignPreconditions
         }
 
         RequireKeepers(graph, owner, reading);
-        if (graph.Settings.ResumeFrom is not { } id)
+        if (graph.Settings.ResumeFrom is { } id)
         {
-            return;
+            RequireResumable(id, owner, reading);
         }
+    }
 
+    /// <exception cref="SwarmException">The campaign does not exist, or is another user's.</exception>
+    internal static void RequireResumable(CampaignId id, CampaignOwner owner, CoreQueries reading)
+    {
         CampaignQueries earlier = reading.Find(id) ?? throw new SwarmException(
             ErrorCode.UnknownCampaign, $"there is no campaign {id} to resume; 'swarm campaign list' shows the ids");
         if (earlier.Owner.Name != owner.Name)

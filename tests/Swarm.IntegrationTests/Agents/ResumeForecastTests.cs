@@ -1,0 +1,55 @@
+using Swarm.Core.Queries;
+using Swarm.Model;
+using Swarm.Sdk;
+using Swarm.Sdk.Views;
+using Xunit;
+
+namespace Swarm.IntegrationTests.Agents;
+
+/// <summary>What a plan says about a resumed campaign, and what that campaign then does.</summary>
+[Trait("Tier", "Full")]
+public sealed class ResumeForecastTests
+{
+    [RequiresTool("nats-server")]
+    public async Task A_plan_says_what_is_reused_what_runs_and_what_depends_on_that()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
+        using CampaignRun first = await Pipeline("", "false").DispatchAsync(client);
+        await first.Completion;
+        Campaign edited = Pipeline("# edited", "true").Resume();
+
+        CampaignPlan plan = await client.PlanAsync(edited);
+
+        Assert.Equal(first.Id, plan.ResumedFrom);
+        Assert.Equal(
+            [
+                "kept Reused ",
+                "edited Runs the command changed",
+                $"broken Runs it failed in {first.Id}, and the command changed",
+                "reads-kept Reused ",
+                "reads-edited Depends it runs if the result of 'edited' changes",
+                "follows-edited Runs it runs after 'edited', which ran again",
+                "table Runs the output of 'broken', the list of missing activities changed",
+            ],
+            plan.Activities.Select(one => $"{one.Name} {one.Forecast} {one.ForecastReason}"));
+        using CampaignRun second = await edited.DispatchAsync(client);
+        CampaignQueries ended = await swarm["alpha"].WaitForEndAsync(CampaignId.Parse(second.Id));
+        Assert.Equal(
+            plan.Activities.Select(one => one.Forecast != ReuseForecast.Runs),
+            Enumerable.Range(0, plan.Activities.Count).Select(index => ended.Activity(index).IsReused));
+    }
+
+    private static Campaign Pipeline(string comment, string check)
+    {
+        Campaign campaign = new("forecast");
+        Activity kept = campaign.Bash("kept", "echo 1 > x").Writes("x");
+        Activity edited = campaign.Bash("edited", $"echo 2 > x {comment}").Writes("x");
+        Activity broken = campaign.Bash("broken", $"{check}; echo 3 > x").Writes("x");
+        campaign.Bash("reads-kept", "cat x").Reads(kept.Output);
+        campaign.Bash("reads-edited", "cat x").Reads(edited.Output);
+        campaign.Bash("follows-edited", "true").After(edited);
+        campaign.Bash("table", "cat */x").Reads([.. new[] { kept, broken }.Survivors()]);
+        return campaign;
+    }
+}
