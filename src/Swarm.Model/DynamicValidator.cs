@@ -60,6 +60,20 @@ internal sealed class DynamicValidator(ActivitySpec activity, Func<string, Activ
             Add("it is not a complete generator", "write it with the SDK");
         }
 
+        if (expansion.KeyColumn is { } column
+            && (expansion.Kind != ExpansionKind.EachLine || column < Expansion.WholeLine))
+        {
+            Add($"its key is column {column}", "give a key only to ForEachLine, and count its columns from 0");
+        }
+
+        if (expansion.Pattern.Length > 0
+            && (expansion.Kind != ExpansionKind.EachFile || !RefPath.IsPlain(expansion.Pattern)))
+        {
+            Add(
+                $"its pattern is '{Printable.Of(expansion.Pattern)}'",
+                "give a pattern only to ForEachFile, as in \"*.fq\", without '..' or a leading '/'");
+        }
+
         int max = isLoop ? MaxRounds : CampaignGraph.MaxActivities;
         if (expansion.MaxItems < 1 || expansion.MaxItems > max)
         {

@@ -25,21 +25,25 @@ internal sealed class Expander
     private readonly ProblemList _problems = new();
     private long _bytes;
 
-    private Expander(CampaignGraph graph, int index)
+    private Expander(CampaignGraph graph, int index, bool hasKeys)
     {
         (_graph, _index, _generator) = (graph, index, graph.Activities[index]);
-        _expansion = _generator.Expansion!;
+        _expansion = hasKeys ? _generator.Expansion! : _generator.Expansion! with { KeyColumn = null };
         _all = [.. graph.Activities];
         _maxBytes = MaxGeneratedBytes - _all.Sum(activity => activity.Expansion?.SizeBytes ?? 0);
     }
 
     /// <summary>The campaign with the activities of a generator that has not added them yet.</summary>
+    /// <param name="graph">The campaign.</param>
+    /// <param name="generator">The generator's index.</param>
+    /// <param name="result">What it has found.</param>
+    /// <param name="hasKeys">Whether the active protocol has <see cref="Expansion.KeyColumn"/>.</param>
     /// <exception cref="SwarmException">They are invalid or exceed a limit; the message lists the problems.</exception>
-    internal static CampaignGraph Grow(CampaignGraph graph, int generator, ExpansionResult result)
+    internal static CampaignGraph Grow(CampaignGraph graph, int generator, ExpansionResult result, bool hasKeys = true)
     {
         try
         {
-            return new Expander(graph, generator).Run(result);
+            return new Expander(graph, generator, hasKeys).Run(result);
         }
         catch (CampaignInvalidException invalid)
         {

@@ -14,6 +14,9 @@ public sealed record Expansion(ExpansionKind Kind, string Join)
     /// <summary>The most levels of bodies within bodies.</summary>
     public const int MaxLevel = 8;
 
+    /// <summary>The <see cref="KeyColumn"/> that stands for the whole line.</summary>
+    public const int WholeLine = -1;
+
     /// <summary>The argument of a join.</summary>
     internal const string Gather = "gather";
 
@@ -39,6 +42,14 @@ public sealed record Expansion(ExpansionKind Kind, string Join)
 
     /// <summary>What separates the columns of a line; empty for blanks.</summary>
     public string Separator { get; init; } = "";
+
+    /// <summary>
+    /// What names the activities of a line: <see cref="WholeLine"/> or the number of a column; null for its position.
+    /// </summary>
+    public int? KeyColumn { get; init; }
+
+    /// <summary>The glob that selects the files; empty for all.</summary>
+    public string Pattern { get; init; } = "";
 
     /// <summary>The round of a loop that it adds, from 1.</summary>
     public int Round { get; init; }

@@ -83,6 +83,9 @@ internal sealed partial class TemplateFiller(
             ? throw new FormatException($"'{Printable.Of(value, 60)}' would leave its folder")
             : uri.IsWeb ? string.Join('/', segments.Select(Uri.EscapeDataString)) : value;
 
+    private static string Literal(string value) =>
+        string.Concat(value.Select(c => c is '*' or '?' or '[' or '\\' ? $"\\{c}" : $"{c}"));
+
     private static IReadOnlyList<T> Each<T>(IReadOnlyList<T> values, Func<T, T> fill) =>
         values.Count == 0 ? values : [.. values.Select(fill)];
 
@@ -107,6 +110,7 @@ internal sealed partial class TemplateFiller(
             }
             : null,
         Separator = Keep(nested.Separator),
+        Pattern = nested.Pattern.Length == 0 ? "" : Text(nested.Pattern, Literal),
         Until = nested.Until is { } until
             ? (DataRef.Output)new TemplateFiller(level, item, name => name, charge).Fill(until)
             : null,

@@ -18,15 +18,22 @@ internal sealed record TemplateItem(string Key, string Text = "", int Number = 1
     private string[]? _columns;
 
     /// <summary>The items of a generator's result.</summary>
+    /// <exception cref="FormatException">A line has no key, or that of another.</exception>
     internal static IEnumerable<TemplateItem> Of(Expansion expansion, IReadOnlyList<string> texts)
     {
+        if (expansion is { Kind: ExpansionKind.EachLine, KeyColumn: { } column })
+        {
+            return KeyedLines(texts, expansion.Separator, column);
+        }
+
         // A file keeps its key when others come and go, so that a resumed campaign finds its result.
         Dictionary<string, int> stems = expansion.Kind == ExpansionKind.EachFile
             ? texts.CountBy(StemOf, StringComparer.Ordinal).ToDictionary(StringComparer.Ordinal)
             : [];
         return texts.Select((text, i) => expansion.Kind switch
         {
-            ExpansionKind.EachFile => new TemplateItem(KeyOf(text, stems[StemOf(text)] == 1), text, i + 1),
+            ExpansionKind.EachFile =>
+                new TemplateItem(KeyOf(StemOf(text), text, stems[StemOf(text)] == 1), text, i + 1),
             ExpansionKind.EachLine => new TemplateItem(Format(i + 1), text, i + 1, expansion.Separator),
             ExpansionKind.Loop => new TemplateItem(Format(expansion.Round), Number: expansion.Round),
             _ => new TemplateItem(""),
@@ -50,12 +57,36 @@ internal sealed record TemplateItem(string Key, string Text = "", int Number = 1
     private static string StemOf(string path) =>
         RefPath.BaseName(path) is var name && name.LastIndexOf('.') is > 0 and int dot ? name[..dot] : name;
 
-    private static string KeyOf(string path, bool isUnique)
+    private static IEnumerable<TemplateItem> KeyedLines(IReadOnlyList<string> lines, string separator, int column)
     {
-        string stem = StemOf(path);
+        Dictionary<string, int> numbers = new(StringComparer.Ordinal);
+        foreach ((int index, string text) in lines.Index())
+        {
+            TemplateItem line = new("", text, index + 1, separator);
+            string value = column == Expansion.WholeLine ? text : line.Column(column);
+            if (value.Length == 0)
+            {
+                throw new FormatException(
+                    $"line {line.Number} has no key, because its column [{column}] is empty; fill it in");
+            }
+
+            if (!numbers.TryAdd(value, line.Number))
+            {
+                throw new FormatException(
+                    $"lines {numbers[value]} and {line.Number} have the same key '{Printable.Of(value, 60)}'; remove "
+                    + "one, or use a column that is unique");
+            }
+
+            yield return line with { Key = KeyOf(value, value, isUnique: true) };
+        }
+    }
+
+    // The digest is that of the whole text, of which the stem is the readable part.
+    private static string KeyOf(string stem, string text, bool isUnique)
+    {
         string key = string.Concat(stem.Take(MaxKeyLength).Select(
             (c, i) => char.IsAsciiLetterOrDigit(c) || c == '-' || (c == '.' && i > 0) ? c : '_'));
-        return isUnique && key == stem ? key : $"{key}-{Digest.Of(Encoding.UTF8.GetBytes(path)).ToString()[..8]}";
+        return isUnique && key == stem ? key : $"{key}-{Digest.Of(Encoding.UTF8.GetBytes(text)).ToString()[..8]}";
     }
 
     private string Column(int index)

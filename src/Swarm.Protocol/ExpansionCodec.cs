@@ -32,7 +32,13 @@ internal static class ExpansionCodec
             Done = expansion.IsDone,
             Generated = expansion.Generated,
             SizeBytes = expansion.SizeBytes,
+            Pattern = expansion.Pattern,
         };
+        if (expansion.KeyColumn is { } column)
+        {
+            wire.KeyColumn = column;
+        }
+
         if (expansion.Body is { } body)
         {
             wire.Body = Write(body).ToByteString();
@@ -72,6 +78,8 @@ internal static class ExpansionCodec
                 IsDone = wire.Done,
                 Generated = wire.Generated,
                 SizeBytes = wire.SizeBytes,
+                KeyColumn = wire.HasKeyColumn ? wire.KeyColumn : null,
+                Pattern = wire.Pattern,
             };
         }
         catch (FormatException bad)

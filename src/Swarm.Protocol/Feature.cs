@@ -100,6 +100,9 @@ internal sealed record Feature(string Name, string Description)
             "survivors",
             "running over the inputs that succeeded",
             activity => activity.Inputs.Any(input => input.IsIfCompleted)),
+        OfActivityOrBody("keyed-items", "keys for lines", activity => activity.Expansion?.KeyColumn is not null),
+        OfActivityOrBody(
+            "file-patterns", "a pattern in ForEachFile", activity => activity.Expansion is { Pattern.Length: > 0 }),
     ];
 
     /// <summary>The record of how a campaign was started. It needs protocol 12; the SDK leaves it out before.</summary>

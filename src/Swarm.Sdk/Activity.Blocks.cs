@@ -12,4 +12,23 @@ public sealed partial class Activity
         _draft.Items = _draft.Items with { GathersSurvivors = true };
         return this;
     }
+
+    /// <summary>
+    /// Names the activities and result folders of <see cref="Campaign.ForEachLine"/> by the text of each line instead
+    /// of its position, so that a resumed campaign reuses them when other lines come and go. The lines must be unique.
+    /// </summary>
+    public Activity Keyed()
+    {
+        _draft.Items = _draft.Items with { KeyColumn = Expansion.WholeLine };
+        return this;
+    }
+
+    /// <summary>The same as <see cref="Keyed"/> with the value of one column, which must be unique.</summary>
+    /// <param name="column">Its position, from 0.</param>
+    public Activity KeyedBy(int column)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(column);
+        _draft.Items = _draft.Items with { KeyColumn = column };
+        return this;
+    }
 }

@@ -42,8 +42,27 @@ public sealed partial class Campaign
     /// </returns>
     public Activity ForEachFile(
         string name, Output files, Func<Campaign, FileItem, Activity> body, int max = Expansion.DefaultMaxItems) =>
+        ForEachFile(name, files, "", body, max);
+
+    /// <summary>Runs some activities once for each produced file that matches a pattern.</summary>
+    /// <param name="name">The name of the whole, and the beginning of its activities' names.</param>
+    /// <param name="files">An activity's output, or a folder of it.</param>
+    /// <param name="pattern">
+    /// A glob for the file's name, such as <c>*.fq</c>; with a slash, for its path below <paramref name="files"/>.
+    /// </param>
+    /// <param name="body">Adds the activities to its first argument, and returns the one with the results.</param>
+    /// <param name="max">The most matching files; with more, it fails.</param>
+    /// <returns>
+    /// An activity that completes after all of them. Its output has a folder of results for each file.
+    /// </returns>
+    public Activity ForEachFile(
+        string name,
+        Output files,
+        string pattern,
+        Func<Campaign, FileItem, Activity> body,
+        int max = Expansion.DefaultMaxItems) =>
         AddBlock(
-            new Expansion(ExpansionKind.EachFile, name) { MaxItems = max },
+            new Expansion(ExpansionKind.EachFile, name) { MaxItems = max, Pattern = pattern },
             files,
             Body(inner => body(inner, new FileItem(inner.Level, files.Reference.Activity))));
 

@@ -20,6 +20,9 @@ public sealed class LineItem
     /// <summary>Its position among the lines that are not blank, from 1.</summary>
     public string Number => Placeholders.Of(_level, Placeholders.Number);
 
+    /// <summary>The name of its result folder: its number, unless <see cref="Activity.Keyed"/> is used.</summary>
+    public string Key => Placeholders.Of(_level, Placeholders.Key);
+
     /// <summary>One column.</summary>
     /// <param name="column">Its position, from 0.</param>
     public string this[int column] => column is >= 0 and <= MaxColumn

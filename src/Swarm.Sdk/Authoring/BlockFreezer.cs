@@ -41,6 +41,14 @@ internal static class BlockFreezer
     private static void CheckItems(ActivityDraft draft, List<CampaignProblem> problems)
     {
         ExpansionKind? kind = draft.Block?.Expansion.Kind;
+        if (draft.Items.KeyColumn is not null && kind != ExpansionKind.EachLine)
+        {
+            problems.Add(new CampaignProblem(
+                draft.Name,
+                "it has no lines to key",
+                "call Keyed() on a ForEachLine; a file's key is its name already"));
+        }
+
         if (draft.Items.GathersSurvivors && kind is not (ExpansionKind.EachFile or ExpansionKind.EachLine))
         {
             problems.Add(new CampaignProblem(
@@ -80,6 +88,7 @@ internal static class BlockFreezer
         {
             Body = block.Body is { } body ? Freeze(body, block.Expansion, problems) : null,
             Otherwise = block.Otherwise is { } otherwise ? Freeze(otherwise, block.Expansion, problems) : null,
+            KeyColumn = block.Expansion.Kind == ExpansionKind.EachLine ? items.KeyColumn : null,
         };
 
         if (items.GathersSurvivors && expansion.Body is { } each)

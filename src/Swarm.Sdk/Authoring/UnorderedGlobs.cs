@@ -57,7 +57,8 @@ internal static class UnorderedGlobs
     private static bool HasNumberedFolders(string join, ILookup<string, ActivitySpec> named) =>
         named[join].Any(one => one.Arguments is [Expansion.Gather])
         && named[Expansion.GeneratorOf(join)]
-            .Any(one => one.Expansion is { Kind: ExpansionKind.EachLine, MaxItems: >= FirstTwoDigits });
+            .Any(one => one.Expansion
+                is { Kind: ExpansionKind.EachLine, MaxItems: >= FirstTwoDigits, KeyColumn: null });
 
     private static IEnumerable<string> PathsOf(ActivityInput input, ILookup<string, ActivitySpec> named) =>
         input is { Name: "", Ref: DataRef.Output output }

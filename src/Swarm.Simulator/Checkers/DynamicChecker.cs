@@ -157,6 +157,12 @@ internal sealed class DynamicChecker
         int added = graph.Activities.Count(spec => spec.GeneratedBy == generator.Name);
         _sizes[graph.Id] += added;
         Generated += added;
+        if (expansion.KeyColumn is { } column && result!.Items.FirstOrDefault(
+            line => !graph.TryFind($"{expansion.Join}.one.{line.Split(' ')[column]}", out _)) is { } lost)
+        {
+            return $"{id} added no activity with the key of '{lost}'";
+        }
+
         return added == expected ? null : $"{id} added {added} activities, but its result gives {expected ?? 0}";
     }
 }

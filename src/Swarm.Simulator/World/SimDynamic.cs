@@ -115,6 +115,7 @@ internal sealed class SimDynamic(SimWorld world, Rng rng)
         new Expansion(ExpansionKind.EachLine, "some")
         {
             Body = body with { Results = [body.Results[0] with { IsIfCompleted = true }] },
+            KeyColumn = 1,
             MaxItems = MaxItems,
         },
         source).Append(Step("table", "some"));

@@ -1,6 +1,7 @@
 using System.Text;
 using Swarm.Agent.Staging;
 using Swarm.Agent.Staging.Inputs;
+using Swarm.Agent.Staging.Outputs;
 using Swarm.Agent.Staging.Transfers;
 using Swarm.Agent.Storage.Workspaces;
 using Swarm.Agent.Wire;
@@ -90,6 +91,15 @@ internal sealed class ExpansionRun(Workspace workspace, DataFabric fabric, Trans
 
     private static bool IsInOrder(ActivitySpec join) => join.Arguments is [_, Expansion.InOrder];
 
+    // A pattern without a slash is for the file's name, and one with a slash for its path below the folder.
+    private static IEnumerable<string> Matching(IEnumerable<string> paths, string folder, string pattern)
+    {
+        OutputGlob glob = new(pattern);
+        return paths.Where(path => glob.Covers(
+            pattern.Contains('/', StringComparison.Ordinal) ? path[folder.Length..].TrimStart('/')
+            : RefPath.BaseName(path)));
+    }
+
     // A join has one input for each item, in the items' order. The key of a line is its number already. An item
     // keeps its number if others are missing.
     private IEnumerable<ActivityInput> Numbered()
@@ -121,6 +131,7 @@ internal sealed class ExpansionRun(Workspace workspace, DataFabric fabric, Trans
         {
             IReadOnlyList<PlannedFile> files = await _planner.ListAsync(source, cancellationToken);
             IEnumerable<string> paths = files.Where(file => !file.IsDirectory).Select(file => file.Target);
+            paths = expansion.Pattern.Length == 0 ? paths : Matching(paths, source.Path, expansion.Pattern);
             bool isInOrder =
                 _order.Graph.TryFind(expansion.Join, out int join) && IsInOrder(_order.Graph.Activities[join]);
             return Items([.. isInOrder ? NumericOrder.Of(paths) : paths], expansion, "files");

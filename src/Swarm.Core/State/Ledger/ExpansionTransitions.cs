@@ -38,7 +38,8 @@ internal static class ExpansionTransitions
                 campaign.Graph,
                 index,
                 result.Expansion
-                    ?? throw new SwarmException(ErrorCode.CampaignInvalid, "its agent reported no readable result")));
+                    ?? throw new SwarmException(ErrorCode.CampaignInvalid, "its agent reported no readable result"),
+                hasKeys: ledger.Protocol >= ProtocolVersion.Pipelines));
         }
         catch (SwarmException refusal)
         {

@@ -38,6 +38,8 @@ internal static class SettingTable
         new("R+RRRRRRRR", "InOrder/0", (it, _) => it.InOrder(), spec => spec.Arguments.Contains(Expansion.InOrder)),
         new("R+RRRRRRRR", "Survivors/0", (it, _) => it.Survivors(),
             spec => spec.Expansion?.Body?.Results is [{ IsIfCompleted: true }]),
+        new("R+RRRRRRRR", "Keyed/0", (it, _) => it.Keyed(), spec => spec.Expansion?.KeyColumn == Expansion.WholeLine),
+        new("R+RRRRRRRR", "KeyedBy/1", (it, _) => it.KeyedBy(1), spec => spec.Expansion?.KeyColumn == 1),
 
         new("+R++++++++", "Stdin/1", (it, other) => it.Stdin(other.Output["x"]), spec => spec.StandardInput == "x"),
         new("+R+R+++R++", "Stdout/1", (it, _) => it.Stdout("z"), spec => spec.StandardOutput == "z"),
