@@ -26,7 +26,7 @@ internal static class PlanReports
             columns =
             [
                 columns[0],
-                .. columns[1..].Select(column => column with { Header = "" }),
+                .. columns[1..].Select(column => column with { Title = "" }),
                 new("forecast", "forecast", a => Cell.Of(ForecastOf(a))),
                 new("reason", "reason", a => Cell.Of(a.ForecastReason)),
             ];
