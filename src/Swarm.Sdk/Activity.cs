@@ -201,7 +201,7 @@ public sealed partial class Activity
     }
 
     /// <summary>
-    /// Names the result folders of <see cref="Campaign.ForEachLine"/> or <see cref="Campaign.ForEachFile"/> so that a
+    /// Names the result folders of <see cref="Campaign.ForEachLine"/> or <c>ForEachFile</c> so that a
     /// glob lists them in the order of the items: <c>00001</c> for the first line, <c>00001-KEY</c> for the first file.
     /// Files are ordered by their paths, with <c>part2</c> before <c>part10</c>.
     /// </summary>

@@ -1,7 +1,7 @@
 namespace Swarm.Sdk;
 
 /// <summary>
-/// The file for which the body of <see cref="Campaign.ForEachFile"/> runs. Its members are placeholders that agents
+/// The file for which the body of <c>ForEachFile</c> runs. Its members are placeholders that agents
 /// replace, so they can be put into commands and references but not examined.
 /// </summary>
 public sealed class FileItem
