@@ -70,7 +70,7 @@ public sealed class SwarmClient : IDisposable
     public async Task<PutReceipt> PutAsync(Stream content, CancellationToken cancellationToken = default)
     {
         await _link.SelectReachableAsync(cancellationToken).ConfigureAwait(false);
-        return await PutHereAsync(content, cancellationToken).ConfigureAwait(false);
+        return await PutHereAsync(content, "", cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Plans a campaign without running it. If it resumes another, the plan says what is reused.</summary>
@@ -576,13 +576,28 @@ public sealed class SwarmClient : IDisposable
         string reference, Model.Digest? expected, Stream destination, CancellationToken cancellationToken) =>
         new ResumingFetch(_link, reference, destination).RunAsync(expected, cancellationToken);
 
-    private async Task<PutReceipt> PutHereAsync(Stream content, CancellationToken cancellationToken)
+    private async Task<PutReceipt> PutHereAsync(Stream content, string campaign, CancellationToken cancellationToken)
     {
         try
         {
             using AsyncClientStreamingCall<PutChunk, PutReply> call =
                 _link.Current.Put(cancellationToken: cancellationToken);
-            return CampaignMapper.Of(await Upload.PutAsync(call, content, cancellationToken).ConfigureAwait(false));
+            return CampaignMapper.Of(
+                await Upload.PutAsync(call, content, campaign, cancellationToken).ConfigureAwait(false));
+        }
+        catch (RpcException failure) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw RpcErrors.Of(failure, Agent);
+        }
+    }
+
+    private async Task<bool> IsStoredAsync(Model.Digest digest, string campaign, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using AsyncClientStreamingCall<PutChunk, PutReply> call =
+                _link.Current.Put(cancellationToken: cancellationToken);
+            return await Upload.ConfirmAsync(call, digest, campaign, cancellationToken).ConfigureAwait(false);
         }
         catch (RpcException failure) when (!cancellationToken.IsCancellationRequested)
         {
@@ -594,15 +609,23 @@ public sealed class SwarmClient : IDisposable
     {
         ParallelOptions bound =
             new() { MaxDegreeOfParallelism = MaxConcurrentUploads, CancellationToken = cancellationToken };
-        await Parallel.ForEachAsync(frozen.Files.DistinctBy(file => file.Carried.Digest), bound, PutFileAsync)
-            .ConfigureAwait(false);
+        await Parallel.ForEachAsync(
+            frozen.Files.DistinctBy(file => file.Carried.Digest),
+            bound,
+            (file, token) => PutFileAsync(file, frozen.Graph.Id.Text, token)).ConfigureAwait(false);
     }
 
-    private async ValueTask PutFileAsync(LocalFile file, CancellationToken cancellationToken)
+    private async ValueTask PutFileAsync(LocalFile file, string campaign, CancellationToken cancellationToken)
     {
+        if (file.Carried.SizeBytes >= Upload.MinAskedBytes
+            && await IsStoredAsync(file.Carried.Digest, campaign, cancellationToken).ConfigureAwait(false))
+        {
+            return;
+        }
+
         using FileStream content = new(
             file.FullPath, FileMode.Open, FileAccess.Read, FileShare.Read, Upload.ChunkBytes, useAsync: true);
-        PutReceipt receipt = await PutHereAsync(content, cancellationToken).ConfigureAwait(false);
+        PutReceipt receipt = await PutHereAsync(content, campaign, cancellationToken).ConfigureAwait(false);
         if (receipt.Digest != file.Carried.Digest)
         {
             throw new SwarmException(

@@ -20,7 +20,7 @@ internal sealed class BrokerBlobStore(BrokerConnection broker, LogStreams stream
     {
         try
         {
-            if (!await HasAsync(digest, cancellationToken))
+            if (await FindIntactAsync(digest, cancellationToken) is null)
             {
                 await UploadAsync(digest, content, cancellationToken);
             }
@@ -67,22 +67,68 @@ internal sealed class BrokerBlobStore(BrokerConnection broker, LogStreams stream
         }
     }
 
+    /// <summary>
+    /// Removes blobs, except those that are wanted again by the time that they cannot be found any more. An upload
+    /// records its lease before it looks for the blob, so it is either seen here or stores the blob again.
+    /// </summary>
+    /// <param name="digests">The blobs; those that the broker does not have are skipped.</param>
+    /// <param name="purge">Removes the messages of a subject; null for a dry run.</param>
+    /// <param name="findWanted">Says which of the blobs are needed now.</param>
+    /// <param name="cancellationToken">Ends the search. A removal that has begun is finished or undone.</param>
+    /// <returns>The number and total size of the removed blobs.</returns>
+    /// <exception cref="NatsException">The broker refused, or did not reply.</exception>
+    internal async Task<(long Files, long Bytes)> RemoveAsync(
+        IReadOnlyList<Digest> digests,
+        Func<string, Task>? purge,
+        Func<IEnumerable<Digest>, Task<HashSet<Digest>>> findWanted,
+        CancellationToken cancellationToken)
+    {
+        Dictionary<Digest, BlobMetadata> found = [];
+        foreach (Digest digest in digests)
+        {
+            if (await FindIntactAsync(digest, cancellationToken) is { } metadata)
+            {
+                found[digest] = metadata;
+            }
+        }
+
+        if (purge is not null && found.Count > 0)
+        {
+            HashSet<Digest> wanted = [.. found.Keys];
+            try
+            {
+                await Task.WhenAll(found.Keys.Select(digest => purge(MetadataSubject(digest))));
+                wanted = await findWanted(found.Keys);
+            }
+            finally
+            {
+                await Task.WhenAll(
+                    wanted.Select(digest => DescribeAsync(digest, found[digest], CancellationToken.None)));
+            }
+
+            found = found.Where(blob => !wanted.Contains(blob.Key)).ToDictionary();
+            await Task.WhenAll(found.Values.Select(metadata => purge(ChunkSubject(metadata.Nuid!))));
+        }
+
+        return (found.Count, found.Values.Sum(metadata => metadata.Size));
+    }
+
     // Any agent may write under any name, so only the bytes themselves prove that the content is there.
-    private async Task<bool> HasAsync(Digest digest, CancellationToken cancellationToken)
+    private async Task<BlobMetadata?> FindIntactAsync(Digest digest, CancellationToken cancellationToken)
     {
         try
         {
             if (await FindAsync(digest, cancellationToken) is not { } metadata)
             {
-                return false;
+                return null;
             }
 
             await DownloadAsync(digest, metadata, Stream.Null, cancellationToken);
-            return true;
+            return metadata;
         }
         catch (InvalidDataException)
         {
-            return false;
+            return null;
         }
     }
 
@@ -126,11 +172,14 @@ internal sealed class BrokerBlobStore(BrokerConnection broker, LogStreams stream
 
         BlobMetadata metadata = new(
             digest.ToString(), subjects.Blobs, nuid, sizeBytes, chunks, HashText(digest), Deleted: false);
-        await PublishAsync(
+        await DescribeAsync(digest, metadata, cancellationToken);
+    }
+
+    private Task<ulong> DescribeAsync(Digest digest, BlobMetadata metadata, CancellationToken cancellationToken) =>
+        PublishAsync(
             MetadataSubject(digest),
             JsonSerializer.SerializeToUtf8Bytes(metadata, BlobJson.Default.BlobMetadata),
             cancellationToken);
-    }
 
     /// <exception cref="InvalidDataException">The metadata is malformed, or describes other content.</exception>
     private async Task<BlobMetadata?> FindAsync(Digest digest, CancellationToken cancellationToken)

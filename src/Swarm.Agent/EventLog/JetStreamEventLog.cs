@@ -52,6 +52,7 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
             location.Broker.StoreFolder is null ? StallGuard.WithFrequentPings : null);
         _streams = new LogStreams(_connection, options, location, _subjects, _log);
         StateBlobs = new StateBlobStore(_connection, _streams, _subjects);
+        Leases = new UploadLeases(_connection, _streams, _subjects, time);
         SnapshotEntries = new SnapshotEntries(_connection, _streams, _subjects);
     }
 
@@ -70,6 +71,10 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
 
     internal StateBlobStore StateBlobs { get; }
 
+    internal UploadLeases Leases { get; }
+
+    internal BrokerBlobStore Blobs => _blobs ?? throw NotStarted();
+
     internal SnapshotEntries SnapshotEntries { get; }
 
     /// <summary>
@@ -78,8 +83,6 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
     internal void SetLastSnapshot(ulong sequence) => Reader.LastSnapshot = sequence;
 
     private LogReader Reader => _reader ?? throw NotStarted();
-
-    private BrokerBlobStore Blobs => _blobs ?? throw NotStarted();
 
     /// <summary>Connects, then creates the streams (the founder) or opens them (other agents).</summary>
     /// <exception cref="SwarmException">The broker is unreachable, refuses, or holds another swarm's log.</exception>

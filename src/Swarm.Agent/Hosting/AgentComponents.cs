@@ -174,6 +174,7 @@ internal static class AgentComponents
         .AddAlias<ISnapshotSink, ArchiveObserver>()
         .AddAlias<IAgentEventListener, ArchiveObserver>()
         .AddSingleton<DeletedCampaigns>()
+        .AddSingleton<BrokerGarbage>()
         .AddSingleton<GarbageCollector>()
         .AddSingleton<DeletionRequestHandler>()
         .AddSingleton<LeftoverAttempts>()

@@ -44,6 +44,17 @@ internal sealed class LogHosting(
     /// <summary>Whether the log is on the cluster, as far as this agent knows.</summary>
     internal bool IsReplicated => directory.Current.Replicas.Count > 0 || HasMovedLog || Replica?.IsOpen == true;
 
+    /// <summary>The connection on which this agent may purge; null if it has no copy of the log.</summary>
+    internal JetStreamAdmin? AdminOf(JetStreamEventLog log)
+    {
+        if (Replica is { IsOpen: true } server)
+        {
+            return server.Admin;
+        }
+
+        return Standalone is not null || options.Pool.Url is not null ? new JetStreamAdmin(log.Connection) : null;
+    }
+
     /// <summary>The point of no return of replication. The single broker is never started again.</summary>
     internal void CommitMove() => DurableFile.Replace(_movedFile, "The log is on the replicas; this store is stale.\n");
 

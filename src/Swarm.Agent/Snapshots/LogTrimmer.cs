@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using Swarm.Agent.Configuration;
 using Swarm.Agent.EventLog;
 using Swarm.Agent.EventLog.Connection;
 using Swarm.Agent.Replication;
@@ -12,7 +11,6 @@ namespace Swarm.Agent.Snapshots;
 /// earlier snapshots used. The newest snapshot is never the first entry, so that there is one to fall back on.
 /// </summary>
 internal sealed class LogTrimmer(
-    AgentOptions options,
     JetStreamEventLog log,
     LogHosting hosting,
     StableSnapshots stable,
@@ -31,7 +29,7 @@ internal sealed class LogTrimmer(
             await Task.Delay(s_interval, time, cancellationToken);
             long beforeMicros = (long)((time.GetUtcNow() - DateTimeOffset.UnixEpoch) - retention).TotalMicroseconds;
             if (stable.All.SkipLast(1).LastOrDefault(one => one.BrokerMicros <= beforeMicros) is not { } target
-                || target == done || Admin is not { } admin
+                || target == done || hosting.AdminOf(log) is not { } admin
                 || !await hosting.Maintenance.WaitAsync(0, cancellationToken))
             {
                 continue;
@@ -54,11 +52,6 @@ internal sealed class LogTrimmer(
             await Task.Delay(done == target ? TimeSpan.Zero : s_retryDelay, time, cancellationToken);
         }
     }
-
-    // Null on an agent that has no copy of the log.
-    private JetStreamAdmin? Admin => hosting.Replica is { IsOpen: true } server ? server.Admin
-        : hosting.Standalone is not null || options.Pool.Url is not null ? new JetStreamAdmin(log.Connection)
-        : null;
 
     private async Task<StableSnapshot> TrimAsync(
         JetStreamAdmin admin, StableSnapshot target, CancellationToken cancellationToken)

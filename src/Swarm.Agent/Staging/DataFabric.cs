@@ -287,6 +287,10 @@ internal sealed class DataFabric : IAsyncDisposable
     /// <summary>Receives the core's offers for a request, best first; possibly none.</summary>
     internal void OnFetch(Effect.Fetch fetch) => _locator.OnOffers(fetch);
 
+    /// <summary>Fetches a blob if the broker has it.</summary>
+    internal Task<FetchOutcome> FetchFromBrokerAsync(Digest digest, CancellationToken cancellationToken) =>
+        _fetcher.FetchFromPoolAsync(digest, BlobReceiver.UnknownSize, cancellationToken);
+
     /// <summary>Fetches a blob by digest from a peer, the broker or a published file, for a client.</summary>
     internal async Task<FetchOutcome> FetchAsync(Digest digest, long sizeBytes, CancellationToken cancellationToken)
     {

@@ -63,7 +63,8 @@ public sealed class RequestWriterTests
             Task.FromResult(Metadata.Empty), () => Status.DefaultSuccess, () => [], () => { });
         using MemoryStream content = new(new byte[3]);
 
-        RpcException failure = await Assert.ThrowsAsync<RpcException>(() => Upload.PutAsync(call, content, default));
+        RpcException failure = await Assert.ThrowsAsync<RpcException>(
+            () => Upload.PutAsync(call, content, "", default));
 
         Assert.Equal(new Status(StatusCode.Unavailable, "Only 0 of 3 bytes arrived."), failure.Status);
     }

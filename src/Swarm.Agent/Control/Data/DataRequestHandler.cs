@@ -1,6 +1,8 @@
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Swarm.Agent.Control.Campaigns;
+using Swarm.Agent.EventLog;
+using Swarm.Agent.EventLog.Connection;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Staging;
@@ -18,7 +20,7 @@ namespace Swarm.Agent.Control.Data;
 internal sealed class DataRequestHandler(
     LocalAgentInfo facts,
     ICoreReader reader,
-    IEventLog eventLog,
+    JetStreamEventLog eventLog,
     DataFabric fabric,
     DiskContentStore store,
     OutputPageReader outputPages,
@@ -35,12 +37,15 @@ internal sealed class DataRequestHandler(
             (core, _) => CampaignAccess.MaxUploadBytes(caller, core.Queries.View), cancellationToken);
         Directory.CreateDirectory(fabric.Folders.Partial);
         string path = Path.Combine(fabric.Folders.Partial, $"put-{Guid.CreateVersion7():N}");
+        (CampaignId? campaign, V1.Digest? known) = (null, null);
         try
         {
             await using (FileStream file = new(path, FileMode.CreateNew, FileAccess.Write))
             {
                 await foreach (V1.PutChunk chunk in chunks.WithCancellation(cancellationToken))
                 {
+                    campaign = CampaignId.TryParse(chunk.Campaign, out CampaignId id) ? id : campaign;
+                    known ??= chunk.KnownDigest;
                     if (file.Position + chunk.Content.Length > maxBytes)
                     {
                         throw new SwarmException(
@@ -53,14 +58,14 @@ internal sealed class DataRequestHandler(
                 }
             }
 
+            if (known is not null)
+            {
+                return await ConfirmAsync(ModelCodec.Decode(known), maxBytes, campaign, cancellationToken);
+            }
+
             using ContentPins.Scope use = store.BeginPinScope();
             OutputFile taken = await store.ImportFileAsync(path, use, cancellationToken);
-            return new V1.PutReply
-            {
-                Digest = ModelCodec.Encode(taken.Digest),
-                SizeBytes = (ulong)taken.SizeBytes,
-                Warning = await MakeDurableAsync(taken.Digest, taken.SizeBytes, cancellationToken),
-            };
+            return await ReceiptForAsync(taken.Digest, taken.SizeBytes, campaign, cancellationToken);
         }
         catch (IOException failure) when (DiskFailure.IsFull(failure))
         {
@@ -181,6 +186,35 @@ internal sealed class DataRequestHandler(
     {
         using Stream? content = store.TryOpen(digest) ?? fabric.Outside.TryOpen(digest);
         return content?.Length;
+    }
+
+    // The broker may have the content although this agent has evicted it, or another agent received it.
+    private async Task<V1.PutReply> ConfirmAsync(
+        Digest digest, long maxBytes, CampaignId? campaign, CancellationToken cancellationToken)
+    {
+        using ContentPins.Scope use = store.BeginPinScope();
+        use.Pin(digest);
+        if (store.SizeOf(digest) is null)
+        {
+            await fabric.FetchFromBrokerAsync(digest, cancellationToken);
+        }
+
+        return store.SizeOf(digest) is { } sizeBytes && sizeBytes <= maxBytes
+            ? await ReceiptForAsync(digest, sizeBytes, campaign, cancellationToken) : new V1.PutReply();
+    }
+
+    // The lease comes first, so that a garbage collection that does not see it has already hidden the broker's copy.
+    private async Task<V1.PutReply> ReceiptForAsync(
+        Digest digest, long sizeBytes, CampaignId? campaign, CancellationToken cancellationToken)
+    {
+        await BrokerErrors.ExplainAsync(
+            $"content {digest.Short} cannot be stored", eventLog.Leases.AddAsync(campaign, digest, cancellationToken));
+        return new V1.PutReply
+        {
+            Digest = ModelCodec.Encode(digest),
+            SizeBytes = (ulong)sizeBytes,
+            Warning = await MakeDurableAsync(digest, sizeBytes, cancellationToken),
+        };
     }
 
     private async Task<string> MakeDurableAsync(Digest digest, long sizeBytes, CancellationToken cancellationToken)

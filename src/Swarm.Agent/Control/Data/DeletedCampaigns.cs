@@ -41,8 +41,15 @@ internal sealed class DeletedCampaigns(
         string[] digests =
         [
             .. CampaignContent.DigestsOf(campaign.Graph, CampaignContent.ManifestsOf(campaign, withSpent: true), store)
-                .Union(copied).Where(digest => store.SizeOf(digest) is not null).Select(digest => digest.ToString()),
+                .Union(copied).Where(digest => store.SizeOf(digest) is not null)
+                .Union(campaign.Graph.Files.Select(file => file.Digest)).Select(digest => digest.ToString()),
         ];
+        DateTimeOffset accepted = DateTimeOffset.UnixEpoch.AddMicroseconds(deleted.Header.AcceptedMicros);
+        foreach (CarriedFile file in campaign.Graph.Files)
+        {
+            store.UnmarkUpload(file.Digest, accepted);
+        }
+
         if (digests.Length > 0)
         {
             Directory.CreateDirectory(Folders.Deleted);

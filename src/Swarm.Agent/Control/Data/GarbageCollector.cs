@@ -1,3 +1,4 @@
+using Swarm.Agent.EventLog.Connection;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Snapshots;
 using Swarm.Agent.Storage.Content;
@@ -7,9 +8,17 @@ using Swarm.Core.Queries;
 
 namespace Swarm.Agent.Control.Data;
 
-/// <summary>Removes the content that no campaign or trigger refers to from this agent's store.</summary>
+/// <summary>
+/// Removes the content that no campaign, trigger or submission in progress needs from this agent's store, and such
+/// bundled files from the broker.
+/// </summary>
 internal sealed class GarbageCollector(
-    ICoreReader reader, CampaignArchive archive, DeletedCampaigns deleted, DiskContentStore store, TimeProvider time)
+    ICoreReader reader,
+    CampaignArchive archive,
+    DeletedCampaigns deleted,
+    DiskContentStore store,
+    BrokerGarbage broker,
+    TimeProvider time)
 {
     // Content that is in no campaign may have been put for one that is about to be submitted.
     private static readonly TimeSpan s_grace = TimeSpan.FromDays(1);
@@ -17,31 +26,46 @@ internal sealed class GarbageCollector(
     /// <summary>
     /// Collects for a user: everything for an operator, and otherwise the content of the user's deleted campaigns.
     /// </summary>
-    /// <exception cref="SwarmException">This agent is not a member yet, or the archive cannot be read.</exception>
-    internal async Task<(long Files, long Bytes)> CollectAsync(
+    /// <exception cref="SwarmException">This agent is not a member yet, or the broker does not answer.</exception>
+    internal Task<(long Files, long Bytes)> CollectAsync(
+        CampaignOwner user, bool isDryRun, CancellationToken cancellationToken) =>
+        BrokerErrors.ExplainAsync("the broker did not do its part", RemoveAsync(user, isDryRun, cancellationToken));
+
+    private async Task<(long Files, long Bytes)> RemoveAsync(
         CampaignOwner user, bool isDryRun, CancellationToken cancellationToken)
     {
         bool isOperator = user.IsInGroup(CampaignOwner.Operators);
         (string Path, Digest[] Digests)[] lists =
             await deleted.ReadListsAsync(isOperator ? null : user.Name, cancellationToken);
-        HashSet<Digest> garbage = [.. lists.SelectMany(list => list.Digests)];
-        if (isOperator)
+        BrokerGarbage.Uploads uploads = await broker.ReadUploadsAsync(cancellationToken);
+        if (!uploads.IsComplete)
         {
-            garbage.UnionWith(store.UnusedSince(time.GetUtcNow() - s_grace));
+            await broker.RemoveAsync(new HashSet<Digest>(), uploads, isDryRun, cancellationToken);
+            throw new SwarmException(
+                ErrorCode.NotReady, "the broker has too many records of uploads to list; run 'swarm data gc' again");
         }
 
+        HashSet<Digest> bundled =
+        [
+            .. lists.SelectMany(list => list.Digests),
+            .. isOperator ? uploads.Abandoned.Values.SelectMany(digests => digests) : [],
+        ];
+        HashSet<Digest> garbage = [.. bundled, .. isOperator ? store.UnusedSince(time.GetUtcNow() - s_grace) : []];
+        garbage.ExceptWith(uploads.InProgress);
         await RemoveReferencedAsync(garbage, cancellationToken);
         garbage.ExceptWith(await reader.QueryAsync(
             (core, _) => core.Queries.Triggers.All.SelectMany(trigger => trigger.Definition.Files)
                 .Select(file => file.Digest).ToArray(),
             cancellationToken));
         (long files, long bytes) = await store.RemoveAsync(garbage, isDryRun, cancellationToken);
+        bundled.IntersectWith(garbage);
+        (long blobs, long blobBytes) = await broker.RemoveAsync(bundled, uploads, isDryRun, cancellationToken);
         foreach ((string path, _) in isDryRun ? [] : lists)
         {
             File.Delete(path);
         }
 
-        return (files, bytes);
+        return (files + blobs, bytes + blobBytes);
     }
 
     // The campaigns in memory come last, and again if one of them was archived while the archive was read.

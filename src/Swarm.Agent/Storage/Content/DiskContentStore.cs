@@ -73,6 +73,9 @@ internal sealed class DiskContentStore : IContentStore
     /// <exception cref="SwarmException">The disk is full.</exception>
     internal void MarkUpload(Digest digest) => _protection.Uploads.Add(digest);
 
+    /// <summary>Ends that protection, unless the blob was uploaded again after a time.</summary>
+    internal void UnmarkUpload(Digest digest, DateTimeOffset before) => _protection.Uploads.Remove(digest, before);
+
     /// <summary>Reserves space until the result is disposed of.</summary>
     /// <exception cref="SwarmException">There is no space.</exception>
     internal ValueTask<IDisposable?> ReserveAsync(long sizeBytes, CancellationToken cancellationToken) =>

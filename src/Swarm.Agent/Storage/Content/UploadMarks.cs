@@ -31,6 +31,15 @@ internal sealed class UploadMarks(AgentFolders folders, TimeProvider time)
         }
     }
 
+    /// <summary>Deletes a mark that was made before a time.</summary>
+    internal void Remove(Digest digest, DateTimeOffset before)
+    {
+        if (new FileInfo(PathOf(digest)) is { Exists: true } mark && mark.LastWriteTimeUtc <= before.UtcDateTime)
+        {
+            mark.Delete();
+        }
+    }
+
     /// <summary>The marked blobs and the age of each mark.</summary>
     internal IReadOnlyDictionary<Digest, TimeSpan> Read()
     {

@@ -1,0 +1,58 @@
+using System.Text;
+using Swarm.Agent.EventLog.Connection;
+
+namespace Swarm.Agent.EventLog;
+
+/// <summary>
+/// Records at the broker which content was uploaded for which campaign, because the log does not refer to it until the
+/// campaign is accepted. A lease is a subject in the object store's stream, with one message for each digest.
+/// </summary>
+/// <remarks>Every method throws <c>NatsException</c> if the broker refuses or does not reply.</remarks>
+internal sealed class UploadLeases(BrokerConnection broker, LogStreams streams, LogSubjects subjects, TimeProvider time)
+{
+    /// <summary>The most subjects in one reply of the broker. A list of this length may be incomplete.</summary>
+    internal const int MaxListed = 100_000;
+
+    private readonly string _prefix = $"$O.{subjects.Blobs}.C.lease.";
+
+    /// <summary>Records an upload. Those without a campaign share a lease for each day.</summary>
+    /// <returns>The sequence number of the record.</returns>
+    internal Task<ulong> AddAsync(CampaignId? campaign, Digest digest, CancellationToken cancellationToken) =>
+        broker.PublishAsync(
+            _prefix + (campaign?.Text ?? $"_{DateOnly.FromDateTime(time.GetUtcNow().UtcDateTime).DayNumber}"),
+            Encoding.UTF8.GetBytes(digest.ToString()),
+            id: null,
+            BrokerConnection.ApiTimeout,
+            cancellationToken).AsTask();
+
+    /// <summary>The leases, including those that have ended.</summary>
+    internal async Task<UploadLease[]> ListAsync(CancellationToken cancellationToken) =>
+    [
+        .. from stored in await streams.CountBySubjectAsync(subjects.BlobStream, _prefix + "*", cancellationToken)
+           let name = stored.Key[_prefix.Length..]
+           where Names.IsToken(name.TrimStart('_'), CampaignId.MaxLength)
+           select new UploadLease(stored.Key, CampaignId.TryParse(name, out CampaignId id) ? id : null),
+    ];
+
+    /// <summary>The content of a lease, and whether its last upload is too long ago to count.</summary>
+    internal async Task<(HashSet<Digest> Digests, bool IsExpired)> ReadAsync(
+        UploadLease lease, CancellationToken cancellationToken)
+    {
+        HashSet<Digest> digests = [];
+        long lastMicros = 0;
+        await using OrderedReader records = new(broker, subjects.BlobStream, "obj", after: 0, lease.Subject);
+        for (ulong left = await records.OpenAsync(cancellationToken); left > 0; left--)
+        {
+            // The lease may have been purged since it was listed.
+            Delivery record = await broker.SendAsync(records.NextAsync, BrokerConnection.ApiTimeout, cancellationToken);
+            lastMicros = record.Micros;
+            if (Digest.TryParse(Encoding.UTF8.GetString(record.Data.Span), out Digest digest))
+            {
+                digests.Add(digest);
+            }
+        }
+
+        TimeSpan age = time.GetUtcNow() - DateTimeOffset.UnixEpoch.AddMicroseconds(lastMicros);
+        return (digests, age > UploadLease.Duration);
+    }
+}

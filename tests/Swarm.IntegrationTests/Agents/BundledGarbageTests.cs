@@ -1,0 +1,122 @@
+using Google.Protobuf;
+using Grpc.Core;
+using Swarm.Agent.EventLog;
+using Swarm.Model;
+using Swarm.Protocol;
+using Xunit;
+using V1 = Swarm.Protocol.V1;
+
+namespace Swarm.IntegrationTests.Agents;
+
+/// <summary>The bundled files in the broker: when they are sent, and when they are removed.</summary>
+[Trait("Tier", "Full")]
+public sealed class BundledGarbageTests
+{
+    private static readonly byte[] s_reads = [.. Enumerable.Range(0, 300_000).Select(i => (byte)(i % 251))];
+    private static readonly Digest s_digest = Digest.Of(s_reads);
+
+    [RequiresTool("nats-server")]
+    public async Task A_file_leaves_the_broker_when_no_campaign_or_submission_needs_it()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta");
+        (LiveAgent alpha, LiveAgent beta) = (swarm["alpha"], swarm["beta"]);
+        JetStreamEventLog log = alpha.Get<JetStreamEventLog>();
+        long empty = await SizeOfAsync(log);
+        Assert.False(await OfferAsync(beta, "first"));
+        await PutAsync(beta, new V1.PutChunk { Content = ByteString.CopyFrom(s_reads), Campaign = "first" });
+        await beta.RunAsync(Bundling("first"));
+
+        // The second campaign is still being dispatched, through an agent that did not receive the file.
+        Assert.True(await OfferAsync(alpha, "second"));
+        Assert.InRange(await SizeOfAsync(log) - empty, s_reads.Length, 1.2 * s_reads.Length);
+        await DeleteAsync(beta, "first");
+        Assert.True(await HasAsync(log));
+
+        await alpha.RunAsync(Bundling("second"));
+        await alpha.RunAsync(Bundling("third"));
+        await DeleteAsync(beta, "second");
+        Assert.True(await HasAsync(log));
+
+        await alpha.Client.DeleteCampaignAsync(new() { Campaign = "third" });
+        V1.CollectGarbageReply dry = await alpha.Client.CollectGarbageAsync(new() { DryRun = true });
+        Assert.True(await HasAsync(log));
+        Assert.Equal(dry, await alpha.Client.CollectGarbageAsync(new()));
+        Assert.Equal(2 * s_reads.Length, dry.Agents.Single(agent => agent.Name == "alpha").Bytes);
+        Assert.False(await HasAsync(log));
+        Assert.InRange(await SizeOfAsync(log) - empty, 0, 0.2 * s_reads.Length);
+        Assert.Empty(await log.Leases.ListAsync(CancellationToken.None));
+        Assert.False(await OfferAsync(beta, "fourth"));
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task The_SDK_does_not_send_a_file_that_the_swarm_has()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        using Sdk.SwarmClient client = Sdk.SwarmClient.Connect(swarm["alpha"].Options.Socket);
+        string path = Path.Combine(swarm["alpha"].Options.State, "reads");
+        await File.WriteAllBytesAsync(path, s_reads);
+        await client.SubmitAsync(Frozen("first"), CancellationToken.None);
+
+        // Sending it would now fail.
+        File.Delete(path);
+        await client.SubmitAsync(Frozen("second"), CancellationToken.None);
+
+        Assert.Equal(ActivityState.Completed, (await swarm["alpha"].WaitForEndAsync(CampaignId.Parse("second"))).State);
+
+        Sdk.Authoring.FrozenCampaign Frozen(string id)
+        {
+            CampaignGraph graph = Bundling(id);
+            return new(graph, CampaignCodec.Encode(graph), [new(graph.Files[0], path)]);
+        }
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task A_blob_that_is_wanted_while_it_is_being_removed_stays()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        JetStreamEventLog log = swarm["alpha"].Get<JetStreamEventLog>();
+        await PutAsync(swarm["alpha"], new V1.PutChunk { Content = ByteString.CopyFrom(s_reads) });
+        Agent.Replication.JetStreamAdmin admin = new(log.Connection);
+
+        (long files, _) = await log.Blobs.RemoveAsync(
+            [s_digest],
+            subject => admin.PurgeSubjectAsync(log.Subjects.BlobStream, subject, CancellationToken.None),
+            async hidden => await HasAsync(log) ? [] : [.. hidden],
+            CancellationToken.None);
+
+        Assert.Equal((0, true), (files, await HasAsync(log)));
+    }
+
+    private static CampaignGraph Bundling(string id) => CampaignGraph.Create(
+        CampaignId.Parse(id),
+        id,
+        [new ActivitySpec { Name = "read", Plugin = "noop", Inputs = [ActivityInput.Of(DataRef.Parse("reads"))] }],
+        [new CarriedFile("reads", s_reads.Length, s_digest, false)]);
+
+    private static async Task DeleteAsync(LiveAgent agent, string campaign)
+    {
+        await agent.Client.DeleteCampaignAsync(new() { Campaign = campaign });
+        Assert.All((await agent.Client.CollectGarbageAsync(new())).Agents, one => Assert.Equal("", one.Problem));
+    }
+
+    private static async Task<bool> OfferAsync(LiveAgent agent, string campaign) =>
+        (await PutAsync(agent, new V1.PutChunk { KnownDigest = ModelCodec.Encode(s_digest), Campaign = campaign }))
+            .Digest is not null;
+
+    private static async Task<V1.PutReply> PutAsync(LiveAgent agent, V1.PutChunk chunk)
+    {
+        using AsyncClientStreamingCall<V1.PutChunk, V1.PutReply> call = agent.Client.Put();
+        await call.RequestStream.WriteAsync(chunk);
+        await call.RequestStream.CompleteAsync();
+        return await call.ResponseAsync;
+    }
+
+    private static async Task<long> SizeOfAsync(JetStreamEventLog log) =>
+        (await log.DescribeAsync(CancellationToken.None))!.SizeBytes;
+
+    private static async Task<bool> HasAsync(JetStreamEventLog log)
+    {
+        await using Stream? content = await log.OpenAsync(s_digest, CancellationToken.None);
+        return content is not null;
+    }
+}
