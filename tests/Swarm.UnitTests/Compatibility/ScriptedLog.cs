@@ -73,6 +73,11 @@ internal sealed class ScriptedLog
             script.AddLoss();
         }
 
+        if (protocol >= ProtocolVersion.Pipelines)
+        {
+            script.AddPipeline();
+        }
+
         script.AddMembership();
         return script._log.Log;
     }
@@ -289,6 +294,54 @@ internal sealed class ScriptedLog
         };
         Append("b", new LogEntry.Finished(_b, [result]));
         Assert.NotNull(_log.State.Ledger.WaitOf(campaign, 2));
+        TakeSnapshot();
+    }
+
+    // A campaign that has grown is encoded again in each snapshot.
+    private void AddPipeline()
+    {
+        ActivitySpec align = Step("align", "list") with
+        {
+            Step = "mapping",
+            Results = [new SavedOutput("x", "%%1.key%%/reads.bam")],
+            IsForced = true,
+        };
+        Expansion lines = new(ExpansionKind.EachLine, "each")
+        {
+            Body = new([align], [new(new DataRef.Output("align", ""), "%%1.key%%") { IsIfCompleted = true }]),
+            KeyColumn = 1,
+        };
+        Expansion files = new(ExpansionKind.EachFile, "later") { Body = new([Step("read")], []), Pattern = "*.fq" };
+        ActivitySpec[] steps =
+        [
+            Step("list"),
+            .. lines.ToActivities(new ActivitySpec { Name = "each", Plugin = "" }, new DataRef.Output("list", "x")),
+            .. files.ToActivities(new ActivitySpec { Name = "later", Plugin = "" }, new DataRef.Output("each", "")),
+        ];
+        LaunchRecord launch = new()
+        {
+            CommandLine = "swarm campaign run pipeline.cs",
+            Parameters = new Dictionary<string, string> { ["sheet"] = "samples.csv", ["depth"] = "30" },
+            Sources = new Dictionary<string, string> { ["pipeline.cs"] = "// the source" },
+        };
+        CampaignGraph graph = CampaignGraph.Create(
+            CampaignId.Parse("pipeline"), "the pipeline", steps, [], new CampaignSettings { Launch = launch });
+        Append("a", new LogEntry.CampaignSubmitted(graph, DigestOf(60)) { Owner = s_ann });
+        CampaignRecord campaign = _log.State.Ledger.Find(graph.Id)!;
+        Succeed(campaign, 0);
+        (ActivityId generator, Attempt attempt) = _log.Assign(graph, 1, _a);
+        RunResult result = new(generator, attempt, new ActivityOutcome.Succeeded(OutputManifest.Empty, Figures(1)))
+        {
+            Expansion = new ExpansionResult(["1 good", "2 bad/one"]),
+        };
+        Append("a", new LogEntry.Finished(_a, [result]));
+        Succeed(campaign, 5);
+        _log.Run(graph, 6, _b, new ActivityOutcome.Failed(ErrorCode.BadReference, "damaged", Figures(5)));
+        _log.Run(graph, 2, _a, new ActivityOutcome.Succeeded(Files(2), Figures(2)));
+        Append("a", new LogEntry.CampaignRetried(graph.Id, []) { Requester = Ann });
+        Assert.True(MissingInputs.IsMissing(campaign, 2, 6));
+        TakeSnapshot();
+        Succeed(campaign, 6);
         TakeSnapshot();
     }
 
