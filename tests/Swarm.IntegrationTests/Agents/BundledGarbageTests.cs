@@ -66,7 +66,7 @@ public sealed class BundledGarbageTests
         Sdk.Authoring.FrozenCampaign Frozen(string id)
         {
             CampaignGraph graph = Bundling(id);
-            return new(graph, CampaignCodec.Encode(graph), [new(graph.Files[0], path)]);
+            return new(graph, CampaignCodec.Encode(graph), [new(path, graph.Files[0])]);
         }
     }
 
