@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Grpc.Core;
+using Swarm.Agent.Configuration;
 using Swarm.Agent.EventLog;
 using Swarm.Model;
 using Swarm.Protocol;
@@ -14,12 +15,14 @@ public sealed class BundledGarbageTests
 {
     private static readonly byte[] s_reads = [.. Enumerable.Range(0, 300_000).Select(i => (byte)(i % 251))];
     private static readonly Digest s_digest = Digest.Of(s_reads);
+    private static readonly PoolOptions s_purgeable = new() { Retention = TimeSpan.FromDays(365) };
 
     [RequiresTool("nats-server")]
     public async Task A_file_leaves_the_broker_when_no_campaign_or_submission_needs_it()
     {
-        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta");
-        (LiveAgent alpha, LiveAgent beta) = (swarm["alpha"], swarm["beta"]);
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync(s_purgeable, "alpha");
+        swarm.Configure = options => options with { Pool = options.Pool with { Retention = null } };
+        (LiveAgent alpha, LiveAgent beta) = (swarm["alpha"], await swarm.AddAsync("beta"));
         JetStreamEventLog log = alpha.Get<JetStreamEventLog>();
         long empty = await SizeOfAsync(log);
         Assert.False(await OfferAsync(beta, "first"));
@@ -73,7 +76,7 @@ public sealed class BundledGarbageTests
     [RequiresTool("nats-server")]
     public async Task A_blob_that_is_wanted_while_it_is_being_removed_stays()
     {
-        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync(s_purgeable, "alpha");
         JetStreamEventLog log = swarm["alpha"].Get<JetStreamEventLog>();
         await PutAsync(swarm["alpha"], new V1.PutChunk { Content = ByteString.CopyFrom(s_reads) });
         Agent.Replication.JetStreamAdmin admin = new(log.Connection);
