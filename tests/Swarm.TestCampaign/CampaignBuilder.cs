@@ -105,6 +105,11 @@ internal sealed class CampaignBuilder(CampaignDescription description)
             activity.Intermediate();
         }
 
+        if (step.SavedIn is { } folder)
+        {
+            Save(activity, folder);
+        }
+
         if (step.Copies > 0)
         {
             KeepCopies(activity, step.Copies);
@@ -146,6 +151,8 @@ internal sealed class CampaignBuilder(CampaignDescription description)
 
     // Methods of their own, so that the rest runs with an SDK that does not have these calls.
     private static void PutInOrder(Activity activity) => activity.InOrder();
+
+    private static void Save(Activity activity, string folder) => activity.InStep("saving").SavesIn(folder);
 
     private static void KeepCopies(Activity activity, int count) => activity.Copies(count);
 

@@ -41,6 +41,7 @@ internal static class HistoryText
             step.Copies > 0 ? $"copies {step.Copies}" : null,
             step.IsRepeatable ? "repeatable" : null,
             step.IsIntermediate ? "intermediate" : null,
+            step.SavedIn is null ? null : $"saved in {step.SavedIn}",
             step.HasWritableInputs ? "writable inputs" : null,
             step.IsBatchJob ? "batch job" : null,
             step.IsInOrder ? "in order" : null,

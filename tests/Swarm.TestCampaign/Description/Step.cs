@@ -37,6 +37,9 @@ internal sealed record Step(string Name, StepKind Kind)
 
     public bool IsIntermediate { get; init; }
 
+    /// <summary>The folder of the results tree that gets its outputs; null for none.</summary>
+    public string? SavedIn { get; init; }
+
     /// <summary>Whether it gets private copies of its inputs.</summary>
     public bool HasWritableInputs { get; init; }
 

@@ -27,8 +27,12 @@ internal static class SettingFeatures
             draft.ChangeOne(part, draft.Scripts, step => step with { IsRepeatable = true })),
         new("intermediate", (draft, part) => draft.ChangeOne(
             part,
-            draft.Producers.Where(step => step.Copies == 0 && IsRead(draft, step)),
+            draft.Producers.Where(step => step is { Copies: 0, SavedIn: null } && IsRead(draft, step)),
             step => step with { IsIntermediate = true })),
+        new("saved", (draft, part) => draft.ChangeOne(
+            part,
+            draft.Producers.Where(step => !step.IsIntermediate),
+            step => step with { SavedIn = $"{step.Name}/{part.Name}" })),
         new("writable", (draft, part) => draft.ChangeOne(
             part,
             draft.Scripts.Where(step => step is { Reads.Count: > 0, HasWritableInputs: false }),

@@ -27,6 +27,10 @@ internal static class ShapeFeatures
             Writes = ["out"],
             IsRepeatable = true,
         })),
+        Feature.Always("unread-output", (draft, part) => draft.Add(
+            Scripts.Work($"{part.Name}-a", draft.PickInputs(part), "echo $salt $seen | tee side > out")
+                with { Writes = ["out", "side"] },
+            Scripts.Work(part.Name, [new($"{part.Name}-a", "out")]))),
         Feature.Always("chain", (draft, part) => draft.Add(Enumerable.Range(0, 2 + (part.Size / 2)).Select(i =>
             Scripts.Work($"{part.Name}-{i}", i == 0 ? draft.PickInputs(part) : [new($"{part.Name}-{i - 1}")])))),
         Feature.Always("gather", (draft, part) =>

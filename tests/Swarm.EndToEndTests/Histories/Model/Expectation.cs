@@ -5,7 +5,7 @@ namespace Swarm.EndToEndTests.Histories;
 
 /// <summary>What the reference expects of one round.</summary>
 /// <param name="Activities">By name, without the generators of blocks.</param>
-/// <param name="Read">The activities whose outputs another one reads.</param>
+/// <param name="Read">What is read: an activity's name for all its outputs, or <c>NAME/OUTPUT</c>.</param>
 internal sealed record Expectation(IReadOnlyDictionary<string, Outcome> Activities, IReadOnlySet<string> Read)
 {
     internal ActivityState State => new[] { ActivityState.Failed, ActivityState.Canceled }.FirstOrDefault(
@@ -21,6 +21,10 @@ internal sealed record Expectation(IReadOnlyDictionary<string, Outcome> Activiti
 
     /// <summary>The results folder.</summary>
     internal FileTree Results => FileTree.Merge(Activities
-        .Where(one => one.Value.IsCompleted && !one.Value.Step.IsIntermediate && !Read.Contains(one.Key))
-        .Select(one => one.Value.Outputs.Under(one.Key)));
+        .Where(one => one.Value.IsCompleted && !one.Value.Step.IsIntermediate)
+        .Select(one => one.Value.Step.SavedIn is { } folder
+            ? one.Value.Outputs.Under(folder) : Unread(one.Key, one.Value.Outputs).Under(one.Key)));
+
+    private FileTree Unread(string name, FileTree outputs) => new(
+        outputs.Entries.Where(entry => !Read.Contains(name) && !Read.Contains($"{name}/{entry.Key.Split('/')[0]}")));
 }

@@ -79,7 +79,7 @@ internal sealed class ReferenceRound(Round round, ReuseRules rules, PlainFolders
     {
         StepInput[] reads = [.. step.Reads.Select(scope.Resolve)];
         string[] read = [.. reads.Select(input => input.From).Where(from => from != StepInput.Bundle)];
-        _read.UnionWith(read);
+        _read.UnionWith(reads.Select(input => Path.Join(input.From, input.Path.Split('/')[0])));
         Outcome[] producers = [.. read.Select(from => _outcomes[from])];
         Outcome[] after = [.. step.After.Select(scope.NameOf).Except(read).Select(other => _outcomes[other])];
         if (!producers.Concat(after).All(other => other.IsCompleted))
@@ -134,7 +134,7 @@ internal sealed class ReferenceRound(Round round, ReuseRules rules, PlainFolders
         StepInput source = scope.Resolve(block.Reads[0]);
         if (block.Kind != StepKind.Repeat)
         {
-            _read.Add(source.From);
+            _read.Add(Path.Join(source.From, source.Path));
         }
 
         Step[] all = [.. block.Flatten()];
