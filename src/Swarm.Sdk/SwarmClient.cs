@@ -22,8 +22,6 @@ namespace Swarm.Sdk;
 /// </remarks>
 public sealed class SwarmClient : IDisposable
 {
-    private const int MaxConcurrentUploads = 4;
-
     private readonly FailoverConnection _link;
 
     internal SwarmClient(
@@ -48,7 +46,7 @@ public sealed class SwarmClient : IDisposable
     internal CopiesClient Copies => new(_link);
 
     /// <summary>The calls about triggers.</summary>
-    internal TriggerClient Triggers => new(_link, PutFilesAsync);
+    internal TriggerClient Triggers => new(_link, new FileUploader(_link).PutFilesAsync);
 
     /// <summary>Creates a client without connecting yet.</summary>
     /// <param name="agents">
@@ -70,7 +68,7 @@ public sealed class SwarmClient : IDisposable
     public async Task<PutReceipt> PutAsync(Stream content, CancellationToken cancellationToken = default)
     {
         await _link.SelectReachableAsync(cancellationToken).ConfigureAwait(false);
-        return await PutHereAsync(content, "", cancellationToken).ConfigureAwait(false);
+        return await new FileUploader(_link).PutAsync(content, "", null, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Plans a campaign without running it. If it resumes another, the plan says what is reused.</summary>
@@ -535,7 +533,7 @@ public sealed class SwarmClient : IDisposable
 
         Feature[] needed = _link.Features.UsedBy(frozen.Graph);
         await _link.RequireAsync(needed, cancellationToken).ConfigureAwait(false);
-        await PutFilesAsync(frozen, cancellationToken).ConfigureAwait(false);
+        await new FileUploader(_link).PutFilesAsync(frozen, cancellationToken).ConfigureAwait(false);
         SubmitRequest request = await RequestOfAsync(frozen.Bytes, cancellationToken).ConfigureAwait(false);
         try
         {
@@ -575,65 +573,6 @@ public sealed class SwarmClient : IDisposable
     internal Task FetchAsync(
         string reference, Model.Digest? expected, Stream destination, CancellationToken cancellationToken) =>
         new ResumingFetch(_link, reference, destination).RunAsync(expected, cancellationToken);
-
-    private async Task<PutReceipt> PutHereAsync(Stream content, string campaign, CancellationToken cancellationToken)
-    {
-        try
-        {
-            using AsyncClientStreamingCall<PutChunk, PutReply> call =
-                _link.Current.Put(cancellationToken: cancellationToken);
-            return CampaignMapper.Of(
-                await Upload.PutAsync(call, content, campaign, cancellationToken).ConfigureAwait(false));
-        }
-        catch (RpcException failure) when (!cancellationToken.IsCancellationRequested)
-        {
-            throw RpcErrors.Of(failure, Agent);
-        }
-    }
-
-    private async Task<bool> IsStoredAsync(Model.Digest digest, string campaign, CancellationToken cancellationToken)
-    {
-        try
-        {
-            using AsyncClientStreamingCall<PutChunk, PutReply> call =
-                _link.Current.Put(cancellationToken: cancellationToken);
-            return await Upload.ConfirmAsync(call, digest, campaign, cancellationToken).ConfigureAwait(false);
-        }
-        catch (RpcException failure) when (!cancellationToken.IsCancellationRequested)
-        {
-            throw RpcErrors.Of(failure, Agent);
-        }
-    }
-
-    private async Task PutFilesAsync(FrozenCampaign frozen, CancellationToken cancellationToken)
-    {
-        ParallelOptions bound =
-            new() { MaxDegreeOfParallelism = MaxConcurrentUploads, CancellationToken = cancellationToken };
-        await Parallel.ForEachAsync(
-            frozen.Files.DistinctBy(file => file.Carried.Digest),
-            bound,
-            (file, token) => PutFileAsync(file, frozen.Graph.Id.Text, token)).ConfigureAwait(false);
-    }
-
-    private async ValueTask PutFileAsync(LocalFile file, string campaign, CancellationToken cancellationToken)
-    {
-        if (file.Carried.SizeBytes >= Upload.MinAskedBytes
-            && await IsStoredAsync(file.Carried.Digest, campaign, cancellationToken).ConfigureAwait(false))
-        {
-            return;
-        }
-
-        using FileStream content = new(
-            file.FullPath, FileMode.Open, FileAccess.Read, FileShare.Read, Upload.ChunkBytes, useAsync: true);
-        PutReceipt receipt = await PutHereAsync(content, campaign, cancellationToken).ConfigureAwait(false);
-        if (receipt.Digest != file.Carried.Digest)
-        {
-            throw new SwarmException(
-                Model.ErrorCode.ChecksumMismatch,
-                $"'{file.Carried.Path}' changed while it was being sent. Dispatch again when nothing is writing to "
-                + "it.");
-        }
-    }
 
     private async Task<SubmitRequest> RequestOfAsync(ReadOnlyMemory<byte> campaign, CancellationToken cancellationToken)
     {

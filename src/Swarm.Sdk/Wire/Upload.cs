@@ -17,12 +17,14 @@ internal static class Upload
         AsyncClientStreamingCall<PutChunk, PutReply> call,
         Stream content,
         string campaign,
+        UploadProgress? progress,
         CancellationToken cancellationToken)
     {
         ulong sent = 0;
         PutChunk Count(ByteString bytes)
         {
             sent += (ulong)bytes.Length;
+            progress?.Add(bytes.Length);
             return new PutChunk { Content = bytes, Campaign = campaign };
         }
 

@@ -114,7 +114,7 @@ internal sealed class LiveAgent : IAsyncDisposable
         using CancellationTokenSource limit = new(s_timeout);
         using AsyncClientStreamingCall<PutChunk, PutReply> call = Client.Put(cancellationToken: limit.Token);
         using MemoryStream stream = new(content);
-        return await Upload.PutAsync(call, stream, "", limit.Token);
+        return await Upload.PutAsync(call, stream, "", null, limit.Token);
     }
 
     /// <summary>Submits a campaign, optionally one that no current member can run.</summary>

@@ -64,7 +64,7 @@ public sealed class RequestWriterTests
         using MemoryStream content = new(new byte[3]);
 
         RpcException failure = await Assert.ThrowsAsync<RpcException>(
-            () => Upload.PutAsync(call, content, "", default));
+            () => Upload.PutAsync(call, content, "", null, default));
 
         Assert.Equal(new Status(StatusCode.Unavailable, "Only 0 of 3 bytes arrived."), failure.Status);
     }
