@@ -68,6 +68,12 @@ public sealed class TracedActivity
         if (change.Figures is { } figures && (figures.RunMicros > 0 || figures.StagingMicros > 0 || running == 0))
         {
             running = Math.Max(open.AssignedMicros, change.Micros - figures.KeepMicros - figures.RunMicros);
+            if (change.State != ActivityState.Completed && open.RunningMicros > 0)
+            {
+                // The figures of a failure omit the time for keeping its workspace.
+                running = Math.Min(running, open.RunningMicros);
+            }
+
             staging = Math.Max(open.AssignedMicros, running - figures.StagingMicros);
         }
 

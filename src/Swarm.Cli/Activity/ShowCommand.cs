@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Globalization;
 using Swarm.Analysis.Traces;
 using Swarm.Cli.Campaign;
 using Swarm.Cli.Output;
@@ -69,7 +70,10 @@ internal static class ShowCommand
     private static Grid History(IReadOnlyList<CampaignEvent> history) => Grid.Of(
         history,
         new Column<CampaignEvent>("number", "change", e => Cell.Of(e.Number), IsNumber: true, Rank: Rank.Low),
-        new("timeMicros", "time", e => Cell.Of((DateTimeOffset?)e.Time)),
+        new("timeMicros", "time", e => Cell.Of((DateTimeOffset?)e.Time) with
+        {
+            Short = e.Time.ToLocalTime().ToString("MM-dd HH:mm:ss", CultureInfo.InvariantCulture),
+        }),
         new("state", "state", e => Cell.Of(e.State), Rank: Rank.High),
         new("attempt", "attempt", e => Cell.Count(e.Attempt), IsNumber: true),
         new("agent", "agent", e => Cell.Of(e.Agent)),

@@ -16,10 +16,7 @@ internal sealed record DotnetFolders(string Data, string? Home)
         {
             string data = Environment.GetFolderPath(
                 Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.Create);
-            bool hasHome = !string.IsNullOrEmpty(variable(HomeVariable)) || data.Length == 0
-                || variable("HOME") is not { Length: > 0 } home || TryCreate(Path.Combine(home, ".dotnet"));
-            return new DotnetFolders(
-                data, hasHome ? null : Directory.CreateDirectory(Path.Combine(data, "swarm-dotnet")).FullName);
+            return new DotnetFolders(data, CreateHome(variable, data));
         }
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
         {
@@ -28,6 +25,14 @@ internal sealed record DotnetFolders(string Data, string? Home)
                 + $"is read-only, set XDG_DATA_HOME and {HomeVariable} to one that is not.",
                 refused);
         }
+    }
+
+    /// <summary>Creates a home below the data folder if the user's is read-only, and returns it; else null.</summary>
+    internal static string? CreateHome(Func<string, string?> variable, string data)
+    {
+        bool hasHome = !string.IsNullOrEmpty(variable(HomeVariable)) || data.Length == 0
+            || variable("HOME") is not { Length: > 0 } home || TryCreate(Path.Combine(home, ".dotnet"));
+        return hasHome ? null : Directory.CreateDirectory(Path.Combine(data, "swarm-dotnet")).FullName;
     }
 
     private static bool TryCreate(string folder)

@@ -24,20 +24,28 @@ internal sealed class AnalysisOutput(CampaignTrace trace, CampaignAnalysis analy
     {
         terminal.Write($"Campaign '{Printable.Of(trace.Name)}' ({trace.Id}): ", Tone.Plain);
         terminal.WriteLine(trace.State.ToString(), Cell.ToneOf(trace.State));
-        terminal.WriteLine(analysis.Summary, Tone.Plain);
+        terminal.WriteWrapped(analysis.Summary, Tone.Plain);
         foreach (Finding finding in analysis.Findings)
         {
             terminal.Output.WriteLine();
+            string head = $"{finding.Id} {Lower(finding.Severity)} [{finding.Rule}] ";
             terminal.Write(
-                $"{finding.Id} {Lower(finding.Severity)} [{finding.Rule}] ",
+                head,
                 finding.Severity switch { Severity.Error => Tone.Bad, Severity.Warning => Tone.Busy, _ => Tone.Faint });
-            terminal.WriteLine(finding.Title, Tone.Strong);
+            terminal.WriteWrapped(finding.Title, Tone.Strong, head.Length);
             foreach ((string label, IEnumerable<string> lines) in PartsOf(finding))
             {
                 foreach ((int index, string line) in lines.Where(line => line.Length > 0).Index())
                 {
                     terminal.Write($"  {(index == 0 ? label : "")}".PadRight(LabelWidth), Tone.Faint);
-                    terminal.WriteLine(line, Tone.Plain);
+                    if (label == "command")
+                    {
+                        terminal.WriteLine(line, Tone.Plain);
+                    }
+                    else
+                    {
+                        terminal.WriteWrapped(line, Tone.Plain, LabelWidth);
+                    }
                 }
             }
         }

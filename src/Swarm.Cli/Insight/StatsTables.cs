@@ -25,10 +25,10 @@ internal static class StatsTables
         steps,
         new("activity", "Activity", one => Cell.Of(one.Name)),
         new("agent", "Agent", one => Cell.Of(one.Agent)),
-        new("waitMicros", "Wait", one => Span(one.WaitMicros), true),
+        new("waitMicros", "Waited", one => Span(one.WaitMicros), true),
         new("retryMicros", "Retries", one => Span(one.RetryMicros), true),
         new("stagingMicros", "Staging", one => Span(one.StagingMicros), true),
-        new("runMicros", "Run", one => Span(one.RunMicros), true));
+        new("runMicros", "Ran", one => Span(one.RunMicros), true));
 
     internal static Grid Resources(IEnumerable<ResourceUse> uses) => Grid.Of<ResourceUse>(
         uses,

@@ -63,7 +63,16 @@ internal sealed class TableOutput(Terminal terminal) : IOutput
                 WriteTitle(lines.Title);
                 foreach (string line in lines.Text)
                 {
-                    terminal.WriteLine($"  {line}", lines.Tone);
+                    // Failures and warnings are sentences; plain lines are paths, commands and source.
+                    terminal.Write("  ", Tone.Plain);
+                    if (lines.Tone == Tone.Plain)
+                    {
+                        terminal.WriteLine(line, lines.Tone);
+                    }
+                    else
+                    {
+                        terminal.WriteWrapped(line, lines.Tone, indent: 2);
+                    }
                 }
 
                 break;
@@ -91,9 +100,14 @@ internal sealed class TableOutput(Terminal terminal) : IOutput
             terminal.Output.WriteLine();
         }
 
-        foreach ((int index, (string text, Tone tone)) in layout.Notes.Index())
+        if (layout.Notes.Any())
         {
-            terminal.WriteLine(index == 0 ? $"\n{text}" : text, tone);
+            terminal.Output.WriteLine();
+        }
+
+        foreach ((string text, Tone tone) in layout.Notes)
+        {
+            terminal.WriteWrapped(text, tone);
         }
     }
 }

@@ -116,6 +116,18 @@ internal sealed class Terminal
         Output.WriteLine();
     }
 
+    /// <summary>
+    /// Writes the rest of a line, which a terminal gets broken at spaces. A suggested command stays one line, so that
+    /// it can be copied.
+    /// </summary>
+    /// <param name="text">The text.</param>
+    /// <param name="tone">Its tone.</param>
+    /// <param name="indent">The column at which it begins.</param>
+    internal void WriteWrapped(string text, Tone tone, int indent = 0) => WriteLine(
+        !IsInteractive || text.Contains("swarm ", StringComparison.Ordinal) ? text
+            : string.Join("\n".PadRight(indent + 1), TextWidth.Wrap(text, Console.Profile.Width - indent)),
+        tone);
+
     private static int CodeOf(Tone tone) => tone switch
     {
         Tone.Good => 32,

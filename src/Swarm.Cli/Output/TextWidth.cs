@@ -15,6 +15,24 @@ internal static class TextWidth
     /// <summary>Cuts the middle out of a name that is too wide, because like names differ at either end.</summary>
     internal static string CutMiddle(string text, int width) => Cut(text, width, width / 2);
 
+    /// <summary>Breaks a text at spaces. A word that is too wide stays whole.</summary>
+    internal static IEnumerable<string> Wrap(string text, int width)
+    {
+        string? line = null;
+        foreach (string word in text.Split(' '))
+        {
+            if (!string.IsNullOrWhiteSpace(line) && Of(line) + 1 + Of(word) > width && Of(word) <= width)
+            {
+                yield return line;
+                line = null;
+            }
+
+            line = line is null ? word : $"{line} {word}";
+        }
+
+        yield return line ?? "";
+    }
+
     private static string Cut(string text, int width, int endWidth)
     {
         if (Of(text) <= width)

@@ -46,6 +46,10 @@ public sealed class CampaignView
 
     public CampaignStatistics Statistics => field ??= CampaignStatistics.Of(Trace, Baselines);
 
+    public IReadOnlyList<BoxPlot> RunTimes => field ??= BoxPlot.Of(Trace);
+
+    public StepColors Colors => field ??= new StepColors(Trace);
+
     public IReadOnlyList<DataFlow> Flows => field ??= DataFlow.Of(Trace);
 
     /// <summary>The Gantt chart of the whole campaign.</summary>

@@ -12,6 +12,10 @@ public sealed record FileCopies(IReadOnlyDictionary<Digest, string[]> Holders, I
     /// <summary>Whether the files are intermediate, so that Swarm removes them on purpose.</summary>
     public bool AreIntermediate { get; init; }
 
+    /// <summary>The files that were located, by the index of the activity that made them.</summary>
+    internal IReadOnlyDictionary<int, IReadOnlyList<OutputFile>> Files { get; init; } =
+        new Dictionary<int, IReadOnlyList<OutputFile>>();
+
     /// <summary>Whether it is known that no running agent holds a file.</summary>
     public bool IsGone(OutputFile file) => !file.IsDirectory && Holders.GetValueOrDefault(file.Digest) is [];
 

@@ -15,7 +15,7 @@ internal static class CopyReader
         SwarmClient client, string campaign, IEnumerable<(int Index, string Name)> activities, TimeProvider time,
         CancellationToken cancellationToken)
     {
-        ConcurrentBag<DataPlaces> found = [];
+        ConcurrentDictionary<int, DataPlaces> found = [];
         ConcurrentBag<string> problems = [];
         Fetched<bool> all = await Fetched.OfAsync(
             async limit =>
@@ -27,13 +27,17 @@ internal static class CopyReader
             time,
             cancellationToken);
         string[] late = all.Error is { } error ? [$"Some files could not be located. {error}"] : [];
-        return FileCopies.Of(found) with { Problems = [.. late, .. problems.Order(StringComparer.Ordinal)] };
+        return FileCopies.Of([.. found.Values]) with
+        {
+            Problems = [.. late, .. problems.Order(StringComparer.Ordinal)],
+            Files = found.ToDictionary(one => one.Key, one => one.Value.Files),
+        };
 
         async ValueTask LocateAsync((int Index, string Name) activity, CancellationToken token)
         {
             try
             {
-                found.Add(await client.LocateAsync($"{campaign}/@{activity.Index}", token));
+                found[activity.Index] = await client.LocateAsync($"{campaign}/@{activity.Index}", token);
             }
             catch (SwarmException failure)
             {

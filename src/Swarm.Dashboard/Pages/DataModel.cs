@@ -5,7 +5,7 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Dashboard.Pages;
 
-/// <summary>A campaign with the first files that its final activities produced, and their copies.</summary>
+/// <summary>A campaign with its first results and their copies.</summary>
 public sealed record DataModel(CampaignView View, IReadOnlyList<PublishedFile> Results, FileCopies Copies)
 {
     internal static async Task<DataModel> ReadAsync(
@@ -16,17 +16,24 @@ public sealed record DataModel(CampaignView View, IReadOnlyList<PublishedFile> R
             (await client.ShowCampaignAsync(id, new Sdk.Views.ActivityPage(Limit: 1), cancellationToken)).Published;
         HashSet<string> shown = [.. results.Take(FileList.MaxFiles).Select(result => result.Activity)];
 
-        // An activity whose long manifest is lost has no files among the results.
-        if (view.Trace.HasMessages && results.Count < FileList.MaxFiles)
-        {
-            shown.UnionWith(await client
-                .ListActivitiesAsync(id, new ActivityFilter { Outputs = OutputScope.Final }, cancellationToken)
-                .Select(activity => activity.Name).Take(FileList.MaxFiles).ToListAsync(cancellationToken));
-        }
+        // The report lacks the results of activities that have dependants, and those whose long manifest is lost.
+        List<ActivitySummary> others = !view.Trace.HasMessages || results.Count >= FileList.MaxFiles ? [] : await client
+            .ListActivitiesAsync(id, new ActivityFilter { Outputs = OutputScope.Final }, cancellationToken)
+            .Where(activity => !shown.Contains(activity.Name)).Take(FileList.MaxFiles).ToListAsync(cancellationToken);
+        shown.UnionWith(others.Select(activity => activity.Name));
 
         IEnumerable<(int, string)> activities =
             view.Trace.Activities.Where(one => shown.Contains(one.Name)).Select(one => (one.Index, one.Name));
         FileCopies copies = await CopyReader.ReadAsync(client, id, activities, time, cancellationToken);
-        return new DataModel(view, results, copies);
+        return new DataModel(view, [.. results, .. others.SelectMany(one => ResultsOf(one, copies))], copies);
+    }
+
+    private static IEnumerable<PublishedFile> ResultsOf(ActivitySummary activity, FileCopies copies)
+    {
+        IReadOnlyList<OutputFile> files = copies.Files.GetValueOrDefault(activity.Index, []);
+        HashSet<string> paths =
+            [.. activity.Layout.Place(activity.Name, [.. files.Select(file => file.Path)]).Select(one => one.Output)];
+        return files.Where(file => paths.Contains(file.Path))
+            .Select(file => new PublishedFile(activity.Name, activity.Agent, "", "", file));
     }
 }

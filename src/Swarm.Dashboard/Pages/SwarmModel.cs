@@ -20,14 +20,14 @@ public sealed record SwarmModel(AgentStatus Status, AgentRoster Roster, OverlayR
     private static async Task<AgentRoster> ReadRosterAsync(SwarmClient client, CancellationToken cancellationToken)
     {
         AgentRoster roster = await client.AgentsAsync(all: true, cancellationToken);
-        return roster with { Agents = [.. roster.Agents.Where(IsShown)] };
+        return roster with { Agents = [.. roster.Agents.Where(agent => IsShown(agent.State, agent.Silent))] };
     }
 
     // A lost agent needs attention for longer than the ten minutes for which an agent lists those that have gone.
-    internal static bool IsShown(AgentEntry agent) => agent.State switch
+    internal static bool IsShown(string state, TimeSpan silent) => state switch
     {
-        "lost" => agent.Silent <= TimeSpan.FromDays(1),
-        "left" or "evicted" or "joining" => agent.Silent <= TimeSpan.FromMinutes(10),
+        "lost" => silent <= TimeSpan.FromDays(1),
+        "left" or "evicted" or "joining" => silent <= TimeSpan.FromMinutes(10),
         _ => true,
     };
 }

@@ -59,7 +59,8 @@ public sealed class NarrowTerminalTests
             Show(PlanReports.Candidates([new("hpc", reason, default, 0, default, default, default, default)]));
 
         Assert.EndsWith("…", lines[1], StringComparison.Ordinal);
-        Assert.Equal($"hpc: {reason}", lines[^1]);
+        Assert.Equal($"hpc: {reason}", string.Join(' ', lines[3..]));
+        Assert.All(lines, line => Assert.InRange(line.Length, 0, 80));
     }
 
     [Fact]

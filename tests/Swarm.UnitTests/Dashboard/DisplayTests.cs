@@ -52,6 +52,23 @@ public sealed class DisplayTests
             "000000111111", string.Concat(chart.Rows[0].Bars.Select(bar => chart.Colors.Of(bar.Span.Activity))));
     }
 
+    [Fact]
+    public void A_box_plot_has_the_quartiles_of_a_step()
+    {
+        CampaignTrace trace = Of(Enumerable.Range(0, 8).Select(i => ($"a-{i}", Array.Empty<int>())))
+            .With(Enumerable.Range(0, 8).SelectMany(i => Run(i, "x", 0, 8 - i)));
+
+        Assert.Equal([new("a-*", 8, Second, 2 * Second, 4 * Second, 6 * Second, 8 * Second)], BoxPlot.Of(trace));
+    }
+
+    [Theory]
+    [InlineData("lost", 11, true)]
+    [InlineData("lost", 1500, false)]
+    [InlineData("left", 11, false)]
+    [InlineData("barred", 1500, true)]
+    public void A_lost_agent_stays_on_the_page_for_a_day(string state, int minutes, bool isShown) => Assert.Equal(
+        isShown, SwarmModel.IsShown(state, TimeSpan.FromMinutes(minutes)));
+
     [Theory]
     [InlineData("echo 'one'\nexit 1", "set -euo pipefail; echo 'one'\nexit 1\n")]
     [InlineData("grep 'a b' x", "grep", "a b", "x")]

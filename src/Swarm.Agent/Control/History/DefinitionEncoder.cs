@@ -11,7 +11,17 @@ internal static class DefinitionEncoder
     private const int MaxCommandLength = 2000;
     private const int MaxEnvironmentLength = 300;
 
-    private static readonly string[] s_environmentOptions = ["conda", "module", CommonOptions.Container];
+    // The Python plugins have options of their own for environments that exist already.
+    private static readonly Dictionary<string, string> s_environmentKinds = new(StringComparer.Ordinal)
+    {
+        [EnvironmentOptions.CondaPackages] = "conda",
+        [EnvironmentOptions.CondaFile] = "conda",
+        ["conda"] = "conda",
+        [EnvironmentOptions.Modules] = "module",
+        ["module"] = "module",
+        [EnvironmentOptions.Image] = "container",
+        [CommonOptions.Container] = "container",
+    };
 
     internal static V1.CampaignDefinition Of(CampaignGraph graph)
     {
@@ -28,18 +38,18 @@ internal static class DefinitionEncoder
                 Name = step.Key,
                 Activity = first.Name,
                 Command = { Cut(command, MaxCommandLength) },
-                Environments =
-                {
-                    step.SelectMany(spec => spec.Options).Where(option => s_environmentOptions.Contains(option.Key))
-                        .Distinct().Take(MaxEnvironments).OrderBy(option => option.Key, StringComparer.Ordinal)
-                        .SelectMany(option =>
-                            Cut([$"{option.Key}={ExportRedactor.Text(option.Value)}"], MaxEnvironmentLength)),
-                },
+                Environments = { EnvironmentsOf(step) },
             });
         }
 
         return definition;
     }
+
+    private static IEnumerable<string> EnvironmentsOf(IEnumerable<ActivitySpec> step) => step
+        .SelectMany(spec => spec.Options).Where(option => s_environmentKinds.ContainsKey(option.Key))
+        .Distinct().Take(MaxEnvironments)
+        .Select(option => $"{s_environmentKinds[option.Key]}={ExportRedactor.Text(option.Value)}")
+        .Select(text => Printable.Of(text, MaxEnvironmentLength)).Order(StringComparer.Ordinal);
 
     private static IEnumerable<string> Cut(IEnumerable<string> words, int room)
     {
