@@ -27,8 +27,8 @@ internal static class PlanReports
             [
                 columns[0],
                 .. columns[1..].Select(column => column with { Title = "" }),
-                new("forecast", "forecast", a => Cell.Of(ForecastOf(a))),
-                new("reason", "reason", a => Cell.Of(a.ForecastReason)),
+                new("forecast", "forecast", a => Cell.Of(ForecastOf(a)), Rank: Rank.High),
+                new("reason", "reason", a => Cell.Of(a.ForecastReason), Rank: Rank.High),
             ];
         }
 

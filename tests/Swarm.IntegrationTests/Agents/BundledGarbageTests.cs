@@ -20,9 +20,8 @@ public sealed class BundledGarbageTests
     [RequiresTool("nats-server")]
     public async Task A_file_leaves_the_broker_when_no_campaign_or_submission_needs_it()
     {
-        await using LiveSwarm swarm = await LiveSwarm.StartAsync(s_purgeable, "alpha");
-        swarm.Configure = options => options with { Pool = options.Pool with { Retention = null } };
-        (LiveAgent alpha, LiveAgent beta) = (swarm["alpha"], await swarm.AddAsync("beta"));
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync(s_purgeable, "alpha", "beta");
+        (LiveAgent alpha, LiveAgent beta) = (swarm["alpha"], swarm["beta"]);
         JetStreamEventLog log = alpha.Get<JetStreamEventLog>();
         long empty = await SizeOfAsync(log);
         Assert.False(await OfferAsync(beta, "first"));

@@ -94,12 +94,15 @@ internal sealed class BrokerGarbage(AgentOptions options, JetStreamEventLog log,
             admin.PurgeSubjectAsync(log.Subjects.BlobStream, subject, CancellationToken.None);
     }
 
-    // An external broker is to let only the agents with a retention purge.
+    // The host of the broker, the leader of its replicas, or for an external one the first member that is no pilot.
     private async Task<bool> IsInChargeAsync(CancellationToken cancellationToken)
     {
         bool isChosen = hosting.Replica is { IsOpen: true }
             ? (await log.DescribeAsync(cancellationToken))?.Leader == options.Name
-            : hosting.Standalone is not null || options.Pool.Retention is not null;
+            : hosting.Standalone is not null || await reader.QueryAsync(
+                (core, _) =>
+                    core.Queries.View.Members.FirstOrDefault(one => one.Capabilities.EndsMicros == 0)?.Key == core.Self,
+                cancellationToken);
         return isChosen && await log.AllowsPurgeAsync(cancellationToken);
     }
 
