@@ -206,6 +206,7 @@ internal static class AgentComponents
         .AddSingleton<UploadReplicator>()
         .AddSingleton<SettingCheck>()
         .AddSingleton<SubmissionHandler>()
+        .AddSingleton<ResumePlanner>()
         .AddSingleton<CampaignRequestHandler>()
         .AddSingleton<ActivityRequestHandler>()
         .AddSingleton<ActivityListing>()

@@ -16,6 +16,7 @@ public sealed class ResumeForecaster
     private readonly CampaignRecord _campaign;
     private readonly List<CampaignRecord> _earlier = [];
     private readonly ReuseForecast[] _forecasts;
+    private readonly List<(int Index, AgentId Producer, ReuseCandidate Candidate)> _unchecked = [];
 
     /// <summary>Begins the forecast of a campaign that was not submitted.</summary>
     public ResumeForecaster(CampaignGraph graph, CampaignOwner owner)
@@ -27,6 +28,12 @@ public sealed class ResumeForecaster
         _campaign.Reuse.Resumes = graph.Settings.ResumeFrom;
         _forecasts = new ReuseForecast[graph.Activities.Count];
     }
+
+    /// <summary>The activities whose outside inputs were compared, each with what changed or else null.</summary>
+    public IReadOnlyDictionary<int, string?> Checked { get; init; } = new Dictionary<int, string?>();
+
+    /// <summary>The other activities so far whose earlier results depend on outside inputs.</summary>
+    public IReadOnlyList<(int Index, AgentId Producer, ReuseCandidate Candidate)> Unchecked => _unchecked;
 
     /// <summary>Reads the campaigns that it resumes. A repeated call continues where the last one ended.</summary>
     /// <returns>How many there are.</returns>
@@ -77,6 +84,17 @@ public sealed class ResumeForecaster
             return (ReuseForecast.Runs, _campaign.RerunReason(index));
         }
 
+        if (Checked.GetValueOrDefault(index) is { } change)
+        {
+            return (ReuseForecast.Runs, change);
+        }
+
+        bool isUnchecked = spec.Inputs.Any(Provenance.IsOutside) && !Checked.ContainsKey(index);
+        if (isUnchecked)
+        {
+            _unchecked.Add((index, check.Origin.Producer, check.Candidate));
+        }
+
         _campaign.Reuse.Adopt(index, check);
         _campaign.Activities[index].Outputs = check.Candidate.Outputs;
         foreach (int parent in _campaign.Graph.Parents(index))
@@ -88,7 +106,7 @@ public sealed class ResumeForecaster
             }
         }
 
-        return (ReuseForecast.Reused, spec.Inputs.Any(Provenance.IsOutside) ? "unless an outside input changed" : "");
+        return (ReuseForecast.Reused, isUnchecked ? "unless an outside input changed" : "");
     }
 
     private void AssumeReused(int index)

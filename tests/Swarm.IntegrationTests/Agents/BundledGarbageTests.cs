@@ -43,8 +43,10 @@ public sealed class BundledGarbageTests
         V1.CollectGarbageReply dry = await alpha.Client.CollectGarbageAsync(new() { DryRun = true });
         Assert.True(await HasAsync(log));
         Assert.Equal(dry, await alpha.Client.CollectGarbageAsync(new()));
-        Assert.Equal(2 * s_reads.Length, dry.Agents.Single(agent => agent.Name == "alpha").Bytes);
+        Assert.True(await log.AllowsPurgeAsync(CancellationToken.None));
         Assert.False(await HasAsync(log));
+        Assert.Null(alpha.Store.SizeOf(s_digest));
+        Assert.Equal(2 * s_reads.Length, dry.Agents.Single(agent => agent.Name == "alpha").Bytes);
         Assert.InRange(await SizeOfAsync(log) - empty, 0, 0.2 * s_reads.Length);
         Assert.Empty(await log.Leases.ListAsync(CancellationToken.None));
         Assert.False(await OfferAsync(beta, "fourth"));

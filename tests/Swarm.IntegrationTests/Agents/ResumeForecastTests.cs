@@ -40,6 +40,35 @@ public sealed class ResumeForecastTests
             Enumerable.Range(0, plan.Activities.Count).Select(index => ended.Activity(index).IsReused));
     }
 
+    [RequiresTool("nats-server")]
+    public async Task A_plan_finds_the_changed_file_among_those_that_are_read_in_place()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
+        string folder = swarm["alpha"].Options.Fabric.Root;
+        Campaign campaign = new Campaign("in-place").Resume();
+        foreach (string sample in (string[])["a", "b"])
+        {
+            await File.WriteAllTextAsync($"{folder}/{sample}.fq", "old");
+            Activity copy = campaign.Bash(sample, "cat *.fq > x").Reads($"file://{folder}/{sample}.fq").Writes("x");
+            campaign.Bash($"count-{sample}", "wc x").Reads(copy.Output);
+        }
+
+        using CampaignRun first = await campaign.DispatchAsync(client);
+        Assert.True((await first.Completion).Succeeded);
+        await File.WriteAllTextAsync($"{folder}/b.fq", "newer");
+        CampaignPlan plan = await client.PlanAsync(campaign);
+
+        Assert.Equal(
+            [
+                "a Reused ",
+                "b Runs the input 'b.fq' changed",
+                "count-a Reused ",
+                "count-b Depends it runs if the result of 'b' changes",
+            ],
+            plan.Activities.Select(one => $"{one.Name} {one.Forecast} {one.ForecastReason}"));
+    }
+
     private static Campaign Pipeline(string comment, string check)
     {
         Campaign campaign = new("forecast");

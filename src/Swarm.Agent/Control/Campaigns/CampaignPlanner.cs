@@ -18,7 +18,12 @@ internal static class CampaignPlanner
     private const int MaxPricesAtOnce = 1_000;
 
     internal static async Task<V1.PlanReply> MakeAsync(
-        CampaignGraph graph, CampaignOwner owner, AgentId self, ICoreReader reader, CancellationToken cancellationToken)
+        CampaignGraph graph,
+        CampaignOwner owner,
+        AgentId self,
+        ICoreReader reader,
+        ResumePlanner resume,
+        CancellationToken cancellationToken)
     {
         V1.PlanReply reply = new();
         int members = await reader.QueryAsync(
@@ -29,22 +34,20 @@ internal static class CampaignPlanner
                 return core.Queries.View.Members.Count;
             },
             cancellationToken);
-        ResumeForecaster? resume = await ForecasterOfAsync(graph, owner, reader, cancellationToken);
         reply.ResumedFrom = graph.Settings.ResumeFrom?.Text ?? "";
         int[] waves = Waves(graph);
-        foreach (int[] batch in Batches(waves, members))
+        int[][] batches = [.. Batches(waves, members)];
+        Dictionary<int, (ReuseForecast Forecast, string Reason)> forecasts =
+            await resume.ForecastAsync(graph, [.. batches.SelectMany(batch => batch)], owner, cancellationToken);
+        foreach (int[] batch in batches)
         {
             IReadOnlyList<CandidateSnapshot>[] candidates = await reader.QueryAsync(
                 (core, now) =>
                     batch.Select(index => core.Queries.EstimateCandidates(graph, index, owner, self, now)).ToArray(),
                 cancellationToken);
-            (ReuseForecast, string)[] forecasts = resume is null
-                ? [.. batch.Select(_ => (ReuseForecast.None, ""))]
-                : await reader.QueryAsync(
-                    (core, _) => batch.Select(index => resume.Next(core.Queries, index)).ToArray(), cancellationToken);
-            foreach ((int index, IReadOnlyList<CandidateSnapshot> able, (ReuseForecast forecast, string reason))
-                in batch.Zip(candidates, forecasts))
+            foreach ((int index, IReadOnlyList<CandidateSnapshot> able) in batch.Zip(candidates))
             {
+                (ReuseForecast forecast, string reason) = forecasts.GetValueOrDefault(index, (ReuseForecast.None, ""));
                 V1.PlannedActivity planned = new()
                 {
                     Name = graph.Activities[index].Name,
@@ -68,25 +71,6 @@ internal static class CampaignPlanner
             .OrderBy(index => waves[index])
             .Take(Math.Min(MaxPlanned, MaxPrices / Math.Max(1, members)))
             .Chunk(Math.Max(1, MaxPricesAtOnce / Math.Max(1, members)));
-
-    private static async Task<ResumeForecaster?> ForecasterOfAsync(
-        CampaignGraph graph, CampaignOwner owner, ICoreReader reader, CancellationToken cancellationToken)
-    {
-        if (graph.Settings.ResumeFrom is not { } earlier)
-        {
-            return null;
-        }
-
-        ResumeForecaster forecaster = new(graph, owner);
-        await reader.QueryAsync(
-            (core, _) =>
-            {
-                CampaignPreconditions.RequireResumable(earlier, owner, core.Queries);
-                return forecaster.ReadEarlier(core.Queries);
-            },
-            cancellationToken);
-        return forecaster;
-    }
 
     // An activity's wave is one more than the highest wave of its parents.
     private static int[] Waves(CampaignGraph graph)

@@ -13,7 +13,7 @@ namespace Swarm.Agent.Control.Campaigns;
 /// <summary>Handles control API requests about campaigns.</summary>
 internal sealed class CampaignRequestHandler(
     LocalAgentInfo facts, ICoreReader reader, CampaignWatch watch, OutputPageReader outputPages,
-    SubmissionHandler submissions, LostResultFinder losses)
+    SubmissionHandler submissions, LostResultFinder losses, ResumePlanner resume)
 {
     private const int DefaultPage = 1000;
     private const int DefaultList = 100;
@@ -27,7 +27,7 @@ internal sealed class CampaignRequestHandler(
     {
         CampaignDocument document = await submissions.ReadAsync(request, cancellationToken);
         return await CampaignPlanner.MakeAsync(
-            document.Graph, caller, facts.Agent, reader, cancellationToken);
+            document.Graph, caller, facts.Agent, reader, resume, cancellationToken);
     }
 
     internal Task<V1.ListCampaignsReply> ListAsync(

@@ -97,12 +97,23 @@ internal sealed class ReuseChecker(
             ? null : $"its program or environment on {agent} changed";
     }
 
-    private async Task<string?> FindChangedInputAsync(
+    private Task<string?> FindChangedInputAsync(
         Workspace workspace, ReuseCandidate candidate, TransferTracker transfers, CancellationToken cancellationToken)
     {
-        ActivitySpec spec = workspace.Order.Spec;
-        ActivityInput[] inputs = [.. spec.Inputs.Where(Provenance.IsOutside)];
         InputPlanner planner = fabric.PlannerFor(workspace, transfers);
+        return FindChangedInputAsync(workspace.Order.Spec, candidate, planner, digests, agent, cancellationToken);
+    }
+
+    /// <summary>Says which outside input differs from what an earlier run read; null if none does.</summary>
+    internal static async Task<string?> FindChangedInputAsync(
+        ActivitySpec spec,
+        ReuseCandidate candidate,
+        InputPlanner planner,
+        InputDigests digests,
+        AgentId agent,
+        CancellationToken cancellationToken)
+    {
+        ActivityInput[] inputs = [.. spec.Inputs.Where(Provenance.IsOutside)];
         List<IReadOnlyList<PlannedFile>> plans = [];
         foreach (ActivityInput input in inputs)
         {
