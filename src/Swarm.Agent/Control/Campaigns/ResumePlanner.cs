@@ -4,7 +4,7 @@ using Swarm.Agent.Staging;
 using Swarm.Agent.Staging.Inputs;
 using Swarm.Agent.Staging.Reuse;
 using Swarm.Agent.Staging.Transfers;
-using Swarm.Agent.Storage.Content;
+using Swarm.Agent.Storage;
 using Swarm.Agent.Storage.Workspaces;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
