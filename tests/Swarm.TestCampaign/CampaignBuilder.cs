@@ -40,6 +40,7 @@ internal sealed class CampaignBuilder(CampaignDescription description)
         {
             Input data = input.From == StepInput.Bundle ? new Input(input.Path) : OutputOf(input);
             data = (input == StepInput.TriggerFile ? Trigger.File : data).As($"in/{index}");
+            data = step.HasSurvivors ? MakeOptional(data) : data;
             return step.HasWritableInputs ? MakeWritable(data) : data;
         }
 
@@ -125,6 +126,16 @@ internal sealed class CampaignBuilder(CampaignDescription description)
             PutInOrder(activity);
         }
 
+        if (step.IsKeyed)
+        {
+            KeyByLine(activity);
+        }
+
+        if (step is { HasSurvivors: true, Body.Count: > 0 })
+        {
+            GatherSurvivors(activity);
+        }
+
         if (step.Tag is { } tag)
         {
             activity.On(tag == Step.Site ? $"site:{tag}" : $"tag:{tag}");
@@ -157,4 +168,10 @@ internal sealed class CampaignBuilder(CampaignDescription description)
     private static void KeepCopies(Activity activity, int count) => activity.Copies(count);
 
     private static Input MakeWritable(Input input) => input.Writable();
+
+    private static Input MakeOptional(Input input) => input.IfCompleted();
+
+    private static void KeyByLine(Activity activity) => activity.Keyed();
+
+    private static void GatherSurvivors(Activity activity) => activity.Survivors();
 }

@@ -45,6 +45,8 @@ internal static class HistoryText
             step.HasWritableInputs ? "writable inputs" : null,
             step.IsBatchJob ? "batch job" : null,
             step.IsInOrder ? "in order" : null,
+            step.IsKeyed ? "keyed" : null,
+            step.HasSurvivors ? "survivors" : null,
             step.Tag is null ? null : $"on tag:{step.Tag}",
             step.Hook is null ? null : $"on {step.Hook} of {step.HookOf ?? "the campaign"}",
             step.Command.Length == 0 ? null : $"`{step.Command.Replace(Scripts.Prelude, "").ReplaceLineEndings("; ")}`",

@@ -49,6 +49,12 @@ internal sealed record Step(string Name, StepKind Kind)
     /// <summary>Whether the results of a fan-out over lines sort like the lines.</summary>
     public bool IsInOrder { get; init; }
 
+    /// <summary>Whether a fan-out over lines names its items by their text.</summary>
+    public bool IsKeyed { get; init; }
+
+    /// <summary>Whether a script runs without the inputs, or a fan-out without the items, that fail.</summary>
+    public bool HasSurvivors { get; init; }
+
     /// <summary>The tag of the agents that may run it; null for all.</summary>
     public string? Tag { get; init; }
 

@@ -15,8 +15,12 @@ internal sealed class HistoryDraft(string tool)
 
     internal string Tool => tool;
 
-    /// <summary>The top-level steps that others can read.</summary>
-    internal IEnumerable<Step> Producers => Next.Steps.Where(step => step.Body.Count > 0 || IsWork(step));
+    /// <summary>
+    /// The top-level steps that others can read. Survivors have only their own reader, because the reference knows one
+    /// version of each result in a round.
+    /// </summary>
+    internal IEnumerable<Step> Producers =>
+        Next.Steps.Where(step => step is { Body.Count: > 0, HasSurvivors: false } || IsWork(step));
 
     /// <summary>The scripts that write outputs, also those in bodies.</summary>
     internal IEnumerable<Step> Scripts => Next.AllSteps.Where(step => step.Kind == StepKind.Bash && IsWork(step));

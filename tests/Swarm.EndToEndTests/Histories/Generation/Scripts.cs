@@ -27,6 +27,14 @@ internal static class Scripts
     internal static Step Before(Step step, string command) =>
         step with { Command = step.Command.Insert(Prelude.Length, $"{command}\n") };
 
+    /// <summary>The step, which fails while the round is broken. In a fan-out, about half of its items do.</summary>
+    internal static Step Failing(Step step) =>
+        Before(step, """if [ -e "$OUTSIDE/broken" ] && { [ -z "$ITEM" ] || ((seen % 2)); }; then exit 3; fi""");
+
+    /// <summary>A step that writes <c>table</c>, which no other step reads.</summary>
+    internal static Step Table(string name, IEnumerable<StepInput> reads) =>
+        Work(name, reads, "echo $salt $seen > table") with { Writes = ["table"] };
+
     /// <summary>An executable file that works like <see cref="Work"/>.</summary>
     internal static string Tool(int version) => $"#!/bin/bash\n{Prelude}echo version {version} $seen > out\n";
 }

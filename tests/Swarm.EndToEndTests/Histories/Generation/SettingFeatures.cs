@@ -18,8 +18,7 @@ internal static class SettingFeatures
 
     internal static IReadOnlyList<Feature> All { get; } =
     [
-        new("failing", (draft, part) => draft.ChangeOne(part, draft.Scripts, step => Scripts.Before(
-            step, """if [ -e "$OUTSIDE/broken" ] && { [ -z "$ITEM" ] || ((seen % 2)); }; then exit 3; fi"""))),
+        new("failing", (draft, part) => draft.ChangeOne(part, draft.Scripts, Scripts.Failing)),
         new("retries", (draft, part) => draft.ChangeOne(part, draft.Scripts, step => Scripts.Before(
             step with { Retries = step.Retries + 1 },
             $"""if mkdir "$OUTSIDE/{part.Name}-$seen"; then echo partial > out; exit 4; fi"""))),
@@ -50,7 +49,7 @@ internal static class SettingFeatures
             part.Shuffle(draft.Next.Steps.Where(HistoryDraft.IsWork), step => step.Name).Take(1),
             s_events)),
         new("block-hook", (draft, part) =>
-            Hooks(draft, part, draft.Next.Steps.Where(step => step.Body.Count > 0), s_events[..3])),
+            Hooks(draft, part, draft.Producers.Where(step => step.Body.Count > 0), s_events[..3])),
         Feature.Always("same-folder", (draft, _) => draft.Next = draft.Next with { SharesFolders = true }),
         Feature.Always("compiled", (draft, _) => draft.Next = draft.Next with { IsCompiled = true }) with
         {

@@ -57,6 +57,29 @@ internal static class ShapeFeatures
             draft.Add(Scripts.Work(
                 $"{part.Name}-merge", [new(part.Name)], "shopt -s nullglob; cat /dev/null in/0/*/out > out"));
         }),
+        Feature.Always("keyed", (draft, part) =>
+        {
+            FanOut(draft, part, StepKind.ForEachLine, "cat in/0 > out", Scripts.Work($"{part.Name}-a", []));
+            draft.Change(part.Name, step => step with { IsKeyed = true });
+        }),
+        Feature.Always("survivors", (draft, part) =>
+        {
+            Step[] parts =
+            [
+                .. Enumerable.Range(0, 2 + (part.Size / 2))
+                    .Select(i => Scripts.Work($"{part.Name}-{i}", i == 1 ? draft.PickInputs(part) : []))
+                    .Select((step, i) => i % 3 == 0 ? Scripts.Failing(step) : step),
+            ];
+            Step table = Scripts.Table(part.Name, parts.Select(step => new StepInput(step.Name)));
+            draft.Add([.. parts, table with { HasSurvivors = true }]);
+        }),
+        Feature.Always("item-survivors", (draft, part) =>
+        {
+            Step item = Scripts.Failing(Scripts.Work($"{part.Name}-a", []));
+            FanOut(draft, part, StepKind.ForEachLine, "cat in/0 > out", item);
+            draft.Change(part.Name, step => step with { HasSurvivors = true, IsInOrder = part.Roll("order", 2) == 0 });
+            draft.Add(Scripts.Table($"{part.Name}-table", [new(part.Name)]));
+        }),
         Feature.Always("each-file", (draft, part) => FanOut(
             draft, part, StepKind.ForEachFile, "mkdir out; for i in $(< in/0); do echo $i > out/$i.txt; done",
             Scripts.Work($"{part.Name}-a", [s_item, .. draft.PickInputs(part)]))),

@@ -82,16 +82,18 @@ internal sealed class ReferenceRound(Round round, ReuseRules rules, PlainFolders
         _read.UnionWith(reads.Select(input => Path.Join(input.From, input.Path.Split('/')[0])));
         Outcome[] producers = [.. read.Select(from => _outcomes[from])];
         Outcome[] after = [.. step.After.Select(scope.NameOf).Except(read).Select(other => _outcomes[other])];
-        if (!producers.Concat(after).All(other => other.IsCompleted))
+        if (!after.Concat(step.HasSurvivors ? [] : producers).All(other => other.IsCompleted))
         {
             return new Outcome(step, ActivityState.Skipped, Need.MustNot);
         }
 
-        FileTree inputs = FileTree.Merge(reads.Select((input, index) => DataOf(input).Under($"in/{index}")));
+        FileTree inputs = FileTree.Merge(reads.Index()
+            .Where(read => !step.HasSurvivors || _outcomes[read.Item.From].IsCompleted)
+            .Select(read => DataOf(read.Item).Under($"in/{read.Index}")));
         int version = step.Kind == StepKind.Run ? round.ToolVersion : 0;
         string key = string.Join('\0', step.Name, step.Command, version, scope.Item, inputs);
         Need need = rules.Decide(round.Verb, name, step, key, producers, after);
-        Outcome? known = round.Verb == Verb.Retry ? rules.CompletedBefore(name) : null;
+        Outcome? known = round.Verb == Verb.Retry && need == Need.MustNot ? rules.CompletedBefore(name) : null;
         known ??= need == Need.Must ? null : rules.Find(key);
         return (known ?? await ExecuteAsync(name, step, scope.Item, inputs) with { Key = key }) with
         {
@@ -147,6 +149,7 @@ internal sealed class ReferenceRound(Round round, ReuseRules rules, PlainFolders
 
         List<(string Folder, string Activity)> results = await RunBodiesAsync(name, block, source, scope);
         _read.UnionWith(results.Select(result => result.Activity));
+        results.RemoveAll(result => block.HasSurvivors && !_outcomes[result.Activity].IsCompleted);
         if (!results.All(result => _outcomes[result.Activity].IsCompleted))
         {
             return new Outcome(block, ActivityState.Skipped, Need.MustNot) { HasFailedBody = true };
@@ -175,8 +178,8 @@ internal sealed class ReferenceRound(Round round, ReuseRules rules, PlainFolders
             case StepKind.ForEachLine:
                 foreach ((int i, string line) in data.Entries[""].Split('\n').SkipLast(1).Index())
                 {
-                    string folder = block.IsInOrder ? $"{i + 1:D5}" : $"{i + 1}";
-                    results.Add((folder, await Run(block.Body, $"{i + 1}", line, null)));
+                    string key = block.IsKeyed ? line : $"{i + 1}";
+                    results.Add((block.IsInOrder ? $"{i + 1:D5}" : key, await Run(block.Body, key, line, null)));
                 }
 
                 break;

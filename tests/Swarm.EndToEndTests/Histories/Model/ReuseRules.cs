@@ -20,7 +20,9 @@ internal sealed class ReuseRules
 
     internal Need Decide(Verb verb, string name, Step step, string key, Outcome[] producers, Outcome[] after)
     {
-        if (verb == Verb.Retry && CompletedBefore(name) is not null)
+        // A retry that fills a gap changes the inputs of a completed activity.
+        bool readsSurvivors = step.HasSurvivors || producers.Any(other => other.Step.HasSurvivors);
+        if (verb == Verb.Retry && CompletedBefore(name) is { } before && (before.Key == key || !readsSurvivors))
         {
             return Need.MustNot;
         }
