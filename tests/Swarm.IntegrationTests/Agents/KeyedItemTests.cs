@@ -22,7 +22,8 @@ public sealed class KeyedItemTests
         string digest = Digest.Of("c/d"u8).ToString()[..8];
         Assert.Equal(
             [("each.say.a", false), ("each.say.b", true), ($"each.say.c_d-{digest}", true)],
-            longer.Graph.Activities.Index().Skip(3).Select(one => (one.Item.Name, longer.Activity(one.Index).IsReused)));
+            longer.Graph.Activities.Index().Skip(3)
+                .Select(one => (one.Item.Name, longer.Activity(one.Index).IsReused)));
         Assert.Equal("b 1\n", swarm["alpha"].Read($"campaigns/{longer.Graph.Id}/each/b/said"));
         Assert.Contains("lines 1 and 3 have the same key 'a'", repeated.RootCauseMessage, StringComparison.Ordinal);
         Assert.Contains("line 2 has no key", empty.RootCauseMessage, StringComparison.Ordinal);
@@ -32,7 +33,8 @@ public sealed class KeyedItemTests
     public async Task A_pattern_selects_files_by_name_or_by_path()
     {
         Campaign campaign = new("patterns");
-        Activity make = campaign.Bash("make", "mkdir -p d/sub; touch d/a.fq d/b.txt d/sub/c.fq d/sub/e.txt").Writes("d");
+        Activity make = campaign.Bash("make", "mkdir -p d/sub; touch d/a.fq d/b.txt d/sub/c.fq d/sub/e.txt")
+            .Writes("d");
         campaign.ForEachFile("name", make.Output["d"], "*.fq", (body, file) => body.Bash("say", $"echo {file.Name}"));
         campaign.ForEachFile("path", make.Output["d"], "s*/*.txt", (body, file) => body.Bash("say", $"cat {file}"));
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");

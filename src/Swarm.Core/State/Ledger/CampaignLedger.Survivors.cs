@@ -24,7 +24,7 @@ internal sealed partial class CampaignLedger
         }
     }
 
-    // The count is only a hint here: an entry may end a parent between two recounts of the child, and so count it twice.
+    // The count is only a hint: if the child was recounted since its parent ended, that parent is subtracted twice.
     private static void OnParentEnded(CampaignRecord campaign, int child, ApplyResult applied)
     {
         if (campaign.Activities[child].State == ActivityState.Created && --campaign.Activities[child].OpenParents <= 0)
