@@ -24,6 +24,7 @@ public sealed class ResultsTreeTests
 
         CampaignRun first = await Build("bam", [Odd, "gone"]).DispatchAsync(client);
         ResultDownload download = new(client, folder.Below("out"), warnings.AddRange);
+        Directory.CreateDirectory(folder.Below("out", "gone", "bam"));
         using (CancellationTokenSource stop = new())
         {
             Task following = download.FollowAsync(first.Id, stop.Token);
