@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Globalization;
+using System.Numerics;
 
 namespace Swarm.Sdk.Authoring;
 
@@ -12,8 +13,8 @@ internal static class ParameterTypes
     {
         [typeof(string)] = new("TEXT", "text", text => text),
         [typeof(bool)] = new("", "true or false", text => FlagOf(text)),
-        [typeof(int)] = new("N", "a whole number", text => int.TryParse(text, s_invariant, out int n) ? n : null),
-        [typeof(long)] = new("N", "a whole number", text => long.TryParse(text, s_invariant, out long n) ? n : null),
+        [typeof(int)] = new("N", "a whole number", text => WholeOf<int>(text)),
+        [typeof(long)] = new("N", "a whole number", text => WholeOf<long>(text)),
         [typeof(double)] = new("NUMBER", "a number such as 0.5", text => NumberOf(text)),
         [typeof(TimeSpan)] = new("TIME", $"a time such as {DurationParser.Forms}", text => DurationParser.Read(text)),
         [typeof(UserFile)] = new("PATH", "a path", text => text.Length == 0 ? null : new UserFile(text)),
@@ -41,6 +42,10 @@ internal static class ParameterTypes
         IEnumerable items => ShellWords.Join(items.Cast<object?>().Select(TextOf)),
         _ => $"{value}",
     };
+
+    // Programs that write such files spell whole numbers as 30.0 or 1e6 too.
+    private static T? WholeOf<T>(string text)
+        where T : struct, INumberBase<T> => T.TryParse(text, NumberStyles.Float, s_invariant, out T n) ? n : null;
 
     // Without this style, "0,5" would be five.
     private static double? NumberOf(string text) =>

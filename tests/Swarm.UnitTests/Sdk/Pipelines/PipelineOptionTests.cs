@@ -49,7 +49,7 @@ public sealed class PipelineOptionTests : IDisposable
 
     [Theory]
     [InlineData("p.yaml", "\uFEFFmin-qual: 30\r\nnames: [a, b c]\r\nunset:\r\n")]
-    [InlineData("p.json", "{\n\t\"min_qual\": 30,\n\t\"names\": [\"a\", \"b c\"]\n}")]
+    [InlineData("p.json", "{\n\t\"min_qual\": 30.0,\n\t\"names\": [\"a\", \"b c\"]\n}")]
     public void Parameters_come_from_YAML_or_JSON(string name, string text)
     {
         Campaign campaign = Start("x.cs", "--params", _folder.Write(name, text));
