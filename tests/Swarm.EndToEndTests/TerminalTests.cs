@@ -51,8 +51,8 @@ public sealed class TerminalTests(SoloSwarm solo, ITestOutputHelper output) : IC
         TestSwarm swarm = await solo.UseAsync();
         string id = await swarm.DispatchAsync(
             "solo",
-            "a-wide-campaign",
             [
+                "a-wide-campaign",
                 .. Enumerable.Range(0, 40).SelectMany(i => (string[])
                     ["--bash", $"haplotypecaller-NA12878_tumour_replicate{i}-chromosome{i}", swarm.WaitFor("called")]),
             ]);
