@@ -23,6 +23,7 @@ public sealed class DoctorTests
             ("bwrap", "note", "apt-get install bubblewrap"),
             ("podman", "note", "apt-get install podman"),
             ("activities by python", "note", "apt-get install python3"),
+            ("environments by registry", "note", "apt-get install skopeo"),
             ("batch system", "note", "sbatch is not on PATH; install Slurm's commands"),
             ("pilots", "bad", "set 'pilots.by' to a working batch system"),
             ("data by rsync-ssh", "note", "apt-get install openssh-client"),

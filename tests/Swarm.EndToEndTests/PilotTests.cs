@@ -34,6 +34,28 @@ public sealed class PilotTests(TestPrograms programs, SlurmFixture slurm, ITestO
         Assert.Equal("made\nmade\n", File.ReadAllText(swarm.Home.File("used.txt")));
     }
 
+    [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch", "/etc/profile.d/modules.sh")]
+    public async Task A_pilot_has_the_modules_and_secrets_of_its_agent()
+    {
+        await using TestSwarm swarm = TestSwarm.Empty(programs, output);
+        string modules = Directory.CreateDirectory(swarm.Home.File("modules")).FullName;
+        await File.WriteAllTextAsync($"{modules}/beam", "#%Module\nsetenv BEAM 7\n");
+        string secret = swarm.Home.File("fruit", "pear");
+        File.SetUnixFileMode(secret, UnixFileMode.UserRead);
+        await swarm.AddAsync("login", Login(
+            slurm.Cluster, "pilots.max=1", "pilots.idle=00:00:03", $"execution.modules.paths.0={modules}",
+            "execution.secrets.0.name=fruit", $"execution.secrets.0.file={secret}", "execution.secrets.0.owners.0=*"));
+
+        string id = await swarm.DispatchAsync(
+            "login", "environment", "--bash", "make", "[ $BEAM$FRUIT = 7pear ]",
+            "--with", "module=beam", "--with", "environment.secrets=FRUIT=fruit");
+
+        CampaignJson facts = await swarm.WaitForEndAsync(id, "login");
+        Assert.True(facts.State == "Completed", $"{facts.State}: {facts.RootCause}");
+        Assert.StartsWith("login-p", facts.AgentOf("make"), StringComparison.Ordinal);
+        await slurm.Cluster.HoldsAsync(async () => (await slurm.Cluster.JobsAsync()).Length == 0, "the pilot left");
+    }
+
     [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
     public async Task A_restarted_agent_recovers_its_pilots_and_a_stopped_one_cancels_them()
     {

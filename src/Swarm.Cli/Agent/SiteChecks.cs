@@ -30,7 +30,13 @@ internal sealed class SiteChecks(ResolvedAgentConfig config, CommandContext cont
             {
                 // A batch system that is installed but not responding gets a note.
                 bool isHealthy = report.IsUsable && (plugin is not IPilotHost || report.Findings.Count == 0);
-                string check = $"{(plugin is IPilotHost ? Batch : "activities by")} {plugin.Name}";
+                string kind = plugin switch
+                {
+                    IPilotHost => Batch,
+                    ProviderPlugin => "environments by",
+                    _ => "activities by",
+                };
+                string check = $"{kind} {plugin.Name}";
                 findings.Add(isHealthy ? DoctorFinding.Ok(check, what) : DoctorFinding.Note(check, what));
             }
         }

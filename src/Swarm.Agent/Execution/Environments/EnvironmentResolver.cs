@@ -1,6 +1,5 @@
 using System.Text;
 using Swarm.Agent.Execution.Processes;
-using Swarm.Agent.Platform;
 using Swarm.Agent.Staging;
 using Swarm.Agent.Staging.Inputs;
 using Swarm.Agent.Staging.Transfers;
