@@ -95,7 +95,14 @@ internal static class EnvironmentTools
             string.Join('\n', [what, .. lines.Select(line => Printable.Of(line, MaxLineLength))]));
     }
 
-    private static string? Find(string? program, ExecutionOptions options) =>
-        program is { Length: > 0 } && ProgramFinder.FindOwn(program, options) is var path && File.Exists(path)
-            ? path : null;
+    private static string? Find(string? program, ExecutionOptions options)
+    {
+        ProcessSpec tool = new()
+        {
+            FileName = program ?? "",
+            WorkingDirectory = "/",
+            Environment = RunEnvironment.Read(options, []),
+        };
+        return ProgramFinder.Find(tool) is { } path && File.Exists(path) ? path : null;
+    }
 }
