@@ -289,6 +289,7 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
         RunFigures figures = new(RunMicros: hangs ? limit : micros, KeepMicros: process.Agent.DiskMicros)
         {
             Usage = new ProgramUsage(0, Undeclared(order.Spec).PeakMemoryBytes, 0, 0),
+            Environment = order.Activity.Index % 7 == 5 ? "modules: tool/1" : "",
         };
         Digest content = VariesOutputs ? Digest.Of(BitConverter.GetBytes(Started)) : Name(order.Activity);
         ActivityOutcome outcome = hangs ? new ActivityOutcome.Failed(ErrorCode.TimedOut, "it ran too long", figures)

@@ -96,6 +96,7 @@ internal sealed class ScriptedLog
     private static RunFigures Figures(int seed) => new(11 + seed, 2_200 + seed, 330_000 + seed, 44_000 + seed)
     {
         Usage = new ProgramUsage(55_000 + seed, 6_600_000 + seed, 770 + seed, 8_800 + seed),
+        Environment = seed % 2 == 0 ? "" : $"modules: tool/{seed}",
     };
 
     private static ActivitySpec Step(string name, params string[] reads) => new()
