@@ -26,6 +26,12 @@ internal static class ProgramArguments
                     ? $"Did you mean '{meant}'?" : "Put the program's own options after the file."));
         }
 
+        // Such a program refuses what is not one of its parameters.
+        if (file is { Exists: true, Extension: ".cs" } && CampaignSources.DeclaresParameters(file.FullName))
+        {
+            return [];
+        }
+
         HashSet<Token> passed = new(parsed.GetResult(arguments)?.Tokens ?? [], ReferenceEqualityComparer.Instance);
         return
         [
