@@ -56,6 +56,11 @@ internal sealed partial class BashOutline
                 case '<' when Next == '<':
                     ReadRedirection(start);
                     break;
+                case '<' or '>' when Next == '(':
+                    // A process substitution is an argument, not a redirection.
+                    SkipNested(_script[_at++], depth + 1);
+                    Fill(start, Hidden);
+                    break;
                 case '\n':
                     SkipDocuments(depth);
                     break;

@@ -107,7 +107,7 @@ internal sealed partial class BashScript
     [GeneratedRegex(@"[|<>]|^\s*(fi|done|esac|\})\s*$")]
     private static partial Regex NotReplaced();
 
-    [GeneratedRegex(@"(^|;)\s*(then|else|elif|fi|do|done|esac|in|\})(?![^\s;&|<>])|;;|\)|^\s*[&|\0]|^[^\[]*\]\]")]
+    [GeneratedRegex(@"(^|[;&])\s*(then|else|elif|fi|do|done|esac|in|\})(?![^\s;&|<>])|;;|\)|^\s*[&|\0]|^[^\[]*\]\]")]
     private static partial Regex PartOfCompound();
 
     // Removing the trap is a command, which changes these.

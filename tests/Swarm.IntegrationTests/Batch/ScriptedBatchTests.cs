@@ -55,6 +55,19 @@ public sealed class ScriptedBatchTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
+    public async Task A_Bash_script_in_a_job_names_the_line_that_failed()
+    {
+        ActivitySpec script = Job("lsf", "") with
+        {
+            Arguments = ["set -euo pipefail; true\nfalse\ntrue"],
+            Options = new Dictionary<string, string> { ["shell"] = "/bin/bash" },
+        };
+
+        Assert.Equal("exit code 1 in line 2", (await _net.Add("alpha").Fail(Orders.Single(script))).Message);
+    }
+
+    [Fact]
     public async Task A_job_waits_for_the_background_process_that_writes_its_output()
     {
         TestSite site = _net.Add("alpha");

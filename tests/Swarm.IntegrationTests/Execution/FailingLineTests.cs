@@ -27,6 +27,7 @@ public sealed class FailingLineTests
     [InlineData("set +e\nsh -c 'exit 6'\nexit $?", "exit code 6")]
     [InlineData("trap 'echo own >&2' ERR\nfalse\ntrue", "exit code 1; stderr ends:\nown")]
     [InlineData("ulimit -c 0\nsh -c 'kill -SEGV $$'", "ended by signal 11 (SIGSEGV)")]
+    [InlineData("ulimit -c 0\nsh -c 'kill -SEGV $$' <(true)", "ended by signal 11 (SIGSEGV)")]
     [InlineData("ulimit -c 0\nfor i in 1; do :; done; sh -c 'kill -SEGV $$'", "ended by signal 11 (SIGSEGV)")]
     public async Task The_message_names_the_line_only_if_it_is_known(string script, string message)
     {
