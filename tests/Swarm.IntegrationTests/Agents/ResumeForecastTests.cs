@@ -30,7 +30,7 @@ public sealed class ResumeForecastTests
                 "reads-kept Reused ",
                 "reads-edited Depends it runs if the result of 'edited' changes",
                 "follows-edited Runs it runs after 'edited', which ran again",
-                "table Runs the output of 'broken', the list of missing activities changed",
+                "table Runs the output of 'broken' changed",
             ],
             plan.Activities.Select(one => $"{one.Name} {one.Forecast} {one.ForecastReason}"));
         using CampaignRun second = await edited.DispatchAsync(client);

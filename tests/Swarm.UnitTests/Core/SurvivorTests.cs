@@ -71,7 +71,7 @@ public sealed class SurvivorTests
 
     [Theory]
     [InlineData(false, "")]
-    [InlineData(true, "the output of 'bad', the list of missing activities changed")]
+    [InlineData(true, "the output of 'bad' changed")]
     public void A_resumed_reader_is_reused_only_with_the_same_gaps(bool isFixed, string reason)
     {
         CampaignRecord first = RunWithGap();

@@ -39,9 +39,11 @@ internal sealed class Fingerprint
             AddContent(campaign, index, input);
         }
 
-        if (MissingInputs.NamesFor(campaign, index) is { Count: > 0 } missing)
+        // A missing input has its own part already.
+        if (MissingInputs.NamesFor(campaign, index) is { Count: > 0 } missing
+            && missing.Except(spec.Dependencies(), StringComparer.Ordinal).ToArray() is [_, ..] items)
         {
-            Add("the list of missing activities", missing);
+            Add("the missing items of a block", items);
         }
     }
 
