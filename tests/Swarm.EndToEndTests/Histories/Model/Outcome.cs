@@ -11,6 +11,9 @@ internal sealed record Outcome(Step Step, ActivityState State, Need Need)
     /// <summary>Its command, item and inputs.</summary>
     internal string Key { get; init; } = "";
 
+    /// <summary>The items that a block of survivors lacks, which its reader is told.</summary>
+    internal string Missing { get; init; } = "";
+
     /// <summary>The lines that it writes if it runs.</summary>
     internal IReadOnlyList<Witness> Runs { get; init; } = [];
 

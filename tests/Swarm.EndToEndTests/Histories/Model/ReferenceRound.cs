@@ -91,7 +91,8 @@ internal sealed class ReferenceRound(Round round, ReuseRules rules, PlainFolders
             .Where(read => !step.HasSurvivors || _outcomes[read.Item.From].IsCompleted)
             .Select(read => DataOf(read.Item).Under($"in/{read.Index}")));
         int version = step.Kind == StepKind.Run ? round.ToolVersion : 0;
-        string key = string.Join('\0', step.Name, step.Command, version, scope.Item, inputs);
+        string missing = string.Concat(producers.Select(producer => producer.Missing));
+        string key = string.Join('\0', step.Name, step.Command, version, scope.Item, inputs, missing);
         Need need = rules.Decide(round.Verb, name, step, key, producers, after);
         Outcome? known = round.Verb == Verb.Retry && need == Need.MustNot ? rules.CompletedBefore(name) : null;
         known ??= need == Need.Must ? null : rules.Find(key);
@@ -149,7 +150,8 @@ internal sealed class ReferenceRound(Round round, ReuseRules rules, PlainFolders
 
         List<(string Folder, string Activity)> results = await RunBodiesAsync(name, block, source, scope);
         _read.UnionWith(results.Select(result => result.Activity));
-        results.RemoveAll(result => block.HasSurvivors && !_outcomes[result.Activity].IsCompleted);
+        string[] missing = [.. results.Select(result => result.Activity).Where(one => !_outcomes[one].IsCompleted)];
+        results.RemoveAll(result => block.HasSurvivors && missing.Contains(result.Activity));
         if (!results.All(result => _outcomes[result.Activity].IsCompleted))
         {
             return new Outcome(block, ActivityState.Skipped, Need.MustNot) { HasFailedBody = true };
@@ -161,6 +163,7 @@ internal sealed class ReferenceRound(Round round, ReuseRules rules, PlainFolders
         {
             Outputs = FileTree.Merge(results.Select(result => _outcomes[result.Activity].Outputs.Under(result.Folder))),
             MayRepeat = harmed.Count > 0,
+            Missing = string.Join(' ', missing),
         };
     }
 
