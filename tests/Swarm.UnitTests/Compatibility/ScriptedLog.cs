@@ -342,7 +342,7 @@ internal sealed class ScriptedLog
         Append("a", new LogEntry.CampaignRetried(graph.Id, []) { Requester = Ann });
         Assert.True(MissingInputs.IsMissing(campaign, 2, 6));
         TakeSnapshot();
-        Succeed(campaign, 6);
+        _log.Run(graph, 6, _b, new ActivityOutcome.Succeeded(Files(6), Figures(6) with { Environment = "bwa=0.7" }));
         TakeSnapshot();
     }
 
