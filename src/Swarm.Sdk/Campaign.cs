@@ -289,7 +289,7 @@ public sealed partial class Campaign
         (CampaignResume.Requested ?? frozen.Resumes) is { } earlier && !CampaignFreezer.IsFresh
             ? CampaignResume.ApplyAsync(frozen, earlier, client, cancellationToken) : Task.FromResult(frozen);
 
-    private async Task<IReadOnlyList<string>> SendAsync(
+    private static async Task<IReadOnlyList<string>> SendAsync(
         SwarmClient client, FrozenCampaign frozen, CancellationToken cancellationToken)
     {
         frozen = await WithResumeAsync(frozen, client, cancellationToken).ConfigureAwait(false);
