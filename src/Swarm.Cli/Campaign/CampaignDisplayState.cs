@@ -1,6 +1,5 @@
 using Swarm.Analysis.Statistics;
 using Swarm.Analysis.Traces;
-using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Views;
 

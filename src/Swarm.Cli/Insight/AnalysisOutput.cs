@@ -87,7 +87,7 @@ internal sealed class AnalysisOutput(CampaignTrace trace, CampaignAnalysis analy
     private static string Lower<T>(T value)
         where T : struct, Enum => value.ToString().ToLowerInvariant();
 
-    private static IEnumerable<string> CommandOf(Finding finding)
+    private static string[] CommandOf(Finding finding)
     {
         string[] lines = CommandText.Of(finding.Arguments).Split('\n');
         return lines.Length <= MaxCommandLines ? lines : [.. lines[..MaxCommandLines], "…"];

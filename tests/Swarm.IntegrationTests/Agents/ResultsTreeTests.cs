@@ -1,7 +1,6 @@
 using Swarm.IntegrationTests.Execution;
 using Swarm.Model;
 using Swarm.Sdk;
-using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Views;
 using Swarm.Sdk.Wire;
 using Xunit;

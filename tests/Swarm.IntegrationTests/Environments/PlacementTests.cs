@@ -4,7 +4,6 @@ using Swarm.Analysis.Provenance;
 using Swarm.Core.Queries;
 using Swarm.IntegrationTests.Agents;
 using Swarm.IntegrationTests.Staging;
-using Swarm.Model;
 using Swarm.Sdk;
 using Xunit;
 
