@@ -69,6 +69,23 @@ public sealed class ResumeForecastTests
             plan.Activities.Select(one => $"{one.Name} {one.Forecast} {one.ForecastReason}"));
     }
 
+    [RequiresTool("nats-server")]
+    public async Task A_forced_activity_is_not_taken_from_the_agent_s_cache()
+    {
+        Campaign campaign = new("forced");
+        campaign.Bash("stamp", "echo $SWARM_CAMPAIGN > x").Writes("x").Repeatable();
+        ActivitySpec stamp = (await campaign.FreezeAsync(CancellationToken.None)).Graph.Activities[0];
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+
+        foreach (string id in (string[])["first", "forced", "later"])
+        {
+            await swarm["alpha"].RunAsync(
+                CampaignGraph.Create(CampaignId.Parse(id), id, [stamp with { IsForced = id == "forced" }], []));
+        }
+
+        Assert.Equal("forced\n", swarm["alpha"].Read("campaigns/later/stamp/x"));
+    }
+
     private static Campaign Pipeline(string comment, string check)
     {
         Campaign campaign = new("forecast");

@@ -40,4 +40,23 @@ public sealed class SurvivorRunTests
             "check-a/row check-b/row check-c/row each/00001/row each/00002/row each/00003/row missing 0:\n",
             agent.Read($"campaigns/{run.Id}/table/table"));
     }
+
+    [RequiresTool("nats-server")]
+    public async Task A_program_and_a_map_do_not_get_the_arguments_that_name_a_missing_input()
+    {
+        Campaign campaign = new("arguments");
+        Activity[] checks =
+            [.. "abc".Select(s => campaign.Bash($"check-{s}", $"[ {s} != b ]; echo {s} > row").Writes("row"))];
+        string rows = string.Join(' ', checks.Select(check => check.Output["row"]).Survivors());
+        campaign.Shell("cat", $"cat {rows}").Stdout("all");
+        campaign.Map("sort", $"sort -r -o sorted{{n}} {rows}").ForEach("n", [1]).Writes("sorted1");
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
+
+        using CampaignRun run = await campaign.DispatchAsync(client);
+        await run.Completion;
+
+        Assert.Equal("a\nc\n", swarm["alpha"].Read($"campaigns/{run.Id}/cat/all"));
+        Assert.Equal("c\na\n", swarm["alpha"].Read($"campaigns/{run.Id}/sort/sorted1"));
+    }
 }

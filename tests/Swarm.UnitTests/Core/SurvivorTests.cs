@@ -3,6 +3,7 @@ using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.State.Ledger;
+using Swarm.Core.State.Sites;
 using Swarm.Model;
 using Swarm.Simulation;
 using Xunit;
@@ -124,6 +125,34 @@ public sealed class SurvivorTests
         IReadOnlyDictionary<string, string> variables = campaign.OrderOf(400, Attempt.First).Spec.Environment;
         Assert.Equal(samples.Take(256).Select(sample => sample.Name), variables["SWARM_MISSING"].Split(' '));
         Assert.Equal("400", variables["SWARM_MISSING_COUNT"]);
+    }
+
+    [Fact]
+    public void A_failure_hook_reads_the_survivors()
+    {
+        _log.Found("a");
+        ActivitySpec hook = s_samples[Table] with { Hook = new ActivityHook(HookEvent.Failure) };
+        CampaignRecord campaign = _log.Submit(CampaignOwner.Anonymous, null, [.. s_samples[..Table], hook]);
+
+        _log.Run(campaign.Graph, 0, s_failed);
+        Run(campaign, 2);
+
+        IReadOnlyDictionary<string, string> variables = campaign.OrderOf(Table, Attempt.First).Spec.Environment;
+        Assert.Equal(Queued, campaign.Activities[Table].State);
+        Assert.Equal(("bad", "failure"), (variables["SWARM_MISSING"], variables[ActivityHook.EventVariable]));
+    }
+
+    [Fact]
+    public void A_linked_site_gets_an_ordinary_activity_without_the_missing_input()
+    {
+        CampaignRecord campaign = RunWithGap();
+        Delegation delegation = new(CampaignId.Parse("lab-1"), "hpc", campaign.OrderOf(Table, Attempt.First));
+
+        CampaignGraph there = delegation.ToCampaign(
+            new Dictionary<int, ProvidedOutputs> { [0] = new(campaign.Activities[2].Outputs!, null) });
+
+        Assert.Equal([("good", false)], there.Activities[^1].Inputs.Select(input => (input.Name, input.IsIfCompleted)));
+        Assert.Equal("bad", there.Activities[^1].Environment["SWARM_MISSING"]);
     }
 
     [Fact]
