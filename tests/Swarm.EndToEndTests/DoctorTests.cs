@@ -11,7 +11,10 @@ public sealed class DoctorTests
     {
         await using TestHome home = new();
         await using ChildProgram doctor = home.Start(
-            ["agent", "doctor", "--port", "0", "--set", "pilots.by=slurm", "--output", "json"],
+            [
+                "agent", "doctor", "--port", "0", "--set", "pilots.by=slurm", "--output", "json",
+                "--set", $"broker.executable={home.File("no-broker")}",
+            ],
             new KeyValuePair<string, string?>("PATH", home.Folder));
         CommandResult result = await doctor.WaitAsync(TestHome.CommandTimeout);
         Dictionary<string, (string Verdict, string Finding)> checks = result.Json.GetProperty("checks").EnumerateArray()
@@ -34,6 +37,21 @@ public sealed class DoctorTests
             Assert.Contains(one.Remedy, checks[one.Check].Finding, StringComparison.Ordinal);
         });
         Assert.Equal(78, result.ExitCode);
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task The_broker_is_found_as_an_agent_finds_it()
+    {
+        await using TestHome home = new();
+        string path = File.Exists("/usr/sbin/nats-server") ? home.Folder : Environment.GetEnvironmentVariable("PATH")!;
+        await using ChildProgram doctor = home.Start(
+            ["agent", "doctor", "--port", "0", "--output", "json"], new KeyValuePair<string, string?>("PATH", path));
+
+        CommandResult result = await doctor.WaitAsync(TestHome.CommandTimeout);
+
+        Assert.NotEqual("bad", Text(
+            result.Json.GetProperty("checks").EnumerateArray().Single(check => Text(check, "check") == "nats-server"),
+            "verdict"));
     }
 
     [Fact]

@@ -52,4 +52,15 @@ public sealed record BrokerOptions
     /// /proc. Default 400 ms.
     /// </summary>
     public TimeSpan WatchInterval { get; init; } = TimeSpan.FromMilliseconds(400);
+
+    /// <summary>The nats-server that an agent would run; null if none is configured or installed.</summary>
+    public string? FindExecutable() => Executable ?? Search();
+
+    /// <summary>The first nats-server on PATH, else Debian's, whose folder a user's PATH lacks.</summary>
+    internal static string? Search() =>
+        (Environment.GetEnvironmentVariable("PATH") ?? "")
+            .Split(':', StringSplitOptions.RemoveEmptyEntries)
+            .Append("/usr/sbin")
+            .Select(folder => Path.Combine(folder, "nats-server"))
+            .FirstOrDefault(File.Exists);
 }

@@ -133,9 +133,10 @@ internal sealed class HostChecks(ResolvedAgentConfig config, CommandContext cont
         };
     }
 
-    private static async Task<DoctorFinding> BrokerAsync(CancellationToken cancellationToken)
+    private async Task<DoctorFinding> BrokerAsync(CancellationToken cancellationToken)
     {
-        string? output = await ProbeAsync("nats-server", "--version", cancellationToken);
+        string? output = Options.Broker.FindExecutable() is { } program
+            ? await ProbeAsync(program, "--version", cancellationToken) : null;
         string[] words = output?.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries) ?? [];
         string? number = words.Select(word => word.TrimStart('v')).FirstOrDefault(
             word => System.Version.TryParse(word, out _));

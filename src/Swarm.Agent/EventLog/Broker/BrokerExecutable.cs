@@ -22,7 +22,7 @@ internal sealed record BrokerExecutable(string Path, Version Version)
     internal static async Task<BrokerExecutable> FindAsync(
         string? configured, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        string path = configured ?? Search() ?? throw Missing("nats-server is not installed");
+        string path = configured ?? BrokerOptions.Search() ?? throw Missing("nats-server is not installed");
         Version? version = ReadVersion(await QueryVersionAsync(path, timeout, cancellationToken));
         return version >= MinimumVersion
             ? new BrokerExecutable(path, version)
@@ -49,13 +49,6 @@ internal sealed record BrokerExecutable(string Path, Version Version)
         string number = new(text[(mark + 3)..].TakeWhile(c => char.IsAsciiDigit(c) || c == '.').ToArray());
         return Version.TryParse(number, out Version? version) ? version : null;
     }
-
-    private static string? Search() =>
-        (Environment.GetEnvironmentVariable("PATH") ?? "")
-            .Split(':', StringSplitOptions.RemoveEmptyEntries)
-            .Append("/usr/sbin")
-            .Select(folder => System.IO.Path.Combine(folder, Name))
-            .FirstOrDefault(File.Exists);
 
     private static async Task<string> QueryVersionAsync(
         string path, TimeSpan timeout, CancellationToken cancellationToken)
