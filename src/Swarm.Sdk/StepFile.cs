@@ -30,6 +30,11 @@ public sealed class StepFile
     /// <param name="path">Its path in the results folder.</param>
     public static StepFile Log(string path) => new(NameOf(path), path.TrimEnd('/'), isLog: true);
 
+    /// <summary>Words for a script, or none if one of them is null: <c>{IfGiven("--targets", bed)}</c>.</summary>
+    /// <param name="words">An option, and values such as optional parameters.</param>
+    public static IReadOnlyList<object> IfGiven(params object?[]? words) =>
+        words is null || words.Contains(null) ? [] : [.. words.OfType<object>()];
+
     /// <summary>A companion such as an index: <c>bam + ".bai"</c>. It is saved and staged beside the file.</summary>
     public static StepFile operator +(StepFile file, string suffix) => Add(file, suffix);
 

@@ -58,8 +58,11 @@ internal static class ParameterTypes
         return new Kind(
             string.Join('|', names),
             $"one of {string.Join(", ", names)}",
-            text => Array.Find(names, name => name.Equals(text, StringComparison.OrdinalIgnoreCase)) is { } found
-                ? Enum.Parse(type, found) : null);
+            text => (Array.Find(names, name => name == text) ?? Array.Find(names, name => AreAlike(name, text)))
+                is { } found ? Enum.Parse(type, found) : null);
+
+        static bool AreAlike(string name, string text) => string.Equals(
+            string.Concat(name.Split('_')), string.Concat(text.Split('-', '_')), StringComparison.OrdinalIgnoreCase);
     }
 
     /// <summary>A type of values.</summary>

@@ -7,12 +7,15 @@ namespace Swarm.Sdk.Authoring;
 /// <summary>Turns the script of a step into an activity: it declares the files, and quotes the values.</summary>
 internal sealed class ScriptBinder(Campaign campaign)
 {
+    private const int ShownCode = 30;
+
     private readonly ScriptInputs _inputs = new(campaign);
     private readonly List<StepFile> _outputs = [];
     private readonly Dictionary<string, string> _variables = new(StringComparer.Ordinal);
     private readonly List<(string What, string Remedy)> _problems = [];
     private readonly StringBuilder _prelude = new();
     private int _lists;
+    private string _before = "";
 
     internal Activity Add(string name, StepScript script)
     {
@@ -26,6 +29,7 @@ internal sealed class ScriptBinder(Campaign campaign)
             (object? value, string? format) = script.Parts[i];
             text.Append(code[i] ?? Embed([.. WordsOf(value, format)], quoting, position));
             position += code[i]?.Length ?? 1;
+            _before = code[i] is { } last ? last[Math.Max(0, last.Length - ShownCode)..] : "";
         }
 
         Activity activity = campaign.Bash(name, $"{_prelude}{text}").Reads(_inputs.All);
@@ -51,7 +55,9 @@ internal sealed class ScriptBinder(Campaign campaign)
 
     private IEnumerable<Word> WordsOf(object? value, string? format) => value switch
     {
-        null => [Refuse("its script has a value that is null", "write {value ?? \"\"}, or leave the value out")],
+        null => [Refuse(
+            $"its script has a value that is null, after '{Printable.Of(_before.Trim())}'",
+            "write {IfGiven(value)} or {IfGiven(\"--option\", value)}, which is nothing without a value")],
         string text => [new Word(text)],
         bool flag => [new Word(flag ? "true" : "false")],
         StepFile file => [new Word(Declare(file))],

@@ -35,6 +35,14 @@ public sealed class ParameterTests : IDisposable
             (await campaign.FreezeAsync(default)).Launch!.Parameters.Select(one => $"{one.Key}={one.Value}"));
     }
 
+    [Theory]
+    [InlineData("ordinal-ignore-case")]
+    [InlineData("ordinal_ignore_case")]
+    [InlineData("OrdinalIgnoreCase")]
+    public void The_words_of_a_choice_may_be_separated(string text) => Assert.Equal(
+        StringComparison.OrdinalIgnoreCase,
+        _folder.Start(new() { Arguments = ["--mode", text] }).Parameter<StringComparison>("mode", ""));
+
     [Fact]
     public async Task All_wrong_values_are_reported_together()
     {

@@ -55,6 +55,20 @@ public sealed class StepScriptTests : IDisposable
     }
 
     [Fact]
+    public async Task An_option_is_left_out_with_its_missing_value()
+    {
+        Campaign campaign = _folder.Start();
+        (UserFile? given, UserFile? missing) = (new(_folder.Write("t.bed")), null);
+        string[]? none = null;
+        campaign.Step("s").Bash($"t {IfGiven("-R", given)}|{IfGiven("-T", missing)}|{IfGiven(missing)}{IfGiven(none)}");
+
+        ActivitySpec spec = (await GraphOf(campaign)).Activities[0];
+
+        Assert.Equal("t -R in/t.bed||", ScriptOf(spec));
+        Assert.Equal(["in/t.bed"], spec.Inputs.Select(input => input.Name));
+    }
+
+    [Fact]
     public async Task Steps_are_the_kinds_whatever_the_samples_are_called()
     {
         Campaign campaign = _folder.Start();
@@ -72,7 +86,7 @@ public sealed class StepScriptTests : IDisposable
     {
         Campaign campaign = _folder.Start();
         Activity two = campaign.Step("two").Bash($"t {Result("r/a")} {Out("b")}");
-        campaign.Step("which").Bash($"cat {two} {(string?)null}");
+        campaign.Step("which").Bash($"cat {two} -R {(string?)null}");
         campaign.Step("again").Bash($"t {Result("r/a")} {Result("../x")}");
         campaign.Step("gone").Bash($"cat {new UserFile(_folder.PathOf("none.fq"))}");
         campaign.Bash("plain", $"t > {Out("x")}");
@@ -84,7 +98,7 @@ public sealed class StepScriptTests : IDisposable
         Assert.All(
             [
                 "'which': its script names 'two', which has several outputs",
-                "'which': its script has a value that is null",
+                "'which': its script has a value that is null, after '-R'",
                 "'again': it saves a result as 'r/a', and so does 'two'",
                 "'again': it saves a result as '../x'",
                 $"'gone': it reads '{_folder.PathOf("none.fq")}', which does not exist",
