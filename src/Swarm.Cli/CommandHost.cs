@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Runtime.InteropServices;
+using System.Text.Json;
 using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
@@ -81,7 +82,7 @@ internal sealed class CommandHost : IDisposable
         Command command = parsed.CommandResult.Command;
         IEnumerable<string> messages = command.Subcommands.Count > 0 && parsed.UnmatchedTokens is [{ } word, ..]
             ? [$"'{PathOf(parsed.CommandResult)}' has no command '{Printable.Of(word)}'{Hint(word, command)}"]
-            : parsed.Errors.Select(error => error.Message).Distinct();
+            : parsed.Errors.Select(MessageOf).Distinct();
         foreach (string message in messages)
         {
             Terminal.WriteMessage(message);
@@ -96,6 +97,15 @@ internal sealed class CommandHost : IDisposable
         Terminal.WriteMessage($"See '{PathOf(parsed.CommandResult)} --help'.");
         return ExitCode.Usage;
     }
+
+    // The parser would name the enum's type.
+    private static string MessageOf(ParseError error) =>
+        ((error.SymbolResult as ArgumentResult)?.Parent ?? error.SymbolResult)
+            is OptionResult { Option: { ValueType.IsEnum: true } option, Tokens: [{ } token] }
+        && !Enum.TryParse(option.ValueType, token.Value, ignoreCase: true, out _)
+            ? $"'{Printable.Of(token.Value)}' is not a value of {option.Name}; use one of "
+                + string.Join(", ", Enum.GetNames(option.ValueType).Select(JsonNamingPolicy.CamelCase.ConvertName))
+            : error.Message;
 
     private static string Hint(string word, Command command) =>
         Help.CommandHints.Meant(word, command) is not { } meant ? "."

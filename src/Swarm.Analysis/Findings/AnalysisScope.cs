@@ -107,7 +107,7 @@ internal sealed class AnalysisScope(CampaignTrace trace, AnalysisContext context
     internal NextStep RetryStep(string text) => Step(text, $"campaign retry {ShellWords.Quote(trace.Id)}");
 
     internal NextStep ResumeStep() => Step(
-        "Run the corrected campaign, reusing what succeeded",
+        "Run the corrected campaign with its options, reusing what succeeded",
         $"campaign run FILE --resume {ShellWords.Quote(trace.Id)}");
 
     private string Describe(IReadOnlyList<int> activities)

@@ -201,10 +201,10 @@ internal sealed class CampaignProgram : IDisposable
         if (_folders.Home is { } home)
         {
             start.Environment[DotnetFolders.HomeVariable] = home;
-
-            // In a new home, the SDK would report that it cannot verify its workloads.
-            start.Environment["DOTNET_SKIP_WORKLOAD_INTEGRITY_CHECK"] = "true";
         }
+
+        // At its first use, the SDK would report that it cannot verify its workloads, of which a campaign needs none.
+        start.Environment["DOTNET_SKIP_WORKLOAD_INTEGRITY_CHECK"] = "true";
 
         foreach (string argument in CommandFor(launch.File, _folders.Data).Concat(launch.Arguments))
         {

@@ -66,7 +66,7 @@ public sealed class AnalyzeCommandTests : IAsyncLifetime
               next        Read its output:
                             swarm activity logs c1/load
                           Correct the path, or declare the file with .Reads(…): an activity starts in an empty folder.
-                          Run the corrected campaign, reusing what succeeded:
+                          Run the corrected campaign with its options, reusing what succeeded:
                             swarm campaign run FILE --resume c1
 
             """,
