@@ -212,6 +212,9 @@ internal static class AgentComponents
         .AddSingleton<ActivityListing>()
         .AddSingleton<ApprovalRequestHandler>()
         .AddSingleton<DataRequestHandler>()
+        .AddSingleton(provider =>
+            new HostUsageMeter(provider.Get<AgentFolders>(), ProcFile.Read, provider.Get<TimeProvider>()))
+        .AddSingleton(CreateUsageSurvey)
         .AddSingleton<AgentRequestHandler>()
         .AddSingleton<MemberRequestHandler>()
         .AddSingleton<PolicyRequestHandler>()
@@ -242,6 +245,16 @@ internal static class AgentComponents
                 observer.OnEvent(new AgentEvent.PeerMisbehaved(peer, $"{reason} ({count} so far)")));
     }
 
+    private static HostUsageSurvey CreateUsageSurvey(IServiceProvider provider)
+    {
+        HostUsageMeter meter = provider.Get<HostUsageMeter>();
+        GrpcPeerTransport peers = provider.Get<GrpcPeerTransport>();
+        return new HostUsageSurvey(
+            (agent, token) => agent.State == "self"
+                ? meter.MeasureAsync(token) : peers.UsageAsync(AgentId.Parse(agent.Agent), agent.Endpoint, token),
+            provider.Get<TimeProvider>());
+    }
+
     private static PeerService CreatePeerService(IServiceProvider provider)
     {
         EventLogService log = provider.Get<EventLogService>();
@@ -259,6 +272,7 @@ internal static class AgentComponents
             HoldsCopies = provider.Get<CopyKeeper>().Holds,
             StoreReplica = (digest, sizeBytes, token) => fabric.StoreReplicaAsync(digest, sizeBytes, token),
             ReadBids = provider.Get<HistoryRequestHandler>().ReadBidsAsync,
+            MeasureUsage = provider.Get<HostUsageMeter>().MeasureAsync,
             Collect = provider.Get<DeletionRequestHandler>().CollectHereAsync,
             Import = provider.Get<SiteContent>().ServeAsync,
             OpenLogs = provider.Get<ActivityRequestHandler>().Pieces,

@@ -232,6 +232,17 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
         return await lease.Connection.BidsAsync(request, cancellationToken);
     }
 
+    /// <summary>Asks a peer for the usage of its host.</summary>
+    /// <exception cref="SwarmException">The agent is unreachable or too old.</exception>
+    internal async Task<HostUsage> UsageAsync(AgentId peer, string endpoint, CancellationToken cancellationToken)
+    {
+        using PeerConnectionPool.Lease lease = _connectionPool.Acquire(peer, endpoint);
+        return await PeerCalls.CallAsync(
+            lease.Connection,
+            client => client.UsageAsync(new UsageRequest(), cancellationToken: cancellationToken),
+            cancellationToken);
+    }
+
     /// <summary>Passes on a user's request to collect garbage.</summary>
     /// <exception cref="SwarmException">The agent is unreachable or refuses.</exception>
     internal async Task<CollectGarbageReply.Types.Agent> CollectAsync(

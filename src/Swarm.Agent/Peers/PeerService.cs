@@ -124,6 +124,9 @@ internal sealed class PeerService : Peer.PeerBase
     public override Task<BidsReply> Bids(BidsRequest request, ServerCallContext context) =>
         _handlers.ReadBids(request, context.CancellationToken);
 
+    public override Task<HostUsage> Usage(UsageRequest request, ServerCallContext context) =>
+        _handlers.MeasureUsage(context.CancellationToken);
+
     public override Task<CollectGarbageReply.Types.Agent> Collect(
         CollectGarbageRequest request, ServerCallContext context) =>
         _handlers.Collect(request, context.CancellationToken);

@@ -27,6 +27,7 @@ internal sealed class AgentRequestHandler(
     CopyKeeper keeper,
     ResultCopier copier,
     PluginCatalog plugins,
+    HostUsageSurvey usage,
     TimeProvider time,
     AgentProcessState state)
 {
@@ -91,15 +92,22 @@ internal sealed class AgentRequestHandler(
         return reply;
     }
 
-    internal Task<V1.ListAgentsReply> ListAsync(V1.ListAgentsRequest request, CancellationToken cancellationToken) =>
-        reader.QueryAsync(
-            (core, now) =>
+    internal async Task<V1.ListAgentsReply> ListAsync(V1.ListAgentsRequest request, CancellationToken cancellationToken)
+    {
+        V1.ListAgentsReply reply = await reader.QueryAsync(
+            (core, now) => new V1.ListAgentsReply
             {
-                V1.ListAgentsReply reply = new() { Epoch = core.Queries.View.Epoch };
-                reply.Agents.AddRange(new AgentListBuilder(core.Queries, facts.Agent, now).List(request.All));
-                return reply;
+                Epoch = core.Queries.View.Epoch,
+                Agents = { new AgentListBuilder(core.Queries, facts.Agent, now).List(request.All) },
             },
             cancellationToken);
+        if (request.WithUsage)
+        {
+            await usage.FillAsync(reply.Agents, cancellationToken);
+        }
+
+        return reply;
+    }
 
     internal async Task<V1.DrainReply> DrainAsync(V1.DrainRequest request, CancellationToken cancellationToken)
     {

@@ -43,6 +43,9 @@ internal sealed record PeerHandlers
     /// <summary>Returns the bids that this agent had as the proposer of an attempt.</summary>
     internal required Func<V1.BidsRequest, CancellationToken, Task<V1.BidsReply>> ReadBids { get; init; }
 
+    /// <summary>Measures this agent's host.</summary>
+    internal required Func<CancellationToken, Task<V1.HostUsage>> MeasureUsage { get; init; }
+
     /// <summary>Brings content from a linked site to this agent, as its gateway.</summary>
     internal required Func<V1.SiteImportRequest, CancellationToken, Task<V1.SiteImportReply>> Import { get; init; }
 
