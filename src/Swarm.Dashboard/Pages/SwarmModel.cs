@@ -6,7 +6,10 @@ using Swarm.Sdk.Views;
 namespace Swarm.Dashboard.Pages;
 
 /// <summary>The swarm as the connected agent sees it.</summary>
-public sealed record SwarmModel(AgentStatus Status, AgentRoster Roster, OverlayReport Overlay, SwarmHistory History)
+/// <param name="Usage">The hosts of the agents that answered, by agent.</param>
+public sealed record SwarmModel(
+    AgentStatus Status, AgentRoster Roster, OverlayReport Overlay, SwarmHistory History,
+    IReadOnlyDictionary<string, HostUsage> Usage)
 {
     public IReadOnlyList<AgentEntry> Members { get; } =
         [.. Roster.Agents.Where(agent => agent.State is "self" or "member" or "suspected")];
@@ -15,7 +18,8 @@ public sealed record SwarmModel(AgentStatus Status, AgentRoster Roster, OverlayR
         await client.StatusAsync(cancellationToken),
         await ReadRosterAsync(client, cancellationToken),
         await client.OverlayAsync(isDrawn: false, cancellationToken),
-        await client.ReadSwarmHistoryAsync(cancellationToken));
+        await client.ReadSwarmHistoryAsync(cancellationToken),
+        await HostUsage.ReadAsync(client, cancellationToken));
 
     private static async Task<AgentRoster> ReadRosterAsync(SwarmClient client, CancellationToken cancellationToken)
     {
