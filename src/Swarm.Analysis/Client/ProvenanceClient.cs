@@ -33,6 +33,48 @@ public static class ProvenanceClient
         this SwarmClient client, string campaign, CancellationToken cancellationToken) =>
         ReadAsync(client, new V1.ProvenanceRequest { Campaign = campaign }, hidesByKey: false, cancellationToken);
 
+    /// <summary>Reads only the metadata from a campaign's provenance.</summary>
+    /// <param name="maxRecords">It stops after so many activities and files; 0 reads the campaign's own values.</param>
+    /// <exception cref="SwarmException">There is no such campaign, or the user may not read it.</exception>
+    public static async Task<CampaignMetadata> ReadMetadataAsync(
+        this SwarmClient client, string campaign, int maxRecords, CancellationToken cancellationToken)
+    {
+        V1.ProvenanceCampaign? own = null;
+        Dictionary<int, CampaignMetadata.OfActivity> activities = [];
+        (V1.ProvenanceRun? run, List<CampaignMetadata.OfFile> files, int records) = (null, [], 0);
+        await foreach (V1.ProvenanceRecord record in client
+            .StreamAsync(
+                (control, asked, options) => control.ReadProvenance(asked, options),
+                new V1.ProvenanceRequest { Campaign = campaign },
+                cancellationToken)
+            .SelectMany(page => page.Records))
+        {
+            own ??= record.Campaign;
+            if (record.Run is { } next)
+            {
+                // The runs of other campaigns, whose results were reused, come last.
+                if (records >= maxRecords || next.Id.Campaign != own?.Id)
+                {
+                    break;
+                }
+
+                (run, files) = (next, []);
+            }
+            else if ((record.Input ?? record.Output) is { Metadata.Count: > 0 } file)
+            {
+                files.Add(new(file.Path, record.Input is not null, Decode(file.Metadata)));
+            }
+
+            records += (record.Run ?? (object?)record.Input ?? record.Output) is null ? 0 : 1;
+            if (run is not null && run.Metadata.Count + files.Count > 0 && !activities.ContainsKey(run.Id.Index))
+            {
+                activities[run.Id.Index] = new(Decode(run.Metadata), files);
+            }
+        }
+
+        return own is null ? CampaignMetadata.None : new(Decode(own.Metadata), activities, (run?.Id.Index ?? -1) + 1);
+    }
+
     private static async Task<Lineage> ReadAsync(
         SwarmClient client, V1.ProvenanceRequest request, bool hidesByKey, CancellationToken cancellationToken)
     {
