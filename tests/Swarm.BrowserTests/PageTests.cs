@@ -24,6 +24,8 @@ public sealed class PageTests(DashboardFixture fixture)
             (Campaign + "/data", "#results", "plot.svg"),
             (Campaign + "/statistics", "#agents", "solo"),
             (Campaign + "/definition", "#commands", "echo 42"),
+            (Campaign + "/runs", "#runs", "1 run, newest first"),
+            (Campaign + "/log", "#lines", "<script>alert(1)</script>"),
             (Campaign + "/activities/draw", "#stdout", "<script>alert(1)</script>"),
             (Campaign + "/activities/2", "#message", "is broken"),
             (Campaign + "/activities/draw/lineage", "#runs", "echo 42"),

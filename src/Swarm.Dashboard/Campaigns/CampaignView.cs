@@ -55,6 +55,9 @@ public sealed class CampaignView
     /// <summary>The Gantt chart of the whole campaign.</summary>
     public GanttChart Gantt => field ??= new GanttChart(Trace, CriticalPath, new OverviewOptions().WindowOf(Trace));
 
+    /// <summary>The other runs and the metadata, as the latest request for a page found them.</summary>
+    internal CampaignContext Context { get; set; } = CampaignContext.None;
+
     /// <summary>What earlier campaigns measured. It is set before <see cref="Statistics"/> is used.</summary>
     internal IReadOnlyDictionary<ActivityKind, KindBaseline>? Baselines { get; set; }
 

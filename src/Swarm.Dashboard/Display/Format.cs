@@ -36,6 +36,6 @@ public static class Format
     /// <summary>An SVG coordinate.</summary>
     public static string Px(double value) => value.ToString("0.#");
 
-    private static DateTimeOffset At(long micros) =>
+    internal static DateTimeOffset At(long micros) =>
         DateTimeOffset.UnixEpoch.AddTicks(micros * TimeSpan.TicksPerMicrosecond);
 }

@@ -5,6 +5,10 @@ public static class Urls
 {
     public static string Campaign(string id) => $"/campaigns/{Uri.EscapeDataString(id)}";
 
+    public static string Activities(string campaign) => $"{Campaign(campaign)}/activities";
+
+    public static string Runs(string campaign) => $"{Campaign(campaign)}/runs";
+
     public static string Activity(string campaign, int index) => $"{Campaign(campaign)}/activities/{index}";
 
     public static string Download(OutputFile file) => $"/files/{file.Digest}".With("name", RefPath.BaseName(file.Path));

@@ -1,3 +1,5 @@
+using Swarm.Analysis.Provenance;
+using Swarm.Analysis.Statistics;
 using Swarm.Analysis.Traces;
 using Swarm.Dashboard.Campaigns;
 using Swarm.Dashboard.Display;
@@ -8,8 +10,22 @@ namespace Swarm.Dashboard.Pages;
 public sealed record ActivitiesModel(
     CampaignView View, string Search, string State, string Agent, string Kind, string Sort, int Page)
 {
-    public string Url => $"{Urls.Campaign(View.Trace.Id)}/activities"
-        .With("q", Search).With("state", State).With("agent", Agent).With("kind", Kind).With("sort", Sort);
+    public MetadataFilter Where { get; init; } = MetadataFilter.None;
+
+    /// <summary>The campaign's metadata; null without a condition, and while it is being read.</summary>
+    public Fetched<CampaignMetadata>? Metadata { get; init; }
+
+    public string Url => Urls.Activities(View.Trace.Id).With("q", Search).With("where", Where.Text)
+        .With("state", State).With("agent", Agent).With("kind", Kind).With("sort", Sort);
+
+    /// <summary>Why the condition may miss activities; null if it does not.</summary>
+    public string? Gap => Where.Condition is null ? Where.Problem : Metadata switch
+    {
+        null => "The metadata is being read.",
+        { Value: { } read } => read.Searched >= View.Trace.Activities.Count ? null
+            : $"Only the first {Quantities.Activities(read.Searched)} were searched for the metadata.",
+        _ => Metadata.Error,
+    };
 
     public IEnumerable<string> Agents => View.Trace.Activities.SelectMany(activity => activity.Attempts)
         .Select(attempt => attempt.Agent).Distinct().Order(StringComparer.Ordinal);
@@ -22,6 +38,7 @@ public sealed record ActivitiesModel(
             .. View.Trace.Activities.Where(activity => (State.Length == 0 || StateStyle.Selects(State, activity))
                 && (Kind.Length == 0 || activity.Definition.Kind.Name == Kind)
                 && (Agent.Length == 0 || activity.Attempts.Any(attempt => attempt.Agent == Agent))
+                && (!Where.IsSet || HasMetadata(activity))
                 && activity.Name.Contains(search, StringComparison.OrdinalIgnoreCase)),
         ];
         IEnumerable<TracedActivity> sorted = Sort switch
@@ -34,4 +51,7 @@ public sealed record ActivitiesModel(
         Paged page = Paged.Nearest(Page, matching.Length);
         return (sorted.Skip(page.Skipped).Take(Paged.Size), page);
     }
+
+    private bool HasMetadata(TracedActivity activity) =>
+        Where.Condition is (string key, string value) && Metadata?.Value?.Has(activity.Index, key, value) == true;
 }

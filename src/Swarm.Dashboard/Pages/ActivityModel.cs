@@ -1,4 +1,5 @@
 using Swarm.Analysis.Client;
+using Swarm.Analysis.Provenance;
 using Swarm.Analysis.Traces;
 using Swarm.Dashboard.Campaigns;
 using Swarm.Sdk;
@@ -20,6 +21,9 @@ public sealed record ActivityModel(
     FileCopies Copies)
 {
     private const int MaxPatternLength = 200;
+
+    /// <summary>The metadata of its campaign; null while that is being read.</summary>
+    public Fetched<CampaignMetadata>? Metadata { get; init; }
 
     /// <summary>The activities that it depends on, directly or not, nearest first.</summary>
     public IEnumerable<TracedActivity> Ancestors()
@@ -44,7 +48,8 @@ public sealed record ActivityModel(
         Task<Fetched<ActivityReport>> details = Read(token => client.ShowActivityAsync(campaign, selector, token));
         Task<Fetched<Explanation>> explanation = Read(token => client.ExplainActivityAsync(campaign, selector, token));
         Task<Fetched<LogTail>>? log = attempt is null ? null
-            : Read(token => LogTail.ReadAsync(client, new LogQuery(campaign, selector, attempt.Number), token));
+            : Read(token => LogTail.ReadAsync(
+                client, new LogQuery(campaign, selector, attempt.Number, TailLines: LogTail.Lines), token));
         Task<Fetched<Assignment?>>? assignment = attempt is null ? null
             : Read(token => client.ReadAssignmentAsync(campaign, activity.Index, attempt.Number, token));
         FileCopies copies = activity.State == ActivityState.Completed && (await details).Value is not null

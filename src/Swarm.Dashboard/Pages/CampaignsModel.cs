@@ -1,3 +1,6 @@
+using Swarm.Analysis.Provenance;
+using Swarm.Analysis.Statistics;
+using Swarm.Dashboard.Campaigns;
 using Swarm.Dashboard.Display;
 using Swarm.Sdk.Views;
 
@@ -7,14 +10,33 @@ namespace Swarm.Dashboard.Pages;
 public sealed record CampaignsModel(
     IReadOnlyList<CampaignSummary> All, DateTimeOffset Now, string Search, string State, string Owner, int Page)
 {
-    public const int MaxCampaigns = 1000;
+    public const int MaxCampaigns = CampaignContext.MaxCampaigns;
 
-    public string Url => "/".With("q", Search).With("state", State).With("owner", Owner);
+    public MetadataFilter Where { get; init; } = MetadataFilter.None;
+
+    /// <summary>The metadata of the candidates that have been read, by id; empty without a condition.</summary>
+    public IReadOnlyDictionary<string, Fetched<CampaignMetadata>> Metadata { get; init; } =
+        new Dictionary<string, Fetched<CampaignMetadata>>();
+
+    public string Url => "/".With("q", Search).With("where", Where.Text).With("state", State).With("owner", Owner);
+
+    /// <summary>Why the condition may miss campaigns; null if it does not.</summary>
+    public string? Gap => Where.Condition is null ? Where.Problem
+        : Candidates().Count(one => MetadataOf(one) is null) is > 0 and int unread
+            ? $"The metadata of {Quantities.Count(unread, "campaign")} has not been read yet." : null;
+
+    /// <summary>The campaigns that pass all filters but the one on metadata.</summary>
+    public IEnumerable<CampaignSummary> Candidates() =>
+        All.Where(campaign => (State.Length == 0 || StateStyle.Of(campaign.State).Key == State)
+            && (Owner.Length == 0 || campaign.Owner == Owner)
+            && $"{campaign.Name} {campaign.Id}".Contains(Search.Trim(), StringComparison.OrdinalIgnoreCase));
 
     public IReadOnlyList<CampaignSummary> Matching() =>
     [
-        .. All.Where(campaign => (State.Length == 0 || StateStyle.Of(campaign.State).Key == State)
-            && (Owner.Length == 0 || campaign.Owner == Owner)
-            && $"{campaign.Name} {campaign.Id}".Contains(Search.Trim(), StringComparison.OrdinalIgnoreCase)),
+        .. Candidates().Where(one => !Where.IsSet
+            || (Where.Condition is (string key, string value) && MetadataOf(one)?.GetValueOrDefault(key) == value)),
     ];
+
+    public IReadOnlyDictionary<string, string>? MetadataOf(CampaignSummary campaign) =>
+        Metadata.GetValueOrDefault(campaign.Id)?.Value?.Own;
 }

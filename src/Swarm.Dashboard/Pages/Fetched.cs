@@ -10,10 +10,14 @@ internal static class Fetched
     // Such a call can depend on an agent that has just failed.
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(5);
 
+    internal static Task<Fetched<T>> OfAsync<T>(
+        Func<CancellationToken, Task<T>> read, TimeProvider time, CancellationToken cancellationToken) =>
+        OfAsync(read, s_timeout, time, cancellationToken);
+
     internal static async Task<Fetched<T>> OfAsync<T>(
-        Func<CancellationToken, Task<T>> read, TimeProvider time, CancellationToken cancellationToken)
+        Func<CancellationToken, Task<T>> read, TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource late = new(s_timeout, time);
+        using CancellationTokenSource late = new(timeout, time);
         using CancellationTokenSource limit =
             CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
         try
@@ -26,7 +30,7 @@ internal static class Fetched
         }
         catch (Exception) when (late.IsCancellationRequested)
         {
-            return new Fetched<T>(default, $"There was no answer within {s_timeout.TotalSeconds} s.");
+            return new Fetched<T>(default, $"There was no answer within {timeout.TotalSeconds} s.");
         }
     }
 }

@@ -10,20 +10,26 @@ public sealed partial record LogTail(string Output, string Error)
 {
     public const int Lines = 200;
 
-    private const int MaxBytes = 64 << 10;
+    public const int MaxBytes = 64 << 10;
+
+    /// <summary>Whether a stream has reached the limit in bytes, so that its beginning is missing.</summary>
+    public bool IsCut { get; init; }
 
     internal static async Task<LogTail> ReadAsync(
         SwarmClient client, LogQuery query, CancellationToken cancellationToken)
     {
         List<byte> output = [], error = [];
-        await foreach (LogPiece piece in client.LogsAsync(query with { TailLines = Lines }, cancellationToken))
+        await foreach (LogPiece piece in client.LogsAsync(query, cancellationToken))
         {
             List<byte> kept = piece.IsError ? error : output;
             kept.AddRange(piece.Content.Span);
             kept.RemoveRange(0, Math.Max(0, kept.Count - MaxBytes));
         }
 
-        return new LogTail(Decode(output), Decode(error));
+        return new LogTail(Decode(output), Decode(error))
+        {
+            IsCut = Math.Max(output.Count, error.Count) == MaxBytes,
+        };
     }
 
     private static string Decode(List<byte> bytes) => TerminalCodes().Replace(Encoding.UTF8.GetString([.. bytes]), "");

@@ -49,7 +49,7 @@ public sealed class DashboardServer : IAsyncDisposable
         MapAsset(app, "dashboard.css", "text/css", StaticFiles.Styles);
         MapAsset(app, "dashboard.js", "text/javascript", StaticFiles.Script);
         MapAsset(app, "icon.svg", "image/svg+xml", StaticFiles.Icon);
-        new PageRoutes(agents).Map(app);
+        new PageRoutes(agents, app.Lifetime.ApplicationStopping).Map(app);
         new FileRoutes(agents).Map(app);
         try
         {

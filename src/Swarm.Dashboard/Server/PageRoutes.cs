@@ -11,7 +11,7 @@ using Swarm.Sdk;
 namespace Swarm.Dashboard.Server;
 
 /// <summary>The routes of the pages, and of the forms that cancel, retry, approve and reject.</summary>
-internal sealed class PageRoutes(AgentConnection agents)
+internal sealed class PageRoutes(AgentConnection agents, CancellationToken stopping)
 {
     private const string Campaign = "/campaigns/{campaign}";
     private const string Activity = Campaign + "/activities/{activity}";
@@ -19,6 +19,9 @@ internal sealed class PageRoutes(AgentConnection agents)
 
     private readonly SwarmClient _client = agents.Client;
     private readonly TraceCache _traces = new(agents.Client);
+    private readonly CampaignDetails _details = new(agents.Client, agents.Time, stopping);
+    private readonly LogCache _logs =
+        new((query, token) => LogTail.ReadAsync(agents.Client, query, token), agents.Time);
 
     internal void Map(IEndpointRouteBuilder routes)
     {
@@ -32,12 +35,11 @@ internal sealed class PageRoutes(AgentConnection agents)
         routes.MapGet(Campaign + "/activities", OfCampaign(ShowActivitiesAsync));
         routes.MapGet(Campaign + "/statistics", OfCampaign(ShowStatisticsAsync));
         routes.MapGet(Campaign + "/definition", OfCampaign(ShowDefinitionAsync));
+        routes.MapGet(Campaign + "/runs", OfCampaign(ShowRunsAsync));
+        routes.MapGet(Campaign + "/log", OfCampaign(ShowLogAsync));
         routes.MapGet(Campaign + "/data", OfCampaign(async (http, view) => await PageResults.PageAsync<DataPage>(
             http, await DataModel.ReadAsync(_client, view, agents.Time, http.RequestAborted))));
-        routes.MapGet(Activity, OfCampaign(async (http, view) => await PageResults.PageAsync<ActivityPage>(
-            http,
-            await ActivityModel.ReadAsync(
-                _client, view, Find(http, view), Number(http, "attempt"), agents.Time, http.RequestAborted))));
+        routes.MapGet(Activity, OfCampaign(ShowActivityAsync));
         routes.MapGet(Activity + "/lineage", OfCampaign(ShowLineageAsync));
         routes.MapPost(Campaign + "/cancel", Order((http, view) =>
             _client.CancelCampaignAsync(view.Trace.Id, CancelReason, http.RequestAborted)));
@@ -71,17 +73,47 @@ internal sealed class PageRoutes(AgentConnection agents)
                 ErrorCode.UnknownActivity, $"Campaign {view.Trace.Id} has no activity '{Printable.Of(selector)}'.");
     }
 
-    private static Task ShowActivitiesAsync(HttpContext http, CampaignView view) =>
-        PageResults.PageAsync<ActivitiesPage>(http, new ActivitiesModel(
+    private async Task ShowActivitiesAsync(HttpContext http, CampaignView view)
+    {
+        ActivitiesModel list = new(
             view, Query(http, "q"), Query(http, "state"), Query(http, "agent"), Query(http, "kind"),
-            Query(http, "sort"), Number(http, "page")));
+            Query(http, "sort"), Number(http, "page"))
+        {
+            Where = new MetadataFilter(Query(http, "where")),
+        };
+        await PageResults.PageAsync<ActivitiesPage>(http, await _details.CompleteAsync(list, http.RequestAborted));
+    }
 
-    private async Task ShowCampaignsAsync(HttpContext http) => await PageResults.PageAsync<CampaignsPage>(
-        http,
-        new CampaignsModel(
+    private async Task ShowActivityAsync(HttpContext http, CampaignView view)
+    {
+        ActivityModel activity = await ActivityModel.ReadAsync(
+            _client, view, Find(http, view), Number(http, "attempt"), agents.Time, http.RequestAborted);
+        await PageResults.PageAsync<ActivityPage>(
+            http, activity with { Metadata = await _details.MetadataOfAsync(view, http.RequestAborted) });
+    }
+
+    private async Task ShowCampaignsAsync(HttpContext http)
+    {
+        CampaignsModel list = new(
             await _client.ListCampaignsAsync(CampaignsModel.MaxCampaigns, http.RequestAborted),
-            agents.Time.GetUtcNow(), Query(http, "q"), Query(http, "state"), Query(http, "owner"),
-            Number(http, "page")));
+            agents.Time.GetUtcNow(), Query(http, "q"), Query(http, "state"), Query(http, "owner"), Number(http, "page"))
+        {
+            Where = new MetadataFilter(Query(http, "where")),
+        };
+        await PageResults.PageAsync<CampaignsPage>(http, await _details.CompleteAsync(list, http.RequestAborted));
+    }
+
+    private async Task ShowRunsAsync(HttpContext http, CampaignView view) =>
+        await PageResults.PageAsync<RunsPage>(http, await _details.RunsOfAsync(view, http.RequestAborted));
+
+    private async Task ShowLogAsync(HttpContext http, CampaignView view)
+    {
+        LogFilter filter = new(
+            Query(http, "q"), Query(http, "kind"), Query(http, "state") == "failed", Number(http, "from"),
+            Number(http, "skip"));
+        await PageResults.PageAsync<LogPage>(
+            http, await LogModel.ReadAsync(_logs, view, filter, agents.Time, http.RequestAborted));
+    }
 
     private async Task ShowFilesAsync(HttpContext http, string reference) => await PageResults.PageAsync<FilesPage>(
         http, new FilesModel(reference, await _client.LocateAsync(reference, http.RequestAborted)));
@@ -123,6 +155,11 @@ internal sealed class PageRoutes(AgentConnection agents)
     {
         string selector = (string)http.GetRouteValue("campaign")!;
         CampaignView view = await _traces.GetAsync(selector, http.RequestAborted);
+        if (HttpMethods.IsGet(http.Request.Method) && http.GetRouteValue("activity") is null)
+        {
+            view.Context = await _details.ContextOfAsync(view, http.RequestAborted);
+        }
+
         string rest = string.Concat(http.Request.Path.ToUriComponent().Split('/').Skip(3).Select(part => "/" + part));
         await (selector == view.Trace.Id || !HttpMethods.IsGet(http.Request.Method) ? handle(http, view)
             : PageResults.SeeOtherAsync(http, Urls.Campaign(view.Trace.Id) + rest + http.Request.QueryString));

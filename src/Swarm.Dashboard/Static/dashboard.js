@@ -159,7 +159,7 @@ function onKey(event) {
     if (target.matches("input")) target.select();
     else target.click();
   } else if (event.key === "j" || event.key === "k") {
-    const rows = all("tbody td:first-child a[href]").filter((link) => link.checkVisibility());
+    const rows = all("tbody td:first-child a[href]:not(.sub, .tags a)").filter((link) => link.checkVisibility());
     rows[rows.indexOf(document.activeElement) + (event.key === "j" ? 1 : -1)]?.focus();
   }
 }

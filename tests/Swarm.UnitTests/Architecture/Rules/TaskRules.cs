@@ -15,6 +15,8 @@ internal static class TaskRules
             "lists a folder; awaited, except that a stopping agent does not wait for a file system that hangs",
         ["src/Swarm.Agent/Execution/Spawning/ChildWatcher.cs"] =
             "waits in epoll for programs; Dispose ends and joins it",
+        ["src/Swarm.Dashboard/Server/BackgroundCache.cs"] =
+            "reads for a later request, which awaits it; it is canceled after a minute or when the server stops",
         ["src/Swarm.Testbed/Network/NetSwitch.cs"] = "forwards frames; Dispose ends and joins it",
         ["src/Swarm.Agent/Execution/Cgroups/MemoryCgroupV1.cs"] =
             "starts programs in a group; Dispose ends and joins it",
