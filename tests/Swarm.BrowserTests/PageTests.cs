@@ -26,6 +26,7 @@ public sealed class PageTests(DashboardFixture fixture)
             (Campaign + "/definition", "#commands", "echo 42"),
             (Campaign + "/runs", "#runs", "1 run, newest first"),
             (Campaign + "/log", "#lines", "<script>alert(1)</script>"),
+            (Campaign + "/runs", "#runs tbody", "<img src=x onerror="),
             (Campaign + "/activities/draw", "#stdout", "<script>alert(1)</script>"),
             (Campaign + "/activities/2", "#message", "is broken"),
             (Campaign + "/activities/draw/lineage", "#runs", "echo 42"),
@@ -158,6 +159,87 @@ public sealed class PageTests(DashboardFixture fixture)
 
         await tab.GoAsync($"/campaigns/{id}");
         await tab.Expect(".dag .node.completed").ToHaveCountAsync(6);
+        Assert.Empty(tab.Faults);
+    }
+
+    [RequiresTool("nats-server", "chromium")]
+    public async Task Resumed_runs_form_a_chain_in_the_grid_which_survives_a_deletion()
+    {
+        string first = await RunAsync("exit 1");
+        string alone = await RunAsync("true");
+        string second = await RunAsync("exit 2", "--resume", first);
+        string third = await RunAsync("true", "--resume", second);
+
+        await using Tab tab = await OpenAsync();
+        await tab.Expect($"#campaign-{first} a.sub").ToHaveTextAsync("Run 1 in a chain of 3; latest: completed");
+        await tab.Page.ClickAsync($"#campaign-{second} a.sub");
+        await tab.Expect("#resumes a").ToHaveTextAsync(first);
+        await tab.Expect("#resumed a").ToHaveTextAsync(third);
+        await tab.Expect("#headings code").ToHaveTextAsync([third, second, first, alone]);
+        await tab.Expect(".chain[colspan='3']").ToContainTextAsync("Completed Chain of 3 runs");
+        await tab.Expect("#runs tbody tr:first-child .cell").ToHaveTextAsync(
+            ["↺ 2 completed (2 reused)", "↺ 2 completed (2 reused)", "✓ 2 completed", "✓ 2 completed"]);
+        await tab.Expect("#runs tbody tr:last-child .cell").ToHaveTextAsync(
+            ["✓ 1 completed", "– 1 skipped", "– 1 skipped", "✓ 1 completed"]);
+        await tab.AssertAccessibleAsync();
+        await tab.Page.Locator(".cell.failed").Last.ClickAsync();
+        await tab.Page.WaitForURLAsync($"**/{first}/activities?kind=call");
+        await tab.Expect("tbody .badge").ToHaveTextAsync("✕ Failed");
+
+        (await fixture.Swarm.RunAsync("campaign", "delete", first)).AssertSuccess();
+        await tab.GoAsync($"/campaigns/{second}/runs");
+        await tab.Expect("#resumes").ToHaveTextAsync($"Resumes {first}, which was deleted");
+        await tab.Expect("#headings code").ToHaveTextAsync([third, second, alone]);
+        await tab.GoAsync("/");
+        Assert.Empty(tab.Faults);
+
+        async Task<string> RunAsync(string call, params string[] more)
+        {
+            string id = await fixture.Swarm.DispatchAsync(
+                "solo",
+                [
+                    "cohort", .. more,
+                    "--bash", "s1", "echo 1 > a", "--writes", "a", "--step", "align",
+                    "--bash", "s2", "echo 2 > b", "--writes", "b", "--step", "align",
+                    "--bash", "call", call, "--reads", "s1", "--reads", "s2",
+                    "--noop", "report", "--after", "call",
+                ]);
+            await fixture.Swarm.WaitForEndAsync(id, "solo");
+            return id;
+        }
+    }
+
+    [RequiresTool("nats-server", "chromium")]
+    public async Task Metadata_is_shown_as_text_and_a_click_on_a_value_filters()
+    {
+        const string Value = DashboardFixture.Markup + " & a=b#c";
+        fixture.Swarm.Home.File("ref.fa", "ACGT");
+        string id = await fixture.Swarm.DispatchAsync(
+            "solo", "annotated", "--campaign-metadata", "project", Value, "--input-metadata", "ref.fa", "build", "38",
+            "--bash", "liver", "echo 1 > a.bam", "--reads", "ref.fa", "--writes", "a.bam",
+            "--metadata", "tissue", "liver", "--metadata", "password", "hunter2",
+            "--output-metadata", "a.bam", "format", "BAM",
+            "--bash", "lung", "true", "--reads", "liver", "--metadata", "tissue", "lung",
+            "--noop", "plain");
+        await fixture.Swarm.WaitForEndAsync(id, "solo");
+
+        await using Tab tab = await OpenAsync($"/campaigns/{id}/activities/liver");
+        await tab.Expect("#metadata a[href]").ToHaveTextAsync(
+            [$"project={Value}", "tissue=liver", "format=BAM", "build=38"]);
+        Assert.DoesNotContain("hunter2", await tab.Page.ContentAsync(), StringComparison.Ordinal);
+        await tab.AssertAccessibleAsync();
+        await tab.Page.ClickAsync("#metadata a:text('format=BAM')");
+        await tab.Expect("tbody a").ToHaveTextAsync(["liver", "lung"]);
+        await tab.Page.FillAsync("#filter-where", "tissue");
+        await tab.Expect("#gap").ToContainTextAsync("KEY=VALUE");
+        await tab.Page.FillAsync("#filter-where", "tissue=lung");
+        await tab.Expect("tbody a").ToHaveTextAsync(["lung"]);
+
+        await tab.Page.ClickAsync(".heading .tag");
+        await tab.Expect("#filter-where").ToHaveValueAsync($"project={Value}");
+        await tab.Expect("tbody code").ToHaveTextAsync([id]);
+        await tab.Expect("#gap, img[src=x]").ToHaveCountAsync(0);
+        await tab.AssertAccessibleAsync();
         Assert.Empty(tab.Faults);
     }
 

@@ -41,6 +41,11 @@ while (arguments.TryDequeue(out string? verb))
         case "--takes": activity!.Takes(TimeSpan.FromSeconds(double.Parse(value))); break;
         case "--within": activity!.Within(TimeSpan.FromSeconds(double.Parse(value))); break;
         case "--metadata": activity!.Metadata(value, arguments.Dequeue()); break;
+        case "--campaign-metadata": campaign.Metadata(value, arguments.Dequeue()); break;
+        case "--input-metadata": campaign.InputMetadata(value, arguments.Dequeue(), arguments.Dequeue()); break;
+        case "--output-metadata": activity!.OutputMetadata(value, arguments.Dequeue(), arguments.Dequeue()); break;
+        case "--step": activity!.InStep(value); break;
+        case "--resume": campaign.Resume(value); break;
         case "--with": activity!.With(value[..value.IndexOf('=')], value[(value.IndexOf('=') + 1)..]); break;
         default: throw new FormatException($"there is no verb '{verb}'");
     }

@@ -18,6 +18,19 @@ internal sealed class BackgroundCache<T>(
     private readonly TimeSpan _pauseAfterError = TimeSpan.FromSeconds(10);
     private readonly Lock _gate = new();
     private readonly OrderedDictionary<string, Entry> _entries = [];
+    private readonly List<Task> _running = [];
+
+    /// <summary>Waits for the reads in progress, which end once the server is stopping.</summary>
+    internal async Task JoinAsync()
+    {
+        Task all;
+        lock (_gate)
+        {
+            all = Task.WhenAll(_running);
+        }
+
+        await all.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
 
     /// <summary>The latest known value of one campaign; null while it is read for the first time.</summary>
     internal async Task<Fetched<T>?> GetAsync(string id, long version, CancellationToken cancellationToken) =>
@@ -74,6 +87,8 @@ internal sealed class BackgroundCache<T>(
                 next.Reading = Task.Run(
                     async () => next.Outcome = await ReadAsync(id, next.Started), CancellationToken.None);
                 entry = next;
+                _running.RemoveAll(task => task.IsCompleted);
+                _running.Add(next.Reading);
             }
 
             if (entry is not null)

@@ -28,6 +28,9 @@ internal sealed class CampaignDetails(SwarmClient client, TimeProvider time, Can
         time,
         stopping);
 
+    /// <summary>Waits for the reads in progress, which end once the server is stopping.</summary>
+    internal Task JoinAsync() => Task.WhenAll(_own.JoinAsync(), _metadata.JoinAsync(), _counts.JoinAsync());
+
     internal async Task<CampaignContext> ContextOfAsync(CampaignView view, CancellationToken cancellationToken) => new(
         await client.ListCampaignsAsync(CampaignContext.MaxCampaigns, cancellationToken),
         ((await _own.GetAsync(view.Trace.Id, 0, cancellationToken))?.Value ?? CampaignMetadata.None).Own);

@@ -16,9 +16,10 @@ public sealed class DashboardServer : IAsyncDisposable
     private static readonly TimeSpan s_stopTimeout = TimeSpan.FromSeconds(2);
 
     private readonly WebApplication _app;
+    private readonly CampaignDetails _details;
 
-    private DashboardServer(WebApplication app, string token) =>
-        (_app, Url) = (app, new Uri($"{app.Urls.Single()}/?token={token}"));
+    private DashboardServer(WebApplication app, CampaignDetails details, string token) =>
+        (_app, _details, Url) = (app, details, new Uri($"{app.Urls.Single()}/?token={token}"));
 
     /// <summary>The address with the token that admits a browser.</summary>
     public Uri Url { get; }
@@ -49,12 +50,13 @@ public sealed class DashboardServer : IAsyncDisposable
         MapAsset(app, "dashboard.css", "text/css", StaticFiles.Styles);
         MapAsset(app, "dashboard.js", "text/javascript", StaticFiles.Script);
         MapAsset(app, "icon.svg", "image/svg+xml", StaticFiles.Icon);
-        new PageRoutes(agents, app.Lifetime.ApplicationStopping).Map(app);
+        CampaignDetails details = new(agents.Client, agents.Time, app.Lifetime.ApplicationStopping);
+        new PageRoutes(agents, details).Map(app);
         new FileRoutes(agents).Map(app);
         try
         {
             await app.StartAsync(cancellationToken);
-            return new DashboardServer(app, guard.Token);
+            return new DashboardServer(app, details, guard.Token);
         }
         catch
         {
@@ -67,6 +69,7 @@ public sealed class DashboardServer : IAsyncDisposable
     {
         using CancellationTokenSource limit = new(s_stopTimeout);
         await _app.StopAsync(limit.Token);
+        await _details.JoinAsync();
         await _app.DisposeAsync();
     }
 

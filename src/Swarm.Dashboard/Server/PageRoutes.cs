@@ -11,7 +11,7 @@ using Swarm.Sdk;
 namespace Swarm.Dashboard.Server;
 
 /// <summary>The routes of the pages, and of the forms that cancel, retry, approve and reject.</summary>
-internal sealed class PageRoutes(AgentConnection agents, CancellationToken stopping)
+internal sealed class PageRoutes(AgentConnection agents, CampaignDetails details)
 {
     private const string Campaign = "/campaigns/{campaign}";
     private const string Activity = Campaign + "/activities/{activity}";
@@ -19,7 +19,6 @@ internal sealed class PageRoutes(AgentConnection agents, CancellationToken stopp
 
     private readonly SwarmClient _client = agents.Client;
     private readonly TraceCache _traces = new(agents.Client);
-    private readonly CampaignDetails _details = new(agents.Client, agents.Time, stopping);
     private readonly LogCache _logs =
         new((query, token) => LogTail.ReadAsync(agents.Client, query, token), agents.Time);
 
@@ -81,7 +80,7 @@ internal sealed class PageRoutes(AgentConnection agents, CancellationToken stopp
         {
             Where = new MetadataFilter(Query(http, "where")),
         };
-        await PageResults.PageAsync<ActivitiesPage>(http, await _details.CompleteAsync(list, http.RequestAborted));
+        await PageResults.PageAsync<ActivitiesPage>(http, await details.CompleteAsync(list, http.RequestAborted));
     }
 
     private async Task ShowActivityAsync(HttpContext http, CampaignView view)
@@ -89,7 +88,7 @@ internal sealed class PageRoutes(AgentConnection agents, CancellationToken stopp
         ActivityModel activity = await ActivityModel.ReadAsync(
             _client, view, Find(http, view), Number(http, "attempt"), agents.Time, http.RequestAborted);
         await PageResults.PageAsync<ActivityPage>(
-            http, activity with { Metadata = await _details.MetadataOfAsync(view, http.RequestAborted) });
+            http, activity with { Metadata = await details.MetadataOfAsync(view, http.RequestAborted) });
     }
 
     private async Task ShowCampaignsAsync(HttpContext http)
@@ -100,11 +99,11 @@ internal sealed class PageRoutes(AgentConnection agents, CancellationToken stopp
         {
             Where = new MetadataFilter(Query(http, "where")),
         };
-        await PageResults.PageAsync<CampaignsPage>(http, await _details.CompleteAsync(list, http.RequestAborted));
+        await PageResults.PageAsync<CampaignsPage>(http, await details.CompleteAsync(list, http.RequestAborted));
     }
 
     private async Task ShowRunsAsync(HttpContext http, CampaignView view) =>
-        await PageResults.PageAsync<RunsPage>(http, await _details.RunsOfAsync(view, http.RequestAborted));
+        await PageResults.PageAsync<RunsPage>(http, await details.RunsOfAsync(view, http.RequestAborted));
 
     private async Task ShowLogAsync(HttpContext http, CampaignView view)
     {
@@ -157,7 +156,7 @@ internal sealed class PageRoutes(AgentConnection agents, CancellationToken stopp
         CampaignView view = await _traces.GetAsync(selector, http.RequestAborted);
         if (HttpMethods.IsGet(http.Request.Method) && http.GetRouteValue("activity") is null)
         {
-            view.Context = await _details.ContextOfAsync(view, http.RequestAborted);
+            view.Context = await details.ContextOfAsync(view, http.RequestAborted);
         }
 
         string rest = string.Concat(http.Request.Path.ToUriComponent().Split('/').Skip(3).Select(part => "/" + part));

@@ -16,7 +16,7 @@ internal static class TaskRules
         ["src/Swarm.Agent/Execution/Spawning/ChildWatcher.cs"] =
             "waits in epoll for programs; Dispose ends and joins it",
         ["src/Swarm.Dashboard/Server/BackgroundCache.cs"] =
-            "reads for a later request, which awaits it; it is canceled after a minute or when the server stops",
+            "reads for later pages; the server's DisposeAsync cancels and joins it",
         ["src/Swarm.Testbed/Network/NetSwitch.cs"] = "forwards frames; Dispose ends and joins it",
         ["src/Swarm.Agent/Execution/Cgroups/MemoryCgroupV1.cs"] =
             "starts programs in a group; Dispose ends and joins it",
