@@ -33,6 +33,7 @@ public sealed class AgentCore
     private readonly LocalMembership _membership;
     private readonly FailureDetector _detector;
     private readonly ViewChanger _views;
+    private readonly Takeover _takeover;
     private readonly ConsensusReplica _consensus;
     private readonly LinkTable _links;
     private readonly HeldOutputs _held = new();
@@ -74,6 +75,7 @@ public sealed class AgentCore
         _membership = new LocalMembership(settings, self, new Rng(seed), _state, _appends);
         _detector = new FailureDetector(settings);
         _views = new ViewChanger(settings, _state, _detector, _appends);
+        _takeover = new Takeover(settings, _state, _detector, _appends);
         _consensus = new ConsensusReplica(
             _state, new BallotTimeout(settings, _detector), new EvidencePool(settings, _state, _appends));
         _links = new LinkTable(settings.UnknownBytesPerSecond);
@@ -245,6 +247,7 @@ public sealed class AgentCore
         _membership.RefuteLossClaims(_now, outbox);
         if (!IsMember)
         {
+            _takeover.Work(_membership.Key, _now, outbox);
             return;
         }
 

@@ -32,6 +32,7 @@ using Swarm.Simulation.Sites;
 //   losses [--only NAME] [--seeds N] [--protocol P]                            recomputing the outputs of a lost agent
 //   approvals                                                                  after a resume, and after a loss
 //   healing [--seeds N]                                                        the end of a total partition
+//   takeover [--seeds N]                                                       joiners without any live member
 //   membership [--agents N] [--seed S] [--only FAULT] [--trace]                joins and removals
 //   rival [--from N] [--schedules M] [--calm]                                  live-majority baseline, same networks
 //   --replay FILE [--quiet]                                                    replay an agent's recording
@@ -50,6 +51,7 @@ try
         ["losses", .. string[] rest] => LossCommand.Run(rest, Console.WriteLine),
         ["approvals"] => ApprovalCommand.Run(Console.WriteLine),
         ["healing", .. string[] rest] => HealingCommand.Run(rest, Console.WriteLine),
+        ["takeover", .. string[] rest] => TakeoverCommand.Run(rest, Console.WriteLine),
         ["membership", .. string[] rest] => MembershipCommand.Run(rest, Console.WriteLine),
         ["rival", .. string[] rest] => BaselineCommand.Run(rest, Console.WriteLine),
         ["long", .. string[] rest] => LongCommand.Run(rest, Console.WriteLine),

@@ -77,6 +77,9 @@ public static class ProtocolVersion
     /// </summary>
     public const int Pipelines = 12;
 
+    /// <summary>A joiner can take over a swarm in which no member answers a loss claim.</summary>
+    public const int Takeover = 13;
+
     /// <summary>The highest version that this build supports.</summary>
-    public const int Latest = 12;
+    public const int Latest = 13;
 }

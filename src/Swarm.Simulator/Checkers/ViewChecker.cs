@@ -66,13 +66,13 @@ internal sealed class ViewChecker(ISimSigner signer)
                 _banned.Remove(cleared.Agent);
                 return null;
             case LogEntry.ViewInstalled installed:
-                return CheckView(installed, queries);
+                return CheckView(entry.Author, installed, queries);
             default:
                 return null;
         }
     }
 
-    private string? CheckView(LogEntry.ViewInstalled installed, CoreQueries queries)
+    private string? CheckView(AgentId author, LogEntry.ViewInstalled installed, CoreQueries queries)
     {
         MemberView before = View;
         HashSet<AgentId> absent = [];
@@ -100,7 +100,13 @@ internal sealed class ViewChecker(ISimSigner signer)
             .Where(vote => before.Find(vote.Voter.Agent) is not null && !absent.Contains(vote.Voter.Agent)
                 && _newest.GetValueOrDefault(vote.Voter.Agent) == vote.Voter)
             .Select(vote => vote.Voter.Agent).Distinct().Count();
-        int needed = AgreementChecker.QuorumOf(before.Members.Count - absent.Count);
+        bool isTakeover = absent.Count == before.Members.Count;
+        if (isTakeover && (queries.View.Members.Count != 1 || queries.View.Find(author) is null))
+        {
+            return $"{author} replaces all members by others than itself";
+        }
+
+        int needed = isTakeover ? 0 : AgreementChecker.QuorumOf(before.Members.Count - absent.Count);
         if (votes < needed)
         {
             return $"the view of epoch {installed.View.Epoch} was applied with {votes} votes of {needed}";

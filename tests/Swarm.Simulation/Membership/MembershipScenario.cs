@@ -25,6 +25,9 @@ public sealed class MembershipScenario(ulong seed, int agents)
     /// <summary>The number of join requests in the log.</summary>
     public int JoinRequests => World.EventLog.Entries.Count(entry => entry.Event is LogEntry.Joining);
 
+    /// <summary>The number of loss claims in the log.</summary>
+    public int LossClaims => World.EventLog.Entries.Count(entry => entry.Event is LogEntry.LossClaimed);
+
     private SimWorld World => _swarm.World;
 
     /// <summary>Starts agents, all in one moment.</summary>
@@ -44,8 +47,8 @@ public sealed class MembershipScenario(ulong seed, int agents)
         joiner.Faults.Begin(World.Clock.Now);
         foreach (SimAgent peer in World.Agents.Take(unreachable))
         {
-            World.Network.Link(joiner.Index, peer.Index).Cuts++;
-            World.Network.Link(peer.Index, joiner.Index).Cuts++;
+            World.Network.Link(joiner.Index, peer.Index).Cut(1, World.Clock.Now);
+            World.Network.Link(peer.Index, joiner.Index).Cut(1, World.Clock.Now);
         }
 
         World.Start(joiner);

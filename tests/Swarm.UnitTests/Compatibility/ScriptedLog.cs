@@ -79,6 +79,11 @@ internal sealed class ScriptedLog
         }
 
         script.AddMembership();
+        if (protocol >= ProtocolVersion.Takeover)
+        {
+            script.AddTakeover();
+        }
+
         return script._log.Log;
     }
 
@@ -367,6 +372,18 @@ internal sealed class ScriptedLog
         TakeSnapshot();
         Append("a", new LogEntry.MemberCleared(c.Agent) { Requester = Ann });
         TakeSnapshot();
+    }
+
+    private void AddTakeover()
+    {
+        MemberView view = _log.State.View;
+        Member joiner = _log.State.Views.Roster.Find(_log.Join("f").Agent)!;
+        Append("f", new LogEntry.LossClaimed(view.Epoch, [.. view.Members.Select(member => member.Agent)]));
+        ulong claim = _log.State.AppliedSequence;
+        TakeSnapshot();
+        _log.Wait(_log.State.Limits.LossWaitMicros);
+        Append("f", new LogEntry.ViewInstalled(MemberView.Of(view.Epoch + 1, [joiner], []), [], claim));
+        Append("f", new LogEntry.SnapshotRequested(_log.State.Snapshots.Last));
     }
 
     private void AddRings()

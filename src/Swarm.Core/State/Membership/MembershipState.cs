@@ -6,7 +6,7 @@ namespace Swarm.Core.State.Membership;
 
 /// <summary>
 /// The membership in the replicated state. A view is installed if a quorum of the previous view voted for it or, after
-/// an unanswered loss claim, a quorum of the remaining members.
+/// an unanswered loss claim, a quorum of the remaining members. If none remains, a joiner installs a view of itself.
 /// </summary>
 /// <remarks>
 /// A restarted member votes through its newest process. This is safe because the log accepts only the first valid view
@@ -87,7 +87,7 @@ internal sealed partial class MembershipState
         LogEntry.Joining joining => Join(entry, joining),
         LogEntry.Leaving leaving =>
             Roster.Leave(new MemberKey(entry.Author, leaving.Incarnation), brokerMicros) ? null : "it has already left",
-        LogEntry.ViewInstalled installed => Install(installed, brokerMicros),
+        LogEntry.ViewInstalled installed => Install(entry.Author, installed, brokerMicros),
         LogEntry.LossClaimed claimed => ClaimLoss(entry with { BrokerMicros = brokerMicros }, claimed),
         LogEntry.LossRefuted present => RefuteClaim(entry, present),
         LogEntry.MemberBanned barred => Bans.Ban(barred.Proof),
@@ -101,6 +101,12 @@ internal sealed partial class MembershipState
 
     /// <summary>Whether an agent may vote on the next view.</summary>
     internal bool IsVoter(AgentId agent) => View.Find(agent) is not null;
+
+    /// <summary>Whether an agent is a joiner that may claim the loss of all members, and then replace them.</summary>
+    internal bool MayTakeOver(AgentId agent) =>
+        Protocol >= ProtocolVersion.Takeover && !IsVoter(agent)
+        && Roster.Find(agent) is { } joiner && Roster.IsCandidate(joiner.Key)
+        && !Bans.Has(agent) && Bans.GetEvictionReason(agent) is null;
 
     private string? Found(AgentInput.LogEntryRead entry, LogEntry.Founded founded)
     {
@@ -160,13 +166,14 @@ internal sealed partial class MembershipState
 
     private string? ClaimLoss(AgentInput.LogEntryRead entry, LogEntry.LossClaimed claimed)
     {
-        if (claimed.Epoch != View.Epoch || !IsVoter(entry.Author))
+        SortedSet<AgentId> absent =
+            [.. claimed.Absent.Where(agent => View.Find(agent) is not null && agent != entry.Author)];
+        if (claimed.Epoch != View.Epoch
+            || !(IsVoter(entry.Author) || (MayTakeOver(entry.Author) && absent.Count == View.Members.Count)))
         {
             return "it is for another epoch, or its author is not a member";
         }
 
-        SortedSet<AgentId> absent =
-            [.. claimed.Absent.Where(agent => View.Find(agent) is not null && agent != entry.Author)];
         if (absent.Count == 0
             || _claims.Values.Any(claim => claim.Author == entry.Author && claim.Absent.SetEquals(absent)))
         {
@@ -205,7 +212,7 @@ internal sealed partial class MembershipState
         return null;
     }
 
-    private string? Install(LogEntry.ViewInstalled installed, long brokerMicros)
+    private string? Install(AgentId author, LogEntry.ViewInstalled installed, long brokerMicros)
     {
         string? problem = Validate(installed.View);
         if (problem is not null)
@@ -218,7 +225,7 @@ internal sealed partial class MembershipState
             installed.View.Epoch,
             installed.View.Members.Select(member => Roster.Find(member.Agent)!),
             Bans.Agents);
-        problem = Validate(view, installed, brokerMicros);
+        problem = Validate(author, view, installed, brokerMicros);
         if (problem is null)
         {
             foreach (Member member in View.Members.Where(member => !view.Has(member.Key)))
@@ -266,7 +273,7 @@ internal sealed partial class MembershipState
         return isCanonical && known ? null : "its members are not a sorted list of current members and joiners";
     }
 
-    private string? Validate(MemberView view, LogEntry.ViewInstalled installed, long brokerMicros)
+    private string? Validate(AgentId author, MemberView view, LogEntry.ViewInstalled installed, long brokerMicros)
     {
         SortedSet<AgentId> absent = [];
         if (installed.LossClaim != 0)
@@ -287,6 +294,12 @@ internal sealed partial class MembershipState
             absent = claim.Absent;
         }
 
+        if (absent.Count == View.Members.Count)
+        {
+            return view.Members is [var sole] && sole.Agent == author && MayTakeOver(author)
+                ? null : "only a view of its author alone can replace all members";
+        }
+
         Digest digest = view.DigestIn(Swarm);
         int votes = installed.Evidence
             .Where(vote => !vote.Signature.IsEmpty && vote.Epoch == view.Epoch && vote.View == digest)
@@ -298,7 +311,7 @@ internal sealed partial class MembershipState
     }
 
     /// <summary>A claim that members have failed.</summary>
-    /// <param name="Author">The claiming member.</param>
+    /// <param name="Author">The claiming member or joiner.</param>
     /// <param name="BrokerMicros">The broker time of the claim.</param>
     /// <param name="Absent">The members that have not replied.</param>
     private sealed record LossClaimRecord(AgentId Author, long BrokerMicros, SortedSet<AgentId> Absent);
