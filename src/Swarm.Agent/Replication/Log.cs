@@ -23,4 +23,8 @@ internal static partial class Log
 
     [LoggerMessage(3205, LogLevel.Information, "this replica may enrol and renew agents until {End:u}")]
     internal static partial void IssuerGrantInstalled(ILogger log, DateTimeOffset? end);
+
+    [LoggerMessage(
+        3206, LogLevel.Warning, "the other replicas do not hear this agent's replica (process {Pid}); restarting it")]
+    internal static partial void ReplicaMute(ILogger log, int pid);
 }

@@ -26,6 +26,7 @@ internal sealed class ReplicationController(
 {
     private static readonly TimeSpan s_busyInterval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan s_restInterval = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan s_guardInterval = TimeSpan.FromSeconds(1);
 
     private volatile JetStreamEventLog? _log;
     private ReplicaReport? _report;
@@ -37,7 +38,8 @@ internal sealed class ReplicationController(
     /// <summary>Runs until canceled.</summary>
     internal async Task RunAsync(CancellationToken cancellationToken)
     {
-        Task[] loops = [ReconcileAsync(cancellationToken), RegisterAsync(cancellationToken)];
+        Task[] loops =
+            [ReconcileAsync(cancellationToken), RegisterAsync(cancellationToken), GuardAsync(cancellationToken)];
         Task first = await Task.WhenAny(loops);
         await (first.IsFaulted ? first : Task.WhenAll(loops));
     }
@@ -80,6 +82,24 @@ internal sealed class ReplicationController(
                 changed,
                 !hasServers ? Timeout.InfiniteTimeSpan
                     : isDone || directory.Current.Change is null ? s_restInterval : s_busyInterval,
+                cancellationToken);
+        }
+    }
+
+    private async Task GuardAsync(CancellationToken cancellationToken)
+    {
+        MuteReplicaGuard guard = new(time, logger);
+        while (true)
+        {
+            Task changed = directory.Changed;
+            string[] servers = [.. directory.Current.Servers().Select(replica => replica.Agent)];
+            if (hosting.Replica is { } server)
+            {
+                await guard.CheckAsync(server, servers, cancellationToken);
+            }
+
+            await WaitAsync(
+                changed, servers.Contains(options.Name) ? s_guardInterval : Timeout.InfiniteTimeSpan,
                 cancellationToken);
         }
     }

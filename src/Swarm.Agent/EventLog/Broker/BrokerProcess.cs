@@ -143,6 +143,15 @@ internal sealed class BrokerProcess : IAsyncDisposable
     internal Task RefreshAsync(CancellationToken cancellationToken) =>
         _server is { HasEnded: false } server ? FollowTrustAsync(server, cancellationToken) : Task.CompletedTask;
 
+    /// <summary>Kills the server if it still is this process. It is restarted like a crashed one.</summary>
+    internal void Kill(int pid)
+    {
+        if (_server is { } server && server.Pid == pid)
+        {
+            server.Kill();
+        }
+    }
+
     /// <summary>The reason not to stop the broker while other clients use it; null if there are none.</summary>
     internal async Task<string?> GetStopRefusalAsync(CancellationToken cancellationToken)
     {
