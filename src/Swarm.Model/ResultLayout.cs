@@ -69,6 +69,11 @@ internal sealed record ResultLayout(IReadOnlyList<SavedOutput> Saved, IReadOnlyL
         }
     }
 
+    /// <summary>The paths in the tree of an activity's outputs, where a folder counts as one.</summary>
+    internal IEnumerable<string> RootsOf(string activity, IEnumerable<string> paths) =>
+        Place(activity, [.. paths.Select(FirstSegmentOf).Distinct()]).Select(one => one.Path)
+            .Union(Saved.Where(saved => saved.Output.Length > 0).Select(saved => saved.Path));
+
     /// <summary>The part of a path before its first '/'.</summary>
     internal static string FirstSegmentOf(string path) => path.Split('/', 2)[0];
 

@@ -26,6 +26,9 @@ public sealed partial class Campaign
     /// <summary>The warnings about its sheets.</summary>
     internal List<string> Warnings { get; } = [];
 
+    /// <summary>The full paths of its sheets.</summary>
+    internal List<string> Sheets { get; } = [];
+
     private Campaign Root => Parent?.Root ?? this;
 
     /// <summary>Declares a parameter that the user must give, as <c>--NAME VALUE</c> or with <c>--params</c>.</summary>
@@ -54,6 +57,7 @@ public sealed partial class Campaign
         Root.Parameters?.RequireValid(unless: path.Length > 0);
         string full = CampaignFolder.Of(File).Resolve(path);
         SampleSheet sheet = SheetReader.Read(full, path);
+        Root.Sheets.Add(full);
         Root.Warnings.AddRange(SheetChecks.WarningsFor(sheet).Concat(SheetChecks.WarningsForPlace(path, full)));
         return sheet;
     }

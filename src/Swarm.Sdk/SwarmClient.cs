@@ -186,7 +186,8 @@ public sealed class SwarmClient : IDisposable
     /// <summary>
     /// Downloads the results of a campaign: the saved ones to their places in the folder, and the others as
     /// <c>FOLDER/ACTIVITY/path</c>. Activities that have not completed are skipped. Existing files of the same name are
-    /// replaced. It removes the unchanged outputs that its activities had only in other runs of the campaign; it keeps
+    /// replaced, unless they are inputs of the campaign.
+    /// It removes the unchanged outputs that its activities had only in other runs of the campaign; it keeps
     /// all other files, and names those in the activities' folders on standard error.
     /// </summary>
     /// <param name="campaign">An id, an id prefix, a name, or <c>last</c>.</param>

@@ -17,6 +17,9 @@ internal sealed record CampaignLaunch(
     /// <summary>The campaign to resume; null for none.</summary>
     internal string? Resume { get; init; }
 
+    /// <summary>The folder that gets the results; null for none.</summary>
+    internal string? Results { get; init; }
+
     /// <summary>Whether the private agent of <c>--local</c> may read the user's files where they are.</summary>
     internal bool ReadsInPlace { get; init; }
 

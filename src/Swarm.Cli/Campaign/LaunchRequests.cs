@@ -22,6 +22,12 @@ internal static class LaunchRequests
             CommandOptions = [.. flags.Following.Where(word => word.StartsWith("--", StringComparison.Ordinal))],
             CommandLine = CommandLineOf(flags),
             Sources = isPlan ? [] : SourcesOf(launch.File, flags.Profiles),
+            Files =
+            [
+                .. CampaignSources.TextsOf(launch.File).Select(one => one.Path)
+                    .Concat(flags.Profiles).Concat(flags.ParameterFiles).Select(Path.GetFullPath),
+            ],
+            Results = launch.Results is { } results ? Path.GetFullPath(results) : null,
             IsLocal = context.Local is not null && launch.ReadsInPlace,
             ShowsProgress = context.Terminal.IsInteractive && context.Form == Output.OutputForm.Table,
             Pipeline = flags.Read(context.Variable),

@@ -62,6 +62,9 @@ internal sealed class PipelineFlags
     /// <summary>The paths of the profiles.</summary>
     internal string[] Profiles => ValuesOf("--profile");
 
+    /// <summary>The paths of the files of parameters.</summary>
+    internal string[] ParameterFiles => ValuesOf("--params");
+
     /// <summary>The command line for the parser: without the options before the file, or that of the help.</summary>
     internal string[] ForParser => AsksForOwnHelp ? ["campaign", "plan", _args[_file], "--", "--help"]
         : [.. _args.Where((_, i) => i >= _file || !_flags.Any(flag => flag.Covers(i)))];

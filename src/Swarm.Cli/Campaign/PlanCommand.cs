@@ -26,6 +26,9 @@ internal static class PlanCommand
         /// <summary>Whether result reuse is disabled.</summary>
         internal bool NoReuse { get; init; }
 
+        /// <summary>The folder that would get the results; null for none.</summary>
+        internal string? Results { get; init; }
+
         /// <summary>Warnings about the command line.</summary>
         internal IReadOnlyList<string> Warnings { get; init; } = [];
     }
@@ -72,6 +75,7 @@ internal static class PlanCommand
             CampaignLaunch.Of(options.File, CampaignNotice.PlanMode, null, options.Arguments, agents) with
             {
                 NoReuse = options.NoReuse,
+                Results = options.Results,
                 ReadsInPlace = true,
             };
         using CampaignProgram program = CampaignProgram.Start(launch, context);

@@ -127,6 +127,7 @@ internal static class RunCommand
                 Pegasus = options.Pegasus,
                 Resume = options.Resume,
                 NoReuse = options.NoReuse,
+                Results = options.Results,
             };
             return await PlanCommand.RunAsync(plan, context, cancellationToken);
         }
@@ -160,6 +161,7 @@ internal static class RunCommand
         {
             NoReuse = options.NoReuse,
             Resume = options.Resume,
+            Results = options.Results,
             ReadsInPlace = true,
         };
         open.IdleMessage = $"Interrupted; if '{options.File.Name}' was just sending a campaign, "
@@ -221,7 +223,11 @@ internal static class RunCommand
             frozen = await CampaignResume.ApplyAsync(frozen, earlier, client, cancellationToken);
         }
 
-        frozen = frozen with { Launch = new() { CommandLine = LaunchRequests.CommandLineOf(context.Pipeline) } };
+        frozen = frozen with
+        {
+            Launch = new() { CommandLine = LaunchRequests.CommandLineOf(context.Pipeline) },
+            Sources = [options.File.FullName],
+        };
         string id = frozen.Graph.Id.Text;
         open.Submitting = id;
         IReadOnlyList<string> warnings = await LaunchRecorder.SubmitAsync(frozen, client, cancellationToken);

@@ -47,8 +47,10 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client)
         new BodyCheck(carried, _problems).Run(activities, _ => null);
         DataRef[] marks = [.. campaign.KeptAtSite.Select(data => ReadKept(data, activities)).OfType<DataRef>()];
         CampaignGraph graph = Check(id, activities, files, carried, KeptMarks.WithLinks(marks, folder, files));
-        return new FrozenCampaign(graph, CampaignBytes.Encode(graph), files)
+        FrozenCampaign frozen = new(graph, CampaignBytes.Encode(graph), files)
         {
+            Sources =
+                [campaign.File, .. campaign.Launch.Files, .. campaign.Sheets, .. campaign.Parameters?.Files ?? []],
             Resumes = campaign.Resumes ?? (pipeline.ImpliesResume ? CampaignResume.Last : null),
             Launch = LaunchRecorder.RecordOf(campaign.Launch, campaign.Parameters),
             Warnings =
@@ -59,6 +61,8 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client)
                 .. KeptMarks.WarningsFor(marks, withBodies),
             ],
         };
+        _problems.AddRange(campaign.Launch.Results is { } results ? ResultPlaces.OnInputs(frozen, results) : []);
+        return _problems.Count == 0 ? frozen : throw new CampaignInvalidException(_problems);
     }
 
     private CampaignId ReadId()

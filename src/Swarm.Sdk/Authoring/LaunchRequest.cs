@@ -27,6 +27,12 @@ internal sealed record LaunchRequest
     /// <summary>The source files for the record, without their secrets.</summary>
     public IReadOnlyDictionary<string, string> Sources { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
+    /// <summary>The full paths of the source files, the profiles and the files of parameters.</summary>
+    public IReadOnlyList<string> Files { get; init; } = [];
+
+    /// <summary>The full path of the folder that gets the results; null for none.</summary>
+    public string? Results { get; init; }
+
     /// <summary>Whether the campaign goes to the user's private agent on this machine.</summary>
     public bool IsLocal { get; init; }
 

@@ -26,6 +26,10 @@ internal sealed class ParameterSet
     internal Dictionary<string, string> Recorded => _declared.Values.ToDictionary(
         one => one.Draft.Name, one => ExportRedactor.Metadata(one.Draft.Name, ParameterTypes.TextOf(one.Value)));
 
+    /// <summary>The files among the values. A folder may be meant for outputs.</summary>
+    internal IEnumerable<string> Files => _declared.Values.SelectMany(one => one.Value as object?[] ?? [one.Value])
+        .OfType<UserFile>().Select(file => file.Path).Where(File.Exists);
+
     /// <summary>Declares a parameter, and returns its value or a stand-in.</summary>
     /// <exception cref="CampaignInvalidException">The declaration is wrong.</exception>
     internal object? Add(ParameterDraft parameter)

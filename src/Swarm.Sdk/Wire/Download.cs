@@ -8,6 +8,9 @@ internal sealed class Download(SwarmClient client, string reference)
     private const int MaxPieceBytes = 16 << 20;
     private const int MaxNameInTemporary = 40;
 
+    /// <summary>Protects the inputs of the campaign; null for no protection.</summary>
+    internal InputGuard? Guard { get; init; }
+
     /// <summary>See <see cref="DataHandle.SaveAsAsync"/>.</summary>
     internal async Task<IReadOnlyList<string>> SaveAsync(string path, CancellationToken cancellationToken)
     {
@@ -20,7 +23,13 @@ internal sealed class Download(SwarmClient client, string reference)
         string full = Path.GetFullPath(path);
         string target = Directory.Exists(full) || path.EndsWith('/')
             ? Path.Combine(full, Path.GetFileName(Below(full, file.Path))) : full;
-        await SaveOneAsync(file, target, cancellationToken).ConfigureAwait(false);
+
+        // A caller who names the very file means to replace it.
+        if (target == full || await MayWriteAsync(target, file, cancellationToken).ConfigureAwait(false))
+        {
+            await SaveOneAsync(file, target, cancellationToken).ConfigureAwait(false);
+        }
+
         return [target];
     }
 
@@ -76,6 +85,11 @@ internal sealed class Download(SwarmClient client, string reference)
             foreach (OutputFile file in rank)
             {
                 string target = Below(full, file.Path);
+                if (!await MayWriteAsync(target, file, cancellationToken).ConfigureAwait(false))
+                {
+                    continue;
+                }
+
                 await SaveOneAsync(file, target, cancellationToken).ConfigureAwait(false);
                 time ??= new DateTime(
                     Math.Max(File.GetLastWriteTimeUtc(target).Ticks, earlier.Ticks + TimeSpan.TicksPerMicrosecond),
@@ -86,6 +100,9 @@ internal sealed class Download(SwarmClient client, string reference)
 
         return [.. places.Files.Select(file => Below(full, file.Path))];
     }
+
+    private Task<bool> MayWriteAsync(string target, OutputFile file, CancellationToken cancellationToken) =>
+        Guard?.MayWriteAsync(target, file, cancellationToken) ?? Task.FromResult(true);
 
     private static void SetTime(string path, DateTime time)
     {

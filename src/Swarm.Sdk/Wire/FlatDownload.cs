@@ -15,6 +15,7 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
     private const int MaxNamed = 5;
 
     private readonly Lock _lock = new();
+    private readonly InputGuard _guard = new(DispatchRecord.Read(campaign));
     private readonly Dictionary<string, (string Activity, Digest Digest)> _claims = [];
     private readonly Dictionary<string, IReadOnlyList<string>> _saved = [];
     private readonly SortedDictionary<string, string> _missing = new(StringComparer.Ordinal);
@@ -69,6 +70,7 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
         StaleResults stale = new(client, folder, runs, _claims.ContainsKey);
         stale.FindFiles(saved);
         _stale = stale.Warnings;
+        _guard.RequireAllSaved();
         return _missing.Count == 0
             ? saved
             : throw new SwarmException(
@@ -110,7 +112,7 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
         try
         {
             DataPlaces places = await client.LocateAsync(reference, cancellationToken).ConfigureAwait(false);
-            IReadOnlyList<string> files = await new Download(client, reference)
+            IReadOnlyList<string> files = await new Download(client, reference) { Guard = _guard }
                 .SaveAllAsync(places, Claim(activity, places), cancellationToken).ConfigureAwait(false);
             lock (_lock)
             {

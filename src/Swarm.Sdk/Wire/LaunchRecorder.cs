@@ -22,6 +22,14 @@ internal static class LaunchRecorder
     internal static async Task<IReadOnlyList<string>> SubmitAsync(
         FrozenCampaign frozen, SwarmClient client, CancellationToken cancellationToken)
     {
+        IReadOnlyList<string> warnings = await SendAsync(frozen, client, cancellationToken).ConfigureAwait(false);
+        DispatchRecord.Write(frozen);
+        return warnings;
+    }
+
+    private static async Task<IReadOnlyList<string>> SendAsync(
+        FrozenCampaign frozen, SwarmClient client, CancellationToken cancellationToken)
+    {
         if (frozen.Launch is null)
         {
             return await client.SubmitAsync(frozen, cancellationToken).ConfigureAwait(false);

@@ -23,6 +23,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
     private readonly ConcurrentDictionary<string, OutputFile> _onDisk = [];
     private readonly ConcurrentQueue<string> _clashes = [];
     private StaleResults? _stale;
+    private InputGuard? _guard;
 
     /// <summary>
     /// Saves results while their campaign runs, until it is stopped or cannot write. <see cref="SaveAsync"/> saves
@@ -84,6 +85,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
         await stale.FinishAsync(_claims.Keys, cancellationToken).ConfigureAwait(false);
         warn(stale.Warnings);
         RequireComplete();
+        _guard!.RequireAllSaved();
         return [.. _written.OrderBy(one => one.Key).SelectMany(one => one.Value)];
     }
 
@@ -117,12 +119,13 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
     private async Task<StaleResults> SaveAllAsync(
         CampaignSummary campaign, IAsyncEnumerable<ActivitySummary> activities, CancellationToken cancellationToken)
     {
+        InputGuard guard = _guard ??= new(DispatchRecord.Read(campaign.Id));
         StaleResults stale = _stale ??= new(
             client,
             folder,
             Directory.Exists(folder)
                 ? await EarlierRuns.OfAsync(client, campaign, cancellationToken).ConfigureAwait(false) : [],
-            _claims.ContainsKey);
+            path => _claims.ContainsKey(path) || guard.IsInput(Path.GetFullPath(Path.Combine(folder, path))));
         await Parallel.ForEachAsync(
             activities,
             new ParallelOptions { MaxDegreeOfParallelism = MaxDownloads, CancellationToken = cancellationToken },
@@ -146,7 +149,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
             .Any(path => Path.Exists(Path.Combine(folder, path)));
         try
         {
-            Download download = new(client, $"{campaign}/@{activity.Index}");
+            Download download = new(client, $"{campaign}/@{activity.Index}") { Guard = _guard };
             DataPlaces results = Claim(
                 activity.Name,
                 PlacedResults.Of(activity, await download.LocateAsync(cancellationToken).ConfigureAwait(false)));

@@ -236,8 +236,7 @@ internal sealed class StaleResults(
         FileInfo found = new(Path.Combine(root, file.Path));
         try
         {
-            if (IsLink(found.Attributes) || found.Length != file.SizeBytes
-                || await DigestOfAsync(found, cancellationToken).ConfigureAwait(false) != file.Digest)
+            if (!await FileContent.IsAsync(found.FullName, [file], cancellationToken).ConfigureAwait(false))
             {
                 return false;
             }
@@ -257,20 +256,6 @@ internal sealed class StaleResults(
         }
 
         return !File.Exists(found.FullName);
-    }
-
-    private static async Task<Digest> DigestOfAsync(FileInfo file, CancellationToken cancellationToken)
-    {
-        using FileStream content = file.OpenRead();
-        using DigestBuilder digest = new();
-        byte[] buffer = new byte[Math.Clamp(content.Length, 1, 1 << 17)];
-        int read;
-        while ((read = await content.ReadAsync(buffer, cancellationToken).ConfigureAwait(false)) > 0)
-        {
-            digest.Append(buffer.AsSpan(0, read));
-        }
-
-        return digest.Finish();
     }
 
     private async Task<DataPlaces> OutputsAsync(string run, string activity, CancellationToken cancellationToken)

@@ -78,6 +78,36 @@ public sealed class ResultsTreeTests
         Assert.Contains("another has the same place", clash.Message, StringComparison.Ordinal);
     }
 
+    [RequiresTool("nats-server")]
+    public async Task No_download_replaces_an_input()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
+        using TempFolder folder = new();
+        folder.Write("a.fq", "acgt");
+        folder.Write("same.fq", "same");
+        Campaign campaign = new("inputs");
+        Activity list = campaign.Step("list").Bash($"echo a > {Out("names")}");
+        (UserFile reads, UserFile same) = (new(folder.Below("a.fq")), new(folder.Below("same.fq")));
+        campaign.ForEachLine("each", list.Output["names"], (body, line) => body.Step("upper").Bash(
+            $"tr a-z A-Z < {reads} | tee {Result($"{line[0]}.fq")} > {Result("b.fq")}"));
+        campaign.Step("copy").Bash($"cat {same} > {Result("same.fq")}");
+        CampaignRun run = await campaign.DispatchAsync(client);
+        Assert.True((await run.Completion).Succeeded);
+
+        SwarmException[] refusals =
+        [
+            await Assert.ThrowsAsync<SwarmException>(() => client.SaveResultsAsync(run.Id, folder.Below("."))),
+            await Assert.ThrowsAsync<SwarmException>(
+                () => new FlatDownload(client, run.Id, folder.Below(".")).FinishAsync(default)),
+        ];
+
+        Assert.All(refusals, refusal => Assert.StartsWith(
+            $"1 result(s) were not saved, because they would replace inputs of the campaign: '{reads.Path}'.",
+            refusal.Message));
+        Assert.Equal(("acgt", "ACGT"), (File.ReadAllText(reads.Path), File.ReadAllText(folder.Below("b.fq"))));
+    }
+
     private static Campaign Build(string subfolder, string[] samples)
     {
         Campaign campaign = new("tree");

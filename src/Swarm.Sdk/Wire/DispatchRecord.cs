@@ -1,0 +1,60 @@
+using System.Text.Json;
+using Swarm.Sdk.Authoring;
+
+namespace Swarm.Sdk.Wire;
+
+/// <summary>
+/// What the submitting machine remembers of a campaign for the downloads of its results. The swarm does not know the
+/// paths of this machine. The records of the user's latest campaigns are kept in the state folder.
+/// </summary>
+internal sealed record DispatchRecord
+{
+    private const int MaxRecords = 1000;
+    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+
+    /// <summary>See <see cref="InputPaths"/>.</summary>
+    public IReadOnlyCollection<string> Inputs { get; init; } = [];
+
+    // No agent's name starts with a dot.
+    private static string Folder => Path.Combine(AgentLocator.Default.StateRoot, ".dispatched");
+
+    /// <summary>The record of a campaign; an empty one if it was dispatched elsewhere.</summary>
+    internal static DispatchRecord Read(string campaign)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize<DispatchRecord>(File.ReadAllBytes(FileOf(campaign))) ?? new();
+        }
+        catch (Exception none) when (none is IOException or UnauthorizedAccessException or JsonException)
+        {
+            return new();
+        }
+    }
+
+    /// <summary>Records a campaign, and forgets the oldest ones.</summary>
+    internal static void Write(FrozenCampaign frozen)
+    {
+        try
+        {
+            DispatchRecord record = new() { Inputs = InputPaths.Of(frozen).All };
+            CreatePrivate(AgentLocator.Default.StateRoot);
+            FileInfo[] all = CreatePrivate(Folder).GetFiles();
+            File.WriteAllBytes(FileOf(frozen.Graph.Id.Text), JsonSerializer.SerializeToUtf8Bytes(record));
+
+            // Sorting reads the time of each file, so it is done seldom.
+            if (all.Length >= 2 * MaxRecords)
+            {
+                Array.ForEach([.. all.OrderBy(one => one.LastWriteTimeUtc).SkipLast(MaxRecords)], old => old.Delete());
+            }
+        }
+        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+        {
+            // The campaign is accepted, also from a read-only home folder.
+        }
+    }
+
+    private static string FileOf(string campaign) => Path.Combine(Folder, $"{Path.GetFileName(campaign)}.json");
+
+    private static DirectoryInfo CreatePrivate(string folder) =>
+        OperatingSystem.IsWindows() ? Directory.CreateDirectory(folder) : Directory.CreateDirectory(folder, OwnerOnly);
+}
