@@ -156,7 +156,7 @@ public sealed class SwarmClient : IDisposable
             States = { filter.States.Select(Protocol.ModelCodec.Encode) },
             Agent = filter.Agent,
             NamePattern = filter.Name,
-            WithResults = filter.Outputs == OutputScope.Final,
+            WithResults = filter.Outputs == OutputScope.Final || filter.WithPlaces,
             Step = filter.Step,
             Outputs = filter.Outputs switch
             {
@@ -186,9 +186,8 @@ public sealed class SwarmClient : IDisposable
     /// <summary>
     /// Downloads the results of a campaign: the saved ones to their places in the folder, and the others as
     /// <c>FOLDER/ACTIVITY/path</c>. Activities that have not completed are skipped. Existing files of the same name are
-    /// replaced, unless they are inputs of the campaign.
-    /// It removes the unchanged outputs that its activities had only in other runs of the campaign; it keeps
-    /// all other files, and names those in the activities' folders on standard error.
+    /// replaced, unless they are inputs of the campaign. Outdated results of other runs are moved to
+    /// <c>FOLDER/.swarm-old</c>; their other files stay, and are named on standard error.
     /// </summary>
     /// <param name="campaign">An id, an id prefix, a name, or <c>last</c>.</param>
     /// <param name="folder">The folder to write to; it is created if necessary.</param>

@@ -17,4 +17,7 @@ public sealed record ActivityFilter
 
     /// <summary>Only completed ones with such outputs; null for all.</summary>
     public OutputScope? Outputs { get; init; }
+
+    /// <summary>Whether each has its <see cref="ActivitySummary.Layout"/>, also if it has not completed.</summary>
+    internal bool WithPlaces { get; init; }
 }

@@ -24,7 +24,7 @@ public sealed record ActivitySummary(
     /// <summary>Whether it completed with an earlier result, without running.</summary>
     public bool IsReused { get; init; }
 
-    /// <summary>Where its results go; set in a listing of <see cref="OutputScope.Final"/> outputs.</summary>
+    /// <summary>Where its results go; set in a listing of final outputs, or with places.</summary>
     internal ResultLayout Layout { get; init; } = ResultLayout.Plain;
 
     /// <summary>Its step, or a pattern of like names such as <c>align-*</c>; empty from an agent of 0.2.0.</summary>

@@ -9,8 +9,10 @@ namespace Swarm.Sdk.Wire;
 /// </summary>
 internal static class EarlierRuns
 {
+    /// <summary>The most names in a message.</summary>
+    internal const int MaxNamed = 5;
+
     private const int MaxRuns = 10;
-    private const int MaxNamed = 5;
 
     /// <summary>The latest other runs, newest first.</summary>
     internal static async Task<CampaignSummary[]> OfAsync(

@@ -67,9 +67,11 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
         string[] saved = [.. _saved.Values.SelectMany(files => files).Distinct().Order(StringComparer.Ordinal)];
         CampaignSummary summary = await client.SummaryOfAsync(campaign, cancellationToken).ConfigureAwait(false);
         CampaignSummary[] runs = await EarlierRuns.OfAsync(client, summary, cancellationToken).ConfigureAwait(false);
-        StaleResults stale = new(client, folder, runs, _claims.ContainsKey);
-        stale.FindFiles(saved);
-        _stale = stale.Warnings;
+        ResultFolder files = new(folder, campaign);
+        HashSet<string> own = [.. saved];
+        IEnumerable<string> others = runs.Length == 0 ? [] : files.FilesAt("")
+            .Where(path => !own.Contains(files.PathOf(path)) && !_guard.IsInput(files.PathOf(path)));
+        _stale = StaleResults.WarningFor(files, [.. others.Order(StringComparer.Ordinal)]);
         _guard.RequireAllSaved();
         return _missing.Count == 0
             ? saved

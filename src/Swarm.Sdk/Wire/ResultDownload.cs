@@ -22,8 +22,10 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
     private readonly ConcurrentDictionary<string, (string Activity, OutputFile File)> _claims = [];
     private readonly ConcurrentDictionary<string, OutputFile> _onDisk = [];
     private readonly ConcurrentQueue<string> _clashes = [];
+    private readonly ConcurrentQueue<string> _emptyFolders = [];
     private StaleResults? _stale;
-    private InputGuard? _guard;
+    private InputGuard _guard = null!;
+    private ResultFolder _files = null!;
 
     /// <summary>
     /// Saves results while their campaign runs, until it is stopped or cannot write. <see cref="SaveAsync"/> saves
@@ -76,16 +78,22 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
         _missing.Clear();
         _claims.Clear();
         _clashes.Clear();
+        _emptyFolders.Clear();
         StaleResults stale = await SaveAllAsync(
             summary, ListAsync(summary.Id, scope, cancellationToken), cancellationToken).ConfigureAwait(false);
 
         // An activity may have run again since its results were saved.
-        await stale.RemoveAsync(_onDisk.Values.Where(file => !_claims.ContainsKey(file.Path)), cancellationToken)
-            .ConfigureAwait(false);
-        await stale.FinishAsync(_claims.Keys, cancellationToken).ConfigureAwait(false);
-        warn(stale.Warnings);
+        await stale.OutdateAsync(_onDisk.Values, cancellationToken).ConfigureAwait(false);
+        warn(await stale.FinishAsync(_claims.Keys, cancellationToken).ConfigureAwait(false));
+
+        // An empty folder that is a result may have been removed with the outdated files in it.
+        foreach (string empty in _emptyFolders)
+        {
+            Directory.CreateDirectory(_files.PathOf(empty));
+        }
+
         RequireComplete();
-        _guard!.RequireAllSaved();
+        _guard.RequireAllSaved();
         return [.. _written.OrderBy(one => one.Key).SelectMany(one => one.Value)];
     }
 
@@ -119,19 +127,32 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
     private async Task<StaleResults> SaveAllAsync(
         CampaignSummary campaign, IAsyncEnumerable<ActivitySummary> activities, CancellationToken cancellationToken)
     {
-        InputGuard guard = _guard ??= new(DispatchRecord.Read(campaign.Id));
-        StaleResults stale = _stale ??= new(
-            client,
-            folder,
-            Directory.Exists(folder)
-                ? await EarlierRuns.OfAsync(client, campaign, cancellationToken).ConfigureAwait(false) : [],
-            path => _claims.ContainsKey(path) || guard.IsInput(Path.GetFullPath(Path.Combine(folder, path))));
+        StaleResults stale = _stale ??= await OpenAsync(campaign, cancellationToken).ConfigureAwait(false);
         await Parallel.ForEachAsync(
             activities,
             new ParallelOptions { MaxDegreeOfParallelism = MaxDownloads, CancellationToken = cancellationToken },
             (activity, token) => SaveOneAsync(campaign.Id, activity, stale, token)).ConfigureAwait(false);
         return stale;
     }
+
+    private async Task<StaleResults> OpenAsync(CampaignSummary campaign, CancellationToken cancellationToken)
+    {
+        List<RunResults?> runs = [];
+        if (Directory.Exists(folder) && Directory.EnumerateFileSystemEntries(folder).Any())
+        {
+            foreach (CampaignSummary run
+                in await EarlierRuns.OfAsync(client, campaign, cancellationToken).ConfigureAwait(false))
+            {
+                runs.Add(await RunResults.ReadAsync(client, run, cancellationToken).ConfigureAwait(false));
+            }
+        }
+
+        _files = new ResultFolder(folder, campaign.Id);
+        _guard = new InputGuard(DispatchRecord.Read(campaign.Id));
+        return new StaleResults(_files, campaign, runs, MustStay);
+    }
+
+    private bool MustStay(string path) => _claims.ContainsKey(path) || _guard.IsInput(_files.PathOf(path));
 
     private async ValueTask SaveOneAsync(
         string campaign, ActivitySummary activity, StaleResults stale, CancellationToken cancellationToken)
@@ -150,9 +171,8 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
         try
         {
             Download download = new(client, $"{campaign}/@{activity.Index}") { Guard = _guard };
-            DataPlaces results = Claim(
-                activity.Name,
-                PlacedResults.Of(activity, await download.LocateAsync(cancellationToken).ConfigureAwait(false)));
+            DataPlaces outputs = await download.LocateAsync(cancellationToken).ConfigureAwait(false);
+            DataPlaces results = Claim(activity.Name, PlacedResults.Of(activity, outputs));
             DataPlaces wanted = results with { Files = [.. results.Files.Where(file => !IsOnDisk(file))] };
             if (hadFiles)
             {
@@ -160,11 +180,19 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
                 await download.RequireAllAsync(wanted, cancellationToken).ConfigureAwait(false);
             }
 
-            await stale.ClearAsync(activity, results, cancellationToken).ConfigureAwait(false);
+            IEnumerable<string> roots = activity.Layout.RootsOf(
+                activity.Name, outputs.Files.Select(file => file.Path).Concat(outputs.EmptyDirectories));
+            await stale.ClearAsync(activity.Name, roots, cancellationToken).ConfigureAwait(false);
+            await MakeRoomAsync(activity, wanted, stale, cancellationToken).ConfigureAwait(false);
             await download.SaveAllAsync(wanted, folder, cancellationToken).ConfigureAwait(false);
             foreach (OutputFile file in wanted.Files)
             {
                 _onDisk[file.Path] = file;
+            }
+
+            foreach (string empty in wanted.EmptyDirectories)
+            {
+                _emptyFolders.Enqueue(empty);
             }
 
             _written[activity.Index] =
@@ -175,6 +203,30 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
             stale.Keep(activity.Name);
             _missing[activity.Index] = $"'{Printable.Of(activity.Name, 60)}' on {activity.Agent}: {lost.Message}"
                 + (hadFiles ? "; its folder still holds what was saved earlier" : "");
+        }
+    }
+
+    private async Task MakeRoomAsync(
+        ActivitySummary activity, DataPlaces wanted, StaleResults stale, CancellationToken cancellationToken)
+    {
+        foreach (string above in wanted.Files.SelectMany(file => RefPath.WithFolders(file.Path).Skip(1))
+            .Union(wanted.EmptyDirectories.SelectMany(RefPath.WithFolders))
+            .Where(path => File.Exists(_files.PathOf(path)) && !MustStay(path)))
+        {
+            await stale.MakeRoomAsync(above, [], cancellationToken).ConfigureAwait(false);
+        }
+
+        foreach (OutputFile file in wanted.Files)
+        {
+            _files.RemoveIfEmpty(file.Path);
+
+            // In an activity's own folder, release 0.2.0 replaces any file of the same name.
+            if (activity.Layout.Saved.Any(saved => RefPath.IsWithin(file.Path, saved.Path))
+                && File.Exists(_files.PathOf(file.Path)) && !_guard.IsInput(_files.PathOf(file.Path)))
+            {
+                OutputFile[] known = [file, _onDisk.GetValueOrDefault(file.Path) ?? file];
+                await stale.MakeRoomAsync(file.Path, known, cancellationToken).ConfigureAwait(false);
+            }
         }
     }
 

@@ -1,71 +1,79 @@
-using System.IO.Enumeration;
 using Swarm.Sdk.Views;
 
 namespace Swarm.Sdk.Wire;
 
 /// <summary>
-/// Keeps the files of other runs from passing for results of this one. It removes a file only if another run of the
-/// same activity saved the same content there, and names the others.
+/// Keeps the files of other runs from passing for results of this one. It sets aside those that lie at this run's
+/// places, and names the others, which may be the results of other parameters or samples.
 /// </summary>
-/// <param name="client">The client.</param>
 /// <param name="folder">The results folder.</param>
-/// <param name="runs">The other runs of the campaign.</param>
-/// <param name="isClaimed">Whether an activity of this run saves a result at a path.</param>
+/// <param name="campaign">This run.</param>
+/// <param name="runs">The other runs of the campaign, newest first; null for one that cannot be listed.</param>
+/// <param name="mustStay">Whether a path has a result of this run or an input.</param>
 internal sealed class StaleResults(
-    SwarmClient client, string folder, IReadOnlyList<CampaignSummary> runs, Func<string, bool> isClaimed)
+    ResultFolder folder, CampaignSummary campaign, IReadOnlyList<RunResults?> runs, Func<string, bool> mustStay)
 {
     private readonly Lock _lock = new();
-    private readonly SortedSet<string> _removed = new(StringComparer.Ordinal);
+    private readonly SortedSet<string> _outdated = new(StringComparer.Ordinal);
+    private readonly SortedSet<string> _replaced = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _left = new(StringComparer.Ordinal);
     private readonly HashSet<string> _own = [];
-    private Task<IReadOnlyList<SavingRun>>? _saving;
 
-    /// <summary>What was removed and what was left, if anything.</summary>
-    internal IEnumerable<string> Warnings
+    private bool IsResume => campaign.ResumedFrom.Length > 0;
+
+    /// <summary>The warning about files that are not results of this run, with a full list if they are many.</summary>
+    internal static IEnumerable<string> WarningFor(ResultFolder folder, IReadOnlyCollection<string> others)
     {
-        get
-        {
-            if (_removed.Count > 0)
-            {
-                yield return $"removed from '{folder}' what only another run produced: {EarlierRuns.Named(_removed)}";
-            }
-
-            if (_left.Count > 0)
-            {
-                yield return $"'{folder}' also holds what is not a result of this run: {EarlierRuns.Named(_left)}";
-            }
-        }
+        string? list = folder.List(others.Count > EarlierRuns.MaxNamed ? others : []);
+        return others.Count == 0 ? [] :
+        [
+            $"'{folder.Root}' also holds what is not a result of this run: {EarlierRuns.Named(others)}"
+                + (list is null ? "" : $"; '{list}' lists all"),
+        ];
     }
 
-    /// <summary>Removes what only other runs of an activity saved, before its results are saved.</summary>
-    /// <param name="activity">The activity.</param>
-    /// <param name="results">Its results, with paths that start at the results folder.</param>
+    /// <summary>Sets aside what other runs saved in an activity's output folders, before those are saved.</summary>
+    /// <param name="activity">The activity's name.</param>
+    /// <param name="roots">The paths of its output files and folders.</param>
     /// <param name="cancellationToken">Cancels it.</param>
-    internal async Task ClearAsync(ActivitySummary activity, DataPlaces results, CancellationToken cancellationToken)
+    internal async Task ClearAsync(string activity, IEnumerable<string> roots, CancellationToken cancellationToken)
     {
-        Keep(activity.Name);
-        HashSet<string> current = [.. results.Files.Select(file => file.Path)];
-        HashSet<string> others = [.. FilesAt(activity.Name).Except(current)];
-        foreach (CampaignSummary run in runs.TakeWhile(_ => others.Count > 0))
+        Keep(activity);
+        foreach (string path in roots.Concat(IsResume ? [activity] : []).SelectMany(folder.FilesAt).Distinct()
+            .Where(path => !mustStay(path)).ToArray())
         {
-            DataPlaces outputs = await OutputsAsync(run.Id, activity.Name, cancellationToken).ConfigureAwait(false);
-            IEnumerable<OutputFile> files =
-                outputs.Files.Select(file => file with { Path = $"{activity.Name}/{file.Path}" });
-            await RemoveAsync(files, others, cancellationToken).ConfigureAwait(false);
+            if (await IsOfOtherRunAsync(path, cancellationToken).ConfigureAwait(false))
+            {
+                SetOutdatedAside(path);
+            }
+            else
+            {
+                Name([path]);
+            }
         }
 
+        Name(folder.FilesAt(activity));
+    }
+
+    /// <summary>Sets aside a file that is in the way of a result, unless a run saved it and it may go.</summary>
+    /// <param name="path">The file's path.</param>
+    /// <param name="known">The contents that this run saves there; none if it needs a folder there.</param>
+    /// <param name="cancellationToken">Cancels it.</param>
+    /// <exception cref="IOException">It cannot be moved.</exception>
+    internal async Task MakeRoomAsync(string path, OutputFile[] known, CancellationToken cancellationToken)
+    {
+        if (await FileContent.IsAsync(folder.PathOf(path), known, cancellationToken).ConfigureAwait(false))
+        {
+            return;
+        }
+
+        bool isSaved = await IsOfOtherRunAsync(path, cancellationToken).ConfigureAwait(false);
         lock (_lock)
         {
-            _left.UnionWith(others);
-        }
-
-        IReadOnlyList<SavingRun> earlier = await SavingRunsAsync(cancellationToken).ConfigureAwait(false);
-        foreach (SavingRun run in earlier)
-        {
-            if (run.Activities.TryGetValue(activity.Name, out ActivitySummary? then))
+            if ((!isSaved || known.Length == 0) && File.Exists(folder.PathOf(path)))
             {
-                OutputFile[] found = await SavedByAsync(run.Id, then, current, cancellationToken).ConfigureAwait(false);
-                await RemoveAsync(found, cancellationToken).ConfigureAwait(false);
+                folder.SetAside(path);
+                (isSaved ? _outdated : _replaced).Add(path);
             }
         }
     }
@@ -79,198 +87,104 @@ internal sealed class StaleResults(
         }
     }
 
-    /// <summary>Removes these files if they are unchanged, and names the others.</summary>
-    internal async Task RemoveAsync(IEnumerable<OutputFile> files, CancellationToken cancellationToken)
+    /// <summary>Sets these files aside if they are unchanged, and names the others.</summary>
+    internal async Task OutdateAsync(IEnumerable<OutputFile> files, CancellationToken cancellationToken)
     {
-        OutputFile[] present = [.. files.Where(file => File.Exists(Path.Combine(folder, file.Path)))];
-        HashSet<string> left = [.. present.Select(file => file.Path)];
-        await RemoveAsync(present, left, cancellationToken).ConfigureAwait(false);
-        lock (_lock)
+        foreach (OutputFile file in files.Where(file => !mustStay(file.Path)))
         {
-            _left.UnionWith(left);
+            if (await FileContent.IsAsync(folder.PathOf(file.Path), [file], cancellationToken).ConfigureAwait(false))
+            {
+                SetOutdatedAside(file.Path);
+            }
+
+            Name([file.Path]);
         }
     }
 
-    /// <summary>
-    /// Names the results of activities that only other runs saved. They stay, since this run may have failed there or
-    /// be about other samples.
-    /// </summary>
+    /// <summary>Deals with the rest of what other runs saved, once this run's results are there.</summary>
     /// <param name="saved">The paths of this run's results.</param>
     /// <param name="cancellationToken">Cancels it.</param>
-    internal async Task FinishAsync(IEnumerable<string> saved, CancellationToken cancellationToken)
+    /// <returns>The warnings about what was set aside and what was left.</returns>
+    internal async Task<IEnumerable<string>> FinishAsync(IEnumerable<string> saved, CancellationToken cancellationToken)
     {
-        HashSet<string> current = [.. saved];
-        foreach (SavingRun run in await SavingRunsAsync(cancellationToken).ConfigureAwait(false))
+        foreach (RunResults run in runs.OfType<RunResults>())
         {
-            foreach (ActivitySummary gone in run.Activities.Values.Where(one => !_own.Contains(one.Name)))
+            foreach (ActivitySummary then in run.Activities.Where(one => one.Layout.Saved.Any(IsPresent)))
             {
-                OutputFile[] found = await SavedByAsync(run.Id, gone, current, cancellationToken).ConfigureAwait(false);
-                _left.UnionWith(found.Select(file => file.Path));
+                Name((await run.FilesOfAsync(then, cancellationToken).ConfigureAwait(false)).Select(file => file.Key));
             }
         }
 
-        _left.ExceptWith(current);
-        _removed.ExceptWith(current);
-        await FindFoldersAsync([.. _own, .. current.Select(ResultLayout.FirstSegmentOf)], cancellationToken)
-            .ConfigureAwait(false);
-    }
-
-    /// <summary>Names the files beside those that were saved without a folder for each activity.</summary>
-    internal void FindFiles(IEnumerable<string> saved)
-    {
-        if (runs.Count > 0)
+        foreach (string path in _outdated)
         {
-            _left.UnionWith(FilesBelow(folder).Except(saved.Select(path => Relative(folder, path))));
+            folder.Prune(path);
         }
+
+        _left.RemoveWhere(path => mustStay(path) || !Path.Exists(folder.PathOf(path)));
+        _left.UnionWith(OtherFolders([.. _own, .. saved.Concat(_left).Select(ResultLayout.FirstSegmentOf)]));
+        return
+        [
+            .. Moved(_outdated, "outdated result(s)"),
+            .. Moved(_replaced, "file(s) that were added or changed where a result belongs"),
+            .. WarningFor(folder, _left),
+        ];
     }
 
-    private async Task FindFoldersAsync(string[] saved, CancellationToken cancellationToken)
+    private bool IsPresent(SavedOutput place) => Path.Exists(folder.PathOf(place.Path)) && !mustStay(place.Path);
+
+    private IEnumerable<string> Moved(SortedSet<string> paths, string what) =>
+        paths.Count == 0 ? [] : [$"moved {paths.Count} {what} to '{folder.Aside}': {EarlierRuns.Named(paths)}"];
+
+    // Without its activities, any folder may be a run's.
+    private string[] OtherFolders(string[] known) => runs.Count == 0 ? [] :
+    [
+        .. new DirectoryInfo(folder.Root).EnumerateDirectories().Select(one => one.Name)
+            .Except([.. known, ResultFolder.Old])
+            .Where(name => runs.Any(run => run is null || run.Find(name) is { State: ActivityState.Completed }))
+            .Select(name => $"{name}/"),
+    ];
+
+    private async Task<bool> IsOfOtherRunAsync(string path, CancellationToken cancellationToken)
     {
-        HashSet<string> others = runs.Count == 0 || !Directory.Exists(folder) ? []
-            : [.. new DirectoryInfo(folder).EnumerateDirectories().Select(one => one.Name).Except(saved)];
-        foreach (CampaignSummary run in runs.TakeWhile(_ => others.Count > 0))
+        HashSet<Digest> tried = [];
+        foreach (RunResults run in runs.OfType<RunResults>())
         {
-            try
+            foreach (ActivitySummary saver in run.SaversOf(path))
             {
-                await foreach (ActivitySummary activity in client
-                    .ListActivitiesAsync(run.Id, new ActivityFilter { Outputs = OutputScope.All }, cancellationToken)
-                    .Where(activity => others.Remove(activity.Name)).ConfigureAwait(false))
+                ILookup<string, OutputFile> files =
+                    await run.FilesOfAsync(saver, cancellationToken).ConfigureAwait(false);
+                OutputFile[] untried = [.. files[path].Where(file => tried.Add(file.Digest))];
+                if (await FileContent.IsAsync(folder.PathOf(path), untried, cancellationToken).ConfigureAwait(false))
                 {
-                    _left.Add($"{activity.Name}/");
+                    return true;
                 }
             }
-            catch (SwarmException)
-            {
-                // Without its activities, any folder may be that run's.
-                _left.UnionWith(others.Select(name => $"{name}/"));
-                return;
-            }
         }
+
+        return false;
     }
 
-    private Task<IReadOnlyList<SavingRun>> SavingRunsAsync(CancellationToken cancellationToken)
+    private void Name(IEnumerable<string> paths)
     {
         lock (_lock)
         {
-            return _saving = _saving is null or { IsCanceled: true } ? ListSavingAsync(cancellationToken) : _saving;
+            _left.UnionWith(paths);
         }
     }
 
-    private async Task<IReadOnlyList<SavingRun>> ListSavingAsync(CancellationToken cancellationToken)
+    private void SetOutdatedAside(string path)
     {
-        List<SavingRun> found = [];
-        foreach (CampaignSummary run in runs)
-        {
-            try
-            {
-                found.Add(new SavingRun(
-                    run.Id,
-                    await client.ListActivitiesAsync(run.Id, new() { Outputs = OutputScope.Final }, cancellationToken)
-                        .Where(activity => activity.Layout.Saved.Count > 0)
-                        .ToDictionaryAsync(activity => activity.Name, null, cancellationToken).ConfigureAwait(false)));
-            }
-            catch (SwarmException)
-            {
-                // FindFoldersAsync names what may be that run's.
-            }
-        }
-
-        return found;
-    }
-
-    // The files in the folder that another run's activity saved there, and that are not among the current ones.
-    private async Task<OutputFile[]> SavedByAsync(
-        string run, ActivitySummary activity, HashSet<string> current, CancellationToken cancellationToken)
-    {
-        HashSet<string> found = [.. activity.Layout.Saved.SelectMany(saved => FilesAt(saved.Path))];
-        found.RemoveWhere(current.Contains);
-        if (found.Count == 0)
-        {
-            return [];
-        }
-
-        DataPlaces outputs = await OutputsAsync(run, activity.Name, cancellationToken).ConfigureAwait(false);
-        return [.. PlacedResults.Of(activity, outputs).Files.Where(file => found.Contains(file.Path))];
-    }
-
-    private async Task RemoveAsync(
-        IEnumerable<OutputFile> files, HashSet<string> candidates, CancellationToken cancellationToken)
-    {
-        foreach (OutputFile file in files.Where(file => candidates.Contains(file.Path)))
-        {
-            if (!isClaimed(file.Path) && await TryRemoveAsync(folder, file, cancellationToken).ConfigureAwait(false))
-            {
-                candidates.Remove(file.Path);
-                lock (_lock)
-                {
-                    _left.Remove(file.Path);
-                    _removed.Add(file.Path);
-                }
-            }
-        }
-    }
-
-    private IEnumerable<string> FilesAt(string path) => File.Exists(Path.Combine(folder, path))
-        ? [path] : FilesBelow(Path.Combine(folder, path)).Select(below => RefPath.Join(path, below));
-
-    private static string Relative(string root, string path) =>
-        Path.GetRelativePath(root, path).Replace(Path.DirectorySeparatorChar, '/');
-
-    // A link counts as a file, and is not followed.
-    private static List<string> FilesBelow(string root) => Directory.Exists(root) ? [.. Walk(root)] : [];
-
-    private static FileSystemEnumerable<string> Walk(string root) =>
-        new(
-            root,
-            (ref entry) => Relative(root, entry.ToFullPath()),
-            new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = 0 })
-        {
-            ShouldIncludePredicate = (ref entry) => !entry.IsDirectory || IsLink(entry.Attributes),
-            ShouldRecursePredicate = (ref entry) => !IsLink(entry.Attributes),
-        };
-
-    private static bool IsLink(FileAttributes attributes) => attributes.HasFlag(FileAttributes.ReparsePoint);
-
-    private static async Task<bool> TryRemoveAsync(string root, OutputFile file, CancellationToken cancellationToken)
-    {
-        FileInfo found = new(Path.Combine(root, file.Path));
         try
         {
-            if (!await FileContent.IsAsync(found.FullName, [file], cancellationToken).ConfigureAwait(false))
+            lock (_lock)
             {
-                return false;
-            }
-
-            found.Delete();
-            DirectoryInfo above = found.Directory!;
-            int depth = file.Path.Count(c => c == '/');
-            for (; depth > 0 && !above.EnumerateFileSystemInfos().Any(); depth--)
-            {
-                above.Delete();
-                above = above.Parent!;
+                folder.SetAside(path);
+                _outdated.Add(path);
             }
         }
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
         {
-            // If the file is still there, it is named.
-        }
-
-        return !File.Exists(found.FullName);
-    }
-
-    private async Task<DataPlaces> OutputsAsync(string run, string activity, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await client.LocateAsync($"{run}/{activity}", cancellationToken).ConfigureAwait(false);
-        }
-        catch (SwarmException)
-        {
-            // That run has no such result, or its list of files is gone.
-            return new DataPlaces([], []);
+            Name([path]);
         }
     }
-
-    /// <summary>Another run, with its activities that save outputs by name.</summary>
-    private sealed record SavingRun(string Id, Dictionary<string, ActivitySummary> Activities);
 }

@@ -13,7 +13,7 @@ namespace Swarm.IntegrationTests.Agents;
 public sealed class ResultsTreeTests
 {
     [RequiresTool("nats-server")]
-    public async Task Saved_and_unread_outputs_appear_as_they_complete_and_stale_ones_are_removed_or_named()
+    public async Task Saved_and_unread_outputs_appear_as_they_complete_and_those_of_other_runs_are_named()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
         using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
@@ -44,11 +44,9 @@ public sealed class ResultsTreeTests
         Assert.True((await second.Completion).Succeeded);
         await new ResultDownload(client, folder.Below("out"), warnings.AddRange)
             .SaveAsync(second.Id, OutputScope.Final, default);
-        Assert.Equal(["gone/bam/x.bam", $"{Odd}/aligned/x.bam", "qc/qc.html", "report.txt"], Tree());
-        Assert.Collection(
-            warnings,
-            removed => Assert.EndsWith($"only another run produced: '{Odd}/bam/x.bam'", removed),
-            left => Assert.EndsWith("not a result of this run: 'gone/bam/x.bam'", left));
+        Assert.Equal(
+            ["gone/bam/x.bam", $"{Odd}/aligned/x.bam", $"{Odd}/bam/x.bam", "qc/qc.html", "report.txt"], Tree());
+        Assert.EndsWith($"not a result of this run: 'gone/bam/x.bam', '{Odd}/bam/x.bam'", Assert.Single(warnings));
 
         string[] Tree() =>
         [

@@ -8,11 +8,11 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Agents;
 
-/// <summary>A rerun removes or names the files of the run before it.</summary>
+/// <summary>A rerun sets aside or names the files of the run before it.</summary>
 public sealed class StaleResultTests
 {
     [RequiresTool("nats-server")]
-    public async Task Only_unchanged_results_are_removed_and_the_rest_is_named()
+    public async Task Only_unchanged_results_are_set_aside_and_the_rest_is_named()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
         using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
@@ -29,13 +29,16 @@ public sealed class StaleResultTests
         string second = await RunAsync("echo 2 | tee d/kept d/sub", "a");
 
         Assert.Equal(
-            ["gone/x", "make/d/edited", "make/d/kept", "make/d/sub", "make/notes", "unrelated/x"],
+            [
+                $".swarm-old/{second}/make/d/sub/stale",
+                "gone/x", "make/d/edited", "make/d/kept", "make/d/sub", "make/notes", "unrelated/x",
+            ],
             Directory.GetFiles(results, "*", SearchOption.AllDirectories)
                 .Select(path => Path.GetRelativePath(results, path)).Order(StringComparer.Ordinal));
         Assert.Collection(
             warnings,
             published => Assert.StartsWith("an earlier run published 'alpha://shelf/b', which", published),
-            removed => Assert.EndsWith("only another run produced: 'make/d/sub/stale'", removed),
+            moved => Assert.EndsWith($"/.swarm-old/{second}': 'make/d/sub/stale'", moved),
             left => Assert.EndsWith("of this run: 'gone/', 'make/d/edited', 'make/notes'", left));
         Assert.Equal("", swarm["alpha"].Read("shelf/b"));
 

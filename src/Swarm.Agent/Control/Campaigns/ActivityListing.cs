@@ -61,7 +61,7 @@ internal sealed class ActivityListing(ICoreReader reader, CampaignWatch watch)
             {
                 V1.ActivitySummary summary = SummaryMapper.Of(campaign, index, watch);
                 summary.Message = mayReadMessages ? summary.Message : "";
-                if (request is { WithResults: true, Outputs: V1.ListActivitiesRequest.Types.Outputs.Final })
+                if (request is { WithResults: true, Outputs: not V1.ListActivitiesRequest.Types.Outputs.Kept })
                 {
                     ResultLayout layout = LayoutOf(campaign, index);
                     summary.Saved.AddRange(layout.Saved.Select(ActivityWriter.Write));

@@ -146,7 +146,7 @@ internal sealed class RoundChecks(Expectation expected, Observation actual)
             }
         }
 
-        foreach (string path in found.Files.Except(right.Files))
+        foreach (string path in found.Files.Except(right.Files).Where(path => path.Split('/')[0] != ".swarm-old"))
         {
             if (warnings is not null && !IsNamed(path, warnings))
             {

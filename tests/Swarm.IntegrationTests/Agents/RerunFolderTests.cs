@@ -1,0 +1,86 @@
+using Swarm.IntegrationTests.Execution;
+using Swarm.Sdk;
+using Swarm.Sdk.Views;
+using Swarm.Sdk.Wire;
+using Xunit;
+using static Swarm.Sdk.StepFile;
+
+namespace Swarm.IntegrationTests.Agents;
+
+/// <summary>Several runs into one results folder lose no file, and leave no outdated one in its place.</summary>
+[Trait("Tier", "Full")]
+public sealed class RerunFolderTests : IDisposable
+{
+    private readonly TempFolder _folder = new();
+    private readonly List<string> _warnings = [];
+
+    public void Dispose() => _folder.Dispose();
+
+    [RequiresTool("nats-server")]
+    public async Task A_sweep_loses_nothing_and_an_edited_result_is_set_aside()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
+
+        await RunAsync(client, Sweep(20));
+        await RunAsync(client, Sweep(30));
+        Assert.Equal(["last: 30", "plain/20: 20", "plain/30: 30", "q20/calls: 20", "q30/calls: 30"], Tree());
+        Assert.EndsWith("not a result of this run: 'plain/20', 'q20/calls'", Assert.Single(_warnings));
+
+        _folder.Write("out/last", "edited");
+        string old = await RunAsync(client, Sweep(40).Resume());
+        Assert.Equal(
+            [
+                $"{old}/last: edited", $"{old}/plain/20: 20", $"{old}/plain/30: 30",
+                "last: 40", "plain/40: 40", "q20/calls: 20", "q30/calls: 30", "q40/calls: 40",
+            ],
+            Tree());
+        Assert.Contains(
+            $"moved 1 file(s) that were added or changed where a result belongs to '{_folder.Below("out", old)}': "
+            + "'last'",
+            _warnings);
+
+        static Campaign Sweep(int q)
+        {
+            Campaign campaign = new("sweep");
+            campaign.Step("call").Bash($"echo {q} | tee {Result($"q{q}/calls")} > {Result("last")}");
+            campaign.Step("plain").Bash($"echo {q} > {Out($"{q}")}");
+            return campaign;
+        }
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task A_long_list_of_other_files_is_written_out()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
+        foreach (string name in (string[])["a", "b"])
+        {
+            Campaign campaign = new("many");
+            campaign.Step("make").Bash($"mkdir {Result(name)}; touch {name}/{{1..6}}");
+            await RunAsync(client, campaign);
+        }
+
+        string list = _folder.Below("out", ".swarm-old", "other-files.txt");
+        Assert.EndsWith($"'a/5' and 1 more; '{list}' lists all", Assert.Single(_warnings));
+        Assert.Equal(Enumerable.Range(1, 6).Select(n => $"a/{n}"), File.ReadAllLines(list));
+    }
+
+    // Returns the folder of what was set aside.
+    private async Task<string> RunAsync(SwarmClient client, Campaign campaign)
+    {
+        CampaignRun run = await campaign.DispatchAsync(client);
+        await run.Completion;
+        _warnings.Clear();
+        await new ResultDownload(client, _folder.Below("out"), _warnings.AddRange)
+            .SaveAsync(run.Id, OutputScope.Final, default);
+        return $".swarm-old/{run.Id}";
+    }
+
+    private string[] Tree() =>
+    [
+        .. Directory.GetFiles(_folder.Below("out"), "*", SearchOption.AllDirectories)
+            .Select(path => $"{Path.GetRelativePath(_folder.Below("out"), path)}: {File.ReadAllText(path).Trim()}")
+            .Order(StringComparer.Ordinal),
+    ];
+}
