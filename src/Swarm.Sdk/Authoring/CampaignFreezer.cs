@@ -51,6 +51,7 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client)
         {
             Sources =
                 [campaign.File, .. campaign.Launch.Files, .. campaign.Sheets, .. campaign.Parameters?.Files ?? []],
+            LeftOut = pipeline.LeftOut,
             Resumes = campaign.Resumes ?? (pipeline.ImpliesResume ? CampaignResume.Last : null),
             Launch = LaunchRecorder.RecordOf(campaign.Launch, campaign.Parameters),
             Warnings =

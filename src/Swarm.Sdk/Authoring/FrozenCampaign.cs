@@ -15,6 +15,9 @@ internal sealed record FrozenCampaign(CampaignGraph Graph, ReadOnlyMemory<byte> 
     /// <summary>The paths of the files that defined it, such as its source, its sheets and its profile.</summary>
     internal IReadOnlyList<string> Sources { get; init; } = [];
 
+    /// <summary>The activities that <c>--until</c> left out.</summary>
+    internal IReadOnlyList<string> LeftOut { get; init; } = [];
+
     /// <summary>How it was started, which is added if the swarm can store that; null for no record.</summary>
     internal LaunchRecord? Launch { get; init; }
 }

@@ -9,6 +9,9 @@ internal sealed class PipelineFreezer(Campaign campaign, List<CampaignProblem> p
     /// <summary>Whether a step is forced, so that the others are to be reused.</summary>
     internal bool ImpliesResume { get; private set; }
 
+    /// <summary>The activities that <c>--until</c> left out.</summary>
+    internal IReadOnlyList<string> LeftOut { get; private set; } = [];
+
     /// <exception cref="CampaignInvalidException">A parameter is missing, wrong or unknown.</exception>
     internal ActivitySpec[] Freeze()
     {
@@ -27,8 +30,10 @@ internal sealed class PipelineFreezer(Campaign campaign, List<CampaignProblem> p
         }
 
         ImpliesResume = options.Rerun.Count > 0;
-        ActivitySpec[] activities = new StepSelection(problems, Warnings)
-            .Apply(BlockFreezer.FreezeAll(campaign, problems), options.Until, options.Rerun);
+        ActivitySpec[] all = BlockFreezer.FreezeAll(campaign, problems);
+        ActivitySpec[] activities = new StepSelection(problems, Warnings).Apply(all, options.Until, options.Rerun);
+        LeftOut = options.Until.Count == 0 ? []
+            : [.. all.Select(one => one.Name).Except(activities.Select(one => one.Name))];
         return [.. activities.Select(WithUserFiles)];
     }
 

@@ -15,6 +15,9 @@ internal sealed record DispatchRecord
     /// <summary>See <see cref="InputPaths"/>.</summary>
     public IReadOnlyCollection<string> Inputs { get; init; } = [];
 
+    /// <summary>The activities that <c>--until</c> left out.</summary>
+    public IReadOnlyCollection<string> LeftOut { get; init; } = [];
+
     // No agent's name starts with a dot.
     private static string Folder => Path.Combine(AgentLocator.Default.StateRoot, ".dispatched");
 
@@ -36,7 +39,7 @@ internal sealed record DispatchRecord
     {
         try
         {
-            DispatchRecord record = new() { Inputs = InputPaths.Of(frozen).All };
+            DispatchRecord record = new() { Inputs = InputPaths.Of(frozen).All, LeftOut = frozen.LeftOut };
             CreatePrivate(AgentLocator.Default.StateRoot);
             FileInfo[] all = CreatePrivate(Folder).GetFiles();
             File.WriteAllBytes(FileOf(frozen.Graph.Id.Text), JsonSerializer.SerializeToUtf8Bytes(record));

@@ -84,6 +84,12 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
 
         // An activity may have run again since its results were saved.
         await stale.OutdateAsync(_onDisk.Values, cancellationToken).ConfigureAwait(false);
+        if (scope == OutputScope.Final)
+        {
+            HashSet<string> leftOut = [.. DispatchRecord.Read(summary.Id).LeftOut];
+            await stale.OutdateUnfinishedAsync(client, leftOut, cancellationToken).ConfigureAwait(false);
+        }
+
         warn(await stale.FinishAsync(_claims.Keys, cancellationToken).ConfigureAwait(false));
 
         // An empty folder that is a result may have been removed with the outdated files in it.

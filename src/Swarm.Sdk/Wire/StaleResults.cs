@@ -18,6 +18,7 @@ internal sealed class StaleResults(
     private readonly SortedSet<string> _replaced = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _left = new(StringComparer.Ordinal);
     private readonly HashSet<string> _own = [];
+    private readonly HashSet<string> _valid = [];
 
     private bool IsResume => campaign.ResumedFrom.Length > 0;
 
@@ -101,6 +102,51 @@ internal sealed class StaleResults(
         }
     }
 
+    /// <summary>
+    /// Sets aside the earlier results of what has failed in this run, or did not run and has other inputs now.
+    /// </summary>
+    /// <param name="client">The client.</param>
+    /// <param name="leftOut">The activities that <c>--until</c> left out.</param>
+    /// <param name="cancellationToken">Cancels it.</param>
+    internal async Task OutdateUnfinishedAsync(
+        SwarmClient client, IReadOnlySet<string> leftOut, CancellationToken cancellationToken)
+    {
+        RunResults[] earlier = [.. runs.OfType<RunResults>().Where(run => run.Summary.Submitted < campaign.Submitted)];
+        if (earlier.Length == 0
+            || await RunResults.ReadAsync(client, campaign, cancellationToken).ConfigureAwait(false) is not { } now)
+        {
+            return;
+        }
+
+        foreach (RunResults run in earlier)
+        {
+            RunComparison comparison = new(now, run, leftOut);
+            foreach (ActivitySummary then in run.Activities
+                .Where(one => now.Find(one.Name) is not { State: ActivityState.Completed })
+                .Where(one => one.Layout.Saved.Any(IsPresent) || Directory.Exists(folder.PathOf(one.Name))))
+            {
+                OutputFile[] files =
+                [
+                    .. (await run.FilesOfAsync(then, cancellationToken).ConfigureAwait(false))
+                        .Where(same => !_valid.Contains(same.Key)).SelectMany(same => same),
+                ];
+                if (!comparison.IsPending(then))
+                {
+                    await OutdateAsync(files.Where(file => comparison.IsVacant(then, file.Path)), cancellationToken)
+                        .ConfigureAwait(false);
+                }
+                else if (!await comparison.HasOtherInputsAsync(then, cancellationToken).ConfigureAwait(false))
+                {
+                    await AcceptAsync(files, cancellationToken).ConfigureAwait(false);
+                }
+                else if (IsResume && (run.HasPlaces || leftOut.Count > 0))
+                {
+                    await OutdateAsync(files, cancellationToken).ConfigureAwait(false);
+                }
+            }
+        }
+    }
+
     /// <summary>Deals with the rest of what other runs saved, once this run's results are there.</summary>
     /// <param name="saved">The paths of this run's results.</param>
     /// <param name="cancellationToken">Cancels it.</param>
@@ -120,14 +166,26 @@ internal sealed class StaleResults(
             folder.Prune(path);
         }
 
-        _left.RemoveWhere(path => mustStay(path) || !Path.Exists(folder.PathOf(path)));
-        _left.UnionWith(OtherFolders([.. _own, .. saved.Concat(_left).Select(ResultLayout.FirstSegmentOf)]));
+        _left.RemoveWhere(path => _valid.Contains(path) || mustStay(path) || !Path.Exists(folder.PathOf(path)));
+        _left.UnionWith(
+            OtherFolders([.. _own, .. saved.Concat(_left).Concat(_valid).Select(ResultLayout.FirstSegmentOf)]));
         return
         [
             .. Moved(_outdated, "outdated result(s)"),
             .. Moved(_replaced, "file(s) that were added or changed where a result belongs"),
             .. WarningFor(folder, _left),
         ];
+    }
+
+    private async Task AcceptAsync(OutputFile[] files, CancellationToken cancellationToken)
+    {
+        foreach (OutputFile file in files)
+        {
+            if (await FileContent.IsAsync(folder.PathOf(file.Path), [file], cancellationToken).ConfigureAwait(false))
+            {
+                _valid.Add(file.Path);
+            }
+        }
     }
 
     private bool IsPresent(SavedOutput place) => Path.Exists(folder.PathOf(place.Path)) && !mustStay(place.Path);

@@ -66,6 +66,50 @@ public sealed class RerunFolderTests : IDisposable
         Assert.Equal(Enumerable.Range(1, 6).Select(n => $"a/{n}"), File.ReadAllLines(list));
     }
 
+    [RequiresTool("nats-server")]
+    public async Task What_a_failure_or_a_new_input_outdates_is_set_aside_and_until_leaves_the_rest()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
+        await RunAsync(client, Chain("1", "1"));
+        string[] whole = Tree();
+        Assert.Equal(10, whole.Length);
+
+        await RunAsync(client, Chain("1", "1", "clean"));
+        Assert.Equal(whole, Tree());
+        Assert.Empty(_warnings);
+
+        string old = await RunAsync(client, Chain("1", "2", "clean"));
+        Assert.Equal(
+            $"moved 4 outdated result(s) to '{_folder.Below("out", old)}': 'b/1', 'b/model', 'each-b/1/1', 'note-b/n'",
+            Assert.Single(_warnings));
+
+        string failed = await RunAsync(client, Chain("bad", "2"));
+        Assert.Equal(
+            ["a/clean: bad", "b/2: 2", "b/clean: 2", "b/model: 2", "each-b/1/2: 2", "note-b/n: 2"],
+            Tree().Where(path => path[0] != '.'));
+        Assert.Equal(
+            $"moved 4 outdated result(s) to '{_folder.Below("out", failed)}': 'a/1', 'a/model', 'each-a/1/1', "
+            + "'note-a/n'",
+            Assert.Single(_warnings));
+        Assert.Contains($"{failed}/a/model: 1", Tree());
+
+        static Campaign Chain(string a, string b, params string[] until)
+        {
+            Campaign campaign = new("chain") { Launch = new() { Pipeline = new() { Until = until } } };
+            foreach ((string s, string value) in new[] { ("a", a), ("b", b) })
+            {
+                Activity clean = campaign.Step("clean", s).Bash($"echo {value} > {Result($"{s}/clean")}");
+                Activity model = campaign.Step("model", s).Bash($"grep -v bad {clean} > {Result($"{s}/model")}");
+                campaign.Step("note", s).Bash($"cat {model} > {Out("n")}");
+                campaign.ForEachLine($"each-{s}", model.Output["model"], (body, line) =>
+                    body.Step("item").Bash($"echo {line[0]} > {Result($"{s}/{line[0]}")}"));
+            }
+
+            return campaign.Resume();
+        }
+    }
+
     // Returns the folder of what was set aside.
     private async Task<string> RunAsync(SwarmClient client, Campaign campaign)
     {
