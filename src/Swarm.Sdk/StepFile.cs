@@ -26,7 +26,7 @@ public sealed class StepFile
     /// <param name="path">Its path in the results folder, such as <c>S1/bam/S1.bam</c>.</param>
     public static StepFile Result(string path) => new(NameOf(path), path.TrimEnd('/'), isLog: false);
 
-    /// <summary>A result that later steps do not get when they name the activity.</summary>
+    /// <summary>A result that is saved also after a failure. Naming the activity does not read it.</summary>
     /// <param name="path">Its path in the results folder.</param>
     public static StepFile Log(string path) => new(NameOf(path), path.TrimEnd('/'), isLog: true);
 

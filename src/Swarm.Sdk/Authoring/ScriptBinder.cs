@@ -44,7 +44,12 @@ internal sealed class ScriptBinder(Campaign campaign)
             activity.Saves($"./{saved.Name}", saved.ResultPath);
         }
 
-        activity.Draft.Logs = [.. _outputs.Where(file => file.IsLog).Select(file => file.Name)];
+        activity.Draft.Logs = [.. _outputs.Where(file => file.IsLog).Select(file => file.Name).Distinct()];
+        if (activity.Draft.Logs.Count > 0)
+        {
+            activity.Env(StepLogs.Variable, string.Join(StepLogs.Separator, activity.Draft.Logs));
+        }
+
         activity.Draft.Problems = [.. _problems.Concat(_inputs.Problems).Distinct()];
         return activity;
     }

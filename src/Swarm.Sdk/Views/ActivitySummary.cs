@@ -27,6 +27,9 @@ public sealed record ActivitySummary(
     /// <summary>Where its results go; set in a listing of final outputs, or with places.</summary>
     internal ResultLayout Layout { get; init; } = ResultLayout.Plain;
 
+    /// <summary>The names of its <see cref="StepLogs"/>; set with the <see cref="Layout"/>.</summary>
+    internal IReadOnlyList<string> Logs { get; init; } = [];
+
     /// <summary>Its step, or a pattern of like names such as <c>align-*</c>; empty from an agent of 0.2.0.</summary>
     public string Step { get; init; } = "";
 }

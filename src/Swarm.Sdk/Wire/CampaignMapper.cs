@@ -32,6 +32,7 @@ internal static class CampaignMapper
         Layout = wire.Saved.Count + wire.ReadOutputs.Count == 0
             ? ResultLayout.Plain
             : new([.. wire.Saved.Select(one => new Model.SavedOutput(one.Output, one.Path))], [.. wire.ReadOutputs]),
+        Logs = [.. wire.Logs],
         Step = wire.Step,
     };
 

@@ -11,6 +11,9 @@ internal sealed class Download(SwarmClient client, string reference)
     /// <summary>Protects the inputs of the campaign; null for no protection.</summary>
     internal InputGuard? Guard { get; init; }
 
+    /// <summary>The contents that need not be fetched; null for none.</summary>
+    internal IReadOnlyDictionary<Digest, byte[]>? Contents { get; init; }
+
     /// <summary>See <see cref="DataHandle.SaveAsAsync"/>.</summary>
     internal async Task<IReadOnlyList<string>> SaveAsync(string path, CancellationToken cancellationToken)
     {
@@ -149,8 +152,15 @@ internal sealed class Download(SwarmClient client, string reference)
             using (FileStream stream = new(
                 temporary, FileMode.CreateNew, FileAccess.Write, FileShare.None, piece, FileOptions.WriteThrough))
             {
-                await client.FetchAsync(file.Digest, stream, mask => Restrict(temporary, mask), cancellationToken)
-                    .ConfigureAwait(false);
+                if (Contents?.GetValueOrDefault(file.Digest) is { } content)
+                {
+                    await stream.WriteAsync(content, cancellationToken).ConfigureAwait(false);
+                }
+                else
+                {
+                    await client.FetchAsync(file.Digest, stream, mask => Restrict(temporary, mask), cancellationToken)
+                        .ConfigureAwait(false);
+                }
             }
 
             if (file.Executable && !OperatingSystem.IsWindows())

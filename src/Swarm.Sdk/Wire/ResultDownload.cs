@@ -79,8 +79,15 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
         _claims.Clear();
         _clashes.Clear();
         _emptyFolders.Clear();
-        StaleResults stale = await SaveAllAsync(
-            summary, ListAsync(summary.Id, scope, cancellationToken), cancellationToken).ConfigureAwait(false);
+        IAsyncEnumerable<ActivitySummary> activities = ListAsync(summary.Id, scope, cancellationToken);
+        if (scope == OutputScope.Final && summary.Failed > 0)
+        {
+            ActivityFilter failed = new() { States = [ActivityState.Failed], WithPlaces = true };
+            activities = activities.Concat(
+                client.ListActivitiesAsync(summary.Id, failed, cancellationToken).Where(FailureLogs.MayExistFor));
+        }
+
+        StaleResults stale = await SaveAllAsync(summary, activities, cancellationToken).ConfigureAwait(false);
 
         // An activity may have run again since its results were saved.
         await stale.OutdateAsync(_onDisk.Values, cancellationToken).ConfigureAwait(false);
@@ -137,7 +144,9 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
         await Parallel.ForEachAsync(
             activities,
             new ParallelOptions { MaxDegreeOfParallelism = MaxDownloads, CancellationToken = cancellationToken },
-            (activity, token) => SaveOneAsync(campaign.Id, activity, stale, token)).ConfigureAwait(false);
+            (activity, token) => FailureLogs.MayExistFor(activity)
+                ? SaveLogsAsync(campaign.Id, activity, stale, token)
+                : SaveOneAsync(campaign.Id, activity, stale, token)).ConfigureAwait(false);
         return stale;
     }
 
@@ -210,6 +219,17 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
             _missing[activity.Index] = $"'{Printable.Of(activity.Name, 60)}' on {activity.Agent}: {lost.Message}"
                 + (hadFiles ? "; its folder still holds what was saved earlier" : "");
         }
+    }
+
+    private async ValueTask SaveLogsAsync(
+        string campaign, ActivitySummary activity, StaleResults stale, CancellationToken cancellationToken)
+    {
+        FailureLogs logs =
+            await FailureLogs.ReadAsync(client, campaign, activity, cancellationToken).ConfigureAwait(false);
+        DataPlaces results = Claim(activity.Name, PlacedResults.Of(activity, logs.Files));
+        await MakeRoomAsync(activity, results, stale, cancellationToken).ConfigureAwait(false);
+        _written[activity.Index] = await new Download(client, campaign) { Guard = _guard, Contents = logs.Contents }
+            .SaveAllAsync(results, folder, cancellationToken).ConfigureAwait(false);
     }
 
     private async Task MakeRoomAsync(

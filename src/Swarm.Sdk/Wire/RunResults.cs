@@ -66,9 +66,15 @@ internal sealed class RunResults
             .ToLookup(file => file.Path);
     }
 
-    /// <summary>An activity's outputs; none if it has none, or if their list is gone.</summary>
+    /// <summary>An activity's outputs, or the logs of its failure; none if their list is gone.</summary>
     internal async Task<DataPlaces> OutputsAsync(ActivitySummary activity, CancellationToken cancellationToken)
     {
+        if (FailureLogs.MayExistFor(activity))
+        {
+            return (await FailureLogs.ReadAsync(_client, Summary.Id, activity, cancellationToken).ConfigureAwait(false))
+                .Files;
+        }
+
         try
         {
             return activity.State != ActivityState.Completed ? new DataPlaces([], [])

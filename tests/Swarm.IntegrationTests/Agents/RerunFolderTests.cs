@@ -110,6 +110,33 @@ public sealed class RerunFolderTests : IDisposable
         }
     }
 
+    [RequiresTool("nats-server")]
+    public async Task The_log_of_a_failed_step_is_quoted_and_replaces_the_earlier_one()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta");
+        using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
+        await RunAsync(client, Logging("ok"));
+
+        string old = await RunAsync(client, Logging("broken"));
+
+        Assert.Equal([$"{old}/a.txt: done", $"{old}/logs/late.log: ", "logs/a.log: broken"], Tree());
+        Assert.Contains("\na.log ends:\nbroken", (await client.ShowActivityAsync("last", "a")).Summary.Message);
+
+        await RunAsync(client, Logging("ok"));
+        Assert.Equal(["a.txt: done", "logs/a.log: ok", "logs/late.log: "], Tree().Where(path => path[0] != '.'));
+        Assert.Empty(_warnings);
+
+        static Campaign Logging(string text)
+        {
+            Campaign campaign = new("logs");
+            campaign.Step("a").Bash($"""
+                echo {text} | tee {Log("logs/a.log")} | grep -x ok
+                echo done > {Result("a.txt")} 2> {Log("logs/late.log")}
+                """).On("beta");
+            return campaign;
+        }
+    }
+
     // Returns the folder of what was set aside.
     private async Task<string> RunAsync(SwarmClient client, Campaign campaign)
     {

@@ -68,6 +68,20 @@ public sealed class SecretTests : EnvironmentTestBase
     [RequiresTool("apptainer")]
     public Task Apptainer_leaves_no_trace_of_it() => ContainersLeaveNoTraceAsync(LocalApptainer.Options);
 
+    [Theory]
+    [InlineData("shell", "true", "(9 bytes) <==\nlast ***\n")]
+    [InlineData("pbs", "true", "(9 bytes) <==\nlast ***\n")]
+    [InlineData("shell", "head -c 5000000 /dev/zero; echo", "of this log is left out]\nlast ***\n")]
+    public async Task The_log_file_of_a_failed_step_is_kept_masked(string plugin, string first, string end)
+    {
+        TestSite site = SiteWith(new ExecutionOptions());
+        ActivitySpec spec = Line(plugin, $"({first}; echo \"last $FRUIT\") > x; exit 3", s_secret);
+        RunOrder order = Of("ada", spec with { Environment = new Dictionary<string, string> { ["SWARM_LOGS"] = "x" } });
+
+        Assert.Matches(@"\nx ends:\n(\[swarm.*\n)?last \*\*\*", (await site.Fail(order)).Message);
+        Assert.EndsWith(end, await File.ReadAllTextAsync(site.Folders.ErrorLog(order.Activity, order.Attempt)));
+    }
+
     [Fact]
     public async Task A_job_that_is_reattached_is_masked_too()
     {

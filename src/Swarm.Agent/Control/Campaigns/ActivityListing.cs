@@ -66,6 +66,7 @@ internal sealed class ActivityListing(ICoreReader reader, CampaignWatch watch)
                     ResultLayout layout = LayoutOf(campaign, index);
                     summary.Saved.AddRange(layout.Saved.Select(ActivityWriter.Write));
                     summary.ReadOutputs.AddRange(layout.Read);
+                    summary.Logs.AddRange(StepLogs.NamesOf(campaign.Graph.Activities[index]));
                 }
 
                 reply.Activities.Add(summary);

@@ -119,6 +119,11 @@ internal sealed class AttemptRun(
         CancellationToken cancellationToken)
     {
         ActivityOutcome outcome = await ProduceAsync(advance, interruption, cancellationToken);
+        if (outcome is ActivityOutcome.Failed failed && _hasProgramStarted)
+        {
+            return FailedLogs.Keep(failed, Workspace, _secrets, processes.Options.MaxLogBytes);
+        }
+
         return outcome is ActivityOutcome.Succeeded succeeded
             ? await PublishAsync(succeeded, cancellationToken) : outcome;
     }

@@ -48,8 +48,8 @@ internal static class JobStreams
         }
     }
 
-    // The program may have left a link or a pipe under the name.
-    private static SafeFileHandle? OpenOutput(Workspace workspace, string name) =>
+    /// <summary>Opens a file of the working directory, where the program may have left a link or a pipe.</summary>
+    internal static SafeFileHandle? OpenOutput(Workspace workspace, string name) =>
         FileCalls.RealPath(workspace.PathOf(name)) is { } path && FileCalls.RealPath(workspace.AgentDir) is { } view
             && RefPath.IsWithin(path, view) ? Open(path) : null;
 

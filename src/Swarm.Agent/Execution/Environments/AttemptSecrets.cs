@@ -115,6 +115,13 @@ internal sealed class AttemptSecrets
         }
     }
 
+    /// <summary>Output without the secrets.</summary>
+    internal byte[] Mask(ReadOnlySpan<byte> output)
+    {
+        StreamMask? mask = IsEmpty ? null : new(_values.Values);
+        return mask is null ? output.ToArray() : [.. mask.Pass(output), .. mask.Finish()];
+    }
+
     /// <summary>A message without the secrets, and without long parts of them.</summary>
     internal string Mask(string message)
     {
