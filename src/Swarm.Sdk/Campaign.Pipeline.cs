@@ -77,10 +77,9 @@ public sealed partial class Campaign
     public StepBuilder Step(string step, params object[] keys)
     {
         // A block adds the key of its item by itself.
-        IEnumerable<string> words = keys.Select(key => string.Create(CultureInfo.InvariantCulture, $"{key}"))
-            .Where(key => !Placeholders.Any.IsMatch(key))
-            .Select(key => string.Concat(key.Select(c => c is '/' or '\\' || char.IsControl(c) ? '_' : c)));
-        return new StepBuilder(this, step, string.Join('-', words.Prepend(step)));
+        IEnumerable<string> texts = keys.Select(key => string.Create(CultureInfo.InvariantCulture, $"{key}"))
+            .Where(key => !Placeholders.Any.IsMatch(key));
+        return new StepBuilder(this, step, [.. texts]);
     }
 
     /// <summary>The activity of a name in this body or around it; null if there is none.</summary>

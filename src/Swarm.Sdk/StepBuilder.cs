@@ -7,15 +7,39 @@ public sealed class StepBuilder
 {
     private readonly Campaign _campaign;
     private readonly string _step;
-    private readonly string _name;
+    private readonly string[] _keys;
 
-    internal StepBuilder(Campaign campaign, string step, string name) =>
-        (_campaign, _step, _name) = (campaign, step, name);
+    internal StepBuilder(Campaign campaign, string step, string[] keys) =>
+        (_campaign, _step, _keys) = (campaign, step, keys);
 
     /// <summary>
     /// Adds the activity, with a Bash script as for <see cref="Campaign.Bash"/>. What the script names is declared:
     /// activities, outputs and the user's files are its inputs, and each <see cref="StepFile"/> is an output. Other
     /// values are quoted, so each is one word; <c>{flags:raw}</c> inserts one as code.
     /// </summary>
-    public Activity Bash(StepScript script) => new ScriptBinder(_campaign).Add(_name, script).InStep(_step);
+    public Activity Bash(StepScript script)
+    {
+        IEnumerable<string> words =
+            _keys.Select(key => string.Concat(key.Select(c => c is '/' or '\\' || char.IsControl(c) ? '_' : c)));
+        string name = string.Join('-', words.Prepend(_step));
+        ActivityDraft? other = _campaign.Find(name)?.Draft;
+        Activity activity = new ScriptBinder(_campaign).Add(name, script).InStep(_step);
+        activity.Draft.Keys = _keys;
+        activity.Draft.Problems = [.. activity.Draft.Problems, .. ProblemsOfKeys(other)];
+        return activity;
+    }
+
+    private static string Describe(string? step, IEnumerable<string> keys) =>
+        $"Step({string.Join(", ", keys.Prepend(step ?? "").Select(word => $"\"{Printable.Of(word, 60)}\""))})";
+
+    private IEnumerable<(string What, string Remedy)> ProblemsOfKeys(ActivityDraft? namesake)
+    {
+        if (namesake?.Keys is { } keys && !keys.SequenceEqual(_keys))
+        {
+            yield return (
+                $"its name is taken by another activity, because {Describe(namesake.Step, keys)} and "
+                    + $"{Describe(_step, _keys)} give the same name",
+                "change one key: a name joins its keys with '-', and has '_' for '/'");
+        }
+    }
 }

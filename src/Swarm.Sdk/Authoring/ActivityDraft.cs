@@ -95,6 +95,9 @@ internal sealed class ActivityDraft(string name, string plugin)
 
     internal string? Step { get; set; }
 
+    /// <summary>The keys in its name, as its author gave them; null without a step's script.</summary>
+    internal IReadOnlyList<string>? Keys { get; set; }
+
     internal IReadOnlyList<SavedDraft> Saved { get; set; } = [];
 
     /// <summary>The outputs that its readers do not mean when they name the activity.</summary>

@@ -62,6 +62,7 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client)
                 .. KeptMarks.WarningsFor(marks, withBodies),
             ],
         };
+        _problems.AddRange(ResultPlaces.Nested(graph));
         _problems.AddRange(campaign.Launch.Results is { } results ? ResultPlaces.OnInputs(frozen, results) : []);
         return _problems.Count == 0 ? frozen : throw new CampaignInvalidException(_problems);
     }
@@ -161,7 +162,11 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client)
         }
         catch (CampaignInvalidException found) when (_problems.Count > 0 && found.Problems != _problems)
         {
-            throw new CampaignInvalidException([.. _problems, .. found.Problems], found.Unlisted);
+            // A problem of a draft may say more about one that the graph has too.
+            ILookup<string?, string> known = _problems.ToLookup(one => one.Activity, one => one.What);
+            IEnumerable<CampaignProblem> others = found.Problems.Where(
+                one => !known[one.Activity].Any(what => what.StartsWith($"{one.What},", StringComparison.Ordinal)));
+            throw new CampaignInvalidException([.. _problems, .. others], found.Unlisted);
         }
     }
 }

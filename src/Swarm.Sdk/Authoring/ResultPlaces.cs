@@ -3,6 +3,25 @@ namespace Swarm.Sdk.Authoring;
 /// <summary>Checks the places in the results folder that are known before dispatch.</summary>
 internal static class ResultPlaces
 {
+    /// <summary>
+    /// One problem for each result in the place of another activity's. The model finds equal places that both save.
+    /// </summary>
+    internal static IEnumerable<CampaignProblem> Nested(CampaignGraph graph)
+    {
+        (string Activity, string Path)[] places =
+            graph.Activities.Any(one => one.Results.Count > 0) ? [.. PlacesOf(graph)] : [];
+        ILookup<string, string> owners = places.ToLookup(place => place.Path, place => place.Activity);
+        return
+            from inner in places
+            from outer in RefPath.WithFolders(inner.Path)
+            from owner in owners[outer].TakeWhile(one => one != inner.Activity).Take(1)
+            select new CampaignProblem(
+                inner.Activity,
+                $"it saves a result as '{Printable.Of(inner.Path)}', but '{Printable.Of(outer)}' is a result of "
+                    + $"'{Printable.Of(owner, 60)}'",
+                "give each a place of its own, of which neither is inside the other");
+    }
+
     /// <summary>One problem for each result that would replace an input of its campaign.</summary>
     /// <param name="frozen">The campaign.</param>
     /// <param name="folder">The results folder.</param>

@@ -19,10 +19,9 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
 
     private readonly ConcurrentDictionary<int, IReadOnlyList<string>> _written = [];
     private readonly ConcurrentDictionary<int, string> _missing = [];
-    private readonly ConcurrentDictionary<string, (string Activity, OutputFile File)> _claims = [];
     private readonly ConcurrentDictionary<string, OutputFile> _onDisk = [];
-    private readonly ConcurrentQueue<string> _clashes = [];
     private readonly ConcurrentQueue<string> _emptyFolders = [];
+    private ResultClaims _claims = new();
     private StaleResults? _stale;
     private InputGuard _guard = null!;
     private ResultFolder _files = null!;
@@ -76,8 +75,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
         CampaignSummary summary = await client.SummaryOfAsync(campaign, cancellationToken).ConfigureAwait(false);
         _written.Clear();
         _missing.Clear();
-        _claims.Clear();
-        _clashes.Clear();
+        _claims = new ResultClaims();
         _emptyFolders.Clear();
         IAsyncEnumerable<ActivitySummary> activities = ListAsync(summary.Id, scope, cancellationToken);
         if (scope == OutputScope.Final && summary.Failed > 0)
@@ -97,7 +95,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
             await stale.OutdateUnfinishedAsync(client, leftOut, cancellationToken).ConfigureAwait(false);
         }
 
-        warn(await stale.FinishAsync(_claims.Keys, cancellationToken).ConfigureAwait(false));
+        warn(await stale.FinishAsync(_claims.Paths, cancellationToken).ConfigureAwait(false));
 
         // An empty folder that is a result may have been removed with the outdated files in it.
         foreach (string empty in _emptyFolders)
@@ -127,14 +125,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
                 + string.Join("\n  ", _missing.OrderBy(one => one.Key).Take(MaxNamed).Select(one => one.Value)));
         }
 
-        if (!_clashes.IsEmpty)
-        {
-            throw new SwarmException(
-                ErrorCode.CampaignInvalid,
-                $"{_clashes.Count} result(s) were not saved, because another has the same place. Give each a place of "
-                + "its own and resume, or fetch them with 'swarm data get CAMPAIGN DIR --all'.\n  "
-                + string.Join("\n  ", _clashes.Order(StringComparer.Ordinal).Take(MaxNamed)));
-        }
+        _claims.RequireNoClash();
     }
 
     private async Task<StaleResults> SaveAllAsync(
@@ -167,7 +158,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
         return new StaleResults(_files, campaign, runs, MustStay);
     }
 
-    private bool MustStay(string path) => _claims.ContainsKey(path) || _guard.IsInput(_files.PathOf(path));
+    private bool MustStay(string path) => _claims.Contains(path) || _guard.IsInput(_files.PathOf(path));
 
     private async ValueTask SaveOneAsync(
         string campaign, ActivitySummary activity, StaleResults stale, CancellationToken cancellationToken)
@@ -187,7 +178,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
         {
             Download download = new(client, $"{campaign}/@{activity.Index}") { Guard = _guard };
             DataPlaces outputs = await download.LocateAsync(cancellationToken).ConfigureAwait(false);
-            DataPlaces results = Claim(activity.Name, PlacedResults.Of(activity, outputs));
+            DataPlaces results = _claims.Claim(activity.Name, PlacedResults.Of(activity, outputs));
             DataPlaces wanted = results with { Files = [.. results.Files.Where(file => !IsOnDisk(file))] };
             if (hadFiles)
             {
@@ -198,7 +189,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
             IEnumerable<string> roots = activity.Layout.RootsOf(
                 activity.Name, outputs.Files.Select(file => file.Path).Concat(outputs.EmptyDirectories));
             await stale.ClearAsync(activity.Name, roots, cancellationToken).ConfigureAwait(false);
-            await MakeRoomAsync(activity, wanted, stale, cancellationToken).ConfigureAwait(false);
+            wanted = await MakeRoomAsync(activity, wanted, stale, cancellationToken).ConfigureAwait(false);
             await download.SaveAllAsync(wanted, folder, cancellationToken).ConfigureAwait(false);
             foreach (OutputFile file in wanted.Files)
             {
@@ -226,13 +217,14 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
     {
         FailureLogs logs =
             await FailureLogs.ReadAsync(client, campaign, activity, cancellationToken).ConfigureAwait(false);
-        DataPlaces results = Claim(activity.Name, PlacedResults.Of(activity, logs.Files));
-        await MakeRoomAsync(activity, results, stale, cancellationToken).ConfigureAwait(false);
+        DataPlaces results = _claims.Claim(activity.Name, PlacedResults.Of(activity, logs.Files));
+        results = await MakeRoomAsync(activity, results, stale, cancellationToken).ConfigureAwait(false);
         _written[activity.Index] = await new Download(client, campaign) { Guard = _guard, Contents = logs.Contents }
             .SaveAllAsync(results, folder, cancellationToken).ConfigureAwait(false);
     }
 
-    private async Task MakeRoomAsync(
+    // Returns the results that have room.
+    private async Task<DataPlaces> MakeRoomAsync(
         ActivitySummary activity, DataPlaces wanted, StaleResults stale, CancellationToken cancellationToken)
     {
         foreach (string above in wanted.Files.SelectMany(file => RefPath.WithFolders(file.Path).Skip(1))
@@ -254,25 +246,21 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
                 await stale.MakeRoomAsync(file.Path, known, cancellationToken).ConfigureAwait(false);
             }
         }
+
+        return wanted with { Files = [.. wanted.Files.Where(file => HasRoom(activity.Name, file.Path))] };
+    }
+
+    private bool HasRoom(string activity, string path)
+    {
+        if (RefPath.WithFolders(path).Skip(1).FirstOrDefault(above => File.Exists(_files.PathOf(above))) is { } file)
+        {
+            return _claims.Refuse(activity, path, $"the file '{Printable.Of(file)}' is in its way");
+        }
+
+        return new DirectoryInfo(_files.PathOf(path)) is not { Exists: true, LinkTarget: null }
+            || _claims.Refuse(activity, path, "a folder with other files is in its way");
     }
 
     private bool IsOnDisk(OutputFile file) =>
         _onDisk.GetValueOrDefault(file.Path) == file && File.Exists(Path.Combine(folder, file.Path));
-
-    // The names of the files in folders and of those that match patterns were not known at dispatch.
-    private DataPlaces Claim(string activity, DataPlaces results) =>
-        results with { Files = [.. results.Files.Where(file => TryClaim(activity, file))] };
-
-    private bool TryClaim(string activity, OutputFile file)
-    {
-        (string first, OutputFile other) = _claims.GetOrAdd(file.Path, (activity, file));
-        if (other.Digest != file.Digest)
-        {
-            _clashes.Enqueue(
-                $"'{Printable.Of(file.Path)}' of '{Printable.Of(activity, 60)}'; "
-                + $"the saved file is that of '{Printable.Of(first, 60)}'");
-        }
-
-        return other.Digest == file.Digest;
-    }
 }

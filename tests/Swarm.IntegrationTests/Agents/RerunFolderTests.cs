@@ -1,4 +1,5 @@
 using Swarm.IntegrationTests.Execution;
+using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Views;
 using Swarm.Sdk.Wire;
@@ -135,6 +136,27 @@ public sealed class RerunFolderTests : IDisposable
                 """).On("beta");
             return campaign;
         }
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task A_file_and_a_folder_for_one_place_are_an_error_that_names_both()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
+        _folder.Write("out/mine/notes", "mine");
+        Campaign campaign = new("nested");
+        Activity list = campaign.Step("list").Bash($"echo S1 | tee {Result("S1")} > {Result("mine")}");
+        campaign.ForEachLine(
+            "each", list.Output["S1"], (body, line) => body.Step("m").Bash($"echo > {Result($"{line[0]}/a")}"));
+
+        SwarmException clash = await Assert.ThrowsAsync<SwarmException>(() => RunAsync(client, campaign));
+
+        Assert.Matches(
+            "'S1/a' of 'each.m.1'; 'S1' is a file of 'list'"
+            + "|'S1' of 'list'; that is a folder with results of 'each.m.1'",
+            clash.Message);
+        Assert.Contains("'mine' of 'list'; a folder with other files is in its way", clash.Message);
+        Assert.Contains("mine/notes: mine", Tree());
     }
 
     // Returns the folder of what was set aside.

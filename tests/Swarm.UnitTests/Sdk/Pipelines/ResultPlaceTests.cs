@@ -13,6 +13,37 @@ public sealed class ResultPlaceTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Theory]
+    [InlineData("S1", "S1/a.txt", "'y': it saves a result as 'S1/a.txt', but 'S1' is a result of 'x'")]
+    [InlineData("S1/qc/a", "S1", "'x': it saves a result as 'S1/qc/a', but 'S1' is a result of 'y'")]
+    [InlineData("plain", "b", "'plain': it saves a result as 'plain/o', but 'plain' is a result of 'x'")]
+    [InlineData("plain/o", "b", "'plain': it saves a result as 'plain/o', but 'plain/o' is a result of 'x'")]
+    public async Task A_result_may_not_lie_in_that_of_another_activity(string first, string second, string problem)
+    {
+        Campaign campaign = _folder.Start();
+        campaign.Step("x").Bash($"echo > {Result(first)}");
+        campaign.Step("y").Bash($"echo > {Result(second)}");
+        campaign.Step("plain").Bash($"echo > {Out("o")}");
+
+        Assert.Contains(problem, await RefusalOf(campaign));
+    }
+
+    [Fact]
+    public async Task Keys_that_give_one_name_are_both_named()
+    {
+        Campaign campaign = _folder.Start();
+        campaign.Step("x", "a-b", "c").Bash($"true");
+        campaign.Step("x", "a", "b-c").Bash($"true");
+        campaign.Step("y", "a/b").Bash($"true");
+        campaign.Step("y", "a_b").Bash($"true");
+
+        string refusal = await RefusalOf(campaign);
+
+        Assert.Contains("""Step("x", "a-b", "c") and Step("x", "a", "b-c") give the same name""", refusal);
+        Assert.Contains("""Step("y", "a/b") and Step("y", "a_b") give the same name""", refusal);
+        Assert.DoesNotContain("unique name", refusal);
+    }
+
+    [Theory]
     [InlineData("a.fq", true)]
     [InlineData("a.fq", false)]
     [InlineData("reads/b.fq", true)]
