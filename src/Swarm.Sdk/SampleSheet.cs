@@ -38,9 +38,9 @@ public sealed class SampleSheet : IReadOnlyList<SampleRow>
     public SampleRow this[int index] => _rows[index];
 
     /// <summary>Each value of a column with its rows, in the order of their first rows.</summary>
-    /// <exception cref="SwarmException">There is no such column.</exception>
+    /// <exception cref="SwarmException">There is no such column, or one of its cells is empty.</exception>
     public IReadOnlyList<(string Value, IReadOnlyList<SampleRow> Rows)> By(string column) =>
-        [.. _rows.GroupBy(row => row[column]).Select(same => (same.Key, (IReadOnlyList<SampleRow>)[.. same]))];
+        [.. _rows.GroupBy(row => KeyOf(row, column)).Select(same => (same.Key, (IReadOnlyList<SampleRow>)[.. same]))];
 
     /// <inheritdoc/>
     public IEnumerator<SampleRow> GetEnumerator() => _rows.AsEnumerable().GetEnumerator();
@@ -55,4 +55,11 @@ public sealed class SampleSheet : IReadOnlyList<SampleRow>
             + (EditDistance.Nearest(column, Columns) is { } meant
                 ? $"Did you mean '{Printable.Of(meant, 60)}'?"
                 : $"Its columns are: {Printable.Of(string.Join(", ", Columns), 400)}."));
+
+    private string KeyOf(SampleRow row, string column) => row[column] is { Length: > 0 } key
+        ? key
+        : throw new SwarmException(
+            ErrorCode.CampaignInvalid,
+            $"The sample sheet '{Printable.Of(FileName)}' has no value in the column '{Printable.Of(column, 60)}' of "
+            + $"line {row.Line}, by which its rows are grouped. Fill it in, or remove the line.");
 }

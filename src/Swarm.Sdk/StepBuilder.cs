@@ -34,6 +34,11 @@ public sealed class StepBuilder
 
     private IEnumerable<(string What, string Remedy)> ProblemsOfKeys(ActivityDraft? namesake)
     {
+        if (_keys is [""])
+        {
+            yield return ("its only key is empty", "if it comes from a sheet, fill in the empty cell");
+        }
+
         if (namesake?.Keys is { } keys && !keys.SequenceEqual(_keys))
         {
             yield return (

@@ -1,3 +1,4 @@
+using Swarm.Model;
 using Swarm.Sdk;
 using Xunit;
 using static Swarm.Sdk.StepFile;
@@ -25,6 +26,19 @@ public sealed class ResultPlaceTests : IDisposable
         campaign.Step("plain").Bash($"echo > {Out("o")}");
 
         Assert.Contains(problem, await RefusalOf(campaign));
+    }
+
+    [Fact]
+    public async Task An_empty_cell_is_no_key()
+    {
+        Campaign campaign = _folder.Start();
+        SampleSheet sheet = campaign.ReadSheet(_folder.Write("s.csv", "sample,reads\na,a.fq\n,b.fq\n"));
+        campaign.Step("n", sheet[1]["sample"]).Bash($"true");
+
+        Assert.Contains(
+            "has no value in the column 'sample' of line 3",
+            Assert.Throws<SwarmException>(() => sheet.By("sample")).Message);
+        Assert.Contains("'n-': its only key is empty", await RefusalOf(campaign));
     }
 
     [Fact]
