@@ -8,6 +8,7 @@ internal sealed class CampaignFolder(string root)
 
     private const int BufferBytes = 1 << 17;
     private const int MaxReaders = 4;
+    private const string NoContent = "/dev/null";
 
     private readonly SortedDictionary<string, string> _files = new(StringComparer.Ordinal);
 
@@ -24,7 +25,8 @@ internal sealed class CampaignFolder(string root)
     }
 
     /// <summary>The full path of a file that is named relative to the campaign file, or of a user's file.</summary>
-    internal string Resolve(string path) => UserFiles.PathOf(path) ?? Path.Combine(root, path);
+    internal string Resolve(string path) =>
+        EmptyFolders.FolderOf(path) is null ? UserFiles.PathOf(path) ?? Path.Combine(root, path) : NoContent;
 
     /// <summary>The files of this machine that a campaign bundles.</summary>
     internal LocalFile[] FilesOf(CampaignGraph graph) =>
@@ -46,6 +48,13 @@ internal sealed class CampaignFolder(string root)
                 string path = RefPath.Join(reference.Path, Path.GetRelativePath(full, file));
                 _files[RefPath.Normalize(path, path)] = file;
             }
+
+            // A user's folder must look the same as when it is read in place.
+            foreach (string empty in UserFiles.PathOf(reference.Path) is null ? [] : EmptyFoldersAt(full))
+            {
+                string path = EmptyFolders.MarkerOf(RefPath.Join(reference.Path, Path.GetRelativePath(full, empty)));
+                _files[RefPath.Normalize(path, path)] = NoContent;
+            }
         }
     }
 
@@ -63,6 +72,10 @@ internal sealed class CampaignFolder(string root)
             .ConfigureAwait(false);
         return files;
     }
+
+    private static IEnumerable<string> EmptyFoldersAt(string folder) =>
+        Directory.EnumerateDirectories(folder, "*", SearchOption.AllDirectories).Append(folder)
+            .Where(one => !Directory.EnumerateFileSystemEntries(one).Any());
 
     private static async ValueTask<LocalFile> ReadOneAsync(
         string path, string full, CancellationToken cancellationToken)

@@ -106,6 +106,27 @@ public sealed class ResultsTreeTests
         Assert.Equal(("acgt", "ACGT"), (File.ReadAllText(reads.Path), File.ReadAllText(folder.Below("b.fq"))));
     }
 
+    [RequiresTool("nats-server")]
+    public async Task A_user_s_folder_is_sent_with_its_empty_folders()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
+        using TempFolder folder = new();
+        folder.Write("d/file", "x");
+        Directory.CreateDirectory(folder.Below("d", "sub", "empty"));
+        Directory.CreateDirectory(folder.Below("none"));
+        Campaign campaign = new("folders");
+        UserFile[] inputs = [new(folder.Below("d")), new(folder.Below("none"))];
+        campaign.Step("list").Bash($"find {inputs} -printf '%y %p\\n' | LC_ALL=C sort > {Result("list")}");
+
+        CampaignRun run = await campaign.DispatchAsync(client);
+        Assert.True((await run.Completion).Succeeded);
+
+        Assert.Equal(
+            ["d in/d", "d in/d/sub", "d in/d/sub/empty", "d in/none", "f in/d/file"],
+            File.ReadAllLines(Assert.Single(await run.SaveResultsAsync(folder.Below("out")))));
+    }
+
     private static Campaign Build(string subfolder, string[] samples)
     {
         Campaign campaign = new("tree");

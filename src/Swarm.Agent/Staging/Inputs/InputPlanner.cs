@@ -179,14 +179,14 @@ internal sealed class InputPlanner(
     {
         CarriedFile[] files = [.. _graph.FilesAt(relative.Path)];
         await Task.WhenAll(files.Select(file => EnsureBundledAsync(file, cancellationToken)));
-        return
-        [
-            .. files.Select(file => new PlannedFile(
-                RefPath.Join(input.Name, Rest(file.Path, relative.Path)),
-                file.Digest,
-                file.SizeBytes,
-                input.Executable || file.Executable)),
-        ];
+        return [.. files.Select(Plan)];
+
+        PlannedFile Plan(CarriedFile file) =>
+            EmptyFolders.FolderOf(file.Path) is { } folder && file.Path != relative.Path
+                ? PlannedFile.Of(OutputFile.EmptyDirectory(folder), TargetOf(folder), input)
+                : new(TargetOf(file.Path), file.Digest, file.SizeBytes, input.Executable || file.Executable);
+
+        string TargetOf(string path) => RefPath.Join(input.Name, Rest(path, relative.Path));
     }
 
     private Task<bool> EnsureBundledAsync(CarriedFile file, CancellationToken cancellationToken) => EnsureAsync(
