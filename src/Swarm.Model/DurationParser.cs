@@ -35,6 +35,20 @@ internal static partial class DurationParser
             : null;
     }
 
+    /// <summary>A duration as a user would type it, such as <c>1h30m</c>.</summary>
+    internal static string Write(TimeSpan span)
+    {
+        if (span < TimeSpan.Zero || span.Ticks % TimeSpan.TicksPerMillisecond != 0)
+        {
+            return span.ToString("c", CultureInfo.InvariantCulture);
+        }
+
+        (int Count, string Unit)[] parts =
+            [(span.Days, "d"), (span.Hours, "h"), (span.Minutes, "m"), (span.Seconds, "s"), (span.Milliseconds, "ms")];
+        return string.Concat(parts.Where(part => part.Count > 0).DefaultIfEmpty((Count: 0, Unit: "s"))
+            .Select(part => part.Count.ToString(CultureInfo.InvariantCulture) + part.Unit));
+    }
+
     private static TimeSpan? Sum(decimal seconds) =>
         seconds < long.MaxValue / TimeSpan.TicksPerSecond
             ? TimeSpan.FromTicks((long)(seconds * TimeSpan.TicksPerSecond)) : null;

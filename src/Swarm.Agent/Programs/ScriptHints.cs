@@ -61,7 +61,9 @@ internal static partial class ScriptHints
         return name is null
             ? null
             : $"'{Printable.Of(name)}' is a shared, read-only input or a copy of one; to change it, ask for a private "
-                + "copy with .Writable(), as in .Reads(\"reads.gz\".Writable())";
+                + "copy with .Writable(), as in "
+                + (workspace.Order.Spec.Step is null
+                    ? ".Reads(\"reads.gz\".Writable())" : "{file.Writable()} in the step's script");
 
         bool IsShared(string name)
         {

@@ -31,7 +31,8 @@ internal static class ParameterHelp
         }
 
         return help.Append("\nGive them after the file, or in a YAML or JSON file with --params FILE.\n")
-            .Append("'swarm campaign run --help' lists the options of the command.\n").ToString();
+            .Append("'swarm campaign run --help' lists the options of the command. A parameter with\n")
+            .Append("the name of one, such as output or id, goes last, after '--': -- --output VALUE\n").ToString();
     }
 
     private static string OptionOf(ParameterDraft parameter) => parameter.ItemType == typeof(bool)

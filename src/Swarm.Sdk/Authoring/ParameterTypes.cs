@@ -38,6 +38,7 @@ internal static class ParameterTypes
         string text => text,
         bool flag => flag ? "true" : "false",
         UserFile file => file.Path,
+        TimeSpan span => DurationParser.Write(span),
         IFormattable other => other.ToString(null, s_invariant),
         IEnumerable items => ShellWords.Join(items.Cast<object?>().Select(TextOf)),
         _ => $"{value}",

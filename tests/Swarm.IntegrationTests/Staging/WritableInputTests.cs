@@ -50,6 +50,16 @@ public sealed class WritableInputTests : IAsyncLifetime
         Assert.Equal(isNamed, (await _site.Fail(order)).Message.Contains(".Writable()", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task The_remedy_for_a_step_is_in_its_script()
+    {
+        ActivitySpec change = Orders.Sh("change", "echo 'x: Permission denied' >&2; exit 1").Reads("activity://make/x");
+
+        RunOrder order = await AfterMakeAsync(change with { Step = "change" });
+
+        Assert.Contains("as in {file.Writable()}", (await _site.Fail(order)).Message, StringComparison.Ordinal);
+    }
+
     private async Task<RunOrder> AfterMakeAsync(ActivitySpec reader)
     {
         CampaignGraph graph = Orders.Graph([], Orders.Sh("make", "echo 1 > x", "x"), reader);

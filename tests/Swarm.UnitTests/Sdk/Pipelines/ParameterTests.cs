@@ -1,3 +1,4 @@
+using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Authoring;
 using Xunit;
@@ -84,6 +85,18 @@ public sealed class ParameterTests : IDisposable
             "'input' is missing",
             Assert.Throws<Swarm.Model.CampaignInvalidException>(() => campaign.ReadSheet(input)).Message,
             StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("5m")]
+    [InlineData("0s")]
+    [InlineData("2d1h30m1s500ms")]
+    public void The_help_shows_a_time_as_it_is_typed_and_explains_the_double_dash(string time)
+    {
+        string help = ParameterHelp.Of("c", [new("wait", "Wait", typeof(TimeSpan), false, DurationParser.Read(time))]);
+
+        Assert.Contains($"(default: {time})", help);
+        Assert.EndsWith("goes last, after '--': -- --output VALUE\n", help);
     }
 
     [Fact]
