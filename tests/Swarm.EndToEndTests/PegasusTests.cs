@@ -104,7 +104,8 @@ public sealed class PegasusTests(TestPrograms programs, SoloSwarm solo, ITestOut
 
         Assert.Equal(1, failed.ExitCode);
         Assert.Contains("did not print its success message", failed.Output);
-        Assert.Contains($"--input-dir {folder} --results {folder}/results --resume", failed.Output);
+        Assert.Contains(
+            $"--results {folder}/results --agent {swarm.Founder.Name} --input-dir {folder} --resume", failed.Output);
         Assert.Single(swarm.Executions());
         Assert.Equal(["error sh_gated", "success sh_gated"], File.ReadAllLines(swarm.Home.File("events")));
         Assert.Equal(

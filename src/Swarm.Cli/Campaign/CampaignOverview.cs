@@ -3,7 +3,9 @@ using Swarm.Analysis.Statistics;
 using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
+using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Views;
+using Swarm.Sdk.Wire;
 
 namespace Swarm.Cli.Campaign;
 
@@ -26,14 +28,8 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
     /// <summary>Whether it ends with the outputs and the command that fetches them, which were not saved.</summary>
     internal bool SuggestsFetch { get; init; } = true;
 
-    /// <summary>The campaign file for the suggested resume command.</summary>
-    internal string File { get; init; } = "FILE";
-
-    /// <summary>The campaign program's arguments for that command.</summary>
-    internal IReadOnlyList<string> Arguments { get; init; } = [];
-
-    /// <summary>The options that that command must repeat.</summary>
-    internal IReadOnlyList<string> Flags { get; init; } = [];
+    /// <summary>The command line that started the campaign, without secrets; null to ask the agent for it.</summary>
+    internal string? CommandLine { get; init; }
 
     /// <summary>Whether the results belong in one folder.</summary>
     internal bool FetchesFlat { get; init; }
@@ -79,12 +75,9 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
 
         if (summary.State == ActivityState.Failed)
         {
-            string file = ShellWords.Join([File, .. Flags]);
-            string arguments = Arguments.Count > 0 ? $" -- {ShellWords.Join(Arguments)}" : "";
-            overview.Lines(
-                "",
-                "after a fix, run only what changed or failed",
-                [$"swarm campaign run {file} --resume {id}{context.AgentFlag}{arguments}"]);
+            string line = CommandLine ?? await LaunchRecorder.CommandLineOfAsync(client, id, cancellationToken);
+            string resume = ResumeCommand.Of(line, id, summary.ResumedFrom.Length > 0, context.AgentFlag);
+            overview.Lines("", $"after a fix, run only what changed or failed{ResumeCommand.NoteOn(resume)}", [resume]);
         }
 
         bool hasResults = SuggestsFetch && summary.Completed > 0 && (report.Published.Count > 0

@@ -101,18 +101,6 @@ internal sealed class PipelineFlags
         return rest;
     }
 
-    /// <summary>The file between the options, as a command that continues this run needs them.</summary>
-    /// <param name="file">The campaign file.</param>
-    /// <param name="hasRerun">Whether <c>--rerun</c> was Swarm's, and so has done its work.</param>
-    internal string[] Around(string file, bool hasRerun)
-    {
-        Flag[] kept = [.. _flags.Where(flag => !hasRerun || flag.Name != "--rerun")];
-        return [.. WordsOf(flag => flag.Index < _file), file, .. WordsOf(flag => flag.Index > _file)];
-
-        IEnumerable<string> WordsOf(Func<Flag, bool> isThere) =>
-            kept.Where(isThere).SelectMany(flag => _args.Skip(flag.Index).Take(flag.Length));
-    }
-
     /// <summary>Reads their files. Problems are passed on, since they count only if the options are Swarm's.</summary>
     internal PipelineOptions Read(Func<string, string?> environment)
     {

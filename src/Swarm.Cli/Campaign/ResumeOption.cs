@@ -28,8 +28,7 @@ internal static class ResumeOption
     {
         int at = Array.IndexOf(args, Name);
         return at >= 0 && args.Take(at).Contains("run") && !args.Take(at).Contains("--")
-            && args[(at + 1)..] is [var next, ..]
-            && (next.StartsWith('-') || Path.GetExtension(next) is ".cs" or ".json" or ".yml" or ".yaml")
+            && args[(at + 1)..] is [var next, ..] && !ResumeCommand.IsCampaign(next)
                 ? [.. args[..(at + 1)], CampaignResume.Last, .. args[(at + 1)..]]
                 : args;
     }

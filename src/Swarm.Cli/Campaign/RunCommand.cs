@@ -262,16 +262,12 @@ internal static class RunCommand
             ? new ResultSaver(client, notice.Id, tree, context.Terminal, cancellationToken) : null;
         CampaignReport report =
             await new CampaignFollower(client, context).FollowAsync(notice.Id, 0, cancellationToken);
-        string[] again = context.Pipeline.Around(options.File.ToString(), hasRerun: notice.Resumes is not null);
-        string[] results = options.Results is { } to ? ["--results", to] : [];
         open.End(notice.Id);
         CampaignOverview overview = new(client, context)
         {
             IsSummary = true,
             SuggestsFetch = options.Results is null,
-            File = again[0],
-            Arguments = context.Pipeline.Without(options.Arguments),
-            Flags = [.. again[1..], .. options.Pegasus.Flags, .. results],
+            CommandLine = LaunchRequests.CommandLineOf(context.Pipeline),
             FetchesFlat = PegasusFlags.IsWorkflow(options.File.Name),
         };
         if (context.Form == OutputForm.Table)

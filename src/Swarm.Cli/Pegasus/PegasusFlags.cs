@@ -121,11 +121,6 @@ internal sealed class PegasusFlags
             KeepsWords = parsed.GetValue(_arguments) == "exact",
             IsStrict = parsed.GetValue(_strict),
         },
-        Flags =
-        [
-            .. All.Where(flag => flag != _strict).SelectMany(flag =>
-                parsed.GetResult(flag)?.Tokens.SelectMany(token => new[] { flag.Name, token.Value }) ?? []),
-        ],
     };
 
     private IEnumerable<string> Paths(ParseResult parsed, Option<string[]> option) =>

@@ -12,9 +12,6 @@ internal sealed class PegasusImport
     /// <summary>The importer's options; null for the defaults.</summary>
     internal PegasusOptions? Options { get; init; }
 
-    /// <summary>The options as they were typed, for a suggested command.</summary>
-    internal IReadOnlyList<string> Flags { get; init; } = [];
-
     /// <summary>Imports a workflow and prints the warnings.</summary>
     /// <exception cref="CampaignInvalidException">All errors, each with its file and line.</exception>
     internal FrozenCampaign Run(FileInfo file, string? id, CommandContext context, CancellationToken cancellationToken)

@@ -44,7 +44,8 @@ internal static class ParameterHelp
     {
         string value = parameter.Default is UserFile { IsReference: false } file
             ? Path.GetRelativePath(".", file.Path) : ParameterTypes.TextOf(parameter.Default);
+        value = value.Length > 0 ? ExportRedactor.Metadata(parameter.Name, value) : "none";
         return parameter.IsRequired ? $"{parameter.Description} (required)"
-            : $"{parameter.Description} (default: {(value.Length > 0 ? value : "none")})";
+            : $"{parameter.Description} (default: {value})";
     }
 }

@@ -61,6 +61,11 @@ internal static class LaunchRecorder
         return LaunchCodec.Decode(reply.Launch);
     }
 
+    /// <summary>The command line of that record; empty if there is none.</summary>
+    internal static async Task<string> CommandLineOfAsync(
+        SwarmClient client, string campaign, CancellationToken cancellationToken) =>
+        (await TryReadAsync(client, campaign, cancellationToken).ConfigureAwait(false))?.CommandLine ?? "";
+
     private static async Task<LaunchRecord?> TryReadAsync(
         SwarmClient client, string campaign, CancellationToken cancellationToken)
     {

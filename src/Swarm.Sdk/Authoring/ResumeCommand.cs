@@ -1,0 +1,61 @@
+namespace Swarm.Sdk.Authoring;
+
+/// <summary>The suggested command that resumes a campaign: the one that started it, without its secrets.</summary>
+internal static class ResumeCommand
+{
+    private const string Resume = "--resume";
+
+    /// <summary>The command, with its options in the order in which they were typed.</summary>
+    /// <param name="commandLine">The <see cref="LaunchRecord.CommandLine"/>; empty if it is not known.</param>
+    /// <param name="campaign">The campaign's id.</param>
+    /// <param name="hasResumed">Whether it resumed another, so that a <c>--rerun</c> was not its program's.</param>
+    /// <param name="agentFlag">What reaches the same agent, for a command line that is not known.</param>
+    internal static string Of(string commandLine, string campaign, bool hasResumed, string agentFlag)
+    {
+        string[] words = WordsOf(commandLine);
+        string[] own = [.. words.TakeWhile(word => word != "--")];
+        if (!own.SkipWhile(word => word != "campaign").Contains("run"))
+        {
+            return $"swarm campaign run FILE {Resume} {ShellWords.Quote(campaign)}{agentFlag}";
+        }
+
+        List<string> kept = [];
+        for (int i = 0; i < own.Length; i++)
+        {
+            string name = own[i].Split('=')[0];
+            if (name is Resume or "--id" || (name == "--rerun" && hasResumed))
+            {
+                bool hasValue = name == own[i] && i + 1 < own.Length && (name != Resume || IsCampaign(own[i + 1]));
+                i += hasValue ? 1 : 0;
+            }
+            else if (name != "--no-reuse")
+            {
+                kept.Add(own[i]);
+            }
+        }
+
+        return ShellWords.Join([.. kept, Resume, campaign, .. words.Skip(own.Length)]);
+    }
+
+    /// <summary>Whether the word after <c>--resume</c> is its value, and not an option or the campaign file.</summary>
+    internal static bool IsCampaign(string word) =>
+        !word.StartsWith('-') && Path.GetExtension(word) is not (".cs" or ".json" or ".yml" or ".yaml");
+
+    /// <summary>What to add to the text that introduces a command, if a secret was removed from it.</summary>
+    internal static string NoteOn(string command) =>
+        command.Contains("***", StringComparison.Ordinal) ? " (fill in each ***)" : "";
+
+    // A long command line is recorded only in part, and a client can record any text.
+    private static string[] WordsOf(string commandLine)
+    {
+        try
+        {
+            return commandLine.EndsWith('…') || commandLine.Any(char.IsControl)
+                || ShellWords.Split(commandLine) is not ["swarm", ..] words ? [] : [.. words];
+        }
+        catch (FormatException)
+        {
+            return [];
+        }
+    }
+}
