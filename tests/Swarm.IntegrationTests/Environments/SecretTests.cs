@@ -126,6 +126,9 @@ public sealed class SecretTests : EnvironmentTestBase
         Assert.Contains("c ***", message, StringComparison.Ordinal);
         Assert.DoesNotContain("plum", message, StringComparison.Ordinal);
         Assert.Equal("a *** b\n", await File.ReadAllTextAsync(site.Folders.OutputLog(order.Activity, order.Attempt)));
+        Assert.Equal(
+            UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute,
+            File.GetUnixFileMode(site.Folders.Run(order.Activity, order.Attempt)));
         string[] files =
         [
             site.Folders.ErrorLog(order.Activity, order.Attempt),

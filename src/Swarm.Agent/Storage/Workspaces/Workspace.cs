@@ -129,6 +129,12 @@ internal sealed class Workspace
                 Directory.CreateDirectory(Root);
             }
 
+            if (Order.Spec.Options.ContainsKey(EnvironmentOptions.Secrets))
+            {
+                // A program may write a secret into any file, and the workspace of a failure is kept.
+                File.SetUnixFileMode(Root, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+            }
+
             FileCalls.TryMakeFolder(AgentDir);
             IEnumerable<string> parents = Outputs.Select(place => Path.GetDirectoryName(place.WorkPath)!);
             foreach (string folder in new[] { WorkingDir, OutputDir }.Union(parents, StringComparer.Ordinal))
