@@ -21,7 +21,8 @@ internal sealed class Apptainer(
     /// A shell script that unpacks an image. Arguments: the image file, the target folder, a scratch folder and the
     /// runtime command. On failure it prints the reason and exits nonzero.
     /// </summary>
-    private const string LoadScript = """
+    private const string LoadScript = ImageArchive.Function + """
+
         image=$1 folder=$2 work=$3; shift 3
         command -v "$1" >/dev/null || { echo "there is no '$1' to run containers with; install it"; exit 1; }
         [ -e "$folder" ] && exit
@@ -36,9 +37,9 @@ internal sealed class Apptainer(
         export APPTAINER_TMPDIR="$new"
         ln -s "$image" "$new/image" || exit
         unpack() { "$@" --silent build --disable-cache --fix-perms --sandbox "$new/root" "$from"; }
-        case $(tar -tf "$image" 2>/dev/null | grep -xE 'manifest\.json|oci-layout') in
-          *manifest.json*) from=docker-archive:$new/image ;;
-          *oci-layout*) from=oci-archive:$new/image ;;
+        format=$(format_of "$image")
+        case $format in
+          *-archive) from=$format:$new/image ;;
           *)
             # Ordinary users cannot create devices, and mounts need mount points.
             unpack() {
@@ -47,7 +48,7 @@ internal sealed class Apptainer(
                 chmod -R u+rwX . && mkdir -p dev etc proc sys tmp
             }
             # Copy SIF images as they are. A build would execute any file that looks like a recipe.
-            tar -tf "$image" >/dev/null 2>&1 || unpack() {
+            [ "$format" ] || unpack() {
               "$@" sif header "$image" >/dev/null 2>&1 && cp "$image" "$new/root" ||
                 { echo "it is neither a SIF file nor an archive from 'podman save' or 'tar'"; return 1; }
             } ;;

@@ -24,11 +24,43 @@ internal static class PodmanImageLoader
         # Ignore signals until any reserved tag in the archive has been removed.
         trap '' TERM INT
 
+        {{ImageArchive.Function}}
+
+        # Without subordinate ids a rootless podman cannot give a file to another user. It can then keep them all as
+        # the user's own, which is how Apptainer unpacks every image.
+        take() {
+          verb=$1; shift
+          case $verb in load) one() { "$@" load --quiet --input "$image"; } ;;
+            *) one() { "$@" import --quiet "$image" "$tag"; } ;;
+          esac
+          said=$(one "$@" 2>&1 9<&-) && return
+          case $said in *'insufficient UIDs or GIDs'*) ;; *) return 1 ;; esac
+          driver=$("$@" info --format '{{DriverFormat}}' 2>/dev/null 9<&-)
+          said=$(one "$@" --storage-opt "$driver.ignore_chown_errors=true" 2>&1 9<&-) && return
+          echo "$1 cannot load its image: insufficient UIDs or GIDs for the owners of its files; add the agent's user" \
+            "to /etc/subuid and /etc/subgid and run 'podman system migrate', or use Apptainer"
+          exit 1
+        }
+
+        # Podman lists why each format failed, and warns of much else.
+        refuse() {
+          why=$(printf '%s\n' "$said" | grep -F " * ${2:-docker-archive}: ") ||
+            why=$(printf '%s\n' "$said" | grep -v '^time=')
+          echo "$1 cannot load its image: ${why# \* }"
+          exit 1
+        }
+
+        if ! take load "$@"; then
+          format=$(format_of "$image")
+          [ "$format" ] || said="it is not a complete archive from 'podman save' or 'tar', or tar is not installed"
+          [ "$format" = rootfs ] && take import "$@" && exit
+          refuse "$1" "$format"
+        fi
+
         # An archive may hold several images with several names: one per line, after a prefix.
-        said=$("$@" load --quiet --input "$image" 2>/dev/null 9<&-) || said=
         name= ours=
         while read -r line; do
-          one=${line##*: }
+          case $line in 'Loaded image'*) one=${line##*: } ;; *) continue ;; esac
           case $one in
             # A reserved tag would substitute this image for another.
             {{Repository}}*) "$@" untag "$one" </dev/null >/dev/null 2>&1 9<&-; ours=$one ;;
@@ -41,9 +73,8 @@ internal static class PodmanImageLoader
           echo "its image is named '$ours', which is reserved for agents; save it under another name"
           exit 1
         fi
-        if [ "$name" ]
-        then why=$("$@" tag "$name" "$tag" 2>&1 9<&-)
-        else why=$("$@" import --quiet "$image" "$tag" 2>&1 9<&-)
-        fi || { echo "$1 cannot load its image: $why"; exit 1; }
+        said=$("$@" tag "$name" "$tag" 2>&1 9<&-) || refuse "$1"
         """;
+
+    private const string DriverFormat = "{{.Store.GraphDriverName}}";
 }
