@@ -5,7 +5,9 @@ namespace Swarm.Model;
 /// <summary>Removes secrets from the commands and references of documents that are meant to be shared.</summary>
 internal static class ExportRedactor
 {
-    private const string Hidden = "***";
+    /// <summary>What a secret is replaced by.</summary>
+    internal const string Hidden = "***";
+
     private const string Quoted = @"""(?:\\[\s\S]|[^""\\])*""|""[^""]*""|\$?'[^']*'";
     private const string Unquoted = @"(?:\\[^\r\n]|[^\s;&|""'])";
     private const string Value = $"(?:{Quoted}|{Unquoted}+)";
@@ -64,17 +66,25 @@ internal static class ExportRedactor
     internal static string MetadataValue(string value) => s_token.Replace(Urls(value), Hidden);
 
     /// <summary>A text without tokens, the secrets of its URLs, and the values that are named as secret.</summary>
-    internal static string Text(string text)
+    internal static string Text(string text) => Code(text, _ => false);
+
+    /// <summary>The same for source code, in which a value may only name the variable that holds the secret.</summary>
+    internal static string Code(string text, Func<string, bool> isReference)
     {
         text = s_token.Replace(Urls(text), Hidden);
         foreach (Regex secret in (ReadOnlySpan<Regex>)[s_header, s_assignment, s_flag, s_login])
         {
             text = secret.Replace(
-                text, match => SecretPatterns.IsHarmless(match.ValueSpan) ? match.Value : match.Groups[1] + Hidden);
+                text,
+                match => SecretPatterns.IsHarmless(match.ValueSpan)
+                    || isReference(match.Value[match.Groups[1].Length..]) ? match.Value : match.Groups[1] + Hidden);
         }
 
         return text;
     }
+
+    /// <summary>A text without tokens and private keys.</summary>
+    internal static string WithoutTokens(string text) => s_token.Replace(text, Hidden);
 
     /// <summary>A command's arguments as <see cref="Text"/>, and without the values of its variables.</summary>
     internal static IEnumerable<string> Arguments(IEnumerable<string> arguments, IEnumerable<string> variableValues)
@@ -128,6 +138,10 @@ internal static class ExportRedactor
         return s_token.Replace(text, Hidden);
     }
 
+    /// <summary>Whether a name says that its value is a secret.</summary>
+    internal static bool IsSecret(string name, string value) =>
+        s_name.IsMatch(name) && !SecretPatterns.IsHarmless($"{name}={value}");
+
     // A column is secret by its name, or because the command uses it where a secret stands.
     private static string Table(string table, IReadOnlyList<string> command)
     {
@@ -156,9 +170,6 @@ internal static class ExportRedactor
     // In a path, '?' and '@' are ordinary characters.
     private static bool IsRemote(string text) => text.Split("://", 2) is [var scheme, _]
         && DataRef.IsReservedScheme(scheme) && scheme is not ("file" or "local" or DataRef.ActivityScheme);
-
-    private static bool IsSecret(string name, string value) =>
-        s_name.IsMatch(name) && !SecretPatterns.IsHarmless($"{name}={value}");
 
     private static string Urls(string text) => text.Contains("://", StringComparison.Ordinal)
         ? s_query.Replace(s_slashedLogin.Replace(s_userInfo.Replace(text, "$1"), "$1"), "$1" + Hidden) : text;

@@ -48,7 +48,8 @@ internal static class LaunchRequests
         foreach ((string name, string text) in files.Where(one => one.Text.Length > 0))
         {
             left -= text.Length;
-            sources[name] = left >= 0 ? ExportRedactor.Text(text) : "(too long to record)";
+            sources[name] = left < 0 ? "(too long to record)"
+                : profiles.Contains(name) ? YamlRedactor.Redact(text) : CSharpRedactor.Redact(text);
         }
 
         return sources;

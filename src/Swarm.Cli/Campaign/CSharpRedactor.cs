@@ -1,0 +1,204 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using Swarm.Model;
+
+namespace Swarm.Cli.Campaign;
+
+/// <summary>Hides the secrets in C# source. Only literals and comments change, so the code stays readable.</summary>
+internal sealed partial class CSharpRedactor
+{
+    private const string Parameter = "Parameter";
+
+    // A character of the private use area stands for an interpolated expression while its string is searched.
+    private const char FirstHole = '\uE000';
+    private const char LastHole = '\uF8FF';
+
+    // Shorter numbers are counts and limits.
+    private const int MinSecretDigits = 4;
+
+    // The first argument of these is a name, and not the key of the second one.
+    private static readonly HashSet<string> s_naming =
+    [
+        .. typeof(Sdk.Campaign).GetMethods().Where(method => method.ReturnType != typeof(Sdk.Campaign))
+            .Select(method => method.Name),
+        "Secret", "Out", "Result", "Log", "Reads", "Writes", "Saves", "GetEnvironmentVariable", "ReadAllText",
+        "ReadAllTextAsync", "Combine",
+    ];
+
+    private readonly List<CSharpToken> _tokens;
+
+    // The variables that are used where a secret stands.
+    private readonly HashSet<string> _secretVariables = [];
+
+    private CSharpRedactor(string source) => _tokens = CSharpToken.Split(source);
+
+    /// <summary>The source without its secrets.</summary>
+    internal static string Redact(string source) => Redact(ExportRedactor.WithoutTokens(source), isSecret: false);
+
+    private static string Redact(string code, bool isSecret)
+    {
+        CSharpRedactor redactor = new(code);
+        string first = redactor.Write(isSecret);
+        return redactor._secretVariables.Count == 0 ? first : redactor.Write(isSecret);
+    }
+
+    private static bool NamesSecret(string name) => ExportRedactor.IsSecret(name, "?");
+
+    private static string StringOf(CSharpToken token, bool isSecret)
+    {
+        string content = token.Content;
+        if (token.Holes.Count > LastHole - FirstHole || content.AsSpan().ContainsAnyInRange(FirstHole, LastHole))
+        {
+            return token.Open + (isSecret ? ExportRedactor.Hidden : ExportRedactor.Text(content)) + token.Close;
+        }
+
+        StringBuilder marked = new(content);
+        foreach ((int index, Range hole) in token.Holes.Index().Reverse())
+        {
+            (int start, int length) = hole.GetOffsetAndLength(content.Length);
+            marked.Remove(start, length).Insert(start, (char)(FirstHole + index));
+        }
+
+        string quote = token.Close.Length > 1 ? "\"" : token.Open.Contains('@') ? "\"\"" : "\\\"";
+        string text = marked.Replace(quote, "\"").ToString();
+        HashSet<char> secretHoles = [];
+        bool IsReference(string value)
+        {
+            bool isReference = Reference().IsMatch(value);
+            secretHoles.UnionWith(isReference ? value : "");
+            return isReference;
+        }
+
+        string shown = !isSecret ? ExportRedactor.Code(text, IsReference)
+            : text.Length == 0 || IsReference(text) ? text : ExportRedactor.Hidden;
+        string restored = Hole().Replace(
+            shown.Replace("\"", quote, StringComparison.Ordinal),
+            mark => Redact(content[token.Holes[mark.Value[0] - FirstHole]], secretHoles.Contains(mark.Value[0])));
+        return token.Open + restored + token.Close;
+    }
+
+    private string Write(bool isSecret)
+    {
+        StringBuilder shown = new();
+        Stack<Scope> outer = [];
+        Scope scope = new("", isSecret);
+        CSharpToken[] code = [.. _tokens.Where(IsCode)];
+        int at = -1;
+        CSharpToken Near(int offset) => code.ElementAtOrDefault(at + offset) ?? new CSharpToken(";");
+        foreach (CSharpToken token in _tokens)
+        {
+            at += IsCode(token) ? 1 : 0;
+            shown.Append(Show(token, scope.IsSecret, Near(-1).Text, Near(1).Text));
+            switch (token.Text)
+            {
+                case "(" or "[" or "{":
+                    string callee = token.Text == "(" ? CalleeBefore(code, at) : "";
+                    outer.Push(scope);
+                    scope = new Scope(callee, scope.IsSecret && !s_naming.Contains(callee));
+                    break;
+                case ")" or "]" or "}":
+                    scope = outer.TryPop(out Scope? above) ? above : scope;
+                    scope.IsSecret &= token.Text != "}" || scope.IsAllSecret;
+                    break;
+                case "=" or ":" when Near(1).Text != "=" || token.Text == ":":
+                    // The target of an assignment or a comparison, the key of an indexer, or a named argument.
+                    CSharpToken target = Near(-1).Text is "]" or "=" or "!" or "+" ? Near(-2) : Near(-1);
+                    scope.IsSecret |= target.IsString ? NamesSecret(target.Content)
+                        : NamesSecret(target.Text) || _secretVariables.Contains(target.Text);
+                    scope.IsSecret |= target.Text == "defaultValue" && scope.HasSecretName;
+                    break;
+                case "+" when Near(-1).IsString:
+                    scope.IsSecret |= OpenEnd().Match(Near(-1).Content) is { Success: true } end
+                        && NamesSecret(end.Groups["name"].Value);
+                    break;
+                case ",":
+                    scope.NextArgument(Near(-1).IsString && NamesSecret(Near(-1).Content));
+                    break;
+                case ";":
+                    scope.IsSecret = scope.IsAllSecret;
+                    break;
+            }
+        }
+
+        return shown.ToString();
+    }
+
+    private string Show(CSharpToken token, bool isSecret, string previous, string next)
+    {
+        if (token.IsString)
+        {
+            return StringOf(token, isSecret);
+        }
+
+        if (token.IsComment)
+        {
+            return ExportRedactor.Text(token.Text);
+        }
+
+        if (!isSecret || !token.IsWord)
+        {
+            return token.Text;
+        }
+
+        if (previous != "." && next is "," or ")" or ";")
+        {
+            _secretVariables.Add(token.Text);
+        }
+
+        return char.IsAsciiDigit(token.Text[0]) && token.Text.Length >= MinSecretDigits
+            ? ExportRedactor.Hidden : token.Text;
+    }
+
+    private static bool IsCode(CSharpToken token) => !token.IsComment && !char.IsWhiteSpace(token.Text[0]);
+
+    // The name before a parenthesis, and before the type argument if there is one.
+    private static string CalleeBefore(CSharpToken[] code, int parenthesis)
+    {
+        int at = parenthesis - 1;
+        if (at >= 0 && code[at].Text == ">")
+        {
+            at = Array.FindLastIndex(code, at, token => token.Text is "<" or ";") - 1;
+        }
+
+        return at >= 0 ? code[at].Text : "";
+    }
+
+    // An interpolated expression or a shell's variable, which may be quoted or follow the scheme of a header.
+    [GeneratedRegex(@"^(?i:bearer |basic )?[""']?(?:[\uE000-\uF8FF]|\$[A-Z_][A-Z0-9_]*|\$\{+\w+\}+)[""']?\z")]
+    private static partial Regex Reference();
+
+    [GeneratedRegex(@"[\uE000-\uF8FF]")]
+    private static partial Regex Hole();
+
+    // The end of a string that a value is appended to: "--password " or "TOKEN=".
+    [GeneratedRegex(@"(?:(?<name>-[\w-]+) |(?<name>[\w.-]+)(?:=|: ?))\z", RegexOptions.NonBacktracking)]
+    private static partial Regex OpenEnd();
+
+    /// <summary>What is between two brackets: the arguments of a call, a collection or a block.</summary>
+    private sealed class Scope(string callee, bool isAllSecret)
+    {
+        private int _argument;
+
+        internal bool IsAllSecret { get; } = isAllSecret;
+
+        /// <summary>Whether the literals of the current expression are secrets.</summary>
+        internal bool IsSecret { get; set; } = isAllSecret;
+
+        /// <summary>Whether it declares a parameter whose default is a secret.</summary>
+        internal bool HasSecretName { get; private set; }
+
+        internal void NextArgument(bool isAfterSecretName)
+        {
+            _argument++;
+            if (callee == Parameter)
+            {
+                HasSecretName |= _argument == 1 && isAfterSecretName;
+                IsSecret = HasSecretName && _argument == 2;
+            }
+            else
+            {
+                IsSecret = IsAllSecret || (isAfterSecretName && (_argument > 1 || !s_naming.Contains(callee)));
+            }
+        }
+    }
+}
