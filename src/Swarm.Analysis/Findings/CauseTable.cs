@@ -21,18 +21,19 @@ internal sealed class CauseTable
         return known ??= Classify(setback);
     }
 
-    private Cause Classify(Setback setback)
+    /// <summary>What the failures of one cause have in common.</summary>
+    internal static (string Rule, string Status, string Signature) KeyOf(Diagnosis diagnosis, string kind, string name)
     {
-        Diagnosis diagnosis = setback.Diagnosis;
-
         // The remedy for a limit is specific to the kind, and without a message the kind is all that is known.
         bool isByKind = diagnosis.Rule == FailureRule.OutOfMemory || diagnosis.Rule == FailureRule.TimedOut
-            || diagnosis.Evidence.Length == 0 || diagnosis.Evidence == diagnosis.Status;
-        string signature = isByKind
-            ? setback.Activity.Definition.Kind.Name : Signature(diagnosis.Evidence, setback.Activity.Name);
-        return CollectionsMarshal.GetValueRefOrAddDefault(
-            _causes, (diagnosis.Rule.Id, diagnosis.Status, signature), out _) ??= new Cause(diagnosis.Rule);
+            || diagnosis.Evidence.Length == 0 || diagnosis.Evidence == diagnosis.Status
+            || diagnosis.Evidence.StartsWith($"{diagnosis.Status} in line ", StringComparison.Ordinal);
+        return (diagnosis.Rule.Id, diagnosis.Status, isByKind ? kind : Signature(diagnosis.Evidence, name));
     }
+
+    private Cause Classify(Setback setback) => CollectionsMarshal.GetValueRefOrAddDefault(
+        _causes, KeyOf(setback.Diagnosis, setback.Activity.Definition.Kind.Name, setback.Activity.Name), out _)
+        ??= new Cause(setback.Diagnosis.Rule);
 
     // The classifier's inputs, without the numbers that it ignores: all but exit codes, signals and HTTP statuses.
     private ReadOnlySpan<char> ShapeOf(Setback setback)

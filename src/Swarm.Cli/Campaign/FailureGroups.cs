@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Swarm.Analysis.Findings;
 using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
@@ -26,10 +27,7 @@ internal sealed partial class FailureGroups(string campaign, string agentFlag)
         }
 
         ActivitySummary[][] groups =
-        [
-            .. failed.Where(one => one.Message.Length > 0).OrderByDescending(IsFirst)
-                .GroupBy(one => (one.Code, Signature(one))).Select(group => group.ToArray()),
-        ];
+            [.. FailureCauses.Group([.. failed.Where(one => one.Message.Length > 0).OrderByDescending(IsFirst)])];
         foreach (ActivitySummary[] group in groups.Take(MaxGroups))
         {
             report.Lines("", TitleOf(group), LinesOf(group[0]), Tone.Bad);
@@ -40,16 +38,6 @@ internal sealed partial class FailureGroups(string campaign, string agentFlag)
             "",
             $"{others} more failed in other ways",
             others == 0 ? [] : [$"swarm activity list {campaign} --state failed{agentFlag}"]);
-    }
-
-    // Messages are alike if they differ only in numbers, in parts of the activity's name and in the workspace.
-    private static string Signature(ActivitySummary activity)
-    {
-        HashSet<string> ownWords = [.. Word().Matches(activity.Name).Select(word => word.Value)];
-        string text = Word().Replace(
-            Workspace().Replace(activity.Message, ""),
-            word => ownWords.Contains(word.Value) || char.IsAsciiDigit(word.Value[0]) ? "#" : word.Value);
-        return ExitStatus().Match(activity.Message).Value + text;
     }
 
     private static string TitleOf(ActivitySummary[] group)
@@ -70,12 +58,6 @@ internal sealed partial class FailureGroups(string campaign, string agentFlag)
             : [.. message, $"all output: swarm activity logs {selector}{agentFlag}"];
     }
 
-    [GeneratedRegex(@"\p{L}+|[0-9]+")]
-    private static partial Regex Word();
-
     [GeneratedRegex(@"\nworkspace kept on .*")]
     private static partial Regex Workspace();
-
-    [GeneratedRegex(@"\b(exit code|signal) [0-9]+")]
-    private static partial Regex ExitStatus();
 }

@@ -69,6 +69,27 @@ public sealed class CampaignOverviewTests
         Assert.EndsWith("  swarm data get c1 results\n", line.Output, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("exit code 1")]
+    [InlineData("exit code 1 in line 1 (false)")]
+    public async Task Silent_failures_of_two_steps_are_two_causes(string message)
+    {
+        await using FakeControl agent = await FakeControl.StartAsync();
+        agent.Campaign = new V1.ShowCampaignReply
+        {
+            Summary = new() { Id = "c1", State = V1.ActivityState.Failed, Activities = 3, Failed = 3 },
+            Activities =
+                { Activity(0, "clean-s1", message), Activity(1, "fit", message), Activity(2, "clean-s2", message) },
+        };
+        CliRunner line = new((AgentLocator.AgentVariable, agent.Socket));
+
+        await line.RunAsync("campaign", "show", "c1");
+
+        Assert.Contains(
+            "2 activities failed with the same error: 'clean-s1', 'clean-s2'.", line.Output, StringComparison.Ordinal);
+        Assert.Contains("'fit' failed on hpc", line.Output, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_table_that_is_too_wide_for_the_terminal_keeps_its_paths_whole()
     {
@@ -119,6 +140,7 @@ public sealed class CampaignOverviewTests
         Name = name,
         Agent = "hpc",
         State = message.Length == 0 ? V1.ActivityState.Completed : V1.ActivityState.Failed,
+        Code = new V1.ErrorCode { Number = (int)(message.Length == 0 ? ErrorCode.None : ErrorCode.ExitCode) },
         Message = message,
     };
 
