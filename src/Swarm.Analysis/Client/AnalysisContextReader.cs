@@ -5,6 +5,7 @@ using Swarm.Analysis.Statistics;
 using Swarm.Analysis.Traces;
 using Swarm.Sdk;
 using Swarm.Sdk.Views;
+using Swarm.Sdk.Wire;
 
 namespace Swarm.Analysis.Client;
 
@@ -104,8 +105,10 @@ public static class AnalysisContextReader
             (activity, token) => ReadTailAsync(client, new LogQuery(trace.Id, activity, TailLines: TailLines), token));
 
         Task<PublishedFile[]?> lost = TryAsync(async token => await ReadLostAsync(client, trace, await roster, token));
+        Task<string?> commandLine = failed.Length == 0 ? Task.FromResult<string?>(null)
+            : TryAsync(token => LaunchRecorder.CommandLineOfAsync(client, trace.Id, token));
 
-        await Task.WhenAll(roster, history, status, baselines, explanations, commands, tails, lost);
+        await Task.WhenAll(roster, history, status, baselines, explanations, commands, tails, lost, commandLine);
         return new AnalysisContext
         {
             Agents = (await roster)?.Agents ?? [],
@@ -116,6 +119,7 @@ public static class AnalysisContextReader
             Commands = await commands,
             LogTails = await tails,
             LostOutputs = await lost ?? [],
+            CommandLine = await commandLine ?? "",
         };
     }
 

@@ -33,6 +33,9 @@ public sealed record AnalysisContext
     public IReadOnlyDictionary<ActivityKind, KindBaseline> Baselines { get; init; } =
         ReadOnlyDictionary<ActivityKind, KindBaseline>.Empty;
 
+    /// <summary>The command line that started the campaign, without secrets; empty if it is not known.</summary>
+    public string CommandLine { get; init; } = "";
+
     /// <summary>What a suggested command needs to reach the same swarm, such as <c> --local</c>.</summary>
     public string AgentFlag { get; init; } = "";
 }

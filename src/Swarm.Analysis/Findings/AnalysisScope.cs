@@ -1,6 +1,7 @@
 using Swarm.Analysis.Statistics;
 using Swarm.Analysis.Traces;
 using Swarm.Sdk;
+using Swarm.Sdk.Authoring;
 
 namespace Swarm.Analysis.Findings;
 
@@ -106,9 +107,14 @@ internal sealed class AnalysisScope(CampaignTrace trace, AnalysisContext context
 
     internal NextStep RetryStep(string text) => Step(text, $"campaign retry {ShellWords.Quote(trace.Id)}");
 
-    internal NextStep ResumeStep() => Step(
-        "Run the corrected campaign with its options, reusing what succeeded",
-        $"campaign run FILE --resume {ShellWords.Quote(trace.Id)}");
+    internal NextStep ResumeStep()
+    {
+        string command =
+            ResumeCommand.Of(context.CommandLine, trace.Id, trace.ResumedFrom.Length > 0, context.AgentFlag);
+        return new NextStep(
+            $"Run the corrected campaign with its options, reusing what succeeded{ResumeCommand.NoteOn(command)}",
+            command);
+    }
 
     private string Describe(IReadOnlyList<int> activities)
     {
