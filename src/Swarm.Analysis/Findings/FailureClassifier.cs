@@ -46,7 +46,8 @@ internal static partial class FailureClassifier
             ErrorCode.PeerRefused => signal?.Rule == FailureRule.Tls ? FailureRule.Tls : FailureRule.Credentials,
             ErrorCode.NotAllowed =>
                 signal?.Rule == FailureRule.Credentials ? FailureRule.Credentials : FailureRule.NotAllowed,
-            ErrorCode.PluginRefused => FailureRule.PluginRefused,
+            ErrorCode.PluginRefused =>
+                head.StartsWith("cannot load the module") ? FailureRule.MissingModule : FailureRule.PluginRefused,
             ErrorCode.PluginFailed => FailureRule.PluginFailed,
             ErrorCode.JobLost or ErrorCode.Canceled => FailureRule.JobLost,
             ErrorCode.Quarantined => FailureRule.CrashesAgents,

@@ -1,4 +1,5 @@
 using Swarm.Agent.Configuration;
+using Swarm.Analysis.Findings;
 using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
@@ -64,6 +65,10 @@ public sealed class ModuleTests : EnvironmentTestBase
             .Fail(Orders.Single(Line("shell", "true > x", (Option, "beam beam/9"))));
 
         Assert.Equal(ErrorCode.PluginRefused, failed.Code);
+        Diagnosis diagnosis = FailureClassifier.Of(failed.Code, failed.Message);
+        Assert.Equal(
+            ("missing-module", "cannot load the module beam/9; compare with 'module avail' on this agent"),
+            (diagnosis.Rule.Id, diagnosis.Evidence));
         Assert.Contains("\"beam/9\"", failed.Message, StringComparison.Ordinal);
     }
 

@@ -81,9 +81,10 @@ internal static class Activation
             OutputFile = OutputFile,
             TimeLimit = s_limit,
         };
+        ProcessResult result = await runner.RunAsync(shell, cancellationToken);
         EnvironmentTools.Require(
-            await runner.RunAsync(shell, cancellationToken),
-            modules.Length > 0 ? "its modules cannot be loaded; compare their names with 'module avail' on this agent"
+            result,
+            modules.Length > 0 ? DescribeFailure(modules, result.ErrorTail)
                 : "its conda environment cannot be activated; check the activation scripts of its packages");
         Dictionary<string, string> before = RunEnvironment.Read(runner.Options, []);
         Dictionary<string, string> changed = new(StringComparer.Ordinal);
@@ -98,5 +99,14 @@ internal static class Activation
         }
 
         return changed;
+    }
+
+    // Both module systems quote the names that they cannot load. The analysis recognizes the first words.
+    private static string DescribeFailure(string[] modules, string said)
+    {
+        string[] quoted = [.. modules.Intersect(said.Split('"', '\''), StringComparer.Ordinal)];
+        string[] names = quoted.Length > 0 ? quoted : modules;
+        return $"cannot load the module{(names.Length > 1 ? "s" : "")} {Printable.Of(string.Join(", ", names))}; "
+            + "compare with 'module avail' on this agent";
     }
 }
