@@ -1,4 +1,5 @@
 using Swarm.Agent.Configuration;
+using Swarm.Agent.Execution.Environments;
 using Swarm.Analysis.Findings;
 using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Staging;
@@ -85,6 +86,19 @@ public sealed class ModuleTests : EnvironmentTestBase
             "'nothing'",
             (await site.Fail(Orders.Single(Line("shell", "true > x", (Option, "nothing beam"))))).Message,
             StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_profile_script_of_a_removed_module_system_does_not_count()
+    {
+        string script = Folder.Write("modules.sh", $". {Folder.Below("system")}/init/$shell\n");
+        Assert.False(EnvironmentTools.SetsUpModules(script));
+        Assert.False(EnvironmentTools.SetsUpModules(Folder.Below("dangling-lmod.sh")));
+        Assert.True(EnvironmentTools.SetsUpModules(Folder.Write("z00_lmod.sh", ". $SITE/lmod/init/bash\n")));
+
+        Folder.Write("system/init/bash", "");
+
+        Assert.True(EnvironmentTools.SetsUpModules(script));
     }
 
     private ExecutionOptions OptionsFor(string? home) =>

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Programs;
@@ -6,7 +7,7 @@ using Swarm.Plugins;
 namespace Swarm.Agent.Execution.Environments;
 
 /// <summary>Finds and runs the programs that provide environments: conda, a module system and skopeo.</summary>
-internal static class EnvironmentTools
+internal static partial class EnvironmentTools
 {
     /// <summary>The shell that loads modules and activates conda environments.</summary>
     internal const string Bash = "/bin/bash";
@@ -43,11 +44,28 @@ internal static class EnvironmentTools
             return File.Exists(setup) ? setup : null;
         }
 
-        bool isInProfile = Directory.Exists(Profiles) && Directory.EnumerateFiles(Profiles, "*.sh")
-            .Select(file => Path.GetFileName(file))
-            .Any(name => name.Contains("lmod", StringComparison.OrdinalIgnoreCase)
-                || name.Contains("module", StringComparison.OrdinalIgnoreCase));
-        return isInProfile ? "/etc/profile" : null;
+        return Directory.Exists(Profiles) && Directory.EnumerateFiles(Profiles, "*.sh").Any(SetsUpModules)
+            ? "/etc/profile" : null;
+    }
+
+    /// <summary>Whether a script of the system's profile sets up a module system that is installed.</summary>
+    /// <remarks>Such a script outlives its package. Running it would slow each start of an agent.</remarks>
+    internal static bool SetsUpModules(string script)
+    {
+        if (!ModuleScript().IsMatch(Path.GetFileName(script)))
+        {
+            return false;
+        }
+
+        try
+        {
+            MatchCollection folders = InitFolder().Matches(File.ReadAllText(script));
+            return folders.Count == 0 || folders.Any(folder => Directory.Exists(folder.Value));
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
     }
 
     /// <summary>The path of skopeo; null if there is none.</summary>
@@ -105,4 +123,11 @@ internal static class EnvironmentTools
         };
         return ProgramFinder.Find(tool) is { } path && File.Exists(path) ? path : null;
     }
+
+    [GeneratedRegex("lmod|module", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex ModuleScript();
+
+    // An absolute path without variables.
+    [GeneratedRegex(@"(?<=[\s""'=])/[\w./-]+/init(?=/)")]
+    private static partial Regex InitFolder();
 }
