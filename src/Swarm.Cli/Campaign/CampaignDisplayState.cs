@@ -1,5 +1,6 @@
 using Swarm.Analysis.Statistics;
 using Swarm.Analysis.Traces;
+using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Views;
 
@@ -25,7 +26,8 @@ internal sealed class CampaignDisplayState
             Add(new ActivityDisplayState(activity.Name));
         }
 
-        SetSteps([.. report.Activities.Where(one => one.Step.Length > 0).Select(one => (one.Name, one.Step))]);
+        SetSteps(
+            [.. report.Activities.Where(one => one.Step.Length > 0).Select(one => (one.Name, one.Plugin, one.Step))]);
     }
 
     internal string Id { get; }
@@ -67,7 +69,7 @@ internal sealed class CampaignDisplayState
 
     /// <summary>Takes the steps from the campaign's whole graph.</summary>
     internal void SetSteps(CampaignTrace graph) =>
-        SetSteps([.. graph.Activities.Select(one => (one.Name, one.Definition.Kind.Name))]);
+        SetSteps([.. graph.Activities.Select(one => (one.Name, one.Definition.Kind.Plugin, one.Definition.Kind.Name))]);
 
     internal void Apply(CampaignEvent change)
     {
@@ -92,10 +94,10 @@ internal sealed class CampaignDisplayState
         return counts with { Waiting = counts.Waiting + Math.Max(0, total - counts.Total) };
     }
 
-    private void SetSteps((string Name, string Step)[] activities)
+    private void SetSteps((string Name, string Plugin, string Step)[] activities)
     {
-        _stepOf = activities.ToDictionary(StringComparer.Ordinal);
-        _stepSizes = [.. activities.CountBy(one => one.Step)];
+        _stepOf = activities.ToDictionary(one => one.Name, one => one.Step, StringComparer.Ordinal);
+        _stepSizes = [.. StepOrder.Of(activities, one => (one.Name, one.Plugin)).CountBy(one => one.Step)];
         Total = Math.Max(Total, activities.Length);
     }
 

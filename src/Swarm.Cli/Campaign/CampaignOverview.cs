@@ -97,7 +97,10 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
             i => (activities[i].Name, activities[i].Plugin),
             i => activities[i].Step is { Length: > 0 } step ? step : null);
         IGrouping<string, ActivitySummary>[] groups =
-            [.. activities.Index().GroupBy(one => kinds.NameOf(one.Index), one => one.Item)];
+        [
+            .. StepOrder.Of(activities.Index(), one => (one.Item.Name, one.Item.Plugin))
+                .GroupBy(one => kinds.NameOf(one.Index), one => one.Item),
+        ];
         string[] shown =
             [.. groups.OrderByDescending(group => group.Count()).Take(MaxGroups).Select(group => group.Key)];
         return Grid.Of(

@@ -40,7 +40,10 @@ public sealed class CampaignView
 
     /// <summary>The counts of each step, in the order in which the author added them.</summary>
     public IReadOnlyList<(string Name, StateCounts Counts)> Steps => field ??=
-        [.. Trace.Activities.GroupBy(one => one.Definition.Kind.Name).Select(step => (step.Key, StateCounts.Of(step)))];
+    [
+        .. StepOrder.Of(Trace.Activities, one => (one.Name, one.Definition.Kind.Plugin))
+            .GroupBy(one => one.Definition.Kind.Name).Select(step => (step.Key, StateCounts.Of(step))),
+    ];
 
     public IReadOnlyList<TracedActivity> CriticalPath => field ??= Analysis.Traces.CriticalPath.Of(Trace);
 

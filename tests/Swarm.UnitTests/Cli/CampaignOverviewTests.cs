@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Swarm.Analysis.Statistics;
+using Swarm.Analysis.Traces;
 using Swarm.Cli.Campaign;
 using Swarm.Cli.Output;
 using Swarm.Model;
@@ -88,6 +89,25 @@ public sealed class CampaignOverviewTests
         Assert.Contains(
             "2 activities failed with the same error: 'clean-s1', 'clean-s2'.", line.Output, StringComparison.Ordinal);
         Assert.Contains("'fit' failed on hpc", line.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_steps_of_a_block_are_listed_before_later_steps()
+    {
+        (string Name, string Plugin, string Step)[] all =
+        [
+            ("clean", "shell", "clean"), ("fit.expand", "expand", "fit"), ("fit", "expand", "fit"),
+            ("report", "shell", "report"), ("clean.up", "shell", "up"), ("fit.model.a", "shell", "model"),
+            ("fit.inner.a", "expand", "inner"), ("fit.inner.a.deep.1", "shell", "deep"),
+        ];
+        CampaignDisplayState display = new(new CampaignReport(
+            new CampaignSummary("c1", "c", ActivityState.Running, 0, 0, 0, 0, 0, 0, s_start, null, 0), [], "", []));
+
+        display.SetSteps(new CampaignTrace(
+            "c1", "c", [.. all.Select(one => new ActivityDefinition(one.Name, new(one.Step, one.Plugin), []))]));
+
+        Assert.Equal(
+            ["clean", "fit", "model", "inner", "deep", "report", "up"], display.Steps().Select(one => one.Step));
     }
 
     [Fact]

@@ -27,7 +27,8 @@ internal static class DefinitionEncoder
     {
         ActivityKinds kinds = ActivityKinds.Of(graph);
         V1.CampaignDefinition definition = new() { Launch = LaunchCodec.Encode(graph.Settings.Launch) };
-        foreach (IGrouping<string, ActivitySpec> step in graph.Activities.Index()
+        foreach (IGrouping<string, ActivitySpec> step in StepOrder
+            .Of(graph.Activities.Index(), one => (one.Item.Name, one.Item.Plugin))
             .Where(one => kinds.IndexOf(one.Index) < MaxSteps)
             .GroupBy(one => kinds.NameOf(one.Index), one => one.Item))
         {
