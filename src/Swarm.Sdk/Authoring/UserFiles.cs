@@ -6,7 +6,7 @@ namespace Swarm.Sdk.Authoring;
 /// </summary>
 internal static class UserFiles
 {
-    internal const string Folder = ".swarm-files";
+    internal const string Folder = UserPaths.Folder;
 
     internal static string ReferenceTo(string fullPath) => Folder + fullPath;
 

@@ -70,6 +70,23 @@ public sealed class ResumeForecastTests
     }
 
     [RequiresTool("nats-server")]
+    public async Task A_plan_names_a_sent_file_by_the_path_that_its_user_knows()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
+        using TempFolder folder = new();
+        Campaign campaign = new Campaign("sent").Resume();
+        campaign.Bash("count", "wc a.fq").Reads(new UserFile(folder.Write("a.fq", "old")));
+        using CampaignRun first = await campaign.DispatchAsync(client);
+        await first.Completion;
+        string path = folder.Write("a.fq", "newer");
+
+        CampaignPlan plan = await client.PlanAsync(campaign);
+
+        Assert.Equal($"the file '{path}' changed", Assert.Single(plan.Activities).ForecastReason);
+    }
+
+    [RequiresTool("nats-server")]
     public async Task A_forced_activity_is_not_taken_from_the_agent_s_cache()
     {
         Campaign campaign = new("forced");

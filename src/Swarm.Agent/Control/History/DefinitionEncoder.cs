@@ -50,7 +50,7 @@ internal static class DefinitionEncoder
         .SelectMany(spec => spec.Options).Where(option => s_environmentKinds.ContainsKey(option.Key))
         .Distinct().Take(MaxEnvironments)
         .Select(option => $"{s_environmentKinds[option.Key]}={ExportRedactor.Text(option.Value)}")
-        .Select(text => Printable.Of(text, MaxEnvironmentLength)).Order(StringComparer.Ordinal);
+        .Select(text => Printable.Of(UserPaths.Shown(text), MaxEnvironmentLength)).Order(StringComparer.Ordinal);
 
     private static IEnumerable<string> Cut(IEnumerable<string> words, int room)
     {

@@ -74,7 +74,8 @@ internal sealed class Fingerprint
                 .Select(part => part.Name).Where(name => !earlier._unknown.Contains(name)).Distinct(),
         ];
         string more = names.Length > MaxNamed ? $" and {names.Length - MaxNamed} more" : "";
-        return names.Length == 0 ? "" : $"{string.Join(", ", names.Take(MaxNamed))}{more} changed";
+        return names.Length == 0
+            ? "" : $"{string.Join(", ", names.Take(MaxNamed).Select(UserPaths.Shown))}{more} changed";
     }
 
     private void Add(string name, IReadOnlyList<string> values)

@@ -1,0 +1,11 @@
+namespace Swarm.Model;
+
+/// <summary>How a campaign refers to files of the submitting machine, and how a user knows them.</summary>
+internal static class UserPaths
+{
+    /// <summary>The reserved folder among the bundled files that stands for the root of that machine.</summary>
+    internal const string Folder = ".swarm-files";
+
+    /// <summary>A text with the user's own paths in place of such references.</summary>
+    internal static string Shown(string text) => text.Replace($"{Folder}/", "/", StringComparison.Ordinal);
+}
