@@ -1,4 +1,5 @@
 using Swarm.Core.Queries;
+using Swarm.IntegrationTests.Execution;
 using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Views;
@@ -30,7 +31,7 @@ public sealed class ResumeForecastTests
                 "reads-kept Reused ",
                 "reads-edited Depends it runs if the result of 'edited' changes",
                 "follows-edited Runs it runs after 'edited', which ran again",
-                "table Runs the output of 'broken' changed",
+                "table Runs it ran without the output of 'broken'",
             ],
             plan.Activities.Select(one => $"{one.Name} {one.Forecast} {one.ForecastReason}"));
         using CampaignRun second = await edited.DispatchAsync(client);

@@ -72,7 +72,7 @@ public sealed class SurvivorTests
 
     [Theory]
     [InlineData(false, "")]
-    [InlineData(true, "the output of 'bad' changed")]
+    [InlineData(true, "it ran without the output of 'bad'")]
     public void A_resumed_reader_is_reused_only_with_the_same_gaps(bool isFixed, string reason)
     {
         CampaignRecord first = RunWithGap();

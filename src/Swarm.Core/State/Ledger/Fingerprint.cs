@@ -10,6 +10,7 @@ namespace Swarm.Core.State.Ledger;
 internal sealed class Fingerprint
 {
     private const int MaxNamed = 3;
+    private const string MissingItems = "the missing items of a block";
 
     private readonly List<(string Name, Digest Digest)> _parts = [];
     private readonly HashSet<string> _unknown = new(StringComparer.Ordinal);
@@ -43,7 +44,7 @@ internal sealed class Fingerprint
         if (MissingInputs.NamesFor(campaign, index) is { Count: > 0 } missing
             && missing.Except(spec.Dependencies(), StringComparer.Ordinal).ToArray() is [_, ..] items)
         {
-            Add("the missing items of a block", items);
+            Add(MissingItems, items);
         }
     }
 
@@ -73,9 +74,32 @@ internal sealed class Fingerprint
             .. _parts.Except(earlier._parts).Concat(earlier._parts.Except(_parts))
                 .Select(part => part.Name).Where(name => !earlier._unknown.Contains(name)).Distinct(),
         ];
+        return string.Join(
+            ", and ",
+            names.GroupBy(name => HowChanged(name, earlier)).Select(group => Describe([.. group], group.Key)));
+    }
+
+    private static string Describe(string[] names, string how)
+    {
         string more = names.Length > MaxNamed ? $" and {names.Length - MaxNamed} more" : "";
-        return names.Length == 0
-            ? "" : $"{string.Join(", ", names.Take(MaxNamed).Select(UserPaths.Shown))}{more} changed";
+        string subject = string.Join(", ", names.Take(MaxNamed).Select(UserPaths.Shown)) + more;
+        return how.Replace("*", subject, StringComparison.Ordinal);
+    }
+
+    // A clause with '*' in place of the parts that differ in this way.
+    private string HowChanged(string name, Fingerprint earlier)
+    {
+        if (name == MissingItems)
+        {
+            return _parts.Exists(part => part.Name == name) ? "* changed" : "it ran without some items of a block";
+        }
+
+        if (earlier._parts.Contains((name, MissingInputs.Marker.Digest)))
+        {
+            return "it ran without *";
+        }
+
+        return _parts.Contains((name, MissingInputs.Marker.Digest)) ? "it now lacks *" : "* changed";
     }
 
     private void Add(string name, IReadOnlyList<string> values)
