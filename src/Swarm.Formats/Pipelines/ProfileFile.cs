@@ -9,6 +9,8 @@ namespace Swarm.Formats.Pipelines;
 /// <summary>Reads the file of <c>--profile</c>: the settings of each step on one site.</summary>
 internal static class ProfileFile
 {
+    private const int MaxPathLength = 300;
+
     private static readonly string[] s_keys =
         ["cores", "memory", "gpus", "time", "retries", "on", "by", "options", "env", "conda", "modules", "container"];
 
@@ -46,9 +48,10 @@ internal static class ProfileFile
             By = step.Text("by"),
             Options = Pairs(step, "options"),
             Env = Pairs(step, "env"),
-            Conda = conda is [{ } only] && EnvironmentOptions.IsCondaFile(only) ? [FileOf(step, only)] : conda,
+            Conda = conda is [{ } only] && EnvironmentOptions.IsCondaFile(only)
+                ? [FileOf(step, "conda", only)] : conda,
             Modules = Texts(step, "modules"),
-            Container = step.Text("container") is { } image ? FileOf(step, image) : null,
+            Container = step.Text("container") is { } image ? FileOf(step, "container", image) : null,
         };
     }
 
@@ -59,9 +62,24 @@ internal static class ProfileFile
     private static int? CountOf(string text) =>
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int count) ? count : null;
 
-    // A path starts at the profile's folder.
-    private static string FileOf(YamlSection step, string path) =>
-        path.Length == 0 ? "" : new UserFile(path, step.File.Folder).ToInput().Reference;
+    private static string FileOf(YamlSection step, string key, string path)
+    {
+        if (path.Length == 0)
+        {
+            return "";
+        }
+
+        UserFile file = new(path, step.File.Folder);
+        if (!file.Exists)
+        {
+            step.File.Diagnostics.Error(
+                step.PositionOf(key),
+                $"'{key}' is '{Printable.Of(file.Path, MaxPathLength)}', which does not exist",
+                "a relative path starts at the profile's folder");
+        }
+
+        return file.ToInput().Reference;
+    }
 
     private static string[]? Texts(YamlSection step, string key) =>
         step.Take(key) is { } value ? PipelineFile.TextsOf(step, key, value) : null;
