@@ -80,6 +80,22 @@ public sealed class ChartTests
     }
 
     [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task The_final_activity_is_not_called_the_results(bool isLinked)
+    {
+        CampaignTrace trace = Traces.Of(("align", []), ("report", [0]))
+            .With([.. Traces.Run(0, "a", 0, 1, outputBytes: 9), .. Traces.Run(1, "a", 1, 2, outputBytes: 9)]);
+        CampaignView view = new(trace, isLinked);
+
+        string html = await Html.RenderDocumentAsync<ReportPage>(
+            new Overview(view, new(), CampaignAnalyzer.Analyze(trace, AnalysisContext.Empty), []));
+
+        Assert.Matches(@"Final outputs from:\s*<a[^>]*>report</a>", html);
+        Assert.Equal(isLinked, html.Contains("/campaigns/id/data#results\">All results", StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData("89504e470d0a1a0a00", "image/png")]
     [InlineData("ffd8ffe0", "image/jpeg")]
     [InlineData("474946383961", "image/gif")]
