@@ -62,6 +62,30 @@ public sealed class SecretTests : EnvironmentTestBase
             LeavesNoTraceAsync(site, "pbs", ("sandbox", "yes")));
     }
 
+    [Theory]
+    [InlineData("shell")]
+    [InlineData("pbs")]
+    public async Task The_log_files_of_a_step_are_masked_and_its_other_outputs_are_not(string plugin)
+    {
+        const string Script = "mkdir d; echo \"a $FRUIT b\" | tee a.log d/b.log > x";
+        TestSite site = SiteWith(new ExecutionOptions());
+        RunOrder WithLogs(string script) => Of("ada", Line(plugin, script, s_secret) with
+        {
+            Outputs = [DataRef.Parse("x"), DataRef.Parse("a.log"), DataRef.Parse("d")],
+            Environment = new Dictionary<string, string> { ["SWARM_LOGS"] = "a.log/d/none" },
+        });
+        (RunOrder good, RunOrder bad) = (WithLogs(Script), WithLogs($"{Script}; false"));
+
+        Assert.Equal($"a {Value} b", await RunAsync(site, good));
+        await site.Fail(bad);
+
+        string published = $"campaigns/{good.Activity.Campaign}/make";
+        string kept = Path.Combine(site.Folders.Run(bad.Activity, bad.Attempt), "view/make/a.log");
+        Assert.All(
+            [site.Read($"{published}/a.log"), site.Read($"{published}/d/b.log"), await File.ReadAllTextAsync(kept)],
+            log => Assert.Equal("a *** b\n", log));
+    }
+
     [RequiresTool("podman", "runc")]
     public Task Podman_leaves_no_trace_of_it() => ContainersLeaveNoTraceAsync(PrivatePodman.OptionsIn(Folder));
 

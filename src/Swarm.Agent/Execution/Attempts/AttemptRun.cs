@@ -618,6 +618,14 @@ internal sealed class AttemptRun(
                 Message = _secrets.Mask(outcome.Message),
                 Warning = _secrets.Mask(outcome.Warning),
             };
+            try
+            {
+                _secrets.MaskLogs(Workspace);
+            }
+            catch (Exception failure) when (!outcome.IsDone && failure is IOException or UnauthorizedAccessException)
+            {
+                // The program's own failure is the one to report, and only the agent's user can open its workspace.
+            }
         }
 
         _figures = _figures with

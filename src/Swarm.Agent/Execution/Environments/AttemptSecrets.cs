@@ -122,6 +122,31 @@ internal sealed class AttemptSecrets
         return mask is null ? output.ToArray() : [.. mask.Pass(output), .. mask.Finish()];
     }
 
+    /// <summary>Masks the <see cref="StepLogs"/> that a program has left, before they are stored or kept.</summary>
+    /// <exception cref="IOException">A log cannot be read or replaced.</exception>
+    internal void MaskLogs(Workspace workspace)
+    {
+        if (IsEmpty || FileCalls.RealPath(workspace.AgentDir) is not { } view)
+        {
+            return;
+        }
+
+        EnumerationOptions withoutLinks = new()
+        {
+            RecurseSubdirectories = true,
+            AttributesToSkip = FileAttributes.ReparsePoint,
+        };
+        foreach (string log in StepLogs.NamesOf(workspace.Order.Spec)
+            .Select(name => FileCalls.RealPath(workspace.PathOf(name))).OfType<string>()
+            .Where(path => RefPath.IsWithin(path, view)))
+        {
+            foreach (string file in Directory.Exists(log) ? Directory.GetFiles(log, "*", withoutLinks) : [log])
+            {
+                ReplaceMasked(file, Path.Combine(workspace.Root, $"masked-{Guid.NewGuid():N}"));
+            }
+        }
+    }
+
     /// <summary>A message without the secrets, and without long parts of them.</summary>
     internal string Mask(string message)
     {
@@ -167,16 +192,7 @@ internal sealed class AttemptSecrets
         {
             if (FileCalls.Stat(from, follow: false) is { IsFile: true, SizeBytes: > 0 })
             {
-                StreamMask mask = new(_values.Values);
-                using FileStream source = new(from, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
-                using FileStream target = new(to, FileMode.Create, FileAccess.Write, FileShare.ReadWrite);
-                byte[] buffer = new byte[64 << 10];
-                while (source.Read(buffer) is > 0 and var count)
-                {
-                    target.Write(mask.Pass(buffer.AsSpan(0, count)));
-                }
-
-                target.Write(mask.Finish());
+                CopyMasked(from, to);
             }
         }
         catch (IOException)
@@ -185,5 +201,41 @@ internal sealed class AttemptSecrets
         }
 
         File.Delete(from);
+    }
+
+    // A new file takes its place, because it may be a hard link to a shared input.
+    private void ReplaceMasked(string file, string scratch)
+    {
+        if (FileCalls.Stat(file, follow: false) is not { IsFile: true, SizeBytes: > 0 } found)
+        {
+            return;
+        }
+
+        // The replacement is shorter than any secret.
+        if (CopyMasked(file, scratch) == found.SizeBytes)
+        {
+            File.Delete(scratch);
+            return;
+        }
+
+        File.SetUnixFileMode(scratch, File.GetUnixFileMode(file));
+        File.SetLastWriteTimeUtc(scratch, File.GetLastWriteTimeUtc(file));
+        File.Move(scratch, file, overwrite: true);
+    }
+
+    // Returns the size of the copy.
+    private long CopyMasked(string from, string to)
+    {
+        StreamMask mask = new(_values.Values);
+        using FileStream source = new(from, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
+        using FileStream target = new(to, FileMode.Create, FileAccess.Write, FileShare.ReadWrite);
+        byte[] buffer = new byte[64 << 10];
+        while (source.Read(buffer) is > 0 and var count)
+        {
+            target.Write(mask.Pass(buffer.AsSpan(0, count)));
+        }
+
+        target.Write(mask.Finish());
+        return target.Position;
     }
 }
