@@ -1,4 +1,5 @@
 using Swarm.Core.Queries;
+using Swarm.IntegrationTests.Execution;
 using Swarm.Model;
 using Swarm.Sdk;
 using Xunit;
@@ -58,5 +59,29 @@ public sealed class SurvivorRunTests
 
         Assert.Equal("a\nc\n", swarm["alpha"].Read($"campaigns/{run.Id}/cat/all"));
         Assert.Equal("c\na\n", swarm["alpha"].Read($"campaigns/{run.Id}/sort/sorted1"));
+    }
+
+    [RequiresTool("nats-server", "bwrap", "podman", "runc")]
+    public async Task A_sandbox_and_a_container_get_the_survivors_and_the_missing_names()
+    {
+        using TempFolder folder = new();
+        await PrivatePodman.MakeAsync(folder, PrivatePodman.SmallImage, folder.Below("small.tar"));
+        Campaign campaign = new("enclosed");
+        Activity[] checks =
+            [.. "abc".Select(s => campaign.Bash($"check-{s}", $"[ {s} != b ]; echo {s} > row").Writes("row"))];
+        Activity Table(string name) => campaign.Shell(name, "sh -c 'cat */row; echo $SWARM_MISSING'")
+            .Reads([.. checks.Survivors()]).Stdout("all");
+        Table("sandboxed").With("sandbox", "yes");
+        Table("contained").Container(new UserFile(folder.Below("small.tar")).ToString());
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync();
+        swarm.Configure = options => options with { Execution = PrivatePodman.OptionsIn(folder) };
+        LiveAgent agent = await swarm.AddAsync("alpha");
+        using SwarmClient client = SwarmClient.Connect(agent.Options.Socket);
+
+        using CampaignRun run = await campaign.DispatchAsync(client);
+        await run.Completion;
+
+        Assert.Equal("a\nc\ncheck-b\n", agent.Read($"campaigns/{run.Id}/sandboxed/all"));
+        Assert.Equal("a\nc\ncheck-b\n", agent.Read($"campaigns/{run.Id}/contained/all"));
     }
 }
