@@ -16,6 +16,7 @@ declare -A PROOF=(
   [bowtie2]=bowtie2 [bowtie2-examples]=/usr/share/doc/bowtie2/examples [samtools]=samtools [bcftools]=bcftools
   [imagemagick]=convert [montage]=mProjectPP [parallel]=parallel [snakemake]=snakemake
   [python3-distributed]=py:distributed [etcd-server]=etcd [faketime]=faketime [time]=/usr/bin/time
+  [python3-pip]=/usr/bin/pip3
   [podman]=podman [runc]=runc [bubblewrap]=bwrap [cwltool]=cwltool
   [environment-modules]=/etc/profile.d/modules.sh [shellcheck]=shellcheck [git]=git [debootstrap]=debootstrap
   [skopeo]=skopeo [lua5.3]=lua5.3 [lua-filesystem]=/usr/share/doc/lua-filesystem [lua-json]=/usr/share/doc/lua-json
@@ -31,7 +32,7 @@ CAMPAIGNS="bowtie2 bowtie2-examples samtools bcftools imagemagick montage"
 FLOWS="podman runc bubblewrap python3-distributed snakemake cwltool environment-modules"
 LMOD="lua5.3 lua-filesystem lua-json lua-posix lua-term"
 TEST="$RUN openssh-server $CAMPAIGNS $SLURM $ACCOUNTS $FLOWS $LMOD skopeo strace iptables iproute2 gcc time xfsprogs"
-TEST="$TEST python3-grpcio python3-grpc-tools shellcheck git debootstrap chromium prometheus socat tmux"
+TEST="$TEST python3-pip python3-grpcio python3-grpc-tools shellcheck git debootstrap chromium prometheus socat tmux"
 FAULTS="$RUN strace iptables iproute2 faketime socat"
 BENCH="$RUN $SLURM bubblewrap time iproute2 openssh-server gcc parallel snakemake python3-distributed etcd-server"
 

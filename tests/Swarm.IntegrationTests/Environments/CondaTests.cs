@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Swarm.Agent.Configuration;
@@ -77,6 +78,31 @@ public sealed class CondaTests : EnvironmentTestBase
             "there is neither micromamba nor conda", (await without.Fail(order)).Message, StringComparison.Ordinal);
     }
 
+    [RequiresTool("micromamba", "bzip2", "/usr/bin/pip3")]
+    public async Task The_pip_section_of_a_file_is_installed_and_recorded()
+    {
+        // These packages make the environment a venv of the host's Python, so the host's pip installs into it.
+        Folder.Write("pip/pyvenv.cfg", "home = /usr/bin\ninclude-system-site-packages = true\n");
+        Directory.CreateDirectory(Folder.Below("pip/bin"));
+        File.Copy("/usr/bin/python3", Folder.Below("pip/bin/python"));
+        Pack("python", "3.11", "pip", "bin/python");
+        Pack("pip", "1.0", "pip", "pyvenv.cfg");
+        Folder.Write("wheel/beamlet.py", "print('from pip')\n");
+        Folder.Write("wheel/beamlet-3.dist-info/METADATA", "Metadata-Version: 2.1\nName: beamlet\nVersion: 3\n");
+        Folder.Write("wheel/beamlet-3.dist-info/WHEEL", "Wheel-Version: 1.0\nRoot-Is-Purelib: true\n");
+        Folder.Write("wheel/beamlet-3.dist-info/RECORD", "");
+        string wheel = Folder.Below("beamlet-3-py3-none-any.whl");
+        await ZipFile.CreateFromDirectoryAsync(Folder.Below("wheel"), wheel);
+        TestSite site = SiteWith("micromamba");
+        site.Write("env.yaml", $"channels: ['{Channel}']\ndependencies: [pip, {{pip: [--no-index, '{wheel}']}}]\n");
+        const string Reference = "alpha://env.yaml";
+        RunOrder order = Orders.Single(
+            Line("shell", "python -m beamlet > x", ("environment.conda-file", Reference)).Reads(Reference));
+
+        Assert.Equal("from pip", await RunAsync(site, order));
+        Assert.Contains("beamlet==3", FiguresOf(site, order).Environment, StringComparison.Ordinal);
+    }
+
     private async Task BuildsFromEachSourceAsync(string tool)
     {
         TestSite site = SiteWith(tool);
@@ -116,9 +142,16 @@ public sealed class CondaTests : EnvironmentTestBase
     private void AddPackage(string version)
     {
         const string Activation = "etc/conda/activate.d/beam.sh";
+        Folder.Write($"{version}/bin/beam", $"#!/bin/sh\necho {version} $BEAM\n", executable: true);
+        Folder.Write($"{version}/{Activation}", "export BEAM=7\n");
+        Pack("beam", version, version, "bin/beam", Activation);
+    }
+
+    private void Pack(string name, string version, string folder, params string[] files)
+    {
         JsonObject record = new()
         {
-            ["name"] = "beam",
+            ["name"] = name,
             ["version"] = version,
             ["build"] = "0",
             ["build_number"] = 0,
@@ -126,14 +159,10 @@ public sealed class CondaTests : EnvironmentTestBase
             ["noarch"] = "generic",
             ["depends"] = new JsonArray(),
         };
-        Folder.Write($"{version}/info/index.json", record.ToJsonString());
-        Folder.Write($"{version}/info/files", $"bin/beam\n{Activation}\n");
-        Folder.Write($"{version}/bin/beam", $"#!/bin/sh\necho {version} $BEAM\n", executable: true);
-        Folder.Write($"{version}/{Activation}", "export BEAM=7\n");
-        string package = Folder.Write($"channel/noarch/beam-{version}-0.tar.bz2", "");
-        ToolDaemon.Run(
-            "tar", "-C", Folder.Below(version), "-cjf", package, "info/index.json", "info/files",
-            "bin/beam", Activation);
+        Folder.Write($"{folder}/info/index.json", record.ToJsonString());
+        Folder.Write($"{folder}/info/files", string.Join('\n', files) + "\n");
+        string package = Folder.Write($"channel/noarch/{name}-{version}-0.tar.bz2", "");
+        ToolDaemon.Run("tar", ["-C", Folder.Below(folder), "-cjf", package, "info/index.json", "info/files", .. files]);
         record["sha256"] = Convert.ToHexStringLower(SHA256.HashData(File.ReadAllBytes(package)));
         record["size"] = new FileInfo(package).Length;
         _index[Path.GetFileName(package)] = record;
