@@ -56,11 +56,6 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
 
         FollowLeaving(entry, isApplied);
         HashSet<ActivityId> due = [.. Due(entry, isApplied)];
-        if (isApplied && entry.Event is LogEntry.CampaignRetried retried)
-        {
-            ClearFailures(retried.Campaign);
-        }
-
         foreach (AgentEvent seen in events)
         {
             CampaignChange? change = seen switch
@@ -135,17 +130,6 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
         }
     }
 
-    private void ClearFailures(CampaignId campaign)
-    {
-        foreach ((ActivityId activity, Lifecycle lifecycle) in _lifecycles)
-        {
-            if (activity.Campaign == campaign)
-            {
-                lifecycle.FailedAt.Clear();
-            }
-        }
-    }
-
     private CampaignChange Begin(AgentEvent.CampaignAccepted accepted)
     {
         _graphs[accepted.Graph.Id] = accepted.Graph;
@@ -190,10 +174,15 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
     {
         Lifecycle lifecycle = _lifecycles[activity];
         lifecycle.BeganMicros = change.State == ActivityState.Running ? _workMicros : lifecycle.BeganMicros;
-        if (change.State == ActivityState.Completed
-            || (entry.Event is LogEntry.CampaignRetried && lifecycle.State.IsFinal()))
+        bool isReopened = entry.Event is LogEntry.CampaignRetried && lifecycle.State.IsFinal();
+        if (isReopened || change.State == ActivityState.Completed)
         {
             lifecycle.LostWith.Clear();
+        }
+
+        if (isReopened)
+        {
+            lifecycle.FailedAt.Clear();
         }
 
         if (SiteChecker.Judges(entry.Event, change) && change.State == ActivityState.Assigned)
