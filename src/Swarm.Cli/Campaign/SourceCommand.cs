@@ -33,7 +33,7 @@ internal static class SourceCommand
         }
 
         Report report = new Report().Field("id", "campaign", id).WithQuiet(id)
-            .Field("commandLine", "", launch.CommandLine)
+            .Field("commandLine", "", new Cell(launch.CommandLine, ""))
             .Lines("", "command line", launch.CommandLine.Length > 0 ? [Shown(launch.CommandLine)] : [])
             .Lines("", "parameters", [.. launch.Parameters.Select(one => Shown($"{one.Key}: {one.Value}"))]);
         if (context.Form == OutputForm.Json)

@@ -58,6 +58,18 @@ public sealed class ResumeCommandTests
     }
 
     [Fact]
+    public async Task The_source_of_a_campaign_has_its_command_line_once()
+    {
+        await using FakeControl agent = await FakeControl.StartAsync();
+        agent.Campaign.Launch = new() { CommandLine = "swarm campaign run x.cs" };
+        CliRunner line = new((AgentLocator.AgentVariable, agent.Socket));
+
+        await line.RunAsync("campaign", "source", "c1");
+
+        Assert.Equal("campaign  c1\n\ncommand line\n  swarm campaign run x.cs\n", line.Output);
+    }
+
+    [Fact]
     public void The_help_hides_the_default_of_a_secret_parameter() => Assert.Contains(
         "Token (default: ***)",
         ParameterHelp.Of("c", [new ParameterDraft("api_token", "Token", typeof(string), IsRequired: false, "hunter2")]),
