@@ -50,7 +50,7 @@ internal static class GetCommand
         using SwarmClient client = context.Connect();
         string? campaign = DataArgument.CampaignOf(options.Reference);
         IReadOnlyList<string> written = campaign is null
-            ? await SaveOneAsync(client, options, cancellationToken)
+            ? await client.Find(options.Reference).SaveAsAsync(options.Destination, cancellationToken)
             : options.IsFlat ? await SaveFlatAsync(client, campaign, options.Destination, context, cancellationToken)
             : await new ResultDownload(client, options.Destination, context.Terminal.Warn)
                 .SaveAsync(campaign, options.Scope, cancellationToken);
@@ -80,23 +80,6 @@ internal static class GetCommand
     internal static string NoResults(string campaign, CommandContext context) =>
         $"Campaign {campaign} has no final outputs. 'swarm data ls {campaign} --all{context.AgentFlag}' lists the "
         + "outputs of all completed activities.";
-
-    private static async Task<IReadOnlyList<string>> SaveOneAsync(
-        SwarmClient client, Options options, CancellationToken cancellationToken)
-    {
-        DispatchRecord record = new();
-        if (!options.Reference.Contains("://", StringComparison.Ordinal)
-            && options.Reference.Split('/') is [[not '@', ..] campaign, _, ..] && Directory.Exists(options.Destination))
-        {
-            record = DispatchRecord.Read(await client.IdOfAsync(campaign, cancellationToken));
-        }
-
-        InputGuard guard = new(record);
-        IReadOnlyList<string> written = await new Download(client, options.Reference) { Guard = guard }
-            .SaveAsync(options.Destination, cancellationToken);
-        guard.RequireAllSaved();
-        return written;
-    }
 
     private static async Task<IReadOnlyList<string>> SaveFlatAsync(
         SwarmClient client, string campaign, string folder, CommandContext context, CancellationToken cancellationToken)

@@ -63,7 +63,8 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client)
             ],
         };
         _problems.AddRange(ResultPlaces.Nested(graph));
-        _problems.AddRange(campaign.Launch.Results is { } results ? ResultPlaces.OnInputs(frozen, results) : []);
+        _problems.AddRange(
+            campaign.Launch.Results is { } results && frozen.IsPipeline ? ResultPlaces.OnInputs(frozen, results) : []);
         return _problems.Count == 0 ? frozen : throw new CampaignInvalidException(_problems);
     }
 

@@ -15,6 +15,9 @@ internal sealed record DispatchRecord
     /// <summary>See <see cref="InputPaths"/>.</summary>
     public IReadOnlyCollection<string> Inputs { get; init; } = [];
 
+    /// <summary>See <see cref="FrozenCampaign.IsPipeline"/>.</summary>
+    public bool IsPipeline { get; init; }
+
     /// <summary>The activities that <c>--until</c> left out.</summary>
     public IReadOnlyCollection<string> LeftOut { get; init; } = [];
 
@@ -39,7 +42,12 @@ internal sealed record DispatchRecord
     {
         try
         {
-            DispatchRecord record = new() { Inputs = InputPaths.Of(frozen).All, LeftOut = frozen.LeftOut };
+            DispatchRecord record = new()
+            {
+                Inputs = InputPaths.Of(frozen).All,
+                IsPipeline = frozen.IsPipeline,
+                LeftOut = frozen.LeftOut,
+            };
             CreatePrivate(AgentLocator.Default.StateRoot);
             FileInfo[] all = CreatePrivate(Folder).GetFiles();
             File.WriteAllBytes(FileOf(frozen.Graph.Id.Text), JsonSerializer.SerializeToUtf8Bytes(record));

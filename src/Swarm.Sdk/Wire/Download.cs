@@ -26,13 +26,7 @@ internal sealed class Download(SwarmClient client, string reference)
         string full = Path.GetFullPath(path);
         string target = Directory.Exists(full) || path.EndsWith('/')
             ? Path.Combine(full, Path.GetFileName(Below(full, file.Path))) : full;
-
-        // A caller who names the very file means to replace it.
-        if (target == full || await MayWriteAsync(target, file, cancellationToken).ConfigureAwait(false))
-        {
-            await SaveOneAsync(file, target, cancellationToken).ConfigureAwait(false);
-        }
-
+        await SaveOneAsync(file, target, cancellationToken).ConfigureAwait(false);
         return [target];
     }
 
@@ -88,7 +82,8 @@ internal sealed class Download(SwarmClient client, string reference)
             foreach (OutputFile file in rank)
             {
                 string target = Below(full, file.Path);
-                if (!await MayWriteAsync(target, file, cancellationToken).ConfigureAwait(false))
+                if (Guard is { } guard
+                    && !await guard.MayWriteAsync(target, file, cancellationToken).ConfigureAwait(false))
                 {
                     continue;
                 }
@@ -103,9 +98,6 @@ internal sealed class Download(SwarmClient client, string reference)
 
         return [.. places.Files.Select(file => Below(full, file.Path))];
     }
-
-    private Task<bool> MayWriteAsync(string target, OutputFile file, CancellationToken cancellationToken) =>
-        Guard?.MayWriteAsync(target, file, cancellationToken) ?? Task.FromResult(true);
 
     private static void SetTime(string path, DateTime time)
     {

@@ -15,7 +15,7 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
     private const int MaxNamed = 5;
 
     private readonly Lock _lock = new();
-    private readonly InputGuard _guard = new(DispatchRecord.Read(campaign));
+    private readonly InputGuard _guard = new(DispatchRecord.Read(campaign), new ResultFolder(folder, campaign));
     private readonly Dictionary<string, (string Activity, Digest Digest)> _claims = [];
     private readonly Dictionary<string, IReadOnlyList<string>> _saved = [];
     private readonly SortedDictionary<string, string> _missing = new(StringComparer.Ordinal);
@@ -71,7 +71,7 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
         HashSet<string> own = [.. saved];
         IEnumerable<string> others = runs.Length == 0 ? [] : files.FilesAt("")
             .Where(path => !own.Contains(files.PathOf(path)) && !_guard.IsInput(files.PathOf(path)));
-        _stale = StaleResults.WarningFor(files, [.. others.Order(StringComparer.Ordinal)]);
+        _stale = [.. StaleResults.WarningFor(files, [.. others.Order(StringComparer.Ordinal)]), .. _guard.Warnings];
         _guard.RequireAllSaved();
         return _missing.Count == 0
             ? saved

@@ -4,13 +4,26 @@ using Swarm.Sdk.Authoring;
 namespace Swarm.Sdk.Wire;
 
 /// <summary>Keeps the downloads of a campaign's outputs away from the files that it takes as inputs.</summary>
+/// <remarks>
+/// A program for release 0.2.0 may read its last result and expect it to be replaced, as in a warm start. For a
+/// campaign that is not a pipeline, the input is therefore set aside instead.
+/// </remarks>
 /// <param name="record">The campaign's record.</param>
-internal sealed class InputGuard(DispatchRecord record)
+/// <param name="folder">The results folder.</param>
+internal sealed class InputGuard(DispatchRecord record, ResultFolder folder)
 {
     private readonly InputPaths _inputs = new(record.Inputs);
+    private readonly ConcurrentQueue<string> _moved = [];
 
     // Whether each target was written. One that is new in an input folder is no input.
     private readonly ConcurrentDictionary<string, bool> _targets = [];
+
+    /// <summary>The warning about the inputs that were set aside, if there are any.</summary>
+    internal IEnumerable<string> Warnings => _moved.IsEmpty ? [] :
+    [
+        $"moved {_moved.Count} input(s) that results replace to '{folder.Aside}': "
+            + EarlierRuns.Named([.. _moved.Order(StringComparer.Ordinal)]),
+    ];
 
     /// <summary>Whether there is an input at a full path.</summary>
     internal bool IsInput(string path) => !_targets.GetValueOrDefault(path) && _inputs.Contains(path);
@@ -23,12 +36,19 @@ internal sealed class InputGuard(DispatchRecord record)
             return _targets[target] = true;
         }
 
-        if (!await FileContent.IsAsync(RealPaths.Of(target), [file], cancellationToken).ConfigureAwait(false))
+        if (await FileContent.IsAsync(RealPaths.Of(target), [file], cancellationToken).ConfigureAwait(false))
         {
-            _targets[target] = false;
+            return false;
         }
 
-        return false;
+        if (!record.IsPipeline)
+        {
+            string path = Path.GetRelativePath(folder.Root, target);
+            folder.SetAside(path);
+            _moved.Enqueue(path);
+        }
+
+        return _targets[target] = !record.IsPipeline;
     }
 
     /// <exception cref="SwarmException">A file was not saved.</exception>

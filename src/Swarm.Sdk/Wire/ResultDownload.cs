@@ -25,6 +25,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
     private StaleResults? _stale;
     private InputGuard _guard = null!;
     private ResultFolder _files = null!;
+    private bool _isLastPass;
 
     /// <summary>
     /// Saves results while their campaign runs, until it is stopped or cannot write. <see cref="SaveAsync"/> saves
@@ -73,6 +74,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
         string campaign, OutputScope scope, CancellationToken cancellationToken)
     {
         CampaignSummary summary = await client.SummaryOfAsync(campaign, cancellationToken).ConfigureAwait(false);
+        _isLastPass = true;
         _written.Clear();
         _missing.Clear();
         _claims = new ResultClaims();
@@ -95,7 +97,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
             await stale.OutdateUnfinishedAsync(client, leftOut, cancellationToken).ConfigureAwait(false);
         }
 
-        warn(await stale.FinishAsync(_claims.Paths, cancellationToken).ConfigureAwait(false));
+        warn([.. await stale.FinishAsync(_claims.Paths, cancellationToken).ConfigureAwait(false), .. _guard.Warnings]);
 
         // An empty folder that is a result may have been removed with the outdated files in it.
         foreach (string empty in _emptyFolders)
@@ -154,7 +156,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
         }
 
         _files = new ResultFolder(folder, campaign.Id);
-        _guard = new InputGuard(DispatchRecord.Read(campaign.Id));
+        _guard = new InputGuard(DispatchRecord.Read(campaign.Id), _files);
         return new StaleResults(_files, campaign, runs, MustStay);
     }
 
@@ -179,7 +181,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
             Download download = new(client, $"{campaign}/@{activity.Index}") { Guard = _guard };
             DataPlaces outputs = await download.LocateAsync(cancellationToken).ConfigureAwait(false);
             DataPlaces results = _claims.Claim(activity.Name, PlacedResults.Of(activity, outputs));
-            DataPlaces wanted = results with { Files = [.. results.Files.Where(file => !IsOnDisk(file))] };
+            DataPlaces wanted = results with { Files = [.. results.Files.Where(IsWanted)] };
             if (hadFiles)
             {
                 // An earlier run's results stay whole unless they can be replaced.
@@ -260,6 +262,10 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
         return new DirectoryInfo(_files.PathOf(path)) is not { Exists: true, LinkTarget: null }
             || _claims.Refuse(activity, path, "a folder with other files is in its way");
     }
+
+    // While the campaign runs, other activities may still read an input.
+    private bool IsWanted(OutputFile file) =>
+        !IsOnDisk(file) && (_isLastPass || !_guard.IsInput(_files.PathOf(file.Path)));
 
     private bool IsOnDisk(OutputFile file) =>
         _onDisk.GetValueOrDefault(file.Path) == file && File.Exists(Path.Combine(folder, file.Path));

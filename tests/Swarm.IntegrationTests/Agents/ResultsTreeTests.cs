@@ -107,6 +107,26 @@ public sealed class ResultsTreeTests
     }
 
     [RequiresTool("nats-server")]
+    public async Task A_campaign_without_steps_updates_its_input_and_the_old_one_is_kept()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
+        using TempFolder folder = new();
+        string model = folder.Write("train/model", "1");
+        Campaign campaign = new("warm");
+        campaign.Bash("train", "cat old old > model").Reads(new UserFile(model).As("old")).Writes("model");
+        CampaignRun run = await campaign.DispatchAsync(client);
+        await run.Completion;
+        List<string> warnings = [];
+
+        await new ResultDownload(client, folder.Path, warnings.AddRange).SaveAsync(run.Id, OutputScope.Final, default);
+
+        Assert.Equal("11", File.ReadAllText(model));
+        Assert.Equal("1", File.ReadAllText(folder.Below(".swarm-old", run.Id, "train", "model")));
+        Assert.StartsWith("moved 1 input(s) that results replace", Assert.Single(warnings));
+    }
+
+    [RequiresTool("nats-server")]
     public async Task A_user_s_folder_is_sent_with_its_empty_folders()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
