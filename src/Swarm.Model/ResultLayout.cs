@@ -20,7 +20,7 @@ internal sealed record ResultLayout(IReadOnlyList<SavedOutput> Saved, IReadOnlyL
     {
         ActivitySpec activity = graph.Activities[index];
         string[] read = [.. graph.ReadOutputs[activity.Name]];
-        bool isAllRead = read.Contains("");
+        bool isAllRead = read.Contains("") || GathersOnlySaved(graph, activity);
         foreach (int child in hasEnded || isAllRead ? [] : graph.Children(index))
         {
             isAllRead |= graph.Activities[child].Expansion is { IsDone: false };
@@ -76,6 +76,17 @@ internal sealed record ResultLayout(IReadOnlyList<SavedOutput> Saved, IReadOnlyL
 
     /// <summary>The part of a path before its first '/'.</summary>
     internal static string FirstSegmentOf(string path) => path.Split('/', 2)[0];
+
+    // The outputs of a block's join are those of its items. They are not saved twice if each item saves its own.
+    private static bool GathersOnlySaved(CampaignGraph graph, ActivitySpec join) =>
+        join is { Plugin: Expansion.Plugin, Expansion: null, Inputs.Count: > 0 }
+        && join.Inputs.All(input => input.Ref is DataRef.Output output && graph.TryFind(output.Activity, out int item)
+            && (SavesAll(graph.Activities[item]) || GathersOnlySaved(graph, graph.Activities[item])));
+
+    private static bool SavesAll(ActivitySpec activity) =>
+        activity.Results.Any(saved => saved.Output.Length == 0)
+        || (activity is { Results.Count: > 0, OutputPatterns.Count: 0 }
+            && activity.Outputs.All(output => activity.Results.Any(saved => saved.Output == output.BaseName)));
 
     // A folder counts as read if any part of it is. A reference may leave out the folder's name.
     private HashSet<string> ReadAmong(IReadOnlyList<string> paths)

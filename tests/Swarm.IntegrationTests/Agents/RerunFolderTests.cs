@@ -74,7 +74,7 @@ public sealed class RerunFolderTests : IDisposable
         using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
         await RunAsync(client, Chain("1", "1"));
         string[] whole = Tree();
-        Assert.Equal(10, whole.Length);
+        Assert.Equal(8, whole.Length);
 
         await RunAsync(client, Chain("1", "1", "clean"));
         Assert.Equal(whole, Tree());
@@ -82,16 +82,15 @@ public sealed class RerunFolderTests : IDisposable
 
         string old = await RunAsync(client, Chain("1", "2", "clean"));
         Assert.Equal(
-            $"moved 4 outdated result(s) to '{_folder.Below("out", old)}': 'b/1', 'b/model', 'each-b/1/1', 'note-b/n'",
+            $"moved 3 outdated result(s) to '{_folder.Below("out", old)}': 'b/1', 'b/model', 'note-b/n'",
             Assert.Single(_warnings));
 
         string failed = await RunAsync(client, Chain("bad", "2"));
         Assert.Equal(
-            ["a/clean: bad", "b/2: 2", "b/clean: 2", "b/model: 2", "each-b/1/2: 2", "note-b/n: 2"],
+            ["a/clean: bad", "b/2: 2", "b/clean: 2", "b/model: 2", "note-b/n: 2"],
             Tree().Where(path => path[0] != '.'));
         Assert.Equal(
-            $"moved 4 outdated result(s) to '{_folder.Below("out", failed)}': 'a/1', 'a/model', 'each-a/1/1', "
-            + "'note-a/n'",
+            $"moved 3 outdated result(s) to '{_folder.Below("out", failed)}': 'a/1', 'a/model', 'note-a/n'",
             Assert.Single(_warnings));
         Assert.Contains($"{failed}/a/model: 1", Tree());
 
