@@ -80,6 +80,9 @@ public static class ProtocolVersion
     /// <summary>A joiner can take over a swarm in which no member answers a loss claim.</summary>
     public const int Takeover = 13;
 
+    /// <summary>A hook of the end that was in progress during a retry runs again if the retry succeeds.</summary>
+    public const int LateSuccess = 13;
+
     /// <summary>The highest version that this build supports.</summary>
     public const int Latest = 13;
 }

@@ -7,13 +7,14 @@ namespace Swarm.Simulation.Checkers;
 
 /// <summary>
 /// A generator adds activities once, with its accepted result and within its bounds, and its join waits for them. An
-/// approval needs its owner. A hook runs exactly if its event happens, and does not affect its campaign's outcome.
+/// approval needs its owner. A hook runs exactly if its event happens.
 /// </summary>
 internal sealed class DynamicChecker
 {
     private readonly Dictionary<CampaignId, int> _sizes = [];
     private readonly HashSet<ActivityId> _completed = [];
     private readonly HashSet<ActivityId> _approved = [];
+    private readonly CampaignHookChecker _hooks = new();
 
     /// <summary>How many activities were generated.</summary>
     internal int Generated { get; private set; }
@@ -30,8 +31,8 @@ internal sealed class DynamicChecker
         foreach (CampaignChange change in events.OfType<AgentEvent.CampaignChanged>().Select(seen => seen.Change))
         {
             CampaignQueries campaign = queries.Find(change.Campaign)!;
-            wrong ??= change.Activity < 0 ? CheckEnd(campaign, change)
-                : CheckBlockHook(campaign, change, queries.Protocol) ?? Follow(entry, campaign, change);
+            wrong ??= _hooks.Check(entry, campaign, change, queries.Protocol) ?? (change.Activity < 0 ? null
+                : CheckBlockHook(campaign, change, queries.Protocol) ?? Follow(entry, campaign, change));
         }
 
         return wrong ?? _sizes.Where(size => queries.Find(size.Key)?.Graph.Activities.Count > size.Value)
@@ -45,27 +46,6 @@ internal sealed class DynamicChecker
         spec.GeneratedBy is { } name && graph.TryFind(name, out int index)
             ? GeneratorsAbove(graph, graph.Activities[index]).Prepend(graph.Activities[index])
             : [];
-
-    private static ActivityState[] WorkOf(CampaignQueries campaign) =>
-        [.. IndexesOf(campaign.Graph, spec => spec.Hook is null).Select(index => campaign.Activity(index).State)];
-
-    private static bool HasHappened(CampaignQueries campaign, ActivityHook hook)
-    {
-        ActivityState[] work = WorkOf(campaign);
-        return hook.On == HookEvent.Start || (work.All(state => state.IsFinal())
-            && (hook.On == HookEvent.End
-                || work.All(state => state == ActivityState.Completed) == (hook.On == HookEvent.Success)));
-    }
-
-    private static string? CheckEnd(CampaignQueries campaign, CampaignChange change) =>
-        !change.State.IsFinal() ? null
-        : WorkOf(campaign).All(state => state == ActivityState.Completed) != (change.State == ActivityState.Completed)
-            ? $"{change.Campaign} is {change.State}, which its activities other than hooks do not give"
-        : IndexesOf(campaign.Graph, spec => spec.Hook is { Target: null })
-            .Where(index => campaign.Activity(index).State is var state && state != ActivityState.Canceled
-                && HasHappened(campaign, campaign.Graph.Activities[index].Hook!) == (state == ActivityState.Skipped))
-            .Select(index => $"the hook {change.Campaign}/{index} is {campaign.Activity(index).State} at the end")
-            .FirstOrDefault();
 
     private static string? CheckBlockHook(CampaignQueries campaign, CampaignChange change, int protocol)
     {
@@ -125,8 +105,6 @@ internal sealed class DynamicChecker
                 $"{id} tries to add activities a second time",
             ActivityState.Queued when spec.NeedsApproval && !_approved.Contains(id) =>
                 $"{id} is ready without its owner's approval",
-            ActivityState.Queued when spec.Hook is { Target: null } hook && !HasHappened(campaign, hook) =>
-                $"the hook {id} is ready without its event",
             ActivityState.Queued when spec.Hook is { Target: { } name } && graph.TryFind(name, out int target)
                 && graph.Activities[target].Plugin != Expansion.Plugin
                 && !_completed.Contains(id with { Index = target })

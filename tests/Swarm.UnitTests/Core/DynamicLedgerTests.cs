@@ -114,6 +114,38 @@ public sealed class DynamicLedgerTests
     }
 
     [Theory]
+    [InlineData(null, true)]
+    [InlineData(null, false)]
+    [InlineData("job", true)]
+    [InlineData("job", false)]
+    public void An_end_hook_that_runs_during_a_retry_is_told_of_its_success(string? target, bool endsFirst)
+    {
+        (CampaignRecord campaign, Action endHook) = RetryWhileHookRuns(target, ProtocolVersion.LateSuccess);
+        Action[] ends = [endHook, () => _log.Run(campaign.Graph, 0, s_done)];
+
+        Array.ForEach(endsFirst ? ends : [ends[1], ends[0]], end => end());
+
+        Assert.Equal([Completed, Queued], States(campaign));
+        Assert.Equal("success", campaign.OrderOf(1, new Attempt(2)).Spec.Environment[ActivityHook.EventVariable]);
+        _log.Run(campaign.Graph, 1, s_done);
+        Assert.Equal(Completed, campaign.State);
+    }
+
+    // A hook that itself retries a campaign which keeps failing must not run for ever.
+    [Theory]
+    [InlineData(ProtocolVersion.LateSuccess, Failed)]
+    [InlineData(ProtocolVersion.LateSuccess - 1, Completed)]
+    public void It_does_not_run_again_for_another_failure_or_under_an_older_protocol(int protocol, ActivityState end)
+    {
+        (CampaignRecord campaign, Action endHook) = RetryWhileHookRuns(null, protocol);
+
+        endHook();
+        _log.Run(campaign.Graph, 0, end == Failed ? s_failed : s_done);
+
+        Assert.Equal(end, campaign.State);
+    }
+
+    [Theory]
     [InlineData(ProtocolVersion.BlockHooks - 1, Created, Skipped, Skipped)]
     [InlineData(ProtocolVersion.BlockHooks, Queued, Created, Queued)]
     public void A_block_starts_with_its_generator_and_fails_when_all_items_have_ended(
@@ -223,6 +255,16 @@ public sealed class DynamicLedgerTests
 
     private static IEnumerable<ActivityState> States(CampaignRecord campaign) =>
         campaign.Activities.Select(record => record.State);
+
+    private (CampaignRecord Campaign, Action EndHook) RetryWhileHookRuns(string? target, int protocol)
+    {
+        MemberKey a = _log.Found("a", protocol);
+        CampaignRecord campaign = _log.Submit(s_ann, null, [Step("job"), Hook("tell", HookEvent.End, target)]);
+        _log.Run(campaign.Graph, 0, s_failed);
+        (ActivityId, Attempt) hook = _log.Assign(campaign.Graph, 1, a);
+        _log.Read("a", new LogEntry.CampaignRetried(campaign.Graph.Id, []));
+        return (campaign, () => _log.End(hook, a, s_done));
+    }
 
     private void Generate(CampaignRecord campaign, MemberKey agent, params string[] items)
     {

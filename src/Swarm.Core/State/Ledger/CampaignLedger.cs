@@ -285,14 +285,7 @@ internal sealed partial class CampaignLedger
 
         foreach (int index in chosen)
         {
-            ref ActivityRecord record = ref campaign.Activities[index];
-            record.Attempt = record.Attempt.Next;
-            record.Tries = 0;
-            record.Releases = 0;
-            record.DelayMillis = 0;
-            campaign.ClearFailedAt(index);
-            _losses.Forget(campaign, index);
-            campaign.Set(index, ActivityState.Created);
+            Reset(campaign, index);
         }
 
         foreach (int index in chosen)
@@ -304,6 +297,19 @@ internal sealed partial class CampaignLedger
                 RecordChange(campaign, index, ActivityState.Created, applied, ChangeReason.None);
             }
         }
+    }
+
+    /// <summary>Gives an activity that has ended a new attempt, without its earlier failures.</summary>
+    internal void Reset(CampaignRecord campaign, int index)
+    {
+        ref ActivityRecord record = ref campaign.Activities[index];
+        record.Attempt = record.Attempt.Next;
+        record.Tries = 0;
+        record.Releases = 0;
+        record.DelayMillis = 0;
+        campaign.ClearFailedAt(index);
+        _losses.Forget(campaign, index);
+        campaign.Set(index, ActivityState.Created);
     }
 
     /// <summary>Applies one assignment or revocation of a decision.</summary>
@@ -988,7 +994,8 @@ internal sealed partial class CampaignLedger
     /// </summary>
     internal void EndIfFinal(CampaignRecord campaign, ApplyResult applied)
     {
-        if (campaign.IsFinal || campaign.FinalCount < campaign.Activities.Length)
+        if (campaign.IsFinal || campaign.FinalCount < campaign.Activities.Length
+            || HookTransitions.OwedSuccess(this, campaign).Length > 0)
         {
             return;
         }

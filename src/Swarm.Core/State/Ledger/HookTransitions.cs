@@ -96,6 +96,21 @@ internal static class HookTransitions
         }
     }
 
+    /// <summary>
+    /// The hooks of an end that have reported a failure, although a retry has since succeeded. They were in progress
+    /// during that retry, which therefore did not rearm them. After a cancellation nothing is owed.
+    /// </summary>
+    internal static int[] OwedSuccess(CampaignLedger ledger, CampaignRecord campaign) =>
+        ledger.Protocol < ProtocolVersion.LateSuccess || campaign.Count(ActivityState.Canceled) > 0 ? [] :
+        [
+            .. campaign.Gates.Where(gate => gate.Value.Event == HookEvent.Failure).Select(gate => gate.Key)
+                .Where(hook => campaign.Activities[hook].State.IsFinal()
+                    && campaign.Graph.Activities[hook].Hook is { On: HookEvent.End } end
+                    && (end.Target is not { } name ? OutcomeOf(campaign) == ActivityState.Completed
+                        : campaign.Graph.TryFind(name, out int target)
+                            && campaign.Activities[target].State == ActivityState.Completed)),
+        ];
+
     /// <summary>An activity with the variables that describe its event, if it is a hook.</summary>
     internal static ActivitySpec WithEvent(CampaignRecord campaign, int index, ActivitySpec spec) =>
         spec.Hook is { } hook && campaign.Gates.TryGetValue(index, out OpenGate gate)
@@ -120,6 +135,17 @@ internal static class HookTransitions
 
     private static IEnumerable<int> ClosingHooks(CampaignRecord campaign) =>
         campaign.Graph.Hooks[-1].Where(hook => campaign.Graph.Activities[hook].Hook!.IsClosing);
+
+    private static int[] UnfinishedClosingHooks(CampaignRecord campaign) =>
+        [.. ClosingHooks(campaign).Where(hook => !campaign.Activities[hook].State.IsFinal())];
+
+    private static void ReportSuccess(CampaignLedger ledger, CampaignRecord campaign, int hook, ApplyResult applied)
+    {
+        campaign.Activities[hook].Outputs = null;
+        ledger.Reset(campaign, hook);
+        campaign.Gates[hook] = new OpenGate(campaign.LastChange, HookEvent.Success);
+        ledger.AwaitParents(campaign, hook, applied);
+    }
 
     private static void SettleForActivity(
         CampaignLedger ledger, CampaignRecord campaign, int hook, int target, ApplyResult applied)
@@ -174,7 +200,13 @@ internal static class HookTransitions
             SettleForBlocks(ledger, campaign, applied);
         }
 
-        int[] closing = [.. ClosingHooks(campaign).Where(hook => !campaign.Activities[hook].State.IsFinal())];
+        int[] closing = UnfinishedClosingHooks(campaign);
+        if (campaign.FinalCount + closing.Length == campaign.Activities.Length)
+        {
+            Array.ForEach(OwedSuccess(ledger, campaign), hook => ReportSuccess(ledger, campaign, hook, applied));
+            closing = UnfinishedClosingHooks(campaign);
+        }
+
         foreach (int hook in campaign.Graph.Hooks[-1].Where(hook => !campaign.Graph.Activities[hook].Hook!.IsClosing))
         {
             Decide(ledger, campaign, hook, HookEvent.Start, applied);
