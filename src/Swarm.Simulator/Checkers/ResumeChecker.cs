@@ -59,9 +59,13 @@ internal sealed class ResumeChecker(bool hasSurvivors)
     private static string? CheckCanceled(
         LogEntry.ActivitiesCanceled canceled, CampaignQueries campaign, List<AgentEvent> events)
     {
-        IEnumerable<int> ended = events.OfType<AgentEvent.CampaignChanged>()
-            .Select(seen => seen.Change.Activity).Where(index => index >= 0);
-        return canceled.Activities.Concat(ended.Where(index => campaign.Activity(index).State.IsFinal())
+        CampaignChange[] changes = [.. events.OfType<AgentEvent.CampaignChanged>().Select(seen => seen.Change)];
+        IEnumerable<int> ended = changes.Select(change => change.Activity).Where(index => index >= 0);
+
+        // A completed activity is not canceled. It is reopened if a reader that can now run needs its outputs.
+        IEnumerable<int> reopened = changes.DistinctBy(change => change.Activity)
+            .Where(first => first.State == ActivityState.Created).Select(first => first.Activity);
+        return canceled.Activities.Except(reopened).Concat(ended.Where(index => campaign.Activity(index).State.IsFinal())
                 .SelectMany(index => campaign.Graph.Children(index).ToArray()
                     .Where(child => !SurvivorChecker.IsOptional(campaign.Graph, child, index))))
             .Where(index => !campaign.Activity(index).State.IsFinal())
