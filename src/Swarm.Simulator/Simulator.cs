@@ -13,8 +13,7 @@ namespace Swarm.Simulation;
 /// </summary>
 public sealed class Simulator
 {
-    private const long GraceMicros = 120_000_000;
-
+    private readonly long _graceMicros;
     private readonly InvariantMonitor _monitor;
     private readonly SimWorld _world;
 
@@ -33,6 +32,9 @@ public sealed class Simulator
             + (options.HasSnapshots ? " --checkpoints" : "") + (options.IsDynamic ? " --dynamic" : "")
             + (options.IsTriggering ? " --triggers" : "") + (options.IsRemaking ? " --remakes" : "")
             + (options.HasSurvivors ? " --survivors" : "");
+
+        // Failing inputs leave little to reuse, so one agent may have to run every resumed campaign in full.
+        _graceMicros = options is { HasSurvivors: true, IsResuming: true } ? 360_000_000 : 120_000_000;
         _monitor = new InvariantMonitor(seed, options.Scale.Flag + policy + signs + upgrade + keeps, transcript);
         _world = new SimWorld(seed, options, _monitor);
         _monitor.Attach(_world);
@@ -135,13 +137,13 @@ public sealed class Simulator
 
         while (!IsOver)
         {
-            if (_world.Clock.Now > Plan.EndMicros + GraceMicros)
+            if (_world.Clock.Now > Plan.EndMicros + _graceMicros)
             {
                 _monitor.TraceUnfinished();
                 throw _monitor.Violation(_world.User.Ended == Campaigns && _world.User.IsDone
                     ? $"all agents were upgraded, and protocol {Protocol} is still active" :
                     $"{Campaigns - _world.User.Ended} of {Campaigns} campaigns had not ended "
-                    + $"{GraceMicros / 1_000_000} s after the faults");
+                    + $"{_graceMicros / 1_000_000} s after the faults");
             }
 
             Step();
