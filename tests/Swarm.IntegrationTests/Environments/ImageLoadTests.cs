@@ -1,5 +1,4 @@
 using Swarm.Agent.Configuration;
-using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Execution;
 using Swarm.IntegrationTests.Staging;
 using Swarm.Model;

@@ -2,7 +2,6 @@ using System.Text;
 using Microsoft.Win32.SafeHandles;
 using Swarm.Agent.Execution.Environments;
 using Swarm.Agent.Storage.Workspaces;
-using Swarm.Core.Messages;
 
 namespace Swarm.Agent.Execution.Attempts;
 
