@@ -52,6 +52,7 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client)
             Sources =
                 [campaign.File, .. campaign.Launch.Files, .. campaign.Sheets, .. campaign.Parameters?.Files ?? []],
             LeftOut = pipeline.LeftOut,
+            PendingPlaces = pipeline.PendingPlaces,
             Resumes = campaign.Resumes ?? (pipeline.ImpliesResume ? CampaignResume.Last : null),
             Launch = LaunchRecorder.RecordOf(campaign.Launch, campaign.Parameters),
             Warnings =

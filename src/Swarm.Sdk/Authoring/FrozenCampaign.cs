@@ -22,6 +22,9 @@ internal sealed record FrozenCampaign(CampaignGraph Graph, ReadOnlyMemory<byte> 
     /// <summary>The activities that <c>--until</c> left out.</summary>
     internal IReadOnlyList<string> LeftOut { get; init; } = [];
 
+    /// <summary>The places of their results, and of those in the bodies of blocks.</summary>
+    internal IReadOnlyList<string> PendingPlaces { get; init; } = [];
+
     /// <summary>How it was started, which is added if the swarm can store that; null for no record.</summary>
     internal LaunchRecord? Launch { get; init; }
 }

@@ -12,6 +12,9 @@ internal sealed class PipelineFreezer(Campaign campaign, List<CampaignProblem> p
     /// <summary>The activities that <c>--until</c> left out.</summary>
     internal IReadOnlyList<string> LeftOut { get; private set; } = [];
 
+    /// <summary>The places of their results, and of those in the bodies of blocks.</summary>
+    internal IReadOnlyList<string> PendingPlaces { get; private set; } = [];
+
     /// <exception cref="CampaignInvalidException">A parameter is missing, wrong or unknown.</exception>
     internal ActivitySpec[] Freeze()
     {
@@ -34,6 +37,12 @@ internal sealed class PipelineFreezer(Campaign campaign, List<CampaignProblem> p
         ActivitySpec[] activities = new StepSelection(problems, Warnings).Apply(all, options.Until, options.Rerun);
         LeftOut = options.Until.Count == 0 ? []
             : [.. all.Select(one => one.Name).Except(activities.Select(one => one.Name))];
+        HashSet<string> leftOut = [.. LeftOut];
+        PendingPlaces =
+        [
+            .. all.SelectMany(one => one.WithBodies().Skip(leftOut.Contains(one.Name) ? 0 : 1))
+                .SelectMany(one => one.Results).Select(saved => saved.Path).Distinct(),
+        ];
         return [.. activities.Select(WithUserFiles)];
     }
 

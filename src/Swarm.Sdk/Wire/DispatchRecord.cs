@@ -21,6 +21,9 @@ internal sealed record DispatchRecord
     /// <summary>The activities that <c>--until</c> left out.</summary>
     public IReadOnlyCollection<string> LeftOut { get; init; } = [];
 
+    /// <summary>See <see cref="FrozenCampaign.PendingPlaces"/>.</summary>
+    public IReadOnlyCollection<string> PendingPlaces { get; init; } = [];
+
     // No agent's name starts with a dot.
     private static string Folder => Path.Combine(AgentLocator.Default.StateRoot, ".dispatched");
 
@@ -47,6 +50,7 @@ internal sealed record DispatchRecord
                 Inputs = InputPaths.Of(frozen).All,
                 IsPipeline = frozen.IsPipeline,
                 LeftOut = frozen.LeftOut,
+                PendingPlaces = frozen.PendingPlaces,
             };
             CreatePrivate(AgentLocator.Default.StateRoot);
             FileInfo[] all = CreatePrivate(Folder).GetFiles();

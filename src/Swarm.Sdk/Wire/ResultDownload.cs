@@ -93,8 +93,8 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
         await stale.OutdateAsync(_onDisk.Values, cancellationToken).ConfigureAwait(false);
         if (scope == OutputScope.Final)
         {
-            HashSet<string> leftOut = [.. DispatchRecord.Read(summary.Id).LeftOut];
-            await stale.OutdateUnfinishedAsync(client, leftOut, cancellationToken).ConfigureAwait(false);
+            await stale.OutdateUnfinishedAsync(client, DispatchRecord.Read(summary.Id), cancellationToken)
+                .ConfigureAwait(false);
         }
 
         warn([.. await stale.FinishAsync(_claims.Paths, cancellationToken).ConfigureAwait(false), .. _guard.Warnings]);

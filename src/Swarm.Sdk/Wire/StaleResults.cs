@@ -106,10 +106,10 @@ internal sealed class StaleResults(
     /// Sets aside the earlier results of what has failed in this run, or did not run and has other inputs now.
     /// </summary>
     /// <param name="client">The client.</param>
-    /// <param name="leftOut">The activities that <c>--until</c> left out.</param>
+    /// <param name="record">The record of this run.</param>
     /// <param name="cancellationToken">Cancels it.</param>
     internal async Task OutdateUnfinishedAsync(
-        SwarmClient client, IReadOnlySet<string> leftOut, CancellationToken cancellationToken)
+        SwarmClient client, DispatchRecord record, CancellationToken cancellationToken)
     {
         RunResults[] earlier = [.. runs.OfType<RunResults>().Where(run => run.Summary.Submitted < campaign.Submitted)];
         if (earlier.Length == 0
@@ -118,6 +118,8 @@ internal sealed class StaleResults(
             return;
         }
 
+        HashSet<string> leftOut = [.. record.LeftOut];
+        PendingPlaces places = new(record.PendingPlaces);
         foreach (RunResults run in earlier)
         {
             RunComparison comparison = new(now, run, leftOut);
@@ -141,7 +143,10 @@ internal sealed class StaleResults(
                 }
                 else if (IsResume && (run.HasPlaces || leftOut.Count > 0))
                 {
-                    await OutdateAsync(files, cancellationToken).ConfigureAwait(false);
+                    // Files at other places are the results of other parameters.
+                    await OutdateAsync(
+                        files.Where(file => places.Contains(file.Path) || RefPath.IsWithin(file.Path, then.Name)),
+                        cancellationToken).ConfigureAwait(false);
                 }
             }
         }

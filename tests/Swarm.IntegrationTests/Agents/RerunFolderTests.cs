@@ -51,6 +51,28 @@ public sealed class RerunFolderTests : IDisposable
     }
 
     [RequiresTool("nats-server")]
+    public async Task A_partial_run_of_a_sweep_leaves_the_results_of_other_values()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
+        await RunAsync(client, Sweep(1));
+
+        await RunAsync(client, Sweep(2, "clean"));
+
+        Assert.Equal(["clean/x: 2", "k1/1/item: 1", "k1/report: 1"], Tree());
+
+        static Campaign Sweep(int k, params string[] until)
+        {
+            Campaign campaign = new("sweep") { Launch = new() { Pipeline = new() { Until = until } } };
+            Activity clean = campaign.Step("clean").Bash($"echo {k} > {Out("x")}");
+            campaign.Step("report").Bash($"cat {clean} > {Result($"k{k}/report")}");
+            campaign.ForEachLine("each", clean.Output["x"], (body, line) =>
+                body.Step("item").Bash($"echo {line[0]} > {Result($"k{k}/{line[0]}/item")}"));
+            return campaign.Resume();
+        }
+    }
+
+    [RequiresTool("nats-server")]
     public async Task A_long_list_of_other_files_is_written_out()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
