@@ -146,7 +146,8 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
     private async Task<StaleResults> OpenAsync(CampaignSummary campaign, CancellationToken cancellationToken)
     {
         List<RunResults?> runs = [];
-        if (Directory.Exists(folder) && Directory.EnumerateFileSystemEntries(folder).Any())
+        _files = new ResultFolder(folder, campaign.Id);
+        if (_files.HadFiles)
         {
             foreach (CampaignSummary run
                 in await EarlierRuns.OfAsync(client, campaign, cancellationToken).ConfigureAwait(false))
@@ -155,7 +156,6 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
             }
         }
 
-        _files = new ResultFolder(folder, campaign.Id);
         _guard = new InputGuard(DispatchRecord.Read(campaign.Id), _files);
         return new StaleResults(_files, campaign, runs, MustStay);
     }

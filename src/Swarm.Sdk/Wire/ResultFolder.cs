@@ -16,6 +16,9 @@ internal sealed class ResultFolder(string root, string campaign)
 
     internal string Root => root;
 
+    /// <summary>Whether anything was there before this download.</summary>
+    internal bool HadFiles { get; } = Directory.Exists(root) && Directory.EnumerateFileSystemEntries(root).Any();
+
     /// <summary>The folder that gets what this download sets aside.</summary>
     internal string Aside => field ??= Unused(Path.Combine(root, Old, Path.GetFileName(campaign)));
 

@@ -112,11 +112,13 @@ internal sealed class StaleResults(
         SwarmClient client, DispatchRecord record, CancellationToken cancellationToken)
     {
         RunResults[] earlier = [.. runs.OfType<RunResults>().Where(run => run.Summary.Submitted < campaign.Submitted)];
-        if (earlier.Length == 0
+        if (!folder.HadFiles
             || await RunResults.ReadAsync(client, campaign, cancellationToken).ConfigureAwait(false) is not { } now)
         {
             return;
         }
+
+        OutdateRetried(now);
 
         HashSet<string> leftOut = [.. record.LeftOut];
         PendingPlaces places = new(record.PendingPlaces);
@@ -177,9 +179,26 @@ internal sealed class StaleResults(
         return
         [
             .. Moved(_outdated, "outdated result(s)"),
-            .. Moved(_replaced, "file(s) that were added or changed where a result belongs"),
+            .. Moved(_replaced, "file(s) that were in the way of a result"),
             .. WarningFor(folder, _left),
         ];
+    }
+
+    // A retry replaces an activity's outputs, so the swarm no longer knows what it saved before. That may be the file
+    // of a failure hook which has now been skipped. A folder may also hold other files, so it is only named.
+    private void OutdateRetried(RunResults now)
+    {
+        foreach (string place in now.Activities
+            .Where(one => one is { Attempt: > 1, State: not ActivityState.Completed } && one.State.IsFinal())
+            .SelectMany(one => one.Layout.Saved).Where(IsPresent).Select(saved => saved.Path))
+        {
+            if (File.Exists(folder.PathOf(place)))
+            {
+                SetOutdatedAside(place);
+            }
+
+            Name(folder.FilesAt(place));
+        }
     }
 
     private async Task AcceptAsync(OutputFile[] files, CancellationToken cancellationToken)

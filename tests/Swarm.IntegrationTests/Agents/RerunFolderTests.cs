@@ -37,7 +37,7 @@ public sealed class RerunFolderTests : IDisposable
             ],
             Tree());
         Assert.Contains(
-            $"moved 1 file(s) that were added or changed where a result belongs to '{_folder.Below("out", old)}': "
+            $"moved 1 file(s) that were in the way of a result to '{_folder.Below("out", old)}': "
             + "'last'",
             _warnings);
 
@@ -70,6 +70,25 @@ public sealed class RerunFolderTests : IDisposable
                 body.Step("item").Bash($"echo {line[0]} > {Result($"k{k}/{line[0]}/item")}"));
             return campaign.Resume();
         }
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task After_a_retry_the_file_of_a_failure_hook_is_set_aside()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
+        Campaign campaign = new("retried");
+        campaign.Step("fit").Bash($"[ $SWARM_ATTEMPT != 1 ]; echo good > {Result("fit")}");
+        campaign.OnFailure(campaign.Step("tell").Bash($"echo bad > {Result("FAILED")}"));
+        string old = await RunAsync(client, campaign);
+        Assert.Equal(["FAILED: bad"], Tree());
+        string id = Path.GetFileName(old);
+
+        await swarm["alpha"].Client.RetryCampaignAsync(new() { Campaign = id });
+        await swarm["alpha"].WaitForEndAsync(CampaignId.Parse(id));
+        await client.SaveResultsAsync(id, _folder.Below("out"));
+
+        Assert.Equal([$"{old}/FAILED: bad", "fit: good"], Tree());
     }
 
     [RequiresTool("nats-server")]
