@@ -7,6 +7,9 @@ namespace Swarm.Sdk.Wire;
 /// <param name="Contents">Their bytes, which no agent stores under these digests.</param>
 internal sealed record FailureLogs(DataPlaces Files, IReadOnlyDictionary<Digest, byte[]> Contents)
 {
+    /// <summary>Whether the agent that has them did not answer.</summary>
+    internal bool AreUnavailable { get; private init; }
+
     /// <summary>Whether an activity has failed, and declares logs.</summary>
     internal static bool MayExistFor(ActivitySummary activity) =>
         activity is { State: ActivityState.Failed, Logs.Count: > 0 };
@@ -16,6 +19,7 @@ internal sealed record FailureLogs(DataPlaces Files, IReadOnlyDictionary<Digest,
         SwarmClient client, string campaign, ActivitySummary activity, CancellationToken cancellationToken)
     {
         using MemoryStream error = new();
+        bool areUnavailable = false;
         try
         {
             await foreach (LogPiece piece in client
@@ -27,7 +31,7 @@ internal sealed record FailureLogs(DataPlaces Files, IReadOnlyDictionary<Digest,
         }
         catch (SwarmException)
         {
-            // The failure's message quotes the end of the log.
+            areUnavailable = true;
         }
 
         List<OutputFile> files = [];
@@ -41,6 +45,6 @@ internal sealed record FailureLogs(DataPlaces Files, IReadOnlyDictionary<Digest,
             }
         }
 
-        return new FailureLogs(new DataPlaces(files, []), contents);
+        return new FailureLogs(new DataPlaces(files, []), contents) { AreUnavailable = areUnavailable };
     }
 }

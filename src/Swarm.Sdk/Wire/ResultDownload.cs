@@ -21,6 +21,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
     private readonly ConcurrentDictionary<int, string> _missing = [];
     private readonly ConcurrentDictionary<string, OutputFile> _onDisk = [];
     private readonly ConcurrentQueue<string> _emptyFolders = [];
+    private readonly ConcurrentQueue<string> _withoutLogs = [];
     private ResultClaims _claims = new();
     private StaleResults? _stale;
     private InputGuard _guard = null!;
@@ -98,6 +99,11 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
         }
 
         warn([.. await stale.FinishAsync(_claims.Paths, cancellationToken).ConfigureAwait(false), .. _guard.Warnings]);
+        warn(_withoutLogs.IsEmpty ? [] :
+        [
+            "the logs of these failed activities were not saved, because their agents do not answer: "
+                + EarlierRuns.Named([.. _withoutLogs.Order(StringComparer.Ordinal)]),
+        ]);
 
         // An empty folder that is a result may have been removed with the outdated files in it.
         foreach (string empty in _emptyFolders)
@@ -219,6 +225,11 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
     {
         FailureLogs logs =
             await FailureLogs.ReadAsync(client, campaign, activity, cancellationToken).ConfigureAwait(false);
+        if (logs.AreUnavailable && activity.Agent.Length > 0)
+        {
+            _withoutLogs.Enqueue(activity.Name);
+        }
+
         DataPlaces results = _claims.Claim(activity.Name, PlacedResults.Of(activity, logs.Files));
         results = await MakeRoomAsync(activity, results, stale, cancellationToken).ConfigureAwait(false);
         _written[activity.Index] = await new Download(client, campaign) { Guard = _guard, Contents = logs.Contents }

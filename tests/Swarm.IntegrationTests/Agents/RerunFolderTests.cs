@@ -162,10 +162,16 @@ public sealed class RerunFolderTests : IDisposable
 
         Assert.Equal([$"{old}/a.txt: done", $"{old}/logs/late.log: ", "logs/a.log: broken"], Tree());
         Assert.Contains("\na.log ends:\nbroken", (await client.ShowActivityAsync("last", "a")).Summary.Message);
+        string broken = Path.GetFileName(old);
 
         await RunAsync(client, Logging("ok"));
         Assert.Equal(["a.txt: done", "logs/a.log: ok", "logs/late.log: "], Tree().Where(path => path[0] != '.'));
         Assert.Empty(_warnings);
+
+        await swarm["beta"].StopAsync();
+        await new ResultDownload(client, _folder.Below("late"), _warnings.AddRange)
+            .SaveAsync(broken, OutputScope.Final, default);
+        Assert.EndsWith("because their agents do not answer: 'a'", Assert.Single(_warnings));
 
         static Campaign Logging(string text)
         {
