@@ -43,6 +43,10 @@ public sealed class TriggerTests(TestPrograms programs, ITestOutputHelper output
 
         Assert.Equal(["first", "second", "third"], swarm.Executions());
         Assert.Equal(3, (await swarm.JsonAsync("campaign", "list")).GetArrayLength());
+        Assert.StartsWith(
+            "swarm trigger add frames ",
+            (await swarm.JsonAsync("campaign", "source", "last")).GetProperty("commandLine").GetString(),
+            StringComparison.Ordinal);
         (await swarm.RunAsync("trigger", "remove", "frames")).AssertSuccess();
         Assert.Equal(0, (await swarm.JsonAsync("trigger", "list")).GetArrayLength());
     }

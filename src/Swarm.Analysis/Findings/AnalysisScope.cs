@@ -109,6 +109,11 @@ internal sealed class AnalysisScope(CampaignTrace trace, AnalysisContext context
 
     internal NextStep ResumeStep()
     {
+        if (ResumeCommand.IsOfTrigger(context.CommandLine))
+        {
+            return RetryStep("Run it again; after a change of the campaign file, add the trigger anew instead");
+        }
+
         string command =
             ResumeCommand.Of(context.CommandLine, trace.Id, trace.ResumedFrom.Length > 0, context.AgentFlag);
         return new NextStep(

@@ -77,7 +77,10 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
         {
             string line = CommandLine ?? await LaunchRecorder.CommandLineOfAsync(client, id, cancellationToken);
             string resume = ResumeCommand.Of(line, id, summary.ResumedFrom.Length > 0, context.AgentFlag);
-            overview.Lines("", $"after a fix, run only what changed or failed{ResumeCommand.NoteOn(resume)}", [resume]);
+            (string title, string command) = ResumeCommand.IsOfTrigger(line)
+                ? ("run what failed again", $"swarm campaign retry {ShellWords.Quote(id)}{context.AgentFlag}")
+                : ($"after a fix, run only what changed or failed{ResumeCommand.NoteOn(resume)}", resume);
+            overview.Lines("", title, [command]);
         }
 
         bool hasResults = SuggestsFetch && summary.Completed > 0 && (report.Published.Count > 0

@@ -68,8 +68,13 @@ internal static class AddCommand
         CampaignGraph graph = CampaignBytes.Decode(bytes);
         LocalFile[] files = new CampaignFolder(options.File.DirectoryName!).FilesOf(graph);
         using SwarmClient client = SwarmClient.Connect(agents);
-        (TriggerStatus trigger, IReadOnlyList<string> warnings) = await client.Triggers.AddAsync(
-            options.Settings(context.Time.GetUtcNow()), new FrozenCampaign(graph, bytes, files), cancellationToken);
+
+        // The source is left out, because the record is stored again with every campaign of the trigger.
+        LaunchRecord record = new() { CommandLine = LaunchRequests.CommandLineOf(context.Pipeline) };
+        FrozenCampaign template =
+            await LaunchRecorder.RecordAsync(new(graph, bytes, files), record, client, cancellationToken);
+        (TriggerStatus trigger, IReadOnlyList<string> warnings) =
+            await client.Triggers.AddAsync(options.Settings(context.Time.GetUtcNow()), template, cancellationToken);
         context.Terminal.Warn([.. notice.Warnings, .. warnings]);
         context.Output.Write(TriggerReports.Of(trigger));
         return ExitCode.Done;

@@ -37,6 +37,10 @@ internal static class ResumeCommand
         return ShellWords.Join([.. kept, Resume, campaign, .. words.Skip(own.Length)]);
     }
 
+    /// <summary>Whether a command line added a trigger, whose campaigns can be retried but not resumed.</summary>
+    internal static bool IsOfTrigger(string commandLine) =>
+        WordsOf(commandLine).FirstOrDefault(word => word is "campaign" or "trigger") == "trigger";
+
     /// <summary>Whether the word after <c>--resume</c> is its value, and not an option or the campaign file.</summary>
     internal static bool IsCampaign(string word) =>
         !word.StartsWith('-') && Path.GetExtension(word) is not (".cs" or ".json" or ".yml" or ".yaml");

@@ -35,7 +35,7 @@ internal static class LaunchRecorder
             return await client.SubmitAsync(frozen, cancellationToken).ConfigureAwait(false);
         }
 
-        bool canRecord = (await client.StatusAsync(cancellationToken).ConfigureAwait(false)).Protocol >= NeededProtocol;
+        bool canRecord = await CanRecordAsync(client, cancellationToken).ConfigureAwait(false);
         try
         {
             return await client.SubmitAsync(canRecord ? With(frozen, frozen.Launch) : frozen, cancellationToken)
@@ -49,6 +49,11 @@ internal static class LaunchRecorder
             return await client.SubmitAsync(With(frozen, first), cancellationToken).ConfigureAwait(false);
         }
     }
+
+    /// <summary>A trigger's template with its record, if the swarm can store that. Its campaigns inherit it.</summary>
+    internal static async Task<FrozenCampaign> RecordAsync(
+        FrozenCampaign template, LaunchRecord launch, SwarmClient client, CancellationToken cancellationToken) =>
+        await CanRecordAsync(client, cancellationToken).ConfigureAwait(false) ? With(template, launch) : template;
 
     /// <summary>How a campaign was started; null if that was not recorded, or the caller may not read it.</summary>
     internal static async Task<LaunchRecord?> ReadAsync(
@@ -65,6 +70,9 @@ internal static class LaunchRecorder
     internal static async Task<string> CommandLineOfAsync(
         SwarmClient client, string campaign, CancellationToken cancellationToken) =>
         (await TryReadAsync(client, campaign, cancellationToken).ConfigureAwait(false))?.CommandLine ?? "";
+
+    private static async Task<bool> CanRecordAsync(SwarmClient client, CancellationToken cancellationToken) =>
+        (await client.StatusAsync(cancellationToken).ConfigureAwait(false)).Protocol >= NeededProtocol;
 
     private static async Task<LaunchRecord?> TryReadAsync(
         SwarmClient client, string campaign, CancellationToken cancellationToken)

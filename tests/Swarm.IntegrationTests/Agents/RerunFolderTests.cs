@@ -79,7 +79,7 @@ public sealed class RerunFolderTests : IDisposable
         using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
         Campaign campaign = new("retried");
         campaign.Step("fit").Bash($"[ $SWARM_ATTEMPT != 1 ]; echo good > {Result("fit")}");
-        campaign.OnFailure(campaign.Step("tell").Bash($"echo bad > {Result("FAILED")}"));
+        campaign.Step("tell").Bash($"echo bad > {Result("FAILED")}").AsHook(HookEvent.Failure);
         string old = await RunAsync(client, campaign);
         Assert.Equal(["FAILED: bad"], Tree());
         string id = Path.GetFileName(old);

@@ -70,6 +70,22 @@ public sealed class ResumeCommandTests
     }
 
     [Fact]
+    public async Task A_campaign_of_a_trigger_is_retried_instead()
+    {
+        await using FakeControl agent = await FakeControl.StartAsync();
+        agent.Campaign = new V1.ShowCampaignReply
+        {
+            Summary = new() { Id = "c1", State = V1.ActivityState.Failed },
+            Launch = new() { CommandLine = "swarm trigger add t x.cs --every 1h" },
+        };
+        CliRunner line = new((AgentLocator.AgentVariable, agent.Socket));
+
+        await line.RunAsync("campaign", "show", "c1");
+
+        Assert.EndsWith("again\n  swarm campaign retry c1\n", line.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_help_hides_the_default_of_a_secret_parameter() => Assert.Contains(
         "Token (default: ***)",
         ParameterHelp.Of("c", [new ParameterDraft("api_token", "Token", typeof(string), IsRequired: false, "hunter2")]),
