@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Swarm.Agent.Configuration;
@@ -101,6 +102,52 @@ public sealed class CondaTests : EnvironmentTestBase
 
         Assert.Equal("from pip", await RunAsync(site, order));
         Assert.Contains("beamlet==3", FiguresOf(site, order).Environment, StringComparison.Ordinal);
+    }
+
+    [RequiresTool("micromamba", "bzip2")]
+    public async Task A_lock_file_is_used_only_on_its_platform()
+    {
+        string own = RuntimeInformation.OSArchitecture == Architecture.X64 ? "linux-64" : "linux-aarch64";
+        TestSite site = SiteWith("micromamba");
+        JsonNode beam = _index["beam-1.0-0.tar.bz2"]!;
+        string package = Folder.Below("channel/noarch/beam-1.0-0.tar.bz2");
+        Directory.CreateDirectory(Folder.Below("channel/osx-arm64"));
+        File.Copy(package, Folder.Below("channel/osx-arm64/beam-1.0-0.tar.bz2"));
+
+        string here = await RunAsync(site, From("here.yml", LockFor(own)));
+        ActivityOutcome.Failed empty = await site.Fail(From("mac.yml", LockFor("osx-arm64")));
+        ActivityOutcome.Failed foreign =
+            await site.Fail(From("mac.txt", $"@EXPLICIT\n{Channel}/osx-arm64/beam-1.0-0.tar.bz2\n"));
+
+        Assert.Equal("1.0 7", here);
+        Assert.StartsWith($"its conda file has no packages for {own};", empty.Message, StringComparison.Ordinal);
+        Assert.StartsWith("its conda file has packages for osx-arm64", foreign.Message, StringComparison.Ordinal);
+
+        RunOrder From(string file, string text)
+        {
+            site.Write(file, text);
+            string reference = $"alpha://{file}";
+            return Orders.Single(Line("shell", "beam > x", ("environment.conda-file", reference)).Reads(reference));
+        }
+
+        string LockFor(string platform) => $$"""
+            version: 1
+            metadata:
+              content_hash: { {{platform}}: x }
+              channels: [{url: '{{Channel}}', used_env_vars: []}]
+              platforms: [{{platform}}]
+              sources: [env.yaml]
+            package:
+            - name: beam
+              version: '1.0'
+              manager: conda
+              platform: {{platform}}
+              dependencies: {}
+              url: file://{{package}}
+              hash: {sha256: {{beam["sha256"]}} }
+              category: main
+              optional: false
+            """;
     }
 
     private async Task BuildsFromEachSourceAsync(string tool)

@@ -84,6 +84,7 @@ internal sealed class CondaBuilder(ProcessRunner runner, AgentFolders folders) :
             EnvironmentTools.Require(
                 await runner.RunAsync(build, cancellationToken),
                 $"{Path.GetFileName(tool)} cannot build its environment; check the packages and their channels");
+            CondaPrefix.Read(folder).RequireUsable();
 
             // The mark must not reach the disk before the files do.
             await runner.RunAsync(build with { FileName = "sync", Arguments = ["-f", folder] }, cancellationToken);

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text.Json;
 
 namespace Swarm.Agent.Execution.Environments;
@@ -13,6 +14,33 @@ internal sealed record CondaPrefix(
     IReadOnlyList<string> Checksums,
     IReadOnlyDictionary<string, string> Variables)
 {
+    private static readonly string s_ownPlatform = RuntimeInformation.OSArchitecture switch
+    {
+        Architecture.X64 => "linux-64",
+        Architecture.Arm64 => "linux-aarch64",
+        Architecture other => $"linux-{other.ToString().ToLowerInvariant()}",
+    };
+
+    private IReadOnlyList<string> Platforms { get; init; } = [];
+
+    /// <summary>
+    /// Checks that it has packages, and none for another platform. The tools accept a lock file from any platform, and
+    /// a command would then find the host's programs instead.
+    /// </summary>
+    /// <exception cref="SwarmException">It cannot be used here.</exception>
+    internal void RequireUsable()
+    {
+        string? foreign = Platforms.FirstOrDefault(one => one is not ("" or "noarch") && one != s_ownPlatform);
+        if (Platforms.Count == 0 || foreign is not null)
+        {
+            throw new SwarmException(
+                ErrorCode.PluginRefused,
+                (foreign is null ? $"its conda file has no packages for {s_ownPlatform}"
+                    : $"its conda file has packages for {Printable.Of(foreign, 40)}, and this is {s_ownPlatform}")
+                + $"; list the packages, or make the lock file for {s_ownPlatform}");
+        }
+    }
+
     /// <summary>Reads the records that conda and pip have left in a folder.</summary>
     /// <exception cref="SwarmException">One is malformed.</exception>
     internal static CondaPrefix Read(string folder)
@@ -32,7 +60,10 @@ internal sealed record CondaPrefix(
                 folder,
                 [.. records.Select(one => $"{one["name"]}={one["version"]}={one["build"]}"), .. PipPackagesOf(folder)],
                 [.. records.Select(one => one.GetValueOrDefault("md5") ?? one.GetValueOrDefault("sha256", ""))],
-                variables);
+                variables)
+            {
+                Platforms = [.. records.Select(one => one.GetValueOrDefault("subdir", "")).Distinct()],
+            };
         }
         catch (Exception bad) when (bad is JsonException or KeyNotFoundException or InvalidOperationException)
         {
