@@ -197,12 +197,14 @@ internal sealed class FailedActivityRule(AnalysisScope scope, OutcomeTable succe
             group.Max(one => Math.Max(
                 one.Activity.Definition.TimeLimitMicros,
                 (one.Attempt?.RunMicros(0) ?? 0) / 1_000_000 * 1_000_000)));
-        return rule == FailureRule.OutOfMemory && memory > 0
+        string advice = rule == FailureRule.OutOfMemory && memory > 0
                 ? $"{rule.Advice}, for example "
                     + ResourceAdvisor.NeedsCall(
                         definition.Needs with { MemoryBytes = ResourceAdvisor.MemoryFor(memory) })
             : rule == FailureRule.TimedOut && time > 0
                 ? $"{rule.Advice}, for example {ResourceAdvisor.WithinCall(ResourceAdvisor.TimeLimitFor(time))}"
             : rule.Advice;
+        return !scope.Context.CommandLine.Contains(" --profile", StringComparison.Ordinal) ? advice
+            : $"{advice}, or '{(rule == FailureRule.TimedOut ? "time" : "memory")}' in the profile, which wins";
     }
 }

@@ -72,7 +72,7 @@ internal static class GetCommand
             written,
             new Column<string>("path", "saved", path => Cell.Of(path), Rank: Rank.Whole),
             new("sizeBytes", "size", path =>
-                Cell.Bytes(File.Exists(path) ? new FileInfo(path).Length : 0), IsNumber: true))));
+                Cell.FileSize(File.Exists(path) ? new FileInfo(path).Length : 0), IsNumber: true))));
         return ExitCode.Done;
     }
 

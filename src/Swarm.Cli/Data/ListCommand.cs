@@ -81,7 +81,7 @@ internal static class ListCommand
             }, Rank: Rank.Whole),
             new("activity", "", row => Cell.Of(row.Activity)),
             new("path", "", row => Cell.Of(row.File.Path)),
-            new("sizeBytes", "size", row => Cell.Bytes(row.File.SizeBytes), IsNumber: true),
+            new("sizeBytes", "size", row => Cell.FileSize(row.File.SizeBytes), IsNumber: true),
             new("agent", "", row => Cell.Of(row.Holders.FirstOrDefault(""))),
             new("agents", "agent", row => Cell.Of(row.Holders)),
             new("sha256", "", row => Cell.Of(row.File.Digest.ToString())))));

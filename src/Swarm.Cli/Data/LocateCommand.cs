@@ -31,7 +31,7 @@ internal static class LocateCommand
         context.Output.Write(Report.OfList(Grid.Of(
             places.Files,
             new Column<OutputFile>("path", "path", file => Cell.Of(file.Path), Rank: Rank.Whole),
-            new("sizeBytes", "size", file => Cell.Bytes(file.SizeBytes), IsNumber: true),
+            new("sizeBytes", "size", file => Cell.FileSize(file.SizeBytes), IsNumber: true),
             new("sha256", "sha-256", file => Cell.Id(file.Digest.ToString()), Rank: Rank.Low),
             new("agents", "agents", file => Cell.Of([.. agents[file.Digest]])))));
         if (places.Files.Count == 0)

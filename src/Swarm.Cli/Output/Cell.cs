@@ -62,6 +62,9 @@ internal readonly record struct Cell(object? Value, string Text, Tone Tone = Ton
     internal static Cell Bytes(long sizeBytes) =>
         sizeBytes == 0 ? new(0L, "-", Tone.Faint) : new(sizeBytes, Quantities.Bytes(sizeBytes));
 
+    /// <summary>The size of a file, which may be empty.</summary>
+    internal static Cell FileSize(long sizeBytes) => new(sizeBytes, Quantities.Bytes(sizeBytes));
+
     /// <summary>The state of a campaign or activity.</summary>
     internal static Cell Of(ActivityState state) => new(state.ToString(), state.ToString(), ToneOf(state));
 

@@ -7,6 +7,7 @@ using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Execution;
 using Swarm.IntegrationTests.Movers;
 using Swarm.IntegrationTests.Staging;
+using Swarm.Model;
 using Xunit;
 
 namespace Swarm.IntegrationTests.Environments;

@@ -198,6 +198,17 @@ public sealed class FailureFindingTests
     }
 
     [Fact]
+    public void The_advice_for_a_limit_names_the_profile_of_the_run()
+    {
+        _campaign.Fail(_campaign.Add("slow", Resources.OneCore, 600), "late", code: ErrorCode.TimedOut);
+        AnalysisContext context = new() { CommandLine = "swarm campaign run x.cs --profile p.yaml" };
+
+        Assert.EndsWith(
+            ", or 'time' in the profile, which wins",
+            Assert.Single(_campaign.Findings(context: context)).NextSteps[1].Text);
+    }
+
+    [Fact]
     public void A_producer_with_unusually_empty_outputs_is_named()
     {
         _campaign.Succeed(_campaign.Add("trim-1"));
