@@ -185,6 +185,7 @@ public static class HistoryClient
     {
         kinds.AddRange(page.NewKinds.Select(kind => new ActivityKind(kind.Name, kind.Plugin)));
         int[] parents = [.. page.Parents];
+        HashSet<int> hooks = [.. page.Hooks];
         Resources previous = Resources.OneCore;
         for (int i = 0, at = 0; i < page.Names.Count; at += page.ParentCounts[i++])
         {
@@ -195,6 +196,7 @@ public static class HistoryClient
                     Needs = previous = needs == previous ? previous : needs,
                     TimeLimitMicros = page.TimeLimitMicros[i],
                     ExpectedMicros = page.ExpectedMicros[i],
+                    IsHook = hooks.Contains(i),
                 });
         }
     }

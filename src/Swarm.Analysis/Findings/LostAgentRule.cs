@@ -36,7 +36,7 @@ internal static class LostAgentRule
             {
                 TracedAttempt attempt = activity.Attempts[i];
                 workers.Add(attempt.Agent);
-                if (attempt.Outcome() == AttemptOutcome.Succeeded && attempt.IsWasted(activity))
+                if (IsLost(attempt, activity))
                 {
                     superseded.Add((activity, attempt));
                 }
@@ -60,10 +60,12 @@ internal static class LostAgentRule
         ];
     }
 
+    private static bool IsLost(TracedAttempt attempt, TracedActivity activity) =>
+        attempt.Outcome() == AttemptOutcome.Succeeded && attempt.IsWasted(activity) && !attempt.IsOutdated;
+
     private static string? HolderOfLostInput(CampaignTrace trace, Setback setback) =>
         setback.Activity.Definition.Parents.Select(parent => trace.Activities[parent]).Prepend(setback.Activity)
-            .SelectMany(producer => producer.Attempts.Where(
-                attempt => attempt.Outcome() == AttemptOutcome.Succeeded && attempt.IsWasted(producer)))
+            .SelectMany(producer => producer.Attempts.Where(attempt => IsLost(attempt, producer)))
             .FirstOrDefault()?.Agent;
 
     private static Finding Describe(

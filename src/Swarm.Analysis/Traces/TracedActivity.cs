@@ -50,9 +50,17 @@ public sealed class TracedActivity
         {
             _attempts = [.. _attempts.AsSpan(..^1), Advance(open, change)];
         }
+        else if (State == ActivityState.Completed && Latest is { } done && Outdates(change, done))
+        {
+            _attempts = [.. _attempts.AsSpan(..^1), done with { IsOutdated = true }];
+        }
 
         (State, SinceMicros, Code, Message) = (change.State, change.Micros, change.Code, change.Message ?? "");
     }
+
+    // A lost result is withdrawn with an error code, or by a retry, whose change already has the next attempt's number.
+    private bool Outdates(in TraceChange change, TracedAttempt done) => Definition.IsHook
+        || (change is { State: ActivityState.Created, Code: ErrorCode.None } && change.Attempt == done.Number);
 
     private static TracedAttempt Advance(TracedAttempt open, in TraceChange change)
     {

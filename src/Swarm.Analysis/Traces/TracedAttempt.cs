@@ -28,6 +28,9 @@ public sealed record TracedAttempt(int Number, string Agent, long ReadyMicros, l
 
     public long OutputBytes { get; init; }
 
+    /// <summary>Whether it completed, and was then withdrawn for a changed input or a hook's new event.</summary>
+    public bool IsOutdated { get; init; }
+
     public bool IsOpen => EndedMicros == 0;
 
     /// <summary>When it began to use its agent; 0 if the log does not show that it did.</summary>

@@ -1,3 +1,6 @@
+using Swarm.Analysis.Client;
+using Swarm.Analysis.Findings;
+using Swarm.Analysis.Traces;
 using Swarm.Core.Queries;
 using Swarm.IntegrationTests.Execution;
 using Swarm.Model;
@@ -21,6 +24,7 @@ public sealed class SurvivorRunTests
             "each", list.Output["list"], (body, line) => body.Bash("check", $"s={line}; {FailsFirst}").Writes("row"));
         campaign.Bash("table", "echo check-*/row each/*/row missing $SWARM_MISSING_COUNT: $SWARM_MISSING > table")
             .Reads([.. checks.Survivors(), each.InOrder().Survivors().Output.As("each")]).Writes("table");
+        campaign.Bash("tell", "true").AsHook(HookEvent.End);
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
         LiveAgent agent = swarm["alpha"];
         using SwarmClient client = SwarmClient.Connect(agent.Options.Socket);
@@ -40,6 +44,14 @@ public sealed class SurvivorRunTests
         Assert.Equal(
             "check-a/row check-b/row check-c/row each/00001/row each/00002/row each/00003/row missing 0:\n",
             agent.Read($"campaigns/{run.Id}/table/table"));
+
+        // The table and the hook ran twice, and no agent is to blame for that.
+        CampaignTrace trace = await client.ReadTraceAsync(run.Id, default);
+        Assert.Equal(
+            ["each", "table", "tell"],
+            trace.Activities.Where(one => one.Attempts[0].IsOutdated).Select(one => one.Name));
+        Assert.DoesNotContain(
+            CampaignAnalyzer.Analyze(trace, AnalysisContext.Empty).Findings, one => one.Origin == FaultOrigin.Agent);
     }
 
     [RequiresTool("nats-server")]

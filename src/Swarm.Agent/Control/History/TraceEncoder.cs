@@ -33,6 +33,11 @@ internal static class TraceEncoder
                 known++;
             }
 
+            if (spec.Hook is not null)
+            {
+                page.Hooks.Add(page.Names.Count);
+            }
+
             page.Names.Add(spec.Name);
             page.Kinds.Add(kind);
             page.ParentCounts.Add(graph.Parents(i).Length);
