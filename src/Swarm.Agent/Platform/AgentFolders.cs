@@ -43,6 +43,9 @@ internal sealed class AgentFolders(string root)
     /// <summary>The records of which activity published which path, with a folder for each campaign.</summary>
     internal string Published => Path.Combine(Own, "published");
 
+    /// <summary>The versions of the files that are read in place, with a folder for each campaign.</summary>
+    internal string InputVersions => Path.Combine(Own, "inputs");
+
     /// <summary>The log folders of all campaigns.</summary>
     internal string AllLogs => field ??= Path.Combine(Own, "logs");
 

@@ -60,6 +60,8 @@ internal static class UserFiles
                     IsReadOnly = !input.IsWritable,
                 }),
             ],
+            Environment = spec.Plugin is "noop" or "transfer" ? spec.Environment
+                : new Dictionary<string, string>(spec.Environment) { [UserPaths.InPlaceVariable] = "1" },
         };
     }
 

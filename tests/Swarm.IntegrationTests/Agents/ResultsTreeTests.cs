@@ -127,6 +127,31 @@ public sealed class ResultsTreeTests
     }
 
     [RequiresTool("nats-server")]
+    public async Task A_file_that_is_read_in_place_has_one_version_in_a_campaign()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
+        string genome = Path.Combine(swarm["alpha"].Options.Fabric.Root, "g.fa");
+        await File.WriteAllTextAsync(genome, "old");
+        Campaign campaign = new("versions") { Launch = new() { IsLocal = true } };
+        campaign.Step("a").Bash($"cat {new UserFile(genome)} > {Out("x")}");
+        campaign.Step("b").Bash($"grep new {new UserFile(genome)} > {Out("x")}");
+        campaign.Noop("look").Reads(new UserFile(genome));
+        CampaignRun run = await campaign.DispatchAsync(client);
+        await run.Completion;
+
+        await File.WriteAllTextAsync(genome, "newer");
+        await swarm["alpha"].Client.RetryCampaignAsync(new() { Campaign = run.Id });
+        string refusal = (await swarm["alpha"].WaitForEndAsync(CampaignId.Parse(run.Id))).RootCauseMessage;
+        CampaignRun resumed = await campaign.Resume().DispatchAsync(client);
+
+        Assert.Contains($"'{genome}' has changed since this campaign first read it", refusal);
+        Assert.Empty(resumed.Warnings);
+        Assert.True((await resumed.Completion).Succeeded);
+        Assert.Equal("newer", swarm["alpha"].Read($"campaigns/{resumed.Id}/a/x"));
+    }
+
+    [RequiresTool("nats-server")]
     public async Task A_user_s_folder_is_sent_with_its_empty_folders()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");

@@ -89,6 +89,7 @@ internal sealed class ResumePlanner(LocalAgentInfo facts, ICoreReader reader, Da
             };
             InputPlanner planner = fabric.PlannerFor(
                 new Workspace(fabric.Folders, order, pins), new TransferTracker(() => ValueTask.CompletedTask));
+            planner.IsForecast = true;
             try
             {
                 changes[index] = await ReuseChecker.FindChangedInputAsync(

@@ -33,6 +33,9 @@ internal sealed class InputPlanner(
     private readonly string _campaign = order.Activity.Campaign.Text;
     private readonly TransferTracker _transfers = travel;
 
+    /// <summary>Whether it plans for a campaign that is not submitted, and so records nothing.</summary>
+    internal bool IsForecast { get; set; }
+
     /// <summary>The files of an input; those named by a digest are in the store.</summary>
     internal Task<IReadOnlyList<PlannedFile>> PlanAsync(ActivityInput input, CancellationToken cancellationToken) =>
         input.Mirrors.Count == 0
@@ -103,7 +106,7 @@ internal sealed class InputPlanner(
             case DataRef.At at:
                 return await PlanAtPeerAsync(at with { Digest = null }, input, cancellationToken);
             case DataRef.Uri { Scheme: "file" or "local" } uri:
-                return PlanLocal(local.Find(uri, order.Owner) ?? throw NotFound(input.Ref), input);
+                return PlanInPlace(local.Find(uri, order.Owner) ?? throw NotFound(input.Ref), input);
             case DataRef.Folder folder:
                 return PlanLocal(FindInCampaign(folder) ?? throw NotFound(folder), input);
             case DataRef.Uri uri:
@@ -122,6 +125,17 @@ internal sealed class InputPlanner(
         IReadOnlyList<OutputFile> all =
             produced.Manifest.Files ?? await ReadManifestAsync(produced, producer, cancellationToken);
         return SelectFiles(output, new ActivityInput(output, output.Path), all, _graph.Activities[producer]);
+    }
+
+    private List<PlannedFile> PlanInPlace(string path, ActivityInput input)
+    {
+        List<PlannedFile> files = PlanLocal(path, input);
+        if (!IsForecast && order.Spec.Environment.ContainsKey(UserPaths.InPlaceVariable))
+        {
+            InputVersions.RequireUnchanged(store.Folders, order.Activity.Campaign, path, files);
+        }
+
+        return files;
     }
 
     private List<PlannedFile> PlanLocal(string path, ActivityInput input)
