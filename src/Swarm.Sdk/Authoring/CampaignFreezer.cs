@@ -64,8 +64,12 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client)
             ],
         };
         _problems.AddRange(ResultPlaces.Nested(graph));
-        _problems.AddRange(
-            campaign.Launch.Results is { } results && frozen.IsPipeline ? ResultPlaces.OnInputs(frozen, results) : []);
+        if (campaign.Launch.Results is { } results && frozen.IsPipeline)
+        {
+            _problems.AddRange(ResultPlaces.OnInputs(frozen, results));
+            _problems.AddRange(ResultPlaces.InInputFolder(graph, results));
+        }
+
         return _problems.Count == 0 ? frozen : throw new CampaignInvalidException(_problems);
     }
 

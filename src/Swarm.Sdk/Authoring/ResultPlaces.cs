@@ -40,6 +40,27 @@ internal static class ResultPlaces
                 "give --results another folder, or the result another path"));
     }
 
+    /// <summary>A problem if the results would be saved into a folder that an activity reads.</summary>
+    /// <param name="graph">The campaign.</param>
+    /// <param name="folder">The results folder.</param>
+    internal static IEnumerable<CampaignProblem> InInputFolder(CampaignGraph graph, string folder)
+    {
+        HashSet<string> above = [.. RefPath.WithFolders(RealPaths.Of(folder))];
+        return graph.Activities.SelectMany(activity => activity.WithBodies())
+            .SelectMany(activity => activity.Inputs, (activity, input) => (activity.Name, Path: input.Ref switch
+            {
+                DataRef.Uri { Scheme: "file" or "local" } uri => uri.Rest,
+                DataRef.Relative bundled => UserFiles.PathOf(bundled.Path),
+                _ => null,
+            }))
+            .DistinctBy(read => read.Path)
+            .Where(read => Directory.Exists(read.Path) && above.Contains(RealPaths.Of(read.Path))).Take(1)
+            .Select(read => new CampaignProblem(
+                read.Name,
+                $"it reads the folder '{Printable.Of(read.Path!, 300)}', which the results would change",
+                "give --results a folder outside it"));
+    }
+
     private static IEnumerable<(string Activity, string Path)> PlacesOf(CampaignGraph graph) =>
         graph.Activities.Index().Where(one => one.Item is { IsIntermediate: false, Outputs.Count: > 0 })
             .SelectMany(one => PlacesOf(one.Item, ResultLayout.Of(graph, one.Index, hasEnded: true)));

@@ -28,6 +28,18 @@ public sealed class ResultPlaceTests : IDisposable
         Assert.Contains(problem, await RefusalOf(campaign));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task The_results_may_not_go_into_an_input_folder(bool isLocal)
+    {
+        _folder.Write("reads/a.fq");
+        Campaign campaign = _folder.Start(new() { IsLocal = isLocal, Results = _folder.PathOf("reads/new/out") });
+        campaign.Step("s").Bash($"ls {new UserFile(_folder.PathOf("reads"))} > {Result("list")}");
+
+        Assert.Contains("which the results would change; give --results a folder outside", await RefusalOf(campaign));
+    }
+
     [Fact]
     public async Task An_empty_cell_is_no_key()
     {
