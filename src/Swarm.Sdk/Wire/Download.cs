@@ -47,11 +47,15 @@ internal sealed class Download(SwarmClient client, string reference)
             $"No data was found for '{reference}'. List the outputs with 'swarm campaign show'.");
     }
 
-    /// <summary>Fails if a file is lost. One without a known holder may still be found, so it is fetched.</summary>
+    /// <summary>
+    /// Fails if a file is lost. One without a known holder, or at another site, is fetched to find that out.
+    /// </summary>
     internal async Task RequireAllAsync(DataPlaces places, CancellationToken cancellationToken)
     {
         foreach (Digest digest in places.Files.Where(file => file.SizeBytes > 0).Select(file => file.Digest)
-            .Except(places.Locations.Select(copy => copy.Digest)))
+            .Except(places.Locations
+                .Where(copy => !copy.Agent.StartsWith(SiteNames.Prefix, StringComparison.Ordinal))
+                .Select(copy => copy.Digest)))
         {
             await client.FetchAsync(digest, Stream.Null, _ => { }, cancellationToken).ConfigureAwait(false);
         }

@@ -121,7 +121,7 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
                 _saved[activity] = files;
             }
         }
-        catch (SwarmException lost) when (lost.Code == ErrorCode.InputMissing)
+        catch (SwarmException lost) when (lost.Code is ErrorCode.InputMissing or ErrorCode.PeerUnreachable)
         {
             lock (_lock)
             {

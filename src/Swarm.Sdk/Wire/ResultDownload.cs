@@ -19,6 +19,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
 
     private readonly ConcurrentDictionary<int, IReadOnlyList<string>> _written = [];
     private readonly ConcurrentDictionary<int, string> _missing = [];
+    private readonly ConcurrentDictionary<int, string> _unwritten = [];
     private readonly ConcurrentDictionary<string, OutputFile> _onDisk = [];
     private readonly ConcurrentQueue<string> _emptyFolders = [];
     private readonly ConcurrentQueue<string> _withoutLogs = [];
@@ -78,6 +79,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
         _isLastPass = true;
         _written.Clear();
         _missing.Clear();
+        _unwritten.Clear();
         _claims = new ResultClaims();
         _emptyFolders.Clear();
         IAsyncEnumerable<ActivitySummary> activities = ListAsync(summary.Id, scope, cancellationToken);
@@ -111,7 +113,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
             Directory.CreateDirectory(_files.PathOf(empty));
         }
 
-        RequireComplete();
+        RequireComplete(summary.Id);
         _guard.RequireAllSaved();
         return [.. _written.OrderBy(one => one.Key).SelectMany(one => one.Value)];
     }
@@ -120,8 +122,17 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
         string campaign, OutputScope scope, CancellationToken cancellationToken) =>
         client.ListActivitiesAsync(campaign, new ActivityFilter { Outputs = scope }, cancellationToken);
 
-    private void RequireComplete()
+    private void RequireComplete(string campaign)
     {
+        if (!_unwritten.IsEmpty)
+        {
+            throw new IOException(
+                $"The results of {_unwritten.Count + _missing.Count} activities could not be saved"
+                + (_written.IsEmpty ? "" : $"; the others are in '{folder}'")
+                + $". Correct that, and run 'swarm data get {campaign} DIR'.\n  "
+                + string.Join("\n  ", _unwritten.Concat(_missing).Take(MaxNamed).Select(one => one.Value)));
+        }
+
         if (!_missing.IsEmpty)
         {
             throw new SwarmException(
@@ -212,11 +223,16 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
             _written[activity.Index] =
                 [.. results.Files.Select(file => Path.GetFullPath(Path.Combine(folder, file.Path)))];
         }
-        catch (SwarmException lost) when (lost.Code == ErrorCode.InputMissing)
+        catch (SwarmException lost) when (lost.Code is ErrorCode.InputMissing or ErrorCode.PeerUnreachable)
         {
             stale.Keep(activity.Name);
             _missing[activity.Index] = $"'{Printable.Of(activity.Name, 60)}' on {activity.Agent}: {lost.Message}"
                 + (hadFiles ? "; its folder still holds what was saved earlier" : "");
+        }
+        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+        {
+            stale.Keep(activity.Name);
+            _unwritten[activity.Index] = $"'{Printable.Of(activity.Name, 60)}': {refused.Message}";
         }
     }
 

@@ -92,6 +92,42 @@ public sealed class RerunFolderTests : IDisposable
     }
 
     [RequiresTool("nats-server")]
+    public async Task A_resume_leaves_the_result_of_a_reused_step_s_hook()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
+        Campaign campaign = new Campaign("hooked").Resume();
+        Activity fit = campaign.Step("fit").Bash($"echo 1 > {Result("fit")}");
+        campaign.Step("ok").Bash($"echo 2 > {Result("OK")}").AsHook(HookEvent.Success, fit);
+
+        await RunAsync(client, campaign);
+        await RunAsync(client, campaign);
+
+        Assert.Equal(["OK: 2", "fit: 1"], Tree());
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task A_place_that_cannot_be_written_stops_no_other_result()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
+        Campaign campaign = new("closed");
+        foreach (char sample in "abcdefgh")
+        {
+            campaign.Step("fit", sample).Bash($"echo {sample} > {Result($"{sample}/fit")}");
+        }
+
+        // Not even root can create a file there.
+        Directory.CreateDirectory(_folder.Below("out"));
+        FileSystemInfo closed = Directory.CreateSymbolicLink(_folder.Below("out", "a"), "/proc/self/ns");
+        IOException refusal = await Assert.ThrowsAnyAsync<IOException>(() => RunAsync(client, campaign));
+        closed.Delete();
+
+        Assert.Matches("(?s)1 activities could not be saved; the others are in .*data get.*'fit-a'", refusal.Message);
+        Assert.Equal("bcdefgh".Select(sample => $"{sample}/fit: {sample}"), Tree());
+    }
+
+    [RequiresTool("nats-server")]
     public async Task A_long_list_of_other_files_is_written_out()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");

@@ -63,7 +63,8 @@ internal sealed class ActivityListing(ICoreReader reader, CampaignWatch watch)
                 summary.Message = mayReadMessages ? summary.Message : "";
                 if (request is { WithResults: true, Outputs: not V1.ListActivitiesRequest.Types.Outputs.Kept })
                 {
-                    ResultLayout layout = LayoutOf(campaign, index);
+                    ResultLayout layout =
+                        IsHookOfReused(campaign, index) ? ResultLayout.Plain : LayoutOf(campaign, index);
                     summary.Saved.AddRange(layout.Saved.Select(ActivityWriter.Write));
                     summary.ReadOutputs.AddRange(layout.Read);
                     summary.Logs.AddRange(StepLogs.NamesOf(campaign.Graph.Activities[index]));
@@ -98,6 +99,11 @@ internal sealed class ActivityListing(ICoreReader reader, CampaignWatch watch)
         return request.Outputs != V1.ListActivitiesRequest.Types.Outputs.Final
             || (request.WithResults ? HasResults(campaign, index) : LayoutOf(campaign, index).Read.Count == 0);
     }
+
+    // It does not run, and what it saved when its activity did is not outdated.
+    private static bool IsHookOfReused(CampaignQueries campaign, int index) =>
+        campaign.Graph.Activities[index].Hook is { On: not HookEvent.Failure, Target: { } name }
+        && campaign.Graph.TryFind(name, out int target) && campaign.Activity(target).IsReused;
 
     private static ResultLayout LayoutOf(CampaignQueries campaign, int index) =>
         ResultLayout.Of(campaign.Graph, index, campaign.State.IsFinal());
