@@ -21,12 +21,20 @@ public sealed class LinkedSiteTests(TestPrograms programs, ITestOutputHelper out
             "--bash", "reduce", "(cat a; echo $SWARM_AGENT) > b", "--reads", "acquire", "--writes", "b",
             "--on", "site:centre",
             "--bash", "view", "(cat b; echo $SWARM_AGENT) > c", "--reads", "reduce", "--writes", "c",
-            "--on", "instrument");
+            "--on", "instrument",
+            "--bash", "remote", "echo new > d", "--writes", "d", "--on", "site:centre");
 
         CampaignJson facts = await lab.WaitForEndAsync(id, "instrument");
         Assert.True(facts.State == "Completed", $"{facts.State}: {facts.RootCause}");
         Assert.Equal("site:centre", facts.AgentOf("reduce"));
         (await lab.RunAsync("data", "get", $"{id}/view/c", "c")).AssertSuccess();
         Assert.Equal("instrument\nhpc\ninstrument\n", File.ReadAllText(lab.Home.File("c")));
+
+        await centre.Founder.KillAsync();
+        CommandResult partial = await lab.RunAsync("data", "get", id, "out");
+
+        Assert.Equal(4, partial.ExitCode);
+        Assert.Contains("'remote' on site:centre", partial.Error, StringComparison.Ordinal);
+        Assert.True(File.Exists(lab.Home.File("out/view/c")));
     }
 }
