@@ -47,15 +47,28 @@ public static class TakeoverCommand
         ulong seeds = (ulong)Arguments.Parse(args, [], ["--seeds"]).Number("--seeds", 3);
         for (ulong seed = 1; seed <= seeds; seed++)
         {
-            ContinueAbandoned(seed, dead: 1 + (int)(seed % 4), newcomers: (int)(seed % 3));
-            if (JoinBehindFirewall(seed).Views is > 0 and var views)
+            if (ProblemOf(seed) is { } problem)
             {
-                write($"seed {seed}: an unreachable joiner caused {views} views");
+                write(problem);
                 return 1;
             }
         }
 
         write($"{seeds} seeds: only abandoned swarms were taken over");
         return 0;
+    }
+
+    private static string? ProblemOf(ulong seed)
+    {
+        try
+        {
+            ContinueAbandoned(seed, dead: 1 + (int)(seed % 4), newcomers: (int)(seed % 3));
+            return JoinBehindFirewall(seed).Views is > 0 and var views
+                ? $"seed {seed}: an unreachable joiner caused {views} views" : null;
+        }
+        catch (SimulationException violation)
+        {
+            return violation.Message;
+        }
     }
 }
