@@ -33,6 +33,11 @@ internal static class FailureReporter
         _ => ExitCode.Of(failure),
     };
 
-    private static string MessageOf(Exception failure) =>
-        failure is UnauthorizedAccessException denied ? DeniedAccess.Describe(denied) : failure.Message;
+    private static string MessageOf(Exception failure) => failure switch
+    {
+        UnauthorizedAccessException denied => DeniedAccess.Describe(denied),
+        IOException { InnerException: UnauthorizedAccessException denied } =>
+            $"{failure.Message}\n{DeniedAccess.Describe(denied)}",
+        _ => failure.Message,
+    };
 }

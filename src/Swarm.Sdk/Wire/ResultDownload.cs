@@ -28,6 +28,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
     private InputGuard _guard = null!;
     private ResultFolder _files = null!;
     private bool _isLastPass;
+    private Exception? _lastRefusal;
 
     /// <summary>
     /// Saves results while their campaign runs, until it is stopped or cannot write. <see cref="SaveAsync"/> saves
@@ -130,7 +131,8 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
                 $"The results of {_unwritten.Count + _missing.Count} activities could not be saved"
                 + (_written.IsEmpty ? "" : $"; the others are in '{folder}'")
                 + $". Correct that, and run 'swarm data get {campaign} DIR'.\n  "
-                + string.Join("\n  ", _unwritten.Concat(_missing).Take(MaxNamed).Select(one => one.Value)));
+                + string.Join("\n  ", _unwritten.Concat(_missing).Take(MaxNamed).Select(one => one.Value)),
+                _lastRefusal);
         }
 
         if (!_missing.IsEmpty)
@@ -232,6 +234,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
         {
             stale.Keep(activity.Name);
+            _lastRefusal = refused;
             _unwritten[activity.Index] = $"'{Printable.Of(activity.Name, 60)}': {refused.Message}";
         }
     }
