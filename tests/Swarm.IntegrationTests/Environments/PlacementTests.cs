@@ -3,7 +3,10 @@ using Swarm.Analysis.Client;
 using Swarm.Analysis.Provenance;
 using Swarm.Core.Queries;
 using Swarm.IntegrationTests.Agents;
+using Swarm.IntegrationTests.Execution;
+using Swarm.IntegrationTests.Sites;
 using Swarm.IntegrationTests.Staging;
+using Swarm.Model;
 using Swarm.Sdk;
 using Xunit;
 
@@ -29,19 +32,31 @@ public sealed class PlacementTests : EnvironmentTestBase
         LiveAgent bare = await swarm.AddAsync("bare");
         await swarm.AddAsync("full");
 
-        CampaignQueries campaign = await bare.RunAsync(Orders.Graph(
+        // While the other agent is busy, the one without the secret gets the first attempt.
+        string gate = Folder.Below("gate");
+        ActivitySpec blocker = Line("shell", $"touch {gate}.began x; until [ -e {gate} ]; do sleep 0.1; done");
+        await bare.SubmitAsync(Orders.Graph([], blocker.On("full") with { Resources = new Resources(2000, 0, 0) }));
+        await TempFolder.WaitForFileAsync($"{gate}.began");
+        CampaignGraph graph = Orders.Graph(
             [],
             Line("shell", "[ $BEAM = 7 ] > x", ("environment.modules", "beam")),
             Line("shell", "[ $A = pear ] > x", ("environment.secrets", "A=fruit")) with
             {
                 Name = "secret",
                 ExpectedTime = TimeSpan.FromHours(1),
-            }));
+            });
+
+        await bare.SubmitAsync(graph);
+        using CancellationTokenSource limit = new(TimeSpan.FromMinutes(1));
+        using SwarmClient client = SwarmClient.Connect([AgentAddress.OfSocket("bare", bare.Options.Socket)]);
+        await client.WatchAsync(graph.Id.Text, 0, limit.Token)
+            .FirstAsync(change => change is { Activity: "secret", Attempt: 2 }, limit.Token);
+        Folder.Write("gate", "");
+        CampaignQueries campaign = await bare.WaitForEndAsync(graph.Id);
 
         Assert.Equal("", campaign.RootCauseMessage);
         Assert.Equal([1, 2], [campaign.Activity(0).Attempt.Number, campaign.Activity(1).Attempt.Number]);
         Assert.Contains("its modules: beam/1.2", await bare.ExplainAsync(campaign.Graph.Id, "make"));
-        using SwarmClient client = SwarmClient.Connect([AgentAddress.OfSocket("bare", bare.Options.Socket)]);
         Lineage lineage = await client.ReadLineageAsync("last/make/x", CancellationToken.None);
         Assert.Equal("modules: beam/1.2", Assert.Single(lineage.Runs).Environment);
     }
