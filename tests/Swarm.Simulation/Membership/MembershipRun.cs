@@ -93,7 +93,7 @@ public sealed class MembershipRun(ulong seed, int agents, Action<string>? trace 
     }
 
     private void Cut(SimAgent agent, int cuts) =>
-        ForEach(agent, peer => World.Network.Link(agent.Index, peer).Cuts += cuts);
+        ForEach(agent, peer => World.Network.Link(agent.Index, peer).Cut(cuts, World.Clock.Now));
 
     private void ForEach(SimAgent agent, Action<int> change)
     {
