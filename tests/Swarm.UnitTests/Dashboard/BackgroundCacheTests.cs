@@ -53,6 +53,30 @@ public sealed class BackgroundCacheTests
     }
 
     [Fact]
+    public async Task A_slow_value_is_read_once_and_is_null_until_then()
+    {
+        TaskCompletionSource<string> answer = new();
+        BackgroundCache<string> cache = new(
+            4,
+            (_, _) =>
+            {
+                Interlocked.Increment(ref _reads);
+                return answer.Task;
+            },
+            _time,
+            s_none);
+
+        Task<Fetched<string>?> first = cache.GetAsync("c", 1, s_none);
+        _time.Advance(TimeSpan.FromSeconds(1));
+        Assert.Null(await first);
+        Assert.Null(await cache.GetAsync("c", 1, s_none));
+        answer.SetResult("value");
+        await cache.JoinAsync();
+
+        Assert.Equal(("value", 1), ((await cache.GetAsync("c", 1, s_none))!.Value, _reads));
+    }
+
+    [Fact]
     public async Task A_failure_is_shown_and_tried_again_after_a_pause()
     {
         BackgroundCache<int> cache = new(

@@ -46,6 +46,7 @@ public sealed class RunsPageTests
 
         Assert.Equal([.. newer.Take(20).Select(run => run.Id), "id", "first"], grid.Runs.Select(run => run.Id));
         Assert.Equal((21, 6), (grid.Groups.Count, grid.Omitted));
+        Assert.Equal(["a-*"], grid.Steps());
         Assert.Equal(["n0", "id"], new RunsModel(_view, [newer[0]], s_start).Runs.Select(run => run.Id));
     }
 
