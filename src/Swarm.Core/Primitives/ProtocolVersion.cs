@@ -83,6 +83,9 @@ public static class ProtocolVersion
     /// <summary>A hook of the end that was in progress during a retry runs again if the retry succeeds.</summary>
     public const int LateSuccess = 13;
 
+    /// <summary>If an outdated result is not made again, the results that were made from it are withdrawn.</summary>
+    public const int UnreplacedResults = 14;
+
     /// <summary>The highest version that this build supports.</summary>
-    public const int Latest = 13;
+    public const int Latest = 14;
 }

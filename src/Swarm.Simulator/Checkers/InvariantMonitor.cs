@@ -76,6 +76,8 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
 
     internal VersionChecker Versions { get; } = new();
 
+    internal UnreplacedChecker Unreplaced { get; } = new();
+
     /// <summary>Checks and records the overlay.</summary>
     internal OverlayChecker Overlay => _overlay;
 
@@ -128,6 +130,7 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
             ThrowIfViolated(Policy.Check(stored, events, process.Core.Queries));
             ThrowIfViolated(Remakes.Check(stored, events, process.Core.Queries));
             ThrowIfViolated(Versions.Check(events, process.Core.Queries));
+            ThrowIfViolated(Unreplaced.Check(events, process.Core.Queries));
             ThrowIfViolated(RemovalChecker.Check(_log.LastCut, _world));
             ThrowIfViolated(LostResultChecker.Check(events, _world));
             OnEntry?.Invoke(SimEventLog.TimeOf(stored), events);

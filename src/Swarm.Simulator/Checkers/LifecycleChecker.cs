@@ -29,6 +29,9 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
 
     // When a loss is confirmed, its readers no longer avoid the agents that reported it.
     private readonly HashSet<AgentId> _witnesses = [];
+
+    // The activities that had a result, and that the current entry ends without one.
+    private readonly List<ActivityId> _unreplaced = [];
     private MemberView _view = MemberView.None;
     private long _micros;
     private long _workMicros;
@@ -47,6 +50,7 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
     internal string? Check(AgentInput.LogEntryRead entry, List<AgentEvent> events, bool isApplied, MemberView view)
     {
         _view = view;
+        _unreplaced.Clear();
         _workMicros += _micros == 0 ? 0 : Math.Clamp(entry.BrokerMicros - _micros, 0, SimWorld.MaxSilenceMicros);
         _micros = Math.Max(_micros, entry.BrokerMicros);
         if (_silentUntil.TryGetValue(entry.Author, out long until) && until == long.MaxValue)
@@ -199,6 +203,8 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
             _ when SiteChecker.Judges(entry.Event, change) => null,
             ActivityState.Queued => OnQueued(activity, lifecycle, change),
             ActivityState.Created when change.Code == ErrorCode.None && RemakesInputOf(entry, activity) => null,
+            ActivityState.Created when change.Code == ErrorCode.None && _unreplaced.Any(one =>
+                one.Campaign == activity.Campaign && AncestorsOf(activity).Contains(one.Index)) => null,
             ActivityState.Created when lifecycle.State == ActivityState.Created
                 && _graphs[activity.Campaign].Activities[activity.Index]
                     is { GeneratedBy: not null } or { NeedsApproval: true }
@@ -213,6 +219,12 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
             ActivityState.Created or ActivityState.Failed => OnClosed(entry, activity, lifecycle, change),
             _ => null,
         };
+        lifecycle.HadResult |= change.State == ActivityState.Completed;
+        if (lifecycle.HadResult && change.State.IsFinal() && change.State != ActivityState.Completed)
+        {
+            _unreplaced.Add(activity);
+        }
+
         lifecycle.State = change.State;
         lifecycle.Attempt = change.Attempt;
         return wrong;
@@ -457,6 +469,9 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
         internal Attempt Opened { get; set; }
 
         internal MemberKey Holder { get; set; }
+
+        /// <summary>Whether it has ever completed.</summary>
+        internal bool HadResult { get; set; }
 
         /// <summary>Whether its last attempt is a reuse check.</summary>
         internal bool IsCheck { get; set; }

@@ -71,6 +71,67 @@ public sealed class SurvivorTests
     }
 
     [Theory]
+    [InlineData(ProtocolVersion.UnreplacedResults, Skipped)]
+    [InlineData(ProtocolVersion.UnreplacedResults - 1, Completed)]
+    public void What_was_made_from_an_outdated_result_is_withdrawn_if_its_rerun_fails(int protocol, ActivityState plot)
+    {
+        CampaignRecord campaign = FillGap(protocol);
+
+        _log.Run(campaign.Graph, Table, s_failed);
+
+        Assert.Equal([Completed, Completed, Completed, Failed, plot], States(campaign).Take(5));
+        Assert.Equal(plot == Completed, campaign.Activities[4].Outputs is not null);
+    }
+
+    [Fact]
+    public void A_report_runs_without_a_withdrawn_result_until_a_retry_makes_it()
+    {
+        CampaignRecord campaign = FillGap(ProtocolVersion.Latest);
+
+        _log.Run(campaign.Graph, Table, s_failed);
+        Assert.Equal((Running, Queued), (campaign.State, campaign.Activities[5].State));
+        Assert.Equal("plot", campaign.OrderOf(5, new Attempt(2)).Spec.Environment["SWARM_MISSING"]);
+        Run(campaign, 5);
+        Assert.Equal((Failed, Table), (campaign.State, campaign.RootCause));
+
+        _log.Read("a", new LogEntry.CampaignRetried(campaign.Graph.Id, []));
+        Run(campaign, Table, 4, 5);
+        Assert.Equal(Completed, campaign.State);
+    }
+
+    [Fact]
+    public void Canceling_the_campaign_during_the_rerun_withdraws_the_outdated_results_and_runs_nothing()
+    {
+        CampaignRecord campaign = FillGap(ProtocolVersion.Latest);
+
+        _log.Read("a", new LogEntry.CampaignCanceled(campaign.Graph.Id, ""));
+
+        Assert.Equal([Completed, Completed, Completed, Canceled, Canceled, Canceled], States(campaign));
+        Assert.Equal(Canceled, campaign.State);
+    }
+
+    [Theory]
+    [InlineData(false, Completed)]
+    [InlineData(true, Skipped)]
+    public void The_reader_of_a_lost_result_that_fails_stays_unless_an_input_changed(bool isFilled, ActivityState plot)
+    {
+        CampaignRecord campaign = RunWithGap();
+        _log.Read("a", new LogEntry.CampaignRetried(campaign.Graph.Id, []) { Lost = [new(Table, Attempt.First, true)] });
+        if (isFilled)
+        {
+            Run(campaign, 0, 1);
+        }
+        else
+        {
+            _log.Run(campaign.Graph, 0, s_failed);
+        }
+
+        _log.Run(campaign.Graph, Table, s_failed);
+
+        Assert.Equal((Failed, plot), (campaign.State, campaign.Activities[4].State));
+    }
+
+    [Theory]
     [InlineData(false, "")]
     [InlineData(true, "it ran without the output of 'bad'")]
     public void A_resumed_reader_is_reused_only_with_the_same_gaps(bool isFixed, string reason)
@@ -202,6 +263,19 @@ public sealed class SurvivorTests
         CampaignRecord campaign = _log.Submit(CampaignOwner.Anonymous, null, s_samples);
         _log.Run(campaign.Graph, 0, s_failed);
         Run(campaign, 2, Table, 4);
+        return campaign;
+    }
+
+    // The table has to run again, while the plot and a report on it still have their results.
+    private CampaignRecord FillGap(int protocol)
+    {
+        _log.Found("a", protocol);
+        ActivitySpec report = Step("report") with { Inputs = [Input("plot") with { IsIfCompleted = true }] };
+        CampaignRecord campaign = _log.Submit(CampaignOwner.Anonymous, null, [.. s_samples, report]);
+        _log.Run(campaign.Graph, 0, s_failed);
+        Run(campaign, 2, Table, 4, 5);
+        _log.Read("a", new LogEntry.CampaignRetried(campaign.Graph.Id, []));
+        Run(campaign, 0, 1);
         return campaign;
     }
 

@@ -48,6 +48,9 @@ internal sealed class ApplyResult
     /// <summary>The activities whose last optional parent may have ended, and that are not recounted yet.</summary>
     internal SortedSet<ActivityId> Unblocked { get; } = [];
 
+    /// <summary>The activities that ended without replacing an outdated result, whose readers still count.</summary>
+    internal SortedSet<ActivityId> Unreplaced { get; } = [];
+
     /// <summary>Whether a link, a delegated attempt or a campaign of another site changed.</summary>
     internal bool AffectsSites { get; set; }
 

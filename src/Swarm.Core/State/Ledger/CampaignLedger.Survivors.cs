@@ -9,9 +9,13 @@ internal sealed partial class CampaignLedger
     internal bool CanRunWithout(CampaignRecord campaign, int index, int parent) =>
         _protocol >= ProtocolVersion.Pipelines && campaign.Graph.OptionalParents.Contains(index, parent);
 
-    /// <summary>Makes ready the activities whose last optional parent has ended in this entry.</summary>
+    /// <summary>
+    /// Makes ready the activities whose last optional parent has ended in this entry. Outdated results are withdrawn
+    /// first, so that none of these activities reads one.
+    /// </summary>
     internal void ReleaseUnblocked(ApplyResult applied)
     {
+        WithdrawUnreplaced(applied);
         while (applied.Unblocked.Count > 0)
         {
             ActivityId activity = applied.Unblocked.Min;
@@ -20,7 +24,16 @@ internal sealed partial class CampaignLedger
             if (campaign.Activities[activity.Index].State == ActivityState.Created)
             {
                 AwaitParents(campaign, activity.Index, applied);
+                WithdrawUnreplaced(applied);
             }
+        }
+    }
+
+    private void WithdrawUnreplaced(ApplyResult applied)
+    {
+        if (applied.Unreplaced.Count > 0)
+        {
+            OutdatedReaders.WithdrawUnreplaced(this, applied, AwaitParents);
         }
     }
 
@@ -47,6 +60,11 @@ internal sealed partial class CampaignLedger
                 if (IsLeftOut(campaign, child, parent) && !retried.Contains(child))
                 {
                     AwaitAgain(campaign, child, parent, MissingInputs.Marker, applied);
+                }
+                else if (IsLeftOut(campaign, child, parent) && _protocol >= ProtocolVersion.UnreplacedResults)
+                {
+                    // It runs again anyway, but results may have been made from the one that it had with this gap.
+                    campaign.Reuse.ReplaceInput(child, parent, MissingInputs.Marker);
                 }
             }
         }

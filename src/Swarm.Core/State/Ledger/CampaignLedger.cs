@@ -208,17 +208,18 @@ internal sealed partial class CampaignLedger
             return;
         }
 
+        ChangeReason reason = new(ErrorCode.Canceled, canceled.Reason);
         for (int i = 0; i < campaign.Activities.Length; i++)
         {
             if (!campaign.Activities[i].State.IsFinal())
             {
                 Close(campaign, i, false, applied);
-                Finish(
-                    campaign, i, ActivityState.Canceled, new ChangeReason(ErrorCode.Canceled, canceled.Reason),
-                    applied);
+                Finish(campaign, i, ActivityState.Canceled, reason, applied);
             }
         }
 
+        OutdatedReaders.WithdrawUnreplaced(
+            this, applied, (_, reader, _) => Finish(campaign, reader, ActivityState.Canceled, reason, applied));
         EndIfFinal(campaign, applied);
     }
 
@@ -614,6 +615,8 @@ internal sealed partial class CampaignLedger
         string warning = _protocol >= ProtocolVersion.Warnings ? succeeded.Warning : "";
         ChangeReason reason = ChangeReason.None with { Message = warning, Figures = succeeded.Figures };
         RecordChange(campaign, index, ActivityState.Completed, applied, reason);
+        campaign.Reuse.Outdated.Remove(index);
+        OutdatedReaders.MarkWithoutResult(this, campaign, index, applied);
         int[] readers = OutdatedReaders.Of(this, campaign, index);
         int[] outdated = ApprovalTransitions.WithdrawOutdated(this, campaign, index, readers);
         foreach (int child in campaign.Graph.Children(index))
@@ -755,7 +758,8 @@ internal sealed partial class CampaignLedger
         }
 
         record.OpenParents += record.State == ActivityState.Created ? 1 : 0;
-        if (record.State != ActivityState.Created || ApprovalTransitions.IsGiven(this, campaign, child))
+        bool mayHaveRun = _protocol >= ProtocolVersion.UnreplacedResults && record.Attempt != Attempt.First;
+        if (record.State != ActivityState.Created || mayHaveRun || ApprovalTransitions.IsGiven(this, campaign, child))
         {
             campaign.Reuse.ReplaceInput(child, producer, read);
         }
@@ -964,6 +968,10 @@ internal sealed partial class CampaignLedger
         campaign.Reuse.SetCheck(index, null);
         campaign.Set(index, state);
         RecordChange(campaign, index, state, applied, reason);
+        if (campaign.Reuse.Outdated.Remove(index))
+        {
+            applied.Unreplaced.Add(new ActivityId(campaign.Graph.Id, index));
+        }
     }
 
     /// <summary>Marks the campaign as running at its first assignment.</summary>
@@ -994,7 +1002,7 @@ internal sealed partial class CampaignLedger
     /// </summary>
     internal void EndIfFinal(CampaignRecord campaign, ApplyResult applied)
     {
-        if (campaign.IsFinal || campaign.FinalCount < campaign.Activities.Length
+        if (campaign.IsFinal || campaign.FinalCount < campaign.Activities.Length || applied.Unreplaced.Count > 0
             || HookTransitions.OwedSuccess(this, campaign).Length > 0)
         {
             return;

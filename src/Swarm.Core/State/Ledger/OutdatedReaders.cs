@@ -4,7 +4,8 @@ namespace Swarm.Core.State.Ledger;
 
 /// <summary>
 /// Keeps a campaign from mixing two versions of a result. If one is made again with other content, the activities that
-/// read the earlier version run again, and so do their readers if their outputs differ in turn.
+/// read the earlier version run again, and so do their readers if their outputs differ in turn. If one of them does not
+/// complete, its readers are treated as if it had never done so.
 /// </summary>
 internal static class OutdatedReaders
 {
@@ -30,20 +31,10 @@ internal static class OutdatedReaders
     {
         foreach (int reader in readers)
         {
-            if (campaign.Activities[reader].State == ActivityState.Completed)
-            {
-                ledger.Reopen(campaign, reader, applied);
-            }
-            else
-            {
-                ledger.Close(campaign, reader, false, applied);
-            }
-
             string why = MissingInputs.IsMissing(campaign, reader, producer)
                 ? $"'{campaign.Graph.Activities[producer].Name}' was missing, and has now completed"
                 : Explain(campaign, producer);
-            campaign.Reuse.MustRun(reader, why);
-            ledger.NextAttempt(campaign, reader, new ChangeReason(ErrorCode.None, why), applied);
+            Withdraw(ledger, campaign, reader, why, applied);
         }
 
         // One may wait for another, or be skipped with it.
@@ -53,9 +44,90 @@ internal static class OutdatedReaders
         }
     }
 
+    /// <summary>
+    /// Marks the readers of a producer that has just completed, if they have no result now and their last one was made
+    /// from other content. That result was lost, but others may have been made from it.
+    /// </summary>
+    internal static void MarkWithoutResult(
+        CampaignLedger ledger, CampaignRecord campaign, int producer, ApplyResult applied)
+    {
+        if (ledger.Protocol < ProtocolVersion.UnreplacedResults
+            || campaign.Activities[producer].Attempt == Attempt.First)
+        {
+            return;
+        }
+
+        foreach (int reader in campaign.Graph.Children(producer).ToArray()
+            .Where(one => !HasRead(campaign, one) && HasOtherInput(campaign, one, producer)))
+        {
+            if (MissingInputs.IsUnsuccessful(campaign.Activities[reader].State))
+            {
+                applied.Unreplaced.Add(new ActivityId(campaign.Graph.Id, reader));
+            }
+            else if (campaign.Activities[reader].State == ActivityState.Created)
+            {
+                campaign.Reuse.Outdated.Add(reader);
+            }
+        }
+    }
+
+    /// <summary>Withdraws the readers of the outdated results that this entry leaves without a replacement.</summary>
+    /// <param name="ledger">The ledger.</param>
+    /// <param name="applied">The entry's changes so far.</param>
+    /// <param name="settle">Decides what becomes of a reader. If it ends, its own readers are withdrawn.</param>
+    internal static void WithdrawUnreplaced(
+        CampaignLedger ledger, ApplyResult applied, Action<CampaignRecord, int, ApplyResult> settle)
+    {
+        while (applied.Unreplaced.Count > 0)
+        {
+            (CampaignId id, int producer) = applied.Unreplaced.Min;
+            applied.Unreplaced.Remove(applied.Unreplaced.Min);
+            CampaignRecord campaign = ledger.Find(id)!;
+            string why = $"'{campaign.Graph.Activities[producer].Name}' became outdated, and was not made again";
+            int[] readers =
+            [
+                .. campaign.Graph.Children(producer).ToArray().Where(one => HasRead(campaign, one)
+                    && campaign.ProducersOf(one).Contains(producer)
+                    && !MissingInputs.IsMissing(campaign, one, producer)),
+            ];
+            foreach (int reader in readers)
+            {
+                // An approval counts only for what was approved.
+                campaign.Gates.Remove(reader);
+                Withdraw(ledger, campaign, reader, why, applied);
+            }
+
+            foreach (int reader in readers.Where(one => campaign.Activities[one].State == ActivityState.Created))
+            {
+                settle(campaign, reader, applied);
+            }
+        }
+    }
+
     /// <summary>Why something that depends on a producer starts again.</summary>
     internal static string Explain(CampaignRecord campaign, int producer) =>
         $"'{campaign.Graph.Activities[producer].Name}' was made again, and its outputs differ";
+
+    private static void Withdraw(
+        CampaignLedger ledger, CampaignRecord campaign, int reader, string why, ApplyResult applied)
+    {
+        if (campaign.Activities[reader].State == ActivityState.Completed)
+        {
+            ledger.Reopen(campaign, reader, applied);
+        }
+        else
+        {
+            ledger.Close(campaign, reader, false, applied);
+        }
+
+        if (ledger.Protocol >= ProtocolVersion.UnreplacedResults)
+        {
+            campaign.Reuse.Outdated.Add(reader);
+        }
+
+        campaign.Reuse.MustRun(reader, why);
+        ledger.NextAttempt(campaign, reader, new ChangeReason(ErrorCode.None, why), applied);
+    }
 
     // These cannot wait for their turn: meanwhile the earlier version could be approved, and release the new one.
     private static SortedSet<int> UnderReview(CampaignRecord campaign, int[] outdated)
@@ -88,9 +160,12 @@ internal static class OutdatedReaders
         campaign.Graph.Activities[reader] is { Hook: null } and not { NeedsApproval: true, Outputs.Count: 0 }
         && campaign.Activities[reader].State is var state && (state == ActivityState.Completed || state.IsOpen());
 
-    private static bool IsOutdated(CampaignRecord campaign, int reader, int producer)
+    private static bool IsOutdated(CampaignRecord campaign, int reader, int producer) =>
+        HasRead(campaign, reader) && HasOtherInput(campaign, reader, producer);
+
+    private static bool HasOtherInput(CampaignRecord campaign, int reader, int producer)
     {
-        if (!HasRead(campaign, reader) || campaign.Reuse.ReplacedInput(reader, producer) is not { } read)
+        if (campaign.Reuse.ReplacedInput(reader, producer) is not { } read)
         {
             return false;
         }

@@ -26,6 +26,9 @@ internal sealed partial class ReuseRecord
     /// <summary>The activities whose check waits for its turn.</summary>
     internal Queue<int> Waiting { get; } = new();
 
+    /// <summary>From protocol 14: the unfinished activities whose last result was made from other inputs.</summary>
+    internal SortedSet<int> Outdated { get; } = [];
+
     /// <summary>How many checks are assigned.</summary>
     internal int OpenChecks { get; set; }
 
