@@ -1,12 +1,13 @@
+using System.Text.Json;
 using Swarm.EndToEndTests.Support;
 using Xunit;
 
 namespace Swarm.EndToEndTests;
 
-/// <summary>A user runs the tumour/normal pipeline in a project folder, with one broken sample.</summary>
+/// <summary>A user runs pipelines in project folders, such as tumour/normal with one broken sample.</summary>
 [Collection(CheckoutBuildCollection.Name)]
 [Trait("Tier", "Full")]
-public sealed class PipelineTests
+public sealed class PipelineTests(TestPrograms programs) : IClassFixture<TestPrograms>
 {
     private const string ByHand = """
         bowtie2-build -q genome.fa genome
@@ -52,12 +53,44 @@ public sealed class PipelineTests
         Assert.Equal(
             ["P1_N", "P1_T", "P1_T_vs_P1_N", "P2_N", "P2_R", "P2_R_vs_P2_N", "P2_T", "P2_T_vs_P2_N"], FoldersOf(home));
         Assert.Equal("Missing:", File.ReadLines(home.File("out/report.txt")).Last());
-        System.Text.Json.JsonElement shown = (await home.RunAsync("campaign", "show", "--local", "-o", "json")).Json;
+        JsonElement shown = (await home.RunAsync("campaign", "show", "--local", "-o", "json")).Json;
         Assert.Equal(28, shown.GetProperty("reused").GetInt32());
         string source = (await home.RunAsync("campaign", "source", "--local")).AssertSuccess().Output;
         Assert.All(
             ["--params params.yaml", "min_qual: 20", "c.Step(\"index\")"],
             (string expected) => Assert.Contains(expected, source, StringComparison.Ordinal));
+    }
+
+    [RequiresTool("nats-server", "tmux")]
+    public async Task Each_project_folder_resumes_its_own_run_and_the_listing_names_the_places()
+    {
+        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, null, "a");
+        string pipeline = swarm.Home.File("copy.cs", """
+            using Swarm.Sdk;
+            var c = new Campaign("copy");
+            c.Step("copy").Bash($"cp {new UserFile("name")} {StepFile.Result("names/copy.txt")}");
+            await c.DispatchAsync();
+            """);
+        string first = (await RunInAsync("liver")).GetProperty("id").GetString()!;
+        await RunInAsync("lung");
+
+        JsonElement resumed = await RunInAsync("liver", "--resume");
+
+        Assert.Equal(first, resumed.GetProperty("resumedFrom").GetString());
+        Assert.Equal(1, resumed.GetProperty("reused").GetInt32());
+        Assert.Equal("names/copy.txt", (await swarm.JsonAsync("data", "ls"))[0].GetProperty("savedAs")[0].GetString());
+        await using TestTerminal terminal = await TestTerminal.StartSwarmAsync(swarm.Home, "data", "ls");
+        Assert.Matches("^names/copy.txt +copy +5 B +a *$", (await terminal.WaitForTextAsync("5 B"))[1]);
+
+        async Task<JsonElement> RunInAsync(string project, params string[] more)
+        {
+            File.WriteAllText($"{Directory.CreateDirectory(swarm.Home.File(project)).FullName}/name", project);
+            await using ChildProgram run = swarm.Home.Start(
+                new AgentLaunchOptions(["env", "-C", project], TestPrograms.BuildVariables, []),
+                ["campaign", "run", pipeline, .. more]);
+            (await run.WaitAsync(s_limit)).AssertSuccess();
+            return await swarm.JsonAsync("campaign", "show");
+        }
     }
 
     private static IEnumerable<string> FoldersOf(TestHome home) =>

@@ -14,7 +14,7 @@ internal static class ListCommand
     /// <summary>The command's options.</summary>
     internal sealed record Options(string Reference, OutputScope Scope, IReadOnlyList<string> Where);
 
-    private sealed record Row(string Activity, string[] Holders, OutputFile File);
+    private sealed record Row(string Activity, string[] Holders, OutputFile File, string[] Places);
 
     internal static Command Create(CommandBinder binder)
     {
@@ -63,28 +63,19 @@ internal static class ListCommand
             DataPlaces places = await client.LocateAsync(
                 RefPath.Join($"{id}/@{activity.Index}", parts.ElementAtOrDefault(2) ?? ""), cancellationToken);
             ILookup<Digest, string> holders = places.Locations.ToLookup(copy => copy.Digest, copy => copy.Agent);
-            HashSet<string> results =
-            [
-                .. activity.Layout.Place(activity.Name, [.. places.Files.Select(file => file.Path)])
-                    .Select(one => one.Output),
-            ];
+            ILookup<string, string> results = activity.Layout
+                .Place(activity.Name, [.. places.Files.Select(file => file.Path)])
+                .ToLookup(one => one.Output, one => one.Path);
             rows.AddRange(places.Files
                 .Where(file => results.Contains(file.Path) && (selected?[activity.Index].Contains(file.Path) ?? true))
-                .Select(file => new Row(activity.Name, [.. ProducerFirst(holders[file.Digest], activity)], file)));
+                .Select(file => new Row(
+                    activity.Name,
+                    [.. ProducerFirst(holders[file.Digest], activity)],
+                    file,
+                    parts.Length == 1 ? [.. results[file.Path]] : [])));
         }
 
-        context.Output.Write(Report.OfList(Grid.Of(
-            rows,
-            new Column<Row>("reference", "reference", row => Cell.Of($"{id}/{row.Activity}/{row.File.Path}") with
-            {
-                Short = Cell.Of($"{Cell.ShortId(id)}/{row.Activity}/{row.File.Path}").Text,
-            }, Rank: Rank.Whole),
-            new("activity", "", row => Cell.Of(row.Activity)),
-            new("path", "", row => Cell.Of(row.File.Path)),
-            new("sizeBytes", "size", row => Cell.FileSize(row.File.SizeBytes), IsNumber: true),
-            new("agent", "", row => Cell.Of(row.Holders.FirstOrDefault(""))),
-            new("agents", "agent", row => Cell.Of(row.Holders)),
-            new("sha256", "", row => Cell.Of(row.File.Digest.ToString())))));
+        context.Output.Write(Report.OfList(GridOf(rows, id, context.Terminal.IsInteractive)));
         context.Terminal.Warn(LocateCommand.WarningsFor(rows.Count(row => row.Holders.Length == 0)));
         if (rows.Count == 0 && options.Scope == OutputScope.Final)
         {
@@ -97,6 +88,33 @@ internal static class ListCommand
         }
 
         return ExitCode.Done;
+    }
+
+    // A terminal has room for only one path, which for a pipeline is that in the results tree.
+    private static Grid GridOf(List<Row> rows, string id, bool isTerminal)
+    {
+        bool hasTree = rows.Any(row => row.Places.Any(place => place != $"{row.Activity}/{row.File.Path}"));
+        Column<Row> reference = new(
+            "reference",
+            "reference",
+            row => Cell.Of($"{id}/{row.Activity}/{row.File.Path}") with
+            {
+                Short = Cell.Of($"{Cell.ShortId(id)}/{row.Activity}/{row.File.Path}").Text,
+            },
+            Rank: Rank.Whole);
+        Column<Row> place = new("savedAs", hasTree ? "saved as" : "", row => Cell.Of(row.Places), Rank: Rank.Whole);
+        Column<Row>[] details =
+        [
+            new("activity", hasTree && isTerminal ? "activity" : "", row => Cell.Of(row.Activity), Rank: Rank.Low),
+            new("path", "", row => Cell.Of(row.File.Path)),
+            new("sizeBytes", "size", row => Cell.FileSize(row.File.SizeBytes), IsNumber: true),
+            new("agent", "", row => Cell.Of(row.Holders.FirstOrDefault(""))),
+            new("agents", "agent", row => Cell.Of(row.Holders)),
+            new("sha256", "", row => Cell.Of(row.File.Digest.ToString())),
+        ];
+        return hasTree && isTerminal
+            ? Grid.Of(rows, [reference with { Title = "" }, place, .. details])
+            : Grid.Of(rows, [reference, .. details, place]);
     }
 
     private static IEnumerable<string> ProducerFirst(IEnumerable<string> holders, ActivitySummary activity) =>

@@ -9,7 +9,10 @@ internal static class CampaignResume
     /// <summary>The campaign to resume: <c>swarm campaign run --resume</c>.</summary>
     internal const string Variable = "SWARM_CAMPAIGN_RESUME";
 
-    /// <summary>Selects the caller's last campaign that has the name of the new one.</summary>
+    /// <summary>
+    /// Selects the caller's last campaign that has the name of the new one. One pipeline serves many projects, so its
+    /// runs from the current folder come first.
+    /// </summary>
     internal const string Last = "last";
 
     /// <summary>The campaign that the command line asks to resume, or null.</summary>
@@ -29,7 +32,9 @@ internal static class CampaignResume
 
         // A repeated dispatch with a fixed id must produce the bytes of the first one.
         CampaignSummary? same = own.FirstOrDefault(campaign => campaign.Id == graph.Id.Text);
-        CampaignSummary? earlier = same ?? (own.Count > 0 ? own[0]
+        CampaignSummary? here = selector == Last && same is null
+            ? own.FirstOrDefault(campaign => DispatchRecord.IsOfThisFolder(campaign.Id)) : null;
+        CampaignSummary? earlier = same ?? here ?? (own.Count > 0 ? own[0]
             : selector == Last ? null
             : await client.SummaryOfAsync(selector, cancellationToken).ConfigureAwait(false));
         if (earlier is null)

@@ -4,7 +4,7 @@ using Swarm.Sdk.Authoring;
 namespace Swarm.Sdk.Wire;
 
 /// <summary>
-/// What the submitting machine remembers of a campaign for the downloads of its results. The swarm does not know the
+/// What the submitting machine remembers of a campaign for resumes and downloads. The swarm does not know the
 /// paths of this machine. The records of the user's latest campaigns are kept in the state folder.
 /// </summary>
 internal sealed record DispatchRecord
@@ -24,6 +24,9 @@ internal sealed record DispatchRecord
     /// <summary>See <see cref="FrozenCampaign.PendingPlaces"/>.</summary>
     public IReadOnlyCollection<string> PendingPlaces { get; init; } = [];
 
+    /// <summary>The current folder of the dispatch.</summary>
+    public string StartedIn { get; init; } = "";
+
     // No agent's name starts with a dot.
     private static string Folder => Path.Combine(AgentLocator.Default.StateRoot, ".dispatched");
 
@@ -40,6 +43,20 @@ internal sealed record DispatchRecord
         }
     }
 
+    /// <summary>Whether a campaign is a run of a pipeline that was started in the current folder.</summary>
+    internal static bool IsOfThisFolder(string campaign)
+    {
+        try
+        {
+            return Read(campaign) is { IsPipeline: true } record && record.StartedIn == Environment.CurrentDirectory;
+        }
+        catch (IOException)
+        {
+            // The current folder was removed.
+            return false;
+        }
+    }
+
     /// <summary>Records a campaign, and forgets the oldest ones.</summary>
     internal static void Write(FrozenCampaign frozen)
     {
@@ -51,6 +68,7 @@ internal sealed record DispatchRecord
                 IsPipeline = frozen.IsPipeline,
                 LeftOut = frozen.LeftOut,
                 PendingPlaces = frozen.PendingPlaces,
+                StartedIn = frozen.IsPipeline ? Environment.CurrentDirectory : "",
             };
             CreatePrivate(AgentLocator.Default.StateRoot);
             FileInfo[] all = CreatePrivate(Folder).GetFiles();

@@ -14,7 +14,7 @@ internal static class EarlierRuns
 
     private const int MaxRuns = 10;
 
-    /// <summary>The latest other runs, newest first.</summary>
+    /// <summary>The latest other runs, and the latest ones from the current folder, newest first.</summary>
     internal static async Task<CampaignSummary[]> OfAsync(
         SwarmClient client, CampaignSummary campaign, CancellationToken cancellationToken)
     {
@@ -22,7 +22,12 @@ internal static class EarlierRuns
         {
             IReadOnlyList<CampaignSummary> own =
                 await client.OwnCampaignsAsync(campaign.Name, cancellationToken).ConfigureAwait(false);
-            return [.. own.Where(other => other.Id != campaign.Id).Take(MaxRuns)];
+            CampaignSummary[] others = [.. own.Where(other => other.Id != campaign.Id)];
+            return
+            [
+                .. others.Take(MaxRuns)
+                    .Union(others.Where(other => DispatchRecord.IsOfThisFolder(other.Id)).Take(MaxRuns)),
+            ];
         }
         catch (SwarmException)
         {
