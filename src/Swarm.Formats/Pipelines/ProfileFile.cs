@@ -23,7 +23,8 @@ internal static class ProfileFile
         root => root.All.Where(entry => !entry.Value.IsNull)
             .Select(entry =>
                 YamlSection.Of(entry.Value, entry.Key, root.File) is { } step ? Read(entry.Key, step) : null)
-            .OfType<StepProfile>().OrderBy(entry => !entry.Pattern.AsSpan().ContainsAny('*', '?')).ToArray());
+            .OfType<StepProfile>().Select(entry => entry with { File = path })
+            .OrderBy(entry => !entry.Pattern.AsSpan().ContainsAny('*', '?')).ToArray());
 
     private static StepProfile Read(string pattern, YamlSection step)
     {

@@ -15,24 +15,20 @@ internal sealed class ProfileBinder(List<CampaignProblem> problems, List<string>
 
     internal void Apply(IReadOnlyList<StepProfile> profile, Campaign campaign)
     {
-        ILookup<string, Activity> steps = WithBodies(campaign)
-            .Where(one => !s_withoutProgram.Contains(one.Draft.Plugin))
-            .ToLookup(one => one.Draft.Step ?? one.Name, StringComparer.Ordinal);
-        foreach (StepProfile entry in profile)
+        Activity[] all = [.. WithBodies(campaign).Where(one => !s_withoutProgram.Contains(one.Draft.Plugin))];
+        ILookup<string, Activity> steps = all.ToLookup(StepOf, StringComparer.Ordinal);
+        foreach (IGrouping<string, StepProfile> file in profile.GroupBy(entry => entry.File))
         {
-            IGrouping<string, Activity>[] matching =
-                [.. steps.Where(step => FileSystemName.MatchesSimpleExpression(entry.Pattern, step.Key, false))];
-            foreach (IGrouping<string, Activity> step in matching)
+            // An entry that matches no step is for single activities, and wins over those of their steps.
+            foreach (StepProfile entry in file.OrderBy(entry => !steps.Any(step => Matches(entry, step.Key))))
             {
-                foreach (Activity activity in step)
+                Activity[] matching = [.. steps.Where(step => Matches(entry, step.Key)).SelectMany(step => step)];
+                matching = matching.Length > 0 ? matching : [.. all.Where(one => Matches(entry, one.Name))];
+                Array.ForEach(matching, activity => Apply(entry, activity, StepOf(activity)));
+                if (matching.Length == 0)
                 {
-                    Apply(entry, activity, step.Key);
+                    ReportUnused(entry, steps.Select(step => step.Key).Except(profile.Select(other => other.Pattern)));
                 }
-            }
-
-            if (matching.Length == 0)
-            {
-                ReportUnused(entry, steps.Select(step => step.Key).Except(profile.Select(other => other.Pattern)));
             }
         }
 
@@ -47,6 +43,11 @@ internal sealed class ProfileBinder(List<CampaignProblem> problems, List<string>
             ? [activity]
             : new[] { block.Body, block.Otherwise }.OfType<BodyDraft>().SelectMany(body => WithBodies(body.Scope))
                 .Prepend(activity));
+
+    private static string StepOf(Activity activity) => activity.Draft.Step ?? activity.Name;
+
+    private static bool Matches(StepProfile entry, string name) =>
+        FileSystemName.MatchesSimpleExpression(entry.Pattern, name, ignoreCase: false);
 
     private static bool IsOfBatchSystem(string option) => !EnvironmentOptions.Includes(option)
         && option is not (Campaign.ShellOption or ElementGrid.Option or "count" or "conda" or "module"
@@ -104,11 +105,13 @@ internal sealed class ProfileBinder(List<CampaignProblem> problems, List<string>
         }
     }
 
-    // A step may be absent because of a parameter. A name that is close to that of another step is a typo.
+    // A parameter may leave out a step, and a sheet a sample. A name that is close to that of another step is a typo.
     private void ReportUnused(StepProfile entry, IEnumerable<string> otherSteps)
     {
-        string what = $"the profile's entry '{Printable.Of(entry.Pattern, 60)}' matches no step that runs a program";
-        if (EditDistance.Nearest(entry.Pattern, otherSteps) is { } meant)
+        string what =
+            $"the profile's entry '{Printable.Of(entry.Pattern, 60)}' matches no step or activity that runs a program";
+        if (EditDistance.Nearest(entry.Pattern, otherSteps) is { } meant
+            && !entry.Pattern.StartsWith($"{meant}-", StringComparison.Ordinal))
         {
             problems.Add(new CampaignProblem(null, what, $"did you mean '{Printable.Of(meant, 60)}'?"));
         }

@@ -3,9 +3,12 @@ using System.Collections.ObjectModel;
 namespace Swarm.Sdk.Authoring;
 
 /// <summary>One entry of a profile. What it leaves null stays as the author wrote it.</summary>
-/// <param name="Pattern">A step's name, with <c>*</c> and <c>?</c> as wildcards.</param>
+/// <param name="Pattern">The name of a step or an activity, with <c>*</c> and <c>?</c> as wildcards.</param>
 internal sealed record StepProfile(string Pattern)
 {
+    /// <summary>The profile that it is in.</summary>
+    public string File { get; init; } = "";
+
     public double? Cores { get; init; }
 
     public string? Memory { get; init; }

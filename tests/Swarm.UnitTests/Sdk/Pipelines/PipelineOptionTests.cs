@@ -92,10 +92,28 @@ public sealed class PipelineOptionTests : IDisposable
     }
 
     [Theory]
+    [InlineData("align-b: {cores: 4}\nalign: {cores: 2}", "index: {cores: 1}", 2, 4, 0)]
+    [InlineData("'*-b': {cores: 4}\nalign: {cores: 2}", "index: {cores: 1}", 2, 4, 0)]
+    [InlineData("align-b: {cores: 4}", "align: {cores: 3}", 3, 3, 0)]
+    [InlineData("align-c: {cores: 4}", "index: {cores: 1}", 1, 1, 1)]
+    public async Task An_entry_for_an_activity_wins_within_its_profile(
+        string first, string second, int coresOfA, int coresOfB, int warnings)
+    {
+        FrozenCampaign frozen = await Chain(
+            "x.cs", "--profile", _folder.Write("1.yaml", first), "--profile", _folder.Write("2.yaml", second))
+            .FreezeAsync(default);
+
+        Assert.Equal([coresOfA, coresOfB], frozen.Graph.Activities.Take(1..3).Select(CoresOf));
+        Assert.Equal(warnings, frozen.Warnings.Count);
+
+        static int CoresOf(ActivitySpec activity) => activity.Resources.MilliCores / 1000;
+    }
+
+    [Theory]
     [InlineData("align:\n  core: 2", "p.yaml:2: 'core' is not a setting of a step; did you mean 'cores'?")]
     [InlineData("align:\n  memory: 16", "p.yaml:2: 'memory' is '16'; write a size with its unit")]
     [InlineData("align:\n  cores: 1,5", "p.yaml:2: 'cores' is '1,5'")]
-    [InlineData("allign:\n  cores: 2", "'allign' matches no step that runs a program; did you mean 'align'?")]
+    [InlineData("allign:\n  cores: 2", "'allign' matches no step or activity that runs a program; did you mean 'align'?")]
     [InlineData("align:\n  conda: no.yaml", "which does not exist; a relative path starts at the profile's folder")]
     [InlineData("align:\n  container: no.tar", "p.yaml:2: 'container' is '/")]
     [InlineData("- align", "p.yaml:1: the file is not a YAML mapping")]
