@@ -28,7 +28,7 @@ internal static class PlanReports
                 columns[0],
                 .. columns[1..].Select(column => column with { Title = "" }),
                 new("forecast", "forecast", a => Cell.Of(ForecastOf(a)), Rank: Rank.High),
-                new("reason", "reason", a => Cell.Of(a.ForecastReason), Rank: Rank.High),
+                new("reason", "reason", ReasonOf, Rank: Rank.High),
             ];
         }
 
@@ -94,6 +94,9 @@ internal static class PlanReports
         ReuseForecast.Runs => "runs",
         _ => "depends",
     };
+
+    private static Cell ReasonOf(PlannedActivity activity) =>
+        Cell.Of(activity.ForecastReason) with { IsEssential = activity.Forecast == ReuseForecast.Runs };
 
     private static IEnumerable<Candidate> Eligible(PlannedActivity activity) =>
         activity.Candidates.Where(candidate => candidate.Refusal.Length == 0);

@@ -7,6 +7,7 @@ namespace Swarm.Cli.Output;
 internal sealed class TableLayout
 {
     private const string Gap = "  ";
+    private const int MaxNamedRows = 3;
 
     // A text is cut to less than this only if nothing else can be dropped.
     private const int NameWidth = 32;
@@ -34,13 +35,15 @@ internal sealed class TableLayout
     /// <summary>The heading and then the rows, each as its padded cells.</summary>
     internal IEnumerable<(string Text, Tone Tone)[]> Lines => Enumerable.Range(0, _grid.Rows.Count + 1).Select(LineOf);
 
-    /// <summary>The essential texts that the rows do not show in full, each after the name of its row.</summary>
+    /// <summary>The essential texts that the rows do not show in full, each once and after its rows.</summary>
     internal IEnumerable<(string Text, Tone Tone)> Notes =>
         from row in _grid.Rows
         from cell in row.Index()
         where cell.Item.IsEssential
             && TextWidth.Of(cell.Item.Text) > (_columns.Find(column => column.Index == cell.Index)?.Width ?? 0)
-        select ($"{row[0].Text}: {cell.Item.Text}", cell.Item.Tone);
+        group row[0].Text by (cell.Item.Text, cell.Item.Tone) into same
+        let more = same.Count() > MaxNamedRows ? $" and {same.Count() - MaxNamedRows} more" : ""
+        select ($"{string.Join(", ", same.Take(MaxNamedRows))}{more}: {same.Key.Text}", same.Key.Tone);
 
     private Shown ColumnOf(int index, Func<Cell, string> text)
     {

@@ -64,6 +64,23 @@ public sealed class NarrowTerminalTests
     }
 
     [Fact]
+    public void A_forecast_gives_a_long_reason_in_full_and_once()
+    {
+        const string Reason = "the input '/projects/liver/references/GRCh38/genome.primary_assembly.fa' changed";
+        PlannedActivity[] planned =
+        [
+            .. Enumerable.Range(1, 5).Select(i =>
+                new PlannedActivity($"align-{i}", 0, []) { Forecast = ReuseForecast.Runs, ForecastReason = Reason }),
+        ];
+
+        Report report = PlanReports.Of("x", new CampaignPlan(planned, [], 0) { ResumedFrom = "c1" });
+
+        Assert.Equal(
+            $"align-1, align-2, align-3 and 2 more: {Reason}",
+            Assert.Single(new TableLayout(report.Parts.OfType<ReportPart.Table>().Single().Grid, 80).Notes).Text);
+    }
+
+    [Fact]
     public void An_activity_that_was_never_assigned_has_no_attempts_except_in_JSON()
     {
         Cell attempts = CampaignReports.AttemptsOf(Activity(0, "b", "b", ActivityState.Skipped) with { Agent = "" });
