@@ -204,6 +204,19 @@ public sealed class SurvivorTests
     }
 
     [Fact]
+    public void A_failure_hook_names_a_canceled_activity()
+    {
+        _log.Found("a");
+        ActivitySpec hook = s_samples[Table] with { Hook = new ActivityHook(HookEvent.Failure) };
+        CampaignRecord campaign = _log.Submit(CampaignOwner.Anonymous, null, [.. s_samples[..Table], hook]);
+
+        _log.Read("a", new LogEntry.ActivitiesCanceled(campaign.Graph.Id, [1], ""));
+        Run(campaign, 0, 2);
+
+        Assert.Equal("bad", campaign.OrderOf(Table, Attempt.First).Spec.Environment[ActivityHook.ActivityVariable]);
+    }
+
+    [Fact]
     public void A_linked_site_gets_an_ordinary_activity_without_the_missing_input()
     {
         CampaignRecord campaign = RunWithGap();

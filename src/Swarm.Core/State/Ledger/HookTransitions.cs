@@ -121,13 +121,25 @@ internal static class HookTransitions
                     [ActivityHook.EventVariable] = gate.Event.ToString().ToLowerInvariant(),
                     [ActivityHook.IdVariable] = $"{campaign.Graph.Id}-{index}-{gate.Change}",
                     [ActivityHook.CampaignVariable] = campaign.Graph.Name,
-                    [ActivityHook.ActivityVariable] = hook.Target
-                        ?? (gate.Event == HookEvent.Failure && campaign.RootCause >= 0
-                            ? campaign.Graph.Activities[campaign.RootCause].Name
-                            : ""),
+                    [ActivityHook.ActivityVariable] =
+                        hook.Target ?? (gate.Event == HookEvent.Failure ? CauseOfFailure(campaign) : ""),
                 },
             }
             : spec;
+
+    // A cancellation records no root cause, and a retry of other activities clears it.
+    private static string CauseOfFailure(CampaignRecord campaign)
+    {
+        if (campaign.RootCause >= 0)
+        {
+            return campaign.Graph.Activities[campaign.RootCause].Name;
+        }
+
+        ActivityState outcome = OutcomeOf(campaign);
+        return outcome == ActivityState.Completed ? "" : campaign.Graph.Activities
+            .Where((activity, index) => activity.Hook is null && campaign.Activities[index].State == outcome)
+            .First().Name;
+    }
 
     private static bool HasWork(CampaignRecord campaign, ActivityState state) =>
         campaign.Count(state)
