@@ -15,6 +15,8 @@ internal sealed class ElementTally(ElementJournal journal, int open, IProgress<A
 
     private readonly SortedDictionary<int, PluginOutcome> _failed = [];
     private ProgramUsage _usage = ProgramUsage.None;
+    private (DateTime Start, DateTime End)? _ran;
+    private bool _lacksTimes;
     private int _ended = journal.Count - open;
 
     /// <summary>Records an element's outcome.</summary>
@@ -22,6 +24,8 @@ internal sealed class ElementTally(ElementJournal journal, int open, IProgress<A
     {
         _ended++;
         _usage = _usage.Plus(outcome.Usage);
+        _lacksTimes |= outcome.Ran is null;
+        _ran = _lacksTimes ? null : Cover(_ran ?? outcome.Ran!.Value, outcome.Ran!.Value);
         if (outcome.IsDone)
         {
             RecordSuccess(element);
@@ -35,6 +39,9 @@ internal sealed class ElementTally(ElementJournal journal, int open, IProgress<A
         progress.Report(new ActivityProgress(
             $"{_ended} of {journal.Count} elements{failures}", (double)_ended / journal.Count));
     }
+
+    private static (DateTime, DateTime) Cover((DateTime Start, DateTime End) a, (DateTime Start, DateTime End) b) =>
+        (a.Start < b.Start ? a.Start : b.Start, a.End > b.End ? a.End : b.End);
 
     private void RecordSuccess(int element)
     {
@@ -55,7 +62,7 @@ internal sealed class ElementTally(ElementJournal journal, int open, IProgress<A
     {
         if (_failed.Count == 0)
         {
-            return PluginOutcome.Done with { Usage = _usage };
+            return PluginOutcome.Done with { Usage = _usage, Ran = _ran };
         }
 
         ErrorCode code = _failed.Values.Select(one => one.Code).OrderBy(one => one.IsInfrastructure()).First();
@@ -65,6 +72,7 @@ internal sealed class ElementTally(ElementJournal journal, int open, IProgress<A
             code, $"{_failed.Count} of {journal.Count} elements failed: {string.Join(", ", shown)}{more}")
         {
             Usage = _usage,
+            Ran = _ran,
         };
     }
 }

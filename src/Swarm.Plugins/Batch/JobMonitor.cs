@@ -76,7 +76,7 @@ internal sealed class JobMonitor(
                 (part.HasEnded, PluginOutcome? outcome) = CheckPart(part, listing, listing.PolledAt > began);
                 if (part.HasEnded)
                 {
-                    ended(part.Index, outcome);
+                    ended(part.Index, outcome is null ? null : outcome with { Ran = script.ReadTimes(part.Index) });
                 }
             }
 

@@ -102,6 +102,14 @@ internal sealed class JobScript(string folder)
         }
     }
 
+    /// <summary>When the program started and exited; null unless both are recorded.</summary>
+    internal (DateTime Start, DateTime End)? ReadTimes(int? index)
+    {
+        (DirectoryInfo began, FileInfo ended) = (new(Below($"began{index}")), new(Below($"ended{index}")));
+        return began.Exists && ended.Exists && ended.LastWriteTimeUtc >= began.LastWriteTimeUtc
+            ? (began.LastWriteTimeUtc, ended.LastWriteTimeUtc) : null;
+    }
+
     /// <summary>Whether the program has started.</summary>
     internal bool HasStarted(int? index) => Directory.Exists(Below($"began{index}"));
 

@@ -189,6 +189,19 @@ public sealed class SlurmTests(SlurmFixture slurm) : SlurmTestBase(slurm), IClas
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
+    public async Task The_run_time_of_a_job_is_that_between_its_markers()
+    {
+        // The job backdates its start, so only the markers can give this time.
+        const string Line = "find \"$SWARM_AGENTDIR/..\" -name \"began$SWARM_ELEMENT\" -exec touch -d '-2 hours' {} +";
+
+        ActivityOutcome[] outcomes = await Task.WhenAll(
+            _site.Start(Orders.Single(Job(Line))), _site.Start(Orders.Single(Job(Line, ("elements", "2")))));
+
+        Assert.All(outcomes, outcome =>
+            Assert.Equal(2, Assert.IsType<ActivityOutcome.Succeeded>(outcome).Figures.RunMicros / 3.6e9, 0.1));
+    }
+
+    [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
     public async Task A_reattached_map_retries_only_the_failed_elements()
     {
         string runs = _site.WriteOutside("count/runs", "");

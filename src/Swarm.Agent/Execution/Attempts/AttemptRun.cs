@@ -630,7 +630,8 @@ internal sealed class AttemptRun(
 
         _figures = _figures with
         {
-            RunMicros = MicrosSince(_progress.Since),
+            RunMicros = outcome.Ran is var (start, end)
+                ? Math.Max(1, (long)(end - start).TotalMicroseconds) : MicrosSince(_progress.Since),
             Usage = programs.Usage.Plus(outcome.Usage),
         };
         IsDone = outcome.IsDone;
