@@ -9,16 +9,22 @@ namespace Swarm.Analysis.Statistics;
 public readonly record struct ActivityCounts(
     int Completed, int Reused, int Failed, int Canceled, int Skipped, int Running, int Queued, int Waiting)
 {
+    private const string NotStarted = "not started";
+
+    /// <summary>How many of the running ones still fetch their inputs, or wait in a batch queue.</summary>
+    public int Staging { get; init; }
+
     public int Total => Completed + Reused + Failed + Canceled + Skipped + Running + Queued + Waiting;
 
     /// <summary>The counts in words, such as "25 completed (21 reused), 1 failed".</summary>
     public string Describe()
     {
         string reused = Reused > 0 ? $" ({Quantities.Count(Reused, "reused", "reused")})" : "";
+        string staging = Staging > 0 ? $" ({Quantities.Count(Staging, NotStarted, NotStarted)})" : "";
         (int Count, string State)[] parts =
         [
             (Completed + Reused, $"completed{reused}"), (Failed, "failed"), (Canceled, "canceled"),
-            (Skipped, "skipped"), (Running, "running"), (Queued, "queued"), (Waiting, "created"),
+            (Skipped, "skipped"), (Running, $"running{staging}"), (Queued, "queued"), (Waiting, "created"),
         ];
         return string.Join(
             ", ",
@@ -38,6 +44,7 @@ public readonly record struct ActivityCounts(
         ActivityState.Skipped => this with { Skipped = Skipped + 1 },
         ActivityState.Queued => this with { Queued = Queued + 1 },
         ActivityState.Created => this with { Waiting = Waiting + 1 },
+        ActivityState.StagingIn => this with { Running = Running + 1, Staging = Staging + 1 },
         _ => this with { Running = Running + 1 },
     };
 }

@@ -14,6 +14,12 @@ namespace Swarm.UnitTests.Dashboard;
 public sealed class DisplayTests
 {
     [Fact]
+    public void A_pending_batch_job_is_counted_as_not_started() => Assert.Equal(
+        "2 running (1 not started)",
+        default(Swarm.Analysis.Statistics.ActivityCounts)
+            .Plus(ActivityState.Running, isReused: false).Plus(ActivityState.StagingIn, isReused: false).Describe());
+
+    [Fact]
     public void Pages_count_as_the_terminal_does_and_reused_work_has_its_own_style()
     {
         CampaignTrace trace = Of(Enumerable.Range(0, 5).Select(i => ($"a-{i}", Array.Empty<int>()))).With(
