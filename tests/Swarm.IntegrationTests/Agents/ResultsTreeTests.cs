@@ -1,3 +1,6 @@
+using Swarm.Analysis.Client;
+using Swarm.Dashboard.Campaigns;
+using Swarm.Dashboard.Pages;
 using Swarm.IntegrationTests.Execution;
 using Swarm.Model;
 using Swarm.Sdk;
@@ -170,6 +173,25 @@ public sealed class ResultsTreeTests
         Assert.Equal(
             ["d in/d", "d in/d/sub", "d in/d/sub/empty", "d in/none", "f in/d/file"],
             File.ReadAllLines(Assert.Single(await run.SaveResultsAsync(folder.Below("out")))));
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task The_dashboard_lists_the_paths_that_a_download_saves()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
+        Campaign campaign = new("tree");
+        Activity good = campaign.Step("align", "a").Bash($"touch {Result("a/bam/x.bam")}");
+        campaign.Step("align", "b").Bash($"echo broken > {Log("b/align.log")}; false");
+        campaign.Step("qc").Bash($"cp {good} {Out("qc.html")}");
+        CampaignRun run = await campaign.DispatchAsync(client);
+        await run.Completion;
+        CampaignView view = new(await client.ReadTraceAsync(run.Id, default), isLinked: true);
+
+        DataModel page = await DataModel.ReadAsync(client, view, TimeProvider.System, default);
+
+        Assert.Equal(["a/bam/x.bam", "qc/qc.html"], page.Results.Select(one => one.File.Path));
+        Assert.Equal([("align-b", "b/align.log")], page.FailureLogs.Select(one => (one.Activity.Name, one.Path)));
     }
 
     private static Campaign Build(string subfolder, string[] samples)
