@@ -51,6 +51,12 @@ public sealed class CondaTests : EnvironmentTestBase
     public Task Conda_builds_from_packages_and_files() => BuildsFromEachSourceAsync("conda");
 
     [RequiresTool("micromamba", "bzip2")]
+    public Task Mamba_2_is_driven_like_micromamba() => BuildsFromEachSourceAsync("micromamba", name: "mamba");
+
+    [RequiresTool("conda", "bzip2")]
+    public Task Mamba_1_is_driven_like_the_conda_that_it_wraps() => BuildsFromEachSourceAsync("conda", name: "mamba");
+
+    [RequiresTool("micromamba", "bzip2")]
     public async Task An_interrupted_build_is_not_used()
     {
         string hang = Folder.Write("hang", "");
@@ -151,9 +157,9 @@ public sealed class CondaTests : EnvironmentTestBase
             """;
     }
 
-    private async Task BuildsFromEachSourceAsync(string tool)
+    private async Task BuildsFromEachSourceAsync(string tool, string? name = null)
     {
-        TestSite site = SiteWith(tool);
+        TestSite site = SiteWith(tool, name: name);
         Task<string> FromAsync(string file, string text)
         {
             site.Write(file, text);
@@ -172,10 +178,10 @@ public sealed class CondaTests : EnvironmentTestBase
     }
 
     // The tool counts its builds. The alias keeps any channel that it knows by name off the network.
-    private TestSite SiteWith(string tool, string afterBuild = "")
+    private TestSite SiteWith(string tool, string afterBuild = "", string? name = null)
     {
         Array.ForEach(["1.0", "2.0"], AddPackage);
-        string program = Folder.Write($"bin/{tool}", $"""
+        string program = Folder.Write($"bin/{name ?? tool}", $"""
             #!/bin/sh
             echo >> {Folder.Below("builds")}
             export HOME={Folder.Path} CONDA_CHANNEL_ALIAS={Channel}/none MAMBA_CHANNEL_ALIAS={Channel}/none

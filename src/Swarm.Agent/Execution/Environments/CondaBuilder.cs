@@ -76,11 +76,13 @@ internal sealed class CondaBuilder(ProcessRunner runner, AgentFolders folders) :
             ProcessSpec build = new()
             {
                 FileName = tool,
-                Arguments = request.ArgumentsFor(tool, folder),
+                Arguments = ["--version"],
                 WorkingDirectory = source,
                 Environment = VariablesFor(request),
                 TimeLimit = s_buildLimit,
             };
+            bool isConda = await HasCondasCommandsAsync(build, cancellationToken);
+            build = build with { Arguments = request.ArgumentsFor(isConda, folder) };
             EnvironmentTools.Require(
                 await runner.RunAsync(build, cancellationToken),
                 $"{Path.GetFileName(tool)} cannot build its environment; check the packages and their channels");
@@ -96,6 +98,13 @@ internal sealed class CondaBuilder(ProcessRunner runner, AgentFolders folders) :
             throw;
         }
     }
+
+    // Mamba 1 wraps conda, and prints its version too. Mamba 2 has the commands of micromamba.
+    private async Task<bool> HasCondasCommandsAsync(ProcessSpec version, CancellationToken cancellationToken) =>
+        Path.GetFileName(version.FileName) is var name && name == "mamba"
+            ? (await runner.RunAsync(version, cancellationToken)).OutputTail
+                .Contains("conda ", StringComparison.Ordinal)
+            : !name.Contains("mamba", StringComparison.Ordinal);
 
     private static void Remove(string folder)
     {

@@ -41,14 +41,14 @@ internal sealed partial record CondaRequest(
 
     /// <summary>The arguments that build it, in a folder that has the file.</summary>
     /// <exception cref="SwarmException">The tool cannot read the file.</exception>
-    internal string[] ArgumentsFor(string tool, string prefix)
+    internal string[] ArgumentsFor(bool isConda, string prefix)
     {
-        bool isConda = !Path.GetFileName(tool).Contains("mamba", StringComparison.Ordinal);
         if (isConda && FileName == LockFile)
         {
             throw new SwarmException(
                 ErrorCode.PluginRefused,
-                "conda cannot read a file of conda-lock; install micromamba, or use 'conda list --explicit'");
+                "conda and mamba 1 cannot read a file of conda-lock; install micromamba, or use "
+                + "'conda list --explicit'");
         }
 
         // 'conda env create' has no flags for channels, and takes them from CONDA_CHANNELS. With --quiet,
