@@ -1,7 +1,12 @@
 using Google.Protobuf;
 using Grpc.Core;
+using Microsoft.Extensions.Logging.Abstractions;
 using Swarm.Agent.Configuration;
+using Swarm.Agent.Control.Data;
 using Swarm.Agent.EventLog;
+using Swarm.Agent.Hosting;
+using Swarm.Core.Authorisation;
+using Swarm.IntegrationTests.Security;
 using Swarm.Model;
 using Swarm.Protocol;
 using Xunit;
@@ -50,6 +55,28 @@ public sealed class BundledGarbageTests
         Assert.InRange(await SizeOfAsync(log) - empty, 0, 0.2 * s_reads.Length);
         Assert.Empty(await log.Leases.ListAsync(CancellationToken.None));
         Assert.False(await OfferAsync(beta, "fourth"));
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task An_upload_whose_campaign_never_came_is_freed_after_a_day()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync(s_purgeable, "alpha");
+        LiveAgent alpha = swarm["alpha"];
+        await PutAsync(alpha, new V1.PutChunk { Content = ByteString.CopyFrom(s_reads), Campaign = "never" });
+        ShiftedTime time = new();
+        await using JetStreamEventLog log = new(
+            alpha.Options.Pool, alpha.Get<EventLogService>().Location, NullLoggerFactory.Instance, time);
+        await log.StartAsync(founding: false, default);
+        GarbageCollector collector = alpha.Create<GarbageCollector>(alpha.Create<BrokerGarbage>(log), time);
+
+        foreach ((int hours, bool isKept) in new[] { (23, true), (25, false) })
+        {
+            time.By = TimeSpan.FromHours(hours);
+            await collector.CollectAsync(new CampaignOwner("ann", [CampaignOwner.Operators]), isDryRun: false, default);
+            Assert.Equal((isKept, isKept), (await HasAsync(log), alpha.Store.SizeOf(s_digest) is not null));
+        }
+
+        Assert.Empty(await log.Leases.ListAsync(default));
     }
 
     [RequiresTool("nats-server")]

@@ -1,6 +1,8 @@
+using Microsoft.AspNetCore.Http;
 using Swarm.Agent.Configuration;
 using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Execution;
+using Swarm.IntegrationTests.Grpc;
 using Swarm.IntegrationTests.Movers;
 using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
@@ -88,6 +90,32 @@ public sealed class RegistryTests : EnvironmentTestBase
         Assert.Equal("one", await RunAsync(beta, Of("ada", In(Image, "shell"))));
     }
 
+    [RequiresTool("docker-registry", "skopeo", "podman", "runc")]
+    public async Task A_registry_with_TLS_is_verified_and_read_with_an_anonymous_token()
+    {
+        using TestPki pki = new(Folder.Path);
+        int anonymous = 0;
+        await using WebHost tokens = await WebHost.StartAsync(
+            http =>
+            {
+                Interlocked.Add(ref anonymous, http.Request.Headers.Authorization.Count == 0 ? 1 : 0);
+                return http.Response.WriteAsync("""{"token": "any"}""");
+            },
+            pki.Server);
+        await using ToolDaemon registry = await StartAsync(
+            $"auth: {{silly: {{realm: 'https://127.0.0.1:{tokens.Port}/token', service: lab}}}}",
+            $", tls: {{certificate: {Folder.Below("server.pem")}, key: {Folder.Below("server.key")}}}");
+        await PushAsync("one", "oci");
+        TestSite strict = Net.Add("beta", PrivatePodman.OptionsIn(Folder));
+
+        string refusal = (await strict.Fail(Orders.Single(In(Image, "shell")))).Message;
+
+        Assert.Contains("certificate signed by unknown authority", refusal, StringComparison.Ordinal);
+        Assert.Equal(0, anonymous);
+        Assert.Equal("one", await RunAsync(SiteWith("alpha", PrivatePodman.OptionsIn(Folder)), In(Image, "shell")));
+        Assert.NotEqual(0, anonymous);
+    }
+
     private static ActivitySpec In(string image, string plugin) =>
         Line(plugin, "cat /word > x", ("environment.image", image));
 
@@ -95,7 +123,7 @@ public sealed class RegistryTests : EnvironmentTestBase
         name,
         options with { OnlyListedRegistries = true, Registries = [new() { Prefix = Host, Insecure = true }, .. more] });
 
-    private Task<ToolDaemon> StartAsync(string more) => ToolDaemon.StartAsync(
+    private Task<ToolDaemon> StartAsync(string more, string tls = "") => ToolDaemon.StartAsync(
         "docker-registry",
         _port,
         "serve",
@@ -103,7 +131,7 @@ public sealed class RegistryTests : EnvironmentTestBase
             version: 0.1
             log: {level: error, accesslog: {disabled: true}}
             storage: {filesystem: {rootdirectory: {{{Folder.Below("store")}}} }}
-            http: {addr: '{{{Host}}}'}
+            http: {addr: '{{{Host}}}'{{{tls}}} }
             {{{more}}}
             """));
 
