@@ -92,8 +92,8 @@ internal sealed partial class ProfileReader(Diagnostics diagnostics)
         "dagman.category" => to with { Category = setting.Text?.ToLowerInvariant() },
         "selector.execution.site" or "hints.execution.site" => to with { Site = setting.Text },
         "selector.pfn" or "hints.pfn" => to with { Pfn = setting.Text },
-        "pegasus.exitcode.failuremsg" => to with { FailureMessage = setting.Text },
-        "pegasus.exitcode.successmsg" => to with { SuccessMessage = setting.Text },
+        "pegasus.exitcode.failuremsg" => to with { FailureMessages = setting.Text is { } text ? [text] : [] },
+        "pegasus.exitcode.successmsg" => to with { SuccessMessages = setting.Text is { } text ? [text] : [] },
         "pegasus.data.configuration" => WithDataConfiguration(to, setting),
         _ => Ignore(to, setting),
     };

@@ -36,9 +36,11 @@ internal sealed record Profiles
     /// <summary>An installed program that replaces the one in the catalog.</summary>
     public string? Pfn { get; init; }
 
-    public string? FailureMessage { get; init; }
+    /// <summary>Texts that fail the job. Unlike other profiles, those of all places count.</summary>
+    public IReadOnlyList<string> FailureMessages { get; init; } = [];
 
-    public string? SuccessMessage { get; init; }
+    /// <summary>Texts that the job must all print, from all places.</summary>
+    public IReadOnlyList<string> SuccessMessages { get; init; } = [];
 
     /// <summary>Whether the data configuration is <c>sharedfs</c>, where Pegasus starts jobs without a shell.</summary>
     public bool? SharesFileSystem { get; init; }
@@ -60,8 +62,8 @@ internal sealed record Profiles
             Category = Category ?? lower.Category,
             Site = Site ?? lower.Site,
             Pfn = Pfn ?? lower.Pfn,
-            FailureMessage = FailureMessage ?? lower.FailureMessage,
-            SuccessMessage = SuccessMessage ?? lower.SuccessMessage,
+            FailureMessages = [.. FailureMessages.Union(lower.FailureMessages)],
+            SuccessMessages = [.. SuccessMessages.Union(lower.SuccessMessages)],
             SharesFileSystem = SharesFileSystem ?? lower.SharesFileSystem,
         };
 }

@@ -103,7 +103,7 @@ internal sealed class GeneratedWorkflowPlanner(ImportContext context, WorkflowSc
             After = links.After,
             IsIntermediate = true,
         };
-        Profiles profiles = links.Job.Annotations.Profiles with { FailureMessage = null };
+        Profiles profiles = links.Job.Annotations.Profiles with { FailureMessages = [] };
         context.Activities.Specs.Add(ProfileMapping.Apply(converter, profiles, scope.RootName));
         return converter.Name;
     }

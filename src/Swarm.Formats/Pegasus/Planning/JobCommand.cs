@@ -15,8 +15,8 @@ internal sealed class JobCommand(string program, JobArguments arguments)
     private readonly List<string> _before = [];
     private readonly List<string> _after = [];
 
-    /// <summary>Text that the program must print; null for none.</summary>
-    internal string? SuccessMessage { get; init; }
+    /// <summary>The texts that the program must print.</summary>
+    internal IReadOnlyList<string> SuccessMessages { get; init; } = [];
 
     /// <summary>Gives the program a writable copy of a file.</summary>
     /// <param name="use">The file.</param>
@@ -52,7 +52,7 @@ internal sealed class JobCommand(string program, JobArguments arguments)
     /// <summary>The activity with this command. It must have its inputs and options.</summary>
     internal ActivitySpec ApplyTo(ActivitySpec activity)
     {
-        if (_before.Count + _after.Count == 0 && SuccessMessage is null
+        if (_before.Count + _after.Count == 0 && SuccessMessages.Count == 0
             && arguments.Words is { } words && !WouldBeExpanded(activity, words))
         {
             return activity with { Arguments = [program, .. words] };
@@ -83,21 +83,22 @@ internal sealed class JobCommand(string program, JobArguments arguments)
     private IEnumerable<string> RunLines()
     {
         string line = $"{ShellWords.Quote(program)} {arguments.Line}";
-        if (arguments.Words is not null && SuccessMessage is null && _after.Count == 0)
+        if (arguments.Words is not null && SuccessMessages.Count == 0 && _after.Count == 0)
         {
             return ["exec " + line];
         }
 
         // The shell outlives SIGTERM, so that the program has its grace period.
         string[] run = ["trap : TERM", "{ " + line];
-        return SuccessMessage is null ? [.. run, "} || exit"] :
+        return SuccessMessages.Count == 0 ? [.. run, "} || exit"] :
         [
             $"mkdir -p {BundledFiles.PrivateFolder}",
             .. run,
             $"}} >{CapturedOutput} 2>{CapturedError}",
             $"status=$?; cat {CapturedOutput}; cat {CapturedError} >&2; [ $status = 0 ] || exit $status",
-            $"grep -qF -e {ShellWords.Quote(SuccessMessage)} {CapturedOutput} {CapturedError} "
-                + "|| { echo 'the job did not print its success message' >&2; exit 1; }",
+            .. SuccessMessages.Select(message =>
+                $"grep -qF -e {ShellWords.Quote(message)} {CapturedOutput} {CapturedError} "
+                + "|| { echo 'the job did not print its success message' >&2; exit 1; }"),
         ];
     }
 }

@@ -53,7 +53,7 @@ internal sealed class JobPlanner(ImportContext context, WorkflowScope scope)
         Job job = links.Job;
         JobCommand command = new(program.Path, JobArguments.Of(job, program.Path, annotations.Profiles, context))
         {
-            SuccessMessage = annotations.Profiles.SuccessMessage,
+            SuccessMessages = annotations.Profiles.SuccessMessages,
         };
         ActivityInput[] inputs =
         [

@@ -31,7 +31,7 @@ internal static class ProfileMapping
             Checkpoint = activity.Checkpoint is { } saved
                 ? saved with { Grace = grace > CheckpointPolicy.MaxGrace ? CheckpointPolicy.MaxGrace : grace } : null,
             Limits = profiles.MaxJobs.Count == 0 ? [] : LimitsOf(profiles, workflow),
-            FailurePatterns = profiles.FailureMessage is { } message ? [Regex.Escape(message)] : [],
+            FailurePatterns = [.. profiles.FailureMessages.Select(Regex.Escape)],
         };
     }
 

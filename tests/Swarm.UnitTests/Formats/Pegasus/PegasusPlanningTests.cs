@@ -46,6 +46,26 @@ public sealed class PegasusPlanningTests : IDisposable
     }
 
     [Fact]
+    public void The_failure_and_success_messages_of_all_places_count()
+    {
+        ActivitySpec job = _folder.Import("""
+            transformationCatalog:
+              transformations:
+              - name: solver
+                sites: [{name: local, pfn: /bin/true, type: installed}]
+                profiles: {pegasus: {exitcode.failuremsg: Segfault, exitcode.successmsg: closed}}
+            jobs:
+            - id: a
+              name: solver
+              profiles: {pegasus: {exitcode.failuremsg: DIVERGED, exitcode.successmsg: converged}}
+            """).Activities[0];
+
+        Assert.Equal(["Segfault", "DIVERGED"], job.FailurePatterns);
+        Assert.Contains("grep -qF -e closed ", job.Arguments[0]);
+        Assert.Contains("grep -qF -e converged ", job.Arguments[0]);
+    }
+
+    [Fact]
     public void A_transformation_overrides_its_site_and_that_the_job_and_the_properties()
     {
         _folder.Write("pegasus.properties", "env.A=p\nenv.B=p\nenv.C=p\nenv.D=p");
