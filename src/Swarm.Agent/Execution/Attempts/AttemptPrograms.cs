@@ -163,7 +163,8 @@ internal sealed class AttemptPrograms(
             ? container.ScriptOf(environment)
             : IsSandboxed ? Sandbox.ScriptOf(environment, hidden, workspace, Options)
             : ("exec \"$@\"", environment);
-        script = (Secrets.IsEmpty ? "" : AttemptSecrets.ScriptOf(workspace))
+        script = (_container is null ? "" : MpiRanks.ScriptOf(workspace.Order.Spec, Options))
+            + (Secrets.IsEmpty ? "" : AttemptSecrets.ScriptOf(workspace))
             + (_container is null ? "" : EnclosedWriters.ForJob(workspace)) + script;
         Enclosure enclosure = new(JobEnclosure.Write(workspace, script), _container is { IsOutsideProcessTree: true })
         {

@@ -94,7 +94,7 @@ internal sealed class Apptainer(
             [
                 .. Command.Skip(1), .. s_exec, scratch, "--bind", $"{Workspace.Root}:{Workspace.Root}:ro",
                 .. GpuDevices.ForApptainer(Workspace.Order.Spec.Resources, Options),
-                .. ExecArguments(process.WorkingDirectory), process.FileName, .. process.Arguments,
+                "--containall", .. ExecArguments(process.WorkingDirectory), process.FileName, .. process.Arguments,
             ],
             Environment = PrefixVariables(process.Environment),
         };
@@ -114,7 +114,10 @@ internal sealed class Apptainer(
               case $name in {{string.Join('|', JobVariables)}}) eval "export {{VariablePrefix}}$name=\"\$$name\"" ;; esac
             done
             {{GpuDevices.ScriptForApptainer(Workspace.Order.Spec.Resources, Options)}}
-            exec {{JobEnclosure.Quote([.. Command, .. s_exec])}} "$scratch" $swarm_gpus \
+            swarm_contain=--containall
+            [ "${{MpiRanks.SharesNode}}" ] && swarm_contain='--contain --cleanenv'
+            exec {{JobEnclosure.Quote([.. Command, .. s_exec])}} "$scratch" $swarm_gpus $swarm_contain \
+              {{MpiRanks.OptionsOf("--bind /dev", "--bind")}} \
               {{JobEnclosure.Quote(ExecArguments(Workspace.WorkingDir))}} "$@"
             """;
         return (script, PrefixVariables(environment));
@@ -133,7 +136,7 @@ internal sealed class Apptainer(
 
     private IEnumerable<string> ExecArguments(string workingDirectory) =>
     [
-        "--containall", "--no-eval", .. Workspace.WorkFolders.SelectMany(folder => new[] { "--bind", folder }),
+        "--no-eval", .. Workspace.WorkFolders.SelectMany(folder => new[] { "--bind", folder }),
         .. Mounts.SelectMany(mount => new[] { "--bind", mount }),
         "--pwd", workingDirectory, .. Options.ContainerRun, Folder,
     ];

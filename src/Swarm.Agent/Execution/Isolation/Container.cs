@@ -39,6 +39,7 @@ internal abstract class Container(
     protected IReadOnlyList<string> JobVariables =>
     [
         "SWARM_ELEMENT", RunEnvironment.JobVariable, "SLURM_*", "LSB_*", "PBS_*", "FLUX_*", "_CONDOR_*",
+        .. MpiRanks.VariablesOf(workspace.Order.Spec),
         .. EnvironmentOptions.SecretsOf(workspace.Order.Spec).Select(secret => secret.Variable),
         .. GpuPool.Variables.Concat(s_jobGpuVariables)
             .Where(name => !workspace.Order.Spec.Environment.ContainsKey(name)),

@@ -57,13 +57,14 @@ internal static partial class EnclosedWriters
 
     /// <summary>
     /// The lines that begin the enclosure script of a job in a container. Only the node can find out whether the image
-    /// has the shell, which it does by calling the script once more.
+    /// has the shell, which it does by calling the script once more. A container that shares the node's processes
+    /// kills none when it ends, and would find those of others.
     /// </summary>
     internal static string ForJob(Workspace workspace)
     {
         string found = JobEnclosure.Quote(Path.Combine(workspace.Root, "enclosure-shell"));
         return PrefixOf(workspace, forwardsSignals: true) is not [_, ..] prefix ? "" : $$"""
-            if [ -z "$swarm_probing" ] && { [ -e {{found}} ] ||
+            if [ -z "$swarm_probing${{MpiRanks.SharesNode}}" ] && { [ -e {{found}} ] ||
               swarm_probing=yes /bin/sh "$0" {{JobEnclosure.Quote(Probe)}} </dev/null >/dev/null 2>&1; }; then
               : >{{found}}
               set -- {{JobEnclosure.Quote(prefix)}} "$@"

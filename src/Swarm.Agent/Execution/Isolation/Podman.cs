@@ -113,6 +113,8 @@ internal sealed class Podman(
         string variables = Write(environment, VariablesOf(0), JobVariables);
         string podman = JobEnclosure.Quote(Command);
         string run = JobEnclosure.Quote(RunArguments(variables, Workspace.WorkingDir, Workspace.WorkFolders));
+        string mpi = $"${{{MpiRanks.HasDescriptor}:+--preserve-fds 1}} "
+            + MpiRanks.OptionsOf("--ipc host --pid host", "--volume");
         string killed = Workspace.Order.Spec.Resources.MemoryBytes == 0 ? "" : $"""
             [ $code = {Killed} ] && fail {ErrorCode.OutOfMemory} 'held more memory than it asked for and was killed'
             """;
@@ -133,8 +135,9 @@ internal sealed class Podman(
             trap 'end >/dev/null 2>&1' TERM INT
             {{GpuDevices.ScriptForPodman(Workspace.Order.Spec.Resources, Options)}}
             # A background command would read /dev/null.
-            exec 3<&0
-            {{podman}} run --rm --name "$name" --conmon-pidfile "$swarm_keeper" $swarm_gpus {{run}} "$@" <&3 3<&- &
+            exec 8<&0
+            {{podman}} run --rm --name "$name" --conmon-pidfile "$swarm_keeper" $swarm_gpus \
+              {{mpi}} {{run}} "$@" <&8 8<&- &
             swarm_podman=$!
             watch_keeper "$swarm_keeper" $swarm_podman {{JobEnclosure.Quote(ConmonUsageSampler.FileOf(Workspace))}} &
             wait $swarm_podman

@@ -1,0 +1,53 @@
+using Swarm.Agent.Configuration;
+
+namespace Swarm.Agent.Execution.Isolation;
+
+/// <summary>
+/// Connects an MPI rank in a container to its launcher and to the other ranks. A rank that does not find its launcher
+/// runs as rank 0 of 1, and reports no error.
+/// </summary>
+internal static class MpiRanks
+{
+    /// <summary>The shell variable that is set if the container is to share the node's processes and IPC.</summary>
+    internal const string SharesNode = "swarm_mpi";
+
+    /// <summary>The shell variable that is set if descriptor 3 is the connection to the launcher.</summary>
+    internal const string HasDescriptor = "swarm_pmi";
+
+    // Podman passes on only the lowest descriptors, and only Bash can name one above 9.
+    private const string MoveDescriptor = $$"""
+        if [ "${PMI_FD:-3}" != 3 ] && command -v bash >/dev/null; then
+          exec bash -c 'exec 3<&"$PMI_FD" && PMI_FD=3 exec /bin/sh "$@"' bash "$0" "$@"
+        fi
+        [ "$PMI_FD" = 3 ] && {{HasDescriptor}}=yes
+
+        """;
+
+    // UCX opens the shared memory of other ranks through /proc, which their user namespaces deny.
+    private const string ShareNode = $$"""
+        {{SharesNode}}=$PMI_RANK$PMIX_RANK
+        [ "${{SharesNode}}" ] && export UCX_POSIX_USE_PROC_LINK="${UCX_POSIX_USE_PROC_LINK-n}"
+
+        """;
+
+    /// <summary>The variables by which launchers place a rank, and configure its library and interconnect.</summary>
+    internal static IEnumerable<string> VariablesOf(ActivitySpec spec) => !HasLauncher(spec) ? [] :
+    [
+        "PMI_*", "PMIX_*", "OMPI_*", "PRTE_*", "I_MPI_*", "HYDI_*", "MPI_LOCAL*", "MPIR_CVAR_*", "MPICH_*", "PALS_*",
+        "SLINGSHOT_*", "UCX_*",
+    ];
+
+    /// <summary>The lines that begin the enclosure script of a job in a container.</summary>
+    /// <remarks>An agent that requires isolation shares nothing, so its ranks must talk over TCP.</remarks>
+    internal static string ScriptOf(ActivitySpec spec, ExecutionOptions options) => !HasLauncher(spec) ? ""
+        : options.Sandbox == SandboxUse.Always ? MoveDescriptor
+        : MoveDescriptor + ShareNode;
+
+    /// <summary>Shell words for a runtime's options, which are empty unless the container shares the node.</summary>
+    /// <param name="options">Its options for that.</param>
+    /// <param name="mount">Its option for a mount, which shows the folder of a PMIx server.</param>
+    internal static string OptionsOf(string options, string mount) =>
+        $"${{{SharesNode}:+{options} ${{PMIX_SERVER_TMPDIR:+{mount} \"$PMIX_SERVER_TMPDIR:$PMIX_SERVER_TMPDIR\"}}}}";
+
+    private static bool HasLauncher(ActivitySpec spec) => spec.Options.ContainsKey("launcher");
+}
