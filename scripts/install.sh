@@ -68,11 +68,13 @@ done
 # it their tests are skipped.
 forge=artifacts/tools/conda-forge
 FORGE="apptainer conda grpcurl mkdocs mypy parsl pegasus-wms.api prov rocrate ruff seaweedfs"
+FORGE="$FORGE sysroot_linux-$(uname -m | sed s/x86_//)=2.28"
 if [ "$list" = no ] && [ "$tests" = yes ] && [ "$(cat $forge/complete 2>/dev/null)" != "$FORGE" ] && command -v micromamba >/dev/null; then
   echo "Installing $FORGE from conda-forge (log: artifacts/conda-forge.log)" >&2
   mkdir -p artifacts
   rm -rf $forge
   micromamba create -y -p "$PWD/$forge" -c conda-forge --override-channels $FORGE >artifacts/conda-forge.log 2>&1 \
+    && ln -s "$(uname -m)-conda-linux-gnu/sysroot/lib64" $forge/old-glibc \
     && echo "$FORGE" >$forge/complete \
     || { tail -n 5 artifacts/conda-forge.log >&2; echo "install.sh: they are not there, and their tests find none" >&2; }
 fi

@@ -15,6 +15,9 @@ public sealed class RequiresToolAttribute : FactAttribute
     /// <summary>The Python of the conda-forge environment, which has the API of Pegasus.</summary>
     public const string ForgePython = "conda-forge/bin/python3";
 
+    /// <summary>The C library of RHEL 8, from conda-forge. Its loader and other parts are beside it.</summary>
+    public const string OldGlibc = "conda-forge/old-glibc/libc-2.28.so";
+
     /// <summary>The setup file of the Lmod that <c>scripts/install.sh</c> unpacks.</summary>
     public const string Lmod = "lmod/init/bash";
 
@@ -50,7 +53,7 @@ public sealed class RequiresToolAttribute : FactAttribute
     // Debian does not package these. scripts/install.sh installs them below the build output if micromamba is
     // available; otherwise they are optional.
     private static readonly string[] s_condaForgeTools =
-        [ForgePython, "apptainer", "conda", "grpcurl", "micromamba", "parsl-perf", "prov-convert", "weed"];
+        [ForgePython, OldGlibc, "apptainer", "conda", "grpcurl", "micromamba", "parsl-perf", "prov-convert", "weed"];
     private static readonly string s_tools = Path.GetFullPath("../../../tools", AppContext.BaseDirectory);
 
     // scripts/install-htcondor.sh unpacks these, which only root can do.

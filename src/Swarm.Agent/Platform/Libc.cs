@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Swarm.Agent.Platform;
 
-/// <summary>C library calls that .NET does not offer. Requires 64-bit Linux with glibc 2.34 or newer.</summary>
+/// <summary>C library calls that .NET does not offer. Requires 64-bit Linux with glibc 2.28 or newer.</summary>
 internal static class Libc
 {
     internal const int ReadOnly = 0;
@@ -31,6 +31,7 @@ internal static class Libc
     internal const int SignalTerminate = 15;
 
     private const long PidFdOpenNumber = 434;
+    private const int GetDescriptorFlags = 1;
     private const int SetFlags = 4;
 
     /// <summary>Creates a close-on-exec pipe with a non-blocking read end.</summary>
@@ -46,12 +47,15 @@ internal static class Libc
         return (ends[0], ends[1]);
     }
 
-    /// <summary>Opens a pidfd, which becomes readable when the process exits.</summary>
-    internal static int OpenProcess(int pid)
-    {
-        int descriptor = (int)Syscall(PidFdOpenNumber, pid, 0);
-        return descriptor >= 0 ? descriptor : throw Failure("pidfd_open");
-    }
+    /// <summary>Opens a pidfd, which becomes readable when the process exits; -1 on failure.</summary>
+    internal static int OpenProcess(int pid) => (int)Syscall(PidFdOpenNumber, pid, 0);
+
+    /// <summary>Whether a descriptor is open, and stays so in a new program.</summary>
+    internal static bool IsInherited(int descriptor) => Fcntl(descriptor, GetDescriptorFlags, 0) == 0;
+
+    /// <summary>Whether this version of the library has a function.</summary>
+    internal static bool Has(string function) =>
+        NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), function, out _);
 
     /// <summary>Signals a process group; false if it has no members.</summary>
     internal static bool SignalGroup(int group, int signal) =>
@@ -116,6 +120,15 @@ internal static class Libc
     [DllImport("libc", EntryPoint = "wait4", SetLastError = true)]
     internal static extern int WaitPid(int pid, out int status, int options, long[] usage);
 
+    [DllImport("libc", EntryPoint = "waitid", SetLastError = true)]
+    internal static extern int WaitId(int kind, int id, byte[] information, int options);
+
+    [DllImport("libc", EntryPoint = "unshare")]
+    internal static extern int Unshare(int flags);
+
+    [DllImport("libc", EntryPoint = "chdir", SetLastError = true)]
+    internal static extern int ChangeFolder([MarshalAs(UnmanagedType.LPUTF8Str)] string path);
+
     [DllImport("libc", EntryPoint = "getrusage", SetLastError = true)]
     internal static extern int GetUsage(int who, long[] usage);
 
@@ -168,6 +181,9 @@ internal static class Libc
 
     [DllImport("libc", EntryPoint = "posix_spawn_file_actions_adddup2")]
     internal static extern int ActionsDuplicate(nint actions, int descriptor, int target);
+
+    [DllImport("libc", EntryPoint = "posix_spawn_file_actions_addclose")]
+    internal static extern int ActionsClose(nint actions, int descriptor);
 
     [DllImport("libc", EntryPoint = "posix_spawn_file_actions_addchdir_np")]
     internal static extern int ActionsChangeFolder(nint actions, [MarshalAs(UnmanagedType.LPUTF8Str)] string path);

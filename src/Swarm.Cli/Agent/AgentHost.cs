@@ -104,6 +104,11 @@ internal static class AgentHost
 
     private static AgentOptions Resolve(AgentOptions options)
     {
+        if (SystemVersions.OfThisHost().Problem is { } tooOld)
+        {
+            throw new HostConfigurationException(tooOld);
+        }
+
         // The host validates them too, but the port and the folders are chosen before it exists.
         if (new AgentOptionsValidator().Validate(null, options).Failures is { } problems)
         {

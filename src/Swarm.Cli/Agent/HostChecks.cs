@@ -33,6 +33,7 @@ internal sealed class HostChecks(ResolvedAgentConfig config, CommandContext cont
         await BrokerAsync(cancellationToken),
         await DotnetAsync(cancellationToken),
         Clock(),
+        Versions(SystemVersions.OfThisHost()),
         await new BrokerClockCheck(config, context).RunAsync(cancellationToken),
         .. File.Exists(config.Socket) ? await LogCopiesCheck.RunAsync(config, context, cancellationToken) : [],
         Memory(HostLimits.MemoryGroups, HostLimits.HasVersion2Alone),
@@ -70,6 +71,9 @@ internal sealed class HostChecks(ResolvedAgentConfig config, CommandContext cont
 
         return findings;
     }
+
+    private static DoctorFinding Versions(SystemVersions versions) => versions.Problem is { } problem
+        ? DoctorFinding.Error("system", problem) : DoctorFinding.Ok("system", versions.ToString());
 
     private DoctorFinding Folder()
     {

@@ -12,8 +12,8 @@ internal sealed class CgroupV2Driver : ICgroupDriver
     private const string Home = "agent";
     private const string SubtreeControl = "cgroup.subtree_control";
 
-    // The first kernel with CLONE_INTO_CGROUP.
-    private static readonly Version s_oldest = new(5, 7);
+    // The first kernel with CLONE_INTO_CGROUP and close_range.
+    private static readonly Version s_oldest = new(5, 9);
 
     /// <inheritdoc/>
     public string? Find()

@@ -55,7 +55,7 @@ internal sealed class ChildProcess
     {
         try
         {
-            return new ChildProcess(pid, Libc.OpenProcess(pid), output, error, watcher);
+            return new ChildProcess(pid, ExitDescriptor.Open(pid), output, error, watcher);
         }
         catch (IOException)
         {

@@ -15,6 +15,8 @@ internal static class TaskRules
             "lists a folder; awaited, except that a stopping agent does not wait for a file system that hangs",
         ["src/Swarm.Agent/Execution/Spawning/ChildWatcher.cs"] =
             "waits in epoll for programs; Dispose ends and joins it",
+        ["src/Swarm.Agent/Execution/Spawning/ExitDescriptor.cs"] =
+            "waits for one program where there is no pidfd; the program's owner waits for its last action",
         ["src/Swarm.Dashboard/Server/BackgroundCache.cs"] =
             "reads for later pages; the server's DisposeAsync cancels and joins it",
         ["src/Swarm.Testbed/Network/NetSwitch.cs"] = "forwards frames; Dispose ends and joins it",
