@@ -18,7 +18,7 @@ public sealed class ForgetfulSlurmTests : IAsyncLifetime, IDisposable
 {
     private const string Forgotten = "true";
     private const string TimesOut = "echo 'slurm_load_jobs error: Socket timed out on send/recv operation' >&2; exit 1";
-    private const string Running = "echo '7|RUNNING|None|0|v1|n;'";
+    private const string Running = "echo '7|RUNNING|None|0|v1|p|n;'";
 
     // Slurm keeps a copy of the script; the job runs while it is listed.
     private const string RunsNow = "sh copy; " + Running;
@@ -125,7 +125,7 @@ public sealed class ForgetfulSlurmTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task A_job_that_does_not_end_in_time_is_canceled_until_it_has_ended()
     {
-        TestSite site = SiteWith(TimesOut, Running, "touch last; echo '7|CANCELLED|None|0|v1|n;'");
+        TestSite site = SiteWith(TimesOut, Running, "touch last; echo '7|CANCELLED|None|0|v1|p|n;'");
         IPilotHost slurm = (IPilotHost)site.Plugin("slurm");
 
         Assert.False(await slurm.EndPilotsAsync(["7"], TimeSpan.Zero));
@@ -137,7 +137,7 @@ public sealed class ForgetfulSlurmTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task A_job_whose_submission_reply_was_lost_is_found_by_name_and_not_resubmitted()
     {
-        TestSite site = SiteWith("sh copy; echo \"7|RUNNING|None|0|v1|$(cat name);\"", Forgotten);
+        TestSite site = SiteWith("sh copy; echo \"7|RUNNING|None|0|v1|p|$(cat name);\"", Forgotten);
         Write("sbatch", """
             echo x >> submissions
             for script; do case $script in --job-name=*) echo "${script#*=}" > name ;; esac; done

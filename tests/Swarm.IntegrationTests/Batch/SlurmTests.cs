@@ -202,6 +202,35 @@ public sealed class SlurmTests(SlurmFixture slurm) : SlurmTestBase(slurm), IClas
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
+    [Trait("Tier", "Full")]
+    public async Task A_job_waits_if_only_one_of_its_partitions_is_too_short()
+    {
+        await Cluster.RunAsync("scontrol", "create", "partitionname=short", "nodes=ALL", "maxtime=10");
+        string busy = await Cluster.RunAsync("sbatch", "--parsable", "--exclusive", "-wv1", "--wrap=sleep 300");
+        try
+        {
+            Task<ActivityOutcome> waiting = _site.Start(In("main,short"));
+            await Cluster.HoldsAsync(
+                async () => await Cluster.RunAsync("squeue", "-h", "-t", "pending", "-o", "%r") == "PartitionTimeLimit",
+                "the job waits with the reason of the short partition");
+
+            // A later job that is given up shows that enough listings have passed.
+            Assert.Contains("will never run it (PartitionTimeLimit)", (await _site.Fail(In("short"))).Message);
+            await Cluster.RunAsync("scancel", busy);
+
+            Assert.IsType<ActivityOutcome.Succeeded>(await waiting);
+        }
+        finally
+        {
+            await Cluster.RunAsync("scancel", busy);
+            await Cluster.RunAsync("scontrol", "delete", "partitionname=short");
+        }
+
+        static RunOrder In(string partitions) =>
+            Orders.Single(Job("true", ("partition", partitions), ("walltime", "0:30:00"), ("flags", "--nodelist=v1")));
+    }
+
+    [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
     public async Task A_reattached_map_retries_only_the_failed_elements()
     {
         string runs = _site.WriteOutside("count/runs", "");

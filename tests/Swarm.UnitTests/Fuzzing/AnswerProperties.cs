@@ -21,7 +21,7 @@ public sealed class AnswerProperties
         ["slurm"] = (new SlurmSystem(),
         [
             "17;cluster\n",
-            "17|RUNNING|None|0:0|v1|n;\n18_3|FAILED|RaisedSignal|0:9|v1|b;\n19_[1-4%2]|PENDING|None|0||c;\n",
+            "17|RUNNING|None|0:0|v1|p|n;\n18_3|FAILED|RaisedSignal|0:9|v1|p|b;\n19_[1-4%2]|PENDING|None|0||p|c;\n",
         ]),
         ["lsf"] = (new LsfSystem(),
         [

@@ -7,7 +7,7 @@ namespace Swarm.Plugins.Batch.Slurm;
 /// <summary>Slurm, driven through its commands, which change less between releases than its REST API.</summary>
 internal sealed partial class SlurmSystem : IBatchSystem
 {
-    private const int Columns = 6;
+    private const int Columns = 7;
     private const string Elsewhere = "another cluster of the federation";
 
     private static readonly string[] s_transient =
@@ -120,7 +120,7 @@ internal sealed partial class SlurmSystem : IBatchSystem
     [
         // Without --all, only a privileged user sees jobs in hidden partitions.
         "squeue", "--noheader", "--me", "--all", "--states=all", "--array",
-        "--Format=JobArrayID:|,State:|,Reason:|,exit_code:|,NodeList:|,Name:;",
+        "--Format=JobArrayID:|,State:|,Reason:|,exit_code:|,NodeList:|,Partition:|,Name:;",
     ];
 
     /// <inheritdoc/>
@@ -156,11 +156,14 @@ internal sealed partial class SlurmSystem : IBatchSystem
         bool isElement = id.Length == 2
             && int.TryParse(id[1], NumberStyles.None, CultureInfo.InvariantCulture, out int _);
         string reason = cells[2] is "None" or "(null)" ? "" : cells[2];
-        JobStatus job = new(id[0], cells[5].TrimEnd().TrimEnd(';'), JobState.Active)
+        JobStatus job = new(id[0], cells[6].TrimEnd().TrimEnd(';'), JobState.Active)
         {
             Element = isElement ? int.Parse(id[1], CultureInfo.InvariantCulture) : null,
         };
-        return WithState(job with { Note = cells[4] }, cells[1].Trim(), reason, WaitStatusIn(cells[3]));
+        JobStatus? status = WithState(job with { Note = cells[4] }, cells[1].Trim(), reason, WaitStatusIn(cells[3]));
+
+        // Slurm keeps one reason for all partitions of a job, which may be that of one where it need not run.
+        return status is not null && cells[5].Contains(',') ? status with { IsUnsatisfiable = false } : status;
     }
 
     // Up to 22.05 squeue prints the raw wait status, since 23.02 CODE:SIGNAL.

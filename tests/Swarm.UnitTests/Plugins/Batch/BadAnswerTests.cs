@@ -22,7 +22,7 @@ public sealed class BadAnswerTests : IDisposable
 
     private static readonly Dictionary<string, Answers> s_answers = new()
     {
-        ["slurm"] = new(new SlurmSystem(), "17\n", "17|RUNNING|None|0:0|v1|n;\n", "17|COMPLETED|None|0:0|v1|n;\n"),
+        ["slurm"] = new(new SlurmSystem(), "17\n", "17|RUNNING|None|0:0|v1|p|n;\n", "17|COMPLETED|None|0:0|v1|p|n;\n"),
         ["lsf"] = new(
             new LsfSystem(), "Job <17> is submitted.\n", "17|0|RUN|-|-|-|h|n\n", "17|0|DONE|-|-|-|h|n\n"),
         ["pbs"] = new(

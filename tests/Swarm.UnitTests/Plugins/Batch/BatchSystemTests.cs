@@ -36,21 +36,21 @@ public sealed class BatchSystemTests
     };
 
     [Theory]
-    [InlineData("6|COMPLETED|None|0|v3|swarm-f;", "6", null, "Completed", "None", 0, "")]
-    [InlineData("1|FAILED|NonZeroExitCode|1792|v1|swarm-a;", "1", null, "Failed", "ExitCode", 7, "NonZeroExitCode")]
-    [InlineData("2|FAILED|JobLaunchFailure|9|v1|swarm-b;", "2", null, "Failed", "Signal", 9, "JobLaunchFailure")]
-    [InlineData("5_2|PENDING|JobArrayTaskLimit|0||we|rd;", "5", 2, "Queued", "None", 0, "JobArrayTaskLimit")]
-    [InlineData("3|CANCELLED|None|15|v2|swarm-c;", "3", null, "Canceled", "Canceled", 0, "")]
-    [InlineData("12|RUNNING|None|0|v[1-2]|swarm-t;", "12", null, "Active", "None", 0, "v[1-2]")]
-    [InlineData("12|TIMEOUT|TimeLimit|15|v1|swarm-t;", "12", null, "Failed", "TimedOut", 0, "TIMEOUT")]
-    [InlineData("8|NODE_FAIL|NodeDown|0|v1|x;", "8", null, "Failed", "JobLost", 0, "NODE_FAIL")]
-    [InlineData("8|PREEMPTED|None|0|v1|x;", "8", null, "Failed", "JobLost", 0, "PREEMPTED")]
-    [InlineData("8|OUT_OF_MEMORY|OutOfMemory|125|v1|x;", "8", null, "Failed", "OutOfMemory", 0, "OUT_OF_MEMORY")]
-    [InlineData("1|FAILED|NonZeroExitCode|143:0|v1|a;", "1", null, "Failed", "ExitCode", 143, "NonZeroExitCode")]
-    [InlineData("1|FAILED|NonZeroExitCode|75:0|v1|a;", "1", null, "Failed", "ExitCode", 75, "NonZeroExitCode")]
-    [InlineData("2|FAILED|RaisedSignal|0:9|v1|b;", "2", null, "Failed", "Signal", 9, "RaisedSignal")]
-    [InlineData("8|REVOKED|None|0:0||x;", "8", null, "Active", "None", 0, "another cluster of the federation")]
-    [InlineData("8|SOMETHING_NEW|None|0|v1|x;", "8", null, "Active", "None", 0, "v1")]
+    [InlineData("6|COMPLETED|None|0|v3|p|swarm-f;", "6", null, "Completed", "None", 0, "")]
+    [InlineData("1|FAILED|NonZeroExitCode|1792|v1|p|swarm-a;", "1", null, "Failed", "ExitCode", 7, "NonZeroExitCode")]
+    [InlineData("2|FAILED|JobLaunchFailure|9|v1|p|swarm-b;", "2", null, "Failed", "Signal", 9, "JobLaunchFailure")]
+    [InlineData("5_2|PENDING|JobArrayTaskLimit|0||p|we|rd;", "5", 2, "Queued", "None", 0, "JobArrayTaskLimit")]
+    [InlineData("3|CANCELLED|None|15|v2|p|swarm-c;", "3", null, "Canceled", "Canceled", 0, "")]
+    [InlineData("12|RUNNING|None|0|v[1-2]|p|swarm-t;", "12", null, "Active", "None", 0, "v[1-2]")]
+    [InlineData("12|TIMEOUT|TimeLimit|15|v1|p|swarm-t;", "12", null, "Failed", "TimedOut", 0, "TIMEOUT")]
+    [InlineData("8|NODE_FAIL|NodeDown|0|v1|p|x;", "8", null, "Failed", "JobLost", 0, "NODE_FAIL")]
+    [InlineData("8|PREEMPTED|None|0|v1|p|x;", "8", null, "Failed", "JobLost", 0, "PREEMPTED")]
+    [InlineData("8|OUT_OF_MEMORY|OutOfMemory|125|v1|p|x;", "8", null, "Failed", "OutOfMemory", 0, "OUT_OF_MEMORY")]
+    [InlineData("1|FAILED|NonZeroExitCode|143:0|v1|p|a;", "1", null, "Failed", "ExitCode", 143, "NonZeroExitCode")]
+    [InlineData("1|FAILED|NonZeroExitCode|75:0|v1|p|a;", "1", null, "Failed", "ExitCode", 75, "NonZeroExitCode")]
+    [InlineData("2|FAILED|RaisedSignal|0:9|v1|p|b;", "2", null, "Failed", "Signal", 9, "RaisedSignal")]
+    [InlineData("8|REVOKED|None|0:0||p|x;", "8", null, "Active", "None", 0, "another cluster of the federation")]
+    [InlineData("8|SOMETHING_NEW|None|0|v1|p|x;", "8", null, "Active", "None", 0, "v1")]
     public void Slurm(string line, string id, int? element, string state, string code, int exit, string note)
     {
         JobStatus job = Assert.Single(new SlurmSystem().ReadList(0, $"{line}\nnonsense\n\n", "")!);
@@ -219,7 +219,7 @@ public sealed class BatchSystemTests
     [Fact]
     public void A_revoked_copy_does_not_hide_the_job_of_a_sibling_cluster() => Assert.Equal(
         JobState.Completed,
-        new SlurmSystem().ReadList(0, "8|COMPLETED|None|0:0|v1|x;\n8|REVOKED|None|0:0||x;\n", "")![^1].State);
+        new SlurmSystem().ReadList(0, "8|COMPLETED|None|0:0|v1|p|x;\n8|REVOKED|None|0:0||p|x;\n", "")![^1].State);
 
     [Theory]
     [InlineData("slurm", "sbatch: error: Batch job submission failed: Invalid job array specification", "Size")]

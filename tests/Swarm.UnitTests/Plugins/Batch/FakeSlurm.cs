@@ -141,7 +141,7 @@ internal sealed class FakeSlurm : IProcessRunner
     private sealed record Job(string Name, string State, int Elements)
     {
         internal IEnumerable<string> Lines(int id) => Elements == 0
-            ? [$"{id}|{State}|None|0|v1|{Name};"]
-            : Enumerable.Range(0, Elements).Select(place => $"{id}_{place}|{State}|None|0|v1|{Name};");
+            ? [$"{id}|{State}|None|0|v1|p|{Name};"]
+            : Enumerable.Range(0, Elements).Select(place => $"{id}_{place}|{State}|None|0|v1|p|{Name};");
     }
 }
