@@ -85,6 +85,9 @@ internal sealed class PilotLaunchFiles(AgentOptions options, string folder, stri
         string script = Path.Combine(folder, $"{pilot}.sh");
         PilotStart start = new(pilot, TokenFile, _pilots.Scratch, [.. Settings(isPermanent)]);
         DurableFile.Replace(script, program.ScriptOf(start));
+
+        // LSF executes the file itself, where other systems copy it.
+        File.SetUnixFileMode(script, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         return script;
     }
 

@@ -65,6 +65,17 @@ public sealed class PilotLaunchFilesTests : IDisposable
         Assert.Contains("Execution:SandboxHides:2=/shared/data", settings);
     }
 
+    [Fact]
+    public void Only_its_owner_can_execute_the_script_of_a_pilot()
+    {
+        AgentOptions options = new() { Name = "hpc", State = "/state", Fabric = new() { Root = "/data" } };
+        PilotLaunchFiles files = new(options, _swarm.Folder, "127.0.0.1:7411", _swarm.Time);
+
+        Assert.Equal(
+            UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute,
+            File.GetUnixFileMode(files.Write(new SettingsAlone(), AgentId.Parse("hpc-p1"), isPermanent: false)));
+    }
+
     private sealed class SettingsAlone : IPilotProgram
     {
         public string ScriptOf(PilotStart start) =>

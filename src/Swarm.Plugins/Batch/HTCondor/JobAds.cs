@@ -8,7 +8,8 @@ internal static class JobAds
 {
     /// <summary>The attributes that are read.</summary>
     internal const string Attributes = "ClusterId,ProcId,SwarmJob,SwarmElement,JobStatus,LastJobStatus,NumJobStarts,"
-        + "ExitCode,ExitSignal,HoldReason,HoldReasonCode,LastHoldReason,LastHoldReasonCode,RemoteHost";
+        + "ExitCode,ExitSignal,HoldReason,HoldReasonCode,LastHoldReason,LastHoldReasonCode,RemoteHost,"
+        + "HoldReasonSubCode,LastHoldReasonSubCode";
 
     /// <summary>A ClassAd expression for a job that was evicted, or held for a fault.</summary>
     internal const string IsStopped = "((JobStatus == 1 && NumJobStarts > 0) || (JobStatus == 5 && "
@@ -22,9 +23,13 @@ internal static class JobAds
     private const int HeldByUser = 1;
     private const int SubmittedOnHold = 15;
     private const int SpoolingInput = 16;
+    private const int HeldByMachinePolicy = 21;
     private const int OutOfResources = 34;
     private const int JobDurationExceeded = 46;
     private const int ExecuteDurationExceeded = 47;
+
+    // The subcode of the ready-made policy Hold_If_Memory_Exceeded.
+    private const int MemoryExceeded = 102;
 
     /// <summary>The jobs of a listing; null if it is cut off or is no list of jobs.</summary>
     internal static IReadOnlyList<JobStatus>? Read(string output)
@@ -99,6 +104,8 @@ internal static class JobAds
                 job with { State = JobState.Queued, Note = note },
             JobDurationExceeded or ExecuteDurationExceeded => Failed(job, ErrorCode.TimedOut, note),
             OutOfResources when !BatchText.ContainsAny(reason, "disk") => Failed(job, ErrorCode.OutOfMemory, note),
+            HeldByMachinePolicy when Number(ad, $"{prefix}HoldReasonSubCode") == MemoryExceeded =>
+                Failed(job, ErrorCode.OutOfMemory, note),
             _ => Failed(job, ErrorCode.JobLost, note),
         };
     }

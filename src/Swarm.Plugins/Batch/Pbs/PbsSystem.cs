@@ -58,13 +58,17 @@ internal sealed partial class PbsSystem : IBatchSystem
             + (needs.GpusPerNode > 0 ? $":ngpus={needs.GpusPerNode}" : "");
         string? walltime = needs.WalltimeMinutes is { } minutes ? $"{minutes / 60:00}:{minutes % 60:00}:00" : null;
 
+        // By default several chunks may share one host.
+        bool scatters = needs.Nodes > 1 && !needs.Flags.Any(flag => flag.Contains("place=", StringComparison.Ordinal));
+        string place = $"{(scatters ? "scatter" : "")}:{(needs.IsExclusive ? "excl" : "")}".Trim(':');
+
         // An array needs at least two elements and must be rerunnable; the script prevents an actual rerun.
         string[] kind = job.Elements > 1 ? ["-r", "y", "-J", $"0-{job.Elements - 1}{job.Throttle}"] : ["-r", "n"];
         return
         [
             "qsub", .. kind, "-N", job.Name, "-j", "oe", "-o", job.SystemLogPath, "-l", chunk,
             .. BatchFlags.Of(("-l walltime={0}", walltime), ("-q {0}", needs.Queue), ("-A {0}", needs.Account)),
-            .. needs.IsExclusive ? ["-l", "place=excl"] : Array.Empty<string>(),
+            .. BatchFlags.Of(("-l place={0}", place)),
             .. needs.Flags,
             job.Script,
         ];

@@ -161,7 +161,7 @@ public sealed class BatchSystemTests
             string.Join(' ', new LsfSystem().SubmitCommand(s_job)));
         Assert.Equal(
             "qsub -r n -N swarm-c-0-1 -j oe -o /r/job/%words -l select=2:ncpus=12:mpiprocs=4:mem=512mb:ngpus=4 "
-            + "-l walltime=01:31:00 -q main -A lab -l place=excl --mine /r/job/script",
+            + "-l walltime=01:31:00 -q main -A lab -l place=scatter:excl --mine /r/job/script",
             string.Join(' ', new PbsSystem().SubmitCommand(s_job)));
         Assert.Equal(
             "flux batch --job-name=swarm-c-0-1 --output=/r/job/%words --nodes=2 --nslots=8 --cores-per-slot=3 "

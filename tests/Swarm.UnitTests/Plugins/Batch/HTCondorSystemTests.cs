@@ -14,6 +14,8 @@ public sealed class HTCondorSystemTests
     [InlineData("4, 'ExitSignal': 9", "Failed", "Signal", false)]
     [InlineData("5, 'HoldReasonCode': 1", "Queued", "None", false)]
     [InlineData("5, 'HoldReasonCode': 1, 'NumJobStarts': 1", "Failed", "JobLost", true)]
+    [InlineData("5, 'HoldReasonCode': 21, 'HoldReasonSubCode': 102", "Failed", "OutOfMemory", true)]
+    [InlineData("5, 'HoldReasonCode': 21, 'HoldReasonSubCode': 101", "Failed", "JobLost", true)]
     [InlineData("5, 'HoldReasonCode': 14", "Failed", "JobLost", true)]
     [InlineData("5, 'HoldReasonCode': 34, 'HoldReason': 'over memory limit'", "Failed", "OutOfMemory", true)]
     [InlineData("5, 'HoldReasonCode': 34, 'HoldReason': 'exceeded request_disk'", "Failed", "JobLost", true)]
