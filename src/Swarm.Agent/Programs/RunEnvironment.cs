@@ -17,7 +17,18 @@ internal sealed class RunEnvironment
     /// <summary>Marks a process of an external job, which must outlive the agent. The sweep skips it.</summary>
     internal const string JobVariable = "SWARM_JOB";
 
-    private static readonly string[] s_allowed = ["PATH", "HOME", "USER", "LANG", "TZ", "TMPDIR"];
+    /// <summary>The folder for temporary files, which is valid only on its own host.</summary>
+    internal const string TemporaryVariable = "TMPDIR";
+
+    /// <summary>Where to find modules. The agent's own modules are not passed on.</summary>
+    internal static readonly string[] ModuleSettings =
+        ["MODULEPATH", "MODULEPATH_ROOT", "MODULERCFILE", "LMOD_RC", "LMOD_MODULERCFILE", "LMOD_PACKAGE_PATH"];
+
+    // Centres name a user's folders by these. A batch command passes them on to its job.
+    private static readonly string[] s_siteFolders =
+        ["SCRATCH", "PSCRATCH", "WORK", "PROJECT", "STORE", "ARCHIVE", "CFS", "MEMBERWORK", "PROJWORK", "WORLDWORK"];
+
+    private static readonly string[] s_allowed = ["PATH", "HOME", "USER", "LANG", "TZ", TemporaryVariable];
 
     private static readonly string[] s_threads =
     [
@@ -54,7 +65,7 @@ internal sealed class RunEnvironment
 
     /// <summary>Which of an agent's variables the commands of batch systems and other tools get.</summary>
     internal static Dictionary<string, string> SelectForTools(IDictionary variables, ExecutionOptions options) =>
-        Select(variables, options, s_clusters);
+        Select(variables, options, [.. s_clusters, .. s_siteFolders, .. ModuleSettings]);
 
     private static Dictionary<string, string> Select(
         IDictionary variables, ExecutionOptions options, IEnumerable<string> more)

@@ -28,6 +28,9 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
     private static readonly TimeSpan s_longest = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_commandTimeout = TimeSpan.FromMinutes(2);
 
+    // A submit command passes its variables on to the job, on whose node the agent's TMPDIR may not exist.
+    private readonly Dictionary<string, string> _environment = new(site.Environment.Where(one => one.Key != "TMPDIR"));
+
     private readonly SemaphoreSlim _submitting = new(SubmissionsAtOnce);
     private readonly CancellationTokenSource _ending = new();
     private readonly Lock _gate = new();
@@ -68,7 +71,7 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
                 FileName = command[0],
                 Arguments = [.. command.Skip(1)],
                 WorkingDirectory = "/",
-                Environment = site.Environment,
+                Environment = _environment,
                 TimeLimit = limit ?? s_commandTimeout,
                 OutputPath = outputPath,
             },
@@ -90,7 +93,7 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
         Func<string, bool> tryShrink,
         CancellationToken cancellationToken)
     {
-        job = job with { Variables = site.Environment.Keys };
+        job = job with { Variables = _environment.Keys };
         for (int limitRetries = 0; ;)
         {
             ProcessResult result = await SubmitOnceAsync(job, cancellationToken);

@@ -231,6 +231,18 @@ public sealed class SlurmTests(SlurmFixture slurm) : SlurmTestBase(slurm), IClas
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
+    public async Task A_job_gets_the_folders_of_the_site_but_not_the_TMPDIR_of_the_login_node()
+    {
+        (_net.Variables["SCRATCH"], _net.Variables["TMPDIR"]) = ("/scratch/ada", "/var/tmp");
+        TestSite site = _net.Add("beta");
+        RunOrder order = Orders.Single(Job("echo $SCRATCH $TMPDIR"));
+
+        await site.Succeed(order);
+
+        Assert.Equal("/scratch/ada /tmp\n", File.ReadAllText(site.Folders.OutputLog(order.Activity, order.Attempt)));
+    }
+
+    [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
     public async Task A_reattached_map_retries_only_the_failed_elements()
     {
         string runs = _site.WriteOutside("count/runs", "");

@@ -88,6 +88,21 @@ public sealed class ModuleTests : EnvironmentTestBase
             StringComparison.Ordinal);
     }
 
+    [RequiresTool(RequiresToolAttribute.Lmod, "lua5.3", "/etc/profile.d/modules.sh")]
+    public async Task The_script_of_a_batch_job_can_load_modules_itself()
+    {
+        AddLua("1.0");
+        Folder.Write("modules/lens/1", "#%Module\nsetenv LENS 3\n");
+        (TestSite lmod, TestSite tcl) = (Net.Add("alpha", OptionsFor(LmodHome)), Net.Add("beta", OptionsFor(null)));
+
+        Assert.Equal("1.0 7", await RunAsync(lmod, Job("module load beam; module list; beam > x")));
+        Assert.Equal("3", await RunAsync(tcl, Job("module load lens; module list; echo $LENS > x")));
+        Assert.Equal(ErrorCode.ExitCode, (await lmod.Fail(Orders.Single(Job("module load none; touch x")))).Code);
+
+        static ActivitySpec Job(string script) =>
+            Orders.Spec("pbs", [$"set -euo pipefail; {script}"], "x", ("shell", "/bin/bash"));
+    }
+
     [Fact]
     public void The_profile_script_of_a_removed_module_system_does_not_count()
     {

@@ -29,6 +29,7 @@ internal sealed class AttemptPrograms(
     private Confinement? _confinement;
     private BackgroundWriters? _writers;
     private Container? _container;
+    private string? _moduleCommand;
     private IReadOnlyList<string> _containerPrefix = [];
     private SandboxNetwork? _network;
     private IReadOnlyList<int> _gpus = [];
@@ -131,6 +132,8 @@ internal sealed class AttemptPrograms(
         }
 
         IsSandboxed = Options.Sandbox == SandboxUse.Always || isRequested;
+        _moduleCommand = IsExternal && !IsSandboxed && workspace.IsCreated
+            ? JobEnvironment.WriteModuleCommand(workspace, Options) : null;
         if (IsSandboxed && CondaFolder is not null)
         {
             workspace.Mounts.Add(new InputMount(CondaFolder, CondaFolder));
@@ -154,6 +157,11 @@ internal sealed class AttemptPrograms(
     internal (Enclosure? Enclosure, IReadOnlyDictionary<string, string> Environment) EncloseExternal(
         IReadOnlyDictionary<string, string> environment)
     {
+        if (IsExternal && IsExternallyEnclosed)
+        {
+            environment = JobEnvironment.Of(environment, workspace.Order.Spec, Options, _moduleCommand);
+        }
+
         if (!IsExternal || (_container is null && !IsSandboxed && Secrets.IsEmpty))
         {
             return (null, environment);
@@ -170,7 +178,7 @@ internal sealed class AttemptPrograms(
         {
             IsRequired = Options.Sandbox == SandboxUse.Always,
         };
-        return (enclosure, seen);
+        return (enclosure, _container is null ? seen : JobEnvironment.Of(seen, workspace.Order.Spec, Options, null));
     }
 
     /// <summary>Adds details from the wrapper script, the output streams and script hints to an outcome.</summary>

@@ -10,18 +10,23 @@ namespace Swarm.Agent.Execution.Environments;
 /// </summary>
 internal static class Activation
 {
-    // Arguments: the setup file, more module folders, the conda folder, then the modules.
-    // The profile of the agent's user is not read, because it may export that user's own secrets.
-    private const string Script = """
-        swarm_setup=$1 swarm_folders=$2 swarm_conda=$3 swarm_modules=("${@:4}") swarm_path=$PATH
-        set --
-        exec 3>&1 >&2
-        if [ "$swarm_setup" ]; then
+    /// <summary>Lines that read <c>$swarm_setup</c>, keep <c>$swarm_path</c> and add <c>$swarm_folders</c>.</summary>
+    internal const string ModuleSetup = """
           . "$swarm_setup" >/dev/null 2>&1
 
           # A system profile replaces PATH. Its own is needed only for the modules that it has loaded.
           if [ "$LOADEDMODULES" ]; then PATH=$PATH:$swarm_path; else PATH=$swarm_path; fi
           [ "$swarm_folders" ] && export MODULEPATH=$swarm_folders${MODULEPATH:+:$MODULEPATH}
+        """;
+
+    // Arguments: the setup file, more module folders, the conda folder, then the modules.
+    // The profile of the agent's user is not read, because it may export that user's own secrets.
+    private const string Script = $$"""
+        swarm_setup=$1 swarm_folders=$2 swarm_conda=$3 swarm_modules=("${@:4}") swarm_path=$PATH
+        set --
+        exec 3>&1 >&2
+        if [ "$swarm_setup" ]; then
+        {{ModuleSetup}}
 
           # If the module system itself is broken, the command succeeds and loads nothing.
           module load "${swarm_modules[@]}" >said 2>&1 && [ "$LOADEDMODULES" ] || { grep . said | head -n 5; exit 1; }
@@ -38,10 +43,6 @@ internal static class Activation
     private const string OutputFile = "variables";
 
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(5);
-
-    // The agent's own modules are not passed on, only where to find modules.
-    private static readonly string[] s_moduleSettings =
-        ["MODULEPATH", "MODULEPATH_ROOT", "MODULERCFILE", "LMOD_RC", "LMOD_MODULERCFILE", "LMOD_PACKAGE_PATH"];
 
     private static readonly string[] s_shellVariables = ["_", "PWD", "OLDPWD", "SHLVL", "PS1", "ENV", "BASH_ENV"];
 
@@ -61,7 +62,7 @@ internal static class Activation
         }
 
         Dictionary<string, string> variables =
-            RunEnvironment.Read(runner.Options, modules.Length > 0 ? s_moduleSettings : []);
+            RunEnvironment.Read(runner.Options, modules.Length > 0 ? RunEnvironment.ModuleSettings : []);
         foreach ((string name, string value) in conda?.Variables ?? new Dictionary<string, string>())
         {
             variables[name] = value;

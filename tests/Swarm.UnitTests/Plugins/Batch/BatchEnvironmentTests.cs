@@ -1,5 +1,7 @@
 using Swarm.Agent.Configuration;
+using Swarm.Agent.Execution.Environments;
 using Swarm.Agent.Programs;
+using Swarm.Model;
 using Xunit;
 
 namespace Swarm.UnitTests.Plugins.Batch;
@@ -11,6 +13,9 @@ public sealed class BatchEnvironmentTests
     [InlineData("SBATCH_ACCOUNT", true)]
     [InlineData("LSB_DEFAULTPROJECT", true)]
     [InlineData("CONDOR_CONFIG", true)]
+    [InlineData("SCRATCH", true)]
+    [InlineData("MODULEPATH", true)]
+    [InlineData("LOADEDMODULES", false)]
     [InlineData("SBATCH_WAIT", false)]
     [InlineData("SQUEUE_PARTITION", false)]
     [InlineData("SLURM_JWT", false)]
@@ -19,4 +24,18 @@ public sealed class BatchEnvironmentTests
             isPassed,
             RunEnvironment.SelectForTools(new Dictionary<string, string> { [name] = "x" }, new ExecutionOptions())
                 .ContainsKey(name));
+
+    [Theory]
+    [InlineData("OTHER", "OTHER", false)]
+    [InlineData("TMPDIR", "OTHER", true)]
+    [InlineData("OTHER", "TMPDIR", true)]
+    public void A_job_script_sets_TMPDIR_only_on_request(string ofActivity, string ofOperator, bool isSet)
+    {
+        ActivitySpec job = new() { Name = "job", Plugin = "slurm", Environment = Only(ofActivity) };
+        ExecutionOptions options = new() { PassEnvironment = [ofOperator] };
+
+        Assert.Equal(isSet, JobEnvironment.Of(Only("TMPDIR"), job, options, null).ContainsKey("TMPDIR"));
+
+        static Dictionary<string, string> Only(string name) => new() { [name] = "/local" };
+    }
 }
