@@ -11,8 +11,10 @@ public sealed class AgentLocator(Func<string, string?> variable)
     /// <summary>The environment variable with a comma-separated list of the agents to use.</summary>
     public const string AgentVariable = "SWARM_AGENT";
 
+    /// <summary>The name of the socket in a state folder.</summary>
+    internal const string SocketInState = "agent.sock";
+
     private const string SocketSuffix = ".sock";
-    private const string SocketInState = "agent.sock";
 
     /// <summary>A locator that reads this process's environment.</summary>
     public static AgentLocator Default { get; } = new(Environment.GetEnvironmentVariable);

@@ -44,6 +44,12 @@ public sealed class DaemonTests : IAsyncLifetime, IAsyncDisposable
     }
 
     [RequiresTool("nats-server")]
+    public Task A_detached_agent_is_found_after_its_user_has_logged_out() => LogOutAsync(_home.StateOf("hpc"));
+
+    [RequiresTool("nats-server")]
+    public Task It_is_also_found_with_another_state_folder() => LogOutAsync(_home.File("scratch"));
+
+    [RequiresTool("nats-server")]
     public async Task An_immediate_stop_still_stops_the_broker()
     {
         await using TestAgent solo = new(_home, "solo");
@@ -117,5 +123,19 @@ public sealed class DaemonTests : IAsyncLifetime, IAsyncDisposable
     {
         await using ChildProgram stop = _home.Start(["agent", "stop", .. arguments]);
         return await stop.WaitAsync(s_limit);
+    }
+
+    private async Task LogOutAsync(string state)
+    {
+        (await _home.RunAsync("agent", "start", "-d", "--name", "hpc", "--port", "0", "--state", state))
+            .AssertSuccess();
+
+        Directory.Delete(_home.File("run"), recursive: true);
+
+        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode($"{state}/agent.sock"));
+        (await _home.RunAsync("campaign", "list")).AssertSuccess();
+        (await StopAsync("hpc")).AssertSuccess();
+        Assert.Empty(_home.ProcessIds());
+        Assert.Empty(Directory.GetFileSystemEntries(_home.Folder, "*.sock", SearchOption.AllDirectories));
     }
 }

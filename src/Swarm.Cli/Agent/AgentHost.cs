@@ -53,6 +53,12 @@ internal static class AgentHost
 
         OwnerOnly.CreateFolder(Path.GetDirectoryName(options.Socket)!);
         File.Delete(options.Socket);
+        using StateSocket? second = StateSocket.Prepare(options, Sdk.AgentLocator.Default, terminal);
+        if (second is not null)
+        {
+            builder.WebHost.ConfigureKestrel(kestrel => kestrel.ListenUnixSocket(second.Location));
+        }
+
         await using WebApplication app = builder.Build();
         if (telemetry.IsEnabled)
         {
@@ -63,7 +69,7 @@ internal static class AgentHost
             : await MetricsListener.StartAsync(
                 options, app.Services.GetRequiredService<AgentHealth>(), cancellationToken);
         await app.RunSwarmAgentAsync(cancellationToken);
-        File.Delete(options.Socket);
+        StateSocket.Remove(options.Socket);
     }
 
     /// <summary>Binds the configuration.</summary>

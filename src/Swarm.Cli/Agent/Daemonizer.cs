@@ -11,6 +11,9 @@ internal static partial class Daemonizer
     private const int Terminate = 15;
     private const long MaxLogBytes = 16 << 20;
 
+    /// <summary>Whether this process has detached.</summary>
+    internal static bool IsDetached { get; private set; }
+
     /// <summary>Sets the variable that makes a child process detach and log to the file.</summary>
     internal static void Request(IDictionary<string, string?> variables, string logFile) =>
         variables[LogVariable] = logFile;
@@ -25,6 +28,7 @@ internal static partial class Daemonizer
         {
             Environment.SetEnvironmentVariable(LogVariable, null);
             Detach(logFile);
+            IsDetached = true;
         }
     }
 
