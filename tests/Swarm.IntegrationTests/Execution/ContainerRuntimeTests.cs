@@ -81,6 +81,7 @@ public sealed class ContainerRuntimeTests : IAsyncLifetime, IDisposable
     // The node has device files that the agent's host lacks; the runtime is a stand-in that records its arguments.
     [SkippableTheory]
     [InlineData("apptainer", "/dev/nvidiactl", 1, "--device=/dev/infiniband", "--nv")]
+    [InlineData("singularity", "/dev/nvidiactl", 1, "--userns", "--nv")]
     [InlineData("apptainer", "/dev/kfd", 1, "--userns", "--rocm")]
     [InlineData("apptainer", "/dev/nvidiactl", 0, "--userns", "")]
     [InlineData("podman", "/dev/nvidiactl /run/cdi/nvidia.yaml", 1, "--init", "nvidia.com/gpu=all")]
@@ -101,6 +102,7 @@ public sealed class ContainerRuntimeTests : IAsyncLifetime, IDisposable
 
         string[] known = ["--nv", "--rocm", "nvidia.com/gpu=all", "/dev/kfd", "/dev/dri"];
         Assert.Equal(passed, string.Join(' ', (await File.ReadAllLinesAsync(record)).Where(known.Contains)));
+        Assert.Equal(runtime == "podman", (await File.ReadAllLinesAsync(record)).Contains("label=disable"));
     }
 
     [RequiresTool("apptainer")]

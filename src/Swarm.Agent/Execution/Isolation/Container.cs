@@ -104,7 +104,7 @@ internal abstract class Container(
     {
         IReadOnlyList<string> command = runner.Options.Containers is { Count: > 0 } named ? named
             : [await ContainerChoice.OfAsync(runner, RunEnvironment.Read(runner.Options, []), cancellationToken)];
-        return Path.GetFileName(command[0]) == ContainerChoice.Apptainer
+        return Path.GetFileName(command[0]) is ContainerChoice.Apptainer or ContainerChoice.Singularity
             ? new Apptainer(runner, command, workspace, image)
             : new Podman(runner, command, workspace, image);
     }

@@ -11,6 +11,9 @@ public static class ContainerChoice
     /// <summary>The usual runtime on shared clusters.</summary>
     public const string Apptainer = "apptainer";
 
+    /// <summary>The older name that Apptainer also installs.</summary>
+    public const string Singularity = "singularity";
+
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(30);
 
     /// <summary>Podman, unless it does not work on this host and Apptainer is installed.</summary>

@@ -178,6 +178,10 @@ internal sealed class Podman(
         [
             // The image's ENTRYPOINT would run first, with the activity's command as its arguments.
             "--entrypoint", "",
+
+            // SELinux would deny the workspace, and relabelling it would also change the stored files linked into it.
+            .. Options.ContainerRun.Any(option => option.Contains("label=", StringComparison.Ordinal))
+                ? Array.Empty<string>() : ["--security-opt", "label=disable"],
             "--network", "host", .. writable.SelectMany(folder => new[] { "--volume", $"{folder}:{folder}" }),
             .. Mounts.SelectMany(mount => new[] { "--volume", mount }),
             .. Workspace.Order.Spec.StandardInput is null ? Array.Empty<string>() : ["--interactive"],
