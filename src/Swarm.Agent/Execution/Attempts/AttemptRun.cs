@@ -49,6 +49,7 @@ internal sealed class AttemptRun(
     private ResolvedEnvironment _software = ResolvedEnvironment.None;
     private AttemptSecrets _secrets = AttemptSecrets.None;
     private string _startNote = "";
+    private string _inputWarning = "";
     private (string OfPlugin, string OfPrograms) _warnings = ("", "");
     private bool _hasProgramStarted;
 
@@ -206,6 +207,7 @@ internal sealed class AttemptRun(
                     ?? await TraceAsync("execute", () => ExecuteAsync(plugin, advance, interruption));
             }
 
+            ended ??= order.Spec.Inputs.Any(one => one.IsReadOnly) ? await CheckInputsAsync(cancellationToken) : null;
             return ended ?? (await TraceAsync("keep", async () => await CollectOutputsAsync(cancellationToken)))!;
         }
         catch (SwarmException failure)
@@ -695,6 +697,29 @@ internal sealed class AttemptRun(
         await fabric.TryReuseAsync(Workspace, cancellationToken) is { } before
             ? new ActivityOutcome.Succeeded(before, _figures with { IsReused = true }) : null;
 
+    private async Task<ActivityOutcome?> CheckInputsAsync(CancellationToken cancellationToken)
+    {
+        InputPlanner planner = fabric.PlannerFor(Workspace, new TransferTracker(() => ValueTask.CompletedTask));
+        try
+        {
+            string? file = await InputVersions.FindChangedAsync(order.Spec, _staging.Plans, planner, cancellationToken);
+            if (file is not null)
+            {
+                // Without digests, no later run reuses the result.
+                (_digests, Workspace.ReuseKey) = (_digests with { Provenance = null }, null);
+                _inputWarning = $"its input '{Printable.Of(file, MaxReasonLength)}' changed while it ran, so it may "
+                    + "have read two versions; --resume runs it again";
+            }
+
+            return null;
+        }
+        catch (StagingEndedException changed)
+        {
+            return changed.Outcome is ActivityOutcome.Failed failed ? Failed(failed.Code, failed.Message)
+                : changed.Outcome;
+        }
+    }
+
     private async ValueTask<ActivityOutcome> CollectOutputsAsync(CancellationToken cancellationToken)
     {
         // Files may be missing or doubled, and a run that reused them as a repeatable result would not be warned.
@@ -732,7 +757,7 @@ internal sealed class AttemptRun(
         }
 
         return new ActivityOutcome.Succeeded(manifest, _figures)
-            .WithWarning(_warnings.OfPlugin).WithWarning(_warnings.OfPrograms);
+            .WithWarning(_warnings.OfPlugin).WithWarning(_warnings.OfPrograms).WithWarning(_inputWarning);
     }
 
     private ActivityOutcome.Failed Failed(ErrorCode code, string message) => new(code, message, _figures);

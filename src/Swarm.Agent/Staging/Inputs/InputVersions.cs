@@ -32,9 +32,36 @@ internal static class InputVersions
         {
             throw StagingEndedException.Failed(
                 ErrorCode.BadReference,
-                $"'{Printable.Of(path, 300)}' has changed since this campaign first read it, and its results would mix "
-                + "two versions; run the campaign file again with --resume");
+                $"'{Printable.Of(path, 300)}' has changed since this campaign first read it (by its size or time), and "
+                + "its results could mix two versions; run the campaign file again with --resume");
         }
+    }
+
+    /// <summary>
+    /// Checks the inputs that a program has read without a copy, once it has ended. Their digests were taken before.
+    /// </summary>
+    /// <param name="spec">The activity.</param>
+    /// <param name="plans">The files of each input as they were staged; none for a job that was reattached.</param>
+    /// <param name="planner">Lists a user's files again.</param>
+    /// <param name="cancellationToken">Cancels it.</param>
+    /// <returns>The path of a file that has changed in an input marked as read-only; null if there is none.</returns>
+    /// <exception cref="StagingEndedException">A user's file has changed.</exception>
+    internal static async Task<string?> FindChangedAsync(
+        ActivitySpec spec,
+        IReadOnlyList<IReadOnlyList<PlannedFile>> plans,
+        InputPlanner planner,
+        CancellationToken cancellationToken)
+    {
+        foreach (ActivityInput input in spec.Environment.ContainsKey(UserPaths.InPlaceVariable) ? spec.Inputs : [])
+        {
+            if (input is { IsReadOnly: true, Mirrors.Count: 0, Ref: DataRef.Uri { Scheme: "file" } })
+            {
+                await planner.PlanAsync(input, cancellationToken);
+            }
+        }
+
+        return plans.Where((_, i) => spec.Inputs[i].IsReadOnly).SelectMany(plan => plan)
+            .FirstOrDefault(file => file.LocalPath is not null && !file.IsSourceUnchanged())?.LocalPath;
     }
 
     private static string DigestOf(IEnumerable<string> texts) =>

@@ -1,3 +1,5 @@
+using Swarm.Agent.Platform;
+
 namespace Swarm.Agent.Staging.Inputs;
 
 /// <summary>A file to stage in an attempt's working directory.</summary>
@@ -20,6 +22,10 @@ internal sealed record PlannedFile(
 
     /// <summary>The local file or folder of its whole input, if a mount of that shows exactly the input.</summary>
     internal string? MountSource { get; init; }
+
+    /// <summary>Whether the file at <see cref="LocalPath"/> still has this size and modification time.</summary>
+    internal bool IsSourceUnchanged() => FileCalls.Stat(LocalPath!, follow: false) is { } now
+        && (now.SizeBytes, now.WrittenNanos) == (SizeBytes, WrittenNanos);
 
     /// <summary>An entry of a list, placed at a path.</summary>
     internal static PlannedFile Of(OutputFile file, string target, ActivityInput input) =>

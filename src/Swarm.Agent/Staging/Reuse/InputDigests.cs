@@ -1,5 +1,4 @@
 using System.Text;
-using Swarm.Agent.Platform;
 using Swarm.Agent.Staging.Inputs;
 using Swarm.Agent.Storage;
 using Swarm.Core.Messages;
@@ -90,8 +89,7 @@ internal sealed class InputDigests(FileDigestCache shared)
         try
         {
             (Digest digest, _) = await cache.DescribeAsync(file.LocalPath!, cancellationToken);
-            if (FileCalls.Stat(file.LocalPath!, follow: false) is { } now
-                && (now.SizeBytes, now.WrittenNanos) == (file.SizeBytes, file.WrittenNanos))
+            if (file.IsSourceUnchanged())
             {
                 return digest.ToString();
             }
