@@ -3,6 +3,8 @@ namespace Swarm.Sdk.Authoring;
 /// <summary>Converts a campaign's drafts to specs, with the profile and the steps that its command line names.</summary>
 internal sealed class PipelineFreezer(Campaign campaign, List<CampaignProblem> problems)
 {
+    private readonly LinkedFolders _folders = new();
+
     /// <summary>The warnings about the command line and the sheets.</summary>
     internal List<string> Warnings { get; } = [.. campaign.Warnings.Distinct()];
 
@@ -70,7 +72,7 @@ internal sealed class PipelineFreezer(Campaign campaign, List<CampaignProblem> p
         }
 
         activity = UserFiles.WithoutMissing(activity, problems);
-        return campaign.Launch.IsLocal ? UserFiles.InPlace(activity) : activity;
+        return campaign.Launch.IsLocal ? UserFiles.InPlace(activity, _folders) : activity;
 
         SubCampaign? In(SubCampaign? body) =>
             body is null ? null : body with { Activities = [.. body.Activities.Select(WithUserFiles)] };

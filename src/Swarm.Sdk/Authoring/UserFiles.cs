@@ -44,7 +44,7 @@ internal static class UserFiles
     }
 
     /// <summary>The activity for an agent of this machine, which reads the user's files where they are.</summary>
-    internal static ActivitySpec InPlace(ActivitySpec spec)
+    internal static ActivitySpec InPlace(ActivitySpec spec, LinkedFolders folders)
     {
         // Programs and images are found by their references, which the command and the options have too.
         bool Stays(ActivityInput input) => input.Executable || FixedPathOf(input) is null
@@ -52,18 +52,19 @@ internal static class UserFiles
                 .Any(word => word.Contains(input.Ref.ToString(), StringComparison.Ordinal));
         return spec.Inputs.All(Stays) ? spec : spec with
         {
-            Inputs =
-            [
-                .. spec.Inputs.Select(input => Stays(input) ? input : input with
-                {
-                    Ref = new DataRef.Uri("file", FixedPathOf(input)!),
-                    IsReadOnly = !input.IsWritable,
-                }),
-            ],
+            Inputs = [.. spec.Inputs.SelectMany(input => Stays(input) ? [input] : InPlace(input, folders))],
             Environment = spec.Plugin is "noop" or "transfer" ? spec.Environment
                 : new Dictionary<string, string>(spec.Environment) { [UserPaths.InPlaceVariable] = "1" },
         };
     }
+
+    private static IEnumerable<ActivityInput> InPlace(ActivityInput input, LinkedFolders folders) =>
+        folders.PartsOf(FixedPathOf(input)!).Select(part => input with
+        {
+            Ref = new DataRef.Uri("file", Path.Join(FixedPathOf(input), part)),
+            Name = RefPath.Join(input.Name, part),
+            IsReadOnly = !input.IsWritable,
+        });
 
     // A path with an item's placeholder is known only when its block runs.
     private static string? FixedPathOf(ActivityInput input) =>

@@ -39,4 +39,24 @@ public sealed class InPlaceInputTests
         Assert.Equal("old", swarm["alpha"].Read($"campaigns/{second.Id}/user/x"));
         Assert.Equal("old", swarm["alpha"].Read($"campaigns/{second.Id}/marked/x"));
     }
+
+    [RequiresTool("nats-server")]
+    public async Task A_folder_can_hold_links_to_files_elsewhere()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
+        string root = swarm["alpha"].Options.Fabric.Root;
+        Directory.CreateDirectory($"{root}/reads/lane");
+        await File.WriteAllTextAsync($"{root}/reads/own", "1");
+        await File.WriteAllTextAsync($"{root}/raw", "2");
+        File.CreateSymbolicLink($"{root}/reads/lane/linked", "../../raw");
+        Campaign campaign = new("linked") { Launch = new() { IsLocal = true } };
+        UserFile reads = new($"{root}/reads");
+        campaign.Step("all").Bash($"cat {reads}/own {reads}/lane/* > {Out("x")}");
+
+        CampaignRun run = await campaign.DispatchAsync(client);
+
+        Assert.True((await run.Completion).Succeeded);
+        Assert.Equal("12", swarm["alpha"].Read($"campaigns/{run.Id}/all/x"));
+    }
 }

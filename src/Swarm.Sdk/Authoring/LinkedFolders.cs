@@ -1,0 +1,32 @@
+using System.IO.Enumeration;
+
+namespace Swarm.Sdk.Authoring;
+
+/// <summary>
+/// Splits a user's folder with links that lead out of it, such as a folder of linked reads. An agent does not follow
+/// such a link by itself, so each becomes an input of its own.
+/// </summary>
+internal sealed class LinkedFolders
+{
+    private readonly Dictionary<string, string[]> _parts = new(StringComparer.Ordinal);
+
+    /// <summary>The paths below a file or folder that make it up; one empty path if it can be read whole.</summary>
+    internal string[] PartsOf(string path) =>
+        _parts.TryGetValue(path, out string[]? known) ? known : _parts[path] = [.. Split(RealPaths.Of(path), [])];
+
+    // A folder that contains itself is left whole, for the agent to refuse.
+    private static IEnumerable<string> Split(string real, string[] above) =>
+        !Directory.Exists(real) || above.Contains(real) || !LeadsOut(real) ? [""] :
+            from entry in Directory.GetFileSystemEntries(real).Order(StringComparer.Ordinal)
+            from part in Split(RealPaths.Of(entry), [.. above, real])
+            select RefPath.Join(Path.GetFileName(entry), part);
+
+    private static bool LeadsOut(string folder) => new FileSystemEnumerable<string>(
+        folder,
+        (ref entry) => entry.ToFullPath(),
+        new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = 0 })
+    {
+        ShouldIncludePredicate = (ref entry) => entry.Attributes.HasFlag(FileAttributes.ReparsePoint),
+        ShouldRecursePredicate = (ref entry) => !entry.Attributes.HasFlag(FileAttributes.ReparsePoint),
+    }.Any(link => !RefPath.IsWithin(RealPaths.Of(link), folder));
+}
