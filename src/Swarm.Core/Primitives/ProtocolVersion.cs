@@ -86,6 +86,9 @@ public static class ProtocolVersion
     /// <summary>If an outdated result is not made again, the results that were made from it are withdrawn.</summary>
     public const int UnreplacedResults = 14;
 
+    /// <summary>An activity stays forced in resumed campaigns until it has completed.</summary>
+    public const int UnfinishedReruns = 14;
+
     /// <summary>The highest version that this build supports.</summary>
     public const int Latest = 14;
 }

@@ -6,12 +6,13 @@ namespace Swarm.Simulation.Checkers;
 /// <summary>
 /// An activity is skipped only for a parent that it needs. It is ordered to run without exactly those producers that
 /// had not completed when it was assigned, and no campaign ends with a result that lacks one that has completed since.
-/// A forced activity is never reused.
+/// A forced activity is never reused, nor from protocol 14 in a resumed campaign before it has completed.
 /// </summary>
 internal sealed class SurvivorChecker
 {
     private readonly Dictionary<(ActivityId, Attempt), string[]> _assigned = [];
     private readonly Dictionary<ActivityId, string[]> _latest = [];
+    private readonly HashSet<(CampaignId Campaign, string Name)> _unfinishedReruns = [];
 
     /// <summary>How many attempts were assigned without some of their inputs.</summary>
     internal int Gaps { get; private set; }
@@ -33,6 +34,12 @@ internal sealed class SurvivorChecker
     internal string? Check(List<AgentEvent> events, CoreQueries queries)
     {
         string? wrong = null;
+        foreach (CampaignGraph graph in events.OfType<AgentEvent.CampaignAccepted>().Select(seen => seen.Graph))
+        {
+            _unfinishedReruns.UnionWith(graph.Activities.Where(one => one.IsForced && queries.Protocol >= 14)
+                .Select(one => (graph.Id, one.Name)));
+        }
+
         foreach (CampaignChange change in events.OfType<AgentEvent.CampaignChanged>().Select(seen => seen.Change))
         {
             CampaignQueries campaign = queries.Find(change.Campaign)!;
@@ -82,6 +89,17 @@ internal sealed class SurvivorChecker
         if (change.Figures is { IsReused: true } && graph.Activities[id.Index].IsForced)
         {
             return $"{id} is reused, although it is forced to run";
+        }
+
+        if (change.Figures is { IsReused: true } && graph.Settings.ResumeFrom is { } earlier
+            && _unfinishedReruns.Contains((earlier, graph.Activities[id.Index].Name)))
+        {
+            return $"{id} is reused, although its forced run in {earlier} has not completed";
+        }
+
+        if (change.State == ActivityState.Completed)
+        {
+            _unfinishedReruns.Remove((id.Campaign, graph.Activities[id.Index].Name));
         }
 
         if (change.State == ActivityState.Assigned)

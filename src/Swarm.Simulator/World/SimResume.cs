@@ -45,6 +45,9 @@ internal sealed class SimResume(SimWorld world, Rng rng)
             earlier = graph.Id;
             atMicros += rng.Below(20_000_000);
             specs = [.. specs.Select(spec => rng.Below(8) == 0 ? spec with { Arguments = [prefix + "edit"] } : spec)];
+
+            // What was forced in the first campaign is forced in the second too, and left to the rules in the third.
+            specs = prefix == "r" ? [.. specs.Select(spec => spec with { IsForced = false })] : specs;
         }
 
         return 3;

@@ -241,6 +241,32 @@ public sealed class RerunFolderTests : IDisposable
         Assert.Contains("mine/notes: mine", Tree());
     }
 
+    [RequiresTool("nats-server")]
+    public async Task A_resume_finishes_a_rerun_that_failed()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
+        await RunAsync(client, With("v1"));
+        await RunAsync(client, With("broken", "call"));
+        await RunAsync(client, With("broken"));
+
+        await RunAsync(client, With("v2"));
+        await RunAsync(client, With("v3"));
+
+        Assert.Equal(["a: v2", "item: v2"], Tree().Where(path => path[0] != '.'));
+
+        // The block does not start while the first call fails.
+        Campaign With(string version, params string[] rerun)
+        {
+            string tool = _folder.Write("tool", version);
+            Campaign campaign = new("upgraded") { Launch = new() { Pipeline = new() { Rerun = rerun } } };
+            Activity first = campaign.Step("call", "a").Bash($"grep v {tool} > {Result("a")}; echo 1 > {Out("list")}");
+            campaign.ForEachLine("each", first.Repeatable().Output["list"], (body, _) =>
+                body.Step("call").Bash($"grep v {tool} > {Result("item")}"));
+            return campaign.Resume();
+        }
+    }
+
     // Returns the folder of what was set aside.
     private async Task<string> RunAsync(SwarmClient client, Campaign campaign)
     {

@@ -195,6 +195,7 @@ internal sealed partial class CampaignRecord
 
         ActivitySpec spec = HookTransitions.WithEvent(this, index, AttemptSpec(index));
         spec = MissingInputs.Without(this, index, spec);
+        spec = Reuse.RerunReason(index) == ReuseFinder.StillForced ? spec with { IsForced = true } : spec;
         return new RunOrder(new ActivityId(Graph.Id, index), attempt, Graph, inputs)
         {
             Adjusted = ReferenceEquals(spec, Graph.Activities[index]) ? null : spec,

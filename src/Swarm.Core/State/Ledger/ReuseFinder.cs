@@ -17,6 +17,9 @@ internal sealed class ReuseFinder(
     /// <summary>How far a chain of resumed campaigns is followed.</summary>
     internal const int MaxResumed = 64;
 
+    /// <summary>The reason of an activity that stays forced, so that its agent uses no cached result either.</summary>
+    internal const string StillForced = "it was forced to run again, and has not completed since";
+
     /// <summary>The results of repeatable activities.</summary>
     internal RepeatableResults Repeatable { get; private init; } = new(find);
 
@@ -66,6 +69,12 @@ internal sealed class ReuseFinder(
             return null;
         }
 
+        if (protocol() >= ProtocolVersion.UnfinishedReruns && IsStillForced(campaign, index))
+        {
+            campaign.Reuse.MustRun(index, StillForced);
+            return null;
+        }
+
         Fingerprint fingerprint = new(campaign, index);
         string? reason = null;
         ReuseCheck? check = FindResumed(campaign, index, fingerprint, ref reason)
@@ -86,6 +95,44 @@ internal sealed class ReuseFinder(
 
     private static (string, Digest) KeyOf(CampaignRecord campaign, int index, Fingerprint fingerprint) =>
         (campaign.Owner.Name, fingerprint.KeyWith(campaign.Graph.Activities[index].Resources));
+
+    // The user has rejected the older results, for a reason that no fingerprint shows.
+    private bool IsStillForced(CampaignRecord campaign, int index)
+    {
+        ActivitySpec spec = campaign.Graph.Activities[index];
+        foreach (CampaignRecord earlier in ResumedBy(campaign))
+        {
+            bool isKnown = earlier.Graph.TryFind(spec.Name, out int old);
+            if (isKnown && earlier.Activities[old].State == ActivityState.Completed)
+            {
+                return false;
+            }
+
+            if (isKnown ? earlier.Graph.Activities[old].IsForced : IsForcedInBody(spec, campaign.Graph, earlier.Graph))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    // The earlier campaign may have ended before its block added the activity.
+    private static bool IsForcedInBody(ActivitySpec spec, CampaignGraph graph, CampaignGraph earlier)
+    {
+        for (ActivitySpec inner = spec; inner.GeneratedBy is { } name && graph.TryFind(name, out int generator);)
+        {
+            if (earlier.TryFind(name, out int old))
+            {
+                return earlier.Activities[old] is { Expansion.IsDone: false } block
+                    && block.WithBodies().Any(one => one.IsForced && one.Step == spec.Step);
+            }
+
+            inner = graph.Activities[generator];
+        }
+
+        return false;
+    }
 
     // The whole chain counts: a resumed campaign may have been canceled before it reached this activity.
     private ReuseCheck? FindResumed(CampaignRecord campaign, int index, Fingerprint fingerprint, ref string? reason)
