@@ -86,7 +86,7 @@ internal sealed class ScriptInputs(Campaign campaign)
             }
         }
 
-        foreach (string one in names.Where(name => IsCompanion(name, path)).Prepend(path))
+        foreach (string one in names.Except(producer?.Logs ?? []).Where(name => IsCompanion(name, path)).Prepend(path))
         {
             string staged = RefPath.Join(folder, one);
             _staged.TryAdd(staged, input.As(staged) with { Reference = new Output(output.Activity, one).ToString() });

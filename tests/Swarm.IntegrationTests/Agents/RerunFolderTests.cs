@@ -267,6 +267,22 @@ public sealed class RerunFolderTests : IDisposable
         }
     }
 
+    [RequiresTool("nats-server")]
+    public async Task The_logs_of_a_block_are_saved_but_not_read()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
+        Campaign campaign = new("logged");
+        Activity list = campaign.Step("list").Bash($"echo a > {Out("list")}");
+        Activity each = campaign.ForEachLine("each", list.Output["list"], (body, line) =>
+            body.Step("fit").Bash($"echo begun > {Log($"{line[0]}/fit.log")}; echo 9 > {Out("fit")}"));
+        campaign.Step("sum").Bash($"cat {each}/*/* > {Result("sum")}");
+
+        await RunAsync(client, campaign);
+
+        Assert.Equal(["a/fit.log: begun", "sum: 9"], Tree());
+    }
+
     // Returns the folder of what was set aside.
     private async Task<string> RunAsync(SwarmClient client, Campaign campaign)
     {

@@ -296,6 +296,11 @@ internal sealed class InputPlanner(
     internal static List<PlannedFile> SelectFiles(
         DataRef.Output output, ActivityInput input, IReadOnlyList<OutputFile> all, ActivitySpec producer)
     {
+        if (output.Path.Length == 0 && StepLogs.NamesOf(producer) is [_, ..] logs)
+        {
+            all = [.. all.Where(file => !logs.Contains(ResultLayout.FirstSegmentOf(file.Path)))];
+        }
+
         // A path may begin with the declared output's name or leave it out, as in results/loss.csv or loss.csv.
         List<PlannedFile> chosen = Matching(output.Path, input, all);
         if (chosen.Count == 0 && !IsOptional(output.Path, producer))
