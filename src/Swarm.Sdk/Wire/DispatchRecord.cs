@@ -27,6 +27,13 @@ internal sealed record DispatchRecord
     /// <summary>The current folder of the dispatch.</summary>
     public string StartedIn { get; init; } = "";
 
+    /// <summary>The results that were saved before it completed. After a retry the swarm forgets them.</summary>
+    public IReadOnlyCollection<SavedFile> Saved { get; init; } = [];
+
+    /// <summary>Those results, by their paths in the tree.</summary>
+    internal IEnumerable<OutputFile> SavedFiles => Saved.SelectMany<SavedFile, OutputFile>(
+        file => Digest.TryParse(file.Sha256, out Digest digest) ? [new(file.Path, file.SizeBytes, digest, false)] : []);
+
     // No agent's name starts with a dot.
     private static string Folder => Path.Combine(AgentLocator.Default.StateRoot, ".dispatched");
 
@@ -58,21 +65,34 @@ internal sealed record DispatchRecord
     }
 
     /// <summary>Records a campaign, and forgets the oldest ones.</summary>
-    internal static void Write(FrozenCampaign frozen)
+    internal static void Write(FrozenCampaign frozen) => Write(frozen.Graph.Id.Text, () => new()
+    {
+        Inputs = InputPaths.Of(frozen).All,
+        IsPipeline = frozen.IsPipeline,
+        LeftOut = frozen.LeftOut,
+        PendingPlaces = frozen.PendingPlaces,
+        StartedIn = frozen.IsPipeline ? Environment.CurrentDirectory : "",
+    });
+
+    /// <summary>Adds results to <see cref="Saved"/>.</summary>
+    internal static void AddSaved(string campaign, IEnumerable<OutputFile> files)
+    {
+        DispatchRecord record = Read(campaign);
+        IEnumerable<SavedFile> added = files.Select(file => new SavedFile(file.Path, file.SizeBytes, $"{file.Digest}"));
+        Write(campaign, () => record with { Saved = [.. record.Saved.Union(added)] });
+    }
+
+    private static void Write(string campaign, Func<DispatchRecord> make)
     {
         try
         {
-            DispatchRecord record = new()
-            {
-                Inputs = InputPaths.Of(frozen).All,
-                IsPipeline = frozen.IsPipeline,
-                LeftOut = frozen.LeftOut,
-                PendingPlaces = frozen.PendingPlaces,
-                StartedIn = frozen.IsPipeline ? Environment.CurrentDirectory : "",
-            };
             CreatePrivate(AgentLocator.Default.StateRoot);
             FileInfo[] all = CreatePrivate(Folder).GetFiles();
-            File.WriteAllBytes(FileOf(frozen.Graph.Id.Text), JsonSerializer.SerializeToUtf8Bytes(record));
+
+            // Another download may read the record meanwhile, and must find the inputs in it.
+            string part = Path.Combine(Folder, Path.GetRandomFileName());
+            File.WriteAllBytes(part, JsonSerializer.SerializeToUtf8Bytes(make()));
+            File.Move(part, FileOf(campaign), overwrite: true);
 
             // Sorting reads the time of each file, so it is done seldom.
             if (all.Length >= 2 * MaxRecords)
@@ -90,4 +110,7 @@ internal sealed record DispatchRecord
 
     private static DirectoryInfo CreatePrivate(string folder) =>
         OperatingSystem.IsWindows() ? Directory.CreateDirectory(folder) : Directory.CreateDirectory(folder, OwnerOnly);
+
+    /// <summary>A saved result.</summary>
+    internal sealed record SavedFile(string Path, long SizeBytes, string Sha256);
 }

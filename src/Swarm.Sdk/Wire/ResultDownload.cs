@@ -97,8 +97,15 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
         await stale.OutdateAsync(_onDisk.Values, cancellationToken).ConfigureAwait(false);
         if (scope == OutputScope.Final)
         {
-            await stale.OutdateUnfinishedAsync(client, DispatchRecord.Read(summary.Id), cancellationToken)
+            // A result that cannot be fetched now has not become outdated by that.
+            DispatchRecord record = DispatchRecord.Read(summary.Id);
+            await stale.OutdateAsync(_missing.IsEmpty ? record.SavedFiles : [], cancellationToken)
                 .ConfigureAwait(false);
+            await stale.OutdateUnfinishedAsync(client, record, cancellationToken).ConfigureAwait(false);
+            if (record.IsPipeline && summary.State != ActivityState.Completed)
+            {
+                DispatchRecord.AddSaved(summary.Id, _onDisk.Values);
+            }
         }
 
         warn([.. await stale.FinishAsync(_claims.Paths, cancellationToken).ConfigureAwait(false), .. _guard.Warnings]);
@@ -175,7 +182,18 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
             }
         }
 
-        _guard = new InputGuard(DispatchRecord.Read(campaign.Id), _files);
+        DispatchRecord record = DispatchRecord.Read(campaign.Id);
+        if (record.StartedIn.Length > 0 && !DispatchRecord.IsOfThisFolder(campaign.Id)
+            && runs.Find(run => run is not null && DispatchRecord.IsOfThisFolder(run.Summary.Id)) is { } here)
+        {
+            warn(
+            [
+                $"this run was started in '{Printable.Of(record.StartedIn, 300)}'; the last one from this folder is "
+                    + here.Summary.Id,
+            ]);
+        }
+
+        _guard = new InputGuard(record, _files);
         return new StaleResults(_files, campaign, runs, MustStay);
     }
 

@@ -125,6 +125,11 @@ internal sealed class StaleResults(
         foreach (RunResults run in earlier)
         {
             RunComparison comparison = new(now, run, leftOut);
+            await OutdateAsync(
+                DispatchRecord.Read(run.Summary.Id).SavedFiles.Where(
+                    file => run.SaversOf(file.Path).Any(then => comparison.IsVacant(then, file.Path))),
+                cancellationToken).ConfigureAwait(false);
+            await OutdateNowReadAsync(now, run, cancellationToken).ConfigureAwait(false);
             foreach (ActivitySummary then in run.Activities
                 .Where(one => now.Find(one.Name) is not { State: ActivityState.Completed })
                 .Where(one => one.Layout.Saved.Any(IsPresent) || Directory.Exists(folder.PathOf(one.Name))))
@@ -184,13 +189,30 @@ internal sealed class StaleResults(
         ];
     }
 
-    // A retry replaces an activity's outputs, so the swarm no longer knows what it saved before. That may be the file
-    // of a failure hook which has now been skipped. A folder may also hold other files, so it is only named.
+    // The outputs of the last step of --until were results only because their readers were left out.
+    private async Task OutdateNowReadAsync(RunResults now, RunResults run, CancellationToken cancellationToken)
+    {
+        foreach (ActivitySummary then in run.Activities
+            .Where(one => IsResume && now.HasPlaces && !_own.Contains(one.Name))
+            .Where(one => now.Find(one.Name) is { State: ActivityState.Completed })
+            .Where(one => Directory.Exists(folder.PathOf(one.Name))))
+        {
+            DataPlaces outputs = await run.OutputsAsync(then, cancellationToken).ConfigureAwait(false);
+            await OutdateAsync(
+                PlacedResults.Of(then, outputs).Files.Where(file => RefPath.IsWithin(file.Path, then.Name)),
+                cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    // A retry replaces an activity's outputs, and this machine may have no record of what it saved before, such as the
+    // file of a failure hook which has now been skipped. A folder may also hold other files, so it is only named.
     private void OutdateRetried(RunResults now)
     {
-        foreach (string place in now.Activities
-            .Where(one => one is { Attempt: > 1, State: not ActivityState.Completed } && one.State.IsFinal())
-            .SelectMany(one => one.Layout.Saved).Where(IsPresent).Select(saved => saved.Path))
+        ActivitySummary[] retried =
+            [.. now.Activities.Where(one => one is { Attempt: > 1, State: not ActivityState.Completed })
+                .Where(one => one.State.IsFinal())];
+        Name(retried.SelectMany(one => folder.FilesAt(one.Name)));
+        foreach (string place in retried.SelectMany(one => one.Layout.Saved).Where(IsPresent).Select(one => one.Path))
         {
             if (File.Exists(folder.PathOf(place)))
             {

@@ -283,6 +283,49 @@ public sealed class RerunFolderTests : IDisposable
         Assert.Equal(["a/fit.log: begun", "sum: 9"], Tree());
     }
 
+    [RequiresTool("nats-server")]
+    public Task What_a_failed_retry_has_withdrawn_is_set_aside() => WithdrawAsync(isResumed: false);
+
+    [RequiresTool("nats-server")]
+    public Task A_later_resume_sets_it_aside_too() => WithdrawAsync(isResumed: true);
+
+    [RequiresTool("nats-server")]
+    public async Task A_resume_after_until_gives_the_tree_of_a_whole_run()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
+        foreach (string[] until in (string[][])[["align"], []])
+        {
+            Campaign campaign = new("parts") { Launch = new() { Pipeline = new() { Until = until } } };
+            Activity align = campaign.Step("align").Bash($"echo 1 > {Out("lane")}");
+            campaign.Step("merge").Bash($"cat {align} > {Result("all")}");
+            await RunAsync(client, campaign.Resume());
+        }
+
+        Assert.Equal(["all: 1"], Tree().Where(path => path[0] != '.'));
+    }
+
+    private async Task WithdrawAsync(bool isResumed)
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
+        Campaign campaign = new("gap");
+        Activity[] samples = [campaign.Step("fit").Bash($"cp {_folder.Below("fixed")} {Result("fit")}")];
+        Activity table = campaign.Step("table").Bash($"[ $SWARM_MISSING ]; echo {samples.Survivors()} > {Out("t")}");
+        campaign.Step("plot").Bash($"mkdir {Result("plots")}; cp {table} plots; cp {table} {Out("plain")}");
+        string id = Path.GetFileName(await RunAsync(client, campaign));
+        Assert.Equal(["plot/plain: ", "plots/t: "], Tree());
+        _folder.Write("out/plots/notes", "mine");
+        _folder.Write("fixed", "good");
+
+        await swarm["alpha"].Client.RetryCampaignAsync(new() { Campaign = id });
+        await swarm["alpha"].WaitForEndAsync(CampaignId.Parse(id));
+        await (isResumed ? RunAsync(client, campaign.Resume())
+            : (Task)client.SaveResultsAsync(id, _folder.Below("out")));
+
+        Assert.Equal(["fit: good", "plots/notes: mine"], Tree().Where(path => path[0] != '.'));
+    }
+
     // Returns the folder of what was set aside.
     private async Task<string> RunAsync(SwarmClient client, Campaign campaign)
     {
