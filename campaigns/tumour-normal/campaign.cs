@@ -11,7 +11,8 @@ var markdup = c.Parameter("markdup", "Mark duplicates", true);
 var minQual = c.Parameter("min_qual", "Lowest QUAL", 20);
 
 var samples = c.ReadSheet(input).By("sample");
-var regions = File.ReadLines(intervals.Path).Select(l => l.Split()).Select(f => $"{f[0]}:{int.Parse(f[1]) + 1}-{f[2]}");
+var regions = File.ReadLines(intervals.Path).Where(l => l != "").Select(l => l.Split())
+    .Select(f => $"{f[0]}:{int.Parse(f[1]) + 1}-{f[2]}");
 var index = c.Step("index").Bash($"mkdir {Out("ref")}; cd ref; cp ../{genome} g.fa; samtools faidx g.fa; bowtie2-build -q g.fa g");
 Dictionary<string, Activity> bams = [];
 List<Activity> qc = [];
@@ -30,10 +31,10 @@ foreach (var (s, rows) in samples)
     qc.Add(c.Step("flagstat", s).Bash($"samtools flagstat {bams[s]} > {Result($"{s}/{s}.flagstat")}"));
 }
 
-var normal = samples.Where(s => s.Rows[0]["status"] == "normal").ToDictionary(s => s.Rows[0]["patient"], s => s.Value);
-foreach (var (t, rows) in samples.Where(s => s.Rows[0]["status"] == "tumour"))
+var normal = samples.Where(s => s.Rows[0]["status"] == "normal").ToLookup(s => s.Rows[0]["patient"], s => s.Value);
+foreach (var (t, rows) in samples.Where(s => s.Rows[0]["status"] != "normal"))
 {
-    var n = normal[rows[0]["patient"]];
+    var n = normal[rows[0]["patient"]].ToList() is [var one] ? one : throw rows[0].Error("its patient needs one 'normal'");
     var p = $"{t}_vs_{n}";
     var parts = regions.Select(r => c.Step("call", p, r).Bash(
         $"bcftools mpileup -Ou -f {index}/g.fa -r {r} {bams[n]} {bams[t]} | bcftools call -mv -o {Out("part.vcf")}"));

@@ -34,4 +34,10 @@ public sealed class SampleRow
             ErrorCode.CampaignInvalid,
             $"The sample sheet '{Printable.Of(_sheet.FileName)}' has no file in the column "
             + $"'{Printable.Of(column, 60)}' of line {Line}. Add its path, or remove the line.");
+
+    /// <summary>An error to throw for a row that a pipeline cannot use. It is reported without a stack trace.</summary>
+    /// <param name="problem">What is wrong, or what to write instead.</param>
+    public SwarmException Error(string problem) => new(
+        ErrorCode.CampaignInvalid,
+        $"Line {Line} of the sample sheet '{Printable.Of(_sheet.FileName)}': {Printable.Of(problem, 1000)}");
 }

@@ -38,6 +38,11 @@ public sealed class PipelineTests(TestPrograms programs) : IClassFixture<TestPro
 
         string help = (await RunAsync(home, "--help")).AssertSuccess().Output;
         Assert.Contains("--min_qual N", help, StringComparison.Ordinal);
+        string sheet = File.ReadAllText(home.File("samples.csv"));
+        home.File("samples.csv", sheet.Replace("normal", "nromal", StringComparison.Ordinal));
+        (await RunAsync(home, "--params", "params.yaml")).AssertRefused(2, "Line 2 of", "needs one 'normal'");
+        home.File("samples.csv", sheet.Replace("tumour", "tumor", StringComparison.Ordinal));
+        File.AppendAllText(Assert.Single(Directory.GetFiles(home.Folder, "*.bed")), "\n");
         CommandResult first = await RunAsync(home, "--params", "params.yaml", "--results", "out");
 
         Assert.True(first.ExitCode == 1, first.Output + first.Error);
