@@ -79,6 +79,19 @@ public sealed class DoctorTests
     }
 
     [Fact]
+    public async Task A_podman_that_only_prints_its_version_is_not_ok()
+    {
+        await using TestHome home = new();
+        string podman = home.File("podman", "#!/bin/sh\ntest $1 = --version || { echo no newuidmap >&2; exit 125; }\n");
+        File.SetUnixFileMode(podman, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+
+        await using ChildProgram doctor =
+            home.Start(["agent", "doctor", "--port", "0"], new KeyValuePair<string, string?>("PATH", home.Folder));
+
+        Assert.Matches("podman +note .*no newuidmap", (await doctor.WaitAsync(TestHome.CommandTimeout)).Output);
+    }
+
+    [Fact]
     public async Task Site_plugins_are_checked_too()
     {
         await using TestHome home = new();

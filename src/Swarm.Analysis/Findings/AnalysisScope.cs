@@ -102,8 +102,12 @@ internal sealed class AnalysisScope(CampaignTrace trace, AnalysisContext context
     }
 
     /// <summary>A command about one agent, which is run on that agent's host.</summary>
-    internal static NextStep HostStep(string text, string verb, string agent, string options = "") => new(
-        $"{text}, on its host", $"swarm agent {verb} {ShellWords.Quote(Printable.Of(agent))}{options}");
+    internal NextStep HostStep(string text, string verb, string agent, string options = "") =>
+        IsLocal && verb != "drain" ? Step(text, $"agent {verb}{options}") : new(
+            $"{text}, on its host", $"swarm agent {verb} {ShellWords.Quote(Printable.Of(agent))}{options}");
+
+    /// <summary>Whether the campaign ran on the private agent, which stops and starts between commands.</summary>
+    internal bool IsLocal => Context.AgentFlag == " --local";
 
     internal NextStep RetryStep(string text) => Step(text, $"campaign retry {ShellWords.Quote(trace.Id)}");
 

@@ -115,7 +115,7 @@ internal static class BadAgentRule
             NextSteps =
             [
                 scope.LogsStep(first.Activity, first.Attempt),
-                AnalysisScope.HostStep("Stop giving the agent work until it is repaired", "drain", agent),
+                scope.HostStep("Stop giving the agent work until it is repaired", "drain", agent),
                 .. failed.Length == 0 ? [] : new[] { scope.RetryStep("Then run the failed activities again") },
             ],
         };

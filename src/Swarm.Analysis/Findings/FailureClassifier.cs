@@ -36,6 +36,8 @@ internal static partial class FailureClassifier
             ErrorCode.CampaignInvalid => FailureRule.NotGenerated,
             ErrorCode.OutputRejected => FailureRule.RejectedOutput,
             ErrorCode.InputMissing => FailureRule.MissingInput,
+            ErrorCode.BadReference when head.Contains("' has changed since", StringComparison.Ordinal) =>
+                FailureRule.ChangedInput,
             ErrorCode.BadReference => head.Contains("' did not produce '", StringComparison.Ordinal)
                 || head.Contains("' does not exist", StringComparison.Ordinal)
                 || head.StartsWith("the input is not available")

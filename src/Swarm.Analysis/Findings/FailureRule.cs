@@ -129,6 +129,9 @@ internal sealed record FailureRule(
     internal static readonly FailureRule MissingInput = new(
         "missing-input", "an input does not exist", "Create the input, or correct its reference");
 
+    internal static readonly FailureRule ChangedInput = new(
+        "changed-input", "an input was edited during the campaign", "Finish editing it", FaultOrigin.Activity, true);
+
     internal static readonly FailureRule BadReference = new(
         "bad-reference", "a data reference cannot be used", "Correct the reference", FaultOrigin.Activity, true);
 

@@ -45,7 +45,7 @@ internal static class LostAgentRule
 
         var redone = superseded.ToLookup(one => one.Attempt.Agent);
         HashSet<string> affected = [.. workers.Where(agent => interrupted.Contains(agent) || redone.Contains(agent)
-            || (events[agent].Any(one => one.Kind != "left") && !crashedByActivity.Contains(agent)))];
+            || (!scope.IsLocal && events[agent].Any(one => one.Kind != "left") && !crashedByActivity.Contains(agent)))];
         ILookup<string?, Setback> starved = setbacks
             .Where(one => superseded.Count > 0 && one.Code == ErrorCode.InputMissing)
             .ToLookup(one => HolderOfLostInput(trace, one));
@@ -130,7 +130,7 @@ internal static class LostAgentRule
             NextSteps =
             [
                 scope.Step("See whether the agent is back", "agent list --all"),
-                .. rule == Left ? [] : new[] { AnalysisScope.HostStep("Read the agent's log", "logs", agent) },
+                .. rule == Left ? [] : new[] { scope.HostStep("Read the agent's log", "logs", agent) },
                 .. failed.Length == 0 ? [] : new[] { scope.RetryStep("Run the failed activities again") },
             ],
         };

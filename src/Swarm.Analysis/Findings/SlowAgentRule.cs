@@ -118,8 +118,8 @@ internal static class SlowAgentRule
             ],
             NextSteps =
             [
-                AnalysisScope.HostStep("Check its load, memory and disk", "status", agent),
-                AnalysisScope.HostStep("If it is overloaded or faulty, stop giving it work", "drain", agent),
+                scope.HostStep("Check its load, memory and disk", "status", agent),
+                scope.HostStep("If it is overloaded or faulty, stop giving it work", "drain", agent),
             ],
         };
     }

@@ -109,7 +109,7 @@ internal static class StallRule
                 [
                     scope.ActivityStep("See what each agent lacks or is doing", "explain", first),
                     rule == WaitRule.Draining
-                        ? AnalysisScope.HostStep("Resume the agent", "drain", evidence.Split(' ')[0], " --resume")
+                        ? scope.HostStep("Resume the agent", "drain", evidence.Split(' ')[0], " --resume")
                         : new NextStep(rule.Advice),
                     scope.Step("See the agents", "agent list --all"),
                 ],
@@ -137,7 +137,7 @@ internal static class StallRule
                     Details = ["Its activities are requeued once the other agents have removed it from the swarm."],
                     Activities = held,
                     Micros = scope.Now - (long)agent.Silent.TotalMicroseconds,
-                    NextSteps = [AnalysisScope.HostStep("Check whether it is running", "status", agent.Agent)],
+                    NextSteps = [scope.HostStep("Check whether it is running", "status", agent.Agent)],
                 };
                 yield return scope.WithBlocked(finding, held);
             }

@@ -183,22 +183,33 @@ internal sealed class HostChecks(ResolvedAgentConfig config, CommandContext cont
         string program = Options.Execution.Containers is [string named, ..] ? named
             : await ContainerChoice.OfAsync(
                 new HostProcessRunner(), new Dictionary<string, string>(), cancellationToken);
+        if (Path.GetFileName(program) == ContainerChoice.Podman
+            && await CallAsync(program, [.. Options.Execution.Containers.Skip(1), "info"], cancellationToken)
+                is { End: ProcessEnd.Exited, ExitCode: not 0 } broken)
+        {
+            string why = Model.Printable.Of(broken.ErrorTail.Trim().Split('\n')[^1], 300);
+            return DoctorFinding.Note(program, $"'podman info' fails, and so do activities in containers: {why}");
+        }
+
         return await OptionalAsync(program, Path.GetFileName(program), "activities in containers", cancellationToken);
     }
 
     /// <summary>Runs a program and returns its output; null if it is missing or times out.</summary>
     private static async Task<string?> ProbeAsync(string program, string argument, CancellationToken cancellationToken)
     {
-        ProcessResult result = await new HostProcessRunner().RunAsync(
+        ProcessResult result = await CallAsync(program, [argument], cancellationToken);
+        return result.End is ProcessEnd.Exited ? result.OutputTail : null;
+    }
+
+    private static ValueTask<ProcessResult> CallAsync(
+        string program, string[] arguments, CancellationToken cancellationToken) => new HostProcessRunner().RunAsync(
             new ProcessSpec
             {
                 FileName = program,
-                Arguments = [argument],
+                Arguments = arguments,
                 WorkingDirectory = "/",
                 Environment = new Dictionary<string, string>(),
                 TimeLimit = s_toolTimeout,
             },
             cancellationToken);
-        return result.End is ProcessEnd.Exited ? result.OutputTail : null;
-    }
 }

@@ -49,6 +49,10 @@ internal static partial class LocalOption
         {
             throw new SwarmException(refusal.Code, message, refusal);
         }
+        catch (IOException refusal) when (WithFlag(refusal.Message) is var message && message != refusal.Message)
+        {
+            throw new IOException(message, refusal.InnerException);
+        }
     }
 
     /// <summary>Refuses an agent that is named beside <c>--local</c>.</summary>

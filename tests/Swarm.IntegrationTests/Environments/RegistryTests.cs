@@ -111,6 +111,7 @@ public sealed class RegistryTests : EnvironmentTestBase
         string refusal = (await strict.Fail(Orders.Single(In(Image, "shell")))).Message;
 
         Assert.Contains("certificate signed by unknown authority", refusal, StringComparison.Ordinal);
+        Assert.Contains("SSL_CERT_FILE", refusal, StringComparison.Ordinal);
         Assert.Equal(0, anonymous);
         Assert.Equal("one", await RunAsync(SiteWith("alpha", PrivatePodman.OptionsIn(Folder)), In(Image, "shell")));
         Assert.NotEqual(0, anonymous);

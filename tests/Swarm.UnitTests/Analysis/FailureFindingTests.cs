@@ -209,6 +209,14 @@ public sealed class FailureFindingTests
     }
 
     [Fact]
+    public void An_edited_input_is_not_called_a_wrong_reference()
+    {
+        _campaign.Fail(_campaign.Add("align"), "'/a.fq' has changed since this campaign", code: ErrorCode.BadReference);
+
+        Assert.Equal("changed-input", Assert.Single(_campaign.Findings()).Rule);
+    }
+
+    [Fact]
     public void A_producer_with_unusually_empty_outputs_is_named()
     {
         _campaign.Succeed(_campaign.Add("trim-1"));

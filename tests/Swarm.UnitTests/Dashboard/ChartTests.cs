@@ -91,7 +91,7 @@ public sealed class ChartTests
         string html = await Html.RenderDocumentAsync<ReportPage>(
             new Overview(view, new(), CampaignAnalyzer.Analyze(trace, AnalysisContext.Empty), []));
 
-        Assert.Matches(@"Final outputs from:\s*<a[^>]*>report</a>", html);
+        Assert.Matches(@"Ends with:\s*<a[^>]*>report</a>", html);
         Assert.Equal(isLinked, html.Contains("/campaigns/id/data#results\">All results", StringComparison.Ordinal));
     }
 

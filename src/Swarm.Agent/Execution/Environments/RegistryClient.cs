@@ -106,11 +106,14 @@ internal sealed class RegistryClient
             }
 
             ProcessResult result = await _runner.RunAsync(skopeo, cancellationToken);
+            string remedy = result.ErrorTail.Contains("x509:", StringComparison.Ordinal)
+                ? "check the registry's certificate, or start the agent with its CA in SSL_CERT_FILE"
+                : "check its name, and the agent's execution.registries";
 
             // Its one long line would be cut before the cause.
             EnvironmentTools.Require(
                 result with { ErrorTail = result.ErrorTail.Replace(": ", ":\n", StringComparison.Ordinal) },
-                $"the image {image} cannot be pulled; check its name, and the agent's execution.registries");
+                $"the image {image} cannot be pulled; {remedy}");
         }
         finally
         {

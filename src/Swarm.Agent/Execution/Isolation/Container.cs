@@ -122,7 +122,7 @@ internal abstract class Container(
         return taken is { End: ProcessEnd.Exited, ExitCode: 0 } ? null
             : taken.End == ProcessEnd.TimedOut
                 ? $"{Command[0]} did not load its image within {s_loadTimeout.TotalMinutes} minutes"
-            : Printable.Of((taken.OutputTail + taken.ErrorTail).Trim(), 300);
+            : Printable.Of((taken.OutputTail + taken.ErrorTail).Trim().ReplaceLineEndings(" | "), 1000);
     }
 
     /// <summary>Whether the image, which is loaded, has a shell.</summary>
