@@ -166,7 +166,7 @@ if [ $tier = fast ]; then
   echo "Left out: the linters, the slow unit tests, and all tests with real tools; see ./test.sh --help."
 else
   # An agent takes two seconds of CPU to start, and the agents' timeouts are real. So the end-to-end tests share the
-  # machine with work of the lowest priority, which fills the time in which they wait: the simulations, the linters and
+  # machine with work of lower priority, which fills the time in which they wait: the simulations, the linters and
   # the builds of the installation tests. None of these has a deadline.
   hang_limit=30m DOTNET_GCgen0size=$simulator_gen0 start_tests CoreTests 19 UnitTests 1 'FullyQualifiedName~UnitTests.Core.'
   if [ $tier = all ]; then
@@ -181,8 +181,9 @@ else
   as="scripts/as-user.sh scripts/with-compiler.sh" start_tests EndToEndTests 0 EndToEndTests "$lanes" \
     'FullyQualifiedName!~EndToEndTests.Installation.&User!=Root'
   if [ $tier = all ]; then
-    # Its builds precede its first test, and on a busy machine they get CPU time only after the other suites.
-    hang_limit=65m as=scripts/as-user.sh start_tests InstallationTests 0 EndToEndTests 1 'FullyQualifiedName~EndToEndTests.Installation.'
+    # Its builds precede its first test. They go before the simulations, or its tests would run alone at the end.
+    hang_limit=65m as="scripts/as-user.sh scripts/with-compiler.sh" start_tests InstallationTests 5 EndToEndTests 1 \
+      'FullyQualifiedName~EndToEndTests.Installation.'
   fi
   finish EndToEndTests
 

@@ -18,7 +18,9 @@ public sealed class SourceBuild : IAsyncLifetime
 {
     internal static readonly TimeSpan Limit = TimeSpan.FromMinutes(12);
 
-    // The builds have the lowest priority, so that they do not delay the agents of the tests beside them.
+    private const string CompilerVariable = "SharedCompilationId";
+
+    // The builds have a low priority, so that they do not delay the agents of the tests beside them.
     private static readonly TimeSpan s_buildLimit = TimeSpan.FromMinutes(60);
 
     private TestHome Home { get; } = new();
@@ -50,11 +52,11 @@ public sealed class SourceBuild : IAsyncLifetime
     /// <summary>The clone's example campaigns, without the files that tie them to the sources.</summary>
     internal string Campaigns => Home.File("campaigns");
 
-    /// <summary>Variables for builds: one compiler server for all of them, which ends with this fixture.</summary>
+    /// <summary>Variables for builds: one compiler server for all of them, that of <c>test.sh</c> if it runs.</summary>
     internal IEnumerable<KeyValuePair<string, string?>> Compiler =>
     [
-        new("MSBUILDDISABLENODEREUSE", "1"), new("UseSharedCompilation", "true"),
-        new("SharedCompilationId", Path.GetFileName(Home.Folder)), new("RunAnalyzers", "false"),
+        new("MSBUILDDISABLENODEREUSE", "1"), new("UseSharedCompilation", "true"), new("RunAnalyzers", "false"),
+        new(CompilerVariable, Environment.GetEnvironmentVariable(CompilerVariable) ?? Path.GetFileName(Home.Folder)),
 
         // No build here lives long enough for recompiling its hot code to pay.
         new("DOTNET_TC_CallCounting", "0"),
@@ -106,7 +108,7 @@ public sealed class SourceBuild : IAsyncLifetime
             .Where(name => name.StartsWith("GIT_", StringComparison.Ordinal))
             .Select(name => KeyValuePair.Create(name, (string?)null));
         await using ChildProgram program = ChildProgram.Start(
-            ["nice", "-n", "19", "env", "--", .. command],
+            ["nice", "-n", "5", "env", "--", .. command],
             [
                 .. AmbientEnvironment.Variables, .. Compiler, .. inherited, new("GIT_CONFIG_GLOBAL", "/dev/null"),
                 new("GIT_CONFIG_NOSYSTEM", "1"), new("XDG_STATE_HOME", Home.File("state")),
