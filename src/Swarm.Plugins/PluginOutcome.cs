@@ -22,6 +22,6 @@ public sealed record PluginOutcome(ErrorCode Code, string Message)
     /// <summary>Whether the attempt succeeded.</summary>
     public bool IsDone => Code == ErrorCode.None;
 
-    /// <summary>When a batch job ran, by the clock of its file system; null if the agent's measurement counts.</summary>
+    /// <summary>When a batch job ran, by its file system's clock; null if the agent's measurement counts.</summary>
     internal (DateTime Start, DateTime End)? Ran { get; init; }
 }

@@ -116,7 +116,8 @@ public sealed class SurvivorTests
     public void The_reader_of_a_lost_result_that_fails_stays_unless_an_input_changed(bool isFilled, ActivityState plot)
     {
         CampaignRecord campaign = RunWithGap();
-        _log.Read("a", new LogEntry.CampaignRetried(campaign.Graph.Id, []) { Lost = [new(Table, Attempt.First, true)] });
+        _log.Read(
+            "a", new LogEntry.CampaignRetried(campaign.Graph.Id, []) { Lost = [new(Table, Attempt.First, true)] });
         if (isFilled)
         {
             Run(campaign, 0, 1);

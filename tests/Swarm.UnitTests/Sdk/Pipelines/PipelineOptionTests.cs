@@ -113,7 +113,8 @@ public sealed class PipelineOptionTests : IDisposable
     [InlineData("align:\n  core: 2", "p.yaml:2: 'core' is not a setting of a step; did you mean 'cores'?")]
     [InlineData("align:\n  memory: 16", "p.yaml:2: 'memory' is '16'; write a size with its unit")]
     [InlineData("align:\n  cores: 1,5", "p.yaml:2: 'cores' is '1,5'")]
-    [InlineData("allign:\n  cores: 2", "'allign' matches no step or activity that runs a program; did you mean 'align'?")]
+    [InlineData(
+        "allign:\n  cores: 2", "'allign' matches no step or activity that runs a program; did you mean 'align'?")]
     [InlineData("align:\n  conda: no.yaml", "which does not exist; a relative path starts at the profile's folder")]
     [InlineData("align:\n  container: no.tar", "p.yaml:2: 'container' is '/")]
     [InlineData("- align", "p.yaml:1: the file is not a YAML mapping")]
