@@ -27,6 +27,7 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
     private static readonly TimeSpan s_shortest = TimeSpan.FromSeconds(0.5);
     private static readonly TimeSpan s_longest = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_commandTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan s_offersLifetime = TimeSpan.FromMinutes(5);
 
     // A submit command passes its variables on to the job, on whose node the agent's TMPDIR may not exist.
     private readonly Dictionary<string, string> _environment = new(site.Environment.Where(one => one.Key != "TMPDIR"));
@@ -40,6 +41,7 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
     private Task<JobListing> _next = Task.FromResult(JobListing.None);
     private Task _cancelingRemaining = Task.CompletedTask;
     private JobListing _last = JobListing.None;
+    private (long ReadAt, string Output)? _offers;
     private TimeSpan _pollInterval = s_shortest;
 
     /// <inheritdoc/>
@@ -337,7 +339,20 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
             await RunAsync(system.CancelCommand(stopped, jobs), token);
         }
 
-        return new JobListing(askedAt, null, ById([.. Unconfirmed(), .. jobs]));
+        string offers = jobs.Any(job => job.DoubtfulQueues.Length > 0) ? await ReadOffersAsync(token) : "";
+        return new JobListing(askedAt, null, ById([.. Unconfirmed(), .. jobs])) { Offers = offers };
+    }
+
+    private async ValueTask<string> ReadOffersAsync(CancellationToken token)
+    {
+        if (_offers is not { } known || site.Time.GetElapsedTime(known.ReadAt) > s_offersLifetime)
+        {
+            ProcessResult result = await RunAsync(system.OffersCommand!, token);
+            string output = result is { End: ProcessEnd.Exited, ExitCode: 0 } ? result.OutputTail : "";
+            _offers = (site.Time.GetTimestamp(), output);
+        }
+
+        return _offers.Value.Output;
     }
 
     // The unfinished jobs that were known before this listing, in case it lacks them.
@@ -350,7 +365,8 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
             return
             [
                 .. known.Where(job => !job.IsFinal && job.Absences < ToleratedAbsences)
-                    .Select(job => job with { Absences = job.Absences + 1, IsUnsatisfiable = false }),
+                    .Select(job =>
+                        job with { Absences = job.Absences + 1, IsUnsatisfiable = false, DoubtfulQueues = "" }),
             ];
         }
     }

@@ -10,6 +10,9 @@ internal sealed record JobListing(
     /// <summary>The state before the first poll.</summary>
     internal static JobListing None { get; } = new(0, "not polled yet", new Dictionary<(string, int?), JobStatus>());
 
+    /// <summary>What <see cref="IBatchSystem.OffersCommand"/> printed, if a job has doubtful queues.</summary>
+    internal string Offers { get; init; } = "";
+
     /// <summary>The ids of all jobs of this name.</summary>
     internal IEnumerable<string> IdsOf(string name) =>
         Jobs.Values.Where(job => job.Name == name).Select(job => job.Id).Distinct();

@@ -21,6 +21,7 @@ internal sealed class JobMonitor(
         ["exceeded memory limit", "exceeded job memory limit", "oom-kill", "oom_kill", "TERM_MEMLIMIT", "killed: mem"];
 
     private readonly string _name = BatchPlugin.NameOf(context);
+    private JobRequirements? _needs;
 
     /// <summary>Waits for a single job to end.</summary>
     /// <returns>The outcome; null if the batch system does not know the job and it left no exit record.</returns>
@@ -119,13 +120,16 @@ internal sealed class JobMonitor(
             return (true, OutcomeOf(status, part.Index, end?.Code) with { Usage = usage });
         }
 
-        part.Strikes =
-            (part.Status is null && isNew) || part.Status is { IsUnsatisfiable: true } ? part.Strikes + 1 : 0;
+        part.Strikes = (part.Status is null ? isNew : IsUnsatisfiable(part.Status, listing)) ? part.Strikes + 1 : 0;
         return part.Strikes < Strikes ? (false, null)
             : (true, part.Status is null ? null : new PluginOutcome(
                 ErrorCode.PluginRefused,
                 $"{system.Title} will never run it ({part.Status.Note}); see 'swarm plugin check {system.Name}'"));
     }
+
+    private bool IsUnsatisfiable(JobStatus status, JobListing listing) => status.IsUnsatisfiable
+        || (status.DoubtfulQueues.Length > 0
+            && system.FitsNoQueue(status, _needs ??= new BatchJobRequest(context.Spec, system).Needs, listing.Offers));
 
     private void ReportStatus(JobStatus? status, string? pollError)
     {

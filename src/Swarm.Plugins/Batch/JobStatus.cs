@@ -26,6 +26,9 @@ internal sealed record JobStatus(string Id, string Name, JobState State)
     /// <summary>Whether the pending reason means that the job can never start.</summary>
     internal bool IsUnsatisfiable { get; init; }
 
+    /// <summary>Its queues, if it has several and can never start in at least one; otherwise empty.</summary>
+    internal string DoubtfulQueues { get; init; } = "";
+
     /// <summary>Whether it has failed but stays in the queue until it is canceled.</summary>
     internal bool NeedsCancel { get; init; }
 

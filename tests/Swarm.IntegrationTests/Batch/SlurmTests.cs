@@ -203,9 +203,10 @@ public sealed class SlurmTests(SlurmFixture slurm) : SlurmTestBase(slurm), IClas
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
     [Trait("Tier", "Full")]
-    public async Task A_job_waits_if_only_one_of_its_partitions_is_too_short()
+    public async Task A_job_waits_unless_all_its_partitions_are_too_short()
     {
         await Cluster.RunAsync("scontrol", "create", "partitionname=short", "nodes=ALL", "maxtime=10");
+        await Cluster.RunAsync("scontrol", "create", "partitionname=brief", "nodes=ALL", "maxtime=20");
         string busy = await Cluster.RunAsync("sbatch", "--parsable", "--exclusive", "-wv1", "--wrap=sleep 300");
         try
         {
@@ -215,7 +216,9 @@ public sealed class SlurmTests(SlurmFixture slurm) : SlurmTestBase(slurm), IClas
                 "the job waits with the reason of the short partition");
 
             // A later job that is given up shows that enough listings have passed.
-            Assert.Contains("will never run it (PartitionTimeLimit)", (await _site.Fail(In("short"))).Message);
+            Assert.All(
+                await Task.WhenAll(_site.Fail(In("short")), _site.Fail(In("short,brief"))),
+                failed => Assert.Contains("will never run it (PartitionTimeLimit)", failed.Message));
             await Cluster.RunAsync("scancel", busy);
 
             Assert.IsType<ActivityOutcome.Succeeded>(await waiting);
@@ -224,6 +227,7 @@ public sealed class SlurmTests(SlurmFixture slurm) : SlurmTestBase(slurm), IClas
         {
             await Cluster.RunAsync("scancel", busy);
             await Cluster.RunAsync("scontrol", "delete", "partitionname=short");
+            await Cluster.RunAsync("scontrol", "delete", "partitionname=brief");
         }
 
         static RunOrder In(string partitions) =>

@@ -135,10 +135,17 @@ internal sealed partial class SlurmSystem : IBatchSystem
 
     /// <inheritdoc/>
     public IReadOnlyList<string> ReadOffers(string output) =>
-        [.. output.Split('\n').Select(line => line.Split('|')).Where(cells => cells.Length == 8).Select(cells =>
+        [.. OffersIn(output).Select(cells =>
             $"partition {cells[0]} ({cells[1]}): {cells[3]} nodes of {cells[4]} cores and {cells[5]} MiB"
             + $"{(cells[6] is "(null)" or "" ? "" : $", {cells[6]}")}"
             + $"{(cells[7] is "(null)" or "" ? "" : $", features {cells[7]}")}, at most {cells[2]}")];
+
+    /// <inheritdoc/>
+    public bool FitsNoQueue(JobStatus job, JobRequirements needs, string offers) =>
+        PartitionLimits.ExcludeAll(job, needs, OffersIn(offers));
+
+    private static IEnumerable<string[]> OffersIn(string output) =>
+        output.Split('\n').Select(line => line.Split('|')).Where(cells => cells.Length == 8);
 
     // In file names Slurm replaces %j and the like.
     private static string Literal(string path) => path.Replace("%", "%%", StringComparison.Ordinal);
@@ -163,7 +170,8 @@ internal sealed partial class SlurmSystem : IBatchSystem
         JobStatus? status = WithState(job with { Note = cells[4] }, cells[1].Trim(), reason, WaitStatusIn(cells[3]));
 
         // Slurm keeps one reason for all partitions of a job, which may be that of one where it need not run.
-        return status is not null && cells[5].Contains(',') ? status with { IsUnsatisfiable = false } : status;
+        return status is { IsUnsatisfiable: true, Note: not ("DependencyNeverSatisfied" or "InvalidAccount") }
+            && cells[5].Contains(',') ? status with { IsUnsatisfiable = false, DoubtfulQueues = cells[5] } : status;
     }
 
     // Up to 22.05 squeue prints the raw wait status, since 23.02 CODE:SIGNAL.

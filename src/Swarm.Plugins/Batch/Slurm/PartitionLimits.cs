@@ -1,0 +1,37 @@
+using System.Globalization;
+
+namespace Swarm.Plugins.Batch.Slurm;
+
+/// <summary>
+/// Compares a job with the limits that sinfo prints, because <c>sbatch --test-only</c> ignores time limits. A limit
+/// that is not known excludes nothing.
+/// </summary>
+internal static class PartitionLimits
+{
+    private static readonly string[] s_times = [@"d\-h\:mm\:ss", @"h\:mm\:ss", @"m\:ss"];
+
+    /// <summary>Whether each partition of a job is too short for it, or has only nodes that are too small.</summary>
+    /// <param name="job">The waiting job.</param>
+    /// <param name="needs">Its request.</param>
+    /// <param name="offers">The cells of sinfo's lines, of which a partition can have several.</param>
+    internal static bool ExcludeAll(JobStatus job, JobRequirements needs, IEnumerable<string[]> offers)
+    {
+        // A QOS can lift the time limit, and a flag can replace any part of the request.
+        bool hasTime = job.Note == "PartitionTimeLimit"
+            && !needs.Flags.Any(flag => flag is ['-', 't', ..] or ['-', '-', 't', 'i', ..]);
+        bool hasSize = needs.Flags.Count == 0;
+        ILookup<string, string[]> lines = offers.ToLookup(cells => cells[0].TrimEnd('*'));
+        return job.DoubtfulQueues.Split(',').All(name => lines.Contains(name) && lines[name].All(cells =>
+            (hasTime && MinutesIn(cells[2]) < needs.WalltimeMinutes)
+            || (hasSize && NumberIn(cells[4]) < (long)needs.TasksPerNode * needs.CoresPerTask)
+            || (hasSize && NumberIn(cells[5]) < needs.MemoryMib)));
+    }
+
+    private static double? MinutesIn(string cell) =>
+        TimeSpan.TryParseExact(cell, s_times, CultureInfo.InvariantCulture, out TimeSpan time)
+            ? time.TotalMinutes : null;
+
+    // For nodes of several sizes sinfo prints the smallest, with a plus.
+    private static long? NumberIn(string cell) =>
+        long.TryParse(cell, NumberStyles.None, CultureInfo.InvariantCulture, out long number) ? number : null;
+}
