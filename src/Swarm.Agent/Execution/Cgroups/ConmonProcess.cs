@@ -12,6 +12,7 @@ namespace Swarm.Agent.Execution.Cgroups;
 internal sealed class ConmonProcess : IDisposable
 {
     private const int MaxPolls = 3000;
+    private const int MaxReapPolls = 500;
     private const int MaxProcesses = 4096;
 
     // USER_HZ is 100 on every architecture that .NET supports.
@@ -82,6 +83,20 @@ internal sealed class ConmonProcess : IDisposable
         }
 
         _beforeKill = usage;
+    }
+
+    /// <summary>
+    /// Kills the children of the container's first process, and waits until it has reaped them. Only then does their
+    /// peak memory reach conmon, with that of the processes that they have reaped.
+    /// </summary>
+    internal async ValueTask KillBelowFirstAsync(TimeProvider time)
+    {
+        int[] programs = Pid == 0 ? [] : [.. ProcessTable.ChildrenOf(Pid).SelectMany(ProcessTable.ChildrenOf)];
+        Array.ForEach(programs, program => _ = Libc.Kill(program, Libc.SignalKill));
+        for (int poll = 0; poll < MaxReapPolls && programs.Any(one => ProcessStat.Read(one) is not null); poll++)
+        {
+            await Task.Delay(s_pollInterval, time, CancellationToken.None);
+        }
     }
 
     /// <summary>Waits for conmon to exit after the container has ended.</summary>

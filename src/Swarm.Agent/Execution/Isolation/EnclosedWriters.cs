@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Swarm.Agent.Storage.Workspaces;
+using Swarm.Plugins;
 using Swarm.Plugins.Batch;
 
 namespace Swarm.Agent.Execution.Isolation;
@@ -34,6 +35,10 @@ internal static partial class EnclosedWriters
         (exec "$@")
         swarm_code=$?
         """;
+
+    /// <summary>Whether a command is the shell that forwards signals, which ends when its program is killed.</summary>
+    internal static bool Wraps(ProcessSpec process) =>
+        process.Arguments is ["-c", { } script, ..] && script.Contains(RunForwarding, StringComparison.Ordinal);
 
     /// <summary>The words to put before a program; none if the attempt has no outputs.</summary>
     /// <param name="workspace">The attempt's workspace.</param>

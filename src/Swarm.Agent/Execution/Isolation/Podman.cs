@@ -57,6 +57,11 @@ internal sealed class Podman(
         {
             // Podman was killed, but the container may still be running.
             conmon.MeasureBeforeKill();
+            if (EnclosedWriters.Wraps(process))
+            {
+                await conmon.KillBelowFirstAsync(Time);
+            }
+
             await RemoveAsync([number]);
         }
 
