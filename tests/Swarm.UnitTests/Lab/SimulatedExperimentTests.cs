@@ -31,13 +31,15 @@ public sealed class SimulatedExperimentTests : IDisposable
     [InlineData("slow-disk, by: 200ms", "late", false)]
     [InlineData("clock-drift, agents: 1, share: -10%", "drifted", false)]
     [InlineData("failing-jobs, share: 50%", "failed", false)]
-    [InlineData("byzantine, agents: 1, behaviour: zero-bids", "altered", false)]
-    [InlineData("byzantine, agents: 1, behaviour: withhold-votes", "altered", false)]
-    [InlineData("byzantine, agents: 1, behaviour: forge-votes", "altered", false)]
+    [InlineData("byzantine, agents: 2, behaviour: zero-bids", "altered", false)]
+    [InlineData("byzantine, agents: 2, behaviour: withhold-votes", "altered", false)]
+    [InlineData("byzantine, agents: 2, behaviour: forge-votes", "altered", false)]
     [Trait("Tier", "Full")]
     public async Task A_fault_takes_effect_and_nothing_is_lost(string fault, string evidence, bool removesAgents)
     {
-        await _lab.RunAsync(ExitCode.Done, $"{Base}faults: [{{at: 500ms, kind: {fault}}}]");
+        // The proposer sends no bids or votes, so a single Byzantine agent may have nothing to alter. Two need seven.
+        string setup = evidence == "altered" ? Base.Replace("count: 4", "count: 7", StringComparison.Ordinal) : Base;
+        await _lab.RunAsync(ExitCode.Done, $"{setup}faults: [{{at: 500ms, kind: {fault}}}]");
         JsonElement run = _lab.FirstRun();
         Assert.Contains(evidence, run.GetProperty("faults")[0].GetProperty("evidence").GetString());
         Assert.Equal(100, run.GetProperty("metrics").GetProperty("completed_percent").GetDouble());
