@@ -72,6 +72,7 @@ public sealed class ReleasedClientTests(TestPrograms programs, ITestOutputHelper
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task The_commands_of_operators_keep_their_json_fields()
     {
         await using TestHome home = new();

@@ -14,6 +14,7 @@ public sealed class SecondReleaseStateTests(TestPrograms programs, ITestOutputHe
     : IClassFixture<TestPrograms>
 {
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task The_swarm_is_found_as_it_was_and_continues_and_its_backup_restores()
     {
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);

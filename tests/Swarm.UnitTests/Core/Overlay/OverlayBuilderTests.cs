@@ -17,6 +17,7 @@ public sealed class OverlayBuilderTests
 
     [Theory]
     [MemberData(nameof(Names))]
+    [Trait("Tier", "Full")]
     public void Rings_visit_each_node_once_and_the_degree_is_bounded(string name)
     {
         IOverlayBuilder builder = s_all.Single(one => one.Name == name);
