@@ -36,6 +36,9 @@ public sealed record S3Options
     /// </summary>
     public bool AmbientCredentials { get; init; }
 
+    /// <summary>Whether the key's account accepts the charges of requester-pays buckets. Default false.</summary>
+    public bool RequesterPays { get; init; }
+
     /// <summary>Larger files are uploaded in parts of this size, 5 MiB to 5 GiB. Default 64 MiB.</summary>
     public long PartBytes { get; init; } = 64 << 20;
 }

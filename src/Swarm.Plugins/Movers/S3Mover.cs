@@ -80,6 +80,8 @@ internal sealed class S3Mover(
             : store is { AmbientCredentials: true, AccessKeyId: not null }
                 ? "set either accessKeyId or ambientCredentials"
             : store is { AccessKeyId: null, SecretKeyFile: not null } ? "secretKeyFile needs accessKeyId"
+            : store is { RequesterPays: true, AccessKeyId: null, AmbientCredentials: false }
+                ? "requesterPays needs accessKeyId or ambientCredentials"
             : null;
         return problem is not null ? [$"{setting} {problem}"]
             : store.AccessKeyId is null ? []

@@ -21,6 +21,9 @@ internal sealed class S3Session(S3Options store, string bucket, string key, IWeb
     /// <summary>The key or prefix, as the reference has it.</summary>
     internal string Key => key;
 
+    /// <summary>Who pays for a request; null for the bucket's owner.</summary>
+    internal RequestPayer? Payer => store.RequesterPays ? RequestPayer.Requester : null;
+
     /// <summary>How long a call may make no progress.</summary>
     internal TimeSpan StallTimeout => tools.StallTimeout;
 
@@ -107,7 +110,15 @@ internal sealed class S3Session(S3Options store, string bucket, string key, IWeb
         (ErrorCode code, string why) = (int?)service?.StatusCode switch
         {
             404 when service!.ErrorCode != "NoSuchUpload" => (ErrorCode.InputMissing, "no such bucket or object"),
-            401 or 403 => (ErrorCode.NotAllowed, "access is denied; check the key in movers.s3 and its permissions"),
+            403 when service!.ErrorCode == "InvalidObjectState" =>
+                (ErrorCode.BadReference, "an object is archived; restore it first"),
+            401 or 403 => (ErrorCode.NotAllowed,
+                "access is denied; check the key in movers.s3, its permissions, and whether it needs requesterPays"),
+
+            // The answer to HEAD has no body that would name the error.
+            400 when service!.ErrorCode is null or "BadRequest" or "AuthorizationHeaderMalformed" => (
+                ErrorCode.BadReference,
+                $"the request is rejected; check the region '{store.Region}' and any session token in movers.s3"),
             301 or 307 => (ErrorCode.BadReference, "the bucket is elsewhere; check endpoint and region in movers.s3"),
             412 or 416 => (ErrorCode.TransferFailed, "the object changed during the transfer"),
             _ when failure is HttpRequestException

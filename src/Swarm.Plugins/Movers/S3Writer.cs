@@ -64,6 +64,7 @@ internal sealed class S3Writer(S3Session session, S3Uploads uploads)
         PutObjectRequest request = new()
         {
             BucketName = session.Bucket,
+            RequestPayer = session.Payer,
             Key = key,
             FilePath = path,
             UseChunkEncoding = false,
@@ -81,8 +82,10 @@ internal sealed class S3Writer(S3Session session, S3Uploads uploads)
 
     private async Task<S3Uploads.Upload> BeginAsync(string key, CancellationToken cancellationToken)
     {
+        InitiateMultipartUploadRequest request =
+            new() { BucketName = session.Bucket, Key = key, RequestPayer = session.Payer };
         InitiateMultipartUploadResponse response = await session.CallAsync(
-            token => session.Client.InitiateMultipartUploadAsync(session.Bucket, key, token), cancellationToken);
+            token => session.Client.InitiateMultipartUploadAsync(request, token), cancellationToken);
         return new S3Uploads.Upload(Require(response.UploadId), []);
     }
 
@@ -92,6 +95,7 @@ internal sealed class S3Writer(S3Session session, S3Uploads uploads)
         UploadPartRequest request = new()
         {
             BucketName = session.Bucket,
+            RequestPayer = session.Payer,
             Key = key,
             UploadId = upload.Id,
             PartNumber = upload.Parts.Count + 1,
@@ -116,6 +120,7 @@ internal sealed class S3Writer(S3Session session, S3Uploads uploads)
         CompleteMultipartUploadRequest request = new()
         {
             BucketName = session.Bucket,
+            RequestPayer = session.Payer,
             Key = key,
             UploadId = upload.Id,
             PartETags = [.. upload.Parts.Select((tag, index) => new PartETag(index + 1, tag))],
@@ -129,11 +134,13 @@ internal sealed class S3Writer(S3Session session, S3Uploads uploads)
 
     private async Task AbortAsync(S3Uploads.Upload upload, string key)
     {
+        AbortMultipartUploadRequest request =
+            new() { BucketName = session.Bucket, Key = key, UploadId = upload.Id, RequestPayer = session.Payer };
         try
         {
             await session.CallAsync(
                 session.StallTimeout / 3,
-                (_, token) => session.Client.AbortMultipartUploadAsync(session.Bucket, key, upload.Id, token),
+                (_, token) => session.Client.AbortMultipartUploadAsync(request, token),
                 CancellationToken.None);
         }
         catch (SwarmException)
