@@ -1,3 +1,4 @@
+using System.Net;
 using System.Security.Authentication;
 using Swarm.Model;
 
@@ -18,15 +19,19 @@ internal sealed class HttpRequester(
         DataRef.Uri remote, HttpMethod method, Action<HttpRequestMessage> prepare, CancellationToken cancellationToken)
     {
         Uri target = UrlOf(remote);
+
+        // A login may set a cookie and redirect back. No other request, and so no other owner, gets that cookie.
+        CookieContainer cookies = new();
         for (int hop = 0; hop <= MaxRedirects; hop++)
         {
-            HttpResponseMessage response = await SendAsync(remote, target, method, prepare, cancellationToken);
+            HttpResponseMessage response = await SendAsync(remote, target, method, Prepare, cancellationToken);
             if ((int)response.StatusCode is not (301 or 302 or 303 or 307 or 308)
                 || response.Headers.Location is not { } location)
             {
                 return response;
             }
 
+            Keep(cookies, target, response);
             response.Dispose();
             target = Follow(remote, target, location);
         }
@@ -34,6 +39,18 @@ internal sealed class HttpRequester(
         throw new SwarmException(
             ErrorCode.BadReference,
             $"'{remote.Redacted}' is redirected more than {MaxRedirects} times; name the file itself");
+
+        void Prepare(HttpRequestMessage request)
+        {
+            prepare(request);
+
+            // Without this header a server may choose any encoding.
+            request.Headers.AcceptEncoding.ParseAdd("identity");
+            if (cookies.GetCookieHeader(target) is { Length: > 0 } header)
+            {
+                request.Headers.TryAddWithoutValidation("Cookie", header);
+            }
+        }
     }
 
     /// <summary>Runs one step of a transfer under the stall timeout.</summary>
@@ -154,6 +171,21 @@ internal sealed class HttpRequester(
 
             response.Dispose();
             backoff.Add(url, pause.Value);
+        }
+    }
+
+    private static void Keep(CookieContainer cookies, Uri url, HttpResponseMessage response)
+    {
+        foreach (string cookie in response.Headers.TryGetValues("Set-Cookie", out IEnumerable<string>? all) ? all : [])
+        {
+            try
+            {
+                cookies.SetCookies(url, cookie);
+            }
+            catch (CookieException)
+            {
+                // It is malformed or for another domain, so a browser ignores it too.
+            }
         }
     }
 

@@ -183,6 +183,39 @@ public sealed class HttpAccessTests : TestWithPrograms
                 .ListAsync($"{scheme}://127.0.0.1:{web.Port}/x")).SizeBytes;
     }
 
+    [Fact]
+    public async Task A_login_cookie_lasts_for_one_chain_of_redirects()
+    {
+        int logins = 0;
+        await using WebHost web = await WebHost.StartAsync(context =>
+        {
+            if (context.Request.Path == "/login")
+            {
+                context.Response.Headers.SetCookie = new(["far=1; Domain=example.org", $"id={++logins}; Path=/"]);
+                return Results.Redirect("/data/x").ExecuteAsync(context);
+            }
+
+            return context.Request.Headers.Cookie.ToString() is { Length: > 0 } cookie
+                ? Serve(context, cookie) : Results.Redirect("/login").ExecuteAsync(context);
+        });
+        await using TestNet net = TestNet.Create(new MoverOptions());
+
+        await net.Add("alpha").Succeed(Orders.Single(
+            Orders.Sh("use", "test \"$(cat x)\" = id=2").Reads($"http://127.0.0.1:{web.Port}/data/x")));
+    }
+
+    [Fact]
+    public async Task A_server_is_asked_not_to_compress()
+    {
+        await using WebHost web =
+            await WebHost.StartAsync(context => Serve(context, context.Request.Headers.AcceptEncoding.ToString()));
+
+        await Moves.Mover("http", new MoverOptions(), TimeProvider.System)
+            .FetchAsync(Moves.Of($"http://127.0.0.1:{web.Port}/x", _files.Below("x")));
+
+        Assert.Equal("identity", await File.ReadAllTextAsync(_files.Below("x")));
+    }
+
     private static RunOrder Use(string reference) => Orders.Single(Orders.Sh("use", "true").Reads(reference));
 
     private static Task Serve(HttpContext context, string text) => Results.Bytes(
