@@ -9,7 +9,8 @@ internal sealed class DaskCounters(Uri? address) : IDisposable
 {
     private static readonly TimeSpan s_findLimit = TimeSpan.FromSeconds(30);
 
-    private readonly HttpClient _http = new() { Timeout = TimeSpan.FromSeconds(2) };
+    private readonly HttpClient _http =
+        new(new SocketsHttpHandler { UseProxy = false }) { Timeout = TimeSpan.FromSeconds(2) };
 
     /// <inheritdoc/>
     public void Dispose() => _http.Dispose();

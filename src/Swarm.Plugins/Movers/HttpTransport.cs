@@ -28,13 +28,17 @@ internal sealed class HttpTransport(HttpOptions options)
         }
     }
 
-    /// <summary>The configured proxy; null if the environment decides.</summary>
+    /// <summary>The proxy; null if .NET's own reading of the environment will do.</summary>
     /// <exception cref="SwarmException">The proxy settings are unusable.</exception>
     internal IWebProxy? Proxy()
     {
         if (options.Proxy is not { Length: > 0 } text)
         {
-            return null;
+            string? listed =
+                Environment.GetEnvironmentVariable("no_proxy") ?? Environment.GetEnvironmentVariable("NO_PROXY");
+            string[] exceptions =
+                [.. options.NoProxy, .. (listed ?? "").Split([',', ' '], StringSplitOptions.RemoveEmptyEntries)];
+            return exceptions.Length == 0 ? null : new BypassingProxy(HttpClient.DefaultProxy, exceptions);
         }
 
         if (!Uri.TryCreate(text, UriKind.Absolute, out Uri? address)
@@ -46,7 +50,7 @@ internal sealed class HttpTransport(HttpOptions options)
                 + "proxyPasswordFile");
         }
 
-        return new ConfiguredProxy(address, options.NoProxy)
+        return new BypassingProxy(new FixedProxy(address), options.NoProxy)
         {
             Credentials = options.ProxyUser is null ? null : new NetworkCredential(
                 options.ProxyUser, SecretFile.Read(options.ProxyPasswordFile, "movers.http.proxyPasswordFile")),
@@ -85,13 +89,12 @@ internal sealed class HttpTransport(HttpOptions options)
         return client;
     }
 
-    private sealed class ConfiguredProxy(Uri address, IReadOnlyList<string> exceptions) : IWebProxy
+    private sealed class FixedProxy(Uri address) : IWebProxy
     {
         public ICredentials? Credentials { get; set; }
 
         public Uri GetProxy(Uri destination) => address;
 
-        public bool IsBypassed(Uri host) => exceptions.Any(one => one == "*"
-            || $".{host.Host}".EndsWith($".{one.TrimStart('*', '.')}", StringComparison.OrdinalIgnoreCase));
+        public bool IsBypassed(Uri host) => false;
     }
 }
