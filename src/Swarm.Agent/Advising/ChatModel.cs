@@ -93,6 +93,13 @@ public sealed class ChatModel(Uri endpoint, string model, string? key, TimeSpan 
 
             HttpResponseMessage response = await base.SendAsync(request, cancellationToken);
             await response.Content.LoadIntoBufferAsync(MaxResponseBytes, cancellationToken);
+            if (response.IsSuccessStatusCode)
+            {
+                using HttpContent sent = response.Content;
+                response.Content =
+                    new StringContent(ChatCompletion.Reduce(await sent.ReadAsStreamAsync(cancellationToken)));
+            }
+
             return response;
         }
     }

@@ -106,6 +106,23 @@ public sealed class AnalyzeCommandTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData("'eos'", "'F1'")]
+    [InlineData("null", "'F1'")]
+    [InlineData("'stop'", "[{'type':'thinking','thinking':[]},{'type':'text','text':'F1'}]")]
+    [InlineData("'eos_token'", "'<think>LONG</think>F1'")]
+    [InlineData("'stop'", "'LONG</think>F1'")]
+    public async Task The_answer_of_any_server_is_shown_without_its_reasoning(string finish, string content)
+    {
+        _answer = http => http.Response.WriteAsync(
+            $$"""{'choices':[{'message':{'content':{{content}}},'finish_reason':{{finish}}}]}""".Replace('\'', '"')
+                .Replace("LONG", new string('x', 8400), StringComparison.Ordinal));
+
+        await RunAsync(ai: true, form: OutputForm.Json);
+
+        Assert.Equal("F1", _cli.Json.GetProperty("ai").GetProperty("explanation").GetString());
+    }
+
+    [Theory]
     [InlineData(401, "{\"error\":{\"message\":\"wrong key opensesame\"}}", "401")]
     [InlineData(500, "", "500")]
     [InlineData(307, "", "307")]
