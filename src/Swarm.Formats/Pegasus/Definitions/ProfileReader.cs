@@ -83,6 +83,8 @@ internal sealed partial class ProfileReader(Diagnostics diagnostics)
         "pegasus.gpus" or "condor.request_gpus" => to with { Gpus = (int?)Number(setting) },
         "pegasus.memory" or "condor.request_memory" or "globus.maxmemory" or "pegasus.pmc_request_memory" =>
             to with { MemoryBytes = Bytes(setting) },
+        "globus.totalmemory" => to with { TotalMemoryBytes = Bytes(setting) },
+        "pegasus.style" when setting.Value.ToLowerInvariant() is "glite" or "ssh" => IgnoreBatchStyle(to, setting),
         "pegasus.runtime" => to with { Runtime = Time(setting, 1) },
         "pegasus.maxwalltime" or "globus.maxwalltime" or "globus.maxtime" => to with { WallTime = Time(setting, 60) },
         "pegasus.checkpoint.time" => to with { CheckpointTime = Time(setting, 60) },
@@ -102,6 +104,15 @@ internal sealed partial class ProfileReader(Diagnostics diagnostics)
     {
         diagnostics.Warn(setting.At, $"the setting '{setting.Name}' is ignored, except for the meaning of arguments");
         return to with { SharesFileSystem = setting.Value.Equals("sharedfs", StringComparison.OrdinalIgnoreCase) };
+    }
+
+    private Profiles IgnoreBatchStyle(Profiles unchanged, Setting setting)
+    {
+        diagnostics.Warn(
+            setting.At,
+            $"the setting '{setting.Name}' is ignored, so 'pegasus.memory' and 'globus.maxmemory' limit a whole job "
+            + "and not each core; give jobs with several cores 'globus.totalmemory'");
+        return unchanged;
     }
 
     private Profiles Ignore(Profiles unchanged, Setting setting)

@@ -16,6 +16,9 @@ internal sealed record Profiles
 
     public long? MemoryBytes { get; init; }
 
+    /// <summary>It replaces <see cref="MemoryBytes"/>, which a batch site counts for each core.</summary>
+    public long? TotalMemoryBytes { get; init; }
+
     public int? Gpus { get; init; }
 
     public TimeSpan? Runtime { get; init; }
@@ -53,6 +56,7 @@ internal sealed record Profiles
             MaxJobs = Maps.Merge(MaxJobs, lower.MaxJobs),
             MilliCores = MilliCores ?? lower.MilliCores,
             MemoryBytes = MemoryBytes ?? lower.MemoryBytes,
+            TotalMemoryBytes = TotalMemoryBytes ?? lower.TotalMemoryBytes,
             Gpus = Gpus ?? lower.Gpus,
             Runtime = Runtime ?? lower.Runtime,
             WallTime = WallTime ?? lower.WallTime,

@@ -18,12 +18,13 @@ internal static class ProfileMapping
         // Pegasus sends SIGTERM at the checkpoint time, and SIGKILL halfway from there to the wall time.
         bool stopsEarly = profiles.CheckpointTime is { } early && !(early >= profiles.WallTime);
         TimeSpan? grace = stopsEarly ? (profiles.WallTime - profiles.CheckpointTime) / 2 : null;
+        long? memory = profiles.TotalMemoryBytes ?? profiles.MemoryBytes;
         return activity with
         {
             Environment = profiles.Environment,
-            Resources = (profiles.MilliCores, profiles.MemoryBytes, profiles.Gpus) is (null, null, null)
+            Resources = (profiles.MilliCores, memory, profiles.Gpus) is (null, null, null)
                 ? Resources.OneCore
-                : new Resources(profiles.MilliCores ?? 1000, profiles.MemoryBytes ?? 0, profiles.Gpus ?? 0),
+                : new Resources(profiles.MilliCores ?? 1000, memory ?? 0, profiles.Gpus ?? 0),
             Retries = profiles.Retries ?? DefaultRetries,
             Priority = profiles.Priority ?? 0,
             ExpectedTime = profiles.Runtime,

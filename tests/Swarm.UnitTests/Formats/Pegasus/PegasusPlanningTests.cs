@@ -14,6 +14,20 @@ public sealed class PegasusPlanningTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    public void Memory_for_each_core_gets_a_warning_and_the_total_replaces_it()
+    {
+        _folder.Write("pegasus.properties", "pegasus.style = glite");
+        ActivitySpec job = _folder.Import("""
+            jobs: [{id: a, name: tool, profiles: {pegasus: {cores: 4, memory: 100}, globus: {totalmemory: 400}}}]
+            """).Activities[0];
+
+        Assert.Equal(new Resources(4000, 400 << 20), job.Resources);
+        _folder.AssertWarnings(
+            "pegasus.properties:1: the setting 'pegasus.style' is ignored, so 'pegasus.memory' and 'globus.maxmemory' "
+            + "limit a whole job and not each core; give jobs with several cores 'globus.totalmemory'");
+    }
+
+    [Fact]
     public void Profiles_become_resources_and_limits()
     {
         _folder.Write("pegasus.properties", "# limits\ndagman.Big.maxjobs = 2\ndagman.maxjobs: 9\nenv.A \\\n  x");
