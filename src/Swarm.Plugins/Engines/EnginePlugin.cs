@@ -1,4 +1,3 @@
-using System.Globalization;
 using Swarm.Model;
 using Swarm.Plugins.Shell;
 
@@ -10,16 +9,13 @@ namespace Swarm.Plugins.Engines;
 /// </summary>
 internal sealed class EnginePlugin : IActivityPlugin
 {
-    private const int MilliCoresPerCore = 1000;
-
-    private readonly Func<string, string, string[]> _command;
-    private readonly string _package;
+    private readonly Func<ActivityContext, string[]> _command;
     private PluginSite? _site;
 
-    private EnginePlugin(string name, string package, Func<string, string, string[]> command)
+    private EnginePlugin(string name, string arguments, Func<ActivityContext, string[]> command)
     {
         Name = name;
-        _package = package;
+        Description = $"runs a {name} workflow: its file, then {arguments}";
         _command = command;
     }
 
@@ -27,15 +23,16 @@ internal sealed class EnginePlugin : IActivityPlugin
     public string Name { get; }
 
     /// <inheritdoc/>
-    public string Description => $"runs a {Name} workflow: its file, then {Name}'s own arguments";
+    public string Description { get; }
 
     /// <summary>Snakemake: the file, then targets and options.</summary>
-    internal static EnginePlugin Snakemake() => new(
-        "snakemake", "snakemake", (file, cores) => ["snakemake", "--snakefile", file, "--cores", cores, "--nocolor"]);
+    internal static EnginePlugin Snakemake() => new("snakemake", "snakemake's own arguments", SnakemakeCommand.Of);
 
     /// <summary>The reference runner of the Common Workflow Language: the file, then its inputs.</summary>
     internal static EnginePlugin CwlTool() => new(
-        "cwltool", "cwltool", (file, _) => [.. CwlLauncher.Command(), "--outdir", ".", file]);
+        "cwltool",
+        "its inputs; cwltool's own options go into the variable CWLTOOL_OPTIONS",
+        context => [.. CwlLauncher.Command(), "--outdir", ".", .. context.Arguments]);
 
     /// <inheritdoc/>
     public void Begin(PluginSite site) => _site = site;
@@ -45,7 +42,7 @@ internal sealed class EnginePlugin : IActivityPlugin
         ValueTask.FromResult(ToolProbe.Find(_site, Name) is not null
             ? new PluginReport(true, "", [])
             : new PluginReport(
-                false, "", [$"there is no {Name} on PATH; install it (Debian: apt-get install {_package})"]));
+                false, "", [$"there is no {Name} on PATH; install it (Debian: apt-get install {Name})"]));
 
     /// <inheritdoc/>
     public IReadOnlyList<string> Check(ActivitySpec activity) =>
@@ -63,13 +60,12 @@ internal sealed class EnginePlugin : IActivityPlugin
     /// <inheritdoc/>
     public async ValueTask<PluginOutcome> ExecuteAsync(ActivityContext context, CancellationToken cancellationToken)
     {
-        int cores = Math.Max(1, context.Spec.Resources.MilliCores / MilliCoresPerCore);
-        string[] command = _command(context.Arguments[0], cores.ToString(CultureInfo.InvariantCulture));
+        string[] command = _command(context);
         ProcessResult result = await context.Processes.RunAsync(
             context.WithStreams(new ProcessSpec
             {
                 FileName = command[0],
-                Arguments = [.. command.Skip(1), .. context.Arguments.Skip(1)],
+                Arguments = command[1..],
                 WorkingDirectory = context.WorkingDirectory,
                 Environment = context.Environment,
                 TimeLimit = context.Spec.TimeLimit,

@@ -240,6 +240,28 @@ public sealed class FlowPluginTests : IAsyncLifetime
         Assert.Equal("1\n1\n", Made(order, "y"));
     }
 
+    [RequiresTool("snakemake")]
+    [Trait("Tier", "Full")]
+    public async Task Snakemake_knows_the_memory_limit_beside_targets_and_other_resources()
+    {
+        _site.Write("Snakefile", """
+            rule other:
+                shell: "false"
+            rule one:
+                output: "x"
+                resources: mem_mb=8000, gpu=2
+                shell: "printf '{resources.mem_mb} {resources.gpu}' > x"
+            """);
+        foreach ((string arguments, string seen) in new[] { ("x", "500 2"), ("x --resources gpu=1", "500 1") })
+        {
+            ActivitySpec spec =
+                Spec("snakemake", ["alpha://Snakefile", .. arguments.Split(' ')], "x").Reads("alpha://Snakefile");
+            RunOrder order = Orders.Single(spec with { Resources = new Resources(1000, 500 << 20) });
+            await _site.Succeed(order);
+            Assert.Equal(seen, Made(order, "x"));
+        }
+    }
+
     [RequiresTool("cwltool")]
     public async Task A_cwl_tool_is_one_activity()
     {
