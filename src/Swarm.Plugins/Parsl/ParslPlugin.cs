@@ -12,7 +12,8 @@ namespace Swarm.Plugins.Parsl;
 /// </summary>
 internal sealed class ParslPlugin : IActivityPlugin
 {
-    private const string Package = "parsl";
+    // The first release that takes the command of its interchange as a list.
+    private const string Package = "parsl>=2024.8.5";
     private const string WorkerProgram = "process_worker_pool.py";
     private const string WorkersVariable = "SWARM_PARSL_WORKERS";
     private const string Launcher =

@@ -70,6 +70,19 @@ public sealed class PythonEnvironmentTests : IAsyncLifetime
             await RunAsync("import sys; open('x', 'w').write(sys.prefix)", variables, ("conda", "base")));
     }
 
+    [RequiresTool(Python)]
+    public async Task A_parsl_that_is_too_old_is_named()
+    {
+        string package = _site.WriteOutside("old/parsl-2024.7.29.dist-info/METADATA", "Version: 2024.7.29\n");
+        _site.Write("say.py", "");
+        ActivitySpec spec = Spec("parsl", ["alpha://say.py"], "x", ("python", Python)).Reads("alpha://say.py") with
+        {
+            Environment = new Dictionary<string, string> { ["PYTHONPATH"] = Path.GetFullPath("../..", package) },
+        };
+
+        Assert.Contains("parsl>=2024.8.5 (there is 2024.7.29)", (await _site.Fail(Orders.Single(spec))).Message);
+    }
+
     private string FolderOf(string file) => Path.GetDirectoryName(_site.WriteOutside(file, ""))!;
 
     private RunOrder Order(
