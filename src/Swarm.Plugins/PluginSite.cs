@@ -24,4 +24,7 @@ public sealed class PluginSite
 
     /// <summary>The clock to use for delays and timeouts.</summary>
     public required TimeProvider Time { get; init; }
+
+    /// <summary>The least time that the operator wants between two status queries to a batch system.</summary>
+    public TimeSpan PollInterval { get; init; }
 }

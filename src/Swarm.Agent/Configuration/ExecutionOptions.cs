@@ -21,6 +21,12 @@ public sealed record ExecutionOptions
     public TimeSpan KillGrace { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>
+    /// The least time between two status queries to a batch system, except while jobs are canceled. Default none: 1 s
+    /// after a change, and up to 10 s otherwise.
+    /// </summary>
+    public TimeSpan? BatchPollInterval { get; init; }
+
+    /// <summary>
     /// How memory requests are enforced. Default Auto: a memory cgroup if the agent may create one, otherwise polling.
     /// Watch always polls. Off enforces nothing, so one activity can starve others.
     /// </summary>

@@ -44,6 +44,7 @@ internal sealed class PluginService(
             Environment = new RunEnvironment(options.Execution, options.Id).ForTools,
             Processes = processes,
             Time = time,
+            PollInterval = options.Execution.BatchPollInterval ?? TimeSpan.Zero,
         });
         string[] usable =
         [

@@ -86,9 +86,14 @@ internal sealed class PilotFleet : IAsyncDisposable
         using CancellationTokenSource limit = new(s_endLimit, _time);
         try
         {
-            IReadOnlyList<PilotJob> jobs = await _host.PilotsAsync(_prefix, limit.Token) ?? [];
-            string[] ids = [.. jobs.Select(job => job.Id).Union(_pilots.Values.Select(one => one.Job)).Where(IsId)];
-            await _host.EndPilotsAsync(ids, s_endLimit);
+            // The listing alone would wait for the operator's poll interval; a cancellation does not.
+            Task<IReadOnlyList<PilotJob>?> listing = _host.PilotsAsync(_prefix, limit.Token).AsTask();
+            string[] known = [.. _pilots.Values.Select(one => one.Job).Where(IsId)];
+            await _host.EndPilotsAsync(known, s_endLimit);
+            if ((await listing ?? []).Select(job => job.Id).Where(IsId).Except(known).ToArray() is [_, ..] others)
+            {
+                await _host.EndPilotsAsync(others, s_endLimit);
+            }
         }
         catch (OperationCanceledException)
         {

@@ -32,6 +32,7 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
     // A submit command passes its variables on to the job, on whose node the agent's TMPDIR may not exist.
     private readonly Dictionary<string, string> _environment = new(site.Environment.Where(one => one.Key != "TMPDIR"));
 
+    private readonly PollThrottle _throttle = new(site.PollInterval, site.Time);
     private readonly SemaphoreSlim _submitting = new(SubmissionsAtOnce);
     private readonly CancellationTokenSource _ending = new();
     private readonly Lock _gate = new();
@@ -162,8 +163,16 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
     }
 
     /// <summary>The ids of all jobs with this name, according to a fresh listing.</summary>
-    internal async ValueTask<IEnumerable<string>> FindAsync(string name, CancellationToken cancellationToken) =>
-        (await WaitForListingAsync(_ => { }, cancellationToken)).IdsOf(name);
+    internal async ValueTask<IEnumerable<string>> FindAsync(string name, CancellationToken cancellationToken)
+    {
+        JobListing first;
+        using (_throttle.Suspend())
+        {
+            first = await FreshAsync(cancellationToken);
+        }
+
+        return (first.Error is null ? first : await WaitForListingAsync(_ => { }, cancellationToken)).IdsOf(name);
+    }
 
     /// <summary>Waits for the first successful poll that starts after now.</summary>
     /// <param name="onError">Receives the error of each failed poll.</param>
@@ -220,6 +229,7 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
             _pendingCancels.UnionWith(ids);
         }
 
+        using IDisposable prompt = _throttle.Suspend();
         PollSoon();
         long began = site.Time.GetTimestamp();
         while (limit - site.Time.GetElapsedTime(began) is { } left && left > TimeSpan.Zero)
@@ -285,6 +295,7 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
         Task wakeUp = Volatile.Read(ref _wakeUp).Task;
         await Task.WhenAny(wakeUp, Task.Delay(_pollInterval, site.Time, token));
         await Task.Delay(s_shortest, site.Time, token);
+        await _throttle.WaitAsync(token);
         Interlocked.Exchange(ref _wakeUp, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
 
         // Snapshot first: a job canceled later may also have been submitted later, so its absence from this listing
