@@ -6,7 +6,7 @@ namespace Swarm.Plugins;
 public static class BuiltInMovers
 {
     /// <summary>
-    /// One of each: <c>http</c>, <c>rsync</c>, <c>rsync-ssh</c>, <c>sftp</c>, <c>globus</c> and <c>s3</c>.
+    /// One of each: <c>http</c>, <c>rsync</c>, <c>rsync-ssh</c>, <c>sftp</c>, <c>globus</c>, <c>s3</c> and <c>ftp</c>.
     /// </summary>
     public static IReadOnlyList<IDataMover> All(MoverOptions options, MoverTools tools)
     {
@@ -20,6 +20,7 @@ public static class BuiltInMovers
             new SftpMover(login, tools),
             new GlobusMover(options.Globus, transport, tools),
             new S3Mover(options.S3, transport, new S3Uploads(), tools),
+            new FtpMover(tools),
         ];
     }
 }

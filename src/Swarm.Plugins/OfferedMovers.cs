@@ -8,7 +8,7 @@ public static class OfferedMovers
 {
     /// <summary>
     /// Creates one of each, as a <see cref="GuardedMover"/>. A program that does not describe itself is listed with the
-    /// reason and never used. A site's own mover for <c>s3://</c> replaces the built-in one.
+    /// reason and never used. A site's own mover for <c>s3://</c> or <c>ftp://</c> replaces the built-in one.
     /// </summary>
     /// <exception cref="SwarmException">A configured assembly contains no usable mover.</exception>
     public static async ValueTask<IReadOnlyList<IDataMover>> OfAsync(
@@ -30,8 +30,10 @@ public static class OfferedMovers
         }
 
         IDataMover[] own = [.. loaded, .. programs];
-        bool hasS3 = own.Any(mover => mover.Name == "s3" || mover.Schemes.Contains("s3"));
-        return [.. own, .. BuiltInMovers.All(options, tools).Where(one => !hasS3 || one is not S3Mover).Select(Guard)];
+        return [.. own, .. BuiltInMovers.All(options, tools).Where(one => !IsReplaced(one)).Select(Guard)];
+
+        bool IsReplaced(IDataMover builtIn) => builtIn is S3Mover or FtpMover
+            && own.Any(mover => mover.Name == builtIn.Name || mover.Schemes.Contains(builtIn.Name));
 
         IDataMover Guard(IDataMover mover) => GuardedMover.Of(mover, tools.Time);
     }

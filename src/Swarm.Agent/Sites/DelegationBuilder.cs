@@ -161,7 +161,8 @@ internal sealed class DelegationBuilder(SiteContext context, SiteLink link, Dele
         IReadOnlyList<string> kept = KeptInputs.PathsOf(_order.Graph);
         try
         {
-            return await context.Fabric.ListAsync(at, _order.Owner, kept, cancellationToken);
+            return await context.Fabric.TryDownloadAsync(at, _order, cancellationToken)
+                ?? await context.Fabric.ListAsync(at, _order.Owner, kept, cancellationToken);
         }
         catch (SwarmException denial) when (denial.Code == ErrorCode.BadReference && kept.Count > 0)
         {

@@ -52,6 +52,7 @@ internal sealed class DataFabric : IAsyncDisposable
     private readonly OutputCollector _collector;
     private readonly OutputPublisher _publisher;
     private readonly RemoteFetcher _remote;
+    private readonly FtpReferences _ftp;
     private readonly RemoteSender _sender;
     private readonly ResultCache _resultCache;
     private readonly IntermediateCollector _intermediates;
@@ -95,6 +96,7 @@ internal sealed class DataFabric : IAsyncDisposable
         _collector = new OutputCollector(store, format, _guard, time);
         _publisher = new OutputPublisher(store);
         _remote = new RemoteFetcher(store, movers, logger, Traffic, _stopping.Token);
+        _ftp = new FtpReferences(reader);
         _sender = new RemoteSender(movers, logger, Traffic);
         _resultCache = new ResultCache(store, _outside, time);
         _intermediates = new IntermediateCollector(store, time, logger, _background, _stopping.Token);
@@ -128,7 +130,7 @@ internal sealed class DataFabric : IAsyncDisposable
 
     /// <summary>Creates the planner that resolves and fetches the inputs of an attempt.</summary>
     internal InputPlanner PlannerFor(Workspace workspace, TransferTracker transfers) => new(
-        workspace.Order, _self, _local, _store, _fetcher, _small, RemoteInputsFor(workspace, transfers), Sites,
+        workspace.Order, _self, _local, _store, _fetcher, _small, RemoteInputsFor(workspace, transfers), _ftp, Sites,
         _mailbox, transfers, workspace.Pins);
 
     /// <summary>Creates what fetches external content for the owner of an attempt.</summary>
@@ -366,6 +368,22 @@ internal sealed class DataFabric : IAsyncDisposable
         await using Stream? content = _store.TryOpen(found.Digest);
         return (content is null ? null : await FolderList.ReadAsync(content, cancellationToken))
             ?? [new OutputFile("", found.Bytes, found.Digest, found.Executable)];
+    }
+
+    /// <summary>Downloads an attempt's input into the store if it is on an FTP server; null if it is not.</summary>
+    /// <exception cref="StagingEndedException">It is unavailable.</exception>
+    internal async Task<IReadOnlyList<OutputFile>?> TryDownloadAsync(
+        DataRef.At at, RunOrder order, CancellationToken cancellationToken)
+    {
+        if (await _ftp.UrlOfAsync(at with { Digest = null }, cancellationToken) is not { } url)
+        {
+            return null;
+        }
+
+        RemoteOutcome outcome =
+            await _remote.FetchAsync(url, order.Activity.Campaign.Text, MoverCatalog.OwnerOf(order), cancellationToken);
+        RemoteInputs.RequireFetched(outcome);
+        return outcome.Files;
     }
 
     /// <summary>Reads a list in the encoding of a manifest, fetching it from a peer if necessary.</summary>

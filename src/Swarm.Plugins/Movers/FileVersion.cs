@@ -25,6 +25,10 @@ internal static class FileVersion
         TimeSpan.FromSeconds(1),
         now);
 
+    /// <summary>The same for FTP's fourteen digits in UTC, which a fraction may follow.</summary>
+    internal static string OfDigits(string listed, DateTimeOffset now) =>
+        Of(listed, Parse(listed.Split('.')[0], "yyyyMMddHHmmss"), TimeSpan.FromSeconds(1), now);
+
     /// <summary>The same for <c>ls -l</c> in UTC: minutes within the last six months, otherwise the day.</summary>
     internal static string OfLongListing(string listed, DateTimeOffset now)
     {

@@ -21,6 +21,7 @@ public sealed class PluginListTests
                 "sftp: fetches and sends sftp://, overhead 1.5 s, for 1,000 files 6.5 s",
                 "globus: fetches and sends globus://, overhead 10 s, for 1,000 files 11 s",
                  "s3: overhead 0.1 s, for 1,000 files 20.1 s", // No schemes until it is configured.
+                "ftp: fetches ftp://, overhead 1 s, for 1,000 files 1000 s",
             ],
             movers.Select(one => $"{one.Name}: {string.Join(", ", one.Offers)}"));
     }

@@ -30,6 +30,9 @@ public sealed class BadAnswerTests : TestWithPrograms
     public Task S3_fails_with_a_reason() =>
         CheckAsync("s3", _ => "s3://bucket/x/", [.. s_answers, $"{Ok}0\r\n\r\n", $"{Ok}13\r\n\r\n<html></html>"]);
 
+    [Fact]
+    public Task Ftp_fails_with_a_reason() => CheckAsync("ftp", port => $"ftp://127.0.0.1:{port}/x", [null]);
+
     [RequiresTool("rsync")]
     public Task Rsync_fails_with_a_reason() => CheckAsync(
         "rsync", port => $"rsync://127.0.0.1:{port}/m/x", ["garbage\n", "", "@RSYNCD: 31.0\n@RSYNCD: O", null]);

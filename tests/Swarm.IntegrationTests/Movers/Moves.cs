@@ -7,7 +7,8 @@ namespace Swarm.IntegrationTests.Movers;
 /// <summary>Shorthands for tests that call a mover directly.</summary>
 internal static class Moves
 {
-    internal static DataRef.Uri Place(string reference) => (DataRef.Uri)DataRef.Parse(reference);
+    internal static DataRef.Uri Place(string reference) => reference.StartsWith("ftp://", StringComparison.Ordinal)
+        ? new("ftp", reference[6..]) : (DataRef.Uri)DataRef.Parse(reference);
 
     internal static IDataMover Mover(string name, MoverOptions options, TimeProvider time) =>
         BuiltInMovers.All(options, new MoverTools(null!, SkippingTime.Stall, time)).Single(one => one.Name == name);

@@ -142,7 +142,7 @@ public sealed class S3MoverTests : TestWithPrograms
         ];
 
         object all = TypeOf(typeof(BuiltInMovers)).GetMethod("All")!.Invoke(null, arguments)!;
-        object s3 = ((IEnumerable<object>)all).Last();
+        object s3 = ((IEnumerable<object>)all).ElementAt(5);
         TypeOf(typeof(IDataMover)).GetMethod("ReportAsync")!.Invoke(s3, [CancellationToken.None]);
 
         Assert.Equal("S3Mover", s3.GetType().Name);

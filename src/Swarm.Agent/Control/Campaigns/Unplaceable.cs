@@ -1,3 +1,4 @@
+using Swarm.Agent.Staging.Inputs;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Queries;
 using Swarm.Core.Views;
@@ -68,8 +69,15 @@ internal static class Unplaceable
     private static string? FindUnreachableInput(ActivitySpec spec, CoreQueries queries)
     {
         IReadOnlyList<Member> members = queries.View.Members;
+        if (spec.Inputs.Select(input => input.Ref).OfType<DataRef.At>().Select(at => FtpReferences.UrlOf(at, queries))
+            .FirstOrDefault(url => url?.Rest.Split('/')[0].Split('@') is [not "anonymous", _, ..]) is { } login)
+        {
+            return $"it reads '{Printable.Of(login.Redacted, 100)}', but FTP is anonymous; use https:// or sftp://";
+        }
+
         DataRef.At? lost = spec.Inputs.Select(input => input.Ref).OfType<DataRef.At>().FirstOrDefault(at =>
             !members.Any(member => member.Capabilities.MatchesPlacement(member.Agent, at.Place))
+            && FtpReferences.UrlOf(at, queries) is null
             && (at.Place.Site is null || queries.Sites.Find(at.Place.Site) is null));
         if (lost is null)
         {

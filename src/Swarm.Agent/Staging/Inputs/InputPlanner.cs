@@ -21,6 +21,7 @@ internal sealed class InputPlanner(
     ContentFetcher fetcher,
     SmallBlobFetcher small,
     RemoteInputs remoteInputs,
+    FtpReferences ftp,
     ISiteContent sites,
     AgentMailbox mailbox,
     TransferTracker travel,
@@ -103,6 +104,8 @@ internal sealed class InputPlanner(
                 return PlanLocal(path, input);
             case DataRef.At { Place.Site: not null } at:
                 return await PlanAtSiteAsync(at with { Digest = null }, input, cancellationToken);
+            case DataRef.At at when await ftp.UrlOfAsync(at, cancellationToken) is { } url:
+                return await remoteInputs.PlanAsync(url, input, cancellationToken);
             case DataRef.At at:
                 return await PlanAtPeerAsync(at with { Digest = null }, input, cancellationToken);
             case DataRef.Uri { Scheme: "file" or "local" } uri:

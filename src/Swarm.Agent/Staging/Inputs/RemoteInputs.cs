@@ -40,6 +40,7 @@ internal sealed class RemoteInputs(
         await travel.BeginAsync();
         RemoteOutcome outcome = await remote.FetchAsync(
             reference with { Digest = null }, campaign, owner, cancellationToken);
+        travel.Add(outcome.Moved.Claim());
         RequireFetched(outcome);
         return [.. outcome.Files.Select(file => Plan(file, input))];
     }
@@ -117,9 +118,9 @@ internal sealed class RemoteInputs(
             ? new PlannedFile(input.Name, digest, outcome.Bytes, input.Executable || outcome.Executable) : null;
     }
 
-    private void RequireFetched(RemoteOutcome outcome)
+    /// <summary>Ends the attempt unless a download succeeded.</summary>
+    internal static void RequireFetched(RemoteOutcome outcome)
     {
-        travel.Add(outcome.Moved.Claim());
         switch (outcome.Code)
         {
             case ErrorCode.None:

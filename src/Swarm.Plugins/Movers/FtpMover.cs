@@ -1,0 +1,59 @@
+using Swarm.Model;
+
+namespace Swarm.Plugins.Movers;
+
+/// <summary>Downloads files from anonymous FTP servers. Only a transfer loads the client's assembly.</summary>
+internal sealed class FtpMover(MoverTools tools) : IDataMover
+{
+    /// <inheritdoc/>
+    public string Name => "ftp";
+
+    /// <inheritdoc/>
+    public string Description => "fetches ftp:// files from anonymous servers";
+
+    /// <inheritdoc/>
+    public IReadOnlyList<string> Schemes { get; } = ["ftp"];
+
+    /// <inheritdoc/>
+    public bool CanSend => false;
+
+    /// <inheritdoc/>
+    public ValueTask<PluginReport> ReportAsync(CancellationToken cancellationToken) =>
+        ValueTask.FromResult(new PluginReport(true, "built in", ["anonymous, without a proxy"]));
+
+    /// <inheritdoc/>
+    public TimeSpan CostOf(int files) => TimeSpan.FromSeconds(1) * files;
+
+    /// <inheritdoc/>
+    public async ValueTask<IReadOnlyList<RemoteFile>> ListAsync(DataRef.Uri remote, CancellationToken cancellationToken)
+    {
+        await using FtpSession session = new(remote, tools);
+        return [await session.DescribeAsync(cancellationToken)];
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask FetchAsync(MoveRequest move, CancellationToken cancellationToken)
+    {
+        RemoteFile listed = move.Files[0];
+        await using FileStream local = new(move.LocalPath, FileMode.OpenOrCreate, FileAccess.Write, FileShare.Read);
+        local.SetLength(listed.Version.Length == 0 || local.Length > listed.SizeBytes ? 0 : local.Length);
+        if (local.Length < listed.SizeBytes)
+        {
+            await using FtpSession download = new(move.Remote, tools);
+            await download.AppendAsync(move, local, cancellationToken);
+        }
+
+        // FTP has no conditional request. The connection is new, because firewalls drop one that was idle for long.
+        await using FtpSession check = new(move.Remote, tools);
+        RemoteFile now = await check.DescribeAsync(cancellationToken);
+        if (now.SizeBytes != listed.SizeBytes || now.Version.Split(' ')[0] != listed.Version.Split(' ')[0])
+        {
+            local.SetLength(0);
+            throw check.Failure(ErrorCode.TransferFailed, "the file changed during the transfer");
+        }
+    }
+
+    /// <inheritdoc/>
+    public ValueTask SendAsync(MoveRequest move, CancellationToken cancellationToken) =>
+        throw new SwarmException(ErrorCode.BadReference, $"'{move.Remote.Redacted}': FTP supports downloads only");
+}
