@@ -79,16 +79,20 @@ public sealed class DoctorTests
     }
 
     [Fact]
-    public async Task A_podman_that_only_prints_its_version_is_not_ok()
+    public async Task A_runtime_that_only_prints_its_version_is_not_ok()
     {
         await using TestHome home = new();
         string podman = home.File("podman", "#!/bin/sh\ntest $1 = --version || { echo no newuidmap >&2; exit 125; }\n");
         File.SetUnixFileMode(podman, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        File.Copy(podman, home.File("bwrap"));
 
         await using ChildProgram doctor =
             home.Start(["agent", "doctor", "--port", "0"], new KeyValuePair<string, string?>("PATH", home.Folder));
 
-        Assert.Matches("podman +note .*no newuidmap", (await doctor.WaitAsync(TestHome.CommandTimeout)).Output);
+        string output = (await doctor.WaitAsync(TestHome.CommandTimeout)).Output;
+        Assert.Matches("podman +note .*no newuidmap", output);
+        Assert.Matches("bwrap +note .*no sandbox starts", output);
+        Assert.Matches("programs +ok", output);
     }
 
     [Fact]

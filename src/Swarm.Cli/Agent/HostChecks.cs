@@ -4,7 +4,6 @@ using System.Net.Sockets;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.EventLog.Connection;
 using Swarm.Agent.Execution.Cgroups;
-using Swarm.Agent.Execution.Isolation;
 using Swarm.Analysis.Statistics;
 using Swarm.Plugins;
 
@@ -37,8 +36,7 @@ internal sealed class HostChecks(ResolvedAgentConfig config, CommandContext cont
         await new BrokerClockCheck(config, context).RunAsync(cancellationToken),
         .. File.Exists(config.Socket) ? await LogCopiesCheck.RunAsync(config, context, cancellationToken) : [],
         Memory(HostLimits.MemoryGroups, HostLimits.HasVersion2Alone),
-        await OptionalAsync("bwrap", "bubblewrap", "activities that ask for a sandbox", cancellationToken),
-        await ContainersAsync(cancellationToken),
+        .. await new ExecutionChecks(Options.Execution, context.Time).RunAsync(cancellationToken),
         .. await new SiteChecks(config, context).RunAsync(cancellationToken),
         .. await MoversAsync(cancellationToken),
     ];
@@ -170,32 +168,8 @@ internal sealed class HostChecks(ResolvedAgentConfig config, CommandContext cont
             : DoctorFinding.Error("clock", $"{Quantities.Time(now)} is implausible; set the clock");
     }
 
-    private static async Task<DoctorFinding> OptionalAsync(
-        string program, string package, string what, CancellationToken cancellationToken) =>
-        await ProbeAsync(program, "--version", cancellationToken) is { } output
-            ? DoctorFinding.Ok(program, output.Trim())
-            : DoctorFinding.Note(
-                program, $"not found, and {what} fail here; install it (Debian: apt-get install {package})");
-
-    // Check the container runtime that the agent would use, which need not be podman.
-    private async Task<DoctorFinding> ContainersAsync(CancellationToken cancellationToken)
-    {
-        string program = Options.Execution.Containers is [string named, ..] ? named
-            : await ContainerChoice.OfAsync(
-                new HostProcessRunner(), new Dictionary<string, string>(), cancellationToken);
-        if (Path.GetFileName(program) == ContainerChoice.Podman
-            && await CallAsync(program, [.. Options.Execution.Containers.Skip(1), "info"], cancellationToken)
-                is { End: ProcessEnd.Exited, ExitCode: not 0 } broken)
-        {
-            string why = Model.Printable.Of(broken.ErrorTail.Trim().Split('\n')[^1], 300);
-            return DoctorFinding.Note(program, $"'podman info' fails, and so do activities in containers: {why}");
-        }
-
-        return await OptionalAsync(program, Path.GetFileName(program), "activities in containers", cancellationToken);
-    }
-
     /// <summary>Runs a program and returns its output; null if it is missing or times out.</summary>
-    private static async Task<string?> ProbeAsync(string program, string argument, CancellationToken cancellationToken)
+    internal static async Task<string?> ProbeAsync(string program, string argument, CancellationToken cancellationToken)
     {
         ProcessResult result = await CallAsync(program, [argument], cancellationToken);
         return result.End is ProcessEnd.Exited ? result.OutputTail : null;

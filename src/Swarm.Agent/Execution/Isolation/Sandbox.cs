@@ -30,6 +30,10 @@ internal static class Sandbox
 
     private static readonly Lazy<bool> s_envCanSetSignals = new(EnvCanSetSignals);
 
+    /// <summary>The words before a program that show whether this host permits sandboxes.</summary>
+    internal static string[] TrialCommand(ExecutionOptions options) =>
+        [ProgramFinder.FindOwn(Program, options), "--unshare-all", .. s_system, "--tmpfs", Temporary, "--"];
+
     /// <summary>Wraps a program in a sandbox.</summary>
     /// <param name="process">The program.</param>
     /// <param name="hidden">The folders, files and sockets to hide.</param>
