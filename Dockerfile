@@ -1,8 +1,9 @@
 # The daemon and the command line, with the tools they call. Campaign scripts (campaign.cs) need the SDK and are run from
 # where it is; this image runs agents.
 #
-#   docker build -t swarm .
-#   docker run -v swarm-state:/var/lib/swarm -v ./agents:/etc/swarm:ro swarm agent start --config /etc/swarm/hpc.yaml
+#   docker build -t localhost/swarm-agent .
+#   docker run -v swarm-state:/var/lib/swarm -v ./agents:/etc/swarm:ro localhost/swarm-agent \
+#     agent start --config /etc/swarm/hpc.yaml
 
 FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
 WORKDIR /source

@@ -6,9 +6,10 @@
 # The volume "operator" holds the CA and the operator's certificate; no agent mounts it.
 name: swarm
 
+# Only "enrol" builds the image. It is never pulled: on Docker Hub, "swarm" is another product.
 x-image: &image
-  build: .
-  image: swarm
+  image: localhost/swarm-agent
+  pull_policy: never
 
 x-agent: &agent
   <<: *image
@@ -21,6 +22,8 @@ services:
   # Creates the CA and a certificate for each agent, unless they exist.
   enrol:
     <<: *image
+    build: .
+    pull_policy: build
     entrypoint: [sh, -ec]
     command:
       - |

@@ -3,7 +3,9 @@ using System.Text.RegularExpressions;
 using Swarm.Cli;
 using Swarm.UnitTests.Architecture;
 using Xunit;
+using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;
+using YamlDotNet.Serialization;
 
 namespace Swarm.UnitTests.Replication;
 
@@ -32,5 +34,19 @@ public sealed class ComposeFileTests
             ((YamlMappingNode)file["volumes"]).Children.Keys.Select(key => $"{key}").Order(),
             services.SelectMany(service => (YamlSequenceNode)service["volumes"])
                 .Select(volume => $"{volume}".Split(':')[0]).Distinct().Order());
+    }
+
+    [Fact]
+    public void One_service_builds_the_image_and_none_pulls_it()
+    {
+        MergingParser parser = new(new Parser(new StringReader(SourceTree.Repository.Find("compose.yaml")!.Text)));
+        object all = new Deserializer().Deserialize<Dictionary<string, object>>(parser)["services"];
+        Dictionary<object, object>[] services =
+            [.. ((Dictionary<object, object>)all).Values.Cast<Dictionary<object, object>>()];
+
+        Assert.Single(services, service => service.ContainsKey("build"));
+        Assert.All(services, service => Assert.Equal(
+            ("localhost/swarm-agent", service.ContainsKey("build") ? "build" : "never"),
+            ($"{service["image"]}", $"{service["pull_policy"]}")));
     }
 }
