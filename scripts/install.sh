@@ -104,11 +104,13 @@ if [ "$list" = no ] && [ "$tests" = yes ] && [ "$(id -u)" = 0 ] && ! getent pass
 fi
 
 # HTCondor's daemons are neither in Debian 12 nor in conda-forge. Only root can unpack them from Debian 13.
+# Slurm 24.11 comes with them.
 htcondor() {
   [ "$tests" = yes ] && [ "$(id -u)" = 0 ] || return 0
   mkdir -p artifacts
   scripts/install-htcondor.sh >artifacts/htcondor.log 2>&1 \
-    || { tail -n 5 artifacts/htcondor.log >&2; echo "install.sh: HTCondor was not installed; see artifacts/htcondor.log" >&2; }
+    || { tail -n 5 artifacts/htcondor.log >&2
+         echo "install.sh: HTCondor and Slurm 24.11 were not installed; see artifacts/htcondor.log" >&2; }
 }
 
 unpacked() {

@@ -46,6 +46,7 @@ internal sealed class SlurmAccounting(SlurmCluster cluster, string folder, int p
         string log = $"{folder}/log/slurmdbd.log";
         string settings = Path.Combine(folder, "slurmdbd.conf");
         await File.WriteAllTextAsync(settings, $"""
+            {cluster.PluginSetting}
             AuthType=auth/munge
             AuthInfo=socket={folder}/munge.sock
             DbdHost=localhost

@@ -15,6 +15,9 @@ internal sealed class SlurmCluster : IAsyncDisposable
     /// <summary>The core count that each node reports, regardless of the host.</summary>
     internal const int CoresOfNode = 4;
 
+    /// <summary>The version that <c>scripts/install-htcondor.sh</c> unpacks from Debian 13.</summary>
+    internal const string NewerVersion = "24.11";
+
     private const string CgroupRoot = "/sys/fs/cgroup/memory";
     private const string NoAccounting = "AccountingStorageType=accounting_storage/none";
     private const string MemoryByPolling = "TaskPlugin=task/none\nJobAcctGatherParams=OverMemoryKill";
@@ -22,6 +25,8 @@ internal sealed class SlurmCluster : IAsyncDisposable
     private static readonly string s_sizeOfNode = $"CPUs={CoresOfNode} RealMemory=2000";
 
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(60);
+
+    private static readonly Lazy<string?> s_defaultInstallation = new(SelectDefaultInstallation);
 
     private readonly List<Process> _nodes = [];
     private readonly List<Process> _accountingDaemons = [];
@@ -32,7 +37,20 @@ internal sealed class SlurmCluster : IAsyncDisposable
     // Slurm names cgroups after nodes only, so only one of several concurrent clusters may use them.
     private readonly bool _usesCgroups;
 
-    private SlurmCluster(bool isManaged) => _usesCgroups = isManaged && EnforcesMemory;
+    // The folder of an unpacked Slurm, or null for the host's own.
+    private readonly string? _installation;
+
+    private SlurmCluster(bool isManaged, string? installation)
+    {
+        _usesCgroups = isManaged && EnforcesMemory;
+        _installation = installation;
+    }
+
+    /// <summary>A value of <c>PATH</c> that finds the commands of this cluster's version.</summary>
+    internal string SearchPath => GetSearchPath(_installation);
+
+    /// <summary>The line of slurm.conf and slurmdbd.conf that finds the plugins of this cluster's version.</summary>
+    internal string PluginSetting => _installation is null ? "" : $"PluginDir={_installation}/plugins";
 
     /// <summary>The value of <c>SLURM_CONF</c>.</summary>
     internal string Configuration => Path.Combine(_folder, "slurm.conf");
@@ -54,9 +72,12 @@ internal sealed class SlurmCluster : IAsyncDisposable
     /// Whether to add accounts and limits, fake GPUs, features, kernel memory limits and the preempting partition
     /// <c>urgent</c>.
     /// </param>
-    internal static async Task<SlurmCluster> StartAsync(int nodes, int graceSeconds = 2, bool isManaged = false)
+    /// <param name="version">An unpacked version. The default is <c>SWARM_TEST_SLURM</c>, or else the host's.</param>
+    internal static async Task<SlurmCluster> StartAsync(
+        int nodes, int graceSeconds = 2, bool isManaged = false, string? version = null)
     {
-        SlurmCluster cluster = new(isManaged);
+        string? installation = version is null ? s_defaultInstallation.Value : FindInstallation(version);
+        SlurmCluster cluster = new(isManaged, installation);
         try
         {
             SlurmAccounting? accounting = cluster.Write(nodes, graceSeconds, isManaged);
@@ -67,9 +88,11 @@ internal sealed class SlurmCluster : IAsyncDisposable
             await cluster.HoldsAsync(() => Task.FromResult(File.Exists($"{cluster._folder}/munge.sock")), "munged");
             await (accounting?.StartAsync(cluster._accountingDaemons.Add) ?? Task.CompletedTask);
             cluster.StartController();
+            string[] stepDaemon = installation is null ? [] : ["-d", $"{installation}/bin/slurmstepd"];
             for (int i = 1; i <= nodes; i++)
             {
-                cluster._nodes.Add(cluster.StartDaemon("slurmd", "-D", "-f", cluster.Configuration, "-N", $"v{i}"));
+                cluster._nodes.Add(
+                    cluster.StartDaemon("slurmd", ["-D", "-f", cluster.Configuration, "-N", $"v{i}", .. stepDaemon]));
             }
 
             await cluster.HoldsAsync(
@@ -152,6 +175,29 @@ internal sealed class SlurmCluster : IAsyncDisposable
         Directory.Delete(_folder, recursive: true);
     }
 
+    private static string? SelectDefaultInstallation()
+    {
+        if (Environment.GetEnvironmentVariable("SWARM_TEST_SLURM") is not { Length: > 0 } version)
+        {
+            return null;
+        }
+
+        // Agents and jobs inherit this process's PATH, and their commands must match the daemons.
+        string installation = FindInstallation(version);
+        Environment.SetEnvironmentVariable("PATH", GetSearchPath(installation));
+        return installation;
+    }
+
+    private static string FindInstallation(string version)
+    {
+        string folder = Path.GetFullPath($"../../../tools/slurm-{version}", AppContext.BaseDirectory);
+        return Directory.Exists(folder) ? folder : throw new DirectoryNotFoundException(
+            $"{folder} is missing; as root, 'scripts/install.sh test' unpacks Slurm {NewerVersion}");
+    }
+
+    private static string GetSearchPath(string? installation) =>
+        (installation is null ? "" : $"{installation}/bin:") + Environment.GetEnvironmentVariable("PATH");
+
     // Killed daemons leave their cgroups behind. A cgroup is busy until its last process exits.
     private static bool RemoveCgroups()
     {
@@ -219,7 +265,7 @@ internal sealed class SlurmCluster : IAsyncDisposable
             WorkingDirectory = _folder,
         };
         start.Environment["SLURM_CONF"] = Configuration;
-        start.Environment["PATH"] += ":/usr/local/sbin:/usr/sbin:/sbin";
+        start.Environment["PATH"] = $"{SearchPath}:/usr/local/sbin:/usr/sbin:/sbin";
         return Process.Start(start)!;
     }
 
@@ -244,6 +290,7 @@ internal sealed class SlurmCluster : IAsyncDisposable
         string user = Environment.UserName;
         File.WriteAllText(Configuration, $"""
             ClusterName=swarm
+            {PluginSetting}
             SlurmctldHost={host}(127.0.0.1)
             CommunicationParameters=NoInAddrAny,NoCtldInAddrAny
             SlurmUser={user}
