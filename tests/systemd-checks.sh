@@ -1,0 +1,82 @@
+#!/usr/bin/env bash
+# The checks that systemd.sh runs in its container. They install the unit by the commands in the unit's own header.
+set -euo pipefail
+
+fail() { echo "systemd-checks.sh: $*" >&2; exit 1; }
+[ "${1:-}" = --inside ] || fail "this script changes its host; run tests/systemd.sh instead"
+trap '[ $? = 0 ] || journalctl -u swarm-agent --no-pager --lines 40' EXIT
+
+has() { [ "$(systemctl show swarm-agent --value --property "$1")" = "$2" ]; }
+is_member() { swarm agent list | grep -E "^$1 +member "; }
+
+await() {
+  for _ in $(seq 240); do
+    if "$@"; then return; fi
+    sleep 0.5
+  done
+  fail "timed out: $*"
+}
+
+# Runs a job that reports its account, the first process that it sees, and its input.
+check_sandbox() {
+  mkdir -p "$1/input"
+  echo "$1" >"$1/input/word"
+  cat >"$1/workflow.yml" <<END
+pegasus: "5.0"
+name: $1
+transformationCatalog:
+  transformations:
+    - {name: sh, sites: [{name: local, pfn: /bin/sh, type: installed}]}
+jobs:
+  - type: job
+    name: sh
+    id: report
+    arguments: [-c, "id -un; cat /proc/1/comm word"]
+    stdout: report
+    uses: [{lfn: word, type: input}, {lfn: report, type: output, stageOut: true}]
+END
+  swarm campaign run "$1/workflow.yml" --input-dir "$1/input" --results "$1/output" || fail "the job failed"
+  printf '%s\n' swarm bwrap "$1" | diff - "$1/output/report" || fail "the job's output is wrong"
+}
+
+eval "$(sed -n '1,/^\[Unit\]/s/^#      //p' swarm-agent.service)"
+has ActiveState active || fail "the steps did not start the service"
+has UnitFileState enabled || fail "the steps did not enable the service"
+echo "ok: the installation steps"
+
+echo 'execution.sandbox: always' >>/etc/swarm/agent.yaml
+systemctl restart swarm-agent
+agent=$(systemctl show swarm-agent --value --property MainPID)
+[[ $(findmnt --task "$agent" -n -o VFS-OPTIONS /) == ro,* ]] || fail "systemd did not apply the unit's restrictions"
+check_sandbox first
+# Not every host refuses a sandbox for this, so the job alone does not show it.
+if grep ' /proc/' "/proc/$agent/mounts"; then fail "the unit covers parts of /proc"; fi
+echo "ok: a job in a sandbox"
+
+systemctl kill --kill-who=main --signal=KILL swarm-agent
+await has NRestarts 1
+await has ActiveState active
+check_sandbox second
+echo "ok: a restart after SIGKILL"
+
+runuser -u swarm -- env XDG_STATE_HOME=/var/lib XDG_RUNTIME_DIR=/run swarm ca token --for other --output quiet \
+  | swarm ca join -
+swarm agent start --name other --port 0 --detach
+await is_member other
+swarm agent stop other --agent other
+echo "ok: the service enrols another agent"
+
+XDG_STATE_HOME=/var/lib swarm ca delegate lab
+XDG_STATE_HOME=/var/lib swarm ca revoke other --why test
+chown -R swarm:swarm /var/lib/swarm/lab/identity
+systemctl restart swarm-agent
+swarm agent status >/dev/null
+echo "ok: a restart after changes by the CA"
+
+run=$(systemctl show swarm-agent --value --property InvocationID)
+systemctl stop swarm-agent
+journalctl --sync
+journalctl "_SYSTEMD_INVOCATION_ID=$run" | grep 'broker stopped' || fail "the agent did not stop its broker"
+has Result success || fail "the service did not stop cleanly"
+if pgrep --list-full --uid swarm; then fail "processes outlived the service"; fi
+echo "ok: a clean stop"
