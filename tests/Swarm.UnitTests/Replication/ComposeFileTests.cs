@@ -9,7 +9,7 @@ using YamlDotNet.Serialization;
 
 namespace Swarm.UnitTests.Replication;
 
-/// <summary>A static check of <c>compose.yaml</c>, because the tests have no Docker engine.</summary>
+/// <summary>A static check of <c>compose.yaml</c>. <c>tests/image.sh --compose</c> runs it.</summary>
 public sealed class ComposeFileTests
 {
     [Fact]
@@ -35,6 +35,10 @@ public sealed class ComposeFileTests
             services.SelectMany(service => (YamlSequenceNode)service["volumes"])
                 .Select(volume => $"{volume}".Split(':')[0]).Distinct().Order());
     }
+
+    [Fact]
+    public void No_volume_is_named_like_a_Windows_drive() =>
+        Assert.DoesNotMatch(@"[""' \[][A-Za-z]:/", SourceTree.Repository.Find("compose.yaml")!.Text);
 
     [Fact]
     public void One_service_builds_the_image_and_none_pulls_it()
