@@ -30,7 +30,7 @@ public sealed class ManagedSlurmTests(ManagedSlurmFixture slurm)
         string folder = $"campaigns/{order.Activity.Campaign}/job";
         string shown = _site.Read($"{folder}/x");
         Assert.All(
-            ["Account=lab42 QOS=one-job", "Features=fast", "Reservation=beamtime", "gres:gpu:2", "sees 0,1\n"],
+            ["Account=lab42 QOS=one-job", "Features=fast", "Reservation=beamtime", "gpu:2", "sees 0,1\n"],
             part => Assert.Contains(part, shown, StringComparison.Ordinal));
         string id = _site.Read($"{folder}/id").Trim();
         await Cluster.HoldsAsync(

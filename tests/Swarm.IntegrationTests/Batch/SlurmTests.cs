@@ -32,12 +32,16 @@ public sealed class SlurmTests(SlurmFixture slurm) : SlurmTestBase(slurm), IClas
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
     public async Task Each_kind_of_job_failure_has_its_error_code_and_message()
     {
+        // Slurm 22.05 queues a job with too many nodes, and 24.11 refuses it.
+        string tooManyNodes = (await Cluster.RunAsync("sbatch", "--version")).Contains(" 22.", StringComparison.Ordinal)
+            ? "PartitionConfig"
+            : "node configuration is not available";
         (string Line, (string, string)[] Options, ErrorCode Code, string Says)[] ends =
         [
             ("echo oh >&2; exit 7", [], ErrorCode.ExitCode, "exit code 7; stderr ends:\noh"),
             ("kill -9 $$", [], ErrorCode.Signal, "SIGKILL"),
             ("true", [("partition", "nope")], ErrorCode.PluginRefused, "partition"),
-            ("true", [("nodes", "9")], ErrorCode.PluginRefused, "PartitionConfig"),
+            ("true", [("nodes", "9")], ErrorCode.PluginRefused, tooManyNodes),
             ("true", [("licenses", "nope")], ErrorCode.PluginRefused, "license"),
             ("scancel $SLURM_JOB_ID; sleep 60", [], ErrorCode.Canceled, "was canceled outside Swarm"),
         ];
