@@ -66,8 +66,9 @@ await is_member other
 swarm agent stop other --agent other
 echo "ok: the service enrols another agent"
 
-XDG_STATE_HOME=/var/lib swarm ca delegate lab
 XDG_STATE_HOME=/var/lib swarm ca revoke other --why test
+runuser -u swarm -- test -r /var/lib/swarm/lab/identity/trust.json || fail "the agent cannot read the revocation"
+XDG_STATE_HOME=/var/lib swarm ca delegate lab
 chown -R swarm:swarm /var/lib/swarm/lab/identity
 systemctl restart swarm-agent
 swarm agent status >/dev/null

@@ -6,13 +6,13 @@ public static class DurableFile
     private const string DraftSuffix = ".draft";
     private const UnixFileMode Owner = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-    /// <summary>Creates or replaces a file.</summary>
+    /// <summary>Creates or replaces a file. With <paramref name="keepsOwner"/>, root does not take it over.</summary>
     /// <exception cref="SwarmException">It cannot be written.</exception>
-    internal static void Replace(string path, string text)
+    internal static void Replace(string path, string text, bool keepsOwner = false)
     {
         try
         {
-            Put(path, System.Text.Encoding.UTF8.GetBytes(text), overwrite: true);
+            Put(path, System.Text.Encoding.UTF8.GetBytes(text), overwrite: true, keepsOwner);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -65,14 +65,14 @@ public static class DurableFile
 
     /// <summary>Writes a temporary file and renames it, so that readers never see partial content.</summary>
     /// <exception cref="IOException">It cannot be written, or exists and may not be overwritten.</exception>
-    internal static void Put(string path, ReadOnlySpan<byte> content, bool overwrite)
+    internal static void Put(string path, ReadOnlySpan<byte> content, bool overwrite, bool keepsOwner = false)
     {
         string temporary = $"{path}.{RandomBytes.NewHex(4)}";
         string folder = Path.GetDirectoryName(Path.GetFullPath(path))!;
         CreateFolder(folder);
         try
         {
-            Write(temporary, content);
+            Write(temporary, content, keepsOwner && Environment.IsPrivilegedProcess ? path : null);
             File.Move(temporary, path, overwrite);
         }
         catch
@@ -100,9 +100,14 @@ public static class DurableFile
         }
     }
 
-    private static void Write(string path, ReadOnlySpan<byte> content)
+    private static void Write(string path, ReadOnlySpan<byte> content, string? ownedLike)
     {
         using FileStream file = Create(path);
+        if (ownedLike is not null)
+        {
+            FileCalls.CopyOwner(ownedLike, file);
+        }
+
         file.Write(content);
         Libc.FlushToDisk(file);
     }

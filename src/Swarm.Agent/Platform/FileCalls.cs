@@ -36,6 +36,26 @@ internal static class FileCalls
             Nanoseconds(status.AsSpan(96)));
     }
 
+    /// <summary>Gives an open file the owner and group of a path, if that exists and has another owner.</summary>
+    /// <exception cref="IOException">That is not permitted.</exception>
+    internal static void CopyOwner(string path, FileStream file)
+    {
+        if (OwnerOf(path) is { } owner && owner.User != OwnerOf(file.Name)?.User
+            && ChangeOwner(file.SafeFileHandle, owner.User, owner.Group) != 0)
+        {
+            throw new IOException($"it cannot keep its owner: {Marshal.GetLastPInvokeErrorMessage()}");
+        }
+    }
+
+    /// <summary>The user and group ids of a path; null if it does not exist.</summary>
+    internal static (uint User, uint Group)? OwnerOf(string path)
+    {
+        byte[] status = new byte[StatusSizeBytes];
+        return StatX(CurrentFolder, path, NoFollow, BasicFields, status) != 0 ? null : (
+            BinaryPrimitives.ReadUInt32LittleEndian(status.AsSpan(20)),
+            BinaryPrimitives.ReadUInt32LittleEndian(status.AsSpan(24)));
+    }
+
     /// <summary>The path with all links resolved; null if it does not exist.</summary>
     internal static string? RealPath(string path)
     {
@@ -131,6 +151,9 @@ internal static class FileCalls
 
     [DllImport("libc", EntryPoint = "realpath", SetLastError = true)]
     private static extern nint RealPath([MarshalAs(UnmanagedType.LPUTF8Str)] string path, nint buffer);
+
+    [DllImport("libc", EntryPoint = "fchown", SetLastError = true)]
+    private static extern int ChangeOwner(SafeHandle file, uint user, uint group);
 
     [DllImport("libc", EntryPoint = "free")]
     private static extern void Free(nint memory);

@@ -167,7 +167,8 @@ internal sealed class TrustStore
 
             if (_path is not null)
             {
-                DurableFile.Replace(_path, Text);
+                // Root's 'ca revoke' also saves it, for an agent with an account of its own.
+                DurableFile.Replace(_path, Text, keepsOwner: true);
                 _seen = StampOf(_path);
             }
 
