@@ -52,6 +52,12 @@ public sealed class TrustStoreTests : IDisposable
 
         _swarm.Authority.Revoke(new Revocation(PrincipalKind.Agent, "hpc", null, _swarm.Time.GetUtcNow(), "lost"));
         DurableFile.Replace(path, _swarm.Authority.TrustText);
+        using (File.Open(path, FileMode.Open, FileAccess.ReadWrite, FileShare.None))
+        {
+            store.Refresh();
+            Assert.Equal(1, store.Bundle.Version);
+        }
+
         store.Refresh();
 
         Assert.Equal(2, store.Bundle.Version);

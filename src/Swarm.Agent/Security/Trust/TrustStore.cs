@@ -185,8 +185,11 @@ internal sealed class TrustStore
             Save();
             if (_path is not null && StampOf(_path) is var stamp && stamp != _seen)
             {
+                // An unreadable list is tried again, because a chown does not change its stamp.
+                _seen = stamp == default ? stamp : _seen;
+                string text = File.ReadAllText(_path);
                 _seen = stamp;
-                TryAdopt(File.ReadAllText(_path));
+                TryAdopt(text);
             }
         }
         catch (SwarmException)
