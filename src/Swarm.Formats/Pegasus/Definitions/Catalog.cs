@@ -18,4 +18,6 @@ internal sealed class Catalog
     public Dictionary<string, Container> Containers { get; init; } = [];
 
     public OrderedDictionary<string, Profiles> Sites { get; init; } = [];
+
+    public List<SiteDirectory> Directories { get; init; } = [];
 }

@@ -97,6 +97,13 @@ internal sealed class CatalogReader(Catalog catalog)
             ? new TransformationSite(file, type == "stageable", container, checksum, own.Over(shared), site.At) : null;
     }
 
+    private static SiteDirectory? ReadDirectory(string site, YamlSection entry)
+    {
+        string? url = entry.Sections("fileServers").FirstOrDefault(one => one.Text("operation") != "get")?.Text("url");
+        return (entry.Text("type"), entry.Text("path")) is ({ } type, { } path) && !path.Contains('\0')
+            ? new SiteDirectory(site, type, Path.GetFullPath(path, entry.File.Folder), url, entry.At) : null;
+    }
+
     private void ReadReplica(YamlSection entry)
     {
         List<PhysicalFile> copies = [];
@@ -172,6 +179,8 @@ internal sealed class CatalogReader(Catalog catalog)
         if (entry.RequiredText("name") is { } name)
         {
             catalog.Sites.TryAdd(name, profiles);
+            catalog.Directories.AddRange(
+                entry.Sections("directories").Select(one => ReadDirectory(name, one)).OfType<SiteDirectory>());
         }
     }
 }

@@ -18,6 +18,12 @@ internal sealed partial record CatalogSet(
 {
     internal static CatalogSet Empty { get; } = new([], [], Profiles.None, ReadOnlyDictionary<string, Profiles>.Empty);
 
+    /// <summary>The properties in effect, by their keys.</summary>
+    internal IReadOnlyDictionary<string, Property> Properties { get; init; } =
+        ReadOnlyDictionary<string, Property>.Empty;
+
+    internal IEnumerable<SiteDirectory> Directories => Catalogs.SelectMany(catalog => catalog.Directories);
+
     internal IEnumerable<string> SiteNames => Catalogs.SelectMany(catalog => catalog.Sites.Keys).Distinct();
 
     /// <summary>All copies of a file; null if there is no entry.</summary>

@@ -111,7 +111,12 @@ internal sealed partial class DocumentLoader(
             [.. first.Concat(files.Select(ReadCatalog)).Concat(outer.Catalogs).Distinct()],
             outer.InputFolders,
             defaults.Result.Over(outer.Defaults),
-            Maps.Merge(sites.ToDictionary(site => site.Key, site => site.Value.Result), outer.SiteOverrides));
+            Maps.Merge(sites.ToDictionary(site => site.Key, site => site.Value.Result), outer.SiteOverrides))
+        {
+            Properties = Maps.Merge(
+                properties.GroupBy(one => one.Key).ToDictionary(same => same.Key, same => same.Last()),
+                outer.Properties),
+        };
     }
 
     private SourceFile Open(string fullPath) => new(fullPath, rootFolder, diagnostics);

@@ -16,6 +16,31 @@ internal sealed record PegasusOptions
     /// <summary>Folders that hold input files under their logical names.</summary>
     internal IReadOnlyList<string> InputFolders { get; init; } = [];
 
+    /// <summary>The folder in which the command runs; null for the workflow's folder.</summary>
+    internal string? CurrentFolder { get; init; }
+
+    /// <summary>The properties of <c>-Dkey=value</c>, which take precedence over those of files.</summary>
+    internal IReadOnlyList<KeyValuePair<string, string>> Definitions { get; init; } = [];
+
+    /// <summary>The sites that may run jobs; empty for all.</summary>
+    internal IReadOnlyList<string> ExecutionSites { get; init; } = [];
+
+    /// <summary>The folder of programs that need no catalog; null for <c>transformations</c>.</summary>
+    internal string? TransformationsFolder { get; init; }
+
+    /// <summary>Whether to follow <c>pegasus-plan</c> also where that changes what Swarm 0.2.0 did.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool FollowsPlanner { get; init; }
+
+    /// <summary>Whether jobs run although their outputs have replicas.</summary>
+    internal bool IsForced { get; init; }
+
+    /// <summary>The clustering techniques, such as <c>horizontal</c> and <c>label</c>.</summary>
+    internal IReadOnlyList<string> Clustering { get; init; } = [];
+
+    /// <summary>Whether to list the warnings that cannot change a result, instead of counting them.</summary>
+    internal bool ShowsAllWarnings { get; init; }
+
     /// <summary>The agents that stand for each site.</summary>
     public IReadOnlyDictionary<string, Placement> Sites { get; init; } = ReadOnlyDictionary<string, Placement>.Empty;
 
