@@ -77,7 +77,7 @@ internal sealed class ExploredReplica
         CoreSettings settings = _fixture.Settings;
         ConsensusReplica replica = new(
             _fixture.State,
-            new BallotTimeout(settings, new FailureDetector(settings)),
+            new BallotTimeout(settings, _fixture.State, new FailureDetector(settings)),
             new EvidencePool(settings, _fixture.State, new AppendTracker(settings)));
         replica.Reset(self);
         replica.Next(_fixture.Slot.Bucket)?.StartTimer(default);

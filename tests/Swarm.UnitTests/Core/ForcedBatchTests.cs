@@ -48,7 +48,7 @@ public sealed class ForcedBatchTests
         CoreSettings settings = _committees.Settings;
         ConsensusReplica replica = new(
             _committees.State,
-            new BallotTimeout(settings, new FailureDetector(settings)),
+            new BallotTimeout(settings, _committees.State, new FailureDetector(settings)),
             new EvidencePool(settings, _committees.State, new AppendTracker(settings)));
         replica.Reset(_committees.At(Voter));
         replica.OnMessage(proposal.Vote.Voter, proposal, default, _outbox);
