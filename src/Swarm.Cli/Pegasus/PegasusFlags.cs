@@ -34,10 +34,14 @@ internal sealed class PegasusFlags
         Description = Prefix + "split arguments as Pegasus does (the default), keep each exact, or use a shell",
     }.AcceptOnlyFromAmong("pegasus", "exact", "shell");
 
-    private readonly Option<bool> _strict = new("--strict") { Description = Prefix + "warnings are errors" };
+    private readonly Option<bool> _strict = Switch("--strict", "warnings are errors");
+    private readonly Option<bool> _allWarnings = Switch("--all-warnings", "also list those that change no result");
 
     private Option[] All =>
-        [_replicas, _transformations, _siteCatalogs, _properties, _inputs, _sites, _images, _arguments, _strict];
+    [
+        _replicas, _transformations, _siteCatalogs, _properties, _inputs, _sites, _images, _arguments, _strict,
+        _allWarnings,
+    ];
 
     /// <summary>Whether a file's name is that of a Pegasus workflow.</summary>
     internal static bool IsWorkflow(string file) => Path.GetExtension(file).ToLowerInvariant() is ".yml" or ".yaml";
@@ -90,6 +94,9 @@ internal sealed class PegasusFlags
         return isWorkflow ? ReadGiven(parsed) : new PegasusImport();
     }
 
+    private static Option<bool> Switch(string name, string description) =>
+        new(name) { Description = Prefix + description };
+
     private static Option<string[]> Repeatable(string name, string value, string description) =>
         new(name) { Description = $"{Prefix}{description}; repeatable", HelpName = value };
 
@@ -120,6 +127,7 @@ internal sealed class PegasusFlags
             UsesShell = parsed.GetValue(_arguments) == "shell",
             KeepsWords = parsed.GetValue(_arguments) == "exact",
             IsStrict = parsed.GetValue(_strict),
+            ShowsAllWarnings = parsed.GetValue(_allWarnings),
         },
     };
 

@@ -12,6 +12,9 @@ internal sealed class PegasusImport
     /// <summary>The importer's options; null for the defaults.</summary>
     internal PegasusOptions? Options { get; init; }
 
+    /// <summary>The command's flag for <see cref="PegasusOptions.ShowsAllWarnings"/>.</summary>
+    internal string ListsAllWarnings { get; init; } = "--all-warnings";
+
     /// <summary>Imports a workflow and prints the warnings.</summary>
     /// <exception cref="CampaignInvalidException">All errors, each with its file and line.</exception>
     internal FrozenCampaign Run(FileInfo file, string? id, CommandContext context, CancellationToken cancellationToken)
@@ -25,6 +28,11 @@ internal sealed class PegasusImport
         finally
         {
             context.Terminal.Warn(importer.Warnings.Select(warning => warning.ToString()));
+            if (importer.HiddenWarnings is > 0 and int count)
+            {
+                context.Terminal.WriteMessage(
+                    $"Ignored settings that cannot change a result: {count}. {ListsAllWarnings} lists them.");
+            }
         }
     }
 }

@@ -16,7 +16,11 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
     private readonly Diagnostics _diagnostics = new();
 
     /// <summary>What was ignored or reinterpreted, also if the import failed.</summary>
-    internal IEnumerable<ImportNote> Warnings => _diagnostics.Warnings;
+    internal IEnumerable<ImportNote> Warnings =>
+        options.ShowsAllWarnings ? _diagnostics.Warnings.Concat(_diagnostics.Notes) : _diagnostics.Warnings;
+
+    /// <summary>The number of warnings that are left out, because they cannot change a result.</summary>
+    internal int HiddenWarnings => options.ShowsAllWarnings ? 0 : _diagnostics.Notes.Count();
 
     /// <summary>Imports a workflow and hashes the files that travel with it.</summary>
     /// <exception cref="CampaignInvalidException">All errors, each with its file and line.</exception>

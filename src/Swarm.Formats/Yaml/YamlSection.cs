@@ -143,12 +143,12 @@ internal sealed class YamlSection
         return value.Text;
     }
 
-    /// <summary>Warns that a key has no effect, if it has a value other than <c>false</c> or an empty list.</summary>
+    /// <summary>Notes that a key has no effect, if it has a value other than <c>false</c> or an empty list.</summary>
     internal void Ignore(string key, string reason)
     {
         if (Take(key) is { Text: not "false" } and not { Items.Count: 0 })
         {
-            File.Diagnostics.Warn(PositionOf(key), $"'{key}'{Within()} is ignored: {reason}");
+            File.Diagnostics.Note(PositionOf(key), $"'{key}'{Within()} is ignored: {reason}");
         }
     }
 

@@ -35,7 +35,12 @@ internal sealed class CatalogReader(Catalog catalog)
     internal void Read(YamlSection root)
     {
         CheckVersion(root);
-        root.Ignore("$ref", "download the catalog and name it with --site-catalog");
+        if (root.Take("$ref") is not null)
+        {
+            root.File.Diagnostics.Warn(
+                root.PositionOf("$ref"), "'$ref' is ignored: download the catalog and save it as sites.yml");
+        }
+
         ReadEach(root, "replicas", ReadReplica);
         ReadEach(root, "transformations", ReadTransformation);
         ReadEach(root, "containers", ReadContainer);

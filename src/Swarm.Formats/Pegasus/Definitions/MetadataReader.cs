@@ -28,7 +28,7 @@ internal static class MetadataReader
                     (name, text) = ($"key-{Digest.Of(Encoding.UTF8.GetBytes(key)).Short}", $"{key}={text}");
                 }
 
-                owner.File.Diagnostics.Warn(at, $"the metadata key {Diagnostics.Quote(key)} is stored as '{name}'");
+                owner.File.Diagnostics.Note(at, $"the metadata key {Diagnostics.Quote(key)} is stored as '{name}'");
             }
 
             metadata[name] = Fit(text, at, owner.File.Diagnostics);
@@ -45,7 +45,7 @@ internal static class MetadataReader
             return text;
         }
 
-        diagnostics.Warn(
+        diagnostics.Note(
             at, $"a metadata value is stored as one line of up to {MetadataLimits.MaxValueLength} characters");
         string line = string.Concat(text.Take(MetadataLimits.MaxValueLength).Select(c => char.IsControl(c) ? ' ' : c));
         return char.IsHighSurrogate(line[^1]) ? line[..^1] : line;
@@ -60,7 +60,7 @@ internal static class MetadataReader
             return metadata;
         }
 
-        diagnostics.Warn(at, $"metadata beyond {MetadataLimits.MaxKeys} keys is ignored");
+        diagnostics.Note(at, $"metadata beyond {MetadataLimits.MaxKeys} keys is ignored");
         return metadata.Take(MetadataLimits.MaxKeys).ToDictionary();
     }
 }

@@ -117,7 +117,16 @@ internal sealed partial class ProfileReader(Diagnostics diagnostics)
 
     private Profiles Ignore(Profiles unchanged, Setting setting)
     {
-        diagnostics.Warn(setting.At, $"the setting {Diagnostics.Quote(setting.Name)} is ignored");
+        string what = $"the setting {Diagnostics.Quote(setting.Name)} is ignored";
+        if (HarmlessSettings.Includes(setting.Name))
+        {
+            diagnostics.Note(setting.At, what);
+        }
+        else
+        {
+            diagnostics.Warn(setting.At, what);
+        }
+
         return unchanged;
     }
 

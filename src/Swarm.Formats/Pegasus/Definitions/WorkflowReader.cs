@@ -238,7 +238,7 @@ internal sealed class WorkflowReader(SourceFile file)
     {
         if (entry.Flag("registerReplica") == false && use is { IsStagedOut: true, IsWritten: true })
         {
-            file.Diagnostics.Warn(
+            file.Diagnostics.Note(
                 entry.PositionOf("registerReplica"), "'registerReplica' is ignored: the swarm lists every result");
         }
 

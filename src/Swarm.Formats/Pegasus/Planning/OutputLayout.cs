@@ -34,7 +34,7 @@ internal readonly struct OutputLayout(IReadOnlyList<FileUse> files, bool byFolde
         ];
         if (metadata.Length > MetadataLimits.MaxOutputs)
         {
-            diagnostics.Warn(at, $"metadata beyond {MetadataLimits.MaxOutputs} outputs of a job is ignored");
+            diagnostics.Note(at, $"metadata beyond {MetadataLimits.MaxOutputs} outputs of a job is ignored");
         }
 
         return activity with

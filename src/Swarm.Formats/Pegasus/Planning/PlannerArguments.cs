@@ -34,6 +34,9 @@ internal sealed class PlannerArguments
                 case "--input-dir" or "-I" when value is not null:
                     InputFolders.AddRange(value.Split(',').Select(path => Path.GetFullPath(path, folder)));
                     break;
+                case var other when HarmlessSettings.IncludesOption(other):
+                    diagnostics.Note(job.At, $"the planner option {Diagnostics.Quote(other)} is ignored");
+                    break;
                 default:
                     diagnostics.Warn(job.At, $"the planner option {Diagnostics.Quote(option[0])} is ignored");
                     break;

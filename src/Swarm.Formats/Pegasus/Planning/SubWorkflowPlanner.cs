@@ -37,7 +37,7 @@ internal sealed class SubWorkflowPlanner(ImportContext context, WorkflowScope sc
 
         if (job.Annotations.Profiles != Profiles.None)
         {
-            context.Diagnostics.Warn(
+            context.Diagnostics.Note(
                 job.At, "the profiles of a sub-workflow job are ignored: they are for its planner");
         }
 

@@ -142,7 +142,7 @@ internal sealed class WorkflowPlanner(ImportContext context, WorkflowScope scope
     {
         if (metadata.Count > 0 && context.InputMetadata.Count >= MetadataLimits.MaxInputs)
         {
-            context.Diagnostics.Warn(at, $"metadata beyond {MetadataLimits.MaxInputs} input files is ignored");
+            context.Diagnostics.Note(at, $"metadata beyond {MetadataLimits.MaxInputs} input files is ignored");
         }
         else if (metadata.Count > 0)
         {

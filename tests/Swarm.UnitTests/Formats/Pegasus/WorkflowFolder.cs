@@ -17,6 +17,11 @@ internal sealed class WorkflowFolder : IDisposable
 
     internal PegasusOptions Options { get; set; } = new();
 
+    internal bool ShowsAllWarnings { get; set; } = true;
+
+    /// <summary>The importer of the last import.</summary>
+    internal PegasusImporter Importer { get; private set; } = null!;
+
     internal Dictionary<string, string> Variables { get; } = [];
 
     /// <summary>The warnings of the last import, without the folder.</summary>
@@ -39,7 +44,8 @@ internal sealed class WorkflowFolder : IDisposable
 
     internal CampaignGraph ImportFile(string path)
     {
-        PegasusImporter importer = new(Options, name => Variables.GetValueOrDefault(name));
+        PegasusImporter importer = Importer = new(
+            Options with { ShowsAllWarnings = ShowsAllWarnings }, name => Variables.GetValueOrDefault(name));
         try
         {
             return importer.Import(path, CampaignId.Parse("test"), CancellationToken.None).Graph;
