@@ -48,6 +48,46 @@ internal sealed class CatalogReader(Catalog catalog)
         root.ReportUnread();
     }
 
+    /// <summary>A checksum; null for none, or after an error.</summary>
+    internal static Digest? ChecksumOf(string? text, Position at, Diagnostics diagnostics)
+    {
+        if (text is null)
+        {
+            return null;
+        }
+
+        if (Digest.TryParse(text, out Digest digest))
+        {
+            return digest;
+        }
+
+        diagnostics.Error(
+            at, $"the checksum is {Diagnostics.Quote(text)}", "write the 64 hexadecimal digits of sha256sum");
+        return null;
+    }
+
+    /// <summary>Adds the copies of a logical file, or of all files that match a regular expression.</summary>
+    internal void Add(string lfn, Replica replica, bool isPattern, Diagnostics diagnostics)
+    {
+        if (!isPattern)
+        {
+            lfn = WorkflowReader.Normalize(lfn) ?? lfn;
+            catalog.Replicas[lfn] = catalog.Replicas.TryGetValue(lfn, out Replica? earlier)
+                ? earlier with { Copies = [.. earlier.Copies, .. replica.Copies] } : replica;
+            return;
+        }
+
+        try
+        {
+            catalog.Patterns.Add(new(PatternOf($@"\A(?:{lfn})\z"), replica));
+        }
+        catch (RegexParseException invalid)
+        {
+            diagnostics.Error(
+                replica.At, $"{Diagnostics.Quote(lfn)} is not a regular expression ({invalid.Error})", "correct it");
+        }
+    }
+
     private static void ReadEach(YamlSection owner, string key, Action<YamlSection> read)
     {
         foreach (YamlSection item in owner.Sections(key))
@@ -62,19 +102,7 @@ internal sealed class CatalogReader(Catalog catalog)
         YamlSection? checksum = owner.Section("checksum");
         string? text = checksum?.Text("sha256");
         checksum?.ReportUnread();
-        if (text is null)
-        {
-            return null;
-        }
-
-        if (Digest.TryParse(text, out Digest digest))
-        {
-            return digest;
-        }
-
-        owner.File.Diagnostics.Error(
-            checksum!.At, $"the checksum is {Diagnostics.Quote(text)}", "write the 64 hexadecimal digits of sha256sum");
-        return null;
+        return ChecksumOf(text, (checksum ?? owner).At, owner.File.Diagnostics);
     }
 
     private static PhysicalFile? ReadFile(YamlSection owner, string siteKey, string pfnKey)
@@ -115,27 +143,9 @@ internal sealed class CatalogReader(Catalog catalog)
         ReadEach(entry, "pfns", copy => copies.AddRange(ReadFile(copy, "site", "pfn") is { } file ? [file] : []));
         Replica replica = new(copies, ReadChecksum(entry), entry.At) { Metadata = MetadataReader.Read(entry) };
         bool isPattern = entry.Flag("regex") == true;
-        if (entry.RequiredText("lfn") is not { } lfn)
+        if (entry.RequiredText("lfn") is { } lfn)
         {
-            return;
-        }
-
-        if (!isPattern)
-        {
-            lfn = WorkflowReader.Normalize(lfn) ?? lfn;
-            catalog.Replicas[lfn] = catalog.Replicas.TryGetValue(lfn, out Replica? earlier)
-                ? earlier with { Copies = [.. earlier.Copies, .. copies] } : replica;
-            return;
-        }
-
-        try
-        {
-            catalog.Patterns.Add(new(PatternOf($@"\A(?:{lfn})\z"), replica));
-        }
-        catch (RegexParseException invalid)
-        {
-            entry.File.Diagnostics.Error(
-                entry.At, $"{Diagnostics.Quote(lfn)} is not a regular expression ({invalid.Error})", "correct it");
+            Add(lfn, replica, isPattern, entry.File.Diagnostics);
         }
     }
 

@@ -40,7 +40,15 @@ internal sealed partial class DocumentLoader(
         }
 
         Catalog catalog = _catalogs[fullPath] = new Catalog();
-        YamlSection? root = new YamlReader(Open(fullPath), variables, cancellationToken).Read();
+        SourceFile file = Open(fullPath);
+        string? text = file.ReadText();
+        if (text is not null && TextReplicaReader.Recognizes(text))
+        {
+            TextReplicaReader.Read(file, text, variables, catalog);
+            return catalog;
+        }
+
+        YamlSection? root = text is null ? null : new YamlReader(file, variables, cancellationToken).Read(text);
         HasFailed |= root is null;
         if (root is not null && CatalogReader.IsCatalog(root))
         {
@@ -58,7 +66,15 @@ internal sealed partial class DocumentLoader(
     internal Catalog? TryReadCatalog(string fullPath)
     {
         SourceFile file = new(fullPath, rootFolder, new Diagnostics());
-        YamlSection? root = new YamlReader(file, variables, cancellationToken).Read();
+        Variables unused = new(_ => "x", file.Diagnostics);
+        string text = file.ReadText() ?? "";
+        if (TextReplicaReader.Recognizes(text))
+        {
+            TextReplicaReader.Read(file, text, unused, new Catalog());
+            return file.Diagnostics.HasErrors ? null : ReadCatalog(fullPath);
+        }
+
+        YamlSection? root = new YamlReader(file, unused, cancellationToken).Read(text);
         return root is not null && CatalogReader.IsCatalog(root) ? ReadCatalog(fullPath) : null;
     }
 
