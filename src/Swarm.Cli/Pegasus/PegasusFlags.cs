@@ -25,7 +25,7 @@ internal sealed class PegasusFlags
 
     private readonly Option<string?> _properties = new("--conf")
     {
-        Description = Prefix + "the properties file; by default pegasus.properties beside it",
+        Description = Prefix + "properties that override pegasus.properties and ~/.pegasusrc",
         HelpName = "FILE",
     };
 
@@ -34,13 +34,22 @@ internal sealed class PegasusFlags
         Description = Prefix + "split arguments as Pegasus does (the default), keep each exact, or use a shell",
     }.AcceptOnlyFromAmong("pegasus", "exact", "shell");
 
+    private readonly Option<string?> _programs = new("--transformations-dir")
+    {
+        Description = Prefix + "a folder of programs that need no catalog; by default transformations",
+        HelpName = "DIR",
+    };
+
+    private readonly Option<bool> _asPegasus =
+        Switch("--as-pegasus", "plan as pegasus-plan does, with batch sites, sharedfs, mounts and data reuse");
+
     private readonly Option<bool> _strict = Switch("--strict", "warnings are errors");
     private readonly Option<bool> _allWarnings = Switch("--all-warnings", "also list those that change no result");
 
     private Option[] All =>
     [
         _replicas, _transformations, _siteCatalogs, _properties, _inputs, _sites, _images, _arguments, _strict,
-        _allWarnings,
+        _allWarnings, _programs, _asPegasus,
     ];
 
     /// <summary>Whether a file's name is that of a Pegasus workflow.</summary>
@@ -127,17 +136,22 @@ internal sealed class PegasusFlags
             UsesShell = parsed.GetValue(_arguments) == "shell",
             KeepsWords = parsed.GetValue(_arguments) == "exact",
             IsStrict = parsed.GetValue(_strict),
+            CurrentFolder = Environment.CurrentDirectory,
+            TransformationsFolder = parsed.GetValue(_programs) is { } programs ? Existing(_programs, programs) : null,
+            FollowsPlanner = parsed.GetValue(_asPegasus),
             ShowsAllWarnings = parsed.GetValue(_allWarnings),
         },
     };
 
-    private IEnumerable<string> Paths(ParseResult parsed, Option<string[]> option) =>
+    private static IEnumerable<string> Paths(ParseResult parsed, Option<string[]> option) =>
         (parsed.GetValue(option) ?? []).Select(path => Existing(option, path));
 
-    private string Existing(Option option, string path) =>
-        (option == _inputs ? Directory.Exists(path) : File.Exists(path))
+    private static bool IsFolder(Option option) => option.HelpName == "DIR";
+
+    private static string Existing(Option option, string path) =>
+        (IsFolder(option) ? Directory.Exists(path) : File.Exists(path))
             ? Path.GetFullPath(path)
             : throw new FormatException(
-                $"{option.Name}: there is no {(option == _inputs ? "folder" : "file")} '{Printable.Of(path, 300)}'. "
+                $"{option.Name}: there is no {(IsFolder(option) ? "folder" : "file")} '{Printable.Of(path, 300)}'. "
                 + "Correct the path.");
 }

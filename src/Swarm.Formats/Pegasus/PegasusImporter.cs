@@ -105,12 +105,8 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
         }
 
         string folder = Path.GetDirectoryName(file)!;
-        CatalogSet catalogs = loader.Assemble(
-            [.. options.Catalogs.Select(loader.ReadCatalog), workflow.Catalog],
-            folder,
-            loader.ReadProperties(options.Properties, folder),
-            CatalogSet.Empty with { InputFolders = options.InputFolders },
-            _ => null);
+        Property[] properties = PropertyLayers.Read(context, folder, environment("HOME"));
+        CatalogSet catalogs = new CatalogAssembler(context).Assemble(workflow, folder, properties, null, _ => null);
 
         // Without a catalog, every job would seem to lack its program or its inputs.
         return loader.HasFailed ? null : new WorkflowScope(workflow, file, catalogs);

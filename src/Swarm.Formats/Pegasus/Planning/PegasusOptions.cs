@@ -10,7 +10,7 @@ internal sealed record PegasusOptions
     /// <summary>Catalog files, which take precedence over all others.</summary>
     internal IReadOnlyList<string> Catalogs { get; init; } = [];
 
-    /// <summary>The properties file; null for <c>pegasus.properties</c> beside the workflow.</summary>
+    /// <summary>A properties file that takes precedence over the default ones; null for none.</summary>
     internal string? Properties { get; init; }
 
     /// <summary>Folders that hold input files under their logical names.</summary>
@@ -56,4 +56,9 @@ internal sealed record PegasusOptions
 
     /// <summary>Whether warnings are errors.</summary>
     public bool IsStrict { get; init; }
+
+    /// <summary>Where a relative path may lead, in order: Pegasus starts at the current folder.</summary>
+    internal IEnumerable<string> PathsOf(string path, string folder) =>
+        (FollowsPlanner ? [CurrentFolder, folder] : new[] { folder, CurrentFolder }).OfType<string>()
+            .Select(start => Path.GetFullPath(path, start));
 }

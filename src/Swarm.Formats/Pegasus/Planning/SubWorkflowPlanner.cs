@@ -111,8 +111,8 @@ internal sealed class SubWorkflowPlanner(ImportContext context, WorkflowScope sc
         IReadOnlyList<Property> properties =
             arguments.PropertiesFile is { } conf && Locate(conf, job, inputs) is { } path
                 ? context.Loader.ReadProperties(path) : [];
-        CatalogSet catalogs = context.Loader.Assemble(
-            [.. context.Options.Catalogs.Select(context.Loader.ReadCatalog), workflow.Catalog],
+        CatalogSet catalogs = new CatalogAssembler(context).Assemble(
+            workflow,
             Path.GetDirectoryName(file)!,
             [.. properties, .. arguments.Properties],
             scope.Catalogs with { InputFolders = [.. arguments.InputFolders, .. scope.Catalogs.InputFolders] },
@@ -138,7 +138,8 @@ internal sealed class SubWorkflowPlanner(ImportContext context, WorkflowScope sc
 
         string? path = source is not null ? context.Files.PathOf(source.Ref)
             : (scope.Catalogs.FindReplica(name, job.At, context.Diagnostics)?.Copies ?? [])
-                .Select(SourceResolver.PathOf).Append(Path.GetFullPath(name, Folder)).FirstOrDefault(File.Exists);
+                .Select(SourceResolver.PathOf).Concat(context.Options.PathsOf(name, Folder))
+                .FirstOrDefault(File.Exists);
         if (path is null)
         {
             context.Diagnostics.Error(

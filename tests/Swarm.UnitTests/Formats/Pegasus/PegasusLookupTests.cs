@@ -32,4 +32,57 @@ public sealed class PegasusLookupTests : IDisposable
         _folder.Write("rc.data", "a /my file site=local");
         _folder.AssertErrors(OneJob, "rc.data:1: this is neither YAML nor an entry");
     }
+
+    [Fact]
+    public void Properties_are_layered()
+    {
+        _folder.Variables["HOME"] = _folder.PathOf("home");
+        _folder.Write("home/.pegasusrc", "env.A=h\nenv.B=h\nenv.C=h\nenv.D=h");
+        _folder.Write("current/pegasus.properties", "env.B=p\nenv.C=p\nenv.D=p");
+        _folder.Options = new()
+        {
+            CurrentFolder = _folder.PathOf("current"),
+            Properties = _folder.Write("site.conf", "env.C=c\nenv.D=c"),
+            Definitions = [new("env.D", "d")],
+        };
+
+        ActivitySpec job = _folder.Import(OneJob).Activities[0];
+
+        Assert.Equal("hpcd", string.Concat(job.Environment.OrderBy(one => one.Key).Select(one => one.Value)));
+    }
+
+    [Theory]
+    [InlineData("transformations.yml", "")]
+    [InlineData("conf/tc.yml", "pegasus.catalog.transformation.file = conf/tc.yml")]
+    public void The_current_folder_comes_first_only_for_the_planner(string catalog, string properties)
+    {
+        _folder.Write("current/pegasus.properties", properties);
+        _folder.Write($"current/{catalog}", "transformations: [{name: tool, sites: [{name: x, pfn: /current}]}]");
+        string Program(bool followsPlanner)
+        {
+            _folder.Options = new() { CurrentFolder = _folder.PathOf("current"), FollowsPlanner = followsPlanner };
+            return _folder.Import(OneJob).Activities[0].Arguments[0];
+        }
+
+        Assert.Equal(("/bin/tool", "/current"), (Program(false), Program(true)));
+        File.Delete(_folder.PathOf("transformations.yml"));
+        Assert.Equal("/current", Program(false));
+    }
+
+    [Fact]
+    public void Catalogs_may_be_absent_empty_or_folders()
+    {
+        _folder.Write("pegasus.properties", """
+            pegasus.catalog.site.file = gone.yml
+            pegasus.catalog.replica = Directory
+            pegasus.catalog.replica.directory = data
+            """);
+        Array.ForEach(["replicas.yml", "data/in", "transformations/hello"], name => _folder.Write(name, ""));
+
+        CampaignGraph graph = _folder.Import("jobs: [{id: a, name: hello, stdin: in}]");
+
+        Assert.Equal(["./hello"], graph.Activities[0].Arguments);
+        Assert.Equal(["hello", "in"], graph.Files.Select(file => file.Path).Order());
+        _folder.AssertWarnings("pegasus.properties:1: the catalog 'gone.yml' does not exist");
+    }
 }
