@@ -234,7 +234,7 @@ internal static class RunCommand
         open.Add(id);
         open.IdleMessage = "Interrupted; the campaign had ended.";
         CampaignNotice notice = new(id, frozen.Graph.Name, "", 0) { Warnings = [.. frozen.Warnings, .. warnings] };
-        await using StageOut? stageOut = options.Results is { } folder && PegasusFlags.IsWorkflow(options.File.Name)
+        await using StageOut? stageOut = options.Results is { } folder && PegasusFile.IsWorkflow(options.File)
             ? new StageOut(client, frozen.Graph, folder, cancellationToken) : null;
         return await FollowAsync(notice, options, open, client, stageOut, context, cancellationToken);
     }
@@ -268,7 +268,7 @@ internal static class RunCommand
             IsSummary = true,
             SuggestsFetch = options.Results is null,
             CommandLine = LaunchRequests.CommandLineOf(context.Pipeline),
-            FetchesFlat = PegasusFlags.IsWorkflow(options.File.Name),
+            FetchesFlat = PegasusFile.IsWorkflow(options.File),
         };
         if (context.Form == OutputForm.Table)
         {

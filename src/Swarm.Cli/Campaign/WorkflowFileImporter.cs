@@ -20,7 +20,7 @@ internal static class WorkflowFileImporter
     internal static bool IsDocument(FileInfo file) =>
         file.Exists
         && (file.Extension.Equals(Extension, StringComparison.OrdinalIgnoreCase)
-            || PegasusFlags.IsWorkflow(file.Name));
+            || PegasusFile.IsWorkflow(file));
 
     /// <summary>Imports the document and prints the import notes.</summary>
     /// <exception cref="FormatException">The format is unknown.</exception>
@@ -32,7 +32,7 @@ internal static class WorkflowFileImporter
         CommandContext context,
         CancellationToken cancellationToken)
     {
-        if (PegasusFlags.IsWorkflow(file.Name))
+        if (PegasusFile.IsWorkflow(file))
         {
             return await Task.Run(() => pegasus.Run(file, options.Id, context, cancellationToken));
         }

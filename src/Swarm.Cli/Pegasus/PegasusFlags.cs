@@ -52,17 +52,14 @@ internal sealed class PegasusFlags
         _allWarnings, _programs, _asPegasus,
     ];
 
-    /// <summary>Whether a file's name is that of a Pegasus workflow.</summary>
-    internal static bool IsWorkflow(string file) => Path.GetExtension(file).ToLowerInvariant() is ".yml" or ".yaml";
-
     /// <summary>
     /// Removes these options and those for pipelines if the command line names a C# program, which then receives them.
     /// </summary>
     internal static RootCommand LeaveToProgram(RootCommand root, string[] args)
     {
         string[] own = [.. args.TakeWhile(argument => argument != "--")];
-        if (own.FirstOrDefault(one => IsWorkflow(one) || Path.GetExtension(one) == ".cs") is { } file
-            && !IsWorkflow(file))
+        if (own.FirstOrDefault(one => PegasusFile.HasYamlName(one) || Path.GetExtension(one) == ".cs") is { } file
+            && !PegasusFile.HasYamlName(file))
         {
             foreach (Command command in root.Subcommands.SelectMany(noun => noun.Subcommands))
             {
@@ -88,7 +85,7 @@ internal sealed class PegasusFlags
     /// <exception cref="FormatException">An option is malformed, or does not apply to the file.</exception>
     internal PegasusImport Read(ParseResult parsed, FileInfo? file, IReadOnlyList<string> programArguments)
     {
-        bool isWorkflow = file is not null && IsWorkflow(file.Name);
+        bool isWorkflow = file is not null && PegasusFile.IsWorkflow(file);
         if (!isWorkflow && All.FirstOrDefault(flag => parsed.GetResult(flag) is { Implicit: false }) is { } given)
         {
             throw new FormatException($"{given.Name} applies only to a Pegasus workflow (.yml). Leave it out.");

@@ -27,7 +27,7 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
     internal FrozenCampaign Import(string file, CampaignId id, CancellationToken cancellationToken)
     {
         BundledFiles files = new(cancellationToken);
-        ImportContext context = new(options, files, new(environment, _diagnostics), _diagnostics, cancellationToken);
+        ImportContext context = new(options, files, NewVariables(), _diagnostics, cancellationToken);
         WorkflowScope scope = Open(context, Path.GetFullPath(file)) ?? throw _diagnostics.ToException();
         new WorkflowPlanner(context, scope).Run();
         new HookPlanner(context, scope).Add(scope.Workflow.Annotations.Hooks, null);
@@ -63,7 +63,7 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
         Dictionary<DataRef, string> staged = outer.Staged.DistinctBy(lfn => outer.Inputs[lfn].Ref)
             .ToDictionary(lfn => outer.Inputs[lfn].Ref, lfn => Path.Combine(folder, lfn));
         InheritedFiles files = new(folder, outer.LocalFiles, staged);
-        ImportContext context = new(options, files, new(environment, _diagnostics), _diagnostics, cancellationToken)
+        ImportContext context = new(options, files, NewVariables(), _diagnostics, cancellationToken)
         {
             Activities = new ActivityList(outer.MaxNameLength),
         };
@@ -95,6 +95,11 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
             context.Activities.Specs,
             [.. outer.Outputs.Select(use => planned.SourceOf(use.Lfn)?.As(use.Lfn)).OfType<ActivityInput>()]);
     }
+
+    private Variables NewVariables() => new(name => PlannerVariables.Read(name, environment, options), _diagnostics)
+    {
+        UnusedKeys = options.FollowsPlanner ? ["contact"] : ["grids", "directories"],
+    };
 
     private WorkflowScope? Open(ImportContext context, string file)
     {

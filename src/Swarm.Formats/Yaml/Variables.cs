@@ -16,12 +16,16 @@ internal sealed partial class Variables(Func<string, string?> environment, Diagn
 
     private readonly HashSet<string> _undefined = [];
 
+    /// <summary>The keys of a site whose values are not used, so that their variables need not be set.</summary>
+    internal IReadOnlyList<string> UnusedKeys { get; init; } = [];
+
     /// <summary>Hides the references of a text from the YAML parser.</summary>
     internal static string Mask(string text) => !text.Contains("${", StringComparison.Ordinal) ? text
         : Reference().Replace(text, match => $"{(match.Value[0] == '$' ? Open : Literal)}{match.Groups[1]}{Close}");
 
     /// <summary>Replaces the masked references of a value, and reports each undefined variable once.</summary>
-    internal string Expand(string masked, Position at) => !masked.Contains(Close) ? masked : Replace(masked, at);
+    internal string Expand(string masked, Position at, bool isUsed = true) =>
+        !masked.Contains(Close) ? masked : Replace(masked, at, isUsed);
 
     [GeneratedRegex(@"\\?\$\{([A-Za-z_][A-Za-z0-9_]{0,255})\}")]
     private static partial Regex Reference();
@@ -29,11 +33,11 @@ internal sealed partial class Variables(Func<string, string?> environment, Diagn
     [GeneratedRegex(@"[\uFDD0\uFDD1]([A-Za-z0-9_]+)\uFDD2")]
     private static partial Regex Masked();
 
-    private string Replace(string masked, Position at) => Masked().Replace(masked, match =>
+    private string Replace(string masked, Position at, bool isUsed) => Masked().Replace(masked, match =>
     {
         string name = match.Groups[1].Value;
         string? value = match.Value[0] == Open ? environment(name) : null;
-        if (value is null && match.Value[0] == Open && _undefined.Add(name))
+        if (value is null && isUsed && match.Value[0] == Open && _undefined.Add(name))
         {
             diagnostics.Error(
                 at, $"the variable {name} is not set", $"export it, or write \\${{{name}}} to keep the text");

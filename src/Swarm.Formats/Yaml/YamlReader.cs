@@ -17,6 +17,8 @@ internal sealed class YamlReader(SourceFile file, Variables variables, Cancellat
     private readonly Dictionary<AnchorName, (YamlValue Value, long Values, long Characters)> _anchors = [];
     private readonly HashSet<string> _shared = [];
     private CheckedParser _parser = null!;
+    private bool _isUsed = true;
+    private string _parentKey = "";
     private long _values;
     private long _characters;
 
@@ -137,7 +139,7 @@ internal sealed class YamlReader(SourceFile file, Variables variables, Cancellat
 
     private YamlValue ReadScalar(Scalar scalar, int line)
     {
-        string text = variables.Expand(scalar.Value, file.At(line));
+        string text = variables.Expand(scalar.Value, file.At(line), _isUsed);
         Count(0, text.Length);
 
         // Keys and many values repeat in every job.
@@ -194,7 +196,11 @@ internal sealed class YamlReader(SourceFile file, Variables variables, Cancellat
             ParsingEvent start = _parser.Current!;
             string key = ReadValue(depth + 1, null).Text
                 ?? throw new YamlException(start.Start, start.End, "a key must be text");
+            (bool isUsed, string parent) = (_isUsed, _parentKey);
+            _isUsed &= !(parent is "sites" or "grids" && variables.UnusedKeys.Contains(key));
+            _parentKey = key;
             YamlValue value = ReadValue(depth + 1, depth == 0 && key == Streamed?.Key ? Streamed?.Receive : null);
+            (_isUsed, _parentKey) = (isUsed, parent);
             if (key == "<<")
             {
                 (merged ??= []).AddRange(value.Items ?? [value]);

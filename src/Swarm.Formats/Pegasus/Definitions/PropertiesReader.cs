@@ -10,7 +10,10 @@ internal static partial class PropertiesReader
     /// <summary>The properties of a file, in order.</summary>
     internal static IEnumerable<Property> Read(SourceFile file, Variables variables)
     {
-        string[] lines = Variables.Mask(file.ReadText() ?? "").Split('\n');
+        // Java's own properties for these.
+        string text = (file.ReadText() ?? "").Replace("${user.home}", "${HOME}", StringComparison.Ordinal)
+            .Replace("${user.dir}", "${PWD}", StringComparison.Ordinal);
+        string[] lines = Variables.Mask(text).Split('\n');
         for (int i = 0; i < lines.Length; i++)
         {
             Position at = file.At(i + 1);

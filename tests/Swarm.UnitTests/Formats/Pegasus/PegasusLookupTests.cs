@@ -1,3 +1,4 @@
+using Swarm.Cli.Pegasus;
 using Swarm.Model;
 using Xunit;
 
@@ -85,4 +86,26 @@ public sealed class PegasusLookupTests : IDisposable
         Assert.Equal(["hello", "in"], graph.Files.Select(file => file.Path).Order());
         _folder.AssertWarnings("pegasus.properties:1: the catalog 'gone.yml' does not exist");
     }
+
+    [Fact]
+    public void The_planners_variables_are_set_and_those_of_unused_keys_need_not_be()
+    {
+        _folder.Variables["PEGASUS_HOME"] = "/opt/p";
+        _folder.Write("sites.yml", """
+            sites:
+            - {name: condorpool, grids: [{contact: "${NO}"}], profiles: {env: {BIN: "${PEGASUS_BIN_DIR}"}}}
+            """);
+
+        Assert.Equal("/opt/p/bin", _folder.Import(OneJob).Activities[0].Environment["BIN"]);
+    }
+
+    [Theory]
+    [InlineData("a.dax", "x-pegasus: {}\npegasus: 5.0.4", true)]
+    [InlineData("workflow", "# sorted\njobs:\n- id: a", true)]
+    [InlineData("a.json", "{\"name\": \"a\", \"pegasus\": \"5.0\"}", true)]
+    [InlineData("a.json", "{\"wms\": {\"name\": \"pegasus\"}, \"workflow\": {\"pegasus\": \"5.0\"}}", false)]
+    [InlineData("a.cs", "pegasus: ;", false)]
+    [InlineData("a.py", "from Pegasus.api import *", false)]
+    public void A_workflow_can_have_any_name(string name, string text, bool isWorkflow) =>
+        Assert.Equal(isWorkflow, PegasusFile.IsWorkflow(new FileInfo(_folder.Write(name, text))));
 }
