@@ -12,6 +12,7 @@ internal sealed class JobGraph
     private readonly Diagnostics _diagnostics;
     private readonly List<int>?[] _explicit;
     private readonly List<int>?[] _children;
+    private List<int>?[]? _parents;
 
     // The jobs that write each file: the one that creates it, and then those that change it.
     private readonly Dictionary<string, List<int>> _writers = [];
@@ -49,6 +50,13 @@ internal sealed class JobGraph
 
     /// <summary>The jobs that <c>jobDependencies</c> puts before a job.</summary>
     internal IReadOnlyList<int> ExplicitParents(int job) => _explicit[job] ?? (IReadOnlyList<int>)[];
+
+    internal IReadOnlyList<int> Children(int job) => _children[job] ?? (IReadOnlyList<int>)[];
+
+    /// <summary>The jobs that a job directly depends on, explicitly or by its inputs.</summary>
+    internal IReadOnlyList<int> Parents(int job) => (_parents ??= Reverse())[job] ?? (IReadOnlyList<int>)[];
+
+    internal HashSet<int> Ancestors(int job) => Reach(job, Parents);
 
     internal bool HasChildren(int job) => _children[job] is not null;
 
@@ -152,10 +160,14 @@ internal sealed class JobGraph
             changed.Add(use.Lfn);
         }
 
+        // A rank shows that a writer is no descendant only until an edge leads against the order.
+        bool areRanksValid = true;
         foreach ((int job, FileUse use) in Uses(use => use.Link == LinkType.Input && changed.Contains(use.Lfn)))
         {
-            HashSet<int> later = rank[job] > rank[_writers[use.Lfn][^1]] ? [] : Descendants(job);
-            AddVersion(job, use.Lfn, _writers[use.Lfn].LastOrDefault(writer => !later.Contains(writer), -1));
+            HashSet<int> later = areRanksValid && rank[job] > rank[_writers[use.Lfn][^1]] ? [] : Descendants(job);
+            int writer = _writers[use.Lfn].LastOrDefault(one => !later.Contains(one), -1);
+            areRanksValid &= writer < 0 || rank[writer] < rank[job];
+            AddVersion(job, use.Lfn, writer);
         }
     }
 
@@ -168,14 +180,30 @@ internal sealed class JobGraph
         }
     }
 
-    private HashSet<int> Descendants(int job)
+    private List<int>?[] Reverse()
+    {
+        List<int>?[] parents = new List<int>?[_jobs.Count];
+        for (int job = 0; job < _jobs.Count; job++)
+        {
+            foreach (int child in Children(job).Distinct())
+            {
+                (parents[child] ??= []).Add(job);
+            }
+        }
+
+        return parents;
+    }
+
+    private HashSet<int> Descendants(int job) => Reach(job, Children);
+
+    private static HashSet<int> Reach(int job, Func<int, IReadOnlyList<int>> edges)
     {
         HashSet<int> seen = [];
         for (Stack<int> open = new([job]); open.TryPop(out int next);)
         {
-            foreach (int child in _children[next]?.Where(seen.Add) ?? [])
+            foreach (int other in edges(next).Where(seen.Add))
             {
-                open.Push(child);
+                open.Push(other);
             }
         }
 

@@ -11,4 +11,11 @@ internal sealed record JobLinks(
     Job Job,
     IReadOnlyList<(FileUse Use, FileSource Source)> Reads,
     IReadOnlyList<FileUse> Writes,
-    IReadOnlyList<string> After);
+    IReadOnlyList<string> After)
+{
+    /// <summary>For a sub-workflow: finds a file that an ancestor writes, whether or not the job lists it.</summary>
+    internal Func<string, FileSource?> Upstream { get; init; } = _ => null;
+
+    /// <summary>For a sub-workflow: the files of the sub-workflows that are its parents.</summary>
+    internal IEnumerable<string> SiblingFiles { get; init; } = [];
+}

@@ -32,7 +32,7 @@ internal sealed class SubWorkflowPlanner(ImportContext context, WorkflowScope sc
         string name = context.Activities.Reserve($"subworkflow_{job.Id}{scope.Suffix}", job.At);
         if (links.Reads.Any(read => read.Use.IsForPlanning && context.Files.PathOf(read.Source.Ref) is null))
         {
-            return new GeneratedWorkflowPlanner(context, scope).Add(links, name);
+            return new GeneratedWorkflowPlanner(context, scope).Add(WithSiblingFiles(links), name);
         }
 
         if (job.Annotations.Profiles != Profiles.None)
@@ -82,7 +82,26 @@ internal sealed class SubWorkflowPlanner(ImportContext context, WorkflowScope sc
                 "correct the name");
         }
 
-        return new PlannedJob(name, planner.SourceOf);
+        return new PlannedJob(name, planner.SourceOf) { InnerFiles = planner.Written };
+    }
+
+    // It is not known yet which of them a generated workflow reads.
+    private static JobLinks WithSiblingFiles(JobLinks links)
+    {
+        (FileUse Use, FileSource Source)[] more =
+        [
+            .. from lfn in links.SiblingFiles.Except(links.Job.Uses.Select(use => use.Lfn))
+               let source = links.Upstream(lfn)
+               where source is not null
+               select (new FileUse(lfn, LinkType.Input, links.Job.At.Line), source),
+        ];
+        return links with
+        {
+            Job = links.Job with { Uses = [.. links.Job.Uses, .. more.Select(read => read.Use)] },
+            Reads = [.. links.Reads, .. more],
+            After = [.. links.After.Union(
+                more.Select(read => read.Source.Ref).OfType<DataRef.Output>().Select(output => output.Activity))],
+        };
     }
 
     private static ActivitySpec Marker(string name, IReadOnlyList<string> after) =>
@@ -122,6 +141,7 @@ internal sealed class SubWorkflowPlanner(ImportContext context, WorkflowScope sc
             Parent = scope,
             Sites = arguments.Sites.Count > 0 ? arguments.Sites : scope.Sites,
             Inputs = inputs,
+            Upstream = links.Upstream,
             StagedOut = links.Writes.Where(use => use.IsStagedOut).Select(use => use.Lfn).ToHashSet(),
         };
     }

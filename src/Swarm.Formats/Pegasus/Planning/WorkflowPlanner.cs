@@ -16,6 +16,9 @@ internal sealed class WorkflowPlanner(ImportContext context, WorkflowScope scope
     internal IEnumerable<string> Last =>
         _planned.Where((_, job) => !_graph.HasChildren(job)).OfType<PlannedJob>().Select(job => job.Name);
 
+    /// <summary>The files that its jobs write.</summary>
+    internal IEnumerable<string> Written => _graph.Written;
+
     /// <summary>The final version of a file; null if no job writes it.</summary>
     internal FileSource? SourceOf(string lfn) =>
         _graph.LastWriter(lfn) is { } job ? _planned[job]?.SourceOf(lfn) : null;
@@ -25,12 +28,15 @@ internal sealed class WorkflowPlanner(ImportContext context, WorkflowScope scope
     {
         JobPlanner programs = new(context, scope);
         SubWorkflowPlanner workflows = new(context, scope);
+        UpstreamFiles upstream = new(_graph, scope, _planned);
         Dictionary<string, IReadOnlyDictionary<string, string>> metadata = CollectMetadata();
         foreach (int index in _graph.Order.TakeWhile(_ => !context.Activities.IsFull))
         {
             context.Cancellation.ThrowIfCancellationRequested();
             JobLinks links = Link(index, metadata);
-            _planned[index] = links.Job.WorkflowFile is null ? programs.Add(links) : workflows.Add(links);
+            _planned[index] =
+                links.Job.WorkflowFile is null ? programs.Add(links) : workflows.Add(upstream.Extend(links, index));
+            upstream.Add(index);
         }
     }
 
@@ -98,6 +104,11 @@ internal sealed class WorkflowPlanner(ImportContext context, WorkflowScope scope
             return inherited;
         }
 
+        if (use.IsRead && scope.Upstream(use.Lfn) is { } earlier)
+        {
+            return earlier;
+        }
+
         (string, bool) key = (use.Lfn, use.IsOptional);
         return _replicas.TryGetValue(key, out FileSource? known)
             ? known : _replicas[key] = FindReplica(use, _jobs[job].At with { Line = use.Line });
@@ -132,7 +143,8 @@ internal sealed class WorkflowPlanner(ImportContext context, WorkflowScope scope
                 at,
                 $"the input {Diagnostics.Quote(use.Lfn)} is missing: no job writes it, and it has no replica",
                 diagnostics.Suggest(use.Lfn, known)
-                    + "add it to the replica catalog, or name its folder with --input-dir");
+                    + "add it to the replica catalog, or name its folder with --input-dir"
+                    + (scope.Parent is null ? "" : "; or list it as an output of the sub-workflow job that makes it"));
         }
 
         return source;

@@ -22,6 +22,9 @@ internal sealed record WorkflowScope(Workflow Workflow, string File, CatalogSet 
     internal IReadOnlyDictionary<string, FileSource> Inputs { get; init; } =
         ReadOnlyDictionary<string, FileSource>.Empty;
 
+    /// <summary>See <see cref="JobLinks.Upstream"/>.</summary>
+    internal Func<string, FileSource?> Upstream { get; init; } = _ => null;
+
     /// <summary>The files that the enclosing job stages out.</summary>
     internal IReadOnlySet<string> StagedOut { get; init; } = ReadOnlySet<string>.Empty;
 
