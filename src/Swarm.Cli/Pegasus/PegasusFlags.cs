@@ -20,6 +20,8 @@ internal sealed class PegasusFlags
     private readonly Option<string[]> _sites =
         Repeatable("--site", "SITE=PLACE", "run a site's jobs on an agent or on tag:NAME");
 
+    private readonly Option<string[]> _executionSites = Repeatable("--sites", "SITE,...", "the sites that run jobs");
+
     private readonly Option<string[]> _images =
         Repeatable("--image", "NAME=FILE", "a local archive for a container or a registry image");
 
@@ -49,7 +51,7 @@ internal sealed class PegasusFlags
     private Option[] All =>
     [
         _replicas, _transformations, _siteCatalogs, _properties, _inputs, _sites, _images, _arguments, _strict,
-        _allWarnings, _programs, _asPegasus,
+        _allWarnings, _programs, _asPegasus, _executionSites,
     ];
 
     /// <summary>
@@ -136,12 +138,16 @@ internal sealed class PegasusFlags
             CurrentFolder = Environment.CurrentDirectory,
             TransformationsFolder = parsed.GetValue(_programs) is { } programs ? Existing(_programs, programs) : null,
             FollowsPlanner = parsed.GetValue(_asPegasus),
+            ExecutionSites = Words(parsed, _executionSites),
             ShowsAllWarnings = parsed.GetValue(_allWarnings),
         },
     };
 
     private static IEnumerable<string> Paths(ParseResult parsed, Option<string[]> option) =>
         (parsed.GetValue(option) ?? []).Select(path => Existing(option, path));
+
+    private static string[] Words(ParseResult parsed, Option<string[]> option) =>
+        [.. (parsed.GetValue(option) ?? []).SelectMany(list => list.Split(',', StringSplitOptions.RemoveEmptyEntries))];
 
     private static bool IsFolder(Option option) => option.HelpName == "DIR";
 

@@ -28,6 +28,7 @@ internal sealed class PegasusImport
         finally
         {
             context.Terminal.Warn(importer.Warnings.Select(warning => warning.ToString()));
+            context.Terminal.WriteMessage(importer.Decisions);
             if (importer.HiddenWarnings is > 0 and int count)
             {
                 context.Terminal.WriteMessage(

@@ -15,6 +15,9 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
 {
     private readonly Diagnostics _diagnostics = new();
 
+    /// <summary>The chosen sites and the skipped jobs, in words.</summary>
+    internal IEnumerable<string> Decisions { get; private set; } = [];
+
     /// <summary>What was ignored or reinterpreted, also if the import failed.</summary>
     internal IEnumerable<ImportNote> Warnings =>
         options.ShowsAllWarnings ? _diagnostics.Warnings.Concat(_diagnostics.Notes) : _diagnostics.Warnings;
@@ -32,6 +35,7 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
         new WorkflowPlanner(context, scope).Run();
         new HookPlanner(context, scope).Add(scope.Workflow.Annotations.Hooks, null);
         ReportUnusedFlags(scope, context);
+        Decisions = context.Summary.Lines;
         Workflow workflow = scope.Workflow;
         CampaignSettings settings = new()
         {
@@ -111,10 +115,12 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
 
         string folder = Path.GetDirectoryName(file)!;
         Property[] properties = PropertyLayers.Read(context, folder, environment("HOME"));
+        context.Options =
+            options with { Sites = Maps.Merge(options.Sites, SiteSelector.MappingOf(properties, _diagnostics)) };
         CatalogSet catalogs = new CatalogAssembler(context).Assemble(workflow, folder, properties, null, _ => null);
 
         // Without a catalog, every job would seem to lack its program or its inputs.
-        return loader.HasFailed ? null : new WorkflowScope(workflow, file, catalogs);
+        return loader.HasFailed ? null : new WorkflowScope(workflow, file, catalogs) { Sites = options.ExecutionSites };
     }
 
     private void ReportUnusedFlags(WorkflowScope scope, ImportContext context)
@@ -129,6 +135,14 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
             .Where(site => !sites.Contains(site)))
         {
             _diagnostics.Warn(new Position("--site", 0), $"no catalog has the site {Diagnostics.Quote(site)}");
+        }
+
+        foreach (string site in options.ExecutionSites.Except([PhysicalFile.LocalSite, ProgramResolver.DefaultSite])
+            .Except(sites).Except(context.Options.Sites.Keys).Except(scope.Catalogs.SiteOverrides.Keys))
+        {
+            _diagnostics.Error(
+                new Position("--sites", 0), $"no catalog has the site {Diagnostics.Quote(site)}",
+                _diagnostics.Suggest(site, sites) + "add it to sites.yml");
         }
 
         foreach (string image in options.Images.Keys.Except(catalogs.SelectMany(catalog => catalog.Containers.Values)

@@ -8,4 +8,9 @@ namespace Swarm.Formats.Pegasus.Definitions;
 /// <param name="Sites">Where it is.</param>
 /// <param name="At">Where it is defined.</param>
 internal sealed record Transformation(
-    TransformationName Name, IReadOnlyList<TransformationName> Requires, List<TransformationSite> Sites, Position At);
+    TransformationName Name, IReadOnlyList<TransformationName> Requires, List<TransformationSite> Sites, Position At)
+{
+    /// <summary>The entry that a site uses: its own, or else a stageable one.</summary>
+    internal TransformationSite? EntryAt(string site) =>
+        Sites.Find(entry => entry.File.Site == site) ?? Sites.Find(entry => entry.IsStageable);
+}

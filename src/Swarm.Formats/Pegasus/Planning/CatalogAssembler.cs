@@ -52,6 +52,7 @@ internal sealed partial class CatalogAssembler(ImportContext context)
     private bool IsForPlanner(Property property) =>
         (CatalogProperty().Match(property.Key) is { Success: true } catalog && (catalog.Groups[2].Success
             || property.Value.ToLowerInvariant() is "yaml" or "file" or "simplefile" or "regex" or "directory"))
+        || property.Key.StartsWith(SiteSelector.MappingPrefix, StringComparison.Ordinal)
         || (context.Options.FollowsPlanner && property.Key.StartsWith("pegasus.dir.storage", StringComparison.Ordinal));
 
     [GeneratedRegex(@"^pegasus\.catalog\.(replica|transformation|site)(\.file|\.directory)?$")]

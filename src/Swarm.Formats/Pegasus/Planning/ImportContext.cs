@@ -10,7 +10,8 @@ internal sealed class ImportContext(
     Diagnostics diagnostics,
     CancellationToken cancellationToken)
 {
-    internal PegasusOptions Options => options;
+    /// <summary>The options, which the properties complete before any job is planned.</summary>
+    internal PegasusOptions Options { get; set; } = options;
 
     internal ILocalFiles Files => files;
 
@@ -21,7 +22,9 @@ internal sealed class ImportContext(
     internal DocumentLoader Loader { get; } =
         new((files as InheritedFiles)?.Folder ?? "", variables, diagnostics, cancellationToken);
 
-    internal SourceResolver Sources { get; } = new(options, files, diagnostics);
+    internal SourceResolver Sources => field ??= new(Options, files, diagnostics);
+
+    internal PlanSummary Summary { get; } = new();
 
     internal ActivityList Activities { get; init; } = new();
 

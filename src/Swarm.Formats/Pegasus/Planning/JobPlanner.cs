@@ -31,6 +31,7 @@ internal sealed class JobPlanner(ImportContext context, WorkflowScope scope)
 
         Annotations all = program.Annotations.Over(own);
         ActivitySpec activity = Build(name, links, program, outputs, all);
+        context.Summary.Add(program.Site, activity.Plugin);
         FileUse[] results = [.. links.Writes.Where(file => file.IsStagedOut)];
         bool isDirect = results.Length == links.Writes.Count && !results.Any(file => file.Lfn.Contains('/'));
         context.Activities.Specs.Add(isDirect ? activity : activity with { IsIntermediate = true });

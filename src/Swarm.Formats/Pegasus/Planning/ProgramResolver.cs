@@ -6,7 +6,7 @@ using Swarm.Sdk;
 
 namespace Swarm.Formats.Pegasus.Planning;
 
-/// <summary>Chooses a job's site, and finds its program, the programs that this requires, and its container.</summary>
+/// <summary>Finds a job's program at its site, the programs that this requires, and its container.</summary>
 internal sealed class ProgramResolver(ImportContext context, CatalogSet catalogs, IReadOnlyList<string> allowedSites)
 {
     /// <summary>The site that exists without a catalog, besides <c>local</c>.</summary>
@@ -44,9 +44,6 @@ internal sealed class ProgramResolver(ImportContext context, CatalogSet catalogs
             : choices[Digest.Of(Encoding.UTF8.GetBytes(job.Id)).ToArray()[0] % choices.Length];
     }
 
-    private static TransformationSite? EntryAt(Transformation program, string site) =>
-        program.Sites.Find(entry => entry.File.Site == site) ?? program.Sites.Find(entry => entry.IsStageable);
-
     private static string FileNameOf(string name) =>
         WorkflowReader.Normalize(name.Replace('/', '_')) ?? "program";
 
@@ -66,12 +63,16 @@ internal sealed class ProgramResolver(ImportContext context, CatalogSet catalogs
         Transformation? program = catalogs.FindTransformation(name);
         if (profiles.Pfn is { } pfn)
         {
-            TransformationSite installed =
-                new(new PhysicalFile(profiles.Site ?? DefaultSite, pfn, "/"), false, null, null, Annotations.None, at);
-            program = program is not { Sites.Count: > 0 } ? new Transformation(name, [], [installed], at) : program with
+            string site = profiles.Site ?? (allowedSites.Count > 0 ? allowedSites[0] : DefaultSite);
+            List<TransformationSite> entries = program is { Sites.Count: > 0 }
+                ? program.Sites : [new(new(site, pfn, "/"), false, null, null, Annotations.None, at)];
+
+            // The job says that the program is at its site, whatever the catalog lists.
+            IEnumerable<TransformationSite> pinned = profiles.Site is null && allowedSites.Count == 0
+                ? entries : entries.Append(entries[0] with { File = entries[0].File with { Site = site } });
+            program = (program ?? new Transformation(name, [], [], at)) with
             {
-                Sites = [.. program.Sites.Select(
-                    one => one with { File = one.File with { Pfn = pfn }, IsStageable = false })],
+                Sites = [.. pinned.Select(one => one with { File = one.File with { Pfn = pfn }, IsStageable = false })],
             };
         }
 
@@ -83,7 +84,8 @@ internal sealed class ProgramResolver(ImportContext context, CatalogSet catalogs
 
         program =
             context.IsGenerated ? program with { Sites = [.. program.Sites.Select(InstalledUnlessSent)] } : program;
-        string[] sites = SitesFor(program, program.Sites[0].Annotations.Profiles.Site ?? profiles.Site, at);
+        string[] sites = new SiteSelector(context, catalogs, allowedSites)
+            .SitesFor(program, program.Sites[0].Annotations.Profiles.Site ?? profiles.Site, at);
         return [.. sites.Select(site => Build(program, site)).OfType<ResolvedProgram>()];
     }
 
@@ -110,44 +112,12 @@ internal sealed class ProgramResolver(ImportContext context, CatalogSet catalogs
             $"the program {Diagnostics.Quote(name.ToString())} is in no transformation catalog",
             (other is not null ? $"did you mean {Diagnostics.Quote(other)}? Otherwise "
                 : Diagnostics.Suggest(name.Name, catalogs.Catalogs.SelectMany(one => one.Transformations.Keys)))
-            + "add it with a site, or name its catalog with --transformation-catalog");
-    }
-
-    // Jobs are spread over the mapped sites that have the program. Without one, the site only selects profiles.
-    private string[] SitesFor(Transformation program, string? required, Position at)
-    {
-        IReadOnlyDictionary<string, Placement> mapping = context.Options.Sites;
-        IEnumerable<string> known = required is not null ? [required] : allowedSites
-            .Concat(mapping.Keys.Order(StringComparer.Ordinal))
-            .Concat(catalogs.SiteNames.Where(site => site != PhysicalFile.LocalSite))
-            .Concat(program.Sites.Select(entry => entry.File.Site));
-        string[] capable = [.. known.Distinct().Where(site => EntryAt(program, site) is not null)];
-        capable = capable.Any(allowedSites.Contains) ? [.. capable.Where(allowedSites.Contains)] : capable;
-        if (capable.Length == 0)
-        {
-            Diagnostics.Error(
-                at,
-                $"the program {Diagnostics.Quote(program.Name.ToString())} is not installed at the site "
-                + Diagnostics.Quote(required!),
-                "add that site to its transformation, or make it stageable");
-            return [];
-        }
-
-        // As in Pegasus, the submit host runs only the jobs that can run nowhere else.
-        capable = capable.Length > 1 && capable.Count(mapping.ContainsKey) != 1
-            ? [.. capable.Where(site => site != PhysicalFile.LocalSite)] : capable;
-        string[] mapped = [.. capable.Where(mapping.ContainsKey)];
-        if (mapped.Length == 0 && (required is not null || mapping.Count > 0))
-        {
-            Diagnostics.Warn(at, $"the site {Diagnostics.Quote(capable[0])} has no --site, so any agent runs its jobs");
-        }
-
-        return mapped.Length > 0 ? mapped : [capable[0]];
+            + "add it with a site, or put it into the folder 'transformations'");
     }
 
     private ResolvedProgram? Build(Transformation program, string site)
     {
-        TransformationSite entry = EntryAt(program, site)!;
+        TransformationSite entry = program.EntryAt(site)!;
         List<ActivityInput> inputs = [];
         AddFiles(program, site, inputs);
         Annotations annotations = entry.Annotations;
@@ -186,6 +156,7 @@ internal sealed class ProgramResolver(ImportContext context, CatalogSet catalogs
             context.Options.Sites.GetValueOrDefault(site, Placement.Anywhere),
             annotations.Over(Annotations.None with { Profiles = catalogs.ProfilesOf(site) }))
         {
+            Site = site,
             RegistryImage = registryImage,
         };
     }
@@ -195,7 +166,7 @@ internal sealed class ProgramResolver(ImportContext context, CatalogSet catalogs
         HashSet<TransformationName> seen = [main.Name];
         for (Queue<Transformation> open = new([main]); open.TryDequeue(out Transformation? program);)
         {
-            if (EntryAt(program, site) is { IsStageable: true } entry)
+            if (program.EntryAt(site) is { IsStageable: true } entry)
             {
                 string name = FileNameOf(program.Name.Name);
                 Replica copies = CopiesOf(entry);

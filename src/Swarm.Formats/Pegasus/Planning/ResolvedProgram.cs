@@ -14,4 +14,7 @@ internal sealed record ResolvedProgram(
 {
     /// <summary>The <c>docker://</c> reference of its image, if agents have to pull that.</summary>
     internal string? RegistryImage { get; init; }
+
+    /// <summary>The name of the site.</summary>
+    internal required string Site { get; init; }
 }

@@ -104,7 +104,8 @@ internal sealed class WorkflowPlanner(ImportContext context, WorkflowScope scope
             return inherited;
         }
 
-        if (use.IsRead && scope.Upstream(use.Lfn) is { } earlier)
+        if (use.IsRead && scope.Upstream(use.Lfn) is { } earlier && (context.Options.FollowsPlanner
+            || scope.Catalogs.FindReplica(use.Lfn, _jobs[job].At, context.Diagnostics) is null))
         {
             return earlier;
         }

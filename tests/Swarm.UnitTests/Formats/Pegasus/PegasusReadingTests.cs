@@ -186,10 +186,10 @@ public sealed class PegasusReadingTests : IDisposable
         CliRunner malformed = new();
         string[] program = ["campaign", "run", "c.cs", "--site", "x", "--strict"];
 
-        Assert.Equal(2, await misspelt.RunAsync("campaign", "plan", workflow, "--sites", "x"));
+        Assert.Equal(2, await misspelt.RunAsync("campaign", "plan", workflow, "--pools", "x"));
         Assert.Equal(2, await malformed.RunAsync("campaign", "plan", workflow, "--site", "x"));
 
-        Assert.Contains("'--sites' is not an option for a Pegasus workflow", misspelt.Error);
+        Assert.Contains("'--pools' is not an option for a Pegasus workflow", misspelt.Error);
         Assert.Contains("Write SITE=PLACE", malformed.Error);
         Swarm.Cli.CommandBinder binder =
             new(new(TextWriter.Null, TextWriter.Null, false, false), _ => null, TimeProvider.System);
