@@ -115,8 +115,13 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
 
         string folder = Path.GetDirectoryName(file)!;
         Property[] properties = PropertyLayers.Read(context, folder, environment("HOME"));
-        context.Options =
-            options with { Sites = Maps.Merge(options.Sites, SiteSelector.MappingOf(properties, _diagnostics)) };
+        context.Options = options with
+        {
+            Sites = Maps.Merge(options.Sites, SiteSelector.MappingOf(properties, _diagnostics)),
+            Plugins = BatchMapping.PluginsOf(properties, _diagnostics),
+            HasHTCondor = options.FollowsPlanner
+                && (environment("PATH") ?? "").Split(':').Any(bin => File.Exists(Path.Combine(bin, "condor_submit"))),
+        };
         CatalogSet catalogs = new CatalogAssembler(context).Assemble(workflow, folder, properties, null, _ => null);
 
         // Without a catalog, every job would seem to lack its program or its inputs.

@@ -8,6 +8,9 @@ internal static class PegasusConversion
     /// <summary>The option with what the sub-workflow inherits from its outer workflow.</summary>
     internal const string ContextOption = "context";
 
+    /// <summary>Its name where an agent of 0.2.0 has to refuse the context, because it would ignore a part.</summary>
+    internal const string PlannerOption = "planner-context";
+
     /// <summary>The verb of <c>swarm campaign</c> that reads <see cref="ContextFile"/> and writes the result.</summary>
     internal const string Command = "convert-pegasus";
 

@@ -28,7 +28,7 @@ internal sealed class PegasusPlugin : IActivityPlugin
 
     /// <inheritdoc/>
     public IReadOnlyList<string> Check(ActivitySpec activity) =>
-        activity.Options.Keys.SequenceEqual([PegasusConversion.ContextOption])
+        activity.Options.Keys.ToArray() is [PegasusConversion.ContextOption or PegasusConversion.PlannerOption]
             ? [] : ["only the importer of Pegasus workflows can write it; use 'swarm campaign run workflow.yml'"];
 
     /// <inheritdoc/>
@@ -38,7 +38,7 @@ internal sealed class PegasusPlugin : IActivityPlugin
         string file = Path.Combine(context.WorkingDirectory, PegasusConversion.ContextFile);
         Directory.CreateDirectory(Path.GetDirectoryName(file)!);
         File.Delete(file);
-        await File.WriteAllTextAsync(file, context.Spec.Options[PegasusConversion.ContextOption], cancellationToken);
+        await File.WriteAllTextAsync(file, context.Spec.Options.Values.Single(), cancellationToken);
         ProcessResult result = await context.Processes.RunAsync(
             new ProcessSpec
             {

@@ -188,9 +188,13 @@ internal sealed class CatalogReader(Catalog catalog)
     private void ReadSite(YamlSection entry)
     {
         IgnorePlatform(entry);
-        entry.Ignore("directories", "agents manage their own storage, and results go to --results");
-        entry.Ignore("grids", "jobs run on agents");
-        Profiles profiles = ProfileReader.Read(entry);
+        ProfileReader gateway = new(entry.File.Diagnostics);
+        foreach (YamlSection grid in entry.Sections("grids").Where(one => one.Text("jobtype") is null or "compute"))
+        {
+            gateway.Add("condor", "grid_resource", $"batch {grid.Text("scheduler")}", grid.At, entry.File.Folder);
+        }
+
+        Profiles profiles = ProfileReader.Read(entry).Over(gateway.Result);
         if (entry.RequiredText("name") is { } name)
         {
             catalog.Sites.TryAdd(name, profiles);

@@ -38,7 +38,7 @@ internal sealed partial class ProfileReader(Diagnostics diagnostics)
             {
                 if (keys!.TextOf(entry.Key, entry.Value) is { } value)
                 {
-                    reader.Add(space.Key, entry.Key, value, owner.File.At(entry.Line));
+                    reader.Add(space.Key, entry.Key, value, owner.File.At(entry.Line), owner.File.Folder);
                 }
             }
         }
@@ -47,7 +47,7 @@ internal sealed partial class ProfileReader(Diagnostics diagnostics)
     }
 
     /// <summary>Adds one profile, or warns that it is ignored.</summary>
-    internal void Add(string space, string key, string value, Position at)
+    internal void Add(string space, string key, string value, Position at, string folder)
     {
         if (space.Equals("env", StringComparison.OrdinalIgnoreCase))
         {
@@ -55,7 +55,7 @@ internal sealed partial class ProfileReader(Diagnostics diagnostics)
             return;
         }
 
-        Setting setting = new($"{space}.{key}".ToLowerInvariant(), value.Trim(), at);
+        Setting setting = new($"{space}.{key}".ToLowerInvariant(), value.Trim(), at, folder);
         if (setting.Name.StartsWith("dagman.", StringComparison.Ordinal)
             && setting.Name.EndsWith(MaxJobsSuffix, StringComparison.Ordinal))
         {
@@ -84,7 +84,16 @@ internal sealed partial class ProfileReader(Diagnostics diagnostics)
         "pegasus.memory" or "condor.request_memory" or "globus.maxmemory" or "pegasus.pmc_request_memory" =>
             to with { MemoryBytes = Bytes(setting) },
         "globus.totalmemory" => to with { TotalMemoryBytes = Bytes(setting) },
-        "pegasus.style" when setting.Value.ToLowerInvariant() is "glite" or "ssh" => IgnoreBatchStyle(to, setting),
+        "pegasus.style" or "condor.grid_resource" or "condor.requirements" or "condor.universe" or "pegasus.queue"
+            or "pegasus.project" or "pegasus.glite.arguments" or "pegasus.auxillary.local" or "pegasus.label"
+            or "pegasus.pegasus_lite_env_source" or "pegasus.gridstart.launcher" or "pegasus.enable_for_data_reuse"
+            or "pegasus.gridstart.launcher.arguments" or "pegasus.data.reuse.scope" => Keep(to, setting),
+        "globus.queue" or "condor.batch_queue" => Keep(to, setting with { Name = "pegasus.queue" }),
+        "globus.project" or "condor.+projectname" => Keep(to, setting with { Name = "pegasus.project" }),
+        "pegasus.nodes" or "pegasus.ppn" or "pegasus.clusters.size" or "pegasus.clusters.num"
+            or "pegasus.clusters.maxruntime" => KeepCount(to, setting, setting.Name),
+        "globus.hostcount" => KeepCount(to, setting, "pegasus.nodes"),
+        "globus.xcount" => KeepCount(to, setting, "pegasus.ppn"),
         "pegasus.runtime" => to with { Runtime = Time(setting, 1) },
         "pegasus.maxwalltime" or "globus.maxwalltime" or "globus.maxtime" => to with { WallTime = Time(setting, 60) },
         "pegasus.checkpoint.time" => to with { CheckpointTime = Time(setting, 60) },
@@ -106,14 +115,17 @@ internal sealed partial class ProfileReader(Diagnostics diagnostics)
         return to with { SharesFileSystem = setting.Value.Equals("sharedfs", StringComparison.OrdinalIgnoreCase) };
     }
 
-    private Profiles IgnoreBatchStyle(Profiles unchanged, Setting setting)
+    private static Profiles Keep(Profiles to, Setting setting) => setting.Text is null ? to : to with
     {
-        diagnostics.Warn(
-            setting.At,
-            $"the setting '{setting.Name}' is ignored, so 'pegasus.memory' and 'globus.maxmemory' limit a whole job "
-            + "and not each core; give jobs with several cores 'globus.totalmemory'");
-        return unchanged;
-    }
+        Settings = new Dictionary<string, Property>(to.Settings)
+        {
+            [setting.Name] = new(setting.Name, setting.Value, setting.At, setting.Folder),
+        },
+    };
+
+    private Profiles KeepCount(Profiles to, Setting setting, string name) =>
+        double.TryParse(setting.Value, CultureInfo.InvariantCulture, out double count) && count is >= 1 and <= MaxNumber
+            ? Keep(to, setting with { Name = name, Value = $"{(int)count}" }) : Ignore(to, setting);
 
     private Profiles Ignore(Profiles unchanged, Setting setting)
     {
@@ -184,7 +196,7 @@ internal sealed partial class ProfileReader(Diagnostics diagnostics)
         }
     }
 
-    private readonly record struct Setting(string Name, string Value, Position At)
+    private readonly record struct Setting(string Name, string Value, Position At, string Folder)
     {
         internal string? Text => Value.Length > 0 ? Value : null;
     }

@@ -1,4 +1,5 @@
 using System.Collections.ObjectModel;
+using System.Globalization;
 
 namespace Swarm.Formats.Pegasus.Definitions;
 
@@ -48,12 +49,25 @@ internal sealed record Profiles
     /// <summary>Whether the data configuration is <c>sharedfs</c>, where Pegasus starts jobs without a shell.</summary>
     public bool? SharesFileSystem { get; init; }
 
+    /// <summary>The profiles whose meaning depends on the job's site, by <c>namespace.key</c>.</summary>
+    public IReadOnlyDictionary<string, Property> Settings { get; init; } = ReadOnlyDictionary<string, Property>.Empty;
+
+    /// <summary>The value of one of <see cref="Settings"/>.</summary>
+    internal string? Text(string name) => Settings.GetValueOrDefault(name)?.Value;
+
+    /// <summary>Whether one of <see cref="Settings"/> has a value, in any case.</summary>
+    internal bool Has(string name, string value) => value.Equals(Text(name), StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>The value of one of <see cref="Settings"/> that is a count.</summary>
+    internal int? Count(string name) => Text(name) is { } text ? int.Parse(text, CultureInfo.InvariantCulture) : null;
+
     /// <summary>Both together; where they differ, this one takes precedence.</summary>
     internal Profiles Over(Profiles lower) =>
         ReferenceEquals(lower, None) ? this : ReferenceEquals(this, None) ? lower : new()
         {
             Environment = Maps.Merge(Environment, lower.Environment),
             MaxJobs = Maps.Merge(MaxJobs, lower.MaxJobs),
+            Settings = Maps.Merge(Settings, lower.Settings),
             MilliCores = MilliCores ?? lower.MilliCores,
             MemoryBytes = MemoryBytes ?? lower.MemoryBytes,
             TotalMemoryBytes = TotalMemoryBytes ?? lower.TotalMemoryBytes,

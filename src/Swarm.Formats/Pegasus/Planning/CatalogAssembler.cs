@@ -25,12 +25,12 @@ internal sealed partial class CatalogAssembler(ImportContext context)
             if (SiteProperty().Match(property.Key) is { Success: true, Groups: var parts })
             {
                 sites.TryAdd(parts[1].Value, new ProfileReader(context.Diagnostics));
-                sites[parts[1].Value].Add(parts[2].Value, parts[3].Value, property.Value, property.At);
+                sites[parts[1].Value].Add(parts[2].Value, parts[3].Value, property.Value, property.At, property.Folder);
             }
             else
             {
                 string[] words = property.Key.Split('.', 2);
-                defaults.Add(words[0], words.ElementAtOrDefault(1) ?? "", property.Value, property.At);
+                defaults.Add(words[0], words.ElementAtOrDefault(1) ?? "", property.Value, property.At, property.Folder);
             }
         }
 
@@ -53,6 +53,7 @@ internal sealed partial class CatalogAssembler(ImportContext context)
         (CatalogProperty().Match(property.Key) is { Success: true } catalog && (catalog.Groups[2].Success
             || property.Value.ToLowerInvariant() is "yaml" or "file" or "simplefile" or "regex" or "directory"))
         || property.Key.StartsWith(SiteSelector.MappingPrefix, StringComparison.Ordinal)
+        || property.Key.StartsWith(BatchMapping.PluginPrefix, StringComparison.Ordinal)
         || (context.Options.FollowsPlanner && property.Key.StartsWith("pegasus.dir.storage", StringComparison.Ordinal));
 
     [GeneratedRegex(@"^pegasus\.catalog\.(replica|transformation|site)(\.file|\.directory)?$")]

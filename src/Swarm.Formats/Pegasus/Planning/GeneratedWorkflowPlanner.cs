@@ -17,6 +17,8 @@ internal sealed class GeneratedWorkflowPlanner(ImportContext context, WorkflowSc
     // The activity's name is followed by a dot, and that of a nested generator by ".expand".
     private const int NameOverhead = 8;
 
+    private bool NeedsPlanner => context.Options is { FollowsPlanner: true } or { Plugins: not null };
+
     /// <summary>Adds the activities of a sub-workflow job.</summary>
     /// <param name="links">The job.</param>
     /// <param name="name">The name of the join.</param>
@@ -92,12 +94,13 @@ internal sealed class GeneratedWorkflowPlanner(ImportContext context, WorkflowSc
 
     private string AddConverter(JobLinks links, Inheritance inheritance, string join)
     {
+        string option = NeedsPlanner ? PegasusConversion.PlannerOption : PegasusConversion.ContextOption;
         ActivitySpec converter = new()
         {
             Name = context.Activities.Reserve("plan_" + join, links.Job.At),
             Plugin = PegasusConversion.Plugin,
             Arguments = [links.Job.WorkflowFile!],
-            Options = new Dictionary<string, string> { [PegasusConversion.ContextOption] = inheritance.ToJson() },
+            Options = new Dictionary<string, string> { [option] = inheritance.ToJson() },
             Inputs = [.. inheritance.Staged.Select(lfn => inheritance.Inputs[lfn].As(lfn))],
             Outputs = [new DataRef.Relative(PegasusConversion.ResultFile)],
             After = links.After,
@@ -115,7 +118,7 @@ internal sealed class GeneratedWorkflowPlanner(ImportContext context, WorkflowSc
         {
             Bounds = context.IsGenerated ? null : new ExpansionBounds
             {
-                Plugins = ["shell", "noop", PegasusConversion.Plugin],
+                Plugins = [.. NeedsPlanner ? BatchMapping.Plugins : ["shell"], "noop", PegasusConversion.Plugin],
                 Data = [.. data.Order(StringComparer.Ordinal)],
                 MaxActivities = MaxActivities,
                 MaxDepth = MaxDepth,

@@ -14,6 +14,7 @@ internal sealed class JobPlanner(ImportContext context, WorkflowScope scope)
     private static readonly Resources s_stageOutNeeds = new(MilliCores: 100);
 
     private readonly ProgramResolver _programs = new(context, scope.Catalogs, scope.Sites);
+    private readonly BatchMapping _batch = new(context);
     private readonly Annotations _defaults = Annotations.None with { Profiles = scope.Defaults };
 
     /// <summary>Adds the activities of a job.</summary>
@@ -30,14 +31,16 @@ internal sealed class JobPlanner(ImportContext context, WorkflowScope scope)
         }
 
         Annotations all = program.Annotations.Over(own);
-        ActivitySpec activity = Build(name, links, program, outputs, all);
+        ActivitySpec activity = _batch.Apply(Build(name, links, program, outputs, all), all.Profiles, program.Site);
         context.Summary.Add(program.Site, activity.Plugin);
         FileUse[] results = [.. links.Writes.Where(file => file.IsStagedOut)];
         bool isDirect = results.Length == links.Writes.Count && !results.Any(file => file.Lfn.Contains('/'));
         context.Activities.Specs.Add(isDirect ? activity : activity with { IsIntermediate = true });
         if (!isDirect && results.Length > 0)
         {
-            AddStageOut(planned, results, program.Placement, job.At);
+            // The agent of a batch site may run no programs itself.
+            Placement place = activity.Plugin == BatchMapping.Shell ? program.Placement : Placement.Anywhere;
+            AddStageOut(planned, results, place, job.At);
         }
 
         if (all.Hooks.Count + scope.ErrorHooks.Count > 0)

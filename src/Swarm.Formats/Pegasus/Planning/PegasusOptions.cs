@@ -44,6 +44,13 @@ internal sealed record PegasusOptions
     /// <summary>The agents that stand for each site.</summary>
     public IReadOnlyDictionary<string, Placement> Sites { get; init; } = ReadOnlyDictionary<string, Placement>.Empty;
 
+    /// <summary>The plugins that properties name for sites; null for none.</summary>
+    public IReadOnlyDictionary<string, string>? Plugins { get; init; }
+
+    /// <summary>Whether the jobs of a pool go to HTCondor, because the planner's machine has it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasHTCondor { get; init; }
+
     /// <summary>Local archives by the name of a container or the URL of its image.</summary>
     public IReadOnlyDictionary<string, string> Images { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 

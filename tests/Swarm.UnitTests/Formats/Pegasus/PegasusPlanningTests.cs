@@ -23,8 +23,8 @@ public sealed class PegasusPlanningTests : IDisposable
 
         Assert.Equal(new Resources(4000, 400 << 20), job.Resources);
         _folder.AssertWarnings(
-            "pegasus.properties:1: the setting 'pegasus.style' is ignored, so 'pegasus.memory' and 'globus.maxmemory' "
-            + "limit a whole job and not each core; give jobs with several cores 'globus.totalmemory'");
+            "pegasus.properties:1: without --as-pegasus, agents run the jobs of the batch site 'condorpool' "
+            + "themselves, and 'pegasus.memory' limits a whole job and not each core");
     }
 
     [Fact]

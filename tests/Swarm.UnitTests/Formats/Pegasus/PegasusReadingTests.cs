@@ -103,13 +103,13 @@ public sealed class PegasusReadingTests : IDisposable
     {
         const string Jobs = """
             jobs:
-            - {id: a, name: tool, colour: red, profiles: {condor: {universe: vanilla}}}
+            - {id: a, name: tool, colour: red, profiles: {condor: {getenv: true}}}
             - {id: b, name: tool, colour: blue}
             """;
         _folder.Import(Jobs);
         string[] expected =
         [
-            "workflow.yml:4: the setting 'condor.universe' is ignored",
+            "workflow.yml:4: the setting 'condor.getenv' is ignored",
             "workflow.yml:4, and 1 more: 'colour' in 'jobs' is ignored",
         ];
         _folder.AssertWarnings(expected);

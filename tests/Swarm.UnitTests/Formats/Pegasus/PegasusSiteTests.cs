@@ -42,4 +42,45 @@ public sealed class PegasusSiteTests : IDisposable
 
         Assert.Equal(("/own", "edge"), (job.Arguments[0], job.Environment["AT"]));
     }
+
+    [Theory]
+    [InlineData("profiles: {pegasus: {style: glite}, condor: {grid_resource: batch slurm}}")]
+    [InlineData("profiles: {pegasus: {style: ssh}}, grids: [{type: batch, scheduler: slurm, jobtype: compute}]")]
+    public void A_slurm_site_gets_batch_jobs_with_a_task_and_memory_for_each_core(string site)
+    {
+        _folder.Options = new() { FollowsPlanner = true };
+        _folder.Write("sites.yml", $"sites: [{{name: condorpool, {site}}}]");
+
+        ActivitySpec job = _folder.Import("""
+            jobs:
+            - id: a
+              name: tool
+              profiles:
+                pegasus: {queue: long, project: lab, nodes: 2, cores: 8, memory: 10, runtime: 61, glite.arguments: -C x}
+            """).Activities[0];
+
+        Assert.Equal("slurm account=lab flags=-C x nodes=2 queue=long tasks-per-node=4", Describe(job));
+        Assert.Equal((new Resources(8000, 80 << 20), TimeSpan.FromMinutes(2)), (job.Resources, job.TimeLimit));
+        _folder.AssertWarnings();
+    }
+
+    [Fact]
+    public void A_pool_gets_batch_jobs_if_this_machine_has_htcondor_and_no_property_objects()
+    {
+        const string Jobs = "jobs: [{id: a, name: tool, profiles: {pegasus: {project: lab}}}]";
+        _folder.Options = new() { FollowsPlanner = true };
+        Assert.Equal("shell", Describe(_folder.Import(Jobs).Activities[0]));
+
+        _folder.Variables["PATH"] = Path.GetDirectoryName(_folder.Write("bin/condor_submit", ""))!;
+        Assert.Equal("htcondor flags=+ProjectName=\"lab\"", Describe(_folder.Import(Jobs).Activities[0]));
+
+        _folder.Write("pegasus.properties", "swarm.plugin.condorpool = shell");
+        Assert.Equal("shell", Describe(_folder.Import(Jobs).Activities[0]));
+
+        _folder.Write("pegasus.properties", "condor.grid_resource = batch sge");
+        _folder.AssertErrors(Jobs, "pegasus.properties:1: the batch system of the site 'condorpool' is 'sge'");
+    }
+
+    private static string Describe(ActivitySpec job) =>
+        string.Join(' ', job.Options.Select(one => $"{one.Key}={one.Value}").Order().Prepend(job.Plugin));
 }
