@@ -87,6 +87,7 @@ internal sealed class GeneratedWorkflowPlanner(ImportContext context, WorkflowSc
         return scope.Catalogs.Catalogs.Concat(own)
             .SelectMany(catalog => ProgramResolver.FilesOf(catalog, context.Options)
                 .Concat(catalog.Replicas.Select(entry => (Name: entry.Key, Copies: entry.Value))))
+            .Concat(JobSetup.ScriptsOf(scope.Catalogs).Select(script => (Name: JobSetup.ScriptName, Copies: script)))
             .Where(file => WorkflowReader.Normalize(file.Name) == file.Name)
             .Select(file => sources.Resolve(file.Copies, file.Name, [])).OfType<FileSource>()
             .Concat(links.Reads.Select(read => read.Source));

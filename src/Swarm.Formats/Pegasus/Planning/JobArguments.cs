@@ -16,7 +16,7 @@ namespace Swarm.Formats.Pegasus.Planning;
 /// <param name="Shell">The shell that runs the job, if it needs one.</param>
 internal sealed partial record JobArguments(string Line, IReadOnlyList<string>? Words, string Shell = "/bin/sh")
 {
-    private const string Bash = "/bin/bash";
+    internal const string Bash = "/bin/bash";
 
     private static readonly SearchValues<char> s_syntax = SearchValues.Create(" \t\n'\"\\;|&<>$`*?(){}[]#~");
 

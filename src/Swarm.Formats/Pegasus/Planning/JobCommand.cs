@@ -14,6 +14,8 @@ internal sealed class JobCommand(string program, JobArguments arguments)
 
     private readonly List<string> _before = [];
     private readonly List<string> _after = [];
+    private string _shell = arguments.Shell;
+    private string _launcher = "";
 
     /// <summary>The texts that the program must print.</summary>
     internal IReadOnlyList<string> SuccessMessages { get; init; } = [];
@@ -41,18 +43,44 @@ internal sealed class JobCommand(string program, JobArguments arguments)
             return;
         }
 
-        IEnumerable<string> folders = files.Select(file => file.Lfn[..file.Lfn.LastIndexOf('/')]).Distinct();
-        _before.Insert(0, $"mkdir -p {string.Join(' ', folders.Select(Quote))} || exit");
+        _before.Insert(0, $"mkdir -p {FoldersOf(files)} || exit");
         IEnumerable<string> required = files.Where(file => !file.IsOptional).Select(file => Quote(file.Lfn));
         _after.Add(
             $"for file in {string.Join(' ', required)}; do "
             + "[ -e \"$file\" ] || { printf 'the job did not create %s\\n' \"$file\" >&2; exit 1; }; done");
     }
 
+    /// <summary>Removes the empty folders that the agent has made for these outputs.</summary>
+    internal void RemoveFoldersOf(IEnumerable<FileUse> files)
+    {
+        if (FoldersOf(files) is { Length: > 0 } folders)
+        {
+            _before.Add($"rmdir -p {folders} 2>/dev/null");
+        }
+    }
+
+    /// <summary>Sources a Bash script before the program starts.</summary>
+    /// <param name="path">The script.</param>
+    /// <param name="job">The job, whose redirected streams the script must not touch.</param>
+    internal void Source(string path, Job job)
+    {
+        _shell = JobArguments.Bash;
+        string streams = job.Stderr is null ? ">&2" : job.Stdout is null ? "2>&1" : ">/dev/null 2>&1";
+        _before.Add(
+            $"job_folder=$PWD; . {ShellWords.Quote(path)} </dev/null {streams} "
+            + "|| { echo 'the environment script failed' >&2; exit 1; }; set +eu; cd \"$job_folder\" || exit");
+    }
+
+    /// <summary>Sets a variable that the agent would not pass on.</summary>
+    internal void Export(string name, string value) => _before.Add($"export {name}={ShellWords.Quote(value)}");
+
+    /// <summary>Starts the program through another command line, such as <c>srun</c>.</summary>
+    internal void LaunchWith(string launcher) => _launcher = launcher + " ";
+
     /// <summary>The activity with this command. It must have its inputs and options.</summary>
     internal ActivitySpec ApplyTo(ActivitySpec activity)
     {
-        if (_before.Count + _after.Count == 0 && SuccessMessages.Count == 0
+        if (_before.Count + _after.Count + _launcher.Length == 0 && SuccessMessages.Count == 0
             && arguments.Words is { } words && !WouldBeExpanded(activity, words))
         {
             return activity with { Arguments = [program, .. words] };
@@ -63,12 +91,16 @@ internal sealed class JobCommand(string program, JobArguments arguments)
             Arguments = [string.Join('\n', [.. _before, .. RunLines(), .. _after])],
             Options = new Dictionary<string, string>(activity.Options)
             {
-                [Sdk.Campaign.ShellOption] = arguments.Shell,
+                [Sdk.Campaign.ShellOption] = _shell,
             },
         };
     }
 
-    private static string Quote(string path) => ShellWords.Quote("./" + path);
+    /// <summary>A path below the current folder, as a word that is no option.</summary>
+    internal static string Quote(string path) => ShellWords.Quote("./" + path);
+
+    private static string FoldersOf(IEnumerable<FileUse> files) => string.Join(' ', files
+        .Where(file => file.Lfn.Contains('/')).Select(file => Quote(file.Lfn[..file.Lfn.LastIndexOf('/')])).Distinct());
 
     // Agents replace references in arguments by paths, but not in a shell's command line.
     private static bool WouldBeExpanded(ActivitySpec activity, IReadOnlyList<string> words)
@@ -82,7 +114,7 @@ internal sealed class JobCommand(string program, JobArguments arguments)
 
     private IEnumerable<string> RunLines()
     {
-        string line = $"{ShellWords.Quote(program)} {arguments.Line}";
+        string line = $"{_launcher}{ShellWords.Quote(program)} {arguments.Line}";
         if (arguments.Words is not null && SuccessMessages.Count == 0 && _after.Count == 0)
         {
             return ["exec " + line];

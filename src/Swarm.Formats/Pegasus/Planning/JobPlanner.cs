@@ -15,6 +15,7 @@ internal sealed class JobPlanner(ImportContext context, WorkflowScope scope)
 
     private readonly ProgramResolver _programs = new(context, scope.Catalogs, scope.Sites);
     private readonly BatchMapping _batch = new(context);
+    private readonly JobSetup _setup = new(context, scope);
     private readonly Annotations _defaults = Annotations.None with { Profiles = scope.Defaults };
 
     /// <summary>Adds the activities of a job.</summary>
@@ -59,10 +60,16 @@ internal sealed class JobPlanner(ImportContext context, WorkflowScope scope)
         {
             SuccessMessages = annotations.Profiles.SuccessMessages,
         };
+
+        // In Pegasus, a job has its own copy of each input, and may change or delete it.
+        bool isWritable = context.Options.FollowsPlanner && annotations.Profiles.SharesFileSystem != true;
         ActivityInput[] inputs =
         [
-            .. links.Reads.Select(read => read.Source.As(read.Use.IsWritten ? command.CopyIn(read.Use) : read.Use.Lfn)),
+            .. links.Reads.Select(read => read.Use.IsWritten
+                ? read.Source.As(command.CopyIn(read.Use))
+                : read.Source.As(read.Use.Lfn) with { IsWritable = isWritable }),
             .. program.Inputs,
+            .. _setup.Prepare(command, links, program, annotations.Profiles),
         ];
         command.Expect([.. outputs.InFolders]);
         string[] checkpoints = [.. job.Uses.Where(use => use.Link == LinkType.Checkpoint).Select(use => use.Lfn)];
@@ -92,7 +99,8 @@ internal sealed class JobPlanner(ImportContext context, WorkflowScope scope)
         }
 
         activity = outputs.ApplyTo(command.ApplyTo(activity), job.At, context.Diagnostics);
-        return ProfileMapping.Apply(activity, annotations.Profiles, scope.RootName);
+        activity = ProfileMapping.Apply(activity, annotations.Profiles, scope.RootName);
+        return _setup.WithVariables(activity, program.Site, annotations.Profiles);
     }
 
     // A job may also list a program among its inputs.

@@ -157,6 +157,8 @@ internal sealed class ProgramResolver(ImportContext context, CatalogSet catalogs
             annotations.Over(Annotations.None with { Profiles = catalogs.ProfilesOf(site) }))
         {
             Site = site,
+            ImageVariables = entry.Container is null ? []
+                : [.. annotations.Profiles.Environment.Where(one => one.Key is "PATH" or "HOME" or "USER" or "TMPDIR")],
             RegistryImage = registryImage,
         };
     }

@@ -17,4 +17,9 @@ internal sealed record ResolvedProgram(
 
     /// <summary>The name of the site.</summary>
     internal required string Site { get; init; }
+
+    /// <summary>The variables of its container that replace those of the image, which agents do not do.</summary>
+    internal IReadOnlyList<KeyValuePair<string, string>> ImageVariables { get; init; } = [];
+
+    internal bool HasContainer => Image is not null || RegistryImage is not null;
 }
