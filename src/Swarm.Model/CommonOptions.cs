@@ -14,6 +14,11 @@ public static class CommonOptions
     /// </summary>
     public const string Container = "container";
 
+    /// <summary>
+    /// The host's folders that its container sees: lines of the form <c>SOURCE:TARGET:ro</c> or <c>…:rw</c>.
+    /// </summary>
+    internal const string Mounts = "container.mounts";
+
     /// <summary>Returns the activity without the common options, as its plugin sees it.</summary>
     public static ActivitySpec Without(ActivitySpec activity) =>
         activity.Options.Keys.Any(Includes)
@@ -37,7 +42,7 @@ public static class CommonOptions
     }
 
     private static bool Includes(string option) =>
-        option is Sandbox or Container || EnvironmentOptions.Includes(option);
+        option is Sandbox or Container or Mounts || EnvironmentOptions.Includes(option);
 
     private static DataRef? Parse(string text)
     {

@@ -81,6 +81,12 @@ public sealed record ExecutionOptions
     /// </summary>
     public IReadOnlyList<string> ContainerRun { get; init; } = [];
 
+    /// <summary>
+    /// The folders that the containers of Pegasus jobs may mount: <c>/data</c> for reading, <c>/scratch:rw</c> also
+    /// for writing, or <c>*</c> for all. A subfolder needs its own entry. Default: none.
+    /// </summary>
+    public IReadOnlyList<string> ContainerMounts { get; init; } = [];
+
     /// <summary>How conda environments are built.</summary>
     public CondaOptions Conda { get; init; } = new();
 

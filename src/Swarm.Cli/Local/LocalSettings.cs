@@ -57,7 +57,11 @@ internal static class LocalSettings
         Setting[] chosen = [.. written, .. inherited];
 
         // The agent works for its owner alone, who can read all of these files anyway.
-        Setting[] defaults = [Of("Fabric:AllowAbsolute", "true"), Of("Fabric:AllowedFileRoots", "/")];
+        Setting[] defaults =
+        [
+            Of("Fabric:AllowAbsolute", "true"), Of("Fabric:AllowedFileRoots", "/"),
+            Of("Execution:ContainerMounts", "*"),
+        ];
         return AgentSettings.Read(AgentHost.Options, null, [],
         [
             .. defaults.Where(usual => !chosen.Any(setting => IsWithin(setting.Key, usual.Key))),

@@ -58,7 +58,7 @@ internal sealed class SettingCheck(PluginCatalog own)
         }
 
         objections.AddRange(isComplete ? EnvironmentRules.ProblemsOf(spec, plugin) : []);
-        if (isComplete && Container.GetRefusalReason(spec) is { } refusal)
+        if (isComplete && (Container.GetRefusalReason(spec) ?? HostMounts.GetRefusalReason(spec)) is { } refusal)
         {
             objections.Add(refusal);
         }

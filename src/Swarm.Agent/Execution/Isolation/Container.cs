@@ -45,8 +45,9 @@ internal abstract class Container(
             .Where(name => !workspace.Order.Spec.Environment.ContainsKey(name)),
     ];
 
-    /// <summary>The read-only mounts of inputs, as both runtimes describe them.</summary>
-    protected IEnumerable<string> Mounts => workspace.Mounts.Select(mount => $"{mount.Source}:{mount.Target}:ro");
+    /// <summary>The mounts of the host's folders and of read-only inputs, as both runtimes describe them.</summary>
+    protected IEnumerable<string> Mounts => HostMounts.Of(workspace.Order.Spec)
+        .Concat(workspace.Mounts.Select(mount => $"{mount.Source}:{mount.Target}:ro"));
 
     /// <summary>
     /// Whether the container runs outside the starter's process tree, so that the starter cannot limit it.
@@ -155,7 +156,8 @@ internal abstract class Container(
     /// <returns>The reason why it is unusable; null on success.</returns>
     internal async ValueTask<string?> CheckAsync(CancellationToken cancellationToken)
     {
-        if (CheckVariables(workspace.Order.Spec) is { } problem)
+        ActivitySpec spec = workspace.Order.Spec;
+        if ((CheckVariables(spec) ?? HostMounts.GetRefusalReason(spec, Options)) is { } problem)
         {
             return problem;
         }

@@ -176,12 +176,13 @@ internal sealed class CatalogReader(Catalog catalog)
     {
         // The agent's runtime takes both kinds of image.
         _ = entry.Text("type");
-        entry.Ignore("mounts", "a container sees only the files that its job uses");
+        string[] mounts = entry.Texts("mounts");
         entry.Ignore("bypass", NoBypass);
         (Digest? checksum, Annotations annotations) = (ReadChecksum(entry), Annotations.Read(entry));
         if ((entry.RequiredText("name"), ReadFile(entry, "image.site", "image")) is ({ } name, { } image))
         {
-            catalog.Containers.TryAdd(name, new Container(name, new Replica([image], checksum, entry.At), annotations));
+            catalog.Containers.TryAdd(
+                name, new Container(name, new Replica([image], checksum, entry.At), annotations) { Mounts = mounts });
         }
     }
 

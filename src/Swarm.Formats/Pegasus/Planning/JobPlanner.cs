@@ -86,18 +86,7 @@ internal sealed class JobPlanner(ImportContext context, WorkflowScope scope)
             Checkpoint = checkpoints.Length > 0 ? new CheckpointPolicy(checkpoints) : null,
             Metadata = MetadataReader.Limit(annotations.Metadata, job.At, context.Diagnostics),
         };
-        if (program.Image is { } image)
-        {
-            activity = activity with
-            {
-                Options = new Dictionary<string, string> { [CommonOptions.Container] = image.ToString() },
-            };
-        }
-        else if (program.RegistryImage is { } url)
-        {
-            activity = activity with { Options = new Dictionary<string, string> { [EnvironmentOptions.Image] = url } };
-        }
-
+        activity = program.HasContainer ? activity with { Options = program.ContainerOptions() } : activity;
         activity = outputs.ApplyTo(command.ApplyTo(activity), job.At, context.Diagnostics);
         activity = ProfileMapping.Apply(activity, annotations.Profiles, scope.RootName);
         return _setup.WithVariables(activity, program.Site, annotations.Profiles);

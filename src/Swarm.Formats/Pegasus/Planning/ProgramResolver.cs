@@ -123,6 +123,7 @@ internal sealed class ProgramResolver(ImportContext context, CatalogSet catalogs
         Annotations annotations = entry.Annotations;
         DataRef? image = null;
         string? registryImage = null;
+        string[] mounts = [];
         if (entry.Container is { } name)
         {
             if (catalogs.FindContainer(name) is not { } container)
@@ -133,6 +134,7 @@ internal sealed class ProgramResolver(ImportContext context, CatalogSet catalogs
             }
 
             annotations = annotations.Over(container.Annotations);
+            mounts = [.. container.Mounts.Select(mount => MountOf(mount, container.Image.At)).OfType<string>()];
             string url = container.Image.Copies[0].Pfn;
             if (ArchiveOf(container, context.Options) is null
                 && url.StartsWith(EnvironmentOptions.RegistryScheme, StringComparison.Ordinal))
@@ -157,6 +159,7 @@ internal sealed class ProgramResolver(ImportContext context, CatalogSet catalogs
             annotations.Over(Annotations.None with { Profiles = catalogs.ProfilesOf(site) }))
         {
             Site = site,
+            Mounts = mounts,
             ImageVariables = entry.Container is null ? []
                 : [.. annotations.Profiles.Environment.Where(one => one.Key is "PATH" or "HOME" or "USER" or "TMPDIR")],
             RegistryImage = registryImage,
@@ -190,6 +193,26 @@ internal sealed class ProgramResolver(ImportContext context, CatalogSet catalogs
                 }
             }
         }
+    }
+
+    private string? MountOf(string mount, Position at)
+    {
+        if (!context.Options.FollowsPlanner)
+        {
+            Diagnostics.Warn(at, "without --as-pegasus, a container has no 'mounts' and sees only its job's files");
+        }
+        else if (mount.Split(':') is [['/', ..] source, ['/', ..] target, .. var rest] && !mount.Contains('$'))
+        {
+            bool isReadOnly = rest.SelectMany(options => options.Split(',')).Contains("ro");
+            return $"{Path.TrimEndingDirectorySeparator(source)}:{target}:{(isReadOnly ? "ro" : "rw")}";
+        }
+        else
+        {
+            Diagnostics.Error(
+                at, $"a mount is {Diagnostics.Quote(mount)}", "write /SOURCE:/TARGET[:ro], and a variable as ${NAME}");
+        }
+
+        return null;
     }
 
     private ActivityInput? ImageOf(Container container)

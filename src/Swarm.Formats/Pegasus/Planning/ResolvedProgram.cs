@@ -21,5 +21,22 @@ internal sealed record ResolvedProgram(
     /// <summary>The variables of its container that replace those of the image, which agents do not do.</summary>
     internal IReadOnlyList<KeyValuePair<string, string>> ImageVariables { get; init; } = [];
 
+    /// <summary>The mounts of its container, as <see cref="CommonOptions.Mounts"/> has them.</summary>
+    internal IReadOnlyList<string> Mounts { get; init; } = [];
+
     internal bool HasContainer => Image is not null || RegistryImage is not null;
+
+    /// <summary>The options that run an activity in its container.</summary>
+    internal Dictionary<string, string> ContainerOptions()
+    {
+        Dictionary<string, string> options = Image is { } image
+            ? new() { [CommonOptions.Container] = image.ToString() }
+            : new() { [EnvironmentOptions.Image] = RegistryImage! };
+        if (Mounts.Count > 0)
+        {
+            options[CommonOptions.Mounts] = string.Join('\n', Mounts.DistinctBy(mount => mount.Split(':')[1]));
+        }
+
+        return options;
+    }
 }

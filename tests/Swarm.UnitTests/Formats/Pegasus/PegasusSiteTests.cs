@@ -1,3 +1,4 @@
+using Swarm.Agent.Execution.Isolation;
 using Swarm.Model;
 using Xunit;
 
@@ -79,6 +80,28 @@ public sealed class PegasusSiteTests : IDisposable
 
         _folder.Write("pegasus.properties", "condor.grid_resource = batch sge");
         _folder.AssertErrors(Jobs, "pegasus.properties:1: the batch system of the site 'condorpool' is 'sge'");
+    }
+
+    [Theory]
+    [InlineData("/data/:/in:ro", "/data", true)]
+    [InlineData("/data:/in:ro,z", "/data:rw", true)]
+    [InlineData("/data:/in", "*", true)]
+    [InlineData("/data:/in", "/data", false)]
+    [InlineData("/data/link:/in:ro", "/data:rw", false)]
+    [InlineData("/data:/in,/etc:ro", "/data", false)]
+    public void A_container_mounts_what_its_agent_allows(string mount, string allowed, bool isMounted)
+    {
+        _folder.Options = new() { FollowsPlanner = true };
+
+        ActivitySpec job = _folder.Import($$"""
+            transformationCatalog:
+              transformations: [{name: t, sites: [{name: local, pfn: /t, container: box}]}]
+              containers: [{name: box, image: 'docker:///box', mounts: ['{{mount}}']}]
+            jobs: [{id: a, name: t}]
+            """).Activities[0];
+
+        Assert.Single(HostMounts.Of(job));
+        Assert.Equal(isMounted, HostMounts.GetRefusalReason(job, new() { ContainerMounts = [allowed] }) is null);
     }
 
     private static string Describe(ActivitySpec job) =>
