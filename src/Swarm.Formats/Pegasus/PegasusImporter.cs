@@ -31,7 +31,7 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
     {
         BundledFiles files = new(cancellationToken);
         ImportContext context = new(options, files, NewVariables(), _diagnostics, cancellationToken);
-        WorkflowScope scope = Open(context, Path.GetFullPath(file)) ?? throw _diagnostics.ToException();
+        WorkflowScope scope = Open(context, Path.GetFullPath(file), id) ?? throw _diagnostics.ToException();
         new WorkflowPlanner(context, scope).Run();
         new HookPlanner(context, scope).Add(scope.Workflow.Annotations.Hooks, null);
         ReportUnusedFlags(scope, context);
@@ -105,7 +105,7 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
         UnusedKeys = options.FollowsPlanner ? ["contact"] : ["grids", "directories"],
     };
 
-    private WorkflowScope? Open(ImportContext context, string file)
+    private WorkflowScope? Open(ImportContext context, string file, CampaignId id)
     {
         DocumentLoader loader = context.Loader;
         if (loader.ReadWorkflow(file) is not { } workflow)
@@ -119,6 +119,8 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
         {
             Sites = Maps.Merge(options.Sites, SiteSelector.MappingOf(properties, _diagnostics)),
             Plugins = BatchMapping.PluginsOf(properties, _diagnostics),
+            Run = options.FollowsPlanner ? id.Text : null,
+            DefaultScratch = options.FollowsPlanner ? Path.Combine(options.CurrentFolder ?? folder, "scratch") : null,
             HasHTCondor = options.FollowsPlanner
                 && (environment("PATH") ?? "").Split(':').Any(bin => File.Exists(Path.Combine(bin, "condor_submit"))),
         };

@@ -105,15 +105,12 @@ internal sealed partial class ProfileReader(Diagnostics diagnostics)
         "selector.pfn" or "hints.pfn" => to with { Pfn = setting.Text },
         "pegasus.exitcode.failuremsg" => to with { FailureMessages = setting.Text is { } text ? [text] : [] },
         "pegasus.exitcode.successmsg" => to with { SuccessMessages = setting.Text is { } text ? [text] : [] },
-        "pegasus.data.configuration" => WithDataConfiguration(to, setting),
+        "pegasus.data.configuration" => Keep(to, setting) with
+        {
+            SharesFileSystem = setting.Value.Equals("sharedfs", StringComparison.OrdinalIgnoreCase),
+        },
         _ => Ignore(to, setting),
     };
-
-    private Profiles WithDataConfiguration(Profiles to, Setting setting)
-    {
-        diagnostics.Warn(setting.At, $"the setting '{setting.Name}' is ignored, except for the meaning of arguments");
-        return to with { SharesFileSystem = setting.Value.Equals("sharedfs", StringComparison.OrdinalIgnoreCase) };
-    }
 
     private static Profiles Keep(Profiles to, Setting setting) => setting.Text is null ? to : to with
     {

@@ -7,18 +7,22 @@ namespace Swarm.Formats.Pegasus.Planning;
 /// <summary>Builds a job's command: its program alone, or a shell script if there is more to do.</summary>
 internal sealed class JobCommand(string program, JobArguments arguments)
 {
-    private const string CapturedOutput = BundledFiles.PrivateFolder + "/stdout";
-    private const string CapturedError = BundledFiles.PrivateFolder + "/stderr";
-
     private static readonly string[] s_folders = ["@agentdir", "@workingdir", "@outputdir"];
 
     private readonly List<string> _before = [];
     private readonly List<string> _after = [];
     private string _shell = arguments.Shell;
     private string _launcher = "";
+    private string _ownFolder = "";
 
     /// <summary>The texts that the program must print.</summary>
     internal IReadOnlyList<string> SuccessMessages { get; init; } = [];
+
+    private string PrivateFolder => _ownFolder + BundledFiles.PrivateFolder;
+
+    private string CapturedOutput => PrivateFolder + "/stdout";
+
+    private string CapturedError => PrivateFolder + "/stderr";
 
     /// <summary>Gives the program a writable copy of a file.</summary>
     /// <param name="use">The file.</param>
@@ -69,6 +73,14 @@ internal sealed class JobCommand(string program, JobArguments arguments)
         _before.Add(
             $"job_folder=$PWD; . {ShellWords.Quote(path)} </dev/null {streams} "
             + "|| { echo 'the environment script failed' >&2; exit 1; }; set +eu; cd \"$job_folder\" || exit");
+    }
+
+    /// <summary>Runs the program in another folder. The lines find the activity's folder in <c>$own</c>.</summary>
+    internal void RunElsewhere(IEnumerable<string> enter, IEnumerable<string> leave)
+    {
+        _ownFolder = "\"$own\"/";
+        _before.AddRange(enter.Prepend("own=$PWD"));
+        _after.InsertRange(0, leave.Append("cd \"$own\""));
     }
 
     /// <summary>Sets a variable that the agent would not pass on.</summary>
@@ -124,7 +136,7 @@ internal sealed class JobCommand(string program, JobArguments arguments)
         string[] run = ["trap : TERM", "{ " + line];
         return SuccessMessages.Count == 0 ? [.. run, "} || exit"] :
         [
-            $"mkdir -p {BundledFiles.PrivateFolder}",
+            $"mkdir -p {PrivateFolder}",
             .. run,
             $"}} >{CapturedOutput} 2>{CapturedError}",
             $"status=$?; cat {CapturedOutput}; cat {CapturedError} >&2; [ $status = 0 ] || exit $status",

@@ -16,6 +16,7 @@ internal sealed class JobPlanner(ImportContext context, WorkflowScope scope)
     private readonly ProgramResolver _programs = new(context, scope.Catalogs, scope.Sites);
     private readonly BatchMapping _batch = new(context);
     private readonly JobSetup _setup = new(context, scope);
+    private readonly SharedFolders _shared = new(context, scope);
     private readonly Annotations _defaults = Annotations.None with { Profiles = scope.Defaults };
 
     /// <summary>Adds the activities of a job.</summary>
@@ -32,7 +33,10 @@ internal sealed class JobPlanner(ImportContext context, WorkflowScope scope)
         }
 
         Annotations all = program.Annotations.Over(own);
-        ActivitySpec activity = _batch.Apply(Build(name, links, program, outputs, all), all.Profiles, program.Site);
+        bool isShared = _shared.AppliesTo(all.Profiles);
+        ActivitySpec activity =
+            _batch.Apply(Build(name, links, program, outputs, all, isShared), all.Profiles, program.Site);
+        activity = isShared ? _shared.AfterCreation(activity, program.Site, all.Profiles, job.At) : activity;
         context.Summary.Add(program.Site, activity.Plugin);
         FileUse[] results = [.. links.Writes.Where(file => file.IsStagedOut)];
         bool isDirect = results.Length == links.Writes.Count && !results.Any(file => file.Lfn.Contains('/'));
@@ -52,8 +56,12 @@ internal sealed class JobPlanner(ImportContext context, WorkflowScope scope)
         return planned;
     }
 
+    /// <summary>Adds the activities that follow all jobs.</summary>
+    internal void Finish() => _shared.AddCleanup();
+
     private ActivitySpec Build(
-        string name, JobLinks links, ResolvedProgram program, OutputLayout outputs, Annotations annotations)
+        string name, JobLinks links, ResolvedProgram program, OutputLayout outputs, Annotations annotations,
+        bool isShared)
     {
         Job job = links.Job;
         JobCommand command = new(program.Path, JobArguments.Of(job, program.Path, annotations.Profiles, context))
@@ -62,7 +70,7 @@ internal sealed class JobPlanner(ImportContext context, WorkflowScope scope)
         };
 
         // In Pegasus, a job has its own copy of each input, and may change or delete it.
-        bool isWritable = context.Options.FollowsPlanner && annotations.Profiles.SharesFileSystem != true;
+        bool isWritable = context.Options.FollowsPlanner && !isShared;
         ActivityInput[] inputs =
         [
             .. links.Reads.Select(read => read.Use.IsWritten
@@ -72,6 +80,13 @@ internal sealed class JobPlanner(ImportContext context, WorkflowScope scope)
             .. _setup.Prepare(command, links, program, annotations.Profiles),
         ];
         command.Expect([.. outputs.InFolders]);
+        if (isShared)
+        {
+            string scratch = _shared.ScratchOf(program.Site);
+            _shared.Enter(command, links, program);
+            program = program with { Mounts = [$"{scratch}:{scratch}:rw", .. program.Mounts] };
+        }
+
         string[] checkpoints = [.. job.Uses.Where(use => use.Link == LinkType.Checkpoint).Select(use => use.Lfn)];
         ActivitySpec activity = new()
         {

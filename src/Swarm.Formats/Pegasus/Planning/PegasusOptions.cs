@@ -51,6 +51,16 @@ internal sealed record PegasusOptions
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasHTCondor { get; init; }
 
+    /// <summary>What distinguishes the <c>sharedfs</c> folders of this run; null without the planner.</summary>
+    public string? Run { get; init; }
+
+    /// <summary>Where they are at a site without <c>sharedScratch</c>; null without the planner.</summary>
+    public string? DefaultScratch { get; init; }
+
+    /// <summary>Whether they stay after a success.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool KeepsScratch { get; init; }
+
     /// <summary>Local archives by the name of a container or the URL of its image.</summary>
     public IReadOnlyDictionary<string, string> Images { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 

@@ -38,6 +38,8 @@ internal sealed class WorkflowPlanner(ImportContext context, WorkflowScope scope
                 links.Job.WorkflowFile is null ? programs.Add(links) : workflows.Add(upstream.Extend(links, index));
             upstream.Add(index);
         }
+
+        programs.Finish();
     }
 
     // Any use of a file can give it metadata.
