@@ -45,13 +45,14 @@ internal sealed class PegasusFlags
     private readonly Option<bool> _asPegasus =
         Switch("--as-pegasus", "plan as pegasus-plan does, with batch sites, sharedfs, mounts and data reuse");
 
+    private readonly Option<bool> _force = Switch("--force", "also run the jobs whose outputs have replicas");
     private readonly Option<bool> _strict = Switch("--strict", "warnings are errors");
     private readonly Option<bool> _allWarnings = Switch("--all-warnings", "also list those that change no result");
 
     private Option[] All =>
     [
         _replicas, _transformations, _siteCatalogs, _properties, _inputs, _sites, _images, _arguments, _strict,
-        _allWarnings, _programs, _asPegasus, _executionSites,
+        _allWarnings, _programs, _asPegasus, _executionSites, _force,
     ];
 
     /// <summary>
@@ -138,6 +139,7 @@ internal sealed class PegasusFlags
             CurrentFolder = Environment.CurrentDirectory,
             TransformationsFolder = parsed.GetValue(_programs) is { } programs ? Existing(_programs, programs) : null,
             FollowsPlanner = parsed.GetValue(_asPegasus),
+            IsForced = parsed.GetValue(_force),
             ExecutionSites = Words(parsed, _executionSites),
             ShowsAllWarnings = parsed.GetValue(_allWarnings),
         },

@@ -81,6 +81,7 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
         WorkflowScope scope = new(enclosing, Path.Combine(folder, BundledFiles.PrivateFolder), outer.Catalogs)
         {
             Sites = outer.Sites,
+            IsForced = options.IsForced,
             ErrorHooks = outer.ErrorHooks,
         };
         JobLinks links = new(
@@ -127,7 +128,11 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
         CatalogSet catalogs = new CatalogAssembler(context).Assemble(workflow, folder, properties, null, _ => null);
 
         // Without a catalog, every job would seem to lack its program or its inputs.
-        return loader.HasFailed ? null : new WorkflowScope(workflow, file, catalogs) { Sites = options.ExecutionSites };
+        return loader.HasFailed ? null : new WorkflowScope(workflow, file, catalogs)
+        {
+            Sites = options.ExecutionSites,
+            IsForced = options.IsForced,
+        };
     }
 
     private void ReportUnusedFlags(WorkflowScope scope, ImportContext context)

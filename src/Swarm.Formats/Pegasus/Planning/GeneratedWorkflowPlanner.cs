@@ -49,7 +49,11 @@ internal sealed class GeneratedWorkflowPlanner(ImportContext context, WorkflowSc
             Sites = scope.Sites,
             MaxNameLength = (context.IsGenerated ? context.Activities.MaxLength : Names.MaxActivityName)
                 - name.Length - NameOverhead,
-            Options = context.Options with { Run = context.Options.Run is { } run ? $"{run}/{name}" : null },
+            Options = context.Options with
+            {
+                Run = context.Options.Run is { } run ? $"{run}/{name}" : null,
+                IsForced = scope.IsForced,
+            },
         };
         string converter = AddConverter(links, inheritance, name);
         AddGenerator(links, name, converter, data);

@@ -56,6 +56,27 @@ internal sealed class JobPlanner(ImportContext context, WorkflowScope scope)
         return planned;
     }
 
+    /// <summary>Adds an activity that keeps the place of a job in the order, and stages out its replicas.</summary>
+    internal PlannedJob Skip(Job job, string[] parents, Func<string, FileSource?> replicaOf)
+    {
+        string name = context.Activities.Reserve($"reused_{job.Program?.Name}_{job.Id}{scope.Suffix}", job.At);
+        PlannedJob planned = new(name, replicaOf);
+        context.Summary.Skipped++;
+        context.Activities.Specs.Add(
+            SubWorkflowPlanner.Marker(name, parents.Length == 0 && scope.Start is { } start ? [start] : parents));
+        FileUse[] results =
+        [
+            .. job.Uses.Where(
+                use => use.Link == LinkType.Output && (use.IsStagedOut || scope.StagedOut.Contains(use.Lfn))),
+        ];
+        if (results.Length > 0)
+        {
+            AddStageOut(planned, results, Placement.Anywhere, job.At);
+        }
+
+        return planned;
+    }
+
     /// <summary>Adds the activities that follow all jobs.</summary>
     internal void Finish() => _shared.AddCleanup();
 

@@ -33,7 +33,8 @@ internal sealed record PegasusOptions
     public bool FollowsPlanner { get; init; }
 
     /// <summary>Whether jobs run although their outputs have replicas.</summary>
-    internal bool IsForced { get; init; }
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsForced { get; init; }
 
     /// <summary>The clustering techniques, such as <c>horizontal</c> and <c>label</c>.</summary>
     internal IReadOnlyList<string> Clustering { get; init; } = [];

@@ -28,6 +28,9 @@ internal sealed class PlannerArguments
                 case "--conf" when value is not null:
                     PropertiesFile = value;
                     break;
+                case "--force" or "-f":
+                    IsForced = true;
+                    break;
                 case "--sites" or "-s" when value is not null:
                     Sites.AddRange(value.Split(','));
                     break;
@@ -47,6 +50,8 @@ internal sealed class PlannerArguments
     internal string? PropertiesFile { get; }
 
     internal List<Property> Properties { get; } = [];
+
+    internal bool IsForced { get; }
 
     internal List<string> Sites { get; } = [];
 

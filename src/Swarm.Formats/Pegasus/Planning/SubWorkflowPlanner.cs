@@ -104,7 +104,8 @@ internal sealed class SubWorkflowPlanner(ImportContext context, WorkflowScope sc
         };
     }
 
-    private static ActivitySpec Marker(string name, IReadOnlyList<string> after) =>
+    /// <summary>An activity that only orders others.</summary>
+    internal static ActivitySpec Marker(string name, IReadOnlyList<string> after) =>
         new() { Name = name, Plugin = "noop", After = after, Resources = s_markerNeeds };
 
     private WorkflowScope? Enter(JobLinks links)
@@ -141,6 +142,8 @@ internal sealed class SubWorkflowPlanner(ImportContext context, WorkflowScope sc
             Parent = scope,
             Sites = arguments.Sites.Count > 0 ? arguments.Sites : scope.Sites,
             Inputs = inputs,
+            Exported = [.. links.Writes.Select(use => use.Lfn)],
+            IsForced = scope.IsForced || arguments.IsForced,
             Upstream = links.Upstream,
             StagedOut = links.Writes.Where(use => use.IsStagedOut).Select(use => use.Lfn).ToHashSet(),
         };

@@ -28,11 +28,20 @@ internal sealed class WorkflowPlanner(ImportContext context, WorkflowScope scope
     {
         JobPlanner programs = new(context, scope);
         SubWorkflowPlanner workflows = new(context, scope);
+        DataReuse reuse = new(context, scope, _graph);
+        HashSet<int> skipped = reuse.FindSkipped();
         UpstreamFiles upstream = new(_graph, scope, _planned);
         Dictionary<string, IReadOnlyDictionary<string, string>> metadata = CollectMetadata();
         foreach (int index in _graph.Order.TakeWhile(_ => !context.Activities.IsFull))
         {
             context.Cancellation.ThrowIfCancellationRequested();
+            if (skipped.Contains(index))
+            {
+                string[] after = [.. _graph.Parents(index).Select(one => _planned[one]?.Name).OfType<string>()];
+                _planned[index] = programs.Skip(_jobs[index], after, reuse.ReplicaOf);
+                continue;
+            }
+
             JobLinks links = Link(index, metadata);
             _planned[index] =
                 links.Job.WorkflowFile is null ? programs.Add(links) : workflows.Add(upstream.Extend(links, index));
@@ -67,11 +76,12 @@ internal sealed class WorkflowPlanner(ImportContext context, WorkflowScope scope
                 reads.Add((use, source));
             }
 
-            if (use.Link == LinkType.Output && scope.Catalogs.Catalogs.Any(one => one.Replicas.ContainsKey(use.Lfn)))
+            if (use.Link == LinkType.Output && !context.Options.FollowsPlanner
+                && scope.Catalogs.Catalogs.Any(one => one.Replicas.ContainsKey(use.Lfn)))
             {
                 context.Diagnostics.Warn(
                     job.At with { Line = use.Line },
-                    $"the replica of {Diagnostics.Quote(use.Lfn)} is ignored, because a job writes it",
+                    $"the replica of {Diagnostics.Quote(use.Lfn)} is ignored; --as-pegasus skips the job that writes it",
                     "replica of an output");
             }
 

@@ -28,6 +28,12 @@ internal sealed record WorkflowScope(Workflow Workflow, string File, CatalogSet 
     /// <summary>The files that the enclosing job stages out.</summary>
     internal IReadOnlySet<string> StagedOut { get; init; } = ReadOnlySet<string>.Empty;
 
+    /// <summary>The files that the enclosing job writes.</summary>
+    internal IReadOnlyList<string> Exported { get; init; } = [];
+
+    /// <summary>See <see cref="PegasusOptions.IsForced"/>.</summary>
+    internal bool IsForced { get; init; }
+
     /// <summary>The activity that its first jobs wait for; null for none.</summary>
     internal string? Start { get; init; }
 

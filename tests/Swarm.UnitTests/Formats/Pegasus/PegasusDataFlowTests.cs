@@ -44,4 +44,37 @@ public sealed class PegasusDataFlowTests : IDisposable
             new DataRef.Output("tool_w.one", "x"), graph.Activities.SelectMany(one => one.Inputs).Single().Ref);
         _folder.AssertErrors(Jobs, "read.yml:3: the input 'x' is missing");
     }
+
+    [Theory]
+    [InlineData("", "", "a b c side")]
+    [InlineData("x", "", "b c side")]
+    [InlineData("y", "", "c side")]
+    [InlineData("z", "", "b side a")]
+    [InlineData("y z", "", "side")]
+    [InlineData("y z", "none", "a b c side")]
+    [InlineData("x y z", "partial", "b c side")]
+    public void A_job_is_skipped_if_all_that_is_needed_of_it_has_a_replica(string replicas, string scope, string run)
+    {
+        Array.ForEach(replicas.Split(' '), name => _folder.Write($"have/{name}.txt", ""));
+        _folder.Write("replicas.yml", "replicas: [{lfn: '.*', regex: true, pfns: [{pfn: 'have/[0].txt'}]}]");
+        _folder.Options = new() { FollowsPlanner = true, Definitions = [new("pegasus.data.reuse.scope", scope)] };
+        const string Jobs = """
+            jobs:
+            - {id: a, name: tool, uses: [{lfn: x, type: output, stageOut: false}],
+               profiles: {pegasus: {enable_for_data_reuse: true}}}
+            - {id: b, name: tool, stdin: x, stdout: y}
+            - {id: c, name: tool, stdin: y, stdout: z}
+            - {id: side, name: tool}
+            """;
+        IEnumerable<string> Run() =>
+            _folder.Import(Jobs).Activities.Where(one => one.Arguments is ["/bin/tool"]).Select(one => one.Name[5..]);
+
+        Assert.Equal(run.Split(' ').Order(), Run());
+        Assert.Equal(
+            ["y", "z"],
+            _folder.Import(Jobs).Activities.Where(one => !one.IsIntermediate).SelectMany(one => one.Outputs)
+                .Select(output => output.BaseName));
+        _folder.Options = _folder.Options with { IsForced = true };
+        Assert.Equal(["a", "b", "c", "side"], Run());
+    }
 }
