@@ -22,6 +22,9 @@ internal sealed class PegasusFlags
 
     private readonly Option<string[]> _executionSites = Repeatable("--sites", "SITE,...", "the sites that run jobs");
 
+    private readonly Option<string[]> _clustering = Repeatable("--cluster", "HOW", "how batch jobs are merged")
+        .AcceptOnlyFromAmong("horizontal", "label", "whole");
+
     private readonly Option<string[]> _images =
         Repeatable("--image", "NAME=FILE", "a local archive for a container or a registry image");
 
@@ -52,7 +55,7 @@ internal sealed class PegasusFlags
     private Option[] All =>
     [
         _replicas, _transformations, _siteCatalogs, _properties, _inputs, _sites, _images, _arguments, _strict,
-        _allWarnings, _programs, _asPegasus, _executionSites, _force,
+        _allWarnings, _programs, _asPegasus, _executionSites, _force, _clustering,
     ];
 
     /// <summary>
@@ -139,6 +142,7 @@ internal sealed class PegasusFlags
             CurrentFolder = Environment.CurrentDirectory,
             TransformationsFolder = parsed.GetValue(_programs) is { } programs ? Existing(_programs, programs) : null,
             FollowsPlanner = parsed.GetValue(_asPegasus),
+            Clustering = Words(parsed, _clustering),
             IsForced = parsed.GetValue(_force),
             ExecutionSites = Words(parsed, _executionSites),
             ShowsAllWarnings = parsed.GetValue(_allWarnings),

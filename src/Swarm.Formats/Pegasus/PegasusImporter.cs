@@ -33,6 +33,7 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
         ImportContext context = new(options, files, NewVariables(), _diagnostics, cancellationToken);
         WorkflowScope scope = Open(context, Path.GetFullPath(file), id) ?? throw _diagnostics.ToException();
         new WorkflowPlanner(context, scope).Run();
+        context.Clusters.Apply();
         new HookPlanner(context, scope).Add(scope.Workflow.Annotations.Hooks, null);
         ReportUnusedFlags(scope, context);
         Decisions = context.Summary.Lines;
@@ -91,6 +92,7 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
             []);
         PlannedJob planned =
             new SubWorkflowPlanner(context, scope).Inline(links, context.Activities.Reserve("end", job.At), "");
+        context.Clusters.Apply();
         if (options.IsStrict)
         {
             _diagnostics.Escalate();
@@ -131,6 +133,7 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
         return loader.HasFailed ? null : new WorkflowScope(workflow, file, catalogs)
         {
             Sites = options.ExecutionSites,
+            Clustering = options.Clustering,
             IsForced = options.IsForced,
         };
     }

@@ -24,6 +24,8 @@ internal sealed class ImportContext(
 
     internal SourceResolver Sources => field ??= new(Options, files, diagnostics);
 
+    internal JobClustering Clusters => field ??= new(Activities, diagnostics);
+
     internal PlanSummary Summary { get; } = new();
 
     internal ActivityList Activities { get; init; } = new();

@@ -19,6 +19,16 @@ internal sealed class JobPlanner(ImportContext context, WorkflowScope scope)
     private readonly SharedFolders _shared = new(context, scope);
     private readonly Annotations _defaults = Annotations.None with { Profiles = scope.Defaults };
 
+    /// <summary>An activity that does nothing, so that its inputs can be declared as its outputs.</summary>
+    internal static ActivitySpec Forwarder(string name, IEnumerable<ActivityInput> files) => new()
+    {
+        Name = name,
+        Plugin = "shell",
+        Arguments = ["/bin/sh", "-c", ":"],
+        Inputs = [.. files],
+        Resources = s_stageOutNeeds,
+    };
+
     /// <summary>Adds the activities of a job.</summary>
     internal PlannedJob Add(JobLinks links)
     {
@@ -37,6 +47,7 @@ internal sealed class JobPlanner(ImportContext context, WorkflowScope scope)
         ActivitySpec activity =
             _batch.Apply(Build(name, links, program, outputs, all, isShared), all.Profiles, program.Site);
         activity = isShared ? _shared.AfterCreation(activity, program.Site, all.Profiles, job.At) : activity;
+        context.Clusters.Add(activity, job, all, scope);
         context.Summary.Add(program.Site, activity.Plugin);
         FileUse[] results = [.. links.Writes.Where(file => file.IsStagedOut)];
         bool isDirect = results.Length == links.Writes.Count && !results.Any(file => file.Lfn.Contains('/'));
@@ -149,15 +160,9 @@ internal sealed class JobPlanner(ImportContext context, WorkflowScope scope)
 
     private void AddStageOut(PlannedJob job, FileUse[] results, Placement placement, Position at)
     {
-        ActivitySpec activity = new()
-        {
-            Name = context.Activities.Reserve("stage_out_" + job.Name, at),
-            Plugin = "shell",
-            Arguments = ["/bin/sh", "-c", ":"],
-            Inputs = [.. results.Select(file => job.SourceOf(file.Lfn)!.As(file.Lfn))],
-            Placement = placement,
-            Resources = s_stageOutNeeds,
-        };
+        IEnumerable<ActivityInput> files = results.Select(file => job.SourceOf(file.Lfn)!.As(file.Lfn));
+        ActivitySpec activity =
+            Forwarder(context.Activities.Reserve("stage_out_" + job.Name, at), files) with { Placement = placement };
         context.Activities.Specs.Add(
             new OutputLayout(results, byFolder: true).ApplyTo(activity, at, context.Diagnostics));
     }

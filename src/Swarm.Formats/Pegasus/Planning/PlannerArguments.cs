@@ -31,6 +31,9 @@ internal sealed class PlannerArguments
                 case "--force" or "-f":
                     IsForced = true;
                     break;
+                case "--cluster" or "-C" when value is not null:
+                    Clustering.AddRange(value.Split(','));
+                    break;
                 case "--sites" or "-s" when value is not null:
                     Sites.AddRange(value.Split(','));
                     break;
@@ -52,6 +55,8 @@ internal sealed class PlannerArguments
     internal List<Property> Properties { get; } = [];
 
     internal bool IsForced { get; }
+
+    internal List<string> Clustering { get; } = [];
 
     internal List<string> Sites { get; } = [];
 

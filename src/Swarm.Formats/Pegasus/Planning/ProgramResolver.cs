@@ -161,7 +161,7 @@ internal sealed class ProgramResolver(ImportContext context, CatalogSet catalogs
             Site = site,
             Mounts = mounts,
             ImageVariables = entry.Container is null ? []
-                : [.. annotations.Profiles.Environment.Where(one => one.Key is "PATH" or "HOME" or "USER" or "TMPDIR")],
+                : [.. annotations.Profiles.Environment.Where(one => ResolvedProgram.IsImageVariable(one.Key))],
             RegistryImage = registryImage,
         };
     }

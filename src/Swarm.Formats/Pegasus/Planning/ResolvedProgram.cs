@@ -26,6 +26,9 @@ internal sealed record ResolvedProgram(
 
     internal bool HasContainer => Image is not null || RegistryImage is not null;
 
+    /// <summary>Whether a container has this variable from its image.</summary>
+    internal static bool IsImageVariable(string name) => name is "PATH" or "HOME" or "USER" or "TMPDIR";
+
     /// <summary>The options that run an activity in its container.</summary>
     internal Dictionary<string, string> ContainerOptions()
     {

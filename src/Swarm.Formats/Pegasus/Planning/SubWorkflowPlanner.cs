@@ -142,6 +142,7 @@ internal sealed class SubWorkflowPlanner(ImportContext context, WorkflowScope sc
             Parent = scope,
             Sites = arguments.Sites.Count > 0 ? arguments.Sites : scope.Sites,
             Inputs = inputs,
+            Clustering = arguments.Clustering,
             Exported = [.. links.Writes.Select(use => use.Lfn)],
             IsForced = scope.IsForced || arguments.IsForced,
             Upstream = links.Upstream,

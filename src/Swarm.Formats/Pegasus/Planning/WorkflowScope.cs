@@ -34,6 +34,9 @@ internal sealed record WorkflowScope(Workflow Workflow, string File, CatalogSet 
     /// <summary>See <see cref="PegasusOptions.IsForced"/>.</summary>
     internal bool IsForced { get; init; }
 
+    /// <summary>See <see cref="PegasusOptions.Clustering"/>.</summary>
+    internal IReadOnlyList<string> Clustering { get; init; } = [];
+
     /// <summary>The activity that its first jobs wait for; null for none.</summary>
     internal string? Start { get; init; }
 

@@ -104,6 +104,28 @@ public sealed class PegasusSiteTests : IDisposable
         Assert.Equal(isMounted, HostMounts.GetRefusalReason(job, new() { ContainerMounts = [allowed] }) is null);
     }
 
+    [Theory]
+    [InlineData("", "clusters.size: 4", "4 2 4 2")]
+    [InlineData("", "clusters.size: 4, clusters.num: 2", "3 3 3 3")]
+    [InlineData("", "clusters.maxruntime: 300", "5 1 5 1")]
+    [InlineData("", "label: x", "12")]
+    [InlineData("horizontal", "label: x, clusters.size: 6, maxwalltime: 9", "9 9")]
+    [InlineData("whole", "", "12")]
+    [InlineData("", "clusters.size: 6, maxwalltime: 9", "9 9 9 9 9 9 9 9 9 9 9 9")]
+    public void Clustering_profiles_merge_batch_jobs(string technique, string profiles, string minutes)
+    {
+        _folder.Options = new() { FollowsPlanner = true, Clustering = technique == "" ? [] : [technique] };
+        _folder.Write("pegasus.properties", "condor.grid_resource = batch slurm\npegasus.runtime = 60");
+        IEnumerable<string> jobs = Enumerable.Range(0, 12)
+            .Select(i => $"- {{id: j{i}, name: tool, {(i < 6 ? "stdout" : "stdin")}: f{i % 6}}}");
+
+        CampaignGraph graph =
+            _folder.Import($"profiles: {{pegasus: {{{profiles}}}}}\njobs:\n{string.Join('\n', jobs)}");
+
+        IEnumerable<ActivitySpec> submitted = graph.Activities.Where(one => one.Plugin == "slurm");
+        Assert.Equal(minutes, string.Join(' ', submitted.Select(one => one.TimeLimit!.Value.TotalMinutes)));
+    }
+
     private static string Describe(ActivitySpec job) =>
         string.Join(' ', job.Options.Select(one => $"{one.Key}={one.Value}").Order().Prepend(job.Plugin));
 }
