@@ -36,6 +36,12 @@ public sealed record S3Options
     /// </summary>
     public bool AmbientCredentials { get; init; }
 
+    /// <summary>
+    /// A <c>credentials.conf</c> of Pegasus, readable by its owner only. The entry then serves references of the form
+    /// <c>s3://USER@SITE/BUCKET/KEY</c>, with that file's endpoints and keys. Default none.
+    /// </summary>
+    public string? PegasusCredentialsFile { get; init; }
+
     /// <summary>Whether the key's account accepts the charges of requester-pays buckets. Default false.</summary>
     public bool RequesterPays { get; init; }
 

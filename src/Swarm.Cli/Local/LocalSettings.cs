@@ -66,9 +66,20 @@ internal static class LocalSettings
         [
             .. defaults.Where(usual => !chosen.Any(setting => IsWithin(setting.Key, usual.Key))),
             .. chosen,
+            .. PegasusS3(chosen, variables),
             Of("Name", LocalFolder.AgentName), Of("State", folder.Path), Of("Socket", socket), Of("Port", "0"),
             Of("AcceptDataLoss", "true"), Of("Aliases", AnyPlace),
         ]);
+    }
+
+    // A further entry of movers.s3, if the user has credentials for Pegasus.
+    private static Setting[] PegasusS3(Setting[] chosen, IEnumerable<KeyValuePair<string, string>> variables)
+    {
+        string? Variable(string name) => variables.FirstOrDefault(one => one.Key == name).Value;
+        string file = Variable("PEGASUS_CREDENTIALS") ?? $"{Variable("HOME")}/.pegasus/credentials.conf";
+        string entry = Enumerable.Range(0, chosen.Length + 1).Select(index => $"Movers:S3:{index}")
+            .First(free => !chosen.Any(setting => IsWithin(setting.Key, free)));
+        return File.Exists(file) ? [Of($"{entry}:PegasusCredentialsFile", file), Of($"{entry}:Owners", "*")] : [];
     }
 
     private static Setting Of(string key, string value) => new(key, value, SettingSource.Flag, Origin);

@@ -10,8 +10,11 @@ namespace Swarm.Plugins.Movers;
 internal sealed class S3Mover(
     IReadOnlyList<S3Options> stores, HttpTransport transport, S3Uploads uploads, MoverTools tools) : IDataMover
 {
+    private const string EndpointForm = "endpoint must have the form https://HOST[:PORT]";
+
     private static readonly Regex s_form = new(
-        @"^(?<bucket>[A-Za-z0-9][A-Za-z0-9._-]{0,254})(?:/(?<key>.*))?$", RegexOptions.CultureInvariant);
+        @"^(?:(?<identity>[^/:]+@[^/:@]+)/)?(?<bucket>[A-Za-z0-9][A-Za-z0-9._-]{0,254})(?:/(?<key>.*))?$",
+        RegexOptions.CultureInvariant);
 
     /// <inheritdoc/>
     public string Name => "s3";
@@ -39,7 +42,8 @@ internal sealed class S3Mover(
         return ValueTask.FromResult(new PluginReport(
             problems.Length == 0,
             "built in",
-            problems.Length > 0 ? problems : [.. stores.Select(store => $"{store.Prefix} at {store.Endpoint}")]));
+            problems.Length > 0 ? problems
+                : [.. stores.Select(store => $"{store.Prefix} at {store.PegasusCredentialsFile ?? store.Endpoint}")]));
     }
 
     /// <inheritdoc/>
@@ -67,13 +71,17 @@ internal sealed class S3Mover(
         await EachAsync(move, new S3Writer(session, uploads).SendAsync, cancellationToken);
     }
 
+    private static bool IsEndpoint(string text) => Uri.TryCreate(text, UriKind.Absolute, out Uri? endpoint)
+        && endpoint is { Scheme: "http" or "https", UserInfo.Length: 0, Query.Length: 0 };
+
     private static IEnumerable<string> ProblemsOf(S3Options store)
     {
         string setting = $"movers.s3 for {store.Prefix}:";
         string? problem =
-            !Uri.TryCreate(store.Endpoint, UriKind.Absolute, out Uri? endpoint)
-            || endpoint is not { Scheme: "http" or "https", UserInfo.Length: 0, Query.Length: 0 }
-                ? "endpoint must have the form https://HOST[:PORT]"
+            store.PegasusCredentialsFile is null && !IsEndpoint(store.Endpoint) ? EndpointForm
+            : store is { PegasusCredentialsFile: not null }
+                and not { Endpoint: "", AccessKeyId: null, AmbientCredentials: false }
+                ? "pegasusCredentialsFile replaces endpoint and the keys; remove them"
             : !store.Prefix.StartsWith("s3://", StringComparison.Ordinal) ? "prefix must begin with s3://"
             : store.Owners.Count == 0 ? OwnerList.Required
             : store.PartBytes is < 5L << 20 or > 5L << 30 ? "partBytes must be from 5 MiB to 5 GiB"
@@ -114,18 +122,33 @@ internal sealed class S3Mover(
                 $"'{Printable.Of(place)}' must have the form s3://BUCKET/KEY, without '.' or '..' in the key");
         }
 
+        Group identity = match.Groups["identity"];
         S3Options[] matching =
         [
-            .. stores.Where(one => one.Prefix == "s3://"
-                || $"{place}/".StartsWith($"{one.Prefix.TrimEnd('/')}/", StringComparison.Ordinal)),
+            .. stores.Where(one => one.PegasusCredentialsFile is null != identity.Success)
+                .Where(one => one.Prefix == "s3://"
+                    || $"{place}/".StartsWith($"{one.Prefix.TrimEnd('/')}/", StringComparison.Ordinal)),
         ];
         S3Options store = matching.Where(one => OwnerList.Includes(one.Owners, Owner)).MaxBy(one => one.Prefix.Length)
             ?? throw new SwarmException(
                 ErrorCode.NotAllowed,
-                $"'{Printable.Of(place)}': no entry of this agent's movers.s3 covers it for {Owner}; add one, or "
-                + "place the activity on an agent that has one");
-        return ProblemsOf(store).FirstOrDefault() is { } problem
-            ? throw new SwarmException(ErrorCode.CannotStart, problem)
-            : new S3Session(store, match.Groups["bucket"].Value, match.Groups["key"].Value, transport.Proxy(), tools);
+                $"'{Printable.Of(place)}': no entry of this agent's movers.s3 covers it for {Owner}; add one"
+                + (identity.Success ? " with pegasusCredentialsFile" : "")
+                + ", or place the activity on an agent that has one");
+        if (ProblemsOf(store).FirstOrDefault() is { } problem)
+        {
+            throw new SwarmException(ErrorCode.CannotStart, problem);
+        }
+
+        string? secret = null;
+        if (identity.Success)
+        {
+            (store, secret) = PegasusCredentials.Read(store, identity.Value);
+        }
+
+        (string bucket, string key) = (match.Groups["bucket"].Value, match.Groups["key"].Value);
+        return IsEndpoint(store.Endpoint)
+            ? new S3Session(store, secret, bucket, key, transport.Proxy(), tools)
+            : throw new SwarmException(ErrorCode.CannotStart, $"'{store.PegasusCredentialsFile}': {EndpointForm}");
     }
 }

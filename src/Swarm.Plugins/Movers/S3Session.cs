@@ -6,14 +6,14 @@ using Swarm.Model;
 namespace Swarm.Plugins.Movers;
 
 /// <summary>A client for one <c>s3://</c> reference. It limits each call and translates the SDK's failures.</summary>
-internal sealed class S3Session(S3Options store, string bucket, string key, IWebProxy? proxy, MoverTools tools)
-    : IDisposable
+internal sealed class S3Session(
+    S3Options store, string? secret, string bucket, string key, IWebProxy? proxy, MoverTools tools) : IDisposable
 {
     /// <summary>The configuration entry that applies.</summary>
     internal S3Options Store => store;
 
     /// <summary>The SDK's client.</summary>
-    internal AmazonS3Client Client { get; } = Connect(store, proxy);
+    internal AmazonS3Client Client { get; } = Connect(store, secret, proxy);
 
     /// <summary>The bucket.</summary>
     internal string Bucket => bucket;
@@ -72,7 +72,7 @@ internal sealed class S3Session(S3Options store, string bucket, string key, IWeb
     /// <inheritdoc/>
     public void Dispose() => Client.Dispose();
 
-    private static AmazonS3Client Connect(S3Options store, IWebProxy? proxy)
+    private static AmazonS3Client Connect(S3Options store, string? secret, IWebProxy? proxy)
     {
         // With an explicit endpoint, region and mode the SDK looks none of them up. Many servers other than AWS
         // reject its newer checksums.
@@ -97,7 +97,7 @@ internal sealed class S3Session(S3Options store, string bucket, string key, IWeb
             return store.AmbientCredentials ? new(config) : new(new AnonymousAWSCredentials(), config);
         }
 
-        string secret = SecretFile.Read(store.SecretKeyFile, "movers.s3: secretKeyFile");
+        secret ??= SecretFile.Read(store.SecretKeyFile, "movers.s3: secretKeyFile");
         AWSCredentials credentials = store.SessionTokenFile is { } token
             ? new SessionAWSCredentials(id, secret, SecretFile.Read(token, "movers.s3: sessionTokenFile"))
             : new BasicAWSCredentials(id, secret);

@@ -9,7 +9,15 @@ internal static class SecretFile
 
     /// <summary>The secret, without surrounding white space.</summary>
     /// <exception cref="SwarmException">The file is unusable; the message names the setting.</exception>
-    internal static string Read(string? path, string setting)
+    internal static string Read(string? path, string setting) =>
+        ReadText(path, setting).Trim() is { Length: > 0 } secret && !secret.Any(char.IsControl)
+            ? secret
+            : throw new SwarmException(
+                ErrorCode.CannotStart, $"{setting} names '{path}', which must hold the secret alone, on one line");
+
+    /// <summary>The text of a file that only its owner can read; empty if it is too large.</summary>
+    /// <exception cref="SwarmException">The file is unusable; the message names the setting.</exception>
+    internal static string ReadText(string? path, string setting)
     {
         try
         {
@@ -23,10 +31,7 @@ internal static class SecretFile
                 throw Unusable($"names '{path}', which other users can read: chmod 600 it");
             }
 
-            string secret = new FileInfo(path).Length <= MaxBytes ? File.ReadAllText(path).Trim() : "";
-            return secret.Length > 0 && !secret.Any(char.IsControl)
-                ? secret
-                : throw Unusable($"names '{path}', which must hold the secret alone, on one line");
+            return new FileInfo(path).Length <= MaxBytes ? File.ReadAllText(path) : "";
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

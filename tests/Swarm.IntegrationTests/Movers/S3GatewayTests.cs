@@ -47,6 +47,32 @@ public sealed class S3GatewayTests : TestWithPrograms
     }
 
     [Fact]
+    public async Task A_pegasus_url_goes_only_to_the_endpoint_that_it_names()
+    {
+        List<string> requests = [];
+        await using WebHost web = await WebHost.StartAsync(context =>
+        {
+            requests.Add($"{context.Request.Path} {context.Request.Headers.Authorization}");
+            return Serve(context, "abc", Md5OfAbc);
+        });
+        string file = Moves.Private(_files.Write(
+            "credentials.conf",
+            $"[campus]\r\nendpoint = http://127.0.0.1:{web.Port}/\r\n[me@campus]\r\naccess_key: mine\r\nsecret_key=s"));
+        MoverOptions options = new() { S3 = [new() { Owners = ["ann"], PegasusCredentialsFile = file }] };
+        IDataMover mover = Moves.Mover("s3", options, TimeProvider.System);
+        Task Fetch(IDataMover with, string owner, string url) =>
+            with.ForOwner(new(owner, [])).FetchAsync(Moves.Of(url, _files.Below("x"), new RemoteFile("", 3)));
+
+        await Fetch(mover, "ann", "s3://me@campus/data/x");
+        await Assert.ThrowsAsync<SwarmException>(() => Fetch(mover, "bob", "s3://me@campus/data/x"));
+        await Assert.ThrowsAsync<SwarmException>(() => Fetch(mover, "ann", "s3://me@other/data/x"));
+        await Assert.ThrowsAsync<SwarmException>(() => Fetch(mover, "ann", "s3://data/x"));
+        await Assert.ThrowsAsync<SwarmException>(() => Fetch(MoverAt(web), "ann", "s3://me@campus/data/x"));
+
+        Assert.StartsWith("/data/x AWS4-HMAC-SHA256 Credential=mine/", Assert.Single(requests));
+    }
+
+    [Fact]
     public async Task The_requester_pays_only_if_the_operator_agrees()
     {
         await using WebHost web = await WebHost.StartAsync(context =>

@@ -31,7 +31,7 @@ internal sealed class SourceResolver(PegasusOptions options, ILocalFiles local, 
             try
             {
                 DataRef? found =
-                    PathOf(copy) is { } path ? OfPath(copy, path, name, replica, problems) : OfUrl(copy.Pfn);
+                    PathOf(copy) is { } path ? OfPath(copy, path, name, replica, problems) : OfUrl(copy.Pfn, replica.At);
                 if (found is DataRef.Relative)
                 {
                     bundled = found with { Digest = null };
@@ -55,7 +55,7 @@ internal sealed class SourceResolver(PegasusOptions options, ILocalFiles local, 
         return bundled is not null ? new FileSource(bundled) : OfRemote(remote, replica);
     }
 
-    private static DataRef OfUrl(string url)
+    private DataRef OfUrl(string url, Position at)
     {
         string[] parts = url.Split("://", 2);
         return (parts[0].ToLowerInvariant(), parts[^1]) switch
@@ -63,12 +63,24 @@ internal sealed class SourceResolver(PegasusOptions options, ILocalFiles local, 
             ("http" or "https" or "sftp" or "rsync" or "globus", _) => DataRef.Parse(url),
             ("scp", var rest) => DataRef.Parse("sftp://" + rest),
             ("go", var rest) => DataRef.Parse("globus://" + rest),
-
-            // Pegasus writes s3://USER@SITE/BUCKET/KEY; an agent chooses the credentials by bucket.
-            ("s3" or "s3s", var rest) => DataRef.Parse(
-                "s3://" + (rest.Split('/', 2) is [{ } host, { } key] && host.Contains('@') ? key : rest)),
+            ("s3" or "s3s", var rest) => DataRef.Parse("s3://" + S3PathOf(rest, at)),
             _ => throw new FormatException($"agents cannot fetch {Diagnostics.Quote(url)}"),
         };
+    }
+
+    // Pegasus writes s3://USER@SITE/BUCKET/KEY.
+    private string S3PathOf(string path, Position at)
+    {
+        if (options.FollowsPlanner || path.Split('/', 2) is not [{ } identity, { } key] || !identity.Contains('@'))
+        {
+            return path;
+        }
+
+        diagnostics.Caution(
+            at,
+            $"without --as-pegasus, the S3 endpoint {Diagnostics.Quote(identity.Split('@')[^1])} is ignored, and the "
+            + "agent asks its own endpoint for a bucket of that name");
+        return key;
     }
 
     private FileSource? OfRemote(List<DataRef> remote, Replica replica)

@@ -159,6 +159,10 @@ public sealed class PegasusPlanningTests : IDisposable
 
         Assert.Equal($"https://one.example/in#sha256={Digest.Of([])}", input.Ref.ToString());
         Assert.Equal(["s3://bucket/in", "sftp://two.example/n/i/in"], input.Mirrors.Select(one => one.ToString()));
+        _folder.AssertWarnings("replicas.yml:2: without --as-pegasus, the S3 endpoint 'amazon' is ignored");
+
+        _folder.Options = new() { FollowsPlanner = true };
+        Assert.Equal("me@amazon/bucket/in", _folder.Import(ReadsIn).Activities[0].Inputs[0].Mirrors[0].Rest);
     }
 
     [Fact]
