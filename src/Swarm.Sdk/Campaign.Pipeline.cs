@@ -20,6 +20,9 @@ public sealed partial class Campaign
     /// <summary>What the command that started this program was told.</summary>
     internal LaunchRequest Launch { get; init; } = LaunchRequest.OfProcess;
 
+    /// <summary>See <see cref="FrozenCampaign.StepsAreLabels"/>.</summary>
+    internal bool StepsAreLabels { get; init; }
+
     /// <summary>The parameters that were declared; null for none.</summary>
     internal ParameterSet? Parameters { get; private set; }
 

@@ -81,6 +81,7 @@ public sealed class SwarmClient : IDisposable
     {
         FrozenCampaign frozen = await campaign.FreezeAsync(this, cancellationToken).ConfigureAwait(false);
         frozen = await Campaign.WithResumeAsync(frozen, this, cancellationToken).ConfigureAwait(false);
+        frozen = await StepLabels.FitAsync(frozen, this, cancellationToken).ConfigureAwait(false);
         return await PlanAsync(frozen.Bytes, cancellationToken).ConfigureAwait(false);
     }
 

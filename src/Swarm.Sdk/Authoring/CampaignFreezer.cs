@@ -51,6 +51,7 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client)
         {
             Sources =
                 [campaign.File, .. campaign.Launch.Files, .. campaign.Sheets, .. campaign.Parameters?.Files ?? []],
+            StepsAreLabels = campaign.StepsAreLabels,
             LeftOut = pipeline.LeftOut,
             PendingPlaces = pipeline.PendingPlaces,
             Resumes = campaign.Resumes ?? (pipeline.ImpliesResume ? CampaignResume.Last : null),

@@ -15,9 +15,12 @@ internal sealed record FrozenCampaign(CampaignGraph Graph, ReadOnlyMemory<byte> 
     /// <summary>The paths of the files that defined it, such as its source, its sheets and its profile.</summary>
     internal IReadOnlyList<string> Sources { get; init; } = [];
 
+    /// <summary>Whether an importer added the steps, so that a swarm without steps may run it without them.</summary>
+    internal bool StepsAreLabels { get; init; }
+
     /// <summary>Whether it has steps or places of results, which a program for release 0.2.0 cannot have.</summary>
     internal bool IsPipeline => Graph.Activities.SelectMany(activity => activity.WithBodies())
-        .Any(activity => activity.Step is not null || activity.Results.Count > 0);
+        .Any(activity => (activity.Step is not null && !StepsAreLabels) || activity.Results.Count > 0);
 
     /// <summary>The activities that <c>--until</c> left out.</summary>
     internal IReadOnlyList<string> LeftOut { get; init; } = [];

@@ -25,7 +25,10 @@ internal sealed class WfCampaignBuilder(WfInstance instance, WfFormatOptions opt
     /// <returns>The campaign, and notes on how it differs from the instance.</returns>
     internal (Campaign Campaign, IReadOnlyList<string> Changes) Build(string file)
     {
-        Campaign campaign = new(ToPathSegment(instance.Name), options.Id, file);
+        Campaign campaign = new(ToPathSegment(instance.Name), options.Id, file)
+        {
+            StepsAreLabels = NextflowProcess.Ran(instance),
+        };
         NameAll(instance.Tasks.Select(task => task.Id), _activities, "tasks");
         NameAll(instance.Files.Select(known => known.Id), _fileNames, "files");
         Dictionary<string, Activity> made = new(StringComparer.Ordinal);
@@ -49,6 +52,11 @@ internal sealed class WfCampaignBuilder(WfInstance instance, WfFormatOptions opt
         Activity activity = campaign.Plugin(_activities[task.Id], "noop", KindOf(task))
             .With("sleep", seconds.ToString("0.######", CultureInfo.InvariantCulture))
             .Takes(TimeSpan.FromSeconds(seconds));
+        if (NextflowProcess.Ran(instance) && NextflowProcess.StepOf(task) is { } step)
+        {
+            activity.InStep(step);
+        }
+
         if (task.Outputs.Count > 0)
         {
             activity.Writes([.. task.Outputs.Select(output => _fileNames[output])])

@@ -89,8 +89,7 @@ internal sealed class WfReader(DocumentDiagnostics diagnostics)
             .Where(value => value is { Kind: JsonValueKind.String, Text.Length: > 0 }).DistinctBy(value => value!.Text)
             .Count();
 
-        return Distinct("id") == tasks.Length && (Distinct("name") < tasks.Length
-            || "Nextflow".Equals(instance.RuntimeSystem, StringComparison.OrdinalIgnoreCase));
+        return Distinct("id") == tasks.Length && (Distinct("name") < tasks.Length || NextflowProcess.Ran(instance));
     }
 
     private WfInstance ReadV15(DocumentObject workflow, WfInstance instance, WfTaskTable tasks)

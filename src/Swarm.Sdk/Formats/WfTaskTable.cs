@@ -50,7 +50,9 @@ internal sealed class WfTaskTable(DocumentDiagnostics diagnostics)
         IEnumerable<(DocumentNode At, string Id)> outputs)
     {
         List<string> written = [];
-        foreach ((DocumentNode at, string file) in outputs)
+
+        // Nextflow lists a file once for each channel that emits it.
+        foreach ((DocumentNode at, string file) in outputs.DistinctBy(output => output.Id))
         {
             if (!_producers.TryAdd(file, task))
             {

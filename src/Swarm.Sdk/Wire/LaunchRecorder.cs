@@ -22,6 +22,7 @@ internal static class LaunchRecorder
     internal static async Task<IReadOnlyList<string>> SubmitAsync(
         FrozenCampaign frozen, SwarmClient client, CancellationToken cancellationToken)
     {
+        frozen = await StepLabels.FitAsync(frozen, client, cancellationToken).ConfigureAwait(false);
         IReadOnlyList<string> warnings = await SendAsync(frozen, client, cancellationToken).ConfigureAwait(false);
         DispatchRecord.Write(frozen);
         return warnings;

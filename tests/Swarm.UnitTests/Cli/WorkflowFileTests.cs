@@ -75,6 +75,31 @@ public sealed class WorkflowFileTests : IAsyncLifetime
         Assert.Equal("10", graph.Activities[0].Options["bytes"]);
         Assert.All(graph.Activities, activity => Assert.Equal(0, activity.Resources.MemoryBytes));
         Assert.DoesNotContain("not read", swarm.Error);
+
+        // This agent is from before steps.
+        Assert.All(graph.Activities, activity => Assert.Null(activity.Step));
+    }
+
+    [Theory]
+    [InlineData("Nextflow", "RNA.FASTQC_2", "RNA.FASTQC_2")]
+    [InlineData("nextflow", "RNA:FASTQC (liver/1)", "RNA:FASTQC")]
+    [InlineData("Nextflow", "RNA:BWA_MEM__liver__1.fq__ID0000016", "RNA:BWA_MEM")]
+    [InlineData("Nextflow", "RNA:MULTIQC_ID0000017", "RNA:MULTIQC")]
+    [InlineData("Nextflow", "a/b", null)]
+    [InlineData("Pegasus", "mProject_ID0000001", null)]
+    public async Task A_nextflow_task_has_its_process_as_step_and_may_repeat_an_output(
+        string system, string name, string? step)
+    {
+        byte[] document = Encoding.UTF8.GetBytes($$"""
+            { "name": "n", "schemaVersion": "1.6", "runtimeSystem": { "name": "{{system}}" }, "workflow": {
+              "specification": { "tasks": [{ "id": "7", "name": "{{name}}", "outputFiles": ["r", "r"] }] } } }
+            """);
+
+        var frozen = await new WfFormatImporter(new WfFormatOptions())
+            .Import(document, Path.Combine(_agent.Folder.FullName, "n.json")).Campaign.FreezeAsync(default);
+
+        Assert.Equal(step, Assert.Single(frozen.Graph.Activities).Step);
+        Assert.False(frozen.IsPipeline);
     }
 
     [Theory]
