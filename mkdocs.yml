@@ -38,6 +38,7 @@ nav:
       - authors/analysis.md
       - authors/provenance.md
       - authors/local.md
+      - authors/assistants.md
       - authors/sample-sheets.md
       - authors/dynamic.md
       - authors/survivors.md

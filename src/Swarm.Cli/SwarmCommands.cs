@@ -106,6 +106,7 @@ internal static class SwarmCommands
                 Ca.JoinCommand.Create(binder), Ca.DelegateCommand.Create(binder), Ca.ReadmitCommand.Create(binder),
                 Ca.ListCommand.Create(binder), Ca.RevokeCommand.Create(binder), Ca.RotateCommand.Create(binder)),
             Completion.CompletionCommand.Create(binder),
+            Mcp.McpCommand.Create(binder),
         };
         foreach ((string group, Command command) in DashboardCommands.Create(binder)
             .Concat(AnalysisCommands.Create(binder)).Concat(ProvenanceCommands.Create(binder)))

@@ -101,6 +101,8 @@ internal static class CommandExamples
         "swarm ca rotate",
         "swarm ca rotate --finish",
         "swarm completion bash",
+        "swarm mcp",
+        "swarm mcp --allow-run --local",
         .. DashboardCommands.Examples,
         .. AnalysisCommands.Examples,
         .. ProvenanceCommands.Examples,
