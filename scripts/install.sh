@@ -70,6 +70,7 @@ done
 forge=artifacts/tools/conda-forge
 FORGE="apptainer conda grpcurl mkdocs mypy parsl pegasus-wms.api prov rocrate ruff seaweedfs"
 FORGE="$FORGE sysroot_linux-$(uname -m | sed s/x86_//)=2.28"
+FORGE="$FORGE mcp"
 if [ "$list" = no ] && [ "$tests" = yes ] && [ "$(cat $forge/complete 2>/dev/null)" != "$FORGE" ] && command -v micromamba >/dev/null; then
   echo "Installing $FORGE from conda-forge (log: artifacts/conda-forge.log)" >&2
   mkdir -p artifacts
