@@ -25,6 +25,7 @@ public sealed class McpToolTests
     [InlineData("run_campaign", """{"file": "a.cs", "until": [""]}""", "has an empty value")]
     [InlineData("run_campaign", """{"file": "a.cs", "sites": ["a=b"]}""", "only to a Pegasus workflow")]
     [InlineData("run_campaign", """{"file": "a.cs", "folder": "absent"}""", "There is no folder")]
+    [InlineData("run_campaign", """{"file": "a.cs", "arguments": ["--word", "-h"]}""", "--name=-h")]
     public async Task A_mistake_is_explained(string tool, string arguments, string expected)
     {
         ToolReply reply = await CallAsync(tool, arguments);

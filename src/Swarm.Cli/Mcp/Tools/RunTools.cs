@@ -7,6 +7,8 @@ namespace Swarm.Cli.Mcp.Tools;
 /// <summary>The tools that check, run and cancel campaigns.</summary>
 internal static class RunTools
 {
+    private const string DryRun = "--dry-run";
+
     private static readonly ToolParameter s_file =
         Required("file", "The path of a C# campaign (.cs), a Pegasus workflow (.yml) or a WfFormat instance (.json)");
 
@@ -48,7 +50,7 @@ internal static class RunTools
         new("check_campaign", ToolEffect.RunsCode,
             "Checks a campaign, and shows its problems or its plan. No activity runs, but a C# file is compiled and "
             + "its program runs with the user's rights up to its first dispatch.",
-            s_launch, async (given, token) => ToolReply.Of(await runner.RunAsync(Launch("--dry-run", given), token))),
+            s_launch, async (given, token) => ToolReply.Of(await runner.RunAsync(Launch(DryRun, given), token))),
         new("run_campaign", ToolEffect.RunsCode,
             "Submits a campaign, whose programs run with the user's rights, and returns its id without waiting. A C# "
             + "program ends where it would first wait. The campaign continues when this server has ended.",
@@ -75,7 +77,16 @@ internal static class RunTools
                 $"'{misplaced.Name}' applies only to a {(isProgram ? "Pegasus workflow" : "C# file")}. Leave it out.");
         }
 
-        return new CommandCall("campaign", "run", given.List(s_arguments))
+        // The command would print the program's help and succeed, with nothing checked or submitted.
+        string[] arguments = given.List(s_arguments);
+        if (arguments.Any(word => word is "--help" or "-h") && (mode != DryRun || arguments.Length > 1))
+        {
+            throw new FormatException(
+                "To list a program's parameters, give check_campaign the only argument --help. To pass -h or --help "
+                + "as a value, join it to its name: --name=-h.");
+        }
+
+        return new CommandCall("campaign", "run", arguments)
         {
             Options = [.. given.Options, mode],
             File = given.Text(s_file),
