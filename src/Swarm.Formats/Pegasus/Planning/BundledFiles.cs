@@ -1,3 +1,4 @@
+using System.Text;
 using Swarm.Model;
 using Swarm.Sdk.Authoring;
 
@@ -39,6 +40,18 @@ internal sealed class BundledFiles(CancellationToken cancellationToken) : ILocal
             }
         }
 
+        return Bundle(fullPath, name, file);
+    }
+
+    /// <summary>Adds a file that does not exist yet. Its entry has a placeholder for the digest.</summary>
+    internal DataRef AddMissing(string fullPath, string name)
+    {
+        CarriedFile placeholder = new("", 1, Digest.Of(Encoding.UTF8.GetBytes(fullPath)), false);
+        return _added[fullPath] = Bundle(fullPath, name, placeholder) with { Digest = null };
+    }
+
+    private DataRef Bundle(string fullPath, string name, CarriedFile file)
+    {
         // Sub-workflows can give one name to different files, and a reference cannot begin with '@'.
         bool isFree = name[0] != '@'
             && (!_bundled.TryGetValue(name, out LocalFile? other) || other.FullPath == fullPath);
@@ -57,7 +70,8 @@ internal sealed class BundledFiles(CancellationToken cancellationToken) : ILocal
     internal LocalFile[] Select(IEnumerable<DataRef> references) =>
         [.. references.OfType<DataRef.Relative>().Select(one => one.Path).Distinct().Select(path => _bundled[path])];
 
-    private CarriedFile Hash(string fullPath)
+    /// <summary>The entry of a file, without a path.</summary>
+    internal CarriedFile Hash(string fullPath)
     {
         using FileStream stream = new(fullPath, FileMode.Open, FileAccess.Read, FileShare.Read, bufferSize: 0);
         using DigestBuilder digest = new();

@@ -35,6 +35,9 @@ internal sealed record PegasusOptions
     /// <summary>Whether jobs run although their outputs have replicas.</summary>
     internal bool IsForced { get; init; }
 
+    /// <summary>Whether a local file may be missing, because the caller hashes the files again before a run.</summary>
+    internal bool DefersMissingFiles { get; init; }
+
     /// <summary>The clustering techniques, such as <c>horizontal</c> and <c>label</c>.</summary>
     internal IReadOnlyList<string> Clustering { get; init; } = [];
 

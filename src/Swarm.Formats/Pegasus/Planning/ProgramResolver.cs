@@ -245,7 +245,7 @@ internal sealed class ProgramResolver(ImportContext context, CatalogSet catalogs
     private FileSource? Fetch(Replica copies, string name, string what)
     {
         List<string> problems = [];
-        FileSource? source = context.Sources.Resolve(copies, name, problems);
+        FileSource? source = context.Sources.Resolve(copies, name, problems) ?? context.Sources.Defer(copies, name);
         if (source is null)
         {
             Diagnostics.Error(

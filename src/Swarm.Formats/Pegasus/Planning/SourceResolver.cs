@@ -9,6 +9,9 @@ namespace Swarm.Formats.Pegasus.Planning;
 /// </summary>
 internal sealed class SourceResolver(PegasusOptions options, ILocalFiles local, Diagnostics diagnostics)
 {
+    /// <summary>The checksums that catalogs give for the chosen local files, by their full paths.</summary>
+    internal Dictionary<string, Digest> Checksums { get; } = [];
+
     /// <summary>The path of a copy that is a plain file; null for another URL.</summary>
     internal static string? PathOf(PhysicalFile copy)
     {
@@ -35,6 +38,7 @@ internal sealed class SourceResolver(PegasusOptions options, ILocalFiles local, 
                 if (found is DataRef.Relative)
                 {
                     bundled = found with { Digest = null };
+                    RecordChecksum(PathOf(copy)!, replica);
                 }
                 else if (found is not null)
                 {
@@ -53,6 +57,30 @@ internal sealed class SourceResolver(PegasusOptions options, ILocalFiles local, 
         }
 
         return bundled is not null ? new FileSource(bundled) : OfRemote(remote, replica);
+    }
+
+    /// <summary>A local copy that must exist when the workflow runs; null if the import cannot wait for one.</summary>
+    internal FileSource? Defer(Replica replica, string name)
+    {
+        if (!options.DefersMissingFiles || local is not BundledFiles files
+            || replica.Copies.Where(copy => copy.Site == PhysicalFile.LocalSite).Select(PathOf).OfType<string>()
+                .FirstOrDefault(path => !Path.Exists(path)) is not { } missing)
+        {
+            return null;
+        }
+
+        diagnostics.Warn(
+            replica.At, $"{Diagnostics.Quote(missing)} does not exist, and the workflow fails without it", "deferred");
+        RecordChecksum(missing, replica);
+        return new FileSource(files.AddMissing(missing, name));
+    }
+
+    private void RecordChecksum(string path, Replica replica)
+    {
+        if (replica.Checksum is { } checksum)
+        {
+            Checksums[path] = checksum;
+        }
     }
 
     private static DataRef OfUrl(string url)

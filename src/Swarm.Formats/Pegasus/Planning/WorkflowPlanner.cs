@@ -109,6 +109,7 @@ internal sealed class WorkflowPlanner(ImportContext context, WorkflowScope scope
         Replica? replica = scope.Catalogs.FindReplica(use.Lfn, at, diagnostics);
         List<string> problems = [];
         FileSource? source = replica is null ? null : context.Sources.Resolve(replica, use.Lfn, problems);
+        source ??= replica is null || use.IsOptional ? null : context.Sources.Defer(replica, use.Lfn);
         if (source is not null)
         {
             AddMetadata(source, Maps.Merge(use.Metadata, replica!.Metadata), at);
