@@ -1,4 +1,5 @@
 using Swarm.Formats.Pegasus.Definitions;
+using Swarm.Formats.Pegasus.Outputs;
 using Swarm.Formats.Pegasus.Planning;
 using Swarm.Formats.Yaml;
 using Swarm.Model;
@@ -18,6 +19,12 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
     /// <summary>What was ignored or reinterpreted, also if the import failed.</summary>
     internal IEnumerable<ImportNote> Warnings => _diagnostics.Warnings;
 
+    /// <summary>Finds the places of the imported workflow's outputs; null before the import.</summary>
+    internal OutputPlanner? Outputs { get; private set; }
+
+    /// <summary>The checksums that catalogs give for local files, by their full paths.</summary>
+    internal IReadOnlyDictionary<string, Digest> Checksums { get; private set; } = new Dictionary<string, Digest>();
+
     /// <summary>Imports a workflow and hashes the files that travel with it.</summary>
     /// <exception cref="CampaignInvalidException">All errors, each with its file and line.</exception>
     internal FrozenCampaign Import(string file, CampaignId id, CancellationToken cancellationToken)
@@ -29,6 +36,7 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
         new HookPlanner(context, scope).Add(scope.Workflow.Annotations.Hooks, null);
         ReportUnusedFlags(scope, context);
         Workflow workflow = scope.Workflow;
+        (Outputs, Checksums) = (new OutputPlanner(context, scope), context.Sources.Checksums);
         CampaignSettings settings = new()
         {
             Metadata = MetadataReader.Limit(workflow.Annotations.Metadata, workflow.At, _diagnostics),

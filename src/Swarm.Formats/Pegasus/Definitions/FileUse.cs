@@ -17,6 +17,9 @@ internal sealed record FileUse(string Lfn, LinkType Link, int Line)
 
     public IReadOnlyDictionary<string, string> Metadata { get; init; } = Annotations.None.Metadata;
 
+    /// <summary>Whether a result is listed in the output replica catalog.</summary>
+    internal bool IsRegistered { get; init; } = true;
+
     internal bool IsRead => Link is LinkType.Input or LinkType.InOut;
 
     internal bool IsWritten => Link != LinkType.Input;

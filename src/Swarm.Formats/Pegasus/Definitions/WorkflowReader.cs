@@ -222,6 +222,7 @@ internal sealed class WorkflowReader(SourceFile file)
         FileUse use = new(lfn ?? "", link ?? LinkType.Input, entry.At.Line)
         {
             IsStagedOut = entry.Flag("stageOut") ?? true,
+            IsRegistered = entry.Flag("registerReplica") ?? true,
             IsOptional = entry.Flag("optional") == true || link == LinkType.Checkpoint,
             IsForPlanning = entry.Flag("forPlanning") == true,
             Metadata = MetadataReader.Read(entry),

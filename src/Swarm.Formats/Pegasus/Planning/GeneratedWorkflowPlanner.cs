@@ -62,7 +62,7 @@ internal sealed class GeneratedWorkflowPlanner(ImportContext context, WorkflowSc
 
     private void RequireInputs(Job job, string[] staged)
     {
-        string? properties = new PlannerArguments(job, "/", context.Diagnostics).PropertiesFile;
+        string? properties = new PlannerArguments(job, "/", context.Diagnostics, context.PlacesOutputs).PropertiesFile;
         foreach (string name in new[] { job.WorkflowFile, properties }.OfType<string>().Except(staged)
             .Where(name => job.Uses.All(use => use.Lfn != name || use.IsOptional || !use.IsForPlanning)))
         {

@@ -25,8 +25,14 @@ internal sealed class ImportContext(
 
     internal ActivityList Activities { get; init; } = new();
 
+    /// <summary>The sub-workflows that were planned, inner ones first.</summary>
+    internal List<PlannedSubWorkflow> SubWorkflows { get; } = [];
+
     /// <summary>Whether an agent imports a sub-workflow that a job has written.</summary>
     internal bool IsGenerated => files is InheritedFiles;
+
+    /// <summary>Whether the output options of sub-workflows apply.</summary>
+    internal bool PlacesOutputs => options.FollowsPlanner && !IsGenerated;
 
     /// <summary>The metadata of the replicas that jobs read, by their reference.</summary>
     internal SortedDictionary<string, IReadOnlyDictionary<string, string>> InputMetadata { get; } =

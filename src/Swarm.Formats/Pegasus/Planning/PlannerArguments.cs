@@ -7,7 +7,7 @@ namespace Swarm.Formats.Pegasus.Planning;
 internal sealed class PlannerArguments
 {
     /// <summary>Reads a job's arguments, and warns of each option that is ignored.</summary>
-    internal PlannerArguments(Job job, string folder, Diagnostics diagnostics)
+    internal PlannerArguments(Job job, string folder, Diagnostics diagnostics, bool placesOutputs)
     {
         // Pegasus joins the arguments and splits them again.
         Queue<string> words =
@@ -34,6 +34,15 @@ internal sealed class PlannerArguments
                 case "--input-dir" or "-I" when value is not null:
                     InputFolders.AddRange(value.Split(',').Select(path => Path.GetFullPath(path, folder)));
                     break;
+                case "--output-dir" or "-O" when value is not null && placesOutputs:
+                    OutputFolder = Path.GetFullPath(value, folder);
+                    break;
+                case "--output-sites" or "--output-site" or "-o" when value is not null && placesOutputs:
+                    OutputSites.AddRange(value.Split(','));
+                    break;
+                case "--output-map" or "-m" when value is not null && placesOutputs:
+                    OutputMap = Path.GetFullPath(value, folder);
+                    break;
                 default:
                     diagnostics.Warn(job.At, $"the planner option {Diagnostics.Quote(option[0])} is ignored");
                     break;
@@ -42,6 +51,12 @@ internal sealed class PlannerArguments
     }
 
     internal string? PropertiesFile { get; }
+
+    internal string? OutputFolder { get; }
+
+    internal string? OutputMap { get; }
+
+    internal List<string> OutputSites { get; } = [];
 
     internal List<Property> Properties { get; } = [];
 

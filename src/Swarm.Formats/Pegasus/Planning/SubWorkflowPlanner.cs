@@ -32,6 +32,7 @@ internal sealed class SubWorkflowPlanner(ImportContext context, WorkflowScope sc
         string name = context.Activities.Reserve($"subworkflow_{job.Id}{scope.Suffix}", job.At);
         if (links.Reads.Any(read => read.Use.IsForPlanning && context.Files.PathOf(read.Source.Ref) is null))
         {
+            context.SubWorkflows.Add(new(job, scope, null, [name]));
             return new GeneratedWorkflowPlanner(context, scope).Add(links, name);
         }
 
@@ -67,7 +68,9 @@ internal sealed class SubWorkflowPlanner(ImportContext context, WorkflowScope sc
         }
 
         WorkflowPlanner planner = new(context, inner);
+        int first = context.Activities.Specs.Count;
         planner.Run();
+        context.SubWorkflows.Add(new(job, scope, inner, [.. context.Activities.Specs[first..].Select(one => one.Name)]));
         context.Activities.Specs.Add(Marker(name, [.. planner.Last]) with
         {
             Metadata = MetadataReader.Limit(
@@ -107,7 +110,7 @@ internal sealed class SubWorkflowPlanner(ImportContext context, WorkflowScope sc
             return null;
         }
 
-        PlannerArguments arguments = new(job, Folder, context.Diagnostics);
+        PlannerArguments arguments = new(job, Folder, context.Diagnostics, context.PlacesOutputs);
         IReadOnlyList<Property> properties =
             arguments.PropertiesFile is { } conf && Locate(conf, job, inputs) is { } path
                 ? context.Loader.ReadProperties(path) : [];
