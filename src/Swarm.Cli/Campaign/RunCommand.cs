@@ -215,6 +215,7 @@ internal static class RunCommand
         Options options, OpenCampaigns open, CommandContext context, CancellationToken cancellationToken)
     {
         WfFormatOptions replay = options.Replay with { Id = options.Id };
+        options.Pegasus.Results = options.Results;
         FrozenCampaign frozen =
             await WorkflowFileImporter.ReadAsync(options.File, replay, options.Pegasus, context, cancellationToken);
         using SwarmClient client = context.Connect();
@@ -235,7 +236,7 @@ internal static class RunCommand
         open.IdleMessage = "Interrupted; the campaign had ended.";
         CampaignNotice notice = new(id, frozen.Graph.Name, "", 0) { Warnings = [.. frozen.Warnings, .. warnings] };
         await using StageOut? stageOut = options.Results is { } folder && PegasusFlags.IsWorkflow(options.File.Name)
-            ? new StageOut(client, frozen.Graph, folder, cancellationToken) : null;
+            ? new StageOut(client, id, frozen.Graph, folder, options.Pegasus.Outputs, cancellationToken) : null;
         return await FollowAsync(notice, options, open, client, stageOut, context, cancellationToken);
     }
 
@@ -285,7 +286,7 @@ internal static class RunCommand
             int saved = stageOut is not null ? await stageOut.FinishAsync(context.Terminal, cancellationToken)
                 : await saver!.FinishAsync(cancellationToken);
             context.Terminal.WriteMessage(saved > 0
-                ? $"Saved {saved} file(s) in {Path.GetFullPath(folder)}"
+                ? $"Saved {saved} file(s) in {stageOut?.Folder ?? Path.GetFullPath(folder)}"
                 : Data.GetCommand.NoResults(notice.Id, context));
         }
 

@@ -1,4 +1,5 @@
 using Swarm.Formats.Pegasus;
+using Swarm.Formats.Pegasus.Outputs;
 using Swarm.Formats.Pegasus.Planning;
 using Swarm.Model;
 using Swarm.Sdk.Authoring;
@@ -12,6 +13,12 @@ internal sealed class PegasusImport
     /// <summary>The importer's options; null for the defaults.</summary>
     internal PegasusOptions? Options { get; init; }
 
+    /// <summary>The folder of <c>--results</c>; null for none.</summary>
+    internal string? Results { get; set; }
+
+    /// <summary>The places of the imported workflow's outputs; null if all go into that folder.</summary>
+    internal OutputPlan? Outputs { get; private set; }
+
     /// <summary>Imports a workflow and prints the warnings.</summary>
     /// <exception cref="CampaignInvalidException">All errors, each with its file and line.</exception>
     internal FrozenCampaign Run(FileInfo file, string? id, CommandContext context, CancellationToken cancellationToken)
@@ -19,8 +26,15 @@ internal sealed class PegasusImport
         PegasusImporter importer = new(Options ?? new PegasusOptions(), context.Variable);
         try
         {
-            return importer.Import(
+            FrozenCampaign frozen = importer.Import(
                 file.FullName, id is null ? CampaignId.New() : CampaignId.Parse(id), cancellationToken);
+            if (Options is { FollowsPlanner: true } && Results is not null)
+            {
+                Outputs = importer.Outputs!.Plan(new OutputOptions(Results, frozen.Graph.Id.Text) { Folder = Results });
+                Outputs.CreateFolders();
+            }
+
+            return frozen;
         }
         finally
         {

@@ -1,23 +1,36 @@
 using Swarm.Cli.Output;
+using Swarm.Formats.Pegasus.Outputs;
 using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Wire;
 
 namespace Swarm.Cli.Pegasus;
 
-/// <summary>Saves the staged-out files of a running workflow under their logical names, as its jobs complete.</summary>
+/// <summary>Saves the staged-out files of a running workflow at their places, as its jobs complete.</summary>
 internal sealed class StageOut : IAsyncDisposable
 {
     private readonly FlatDownload _download;
     private readonly CancellationTokenSource _stop;
     private readonly Task _following;
 
-    internal StageOut(SwarmClient client, CampaignGraph graph, string folder, CancellationToken cancellationToken)
+    internal StageOut(
+        SwarmClient client, string id, CampaignGraph? graph, string folder, OutputPlan? plan,
+        CancellationToken cancellationToken)
     {
-        _download = new FlatDownload(client, graph.Id.Text, folder);
+        _download = new FlatDownload(client, id, folder) { PlacesOf = plan is null ? null : plan.PlacesOf };
+        Folder = plan?.Describe() ?? Path.GetFullPath(folder);
         _stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         _following = _download.FollowAsync(graph, _stop.Token);
     }
+
+    /// <summary>The folders that receive the files, for a message.</summary>
+    internal string Folder { get; }
+
+    /// <inheritdoc cref="FlatDownload.Saved"/>
+    internal IEnumerable<(string Activity, string Name, string Path)> Saved => _download.Saved;
+
+    /// <inheritdoc cref="FlatDownload.Warnings"/>
+    internal IEnumerable<string> Warnings => _download.Warnings;
 
     /// <summary>Saves the rest, once the campaign has ended.</summary>
     /// <returns>The number of saved files.</returns>

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Swarm.Sdk.Views;
 
 namespace Swarm.Sdk.Wire;
@@ -15,28 +16,38 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
     private const int MaxNamed = 5;
 
     private readonly Lock _lock = new();
-    private readonly InputGuard _guard = new(DispatchRecord.Read(campaign), new ResultFolder(folder, campaign));
+    private readonly DispatchRecord _record = DispatchRecord.Read(campaign);
+    private readonly ConcurrentDictionary<string, InputGuard> _guards = [];
     private readonly Dictionary<string, (string Activity, Digest Digest)> _claims = [];
-    private readonly Dictionary<string, IReadOnlyList<string>> _saved = [];
+    private readonly Dictionary<string, List<(string Name, string Path)>> _saved = [];
     private readonly SortedDictionary<string, string> _missing = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _moved = new(StringComparer.Ordinal);
     private IEnumerable<string> _stale = [];
+
+    /// <summary>
+    /// Gives the full paths for an activity's file, by the names of both; null to save all files in the folder.
+    /// </summary>
+    internal Func<string, string, IEnumerable<string>>? PlacesOf { get; init; }
+
+    /// <summary>The files that were saved, once no download is running.</summary>
+    internal IEnumerable<(string Activity, string Name, string Path)> Saved =>
+        _saved.SelectMany(activity => activity.Value.Select(file => (activity.Key, file.Name, file.Path)));
 
     /// <summary>Warnings if outputs were put into folders of their own, or lie beside those of another run.</summary>
     internal IEnumerable<string> Warnings => _moved.Count == 0 ? _stale :
     [
         .. _stale,
         $"activities wrote different files of one name, so the outputs of {_moved.Count} of them are in a folder of "
-            + $"their own, such as '{Path.Combine(folder, _moved.Min!)}'",
+            + $"their own, such as '{_moved.Min}'",
     ];
 
     /// <summary>
     /// Saves outputs as soon as they exist, so that the later loss of an agent does not lose them. It ends with the
     /// campaign, or at the first failure; <see cref="FinishAsync"/> tries again and reports it.
     /// </summary>
-    /// <param name="submitted">The campaign as it was submitted.</param>
+    /// <param name="submitted">The campaign as it was submitted; null to ask the agent about each activity.</param>
     /// <param name="cancellationToken">Ends it without an exception.</param>
-    internal async Task FollowAsync(CampaignGraph submitted, CancellationToken cancellationToken)
+    internal async Task FollowAsync(CampaignGraph? submitted, CancellationToken cancellationToken)
     {
         try
         {
@@ -64,21 +75,29 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
             client.ListActivitiesAsync(campaign, new ActivityFilter { Outputs = OutputScope.All }, cancellationToken)
                 .Where(activity => !IsSaved(activity.Name)).Select(activity => (activity.Name, $"@{activity.Index}")),
             cancellationToken).ConfigureAwait(false);
-        string[] saved = [.. _saved.Values.SelectMany(files => files).Distinct().Order(StringComparer.Ordinal)];
+        string[] saved = [.. Saved.Select(file => file.Path).Distinct().Order(StringComparer.Ordinal)];
         CampaignSummary summary = await client.SummaryOfAsync(campaign, cancellationToken).ConfigureAwait(false);
         CampaignSummary[] runs = await EarlierRuns.OfAsync(client, summary, cancellationToken).ConfigureAwait(false);
         ResultFolder files = new(folder, campaign);
         HashSet<string> own = [.. saved];
-        IEnumerable<string> others = runs.Length == 0 ? [] : files.FilesAt("")
-            .Where(path => !own.Contains(files.PathOf(path)) && !_guard.IsInput(files.PathOf(path)));
-        _stale = [.. StaleResults.WarningFor(files, [.. others.Order(StringComparer.Ordinal)]), .. _guard.Warnings];
-        _guard.RequireAllSaved();
+        IEnumerable<string> others = runs.Length == 0 || PlacesOf is not null ? [] : files.FilesAt("")
+            .Where(path => !own.Contains(files.PathOf(path)) && !GuardOf(folder).IsInput(files.PathOf(path)));
+        _stale =
+        [
+            .. StaleResults.WarningFor(files, [.. others.Order(StringComparer.Ordinal)]),
+            .. _guards.Values.SelectMany(guard => guard.Warnings),
+        ];
+        foreach (InputGuard guard in _guards.Values)
+        {
+            guard.RequireAllSaved();
+        }
+
         return _missing.Count == 0
             ? saved
             : throw new SwarmException(
                 ErrorCode.InputMissing,
                 $"The outputs of {_missing.Count} activities are not available"
-                + (saved.Length > 0 ? $"; the others were saved in '{folder}'" : "")
+                + (saved.Length > 0 && PlacesOf is null ? $"; the others were saved in '{folder}'" : "")
                 + ". Start the agents that hold them and fetch again, or remake them with 'swarm campaign retry'.\n  "
                 + string.Join(
                     "\n  ", _missing.Take(MaxNamed).Select(one => $"'{Printable.Of(one.Key)}': {one.Value}")));
@@ -86,8 +105,8 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
 
     // Only the agent knows a generated activity.
     private async ValueTask<bool> HasResultsAsync(
-        string activity, CampaignGraph submitted, CancellationToken cancellationToken) =>
-        submitted.TryFind(activity, out int index)
+        string activity, CampaignGraph? submitted, CancellationToken cancellationToken) =>
+        submitted is not null && submitted.TryFind(activity, out int index)
             ? submitted.Activities[index] is { IsIntermediate: false, Outputs.Count: > 0 }
             : await client
                 .ListActivitiesAsync(campaign, new() { Name = activity, Outputs = OutputScope.All }, cancellationToken)
@@ -114,8 +133,13 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
         try
         {
             DataPlaces places = await client.LocateAsync(reference, cancellationToken).ConfigureAwait(false);
-            IReadOnlyList<string> files = await new Download(client, reference) { Guard = _guard }
-                .SaveAllAsync(places, Claim(activity, places), cancellationToken).ConfigureAwait(false);
+            List<(string Name, string Path)> files = [];
+            foreach ((string root, DataPlaces part, IEnumerable<string> names) in Split(activity, places))
+            {
+                files.AddRange(names.Zip(await new Download(client, reference) { Guard = GuardOf(root) }
+                    .SaveAllAsync(part, Claim(activity, root, part), cancellationToken).ConfigureAwait(false)));
+            }
+
             lock (_lock)
             {
                 _saved[activity] = files;
@@ -130,24 +154,52 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
         }
     }
 
-    private string Claim(string activity, DataPlaces places)
+    private InputGuard GuardOf(string root) =>
+        _guards.GetOrAdd(root, _ => new InputGuard(_record, new ResultFolder(root, campaign)));
+
+    // An activity's files by the folder that receives them, each with its name in the campaign.
+    private IEnumerable<(string Root, DataPlaces Part, IEnumerable<string> Names)> Split(
+        string activity, DataPlaces places)
+    {
+        if (PlacesOf is null)
+        {
+            return [(folder, places, places.Files.Select(file => file.Path))];
+        }
+
+        // The names come from the agent and must not lead out of the folders.
+        return from file in places.Files.Concat(places.EmptyDirectories.Select(OutputFile.EmptyDirectory))
+               let name = RefPath.Normalize(file.Path, file.Path)
+               from target in PlacesOf(activity, name)
+               let below = target.EndsWith('/' + name, StringComparison.Ordinal) ? name : Path.GetFileName(target)
+               group (Name: name, File: file with { Path = below }) by target[..^below.Length] into same
+               let kinds = same.ToLookup(one => one.File.IsDirectory)
+               let part = places with
+               {
+                   Files = [.. kinds[false].Select(one => one.File)],
+                   EmptyDirectories = [.. kinds[true].Select(one => one.File.Path)],
+               }
+               select (same.Key, part, kinds[false].Select(one => one.Name));
+    }
+
+    private string Claim(string activity, string root, DataPlaces places)
     {
         lock (_lock)
         {
-            if (places.Files.Any(file => _claims.TryGetValue(file.Path, out var other)
+            if (places.Files.Any(file => _claims.TryGetValue(Path.Combine(root, file.Path), out var other)
                 && other.Activity != activity && other.Digest != file.Digest))
             {
                 // The name comes from the agent and must not lead out of the folder.
-                _moved.Add(activity);
-                return Path.Combine(folder, RefPath.Normalize(activity, activity));
+                string own = Path.Combine(root, RefPath.Normalize(activity, activity));
+                _moved.Add(own);
+                return own;
             }
 
             foreach (OutputFile file in places.Files)
             {
-                _claims.TryAdd(file.Path, (activity, file.Digest));
+                _claims.TryAdd(Path.Combine(root, file.Path), (activity, file.Digest));
             }
 
-            return folder;
+            return root;
         }
     }
 }
