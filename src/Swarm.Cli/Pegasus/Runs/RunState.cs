@@ -1,0 +1,48 @@
+namespace Swarm.Cli.Pegasus.Runs;
+
+/// <summary>The progress of a planned workflow.</summary>
+/// <param name="Uuid">The workflow's id.</param>
+/// <param name="Name">The base name of its files.</param>
+/// <param name="Jobs">Its jobs by state.</param>
+internal sealed record RunState(Guid Uuid, string Name, JobCounts Jobs)
+{
+    public RunPhase Phase { get; init; }
+
+    /// <summary>The ids of its campaigns. Each resumes the one before it.</summary>
+    public IReadOnlyList<string> Campaigns { get; init; } = [];
+
+    /// <summary>The agents that were given the campaigns; null for the local agent of <see cref="Host"/>.</summary>
+    public string? Agent { get; init; }
+
+    /// <summary>The machine on which it was started.</summary>
+    public string Host { get; init; } = "";
+
+    public DateTimeOffset Started { get; init; }
+
+    /// <summary>The process id of the last monitor that reached the agent.</summary>
+    public int Monitor { get; init; }
+
+    /// <summary>How often a monitor of this run was lost.</summary>
+    public int Restarts { get; init; }
+
+    /// <summary>The first few running activities, each with the time at which it entered its state.</summary>
+    public IReadOnlyList<RunningJob> Running { get; init; } = [];
+
+    /// <summary>Why it failed, if the reason is not a job's failure.</summary>
+    public string? Problem { get; init; }
+
+    /// <summary>What the user should know about the saved outputs.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <summary>The state after a failure outside the jobs, which counts as that of the job for the outputs.</summary>
+    internal RunState Failed(string problem) => this with
+    {
+        Phase = RunPhase.Failure,
+        Problem = problem,
+        Running = [],
+        Jobs = Jobs with { Ready = 0, Queued = 0, Failed = Jobs.Failed + 1 },
+    };
+
+    /// <summary>An activity that an agent is running.</summary>
+    internal sealed record RunningJob(string Name, string Agent, DateTimeOffset Since);
+}
