@@ -105,6 +105,9 @@ internal static class SwarmCommands
                 Ca.InitCommand.Create(binder), Ca.UserCommand.Create(binder), Ca.TokenCommand.Create(binder),
                 Ca.JoinCommand.Create(binder), Ca.DelegateCommand.Create(binder), Ca.ReadmitCommand.Create(binder),
                 Ca.ListCommand.Create(binder), Ca.RevokeCommand.Create(binder), Ca.RotateCommand.Create(binder)),
+            Group(
+                "pegasus", "Provide the commands of Pegasus, for its scripts and notebooks",
+                Pegasus.Commands.SetupCommand.Create(binder), Pegasus.Commands.ExecCommand.Create(binder)),
             Completion.CompletionCommand.Create(binder),
         };
         foreach ((string group, Command command) in DashboardCommands.Create(binder)

@@ -26,6 +26,7 @@ internal static class CommandExamples
         "swarm campaign cancel last --reason \"wrong reference\"",
         "swarm campaign retry last",
         "swarm campaign export last --to run.json",
+        "swarm pegasus setup pegasus",
         "swarm agent start --name hpc --detach",
         "swarm agent start --config /etc/swarm/agent.yaml --join login.example.org:7411",
         "swarm agent stop hpc --grace 600",

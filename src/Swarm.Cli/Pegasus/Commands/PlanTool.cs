@@ -1,0 +1,172 @@
+using System.Text.Json;
+using Swarm.Cli.Local;
+using Swarm.Cli.Pegasus.Runs;
+using Swarm.Formats.Pegasus;
+using Swarm.Formats.Pegasus.Outputs;
+using Swarm.Formats.Pegasus.Planning;
+using Swarm.Model;
+using Swarm.Sdk;
+using Swarm.Sdk.Authoring;
+
+namespace Swarm.Cli.Pegasus.Commands;
+
+/// <summary><c>pegasus-plan</c>: imports a workflow into a submit directory, and starts it on request.</summary>
+internal sealed class PlanTool(ToolArguments given, CommandContext context)
+{
+    private readonly Dictionary<string, string?> _variables = [];
+    private readonly SubmitLayout _layout = new(given);
+    private readonly string _file = Path.GetFullPath(given.Operand ?? given.Value("dax") ?? "workflow.yml");
+
+    internal static Tool Tool => new(
+        "plan",
+        "[WORKFLOW]",
+        "define,D= conf= dax,d= dir= relative-dir= relative-submit-dir= basename,b= sites,s= output-sites,o= "
+        + "output-dir,O= output-map,m= input-dir,I= transformations-dir,t= cache,c= inherited-rc-files= reuse= "
+        + "force,f cluster,C= submit,S json,J verbose,v quiet,q version,V cleanup= nocleanup,n staging-site= "
+        + "randomdir,r? job-prefix,j= force-replan rescue= forward,F= java-option,X=",
+        (given, context, token) => given.Has("version")
+            ? context.Terminal.Output.WriteLineAsync(Braindump.PegasusVersion)
+            : new PlanTool(given, context).RunAsync(token));
+
+    private static KeyValuePair<string, string> Definition(string text) =>
+        text.Split('=', 2) is [{ Length: > 0 } key, { } value] ? new(key, value)
+            : throw new FormatException($"-D{Printable.Of(text)} is not a property. Write -Dkey=value.");
+
+    // A rescue must not take an output for the input that it has replaced.
+    private static StoredPlan.Input[] InputsOf(FrozenCampaign frozen, PegasusImporter importer, OutputPlan outputs)
+    {
+        HashSet<string> replaced =
+        [
+            .. frozen.Graph.Activities.Where(spec => !spec.IsIntermediate).SelectMany(spec =>
+                spec.Outputs.OfType<DataRef.Relative>().SelectMany(output => spec.Inputs.Select(input => input.Name)
+                        .Where(name => RefPath.IsWithin(name, output.Path)).Append(output.Path))
+                    .SelectMany(name => outputs.PlacesOf(spec.Name, name))).Where(File.Exists),
+        ];
+        return [.. frozen.Files.Select(file => new StoredPlan.Input(file.Carried.Path, file.FullPath, ChecksumOf(file)))];
+
+        string? ChecksumOf(LocalFile file)
+        {
+            if (importer.Checksums.TryGetValue(file.FullPath, out Digest checksum))
+            {
+                return $"{checksum}";
+            }
+
+            return replaced.Contains(file.FullPath) ? $"{file.Carried.Digest}" : null;
+        }
+    }
+
+    private async Task RunAsync(CancellationToken cancellationToken)
+    {
+        PegasusImporter importer = new(ReadOptions(), name => _variables[name] = context.Variable(name));
+        FrozenCampaign frozen;
+        SubmitFolder folder;
+        OutputPlan outputs;
+        try
+        {
+            frozen = importer.Import(_file, CampaignId.New(), cancellationToken);
+            (folder, outputs) = CreateFolders(frozen.Graph.Name, importer.Outputs!);
+        }
+        finally
+        {
+            context.Terminal.Warn(importer.Warnings.Select(warning => warning.ToString()));
+        }
+
+        RunState state = new(
+            Guid.NewGuid(), ActivityList.Fit(given.Value("basename") ?? frozen.Graph.Name + "-0"),
+            JobCounts.Of(frozen.Graph.Activities.Count));
+        Dictionary<string, string> braindump = new(Braindump.Of(folder, state, context))
+        {
+            ["dax"] = _file,
+            ["dax_label"] = frozen.Graph.Name,
+            ["basedir"] = _layout.Base,
+            ["planner_arguments"] = ShellWords.Join(ExportRedactor.Arguments(given.Words, [])),
+        };
+        StoredPlan plan = new(
+            braindump, MaskedCampaign.Of(frozen.Bytes.Span, _variables), InputsOf(frozen, importer, outputs), outputs);
+        await StoreAsync(folder, plan, state, cancellationToken);
+        if (!given.Has("quiet"))
+        {
+            context.Terminal.WriteMessage($"Outputs go to {outputs.Describe()}");
+        }
+
+        await (given.Has("submit") ? RunTool.StartAsync(folder, plan, given.Has("json"), context, cancellationToken)
+            : PrintAsync(folder, plan));
+    }
+
+    private Task PrintAsync(SubmitFolder folder, StoredPlan plan)
+    {
+        const string Message = "The workflow is planned. To start it:";
+        Dictionary<string, string> reply = new(plan.Braindump) { ["message"] = Message };
+        return context.Terminal.Output.WriteLineAsync(given.Has("json")
+            ? JsonSerializer.Serialize(reply, SubmitFolder.Json)
+            : $"{Message}\n\npegasus-run  {ShellWords.Quote(folder.Path)}\n");
+    }
+
+    private PegasusOptions ReadOptions()
+    {
+        given.Among("cleanup", "none", "leaf", "inplace", "constraint");
+        return new PegasusOptions
+        {
+            FollowsPlanner = true,
+            DefersMissingFiles = true,
+            CurrentFolder = Environment.CurrentDirectory,
+            Definitions = [.. given.All("define").Select(Definition)],
+            Properties = given.Value("conf") is { } conf ? Path.GetFullPath(conf) : null,
+            ExecutionSites = [.. given.List("sites").Where(site => site != "*")],
+            InputFolders = [.. Folders("input-dir")],
+            TransformationsFolder = Folders("transformations-dir").LastOrDefault(),
+            IsForced = given.Has("force"),
+            Clustering = given.Among("cluster", "horizontal", "label", "whole"),
+            ShowsAllWarnings = given.Has("verbose"),
+            Catalogs =
+            [
+                .. given.List("cache").Select(Path.GetFullPath),
+                .. given.List("reuse").Select(earlier => SubmitFolder.Open(earlier).OutputCatalog),
+                .. given.List("inherited-rc-files").Select(Path.GetFullPath),
+            ],
+        };
+    }
+
+    private IEnumerable<string> Folders(string option) => given.List(option).Select(path => Directory.Exists(path)
+        ? Path.GetFullPath(path)
+        : throw new FormatException($"--{option}: there is no folder '{Printable.Of(path, 300)}'. Correct the path."));
+
+    private (SubmitFolder, OutputPlan) CreateFolders(string name, OutputPlanner planner)
+    {
+        bool usesTime = "true".Equals(planner.Property("pegasus.dir.useTimestamp"), StringComparison.OrdinalIgnoreCase);
+        while (true)
+        {
+            SubmitFolder folder = _layout.Choose(name, usesTime ? Braindump.Timestamp(context.Time) : null);
+            string relative = given.Value("relative-dir") ?? Path.GetRelativePath(_layout.Base, folder.Path);
+            OutputPlan outputs = planner.Plan(new OutputOptions(_layout.DefaultStorage, relative)
+            {
+                Sites = given.List("output-sites"),
+                Folder = given.Value("output-dir"),
+                Map = given.Value("output-map"),
+            });
+            outputs.CreateFolders();
+            if (_layout.TryCreate(folder))
+            {
+                return (folder, outputs);
+            }
+        }
+    }
+
+    private async Task StoreAsync(
+        SubmitFolder folder, StoredPlan plan, RunState state, CancellationToken cancellationToken)
+    {
+        using FileLock turn = await folder.LockAsync(folder.CommandLock, context.Time, cancellationToken);
+        if (folder.IsPlanned && folder.ReadState().Phase == RunPhase.Running)
+        {
+            throw new FormatException(
+                $"A workflow is running in '{folder.Path}'. Stop it with pegasus-remove, or use another --relative-dir.");
+        }
+
+        using FileLock ended = await folder.LockAsync(folder.MonitorLock, context.Time, cancellationToken);
+        SubmitLayout.KeepEarlier(folder);
+        folder.Write(plan);
+        folder.Register([]);
+        Braindump.Write(folder, plan.Braindump);
+        folder.Write(state, context.Time);
+    }
+}
