@@ -25,7 +25,7 @@ internal sealed class PegasusFlags
 
     private readonly Option<string?> _properties = new("--conf")
     {
-        Description = Prefix + "the properties file; by default pegasus.properties beside it",
+        Description = Prefix + "properties that override pegasus.properties and ~/.pegasusrc",
         HelpName = "FILE",
     };
 
@@ -34,13 +34,23 @@ internal sealed class PegasusFlags
         Description = Prefix + "split arguments as Pegasus does (the default), keep each exact, or use a shell",
     }.AcceptOnlyFromAmong("pegasus", "exact", "shell");
 
-    private readonly Option<bool> _strict = new("--strict") { Description = Prefix + "warnings are errors" };
+    private readonly Option<string?> _programs = new("--transformations-dir")
+    {
+        Description = Prefix + "a folder of programs that need no catalog; by default transformations",
+        HelpName = "DIR",
+    };
+
+    private readonly Option<bool> _asPegasus =
+        Switch("--as-pegasus", "plan as pegasus-plan does, with batch sites, sharedfs, mounts and data reuse");
+
+    private readonly Option<bool> _strict = Switch("--strict", "warnings are errors");
+    private readonly Option<bool> _allWarnings = Switch("--all-warnings", "also list those that change no result");
 
     private Option[] All =>
-        [_replicas, _transformations, _siteCatalogs, _properties, _inputs, _sites, _images, _arguments, _strict];
-
-    /// <summary>Whether a file's name is that of a Pegasus workflow.</summary>
-    internal static bool IsWorkflow(string file) => Path.GetExtension(file).ToLowerInvariant() is ".yml" or ".yaml";
+    [
+        _replicas, _transformations, _siteCatalogs, _properties, _inputs, _sites, _images, _arguments, _strict,
+        _allWarnings, _programs, _asPegasus,
+    ];
 
     /// <summary>
     /// Removes these options and those for pipelines if the command line names a C# program, which then receives them.
@@ -48,8 +58,8 @@ internal sealed class PegasusFlags
     internal static RootCommand LeaveToProgram(RootCommand root, string[] args)
     {
         string[] own = [.. args.TakeWhile(argument => argument != "--")];
-        if (own.FirstOrDefault(one => IsWorkflow(one) || Path.GetExtension(one) == ".cs") is { } file
-            && !IsWorkflow(file))
+        if (own.FirstOrDefault(one => PegasusFile.HasYamlName(one) || Path.GetExtension(one) == ".cs") is { } file
+            && !PegasusFile.HasYamlName(file))
         {
             foreach (Command command in root.Subcommands.SelectMany(noun => noun.Subcommands))
             {
@@ -75,7 +85,7 @@ internal sealed class PegasusFlags
     /// <exception cref="FormatException">An option is malformed, or does not apply to the file.</exception>
     internal PegasusImport Read(ParseResult parsed, FileInfo? file, IReadOnlyList<string> programArguments)
     {
-        bool isWorkflow = file is not null && IsWorkflow(file.Name);
+        bool isWorkflow = file is not null && PegasusFile.IsWorkflow(file);
         if (!isWorkflow && All.FirstOrDefault(flag => parsed.GetResult(flag) is { Implicit: false }) is { } given)
         {
             throw new FormatException($"{given.Name} applies only to a Pegasus workflow (.yml). Leave it out.");
@@ -89,6 +99,9 @@ internal sealed class PegasusFlags
 
         return isWorkflow ? ReadGiven(parsed) : new PegasusImport();
     }
+
+    private static Option<bool> Switch(string name, string description) =>
+        new(name) { Description = Prefix + description };
 
     private static Option<string[]> Repeatable(string name, string value, string description) =>
         new(name) { Description = $"{Prefix}{description}; repeatable", HelpName = value };
@@ -120,16 +133,22 @@ internal sealed class PegasusFlags
             UsesShell = parsed.GetValue(_arguments) == "shell",
             KeepsWords = parsed.GetValue(_arguments) == "exact",
             IsStrict = parsed.GetValue(_strict),
+            CurrentFolder = Environment.CurrentDirectory,
+            TransformationsFolder = parsed.GetValue(_programs) is { } programs ? Existing(_programs, programs) : null,
+            FollowsPlanner = parsed.GetValue(_asPegasus),
+            ShowsAllWarnings = parsed.GetValue(_allWarnings),
         },
     };
 
-    private IEnumerable<string> Paths(ParseResult parsed, Option<string[]> option) =>
+    private static IEnumerable<string> Paths(ParseResult parsed, Option<string[]> option) =>
         (parsed.GetValue(option) ?? []).Select(path => Existing(option, path));
 
-    private string Existing(Option option, string path) =>
-        (option == _inputs ? Directory.Exists(path) : File.Exists(path))
+    private static bool IsFolder(Option option) => option.HelpName == "DIR";
+
+    private static string Existing(Option option, string path) =>
+        (IsFolder(option) ? Directory.Exists(path) : File.Exists(path))
             ? Path.GetFullPath(path)
             : throw new FormatException(
-                $"{option.Name}: there is no {(option == _inputs ? "folder" : "file")} '{Printable.Of(path, 300)}'. "
+                $"{option.Name}: there is no {(IsFolder(option) ? "folder" : "file")} '{Printable.Of(path, 300)}'. "
                 + "Correct the path.");
 }

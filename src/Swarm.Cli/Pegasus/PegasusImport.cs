@@ -38,7 +38,18 @@ internal sealed class PegasusImport
         }
         finally
         {
-            context.Terminal.Warn(importer.Warnings.Select(warning => warning.ToString()));
+            Report(importer, "--all-warnings", context);
+        }
+    }
+
+    /// <summary>Prints the warnings of an import, and names the command's flag that lists the hidden ones.</summary>
+    internal static void Report(PegasusImporter importer, string flag, CommandContext context)
+    {
+        context.Terminal.Warn(importer.Warnings.Select(warning => warning.ToString()));
+        if (importer.HiddenWarnings is > 0 and int count)
+        {
+            context.Terminal.WriteMessage(
+                $"Ignored settings that cannot change a result: {count}. {flag} lists them.");
         }
     }
 }

@@ -17,7 +17,11 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
     private readonly Diagnostics _diagnostics = new();
 
     /// <summary>What was ignored or reinterpreted, also if the import failed.</summary>
-    internal IEnumerable<ImportNote> Warnings => _diagnostics.Warnings;
+    internal IEnumerable<ImportNote> Warnings =>
+        options.ShowsAllWarnings ? _diagnostics.Warnings.Concat(_diagnostics.Notes) : _diagnostics.Warnings;
+
+    /// <summary>The number of warnings that are left out, because they cannot change a result.</summary>
+    internal int HiddenWarnings => options.ShowsAllWarnings ? 0 : _diagnostics.Notes.Count();
 
     /// <summary>Finds the places of the imported workflow's outputs; null before the import.</summary>
     internal OutputPlanner? Outputs { get; private set; }
@@ -30,7 +34,7 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
     internal FrozenCampaign Import(string file, CampaignId id, CancellationToken cancellationToken)
     {
         BundledFiles files = new(cancellationToken);
-        ImportContext context = new(options, files, new(environment, _diagnostics), _diagnostics, cancellationToken);
+        ImportContext context = new(options, files, NewVariables(), _diagnostics, cancellationToken);
         WorkflowScope scope = Open(context, Path.GetFullPath(file)) ?? throw _diagnostics.ToException();
         new WorkflowPlanner(context, scope).Run();
         new HookPlanner(context, scope).Add(scope.Workflow.Annotations.Hooks, null);
@@ -67,7 +71,7 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
         Dictionary<DataRef, string> staged = outer.Staged.DistinctBy(lfn => outer.Inputs[lfn].Ref)
             .ToDictionary(lfn => outer.Inputs[lfn].Ref, lfn => Path.Combine(folder, lfn));
         InheritedFiles files = new(folder, outer.LocalFiles, staged);
-        ImportContext context = new(options, files, new(environment, _diagnostics), _diagnostics, cancellationToken)
+        ImportContext context = new(options, files, NewVariables(), _diagnostics, cancellationToken)
         {
             Activities = new ActivityList(outer.MaxNameLength),
         };
@@ -100,6 +104,11 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
             [.. outer.Outputs.Select(use => planned.SourceOf(use.Lfn)?.As(use.Lfn)).OfType<ActivityInput>()]);
     }
 
+    private Variables NewVariables() => new(name => PlannerVariables.Read(name, environment, options), _diagnostics)
+    {
+        UnusedKeys = options.FollowsPlanner ? ["contact"] : ["grids", "directories"],
+    };
+
     private WorkflowScope? Open(ImportContext context, string file)
     {
         DocumentLoader loader = context.Loader;
@@ -109,12 +118,8 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
         }
 
         string folder = Path.GetDirectoryName(file)!;
-        CatalogSet catalogs = loader.Assemble(
-            [.. options.Catalogs.Select(loader.ReadCatalog), workflow.Catalog],
-            folder,
-            loader.ReadProperties(options.Properties, folder),
-            CatalogSet.Empty with { InputFolders = options.InputFolders },
-            _ => null);
+        Property[] properties = PropertyLayers.Read(context, folder, environment("HOME"));
+        CatalogSet catalogs = new CatalogAssembler(context).Assemble(workflow, folder, properties, null, _ => null);
 
         // Without a catalog, every job would seem to lack its program or its inputs.
         return loader.HasFailed ? null : new WorkflowScope(workflow, file, catalogs);

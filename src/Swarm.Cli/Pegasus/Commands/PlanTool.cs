@@ -68,7 +68,7 @@ internal sealed class PlanTool(ToolArguments given, CommandContext context)
         }
         finally
         {
-            context.Terminal.Warn(importer.Warnings.Select(warning => warning.ToString()));
+            PegasusImport.Report(importer, "-v", context);
         }
 
         RunState state = new(

@@ -43,6 +43,9 @@ internal sealed class PlannerArguments
                 case "--output-map" or "-m" when value is not null && placesOutputs:
                     OutputMap = Path.GetFullPath(value, folder);
                     break;
+                case var other when HarmlessSettings.IncludesOption(other):
+                    diagnostics.Note(job.At, $"the planner option {Diagnostics.Quote(other)} is ignored");
+                    break;
                 default:
                     diagnostics.Warn(job.At, $"the planner option {Diagnostics.Quote(option[0])} is ignored");
                     break;

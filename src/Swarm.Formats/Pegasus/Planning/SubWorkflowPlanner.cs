@@ -33,12 +33,12 @@ internal sealed class SubWorkflowPlanner(ImportContext context, WorkflowScope sc
         if (links.Reads.Any(read => read.Use.IsForPlanning && context.Files.PathOf(read.Source.Ref) is null))
         {
             context.SubWorkflows.Add(new(job, scope, null, [name]));
-            return new GeneratedWorkflowPlanner(context, scope).Add(links, name);
+            return new GeneratedWorkflowPlanner(context, scope).Add(WithSiblingFiles(links), name);
         }
 
         if (job.Annotations.Profiles != Profiles.None)
         {
-            context.Diagnostics.Warn(
+            context.Diagnostics.Note(
                 job.At, "the profiles of a sub-workflow job are ignored: they are for its planner");
         }
 
@@ -85,7 +85,26 @@ internal sealed class SubWorkflowPlanner(ImportContext context, WorkflowScope sc
                 "correct the name");
         }
 
-        return new PlannedJob(name, planner.SourceOf);
+        return new PlannedJob(name, planner.SourceOf) { InnerFiles = planner.Written };
+    }
+
+    // It is not known yet which of them a generated workflow reads.
+    private static JobLinks WithSiblingFiles(JobLinks links)
+    {
+        (FileUse Use, FileSource Source)[] more =
+        [
+            .. from lfn in links.SiblingFiles.Except(links.Job.Uses.Select(use => use.Lfn))
+               let source = links.Upstream(lfn)
+               where source is not null
+               select (new FileUse(lfn, LinkType.Input, links.Job.At.Line), source),
+        ];
+        return links with
+        {
+            Job = links.Job with { Uses = [.. links.Job.Uses, .. more.Select(read => read.Use)] },
+            Reads = [.. links.Reads, .. more],
+            After = [.. links.After.Union(
+                more.Select(read => read.Source.Ref).OfType<DataRef.Output>().Select(output => output.Activity))],
+        };
     }
 
     private static ActivitySpec Marker(string name, IReadOnlyList<string> after) =>
@@ -114,8 +133,8 @@ internal sealed class SubWorkflowPlanner(ImportContext context, WorkflowScope sc
         IReadOnlyList<Property> properties =
             arguments.PropertiesFile is { } conf && Locate(conf, job, inputs) is { } path
                 ? context.Loader.ReadProperties(path) : [];
-        CatalogSet catalogs = context.Loader.Assemble(
-            [.. context.Options.Catalogs.Select(context.Loader.ReadCatalog), workflow.Catalog],
+        CatalogSet catalogs = new CatalogAssembler(context).Assemble(
+            workflow,
             Path.GetDirectoryName(file)!,
             [.. properties, .. arguments.Properties],
             scope.Catalogs with { InputFolders = [.. arguments.InputFolders, .. scope.Catalogs.InputFolders] },
@@ -125,6 +144,7 @@ internal sealed class SubWorkflowPlanner(ImportContext context, WorkflowScope sc
             Parent = scope,
             Sites = arguments.Sites.Count > 0 ? arguments.Sites : scope.Sites,
             Inputs = inputs,
+            Upstream = links.Upstream,
             StagedOut = links.Writes.Where(use => use.IsStagedOut).Select(use => use.Lfn).ToHashSet(),
         };
     }
@@ -141,7 +161,8 @@ internal sealed class SubWorkflowPlanner(ImportContext context, WorkflowScope sc
 
         string? path = source is not null ? context.Files.PathOf(source.Ref)
             : (scope.Catalogs.FindReplica(name, job.At, context.Diagnostics)?.Copies ?? [])
-                .Select(SourceResolver.PathOf).Append(Path.GetFullPath(name, Folder)).FirstOrDefault(File.Exists);
+                .Select(SourceResolver.PathOf).Concat(context.Options.PathsOf(name, Folder))
+                .FirstOrDefault(File.Exists);
         if (path is null)
         {
             context.Diagnostics.Error(
