@@ -51,14 +51,7 @@ internal sealed class AnalyzerTool(SubmitFolder folder, RunState state)
         CampaignTrace trace = await client.ReadTraceAsync(state.Campaigns[^1], cancellationToken);
         AnalysisContext facts = await client.ReadAnalysisContextAsync(trace, cancellationToken);
         CampaignAnalysis analysis = CampaignAnalyzer.Analyze(trace, facts with { AgentFlag = agent.AgentFlag });
-
-        // Only pegasus-run saves the outputs of another attempt.
-        static bool Applies(NextStep step) => !step.Command.Contains("campaign retry", StringComparison.Ordinal)
-            && !step.Command.Contains("campaign run", StringComparison.Ordinal);
-        _findings = new AnalysisOutput(trace, analysis with
-        {
-            Findings = [.. analysis.Findings.Select(one => one with { NextSteps = [.. one.NextSteps.Where(Applies)] })],
-        });
+        _findings = new AnalysisOutput(trace, PegasusAdvice.Apply(analysis));
         _failed.AddRange(trace.Activities.Where(one => one.State == ActivityState.Failed).Select(
             one => new FailedJob(one.Name, "JOB_FAILURE", one.Latest?.Agent ?? "-", one.Message)));
         return ExitCode.Done;

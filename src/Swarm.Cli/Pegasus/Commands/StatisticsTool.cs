@@ -73,7 +73,7 @@ internal sealed class StatisticsTool(RunState state)
     // The other activities are what Pegasus calls auxiliary jobs.
     private static bool IsTask(TracedActivity activity) => !activity.Definition.IsHook
         && activity.Definition.Kind.Plugin is not ("noop" or "pegasus" or Expansion.Plugin)
-        && !activity.Name.StartsWith("stage_out_", StringComparison.Ordinal);
+        && !$".{activity.Name}".Contains(".stage_out_", StringComparison.Ordinal);
 
     private static bool IsSubWorkflow(TracedActivity activity) => !IsTask(activity)
         && activity.Name.StartsWith("subworkflow_", StringComparison.Ordinal)
