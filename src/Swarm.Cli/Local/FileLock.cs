@@ -70,7 +70,7 @@ internal sealed partial class FileLock : IDisposable
 
     private static HostConfigurationException Unusable(string path, int error) => new(
         $"'{path}' cannot be locked: {new Win32Exception(error).Message}. Set XDG_STATE_HOME to a writable folder on "
-        + "a local disk.");
+        + "a local disk; for a submit directory, choose one with --dir.");
 
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Open(string path, int flags, int mode);

@@ -27,7 +27,8 @@ internal sealed class AnalyzerTool(SubmitFolder folder, RunState state)
         SubmitFolder folder = SubmitFolder.Open(given.Value("dir") ?? given.Value("input-dir") ?? given.Operand);
         RunState state = await new RunControl(folder, context).RefreshAsync(cancellationToken);
         AnalyzerTool analyzer = new(folder, state);
-        if (state is { Phase: RunPhase.Running or RunPhase.Failure, Problem: null } && !given.Has("summary"))
+        if (state is { Phase: RunPhase.Running or RunPhase.Failure, Problem: null, Campaigns.Count: > 0 }
+            && !given.Has("summary"))
         {
             await RunAgent.UseAsync(state, LocalUse.Read, context, analyzer.ReadAsync, cancellationToken);
         }

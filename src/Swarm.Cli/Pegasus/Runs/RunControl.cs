@@ -122,7 +122,16 @@ internal sealed class RunControl(SubmitFolder folder, CommandContext context)
 
             // The id is recorded first, so that no campaign runs unknown if this command is killed.
             folder.Write(state with { Campaigns = [.. state.Campaigns, frozen.Graph.Id.Text] }, context.Time);
-            context.Terminal.Warn(await LaunchRecorder.SubmitAsync(frozen, client, cancellationToken));
+            try
+            {
+                context.Terminal.Warn(await LaunchRecorder.SubmitAsync(frozen, client, cancellationToken));
+            }
+            catch (SwarmException refusal) when (refusal.Code is ErrorCode.NobodyCanRun or ErrorCode.NotAllowed)
+            {
+                // Without a campaign, the next run is free to choose another agent.
+                folder.Write(state, context.Time);
+                throw;
+            }
         }
 
         await StartMonitorAsync(cancellationToken);
