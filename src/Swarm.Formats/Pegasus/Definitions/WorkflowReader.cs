@@ -227,7 +227,7 @@ internal sealed class WorkflowReader(SourceFile file)
             IsForPlanning = entry.Flag("forPlanning") == true,
             Metadata = MetadataReader.Read(entry),
         };
-        ReportIgnored(entry, use);
+        ReportIgnored(entry);
         if (lfn is not null && link is not null && !uses.TryAdd(lfn, use) && uses[lfn].Link != link)
         {
             file.Diagnostics.Error(
@@ -235,14 +235,8 @@ internal sealed class WorkflowReader(SourceFile file)
         }
     }
 
-    private void ReportIgnored(YamlSection entry, FileUse use)
+    private static void ReportIgnored(YamlSection entry)
     {
-        if (entry.Flag("registerReplica") == false && use is { IsStagedOut: true, IsWritten: true })
-        {
-            file.Diagnostics.Note(
-                entry.PositionOf("registerReplica"), "'registerReplica' is ignored: the swarm lists every result");
-        }
-
         entry.Ignore("size", "sizes are measured");
         entry.Ignore("bypass", "agents always fetch files directly");
         entry.ReportUnread();
