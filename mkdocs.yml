@@ -53,6 +53,7 @@ nav:
       - authors/batch.md
       - authors/engines.md
       - authors/pegasus.md
+      - authors/pegasus-commands.md
       - authors/wfformat.md
   - Operators:
       - operators/install.md
