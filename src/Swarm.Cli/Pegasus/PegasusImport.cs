@@ -46,6 +46,7 @@ internal sealed class PegasusImport
     internal static void Report(PegasusImporter importer, string flag, CommandContext context)
     {
         context.Terminal.Warn(importer.Warnings.Select(warning => warning.ToString()));
+        context.Terminal.WriteMessage(importer.Decisions);
         if (importer.HiddenWarnings is > 0 and int count)
         {
             context.Terminal.WriteMessage(
