@@ -41,7 +41,8 @@ public sealed class PegasusToolTests : IDisposable
 
         Assert.DoesNotContain("sesame", Encoding.UTF8.GetString(plan.Campaign.Bytes), StringComparison.Ordinal);
         Assert.Equal(["liver", "sesame"], plan.Campaign.Restore(_ => "sesame").Activities[0].Arguments.TakeLast(2));
-        Assert.Contains("Export API_TOKEN", Assert.Throws<FormatException>(() => plan.Campaign.Restore(_ => "")).Message);
+        Assert.Contains(
+            "Export API_TOKEN", Assert.Throws<FormatException>(() => plan.Campaign.Restore(_ => "")).Message);
     }
 
     [Theory]

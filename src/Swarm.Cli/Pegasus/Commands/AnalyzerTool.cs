@@ -105,7 +105,8 @@ internal sealed class AnalyzerTool(SubmitFolder folder, RunState state)
         };
         var root = new { WfUuid = state.Uuid, SubmitDir = folder.Path, WfStatus = _status, state.Problem, jobs };
         return JsonSerializer.Serialize(
-            new { RootWfUuid = state.Uuid, SubmitDirectory = folder.Path, Workflows = new { root } }, SubmitFolder.Json);
+            new { RootWfUuid = state.Uuid, SubmitDirectory = folder.Path, Workflows = new { root } },
+            SubmitFolder.Json);
     }
 
     private sealed record FailedJob(string JobName, string State, string Site, string Message);

@@ -18,7 +18,8 @@ internal static class GraphvizTool
         Workflow workflow = Read(
             given.Operand ?? throw new FormatException("Name the workflow's file."), context, cancellationToken);
         WorkflowDiagram diagram = new(workflow, labels.LastOrDefault("label"), given.Has("files"));
-        foreach (Job job in workflow.Jobs.Where(job => given.All("remove").Contains(WorkflowDiagram.TransformationOf(job))))
+        foreach (Job job in workflow.Jobs
+            .Where(job => given.All("remove").Contains(WorkflowDiagram.TransformationOf(job))))
         {
             diagram.Remove(job.Id);
         }

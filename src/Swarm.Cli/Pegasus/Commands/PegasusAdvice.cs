@@ -33,11 +33,20 @@ internal static partial class PegasusAdvice
     private static bool Applies(NextStep step) => !step.Command.Contains("campaign retry", StringComparison.Ordinal)
         && !step.Command.Contains("campaign run", StringComparison.Ordinal);
 
-    private static NextStep Translate(NextStep step) => step with
-    {
-        Text = SdkCall().Replace(step.Text, call => s_terms.GetValueOrDefault(call.Groups[1].Value, call.Value)),
-    };
+    private static NextStep Translate(NextStep step) => step with { Text = SdkCall().Replace(step.Text, TermFor) };
 
-    [GeneratedRegex(@"(?<= )\.([A-Z]\w+)\((?:[^()]|\([^()]*\))*\)")]
+    private static string TermFor(Match call)
+    {
+        // Arguments with a number are a suggested value.
+        string value = Duration().Replace(
+            call.Groups[2].Value, time => $"{time.Groups[2]} {time.Groups[1].Value.ToLowerInvariant()}");
+        return s_terms.TryGetValue(call.Groups[1].Value, out string? term)
+            ? term + (value.Any(char.IsAsciiDigit) ? $" ({value})" : "") : call.Value;
+    }
+
+    [GeneratedRegex(@"TimeSpan\.From(\w+)\((\d+)\)")]
+    private static partial Regex Duration();
+
+    [GeneratedRegex(@"(?<=[ )])\.([A-Z]\w+)\(((?:[^()]|\([^()]*\))*)\)")]
     private static partial Regex SdkCall();
 }

@@ -42,7 +42,8 @@ internal sealed class PlanTool(ToolArguments given, CommandContext context)
                         .Where(name => RefPath.IsWithin(name, output.Path)).Append(output.Path))
                     .SelectMany(name => outputs.PlacesOf(spec.Name, name))).Where(File.Exists),
         ];
-        return [.. frozen.Files.Select(file => new StoredPlan.Input(file.Carried.Path, file.FullPath, ChecksumOf(file)))];
+        return [.. frozen.Files.Select(
+            file => new StoredPlan.Input(file.Carried.Path, file.FullPath, ChecksumOf(file)))];
 
         string? ChecksumOf(LocalFile file)
         {
@@ -159,7 +160,7 @@ internal sealed class PlanTool(ToolArguments given, CommandContext context)
         if (folder.IsPlanned && folder.ReadState().Phase == RunPhase.Running)
         {
             throw new FormatException(
-                $"A workflow is running in '{folder.Path}'. Stop it with pegasus-remove, or use another --relative-dir.");
+                $"A workflow is running in '{folder.Path}'. Stop it with pegasus-remove, or change --relative-dir.");
         }
 
         using FileLock ended = await folder.LockAsync(folder.MonitorLock, context.Time, cancellationToken);

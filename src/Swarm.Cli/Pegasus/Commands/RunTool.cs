@@ -28,11 +28,12 @@ internal static class RunTool
         if (SetupCommand.FindOnPath(QueueTool.Program, context) is { } other && !SetupCommand.IsLauncher(other))
         {
             context.Terminal.Warn(
-                [$"'{other}' hides Swarm's condor_q, which the API's wait() needs; put Swarm's commands first on PATH"]);
+                [$"'{other}' hides Swarm's condor_q, which wait() needs; put Swarm's commands first on PATH"]);
         }
 
         string path = ShellWords.Quote(folder.Path);
-        await context.Terminal.Output.WriteLineAsync(asJson ? JsonSerializer.Serialize(plan.Braindump, SubmitFolder.Json)
+        await context.Terminal.Output.WriteLineAsync(asJson
+            ? JsonSerializer.Serialize(plan.Braindump, SubmitFolder.Json)
             : $"The workflow was submitted. To follow it, or to stop it:\n\n  pegasus-status -l {path}\n"
                 + $"  pegasus-remove {path}\n");
     }

@@ -13,7 +13,8 @@ internal static class SetupCommand
 
     internal static Command Create(CommandBinder binder)
     {
-        Argument<DirectoryInfo> folder = new("DIR") { Description = "The folder that stands for Pegasus' installation" };
+        Argument<DirectoryInfo> folder =
+            new("DIR") { Description = "The folder that stands for Pegasus' installation" };
         return binder.Bind(
             new Command("setup", "Write pegasus-plan, pegasus-run and the other commands into DIR/bin") { folder },
             parsed => Path.TrimEndingDirectorySeparator(parsed.GetRequiredValue(folder).FullName),
@@ -72,6 +73,7 @@ internal static class SetupCommand
 
     // A link on the PATH outlasts an upgrade, which the folder of this version may not.
     private static IReadOnlyList<string> Self(CommandContext context) =>
-        FindOnPath("swarm", context) is { } link && File.ResolveLinkTarget(link, true)?.FullName == Environment.ProcessPath
+        FindOnPath("swarm", context) is { } link
+        && File.ResolveLinkTarget(link, true)?.FullName == Environment.ProcessPath
             ? [link] : SelfExecutable.CommandPrefix();
 }

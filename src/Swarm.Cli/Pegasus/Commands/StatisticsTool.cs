@@ -134,7 +134,7 @@ internal sealed class StatisticsTool(RunState state)
 
     private Grid Breakdown() => Table(
         "Transformation Count Succeeded Failed Min Max Mean Total",
-        _tries.Where(one => !one.Attempt.IsOpen).GroupBy(one => one.Job.Definition.Kind.Name).Select(same => new object[]
+        _tries.Where(one => !one.IsOpen).GroupBy(one => one.Job.Definition.Kind.Name).Select(same => new object[]
         {
             same.Key, same.Count(), same.Count(one => !one.IsWasted), same.Count(one => one.IsWasted),
             Seconds(same.Min(one => one.RunMicros)), Seconds(same.Max(one => one.RunMicros)),
@@ -143,6 +143,8 @@ internal sealed class StatisticsTool(RunState state)
 
     private sealed record Try(TracedActivity Job, TracedAttempt Attempt, int Number, long RunMicros)
     {
+        internal bool IsOpen => Attempt.IsOpen;
+
         internal bool IsWasted => Attempt.IsWasted(Job);
     }
 }

@@ -76,7 +76,8 @@ internal static class StatusTool
             foreach (RunState.RunningJob job in state.Running.Prepend(new(state.Name, folder.Path, state.Started)))
             {
                 TimeSpan time = now - job.Since;
-                yield return $@"Run   {(int)time.TotalHours:00}:{time:mm\:ss}  {Printable.Of(job.Name, 200)} ({job.Agent})";
+                yield return
+                    $@"Run   {(int)time.TotalHours:00}:{time:mm\:ss}  {Printable.Of(job.Name, 200)} ({job.Agent})";
             }
 
             yield return "";

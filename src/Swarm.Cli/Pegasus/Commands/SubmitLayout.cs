@@ -11,11 +11,11 @@ internal sealed class SubmitLayout(ToolArguments given)
 
     internal string Base => SubmitFolder.At(_base).Path;
 
-    /// <summary>The storage of the default site <c>local</c>: beside the last name in the options, even a dot.</summary>
+    /// <summary>The default storage of <c>local</c>: beside the last name in the options, even a dot.</summary>
     internal string DefaultStorage =>
         Path.Join(Path.GetDirectoryName(Path.Join(_base, _relative).TrimEnd('/')) ?? "/", "wf-output");
 
-    /// <summary>The submit directory that the options name, or else the next <c>USER/pegasus/NAME/runNNNN</c>.</summary>
+    /// <summary>The directory that the options name, or else the next <c>USER/pegasus/NAME/runNNNN</c>.</summary>
     /// <param name="name">The workflow's name.</param>
     /// <param name="timestamp">What replaces <c>runNNNN</c>; null for nothing.</param>
     internal SubmitFolder Choose(string name, string? timestamp)
@@ -59,7 +59,8 @@ internal sealed class SubmitLayout(ToolArguments given)
         foreach (string file in Directory.GetFiles(folder.Path, "*" + DagmanLog.Suffix)
             .Concat([folder.In(Braindump.FileName), folder.OutputCatalog]).Where(File.Exists))
         {
-            File.Move(file, Enumerable.Range(0, int.MaxValue).Select(n => $"{file}.{n:000}").First(n => !Path.Exists(n)));
+            File.Move(
+                file, Enumerable.Range(0, int.MaxValue).Select(n => $"{file}.{n:000}").First(n => !Path.Exists(n)));
         }
     }
 }

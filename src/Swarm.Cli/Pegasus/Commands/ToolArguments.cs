@@ -14,7 +14,7 @@ internal sealed class ToolArguments
     /// a value, or with <c>?</c> if one may be attached.
     /// </param>
     /// <param name="words">The command line.</param>
-    /// <exception cref="FormatException">An option is unknown or lacks its value, or there are two operands.</exception>
+    /// <exception cref="FormatException">An option is unknown or malformed, or there are two operands.</exception>
     internal ToolArguments(string options, IReadOnlyList<string> words)
     {
         Words = words;
@@ -79,7 +79,8 @@ internal sealed class ToolArguments
     {
         Option[] matches = [.. _known.Where(one => one.Name.StartsWith(parts[0], StringComparison.Ordinal))];
         Add(
-            matches.FirstOrDefault(one => matches.Length == 1 || one.Name == parts[0]) ?? throw Unknown("--" + parts[0]),
+            matches.FirstOrDefault(one => matches.Length == 1 || one.Name == parts[0])
+                ?? throw Unknown("--" + parts[0]),
             parts.ElementAtOrDefault(1));
     }
 
@@ -87,7 +88,8 @@ internal sealed class ToolArguments
     {
         for (int at = 1; at < word.Length; at++)
         {
-            Option option = _known.FirstOrDefault(one => one.Letters.Contains(word[at])) ?? throw Unknown($"-{word[at]}");
+            Option option = _known.FirstOrDefault(one => one.Letters.Contains(word[at]))
+                ?? throw Unknown($"-{word[at]}");
             if (option.TakesValue && at + 1 < word.Length)
             {
                 Add(option, word[(at + 1)..]);

@@ -31,7 +31,8 @@ internal sealed class WorkflowDiagram
             .GroupBy(use => use.Lfn))
         {
             string file = "file:" + uses.Key;
-            string[] readers = [.. uses.Where(use => use.Link is LinkType.Input or LinkType.InOut).Select(use => use.Id)];
+            string[] readers =
+                [.. uses.Where(use => use.Link is LinkType.Input or LinkType.InOut).Select(use => use.Id)];
             if (showsFiles)
             {
                 _nodes[file] = ($"label={Quote(uses.Key)}, shape=box, style=solid", [.. readers]);
@@ -87,7 +88,7 @@ internal sealed class WorkflowDiagram
             node => node.Value.Children.Select(child => $"  {Quote(node.Key)} -> {Quote(child)};\n")))
         + "}\n";
 
-    private static string LabelOf(Job job, string label) => string.Join('\n', label.Split('-').Select(part => part switch
+    private static string LabelOf(Job job, string label) => string.Join('\n', label.Split('-').Select(one => one switch
     {
         "id" => job.Id,
         "xform" => TransformationOf(job),

@@ -5,7 +5,7 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Cli.Pegasus.Runs;
 
-/// <summary>Reaches the agent of a workflow: the user's if there was one at its first run, else the local one.</summary>
+/// <summary>Reaches a workflow's agent: the user's if there was one at its first run, else the local one.</summary>
 internal static class RunAgent
 {
     /// <summary>Chooses the agent for a run. A rescue stays with the agent that has the earlier results.</summary>

@@ -51,7 +51,8 @@ internal sealed class RunControl(SubmitFolder folder, CommandContext context)
             plan.Outputs.CreateFolders();
             FrozenCampaign frozen = plan.Freeze(planned, cancellationToken);
             await RunAgent.UseAsync(
-                state, LocalUse.Write, context, (at, token) => SubmitAsync(state, frozen, at, token), cancellationToken);
+                state, LocalUse.Write, context, (at, token) => SubmitAsync(state, frozen, at, token),
+                cancellationToken);
         }
         catch (Exception failure) when (RunAgent.IsExpected(failure) && !folder.HasMonitor)
         {

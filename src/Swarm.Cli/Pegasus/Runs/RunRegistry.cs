@@ -7,7 +7,8 @@ internal sealed class RunRegistry(CommandContext context)
     private readonly string _folder = Path.Combine(context.Locator.StateRoot, ".pegasus");
 
     internal IEnumerable<SubmitFolder> All => !Directory.Exists(_folder) ? []
-        : Directory.GetFiles(_folder).Select(file => Guid.TryParse(Path.GetFileName(file), out Guid id) ? Find(id) : null)
+        : Directory.GetFiles(_folder)
+            .Select(file => Guid.TryParse(Path.GetFileName(file), out Guid id) ? Find(id) : null)
             .OfType<SubmitFolder>().Distinct().OrderBy(folder => folder.Path, StringComparer.Ordinal);
 
     internal void Add(Guid id, SubmitFolder folder)

@@ -55,7 +55,8 @@ internal sealed record StoredPlan(
         }
 
         CampaignGraph graph = CampaignGraph.Create(
-            CampaignId.New(), planned.Name, planned.Activities, [.. files.Select(one => one.Carried)], planned.Settings);
+            CampaignId.New(), planned.Name, planned.Activities, [.. files.Select(one => one.Carried)],
+            planned.Settings);
         return new FrozenCampaign(graph, CampaignBytes.Encode(graph), files);
     }
 

@@ -70,7 +70,8 @@ internal sealed class SubWorkflowPlanner(ImportContext context, WorkflowScope sc
         WorkflowPlanner planner = new(context, inner);
         int first = context.Activities.Specs.Count;
         planner.Run();
-        context.SubWorkflows.Add(new(job, scope, inner, [.. context.Activities.Specs[first..].Select(one => one.Name)]));
+        context.SubWorkflows.Add(
+            new(job, scope, inner, [.. context.Activities.Specs[first..].Select(one => one.Name)]));
         context.Activities.Specs.Add(Marker(name, [.. planner.Last]) with
         {
             Metadata = MetadataReader.Limit(

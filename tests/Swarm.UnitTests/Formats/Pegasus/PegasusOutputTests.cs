@@ -62,7 +62,8 @@ public sealed class PegasusOutputTests : IDisposable
     [InlineData(225, "/default/001/f225")]
     public void The_hashed_tree_grows_with_the_outputs(int count, string last)
     {
-        string jobs = string.Concat(Enumerable.Range(1, count).Select(i => $"\n- {{id: j{i}, name: tool, stdout: f{i}}}"));
+        string jobs =
+            string.Concat(Enumerable.Range(1, count).Select(i => $"\n- {{id: j{i}, name: tool, stdout: f{i}}}"));
 
         Assert.Equal([last], Plan("jobs:" + jobs, $"{Mapper}=Hashed").PlacesOf($"tool_j{count}", $"f{count}"));
     }
@@ -81,7 +82,8 @@ public sealed class PegasusOutputTests : IDisposable
 
         OutputPlan plan = Plan("""
             jobs:
-            - {id: s, type: pegasusWorkflow, file: inner.yml, arguments: [-o near -m map], uses: [{lfn: up, type: output}]}
+            - {id: s, type: pegasusWorkflow, file: inner.yml, arguments: [-o near -m map],
+                uses: [{lfn: up, type: output}]}
             """);
 
         Assert.Equal(["/near/f.txt", "/mapped/f.out"], plan.PlacesOf("tool_a.s", "f.txt"));
