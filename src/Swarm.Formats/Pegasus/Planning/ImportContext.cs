@@ -35,7 +35,7 @@ internal sealed class ImportContext(
     internal bool IsGenerated => files is InheritedFiles;
 
     /// <summary>Whether the output options of sub-workflows apply.</summary>
-    internal bool PlacesOutputs => options.FollowsPlanner && !IsGenerated;
+    internal bool PlacesOutputs => Options.FollowsPlanner && !IsGenerated;
 
     /// <summary>The metadata of the replicas that jobs read, by their reference.</summary>
     internal SortedDictionary<string, IReadOnlyDictionary<string, string>> InputMetadata { get; } =
