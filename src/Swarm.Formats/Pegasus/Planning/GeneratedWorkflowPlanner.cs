@@ -17,6 +17,8 @@ internal sealed class GeneratedWorkflowPlanner(ImportContext context, WorkflowSc
     // The activity's name is followed by a dot, and that of a nested generator by ".expand".
     private const int NameOverhead = 8;
 
+    private bool NeedsPlanner => context.Options is { FollowsPlanner: true } or { Plugins: not null };
+
     /// <summary>Adds the activities of a sub-workflow job.</summary>
     /// <param name="links">The job.</param>
     /// <param name="name">The name of the join.</param>
@@ -85,6 +87,7 @@ internal sealed class GeneratedWorkflowPlanner(ImportContext context, WorkflowSc
         return scope.Catalogs.Catalogs.Concat(own)
             .SelectMany(catalog => ProgramResolver.FilesOf(catalog, context.Options)
                 .Concat(catalog.Replicas.Select(entry => (Name: entry.Key, Copies: entry.Value))))
+            .Concat(JobSetup.ScriptsOf(scope.Catalogs).Select(script => (Name: JobSetup.ScriptName, Copies: script)))
             .Where(file => WorkflowReader.Normalize(file.Name) == file.Name)
             .Select(file => sources.Resolve(file.Copies, file.Name, [])).OfType<FileSource>()
             .Concat(links.Reads.Select(read => read.Source));
@@ -92,12 +95,13 @@ internal sealed class GeneratedWorkflowPlanner(ImportContext context, WorkflowSc
 
     private string AddConverter(JobLinks links, Inheritance inheritance, string join)
     {
+        string option = NeedsPlanner ? PegasusConversion.PlannerOption : PegasusConversion.ContextOption;
         ActivitySpec converter = new()
         {
             Name = context.Activities.Reserve("plan_" + join, links.Job.At),
             Plugin = PegasusConversion.Plugin,
             Arguments = [links.Job.WorkflowFile!],
-            Options = new Dictionary<string, string> { [PegasusConversion.ContextOption] = inheritance.ToJson() },
+            Options = new Dictionary<string, string> { [option] = inheritance.ToJson() },
             Inputs = [.. inheritance.Staged.Select(lfn => inheritance.Inputs[lfn].As(lfn))],
             Outputs = [new DataRef.Relative(PegasusConversion.ResultFile)],
             After = links.After,
@@ -115,7 +119,7 @@ internal sealed class GeneratedWorkflowPlanner(ImportContext context, WorkflowSc
         {
             Bounds = context.IsGenerated ? null : new ExpansionBounds
             {
-                Plugins = ["shell", "noop", PegasusConversion.Plugin],
+                Plugins = [.. NeedsPlanner ? BatchMapping.Plugins : ["shell"], "noop", PegasusConversion.Plugin],
                 Data = [.. data.Order(StringComparer.Ordinal)],
                 MaxActivities = MaxActivities,
                 MaxDepth = MaxDepth,

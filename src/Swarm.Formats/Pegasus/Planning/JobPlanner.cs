@@ -14,6 +14,8 @@ internal sealed class JobPlanner(ImportContext context, WorkflowScope scope)
     private static readonly Resources s_stageOutNeeds = new(MilliCores: 100);
 
     private readonly ProgramResolver _programs = new(context, scope.Catalogs, scope.Sites);
+    private readonly BatchMapping _batch = new(context);
+    private readonly JobSetup _setup = new(context, scope);
     private readonly Annotations _defaults = Annotations.None with { Profiles = scope.Defaults };
 
     /// <summary>Adds the activities of a job.</summary>
@@ -30,14 +32,16 @@ internal sealed class JobPlanner(ImportContext context, WorkflowScope scope)
         }
 
         Annotations all = program.Annotations.Over(own);
-        ActivitySpec activity = Build(name, links, program, outputs, all);
+        ActivitySpec activity = _batch.Apply(Build(name, links, program, outputs, all), all.Profiles, program.Site);
         context.Summary.Add(program.Site, activity.Plugin);
         FileUse[] results = [.. links.Writes.Where(file => file.IsStagedOut)];
         bool isDirect = results.Length == links.Writes.Count && !results.Any(file => file.Lfn.Contains('/'));
         context.Activities.Specs.Add(isDirect ? activity : activity with { IsIntermediate = true });
         if (!isDirect && results.Length > 0)
         {
-            AddStageOut(planned, results, program.Placement, job.At);
+            // The agent of a batch site may run no programs itself.
+            Placement place = activity.Plugin == BatchMapping.Shell ? program.Placement : Placement.Anywhere;
+            AddStageOut(planned, results, place, job.At);
         }
 
         if (all.Hooks.Count + scope.ErrorHooks.Count > 0)
@@ -56,10 +60,16 @@ internal sealed class JobPlanner(ImportContext context, WorkflowScope scope)
         {
             SuccessMessages = annotations.Profiles.SuccessMessages,
         };
+
+        // In Pegasus, a job has its own copy of each input, and may change or delete it.
+        bool isWritable = context.Options.FollowsPlanner && annotations.Profiles.SharesFileSystem != true;
         ActivityInput[] inputs =
         [
-            .. links.Reads.Select(read => read.Source.As(read.Use.IsWritten ? command.CopyIn(read.Use) : read.Use.Lfn)),
+            .. links.Reads.Select(read => read.Use.IsWritten
+                ? read.Source.As(command.CopyIn(read.Use))
+                : read.Source.As(read.Use.Lfn) with { IsWritable = isWritable }),
             .. program.Inputs,
+            .. _setup.Prepare(command, links, program, annotations.Profiles),
         ];
         command.Expect([.. outputs.InFolders]);
         string[] checkpoints = [.. job.Uses.Where(use => use.Link == LinkType.Checkpoint).Select(use => use.Lfn)];
@@ -89,7 +99,8 @@ internal sealed class JobPlanner(ImportContext context, WorkflowScope scope)
         }
 
         activity = outputs.ApplyTo(command.ApplyTo(activity), job.At, context.Diagnostics);
-        return ProfileMapping.Apply(activity, annotations.Profiles, scope.RootName);
+        activity = ProfileMapping.Apply(activity, annotations.Profiles, scope.RootName);
+        return _setup.WithVariables(activity, program.Site, annotations.Profiles);
     }
 
     // A job may also list a program among its inputs.
