@@ -36,6 +36,9 @@ internal sealed record PegasusOptions
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsForced { get; init; }
 
+    /// <summary>Whether a local file may be missing, because the caller hashes the files again before a run.</summary>
+    internal bool DefersMissingFiles { get; init; }
+
     /// <summary>The clustering techniques, such as <c>horizontal</c> and <c>label</c>.</summary>
     internal IReadOnlyList<string> Clustering { get; init; } = [];
 
