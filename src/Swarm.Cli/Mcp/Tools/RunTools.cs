@@ -36,6 +36,8 @@ internal static class RunTools
         Text("conf", "Pegasus: the properties file, which can name catalogs", "--conf"),
         List("input_dirs", "Pegasus: folders with input files", "--input-dir"),
         List("sites", "Pegasus: where each site's jobs run, as SITE=AGENT or SITE=tag:NAME", "--site"),
+        List("execution_sites", "Pegasus: the sites that run jobs", "--sites"),
+        Flag("as_pegasus", "Pegasus: plan as pegasus-plan does, with batch sites and sharedfs", "--as-pegasus"),
     ];
 
     private static readonly ToolParameter[] s_launch =

@@ -40,8 +40,9 @@ internal sealed class ToolArguments
     /// <summary>The arguments that stand for options of the command, each joined to its value.</summary>
     internal string[] Options => [.. _values.Keys.Where(one => one.Option is not null).SelectMany(OptionsOf)];
 
-    /// <summary>Whether a parameter has a value other than an empty list.</summary>
+    /// <summary>Whether a parameter has a value other than false or an empty list.</summary>
     internal bool Has(ToolParameter parameter) => _values.TryGetValue(parameter, out JsonElement value)
+        && value.ValueKind != JsonValueKind.False
         && (value.ValueKind != JsonValueKind.Array || value.GetArrayLength() > 0);
 
     /// <summary>A string; empty if it is absent.</summary>
