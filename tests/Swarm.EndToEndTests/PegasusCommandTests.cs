@@ -113,7 +113,7 @@ public sealed class PegasusCommandTests : IAsyncLifetime
         _variables["SLURM_CONF"] = cluster.Configuration;
         _variables["SWARM_PLUGINS"] += ",slurm";
 
-        await RunScriptAsync("slurm");
+        Assert.Matches("Tasks +3 +0 +0 +3 ", (await RunScriptAsync("slurm")).Error);
     }
 
     private Task NoProcessIsLeftAsync() =>

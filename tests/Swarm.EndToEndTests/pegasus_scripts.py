@@ -112,7 +112,8 @@ def slurm() -> None:
     cluster.add_pegasus_profile(style="glite", queue="main", data_configuration="sharedfs", nodes=1, runtime=600)
     cluster.add_condor_profile(grid_resource="batch slurm")
     api.SiteCatalog().add_sites(local, cluster).write()
-    ends_in(chain("slurm").plan(sites=["cluster"], submit=True), "Success")
+    chain("slurm").plan(sites=["cluster"], cleanup="none", submit=True).wait(delay=0.5).analyze().statistics()
+    assert list(Path("scratch").glob("*/f.a"))
     assert Path("ran").read_text().split() == ["main"] * 3
     compare("storage", "f.b", "f.c")
 

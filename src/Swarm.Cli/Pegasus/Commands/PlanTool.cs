@@ -105,7 +105,7 @@ internal sealed class PlanTool(ToolArguments given, CommandContext context)
 
     private PegasusOptions ReadOptions()
     {
-        given.Among("cleanup", "none", "leaf", "inplace", "constraint");
+        string[] cleanup = given.Among("cleanup", "none", "leaf", "inplace", "constraint");
         return new PegasusOptions
         {
             FollowsPlanner = true,
@@ -116,6 +116,7 @@ internal sealed class PlanTool(ToolArguments given, CommandContext context)
             ExecutionSites = [.. given.List("sites").Where(site => site != "*")],
             InputFolders = [.. Folders("input-dir")],
             TransformationsFolder = Folders("transformations-dir").LastOrDefault(),
+            KeepsScratch = cleanup is [.., "none"] || given.Has("nocleanup"),
             IsForced = given.Has("force"),
             Clustering = given.Among("cluster", "horizontal", "label", "whole"),
             ShowsAllWarnings = given.Has("verbose"),

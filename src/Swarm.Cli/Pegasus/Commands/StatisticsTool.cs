@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 using Swarm.Analysis.Client;
 using Swarm.Analysis.Statistics;
 using Swarm.Analysis.Traces;
@@ -13,10 +14,11 @@ using Swarm.Sdk.Views;
 namespace Swarm.Cli.Pegasus.Commands;
 
 /// <summary><c>pegasus-statistics</c>: the counts and times of all runs of a workflow.</summary>
-internal sealed class StatisticsTool(RunState state)
+internal sealed partial class StatisticsTool(RunState state)
 {
     private readonly List<CampaignTrace> _traces = [];
     private readonly List<Try> _tries = [];
+    private readonly HashSet<string> _names = [];
 
     internal static Tool Tool => new(
         "statistics", "[DIR]", "statistics-level,s= output,o= file,f= verbose,v quiet,q ignore-db-inconsistency,i",
@@ -71,11 +73,20 @@ internal sealed class StatisticsTool(RunState state)
         rows, [.. heads.Split(' ').Select((head, i) => new Column<object[]>(head, head, row => Cell.Of($"{row[i]}")))]);
 
     // The other activities are what Pegasus calls auxiliary jobs.
-    private static bool IsTask(TracedActivity activity) => !activity.Definition.IsHook
+    private bool IsTask(TracedActivity activity) => !activity.Definition.IsHook
         && activity.Definition.Kind.Plugin is not ("noop" or "pegasus" or Expansion.Plugin)
-        && !$".{activity.Name}".Contains(".stage_out_", StringComparison.Ordinal);
+        && !AuxiliaryName().IsMatch(activity.Name)
+        && !HasCounterpart(activity.Name, "merge_", "") && !HasCounterpart(activity.Name, "cleanup_", "create_dir_");
 
-    private static bool IsSubWorkflow(TracedActivity activity) => !IsTask(activity)
+    // Transformations are called merge and cleanup too.
+    private bool HasCounterpart(string name, string prefix, string other) =>
+        name.IndexOf(prefix, StringComparison.Ordinal) is >= 0 and int at
+        && _names.Contains(name[..at] + other + name[(at + prefix.Length)..]);
+
+    [GeneratedRegex(@"(^|\.)(stage_out|create_dir)_")]
+    private static partial Regex AuxiliaryName();
+
+    private bool IsSubWorkflow(TracedActivity activity) => !IsTask(activity)
         && activity.Name.StartsWith("subworkflow_", StringComparison.Ordinal)
         && (activity.Definition.Kind.Plugin == "noop" ? !activity.Name.EndsWith(".end", StringComparison.Ordinal)
             : activity.Name.EndsWith(".expand", StringComparison.Ordinal));
@@ -88,6 +99,7 @@ internal sealed class StatisticsTool(RunState state)
         {
             CampaignTrace trace = await client.ReadTraceAsync(campaign.Id, cancellationToken);
             _traces.Add(trace);
+            _names.UnionWith(trace.Activities.Select(job => job.Name));
             _tries.AddRange(trace.Activities.SelectMany(job => job.Attempts
                 .Where(attempt => attempt.Outcome() != AttemptOutcome.ReuseCheck)
                 .Select(attempt => new Try(
