@@ -68,7 +68,7 @@ done
 # Debian 12 lacks these tools. With micromamba they are installed from conda-forge below the build's output; without
 # it their tests are skipped.
 forge=artifacts/tools/conda-forge
-FORGE="apptainer conda grpcurl ipykernel mcp mkdocs mypy nbconvert-core parsl pegasus-wms.api prov rocrate ruff seaweedfs"
+FORGE="apptainer conda grpcurl ipykernel mkdocs mypy nbconvert-core parsl pegasus-wms.api prov rocrate ruff seaweedfs"
 FORGE="$FORGE sysroot_linux-$(uname -m | sed s/x86_//)=2.28"
 FORGE="$FORGE mcp"
 if [ "$list" = no ] && [ "$tests" = yes ] && [ "$(cat $forge/complete 2>/dev/null)" != "$FORGE" ] && command -v micromamba >/dev/null; then
