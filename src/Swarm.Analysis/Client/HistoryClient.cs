@@ -167,6 +167,7 @@ public static class HistoryClient
         {
             NowMicros = Math.Max(trace.NowMicros, last.NowMicros),
             HasMessages = last.HasMessages,
+            IsFromPegasus = last.IsFromPegasus,
             Remote = last.Summary.Remote,
         };
         return replies[0].Changes.Activities.Count == 0

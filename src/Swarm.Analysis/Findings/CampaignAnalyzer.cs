@@ -32,10 +32,16 @@ public static class CampaignAnalyzer
                 .ThenBy(finding => finding.Rule == FailedActivityRule.Others)
                 .ThenByDescending(finding => finding.Blocked)
                 .ThenBy(finding => finding.Micros)
+                .Select(finding => trace.IsFromPegasus ? InPegasusTerms(finding) : finding)
                 .Select((finding, index) => WithCost(finding) with { Id = $"F{index + 1}" }),
         ];
         return new CampaignAnalysis(Summarize(trace, ordered), ordered);
     }
+
+    private static Finding InPegasusTerms(Finding finding) => finding with
+    {
+        NextSteps = [.. finding.NextSteps.Select(step => step with { Text = PegasusTerms.Translate(step.Text) })],
+    };
 
     private static Finding WithCost(Finding finding)
     {

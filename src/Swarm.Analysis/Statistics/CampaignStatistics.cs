@@ -51,8 +51,9 @@ public sealed record CampaignStatistics(
                 total.Add(activity);
             }
 
-            kinds.Add((
-                kind.Build(), ResourceAdvisor.Of(group.Key, activities, baselines?.GetValueOrDefault(group.Key), now)));
+            ResourceUse use = ResourceAdvisor.Of(group.Key, activities, baselines?.GetValueOrDefault(group.Key), now);
+            use = trace.IsFromPegasus ? use with { Suggestion = PegasusTerms.Translate(use.Suggestion) } : use;
+            kinds.Add((kind.Build(), use));
         }
 
         kinds = [.. kinds.OrderByDescending(kind => kind.Figures.CumulativeMicros)];

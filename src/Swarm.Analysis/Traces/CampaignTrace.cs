@@ -32,6 +32,9 @@ public sealed record CampaignTrace
     /// <summary>Whether the reader may see failure messages, which quote program output.</summary>
     public bool HasMessages { get; init; } = true;
 
+    /// <summary>Whether it is an imported Pegasus workflow, whose author needs advice in those terms.</summary>
+    public bool IsFromPegasus { get; init; }
+
     public ActivityState State { get; private set; }
 
     /// <summary>0 for a campaign that was not submitted.</summary>

@@ -48,7 +48,8 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
         (Outputs, Checksums) = (new OutputPlanner(context, scope), context.Sources.Checksums);
         CampaignSettings settings = new()
         {
-            Metadata = MetadataReader.Limit(workflow.Annotations.Metadata, workflow.At, _diagnostics),
+            Metadata = MetadataReader.Limit(workflow.Annotations.Metadata, workflow.At, _diagnostics)
+                .UnionBy([PegasusTerms.Mark], entry => entry.Key).Take(MetadataLimits.MaxKeys).ToDictionary(),
             InputMetadata = [.. context.InputMetadata.Select(input => new FileMetadata(input.Key, input.Value))],
         };
         if (context.Activities.IsFull)
@@ -196,7 +197,7 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
                 _diagnostics.Error(
                     activities.PositionOf(problem.Activity) ?? workflow.At,
                     (problem with { Remedy = "" }).ToString(),
-                    problem.Remedy);
+                    PegasusTerms.Translate(problem.Remedy));
             }
 
             return null;

@@ -41,7 +41,7 @@ internal sealed class SettingCheck(PluginCatalog own)
         from ignored in IgnoredIn(spec)
         group (spec.Name, ignored.Call) by ignored.Why into same
         let first = same.First()
-        select $"{first.Call} has no effect on '{Printable.Of(first.Name, 60)}': {same.Key}";
+        select PegasusTerms.For(graph, $"{first.Call} has no effect on '{Printable.Of(first.Name, 60)}': {same.Key}");
 
     private static string CallOf(string variable) => $".Env(\"{Printable.Of(variable, 60)}\", ...)";
 

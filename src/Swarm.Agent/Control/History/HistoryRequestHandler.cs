@@ -28,6 +28,7 @@ internal sealed class HistoryRequestHandler(
                     Summary = SummaryMapper.Of(campaign.Header, core.Queries, now),
                     NowMicros = core.Queries.EstimateBrokerMicros(now),
                     HasMessages = CampaignAccess.Has(caller, campaign),
+                    IsFromPegasus = PegasusTerms.ApplyTo(campaign.Graph),
                 });
             },
             cancellationToken);

@@ -406,7 +406,8 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         // The message quotes the program's last output, and goes into the log and into reports.
         return outcome is not ActivityOutcome.Failed failed ? outcome : failed with
         {
-            Message = ExportRedactor.Output(failed.Message, order.Spec.Environment, order.Spec.Arguments),
+            Message = PegasusTerms.For(
+                order.Graph, ExportRedactor.Output(failed.Message, order.Spec.Environment, order.Spec.Arguments)),
         };
     }
 

@@ -46,13 +46,24 @@ internal sealed class AnalyzerTool(SubmitFolder folder, RunState state)
     private static string Heading(string text, char fill) =>
         $"\n{text.PadLeft(40 + (text.Length / 2), fill).PadRight(80, fill)}\n";
 
+    // Only pegasus-run saves the outputs of another attempt.
+    private static Finding WithoutReruns(Finding finding) => finding with
+    {
+        NextSteps =
+        [
+            .. finding.NextSteps.Where(step => !step.Command.Contains("campaign retry", StringComparison.Ordinal)
+                && !step.Command.Contains("campaign run", StringComparison.Ordinal)),
+        ],
+    };
+
     private async Task<int> ReadAsync(CommandContext agent, CancellationToken cancellationToken)
     {
         using SwarmClient client = agent.Connect();
         CampaignTrace trace = await client.ReadTraceAsync(state.Campaigns[^1], cancellationToken);
         AnalysisContext facts = await client.ReadAnalysisContextAsync(trace, cancellationToken);
         CampaignAnalysis analysis = CampaignAnalyzer.Analyze(trace, facts with { AgentFlag = agent.AgentFlag });
-        _findings = new AnalysisOutput(trace, PegasusAdvice.Apply(analysis));
+        _findings =
+            new AnalysisOutput(trace, analysis with { Findings = [.. analysis.Findings.Select(WithoutReruns)] });
         _failed.AddRange(trace.Activities.Where(one => one.State == ActivityState.Failed).Select(
             one => new FailedJob(one.Name, "JOB_FAILURE", one.Latest?.Agent ?? "-", one.Message)));
         return ExitCode.Done;

@@ -1,3 +1,4 @@
+using Swarm.Model;
 using Xunit;
 
 namespace Swarm.UnitTests.Formats.Pegasus;
@@ -21,4 +22,14 @@ public sealed class PegasusMessageTests : IDisposable
         _folder.AssertWarnings("pegasus.properties:2: the setting 'dagman.pre' is ignored");
         Assert.Equal(3, _folder.Importer.HiddenWarnings);
     }
+
+    [Theory]
+    [InlineData("raise it with .Needs(memory: \"…\")", "raise it with pegasus.memory")]
+    [InlineData(
+        "use .Needs(cores: 0.5, memory: \"2GiB\").Within(TimeSpan.FromSeconds(61))",
+        "use pegasus.cores=0.5, pegasus.memory=2GB, pegasus.maxwalltime=2")]
+    [InlineData("a copy with .Writable(), as in .Reads(\"reads.gz\".Writable())", "a copy with --as-pegasus")]
+    [InlineData("at Tool.Reads(file) in .Main()", "at Tool.Reads(file) in .Main()")]
+    public void Advice_is_in_the_terms_of_Pegasus(string advice, string expected) =>
+        Assert.Equal(expected, PegasusTerms.For(_folder.Import("jobs: [{id: a, name: tool}]"), advice));
 }
