@@ -1,0 +1,121 @@
+using Swarm.EndToEndTests.Support;
+using Xunit;
+
+namespace Swarm.EndToEndTests;
+
+/// <summary>With <c>--as-pegasus</c>, jobs find the files, folders and variables that they have in Pegasus.</summary>
+public sealed class PegasusMeaningTests : IAsyncLifetime
+{
+    private const string Head = """
+        pegasus: 5.0.4
+        name: meaning
+        transformationCatalog: {transformations: [{name: sh, sites: [{name: condorpool, pfn: /bin/sh}]}]}
+
+        """;
+
+    // The second job deletes its input, and the third changes its own.
+    private const string Jobs = """
+        jobs:
+        - id: make
+          name: sh
+          arguments: [-ec, 'mkdir "my res"; gzip -c in >"my res/a.gz"; echo $TOOL $PEGASUS_SITE; echo 1 >unlisted']
+          stdout: said
+          profiles: {pegasus: {exitcode.successmsg: v2}}
+          uses:
+          - {lfn: in, type: input}
+          - {lfn: my res/a.gz, type: output, stageOut: false}
+          - {lfn: never, type: output, optional: true}
+        - id: unzip
+          name: sh
+          arguments: [-ec, 'test ! -e never; gunzip "my res/a.gz"']
+          uses: [{lfn: my res/a.gz, type: input}, {lfn: never, type: input, optional: true},
+                 {lfn: my res/a, type: output}]
+        - id: append
+          name: sh
+          arguments: [-ec, 'cat said $(ls unlisted) >>"my res/a"']
+          uses: [{lfn: my res/a, type: inout}, {lfn: said, type: input}]
+        """;
+
+    private readonly Dictionary<string, string?> _variables =
+        new() { ["SWARM_PLUGINS"] = "shell,noop,pegasus,expand" };
+
+    private TestHome Home { get; } = new();
+
+    public Task InitializeAsync()
+    {
+        Home.File("in", "data\n");
+        Home.File("rc.txt", "in in site=local");
+        Home.File("setup.sh", "set -eu; echo loading; cd /; export TOOL=v2");
+        _variables["HOME"] = Home.Folder;
+        return Task.CompletedTask;
+    }
+
+    public async Task DisposeAsync() => await Home.DisposeAsync();
+
+    [RequiresTool("nats-server")]
+    public async Task Jobs_share_unlisted_files_only_with_sharedfs()
+    {
+        (await RunAsync(Jobs, "")).AssertSuccess();
+        Assert.Equal("data\nv2 condorpool\n", Result("my res/a"));
+
+        (await RunAsync(Jobs, "pegasus.data.configuration = sharedfs")).AssertSuccess();
+        Assert.Equal("data\nv2 condorpool\n1\n", Result("my res/a"));
+        Assert.Empty(Directory.GetFileSystemEntries(Home.File("scratch")));
+    }
+
+    [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
+    [Trait("Tier", "Full")]
+    public async Task Clustered_jobs_are_one_batch_job_with_the_same_results()
+    {
+        const string Slurm = "condor.grid_resource = batch slurm\npegasus.label = all\npegasus.nodes = 2\n";
+        await using SlurmCluster cluster = await SlurmCluster.StartAsync(nodes: 2);
+        _variables["SLURM_CONF"] = cluster.Configuration;
+        _variables["SWARM_PLUGINS"] += ",slurm";
+        Home.File("setup.sh", $"export TOOL=v2; echo $SLURM_JOB_ID $SLURM_JOB_NUM_NODES >>{Home.File("jobs")}");
+
+        (await RunAsync(Jobs, Slurm)).AssertSuccess();
+        Assert.Equal("data\nv2 condorpool\n", Result("my res/a"));
+        Assert.Equal(["1 2", "1 2", "1 2"], File.ReadAllLines(Home.File("jobs")));
+
+        (await RunAsync(Jobs, Slurm + "pegasus.data.configuration = sharedfs")).AssertSuccess();
+        Assert.Equal("data\nv2 condorpool\n1\n", Result("my res/a"));
+
+        CommandResult failed = await RunAsync(Jobs.Replace("gunzip", "true", StringComparison.Ordinal), Slurm);
+        Assert.Equal(1, failed.ExitCode);
+        Assert.Contains("the job sh_unzip did not create ./my res/a", failed.Output);
+    }
+
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    public async Task A_generated_sub_workflow_has_the_script_and_the_files_of_its_sibling()
+    {
+        Home.File("first.yml", Head + Jobs);
+        string second = Home.File(
+            "template", Head + "jobs: [{id: b, name: sh, arguments: [-c, 'cat; echo $TOOL'], stdin: said, stdout: b}]");
+
+        (await RunAsync(
+            $$"""
+            jobs:
+            - {id: one, type: pegasusWorkflow, file: first.yml}
+            - {id: write, name: sh, arguments: [-c, 'cat {{second}}'], stdout: second.yml}
+            - {id: two, type: pegasusWorkflow, file: second.yml}
+            jobDependencies: [{id: one, children: [two]}]
+            """,
+            "pegasus.data.configuration = sharedfs")).AssertSuccess();
+
+        Assert.Equal("v2 condorpool\nv2\n", Result("b"));
+    }
+
+    private string Result(string name) => File.ReadAllText(Home.File("out/" + name));
+
+    private async Task<CommandResult> RunAsync(string jobs, string properties)
+    {
+        Home.File("flow.dax", Head + jobs);
+        Home.File("pegasus.properties", $"dagman.retry = 0\npegasus.pegasus_lite_env_source = setup.sh\n{properties}");
+        await using ChildProgram run = ChildProgram.Start(
+            [.. SwarmBinary.Command, "campaign", "run", "flow.dax", "--as-pegasus", "--local", "--results", "out"],
+            [.. Home.Variables, .. _variables],
+            Home.Folder);
+        return await run.WaitAsync(TimeSpan.FromMinutes(4));
+    }
+}
