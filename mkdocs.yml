@@ -55,6 +55,7 @@ nav:
       - authors/engines.md
       - authors/pegasus.md
       - authors/pegasus-commands.md
+      - authors/pegasus-sites.md
       - authors/wfformat.md
   - Operators:
       - operators/install.md
