@@ -106,6 +106,21 @@ public sealed class PegasusMeaningTests : IAsyncLifetime
         Assert.Equal("v2 condorpool\nv2\n", Result("b"));
     }
 
+    [RequiresTool("nats-server", "condor_master", "condor_submit")]
+    [Trait("Tier", "Full")]
+    public async Task The_jobs_of_a_pool_go_to_HTCondor_with_their_project()
+    {
+        await using HTCondorPool pool = await HTCondorPool.StartAsync();
+        _variables["CONDOR_CONFIG"] = pool.Configuration;
+        _variables["PATH"] = pool.SearchPath;
+        _variables["SWARM_PLUGINS"] += ",htcondor";
+
+        (await RunAsync(Jobs, "pegasus.label = all\npegasus.project = lab")).AssertSuccess();
+
+        Assert.Equal("data\nv2 condorpool\n", Result("my res/a"));
+        Assert.Equal("lab", (await pool.RunAsync("condor_q", "-af", "ProjectName")).Trim());
+    }
+
     private string Result(string name) => File.ReadAllText(Home.File("out/" + name));
 
     private async Task<CommandResult> RunAsync(string jobs, string properties)

@@ -55,7 +55,7 @@ internal sealed class BatchMapping(ImportContext context)
             ?
             [
                 ("constraint", profiles.Text("condor.requirements")),
-                ("flags", project is null ? null : $"+ProjectName=\"{project}\""),
+                ("flags", project is null ? null : $"MY.ProjectName=\"{project}\""),
             ]
             :
             [

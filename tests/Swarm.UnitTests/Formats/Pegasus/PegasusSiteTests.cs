@@ -73,7 +73,7 @@ public sealed class PegasusSiteTests : IDisposable
         Assert.Equal("shell", Describe(_folder.Import(Jobs).Activities[0]));
 
         _folder.Variables["PATH"] = Path.GetDirectoryName(_folder.Write("bin/condor_submit", ""))!;
-        Assert.Equal("htcondor flags=+ProjectName=\"lab\"", Describe(_folder.Import(Jobs).Activities[0]));
+        Assert.Equal("htcondor flags=MY.ProjectName=\"lab\"", Describe(_folder.Import(Jobs).Activities[0]));
 
         _folder.Write("pegasus.properties", "swarm.plugin.condorpool = shell");
         Assert.Equal("shell", Describe(_folder.Import(Jobs).Activities[0]));
