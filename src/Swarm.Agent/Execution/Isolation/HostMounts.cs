@@ -1,5 +1,4 @@
 using Swarm.Agent.Configuration;
-using Swarm.Model;
 
 namespace Swarm.Agent.Execution.Isolation;
 

@@ -33,8 +33,8 @@ internal sealed class SourceResolver(PegasusOptions options, ILocalFiles local, 
         {
             try
             {
-                DataRef? found =
-                    PathOf(copy) is { } path ? OfPath(copy, path, name, replica, problems) : OfUrl(copy.Pfn, replica.At);
+                DataRef? found = PathOf(copy) is { } path
+                    ? OfPath(copy, path, name, replica, problems) : OfUrl(copy.Pfn, replica.At);
                 if (found is DataRef.Relative)
                 {
                     bundled = found with { Digest = null };

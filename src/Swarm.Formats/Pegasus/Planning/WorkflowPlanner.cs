@@ -81,7 +81,7 @@ internal sealed class WorkflowPlanner(ImportContext context, WorkflowScope scope
             {
                 context.Diagnostics.Warn(
                     job.At with { Line = use.Line },
-                    $"the replica of {Diagnostics.Quote(use.Lfn)} is ignored; --as-pegasus skips the job that writes it",
+                    $"the replica of {Diagnostics.Quote(use.Lfn)} is ignored; --as-pegasus skips its job",
                     "replica of an output");
             }
 
