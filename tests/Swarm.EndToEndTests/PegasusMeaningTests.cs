@@ -1,4 +1,3 @@
-using Swarm.EndToEndTests.Support;
 using Xunit;
 
 namespace Swarm.EndToEndTests;
