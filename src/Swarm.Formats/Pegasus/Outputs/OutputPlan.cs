@@ -7,6 +7,9 @@ internal sealed record OutputPlan(List<WorkflowOutputs> Workflows, Dictionary<st
 {
     private const int MaxNamed = 3;
 
+    /// <summary>The names that several workflows give to their own files.</summary>
+    public HashSet<string> Ambiguous { get; init; } = [];
+
     private IEnumerable<string> Folders => Workflows.SelectMany(workflow => workflow.Folders.Concat(
         workflow.Places.Values.SelectMany(places => places).Select(Path.GetDirectoryName).OfType<string>())).Distinct();
 
@@ -14,7 +17,8 @@ internal sealed record OutputPlan(List<WorkflowOutputs> Workflows, Dictionary<st
     internal IEnumerable<string> PlacesOf(string activity, string name) => WorkflowOf(activity).PlacesOf(name);
 
     /// <summary>Whether the output replica catalog lists an activity's file.</summary>
-    internal bool IsRegistered(string activity, string name) => !WorkflowOf(activity).Unregistered.Contains(name);
+    internal bool IsRegistered(string activity, string name) => !Ambiguous.Contains(name)
+        && WorkflowOf(activity) is var own && !own.Unregistered.Contains(name) && own.Known?.Contains(name) != false;
 
     /// <summary>The first few folders, for a message.</summary>
     internal string Describe() =>

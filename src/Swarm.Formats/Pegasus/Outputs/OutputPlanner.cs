@@ -24,6 +24,10 @@ internal sealed class OutputPlanner(ImportContext context, WorkflowScope root)
             OutputOptions own = OptionsOf(sub, inherited);
             WorkflowOutputs outputs = new OutputMapper(context, sub.Inner ?? sub.Outer, own)
                 .Map(sub.Inner is null ? null : ResultsOf(sub.Inner));
+            outputs = sub.Inner is not null ? outputs : outputs with
+            {
+                Known = [.. sub.Job.Uses.Where(use => use.IsWritten && use.IsRegistered).Select(use => use.Lfn)],
+            };
             AddOuterPlaces(sub, outputs, outer);
             if (sub.Inner is not null)
             {
@@ -38,6 +42,15 @@ internal sealed class OutputPlanner(ImportContext context, WorkflowScope root)
             plan.Workflows.Add(outputs);
         }
 
+        // A catalog would give each of these workflows the same file.
+        string[] ambiguous =
+        [
+            .. planned.Keys.SelectMany(scope => scope.Workflow.Jobs).Where(job => job.WorkflowFile is null)
+                .Concat(context.SubWorkflows.Where(sub => sub.Inner is null).Select(sub => sub.Job))
+                .SelectMany(job => job.Uses).Where(use => use.Link == LinkType.Output).CountBy(use => use.Lfn)
+                .Where(name => name.Value > 1).Select(name => name.Key),
+        ];
+        plan.Ambiguous.UnionWith(ambiguous);
         return context.Diagnostics.HasErrors ? throw context.Diagnostics.ToException() : plan;
     }
 

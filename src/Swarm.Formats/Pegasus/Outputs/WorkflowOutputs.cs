@@ -7,6 +7,9 @@ namespace Swarm.Formats.Pegasus.Outputs;
 internal sealed record WorkflowOutputs(
     IReadOnlyList<string> Folders, Dictionary<string, string[]> Places, HashSet<string> Unregistered)
 {
+    /// <summary>For a generated workflow, the only files that the catalog may list; otherwise null.</summary>
+    public HashSet<string>? Known { get; init; }
+
     /// <summary>The full paths of a file, which can also be part of an output that is a folder.</summary>
     internal IEnumerable<string> PlacesOf(string name)
     {

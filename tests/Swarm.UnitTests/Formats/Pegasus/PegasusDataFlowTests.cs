@@ -77,4 +77,25 @@ public sealed class PegasusDataFlowTests : IDisposable
         _folder.Options = _folder.Options with { IsForced = true };
         Assert.Equal(["a", "b", "c", "side"], Run());
     }
+
+    [Fact]
+    public void A_name_that_several_sub_workflows_may_write_is_not_registered()
+    {
+        _folder.Options = new() { FollowsPlanner = true };
+        _folder.WriteWorkflow("jobs: [{id: w, name: tool, stdout: summary}]", "write.yml");
+        _folder.Import("""
+            jobs:
+            - {id: one, type: pegasusWorkflow, file: write.yml}
+            - {id: two, type: pegasusWorkflow, file: write.yml}
+            - {id: a, name: tool, stdout: made.yml}
+            - {id: s, type: pegasusWorkflow, file: made.yml, uses: [{lfn: listed, type: output}]}
+            """);
+
+        var plan = _folder.Importer.Outputs!.Plan(new(_folder.PathOf("out"), ""));
+
+        Assert.True(plan.IsRegistered("tool_a", "made.yml"));
+        Assert.True(plan.IsRegistered("subworkflow_s.tool_x", "listed"));
+        Assert.False(plan.IsRegistered("subworkflow_s.tool_x", "unlisted"));
+        Assert.False(plan.IsRegistered("tool_w.one", "summary"));
+    }
 }
