@@ -89,20 +89,25 @@ public sealed class PegasusMeaningTests : IAsyncLifetime
     public async Task A_generated_sub_workflow_has_the_script_and_the_files_of_its_sibling()
     {
         Home.File("first.yml", Head + Jobs);
-        string second = Home.File(
-            "template", Head + "jobs: [{id: b, name: sh, arguments: [-c, 'cat; echo $TOOL'], stdin: said, stdout: b}]");
+        Directory.CreateDirectory(Home.File("inputs"));
+        Home.File("inputs/raw", "raw ");
+        string second = Home.File("template", Head + """
+            jobs:
+            - {id: b, name: sh, arguments: [-c, 'cat raw -; echo $TOOL'], stdin: said, stdout: b,
+               uses: [{lfn: raw, type: input}]}
+            """);
 
         (await RunAsync(
             $$"""
             jobs:
             - {id: one, type: pegasusWorkflow, file: first.yml}
             - {id: write, name: sh, arguments: [-c, 'cat {{second}}'], stdout: second.yml}
-            - {id: two, type: pegasusWorkflow, file: second.yml}
+            - {id: two, type: pegasusWorkflow, file: second.yml, arguments: [--input-dir, inputs]}
             jobDependencies: [{id: one, children: [two]}]
             """,
             "pegasus.data.configuration = sharedfs")).AssertSuccess();
 
-        Assert.Equal("v2 condorpool\nv2\n", Result("b"));
+        Assert.Equal("raw v2 condorpool\nv2\n", Result("b"));
     }
 
     [RequiresTool("nats-server", "condor_master", "condor_submit")]

@@ -33,7 +33,7 @@ internal sealed class SubWorkflowPlanner(ImportContext context, WorkflowScope sc
         if (links.Reads.Any(read => read.Use.IsForPlanning && context.Files.PathOf(read.Source.Ref) is null))
         {
             context.SubWorkflows.Add(new(job, scope, null, [name]));
-            return new GeneratedWorkflowPlanner(context, scope).Add(WithSiblingFiles(links), name);
+            return new GeneratedWorkflowPlanner(context, WithInputFiles(job)).Add(WithSiblingFiles(links), name);
         }
 
         if (job.Annotations.Profiles != Profiles.None)
@@ -87,6 +87,19 @@ internal sealed class SubWorkflowPlanner(ImportContext context, WorkflowScope sc
         }
 
         return new PlannedJob(name, planner.SourceOf) { InnerFiles = planner.Written };
+    }
+
+    private WorkflowScope WithInputFiles(Job job)
+    {
+        if (!context.Options.FollowsPlanner || context.IsGenerated)
+        {
+            return scope;
+        }
+
+        PlannerArguments arguments = new(job, Folder, new Diagnostics(), context.PlacesOutputs);
+        Catalog inputs = InputFolderCatalog.Of(
+            arguments.InputFolders.Concat(scope.Catalogs.InputFolders), job.At, context.Diagnostics);
+        return scope with { Catalogs = scope.Catalogs with { Catalogs = [inputs, .. scope.Catalogs.Catalogs] } };
     }
 
     // It is not known yet which of them a generated workflow reads.

@@ -157,7 +157,8 @@ internal sealed class WorkflowPlanner(ImportContext context, WorkflowScope scope
                 at,
                 $"the input {Diagnostics.Quote(use.Lfn)} is missing: no job writes it, and it has no replica",
                 diagnostics.Suggest(use.Lfn, known)
-                    + "add it to the replica catalog, or name its folder with --input-dir"
+                    + (context.IsGenerated ? "add it to the inputs of the sub-workflow's job"
+                        : "add it to the replica catalog, or name its folder with --input-dir")
                     + (scope.Parent is null ? "" : "; or list it as an output of the sub-workflow job that makes it"));
         }
 
