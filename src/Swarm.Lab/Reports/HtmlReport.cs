@@ -189,7 +189,8 @@ internal sealed class HtmlReport(ExperimentResult result, IReadOnlyList<Figure> 
             {
                 one.Label, $"{run.Seed}", fault.Description, Seconds(fault.BeginSeconds), Seconds(fault.EndSeconds),
                 fault.Agents.Count == run.Agents ? "all" : Printable.Of(string.Join(", ", fault.Agents), 120),
-                fault.Evidence, Seconds(fault.DetectionSeconds), Seconds(fault.RecoverySeconds),
+                fault.Evidence, Seconds(fault.DetectionSeconds),
+                fault.RecoveryAtMostSeconds is { } bound ? $"≤ {Seconds(bound)}" : Seconds(fault.RecoverySeconds),
             });
         _html.Append("</details>");
     }

@@ -58,11 +58,12 @@ internal static class ReportFiles
         RunTable("witness.csv", ["campaign", "job", "attempt", "agent", "event"], run => run.Witness.Select(
             one => new object?[] { one.Campaign, one.Activity, one.Attempt, one.Agent, one.IsEnd ? "end" : "begin" }));
         string[] ofFault = ["kind", "begin_s", "end_s", "agents", "verified", "evidence", "detection_s", "recovery_s"];
-        RunTable("faults.csv", [.. ofFault, "fault", "interrupted_jobs"], run =>
+        RunTable("faults.csv", [.. ofFault, "fault", "interrupted_jobs", "recovery_at_most_s"], run =>
             run.Faults.Select(one => new object?[]
             {
                 Spelling.Of(one.Kind), one.BeginSeconds, one.EndSeconds, string.Join(' ', one.Agents), one.IsVerified,
                 one.Evidence, one.DetectionSeconds, one.RecoverySeconds, one.Name, one.InterruptedJobs,
+                one.RecoveryAtMostSeconds,
             }));
         RunTable("membership.csv", ["time_s", "agent", "member"], run =>
             run.Membership.Select(one => new object?[] { one.Seconds, one.Agent, one.IsMember }));

@@ -4,7 +4,12 @@ namespace Swarm.Lab.Results;
 /// <param name="attempts">The attempts at all sites.</param>
 internal sealed class FaultMeasurement(RunPlan plan, RunRecord run, JobAttempt[] attempts)
 {
+    // A change that follows the end of a fault so soon dates the recovery well enough.
+    private const double PromptSeconds = 1;
+
     private readonly JobEvent[] _events = [.. run.Events, .. run.Hosted];
+    private readonly ILookup<(string, string), JobEvent> _jobs = run.Events.Concat(run.Hosted).ToLookup(JobOf);
+    private readonly ILookup<(string, string), JobAttempt> _attempts = attempts.ToLookup(one => JobOf(one.Assignment));
 
     internal FaultRecord Measure(FaultRecord fault, PlannedFault planned)
     {
@@ -16,20 +21,25 @@ internal sealed class FaultMeasurement(RunPlan plan, RunRecord run, JobAttempt[]
         ];
 
         // Linked sites go on without the first one's broker, so the next change of a job says nothing there.
-        double?[]? resumed = run.LacksSite ? null
+        Resumption?[]? resumed = run.LacksSite ? null
             : fault.Kind == FaultKind.KillBroker && plan.Setup.State == StateScope.Shared ? AfterBroker(fault)
             : planned.Unreachable.Count > 0 ? AfterAgents(fault, lost) : null;
+        Resumption? last = resumed is null ? null : Last(resumed);
         return fault with
         {
             InterruptedJobs = resumed?.Length,
             DetectionSeconds = Latest(lost.Select(agent => RemovedAt(fault, agent))) - fault.BeginSeconds,
-            RecoverySeconds = Latest(resumed ?? []) - fault.BeginSeconds,
+            RecoverySeconds = last is { IsBound: false } ? last.Seconds - fault.BeginSeconds : null,
+            RecoveryAtMostSeconds = last is { IsBound: true } ? last.Seconds - fault.BeginSeconds : null,
         };
     }
 
     // Null if there are no times, or if one of them never came.
     private static double? Latest(IEnumerable<double?> times) =>
         times.ToArray() is var all && all.Contains(null) ? null : all.Max();
+
+    private static Resumption? Last(Resumption?[] all) =>
+        all.Contains(null) ? null : all.MaxBy(one => (one!.Seconds, !one.IsBound));
 
     private static (string, string) JobOf(JobEvent change) => (change.Campaign, change.Job);
 
@@ -38,9 +48,9 @@ internal sealed class FaultMeasurement(RunPlan plan, RunRecord run, JobAttempt[]
         one => one.Agent == agent && !one.IsMember && one.Seconds >= fault.BeginSeconds
             && !(one.Seconds > fault.EndSeconds + (fault.Kind == FaultKind.Kill ? 0 : 1)))?.Seconds;
 
-    private double?[] AfterBroker(FaultRecord fault)
+    private Resumption?[] AfterBroker(FaultRecord fault)
     {
-        double? next = _events.Where(one => one.Seconds > fault.EndSeconds).Min(one => (double?)one.Seconds);
+        Resumption? next = FirstAfter(fault.EndSeconds ?? double.PositiveInfinity, _events);
         return
         [
             .. attempts.Where(one => one.Ready <= fault.BeginSeconds && one.Ended > fault.BeginSeconds)
@@ -50,25 +60,57 @@ internal sealed class FaultMeasurement(RunPlan plan, RunRecord run, JobAttempt[]
 
     // When each interrupted job went on. That includes a job that is assigned to a lost agent after the fault began,
     // and excludes one whose result was already on its way.
-    private double?[] AfterAgents(FaultRecord fault, HashSet<string> lost)
+    private Resumption?[] AfterAgents(FaultRecord fault, HashSet<string> lost)
     {
         double end = fault.EndSeconds ?? double.PositiveInfinity;
-        ILookup<(string, string), JobEvent> jobs = _events.ToLookup(JobOf);
-        Dictionary<string, double> working = _events
-            .Where(one => one.Seconds > end && (one.IsHeld || one.State == ActivityState.Completed))
-            .GroupBy(one => one.Agent).ToDictionary(agent => agent.Key, agent => agent.Min(one => one.Seconds));
+        Dictionary<string, Resumption?> working = _events
+            .Where(one => lost.Contains(one.Agent) && (one.IsHeld || one.State == ActivityState.Completed))
+            .GroupBy(one => one.Agent).ToDictionary(agent => agent.Key, agent => FirstAfter(end, agent));
         return
         [
             .. attempts.Where(one => lost.Contains(one.Assignment.Agent) && one.Assigned < end
                     && one.Ended > fault.BeginSeconds && !(one.IsCompleted && one.Ended <= end))
-                .GroupBy(one => JobOf(one.Assignment), (_, ofJob) => Latest(ofJob.Select(ResumedAt))),
+                .GroupBy(one => JobOf(one.Assignment), (_, ofJob) => Last([.. ofJob.Select(ResumptionOf)])),
         ];
 
         // An attempt that outlasts a pause goes on at once, and after a partition when its agent is seen to work.
-        double? ResumedAt(JobAttempt attempt) =>
-            fault.Kind != FaultKind.Kill && working.TryGetValue(attempt.Assignment.Agent, out double seen)
-            && seen <= attempt.Ended ? (fault.Kind == FaultKind.Pause ? end : seen)
-                : jobs[JobOf(attempt.Assignment)].FirstOrDefault(next => next.Seconds >= attempt.Ended
-                    && (next.State == ActivityState.Assigned || next.State.IsFinal()))?.Seconds;
+        Resumption? ResumptionOf(JobAttempt attempt)
+        {
+            if (fault.Kind != FaultKind.Kill && working.GetValueOrDefault(attempt.Assignment.Agent) is { } seen
+                && seen.Seconds <= attempt.Ended)
+            {
+                return fault.Kind == FaultKind.Pause ? new Resumption(end) : seen;
+            }
+
+            return RestartOf(attempt) is { } restart ? new Resumption(restart) : null;
+        }
     }
+
+    // The next start of an attempt's job, or its end. A start is known from its report and from the run time in the
+    // result. A fault can delay either, so the earlier counts.
+    private double? RestartOf(JobAttempt lost) => _jobs[JobOf(lost.Assignment)]
+        .Where(next => next.Seconds >= lost.Ended && (next.State == ActivityState.Running || next.State.IsFinal()))
+        .Select(next => (double?)next.Seconds)
+        .Concat(_attempts[JobOf(lost.Assignment)].Where(next => next.Assigned >= lost.Ended).Select(next => next.Began))
+        .Min();
+
+    // The first change after a fault. Unless a result was waiting, there may just have been nothing to record earlier.
+    private Resumption? FirstAfter(double end, IEnumerable<JobEvent> changes)
+    {
+        JobEvent[] later = [.. changes.Where(one => one.Seconds > end).OrderBy(one => one.Seconds)];
+        if (later is not [var first, ..])
+        {
+            return null;
+        }
+
+        // An agent's later results may be of jobs that queued there.
+        bool wasWaiting = later.Where(one => one.RunSeconds > 0).DistinctBy(one => one.Agent).Any(result =>
+            _jobs[JobOf(result)].LastOrDefault(one => one.IsHeld && one.Seconds < result.Seconds) is
+            { State: not ActivityState.StagingIn } start && start.Seconds + result.RunSeconds <= end);
+        return new Resumption(first.Seconds, IsBound: !wasWaiting && first.Seconds - end > PromptSeconds);
+    }
+
+    /// <summary>When a job went on.</summary>
+    /// <param name="IsBound">Whether it may have been much earlier.</param>
+    private sealed record Resumption(double Seconds, bool IsBound = false);
 }

@@ -15,9 +15,9 @@ internal static partial class FaultMetrics
 
     internal static Metric Recovery(string fault) => Of(
         fault, "recovery_s", "Recovery time", "s",
-        "From its effect until each interrupted job is assigned again, has ended, or has an agent or a broker that "
-        + "works again. It includes any wait for a free core, and is absent if no job was interrupted or one never "
-        + "went on.");
+        "From its effect until each interrupted job has started again, has ended, or has an agent or a broker that "
+        + "works again. It includes any wait for a free core, and is absent if no job was interrupted, one never "
+        + "went on, or only an upper bound is known.");
 
     internal static Metric[] All(string fault) => [Interrupted(fault), Detection(fault), Recovery(fault)];
 

@@ -18,8 +18,11 @@ internal sealed record FaultRecord(
     /// <summary>The time until its agents were removed from the view; null if they were not.</summary>
     public double? DetectionSeconds { get; init; }
 
-    /// <summary>The time until the work that it interrupted went on; null if there was none or it did not.</summary>
+    /// <summary>The time until the work that it interrupted went on; null if that was not observed.</summary>
     public double? RecoverySeconds { get; init; }
+
+    /// <summary>An upper bound in its place, if the jobs outlasted the fault and had nothing to report.</summary>
+    public double? RecoveryAtMostSeconds { get; init; }
 
     /// <summary>Records a planned fault.</summary>
     /// <param name="evidence">What showed its effect; null if nothing did.</param>

@@ -27,7 +27,10 @@ internal static class RunWarnings
 
         foreach (FaultRecord fault in run.Faults.Where(one => one is { InterruptedJobs: > 0, RecoverySeconds: null }))
         {
-            yield return $"The run never recovered from '{fault.Name}', and is missing from its recovery time.";
+            yield return fault.RecoveryAtMostSeconds is { } bound
+                ? $"Recovery from '{fault.Name}' took at most {Estimate.Format(bound)} s, and is missing from its "
+                    + "recovery time: the jobs ran on and had nothing to report. Use jobs that end during the fault."
+                : $"The run never recovered from '{fault.Name}', and is missing from its recovery time.";
         }
 
         ILookup<string, double> times = run.Events.ToLookup(one => one.Campaign, one => one.Seconds);

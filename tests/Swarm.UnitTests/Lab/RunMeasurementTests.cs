@@ -50,7 +50,7 @@ public sealed class RunMeasurementTests
     [InlineData("turnaround_mean_s", 7)]
     [InlineData("wait_mean_s", 1.25)]
     [InlineData("detection_s", 2.5)]
-    [InlineData("recovery_s", 3)]
+    [InlineData("recovery_s", 4)]
     [InlineData("idle_s", (3 + 1) / 2.0)]
     [InlineData("idle_percent", 100 * 4 / 12.0)]
     [InlineData("fairness", 1.2 * 1.2 / (2 * (0.49 + 0.25)))]
