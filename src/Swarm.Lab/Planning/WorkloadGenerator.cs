@@ -80,7 +80,7 @@ internal static class WorkloadGenerator
         int width = workload.Width;
         int[] parents = workload.Shape == WorkloadShape.Bag || job < width ? []
             : workload.Shape == WorkloadShape.Chains ? [job - width]
-            : [.. Enumerable.Range(0, 2).Select(_ => (((job / width) - 1) * width) + (int)rng.Below(width)).Distinct()];
+            : [.. DrawTwo(width, rng).Select(place => (((job / width) - 1) * width) + place)];
         return new ActivitySpec
         {
             Name = $"job-{job}",
@@ -99,6 +99,13 @@ internal static class WorkloadGenerator
             Retries = workload.Retries ?? DefaultRetries,
             ExpectedTime = time,
         };
+    }
+
+    // Two different places in a layer, or its only one.
+    private static int[] DrawTwo(int width, Rng rng)
+    {
+        int first = (int)rng.Below(width);
+        return width == 1 ? [first] : [first, (first + 1 + (int)rng.Below(width - 1)) % width];
     }
 
     private static JobSetup DrawClass(WorkloadSetup workload, Rng rng)

@@ -60,6 +60,18 @@ public sealed class SimulatedDataTests : IDisposable
         Assert.Equal("agent-1", Assert.Single(run.Witness.Select(line => line.Agent).Distinct()));
     }
 
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(2, 2)]
+    [InlineData(5, 2)]
+    public async Task A_job_of_a_layer_reads_different_outputs(int width, int inputs)
+    {
+        RunPlan plan = await _lab.PlanAsync($"agents: 1\nworkload: {{generator: layers, width: {width}}}");
+        Assert.All(
+            plan.DrawWorkload()[0].Graph.Activities.Skip(width),
+            job => Assert.Equal(inputs, job.Inputs.Distinct().Count()));
+    }
+
     public void Dispose() => _lab.Dispose();
 
     private async Task<RunRecord> RunAsync(string sites, string agents, string readers, string fault)
