@@ -24,4 +24,7 @@ internal sealed class RoundRobinPolicy : ISchedulingPolicy
         _last = candidates[next].Worker.Agent;
         return next;
     }
+
+    /// <summary>Continues the turn after an agent that any proposer may have chosen.</summary>
+    internal void ResumeAfter(AgentId agent) => _last = agent;
 }

@@ -21,6 +21,26 @@ public sealed class BaselinePolicyTests : IDisposable
         Assert.Contains("wait at their agents", _lab.Last.Output);
     }
 
+    [Theory]
+    [InlineData("rate: 1")]
+    [InlineData("rate: 10, arrivals: poisson")]
+    public async Task Round_robin_keeps_its_turn_when_the_proposer_changes(string arrivals)
+    {
+        await _lab.MeasureAsync($$"""
+            sites: {names: [a, b], latency: 30ms}
+            agents: 5
+            workload: {jobs: 100, {{arrivals}}}
+            policy: round-robin
+            """);
+        string[] agents =
+        [
+            .. _lab.Read("out/events.csv").Split('\n').Where(line => line.Contains(",assigned,"))
+                .Select(line => line.Split(',')[6]),
+        ];
+        Assert.Equal(5, agents.Distinct().Count());
+        Assert.Equal(agents[..^5], agents[5..]);
+    }
+
     public void Dispose() => _lab.Dispose();
 
     // The agents of the jobs, for each seed.

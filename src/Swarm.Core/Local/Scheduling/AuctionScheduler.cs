@@ -1,6 +1,7 @@
 using Swarm.Core.Local.Appends;
 using Swarm.Core.Local.Consensus;
 using Swarm.Core.Messages;
+using Swarm.Core.Policies;
 using Swarm.Core.Primitives;
 using Swarm.Core.Settings;
 using Swarm.Core.State;
@@ -31,6 +32,7 @@ internal sealed class AuctionScheduler(
     private long _readyAnswered;
     private bool _hasChanged;
     private Instant _activeUntil;
+    private AgentId _lastWinner;
 
     /// <summary>The bids behind the latest assignments that this agent proposed.</summary>
     internal RecentBids Recent { get; } = new();
@@ -120,6 +122,7 @@ internal sealed class AuctionScheduler(
             return;
         }
 
+        _lastWinner = winner.Agent;
         Resources needs = campaign.Spec(activity.Index).Resources;
         _collectors.GetValueOrDefault(bucket)?.Record(activity, winner.Agent, Recent);
         _collectors.GetValueOrDefault(bucket)?.OnOpened(activity, winner, needs);
@@ -163,7 +166,12 @@ internal sealed class AuctionScheduler(
             bids.Costs.Sizes.Send(self, outbox);
         }
 
-        SlotPipeline.BatchFactory make = (bucket, open) => CollectorOf(bucket).BuildBatch(bucket, open, isLost, now);
+        SlotPipeline.BatchFactory make = (bucket, open) =>
+        {
+            (state.Policy as RoundRobinPolicy)?.ResumeAfter(open.Values
+                .Where(item => !item.IsRevocation).Select(item => item.Winner.Agent).LastOrDefault(_lastWinner));
+            return CollectorOf(bucket).BuildBatch(bucket, open, isLost, now);
+        };
         foreach (int bucket in consensus.Buckets)
         {
             _pipeline.Propose(bucket, make, now, outbox);
