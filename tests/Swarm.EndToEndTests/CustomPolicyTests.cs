@@ -119,6 +119,16 @@ public sealed class CustomPolicyTests : IAsyncLifetime, IAsyncDisposable
         Assert.Contains("no answer within 0.2 s", looped.Result.Output);
     }
 
+    [Theory]
+    [InlineData(1, 0)]
+    [InlineData(3, 100)]
+    public async Task Choose_decides_the_placements_that_have_several_offers(int agents, int percent)
+    {
+        Outcome run = await RunAsync($"agents: {agents}\nworkload: {{jobs: 2}}", "");
+        Assert.Equal(percent, run.Result.Json.GetProperty("cases")[0].GetProperty("policy_choice_percent").GetDouble());
+        Assert.Equal(percent == 0, run.Result.Output.Contains("Choose decided only 0 of 2 placements"));
+    }
+
     private ChildProgram Start(string experiment, string mischief, params string[] flags) => _home.Start(
         [
             "lab", "run", _home.File("lab.yaml", $"{experiment}\npolicy: my policy.cs\npolicyTimeout: 5m\nseeds: 1"),

@@ -72,8 +72,10 @@ internal sealed class PolicyProcess : IDisposable
         PolicyReply reply = Exchange(new PolicyRequest(asker, question.Jobs, question.Offers), _timeout);
         cancellationToken.ThrowIfCancellationRequested();
         int jobs = question.Jobs.Count;
+        PolicyChoice[] choices = question.Offers.ElementAtOrDefault(reply.Choice ?? -1) is { } offer
+            ? [.. question.Jobs.Select(job => new PolicyChoice(job.Campaign, job.Name, job.Attempt, offer.Agent))] : [];
         _report(question.Offers.Count > 0
-            ? new(nameof(IPolicy.Choose), 1, reply.Choice is null ? 1 : 0, reply.Cause)
+            ? new(nameof(IPolicy.Choose), 1, reply.Choice is null ? 1 : 0, reply.Cause) { Choices = choices }
             : new(nameof(IPolicy.Priority), jobs, jobs - reply.Priorities.Count(one => one is not null), reply.Cause));
         return new([.. reply.Priorities.Select(one => one ?? double.NaN)], reply.Choice ?? -1);
     }

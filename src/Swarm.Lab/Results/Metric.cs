@@ -87,6 +87,10 @@ internal sealed record Metric(string Key, string Title, string Unit, string Defi
         "The share of failed calls to the model, or to the method of a custom policy that failed most; 100 if there "
         + "was no call.");
 
+    internal static Metric PolicyChoices { get; } = new(
+        "policy_choice_percent", "Placements by Choose", "%",
+        "The share of assignments to an agent that a custom policy chose for that attempt among two or more offers.");
+
     internal static Metric Diameter { get; } = new(
         "diameter_ms", "Overlay diameter", "ms", "The latency of the shortest path between the farthest pair.");
 
@@ -98,6 +102,7 @@ internal sealed record Metric(string Key, string Title, string Unit, string Defi
         Completed, Makespan, Throughput, SelectionMean, SelectionMedian, SelectionP95, Wait, Start, PartitionRate,
         CutOffOwnRate, CutOffAgentsRate, Detection, Recovery, Idle, IdleCores, Messages, ConsensusMessages,
         WideAreaBytes, Fairness, Reruns, Diameter, DiameterRatio, MovedBytes, PolicyFallbacks, Turnaround,
+        PolicyChoices,
     ];
 
     /// <summary>The title with the unit.</summary>

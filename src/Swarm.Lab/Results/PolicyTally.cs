@@ -8,10 +8,15 @@ internal sealed class PolicyTally
 {
     private readonly OrderedDictionary<string, PolicyCalls> _sums = [];
     private readonly List<ModelAnswer> _answers = [];
+    private readonly HashSet<PolicyChoice> _choices = [];
 
     /// <summary>A short list that gives the same tally.</summary>
     internal PolicyCalls[] Condensed =>
-        [.. _sums.Values, .. _answers.Select(one => new PolicyCalls(PolicyCalls.Model, 0, 0, "") { Answer = one })];
+    [
+        .. _sums.Values.Select(
+            one => one.Callee == nameof(IPolicy.Choose) ? one with { Choices = [.. _choices] } : one),
+        .. _answers.Select(one => new PolicyCalls(PolicyCalls.Model, 0, 0, "") { Answer = one }),
+    ];
 
     internal static PolicyTally Of(IEnumerable<PolicyCalls> all)
     {
@@ -30,6 +35,7 @@ internal sealed class PolicyTally
         _sums[calls.Callee] = new PolicyCalls(
             calls.Callee, sum.Count + calls.Count, sum.Fallbacks + calls.Fallbacks,
             sum.Fallbacks > 0 ? sum.Cause : calls.Cause);
+        _choices.UnionWith(calls.Choices);
         if (calls.Answer is { } answer)
         {
             _answers.Add(answer);
@@ -44,6 +50,8 @@ internal sealed class PolicyTally
             return run;
         }
 
+        run = plan.Setup.Agreement.Custom is null ? run : WithChoices(run);
+
         // Every agent ranks each job and only one places it, so a share of all calls would hide a failing Choose.
         double percent = _sums.Values.Where(sum => sum.Count > 0)
             .Select(sum => 100.0 * sum.Fallbacks / sum.Count).DefaultIfEmpty(100).Max();
@@ -52,6 +60,28 @@ internal sealed class PolicyTally
             Metrics = new Dictionary<string, double>(run.Metrics) { [Metric.PolicyFallbacks.Key] = percent },
             Warnings = [.. WarningsOf(plan), .. run.Warnings],
             ModelAnswers = plan.Setup.Agreement.Adviser is null ? null : _answers,
+        };
+    }
+
+    // A choice may be repeated or never take effect, so assignments are counted instead of calls.
+    private RunRecord WithChoices(RunRecord run)
+    {
+        PolicyChoice[] placed =
+        [
+            .. run.Events.Concat(run.Hosted).Where(one => one.State == ActivityState.Assigned && !one.IsAtSite)
+                .Select(one => new PolicyChoice(one.Campaign, one.Job, one.Attempt, one.Agent)).Distinct(),
+        ];
+        int chosen = placed.Count(_choices.Contains);
+        string warning = $"Choose decided only {chosen} of {placed.Length} placements. It is asked only if two agents "
+            + "bid, and busy agents seldom do; to compare placement rules, lower the load.";
+        bool hasFailed = _sums.GetValueOrDefault(nameof(IPolicy.Choose))?.Fallbacks > 0;
+        return placed.Length == 0 ? run : run with
+        {
+            Metrics = new Dictionary<string, double>(run.Metrics)
+            {
+                [Metric.PolicyChoices.Key] = 100.0 * chosen / placed.Length,
+            },
+            Warnings = 2 * chosen < placed.Length && !hasFailed ? [warning, .. run.Warnings] : run.Warnings,
         };
     }
 

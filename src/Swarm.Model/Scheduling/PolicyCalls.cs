@@ -12,6 +12,9 @@ internal sealed record PolicyCalls(string Callee, long Count, long Fallbacks, st
     /// <summary>What the model answered, if this is one call to it.</summary>
     public ModelAnswer? Answer { get; init; }
 
+    /// <summary>What calls to <see cref="IPolicy.Choose"/> returned.</summary>
+    public IReadOnlyList<PolicyChoice> Choices { get; init; } = [];
+
     internal static PolicyCalls Of(ModelAnswer answer) =>
         new(Model, 1, answer.Problem.Length > 0 ? 1 : 0, answer.Detail) { Answer = answer };
 }
