@@ -74,7 +74,8 @@ public sealed record CoreSettings
 
     /// <summary>
     /// How much longer it waits under a policy that assigns at once, which would otherwise queue all work at the
-    /// nearest agents. Default 0.4 s, which covers an intercontinental round trip.
+    /// nearest agents. It also bounds the wait for a clearly faster member. Default 0.4 s, which covers an
+    /// intercontinental round trip.
     /// </summary>
     public long EarlyBindingWaitMicros { get; init; } = 400_000;
 

@@ -16,6 +16,15 @@ internal sealed class BallotTimeout(CoreSettings settings, ReplicatedState state
     private const int MaxDoublings = 4;
     private const int RepeatsInBallot = 3;
 
+    private readonly LongBidWait _longWait = new(settings, state);
+
+    /// <summary>Whether a ballot has timed out, allowing for a proposer that waits for a faster member's bid.</summary>
+    internal bool HasExpired(Round round, MemberKey self, long waitedMicros)
+    {
+        long overdue = waitedMicros - TimeoutMicros(round, self);
+        return overdue > settings.EarlyBindingWaitMicros || (overdue > 0 && !_longWait.MayPayIn(round.Slot.Bucket));
+    }
+
     /// <summary>The timeout of a round's current ballot.</summary>
     internal long TimeoutMicros(Round round, MemberKey self)
     {

@@ -158,7 +158,7 @@ internal sealed class ConsensusReplica(ReplicatedState state, BallotTimeout time
 
             // The round may already be decided and waiting for earlier slots, without this member knowing.
             bool waits = round.HasCommitted && AheadOf(round.Slot) > 0;
-            if (lost || (!waits && now.Since(round.WaitingSince!.Value) > timeouts.TimeoutMicros(round, _self)))
+            if (lost || (!waits && timeouts.HasExpired(round, _self, now.Since(round.WaitingSince!.Value))))
             {
                 TimedOut++;
                 outbox.Observe(new AgentEvent.RoundTimedOut(round.Slot, round.Ballot));

@@ -1,3 +1,4 @@
+using Swarm.Core.Local.Consensus;
 using Swarm.Core.Messages;
 using Swarm.Core.Policies;
 using Swarm.Core.Primitives;
@@ -18,6 +19,7 @@ internal sealed class BidCollector(CoreSettings settings, ReplicatedState state,
     private readonly Dictionary<ActivityId, Instant> _waiting = [];
     private readonly Dictionary<ActivityId, ulong> _collected = [];
     private readonly BidderSampler _sampler = new(settings, state);
+    private readonly LongBidWait _longWait = new(settings, state);
     private readonly List<Candidate> _candidates = [];
     private readonly List<ActivityId> _seen = [];
     private readonly HashSet<MemberKey> _falseBidders = [];
@@ -185,7 +187,9 @@ internal sealed class BidCollector(CoreSettings settings, ReplicatedState state,
             ReadyWork work = campaign.Work(ready.Index) with { Spec = campaign.Spec(ready.Index) };
             WorkerCapacity? worker =
                 AreBidsComplete(campaign, ready.Activity, isLost, now) ? Assign(campaign, work, scan) : null;
-            if (worker is null)
+
+            // An activity that waits keeps its cores for this batch, so that later ones do not overtake it.
+            if (worker is null || AwaitsFasterMember(campaign, ready.Activity, worker.Agent, isLost))
             {
                 continue;
             }
@@ -296,6 +300,29 @@ internal sealed class BidCollector(CoreSettings settings, ReplicatedState state,
         _waiting.Remove(activity);
         _collected[activity] = biddable;
         return true;
+    }
+
+    // The wait counts from when the activity became ready, so neither a backlog nor a new proposer repeats it.
+    private bool AwaitsFasterMember(
+        CampaignRecord campaign, ActivityId activity, AgentId chosen, Func<AgentId, bool> isLost)
+    {
+        int index = activity.Index;
+        if (_brokerMicros - campaign.Activities[index].ReadyMicros >= settings.EarlyBindingWaitMicros
+            || !_longWait.MayPay(campaign, index))
+        {
+            return false;
+        }
+
+        foreach (Member member in _sampler.InitialSample(campaign, index))
+        {
+            if (IsAwaited(member, campaign, activity, BiddableSince(campaign, index), isLost)
+                && _longWait.Pays(campaign, index, member, state.View.Find(chosen)!))
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     // The entry that a bidder must have read to bid for an activity.
