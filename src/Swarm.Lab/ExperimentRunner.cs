@@ -25,10 +25,11 @@ internal sealed class ExperimentRunner(Experiment experiment, IBackend backend, 
     /// <summary>Receives the state of a run in progress, often.</summary>
     internal Action<string> OnProgress { get; init; } = _ => { };
 
-    /// <summary>The keys that the backend ignores, and defaults that favour the scheduler.</summary>
+    /// <summary>Ignored keys, bids that a policy misses, and defaults that favour the scheduler.</summary>
     internal IReadOnlyList<string> Warnings =>
     [
         .. IgnoredKeys.Of(experiment.Cases, backend),
+        .. BidWarnings.Of(experiment.Cases, backend),
         .. experiment.Cases.Any(one => one.Setup.Overlay is null && !one.Keys.Contains("workload.estimateError")
             && one.Setup.Workload.Campaign?.Graph.Activities.Any(job => job.ExpectedTime is not null) != false)
             ? ["The scheduler is told each job's exact run time. Set 'workload.estimateError' to 2x, or to 1x."]

@@ -6,6 +6,10 @@ namespace Swarm.Core.Policies;
 /// <summary>Creates scheduling policies by kind.</summary>
 internal static class SchedulingPolicies
 {
+    /// <summary>Whether a policy assigns work at once. Only HEFT, which does not, needs planning inputs.</summary>
+    internal static bool BindsEarly(PolicyKind kind) =>
+        kind != PolicyKind.Heft && Of(kind, new Rng(0), default!).BindsEarly;
+
     internal static ISchedulingPolicy Of(PolicyKind kind, Rng rng, PlanningInputs facts) => kind switch
     {
         PolicyKind.Swarm or PolicyKind.Llm => new SwarmPolicy(),

@@ -14,6 +14,12 @@ public sealed record CoreSettings
     /// <summary>The default of <see cref="DeadAfterMicros"/>.</summary>
     public const long DefaultDeadAfterMicros = 2_500_000;
 
+    /// <summary>The approximate number of members that bid for an activity at first.</summary>
+    public const int BidderSampleSize = 24;
+
+    private const long DefaultBidWaitMicros = 20_000;
+    private const long DefaultEarlyBindingWaitMicros = 400_000;
+
     /// <summary>The capabilities that this agent offers.</summary>
     public required Capabilities Capabilities { get; init; }
 
@@ -70,14 +76,14 @@ public sealed record CoreSettings
     /// How long a proposer waits for bids from eligible members. Default 20 ms. The full time elapses only if a member
     /// is slow. A higher value improves placement; a lower one decides sooner.
     /// </summary>
-    public long BidWaitMicros { get; init; } = 20_000;
+    public long BidWaitMicros { get; init; } = DefaultBidWaitMicros;
 
     /// <summary>
     /// How much longer it waits under a policy that assigns at once, which would otherwise queue all work at the
     /// nearest agents. It also bounds the wait for a clearly faster member. Default 0.4 s, which covers an
     /// intercontinental round trip.
     /// </summary>
-    public long EarlyBindingWaitMicros { get; init; } = 400_000;
+    public long EarlyBindingWaitMicros { get; init; } = DefaultEarlyBindingWaitMicros;
 
     /// <summary>
     /// The maximum number of activities in one proposal. Default 512, the limit of a batch. Larger batches need fewer
@@ -196,4 +202,8 @@ public sealed record CoreSettings
     /// to prefer the agent with the faster link when two are otherwise equal.
     /// </summary>
     public long UnknownOutputBytes { get; init; } = 8_000_000;
+
+    /// <summary>How long a proposer with the default settings waits for any missing bid under a policy.</summary>
+    public static long DefaultBidWindowMicros(PolicyKind policy) =>
+        DefaultBidWaitMicros + (SchedulingPolicies.BindsEarly(policy) ? DefaultEarlyBindingWaitMicros : 0);
 }

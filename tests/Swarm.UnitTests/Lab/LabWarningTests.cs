@@ -49,5 +49,24 @@ public sealed class LabWarningTests : IDisposable
         Assert.Contains(text, _lab.Read("out/report.html"));
     }
 
+    [Theory]
+    [InlineData(24, "round-robin", 50, "")]
+    [InlineData(25, "round-robin", 50, "sample of bidders")]
+    [InlineData(25, "swarm", 9, "")]
+    [InlineData(2, "heft", 10, "bid window of 20 ms")]
+    [InlineData(2, "random", 250, "bid window of 420 ms")]
+    public async Task A_policy_that_misses_bids_gets_a_warning(int agents, string policy, int millis, string text)
+    {
+        string experiment = $$"""
+            sites: {names: [a, b], latency: {{millis}}ms}
+            agents: {{agents}}
+            workload: {estimateError: 1x}
+            policy: {{policy}}
+            """;
+        await _lab.RunAsync(0, experiment, "--check");
+        Assert.Contains(text, _lab.Last.Output);
+        Assert.Equal(text.Length > 0, _lab.Last.Output.Contains(" bid"));
+    }
+
     public void Dispose() => _lab.Dispose();
 }

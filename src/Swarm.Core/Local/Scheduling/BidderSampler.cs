@@ -19,7 +19,7 @@ namespace Swarm.Core.Local.Scheduling;
 internal sealed class BidderSampler(CoreSettings settings, ReplicatedState state)
 {
     /// <summary>The approximate size of the initial sample.</summary>
-    internal const int SampleSize = 24;
+    internal const int SampleSize = CoreSettings.BidderSampleSize;
 
     private const int MaxDoublings = 16;
 
