@@ -26,13 +26,15 @@ internal static class ResultReports
         string page = Path.Combine(folder.Path, ReportFiles.Page);
         int bad = result.Runs.Count(run => run.Violations.Count > 0);
         int unverified = result.Runs.Count(run => run.Faults.Any(fault => !fault.IsVerified));
+        string verified = result.Runs.Any(run => run.Faults.Count > 0) ? "all took effect" : "none";
         return new Report()
             .Field("runs", "runs", Cell.Of(result.Runs.Count()))
             .Field("violated", "invariants", Problems(bad, "held", "violated"))
-            .Field("unverified", "faults", Problems(unverified, "all took effect", "not verified"))
+            .Field("unverified", "faults", Problems(unverified, verified, "not verified"))
             .Field("timedOut", "timeouts", Problems(result.Runs.Count(run => run.IsTimedOut), "none", "reached"))
             .Field("report", "report", page)
-            .Table("cases", "Means over seeds, with 95 % confidence intervals", CasesOf(result))
+            .Table(
+                "cases", "Means over seeds, with 95 % confidence intervals (all metrics: summary.csv)", CasesOf(result))
             .Table("faults", "Each fault", FaultsOf(result))
             .Table("differences", "", DifferencesOf(result.Paired))
             .Lines("", "Paired differences, with 95 % confidence intervals", [.. DescribePairs(result)])

@@ -83,8 +83,10 @@ internal sealed class HtmlReport(ExperimentResult result, IReadOnlyList<Figure> 
                from problem in run.Violations
                    .Concat(run.Faults.Where(fault => !fault.IsVerified)
                    .Select(fault => $"{fault.Description}: {fault.Evidence}"))
-                   .Concat(run.IsTimedOut ? ["jobs were unfinished at the timeout"] : [])
                select $"{one.Label}, seed {run.Seed}: {problem}",
+            .. runs.Count(run => run.IsTimedOut) is > 0 and int late
+                ? [$"{late} of {runs.Length} runs reached the timeout; the tables count them for each case"]
+                : (string[])[],
         ];
         if (problems.Length > 0)
         {
@@ -99,8 +101,9 @@ internal sealed class HtmlReport(ExperimentResult result, IReadOnlyList<Figure> 
         {
             Add(
                 "p",
-                $"In all {runs.Length} runs, no job was lost or committed twice, and every fault took effect. The "
-                + $"witness covers {runs.Sum(run => run.WitnessedJobs)} of {runs.Sum(run => run.Jobs)} jobs.",
+                $"In all {runs.Length} runs, no job was lost or committed twice"
+                + (runs.Any(run => run.Faults.Count > 0) ? ", and every fault took effect" : "")
+                + $". The witness covers {runs.Sum(run => run.WitnessedJobs)} of {runs.Sum(run => run.Jobs)} jobs.",
                 "good");
         }
     }

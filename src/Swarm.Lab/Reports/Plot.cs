@@ -119,6 +119,9 @@ internal sealed class Plot(Axis x, Axis y)
         double longest = x.Ticks.Max(tick => Math.Min(tick.Text.Length, MaxLabel)) * CharWidth;
         bool isSlanted = longest > (Right - Left) / (double)x.Ticks.Count;
         double titleAt = Bottom + (isSlanted ? 34 + (longest * 0.5) : 40);
+
+        // Long labels of the y axis move its title, and the plot's edge, to the left.
+        double edge = Math.Min(0, Left - 32 - (y.Ticks.Max(tick => tick.Text.Length) * CharWidth));
         StringBuilder frame = new();
         foreach ((double at, string text) in y.Ticks)
         {
@@ -138,7 +141,8 @@ internal sealed class Plot(Axis x, Axis y)
             .AppendJoin("", x.MinorTicks.Select(at => TickMark(PixelX(at), Bottom, "v2.5")))
             .Append($"<path d=\"M{Left},{Top}V{Bottom}H{Right}\" fill=\"none\" stroke=\"{Ink}\"/>")
             .Append(Text((Left + Right) / 2.0, titleAt, x.Title, "middle", "font-size=\"14\""))
-            .Append(Text(-(Top + Bottom) / 2.0, 16, y.Title, "middle", "font-size=\"14\" transform=\"rotate(-90)\""));
+            .Append(Text(
+                -(Top + Bottom) / 2.0, edge + 16, y.Title, "middle", "font-size=\"14\" transform=\"rotate(-90)\""));
         double bottom = AppendLegend(frame, x.Title.Length > 0 ? titleAt : titleAt - Line) + 10;
         foreach (string note in Notes)
         {
@@ -148,11 +152,11 @@ internal sealed class Plot(Axis x, Axis y)
 
         double top = Top - 12 - (_markRows.Count * 14);
         return Xml($"""
-            <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 {top} {Width} {bottom - top:0}" width="{Width}"
-              height="{bottom - top:0}" role="img" font-family="Helvetica, Arial, sans-serif"
+            <svg xmlns="http://www.w3.org/2000/svg" viewBox="{edge} {top} {Width - edge} {bottom - top:0}"
+              width="{Width - edge}" height="{bottom - top:0}" role="img" font-family="Helvetica, Arial, sans-serif"
               font-size="13" fill="{Ink}">
             <title>{WebUtility.HtmlEncode(description)}</title>
-            <rect y="{top}" width="{Width}" height="{bottom - top:0}" fill="#fff"/>
+            <rect x="{edge}" y="{top}" width="{Width - edge}" height="{bottom - top:0}" fill="#fff"/>
             {frame}
             {_back}
             {_front}

@@ -89,10 +89,13 @@ internal static class TimePlots
             .OrderBy(same => same.Key.Item2))
         {
             bool isAlike = same.DistinctBy(fault => fault.Description).Count() == 1;
+            CaseResult[] owners = Array.FindAll(cases, one => one.ValidRuns.SelectMany(run => run.Faults)
+                .Any(fault => same.Contains(fault, ReferenceEqualityComparer.Instance)));
+            string owner = cases.Length > 1 && owners is [var only] ? $" ({only.Label})" : "";
             plot.AddFault(
                 same.Average(fault => fault.BeginSeconds),
                 same.Average(fault => fault.EndSeconds),
-                isAlike ? same.First().Description : Spelling.Of(same.Key.Kind));
+                (isAlike ? same.First().Description : Spelling.Of(same.Key.Kind)) + owner);
         }
 
         plot.Notes.AddRange(SampleSizes.Of(cases, one => one.ValidRuns.Count()));

@@ -14,6 +14,12 @@ internal static class ResultWarnings
                 + "more jobs, or a stronger or longer fault.");
         }
 
+        if (result.Cases.Any(one => one.Unfinished > 0))
+        {
+            warnings.Add("Latencies, waits and turnarounds of unfinished runs leave out the jobs that still waited, "
+                + "and may be much too low. Raise 'timeout'.");
+        }
+
         if (result.HasMergedFaults)
         {
             warnings.Add("Swarm 0.2.0 measured some runs, whose recovery times may be too short. Run them again.");

@@ -33,6 +33,12 @@ internal static class RunWarnings
                 : $"The run never recovered from '{fault.Name}', and is missing from its recovery time.";
         }
 
+        double last = run.Metrics.GetValueOrDefault(Metric.Makespan.Key, double.PositiveInfinity);
+        foreach (FaultRecord fault in run.Faults.Where(one => one.BeginSeconds > last))
+        {
+            yield return $"'{fault.Name}' began after the last job had ended. Let it begin earlier, or add jobs.";
+        }
+
         ILookup<string, double> times = run.Events.ToLookup(one => one.Campaign, one => one.Seconds);
         if (workload.Max(one => times[one.Graph.Id.Text].DefaultIfEmpty().Min() - one.At.TotalSeconds)
             is > ToleratedLagSeconds and double lag)

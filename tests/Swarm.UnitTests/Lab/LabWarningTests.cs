@@ -42,6 +42,8 @@ public sealed class LabWarningTests : IDisposable
     [InlineData(0, "retries: 0", "{at: 0s, kind: failing-jobs, share: 100%}", "(and 2 more): 2 of 2 jobs failed")]
     [InlineData(0, "rate: 1", "{at: 500ms, kind: kill-broker, for: 5s}", "s late")]
     [InlineData(ExitCode.DeadlinePassed, "", "{at: 500ms, kind: kill-broker}", "never recovered")]
+    [InlineData(ExitCode.DeadlinePassed, "duration: 1m", "", "may be much too low")]
+    [InlineData(0, "", "{at: 9s, kind: kill-broker, for: 1s}", "after the last job had ended")]
     public async Task A_warning_is_in_the_terminal_and_in_the_report(int code, string keys, string fault, string text)
     {
         await _lab.RunAsync(code, $"agents: 1\nworkload: {{jobs: 2, {keys}}}\ntimeout: 20s\nfaults: [{fault}]");
@@ -66,6 +68,14 @@ public sealed class LabWarningTests : IDisposable
         await _lab.RunAsync(0, experiment, "--check");
         Assert.Contains(text, _lab.Last.Output);
         Assert.Equal(text.Length > 0, _lab.Last.Output.Contains(" bid"));
+    }
+
+    [Fact]
+    public async Task A_report_counts_timeouts_in_one_line_and_claims_no_fault_that_it_lacks()
+    {
+        await _lab.RunAsync(ExitCode.DeadlinePassed, "agents: 1\nworkload: {jobs: 1, duration: 1m}\ntimeout: 5s");
+        Assert.Contains("3 of 3 runs reached the timeout", _lab.Read("out/report.html"));
+        Assert.DoesNotContain("took effect", _lab.Last.Output);
     }
 
     public void Dispose() => _lab.Dispose();
