@@ -52,7 +52,7 @@ internal sealed class ExperimentRunner(Experiment experiment, IBackend backend, 
         [
             .. from seed in experiment.Seeds
                from one in experiment.Cases
-               select (one, RunPlan.Draw(one.Setup, seed) with { Replayed = Replay?.Of(one, seed) }),
+               select (one, Draw(one, seed) with { Replayed = Replay?.Of(one, seed) }),
         ];
         IReadOnlyList<string> refusals =
             await backend.GetRefusalReasonsAsync([.. runs.Select(run => run.Plan)], cancellationToken);
@@ -96,6 +96,18 @@ internal sealed class ExperimentRunner(Experiment experiment, IBackend backend, 
         ExperimentResult result = Collect();
         folder.SaveIndex(result);
         return result;
+    }
+
+    private static RunPlan Draw(ExperimentCase one, int seed)
+    {
+        try
+        {
+            return RunPlan.Draw(one.Setup, seed);
+        }
+        catch (FormatException refused) when (one.Parameters.Count > 0)
+        {
+            throw new FormatException($"In case '{Parameter.Describe(one.Parameters)}', {refused.Message}", refused);
+        }
     }
 
     private static string Describe(RunRecord run) => run.Verdict switch

@@ -88,6 +88,14 @@ internal static class ExperimentReader
                 $"--set cannot replace all of '{key}'. Set single values, as in faults.0.at=5s, or edit the file.");
         }
 
+        if (value.Contains(',') && root.Section("sweep")?.Has(key) != true
+            && (key is "policy" or "agents" || key.StartsWith("agents.", StringComparison.Ordinal)))
+        {
+            throw new FormatException(
+                $"--set gives several values for '{key}', which the file does not sweep. Add "
+                + $"'sweep: {{{key}: [{Printable.Of(value)}]}}' to the file.");
+        }
+
         List<YamlValue> values = [.. value.Split(',').Select(one => new YamlValue(0, one.Trim()))];
         return root.Section("sweep")?.Has(key) == true
             ? root.With(["sweep", key], new YamlEntry(key, 0, new YamlValue(0, values)))

@@ -62,7 +62,7 @@ internal static class JobReader
         {
             (TimeSpan shortest, TimeSpan longest) = section.Parse<(TimeSpan, TimeSpan)>(
                 "duration",
-                "a duration or a range with units, such as 2s or 500ms..3s",
+                "a duration or an ascending range with units, such as 2s or 500ms..3s",
                 text => text.Split("..", 2) is var ends && Fields.DurationOf(ends[0]) is { } from
                     && Fields.DurationOf(ends[^1]) is { } to && from <= to ? (from, to) : null)
                 ?? (job.Shortest, job.Longest);

@@ -13,6 +13,13 @@ internal static class YamlOverride
 
     internal static YamlSection With(this YamlSection root, string[] path, YamlEntry change)
     {
+        // 'agents: 3' is short for 'agents: {count: 3}'.
+        if (path is ["agents", _] && root.Take("agents") is { Items: null, Entries: null, IsNull: false } count)
+        {
+            List<YamlEntry> group = [new("count", count.Line, count)];
+            root = root.With(new YamlEntry("agents", count.Line, new YamlValue(count.Line, group)));
+        }
+
         YamlValue document = new(1, root.All.ToList());
         YamlValue? changed = path.Length > YamlReader.MaxDepth ? null : Replace(document, path, change);
         if (changed is null)
@@ -39,6 +46,12 @@ internal static class YamlOverride
                 && Replace(items[index], rest, change) is { } item
                 ? value with { Content = items.Select((old, i) => i == index ? item : old).ToList() }
                 : null;
+        }
+
+        // A position in a list that the file lacks is not the key of a new mapping.
+        if (value.IsNull && int.TryParse(key, out _))
+        {
+            return null;
         }
 
         List<YamlEntry>? entries = value.IsNull ? [] : value.Entries?.ToList();

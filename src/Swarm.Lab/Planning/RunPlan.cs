@@ -63,8 +63,8 @@ internal sealed record RunPlan(Setup Setup, int Seed, IReadOnlyList<PlannedFault
         if (free.Length < (fault.Count ?? 1))
         {
             throw new FormatException(
-                $"faults.{index} needs {fault.Count ?? 1} agents, but earlier faults leave {free.Length}; lower the "
-                + "numbers, or end an earlier fault with 'for'");
+                $"faults.{index} needs {fault.Count ?? 1} of its agents, but earlier faults leave {free.Length}; "
+                + "choose other or fewer agents, or end an earlier fault with 'for'");
         }
 
         // A founder is drawn last, because it runs a broker.

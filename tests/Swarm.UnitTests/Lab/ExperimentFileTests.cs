@@ -43,9 +43,9 @@ public sealed class ExperimentFileTests : IDisposable
     [InlineData("faults: [{at: 1s, kind: kill, agents: 3}, {at: 2s, kind: pause, agents: 2}]", "faults leave 1")]
     [InlineData("faults: [{at: 1s, kind: clock-skew, by: 5s}]", "'sim' cannot run", "clock-drift")]
     [InlineData("faults: [{at: 1s, kind: byzantine, behaviour: silent}]\nbackend: local", "'local' cannot run")]
-    [InlineData("sweep: {faults.0.at: [1s]}", "'faults' is a mapping")]
+    [InlineData("sweep: {faults.0.at: [1s]}", "no place 'faults.0.at'")]
     [InlineData("sweep: {workload.job: [1]}", "did you mean 'jobs'")]
-    [InlineData("sweep: {agents.count: [1]}", "no place 'agents.count'")]
+    [InlineData("sweep: {workload.jobs.count: [1]}", "no place 'workload.jobs.count'")]
     [InlineData("sweep: {agents: []}", "no values")]
     [InlineData("sweep: {agents: [2, 2]}", "same name or values")]
     [InlineData("sweep: {agents: [1001]}", "1 to 1000")]
@@ -124,6 +124,24 @@ public sealed class ExperimentFileTests : IDisposable
             hosts.GetRefusalReasons(setup with { Sites = SiteMap.Of(["oslo", "rome"], (_, _) => 0) }),
             refusal => refusal.Contains("'rome'"));
     }
+
+    [Theory]
+    [InlineData("", "faults.0.at=1s", "has no place")]
+    [InlineData("", "workload.duration=4s..1s", "ascending range")]
+    [InlineData("", "policy=sjf,fcfs", "sweep: {policy: [sjf,fcfs]}")]
+    [InlineData(
+        "cases: [{name: twice, faults: [{at: 1s, kind: kill, agents: 3}, {at: 2s, kind: kill, agents: 2}]}]",
+        "seeds=1", "twice")]
+    public async Task A_refused_change_names_its_cause(string more, string change, string text)
+    {
+        await _lab.RunAsync(2, Base + more, "--check", "--set", change);
+        Assert.Contains(text, _lab.Last.Error);
+    }
+
+    [Fact]
+    public async Task A_number_of_agents_takes_the_keys_of_a_group() => Assert.Equal(
+        [7, 7, 7, 7],
+        (await _lab.PlanAsync(Base + "sweep: {agents.cores: [7]}")).Setup.Agents.Select(one => one.Cores));
 
     public void Dispose() => _lab.Dispose();
 }
