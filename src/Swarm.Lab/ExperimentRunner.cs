@@ -25,10 +25,11 @@ internal sealed class ExperimentRunner(Experiment experiment, IBackend backend, 
     /// <summary>Receives the state of a run in progress, often.</summary>
     internal Action<string> OnProgress { get; init; } = _ => { };
 
-    /// <summary>The keys that the backend ignores, and defaults that favour the scheduler.</summary>
+    /// <summary>Ignored keys, bids that a policy misses, and defaults that favour the scheduler.</summary>
     internal IReadOnlyList<string> Warnings =>
     [
         .. IgnoredKeys.Of(experiment.Cases, backend),
+        .. BidWarnings.Of(experiment.Cases, backend),
         .. experiment.Cases.Any(one => one.Setup.Overlay is null && !one.Keys.Contains("workload.estimateError")
             && one.Setup.Workload.Campaign?.Graph.Activities.Any(job => job.ExpectedTime is not null) != false)
             ? ["The scheduler is told each job's exact run time. Set 'workload.estimateError' to 2x, or to 1x."]
@@ -51,7 +52,7 @@ internal sealed class ExperimentRunner(Experiment experiment, IBackend backend, 
         [
             .. from seed in experiment.Seeds
                from one in experiment.Cases
-               select (one, RunPlan.Draw(one.Setup, seed) with { Replayed = Replay?.Of(one, seed) }),
+               select (one, Draw(one, seed) with { Replayed = Replay?.Of(one, seed) }),
         ];
         IReadOnlyList<string> refusals =
             await backend.GetRefusalReasonsAsync([.. runs.Select(run => run.Plan)], cancellationToken);
@@ -95,6 +96,18 @@ internal sealed class ExperimentRunner(Experiment experiment, IBackend backend, 
         ExperimentResult result = Collect();
         folder.SaveIndex(result);
         return result;
+    }
+
+    private static RunPlan Draw(ExperimentCase one, int seed)
+    {
+        try
+        {
+            return RunPlan.Draw(one.Setup, seed);
+        }
+        catch (FormatException refused) when (one.Parameters.Count > 0)
+        {
+            throw new FormatException($"In case '{Parameter.Describe(one.Parameters)}', {refused.Message}", refused);
+        }
     }
 
     private static string Describe(RunRecord run) => run.Verdict switch
