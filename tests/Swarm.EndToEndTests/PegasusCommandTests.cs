@@ -115,6 +115,22 @@ public sealed class PegasusCommandTests : IAsyncLifetime
         Assert.Matches("Tasks +3 +0 +0 +3 ", (await RunScriptAsync("slurm")).Error);
     }
 
+    [RequiresTool("nats-server")]
+    public async Task A_run_whose_submit_directory_is_deleted_saves_nothing()
+    {
+        Home.File("workflow.yml", """
+            pegasus: 5.0.4
+            name: deleted
+            transformationCatalog: {transformations: [{name: sh, sites: [{name: condorpool, pfn: /bin/sh}]}]}
+            jobs: [{id: a, name: sh, arguments: [-c, 'until [ -e ${HOME}/gate ]; do sleep 0.1; done'], stdout: said}]
+            """);
+
+        await RunAsync(".", "sh", "-ec", "pegasus-plan --dir submit -O out --submit; mv submit old; touch gate");
+        await NoProcessIsLeftAsync();
+
+        Assert.Empty(Directory.GetFiles(Home.File("out")));
+    }
+
     private Task NoProcessIsLeftAsync() =>
         Until.HoldsAsync(() => Home.ProcessIds().Count == 0, s_limit, "the monitors and the local agent end");
 

@@ -236,7 +236,7 @@ internal static class RunCommand
         open.IdleMessage = "Interrupted; the campaign had ended.";
         CampaignNotice notice = new(id, frozen.Graph.Name, "", 0) { Warnings = [.. frozen.Warnings, .. warnings] };
         await using StageOut? stageOut = options.Results is { } folder && PegasusFile.IsWorkflow(options.File)
-            ? new StageOut(client, id, frozen.Graph, folder, options.Pegasus.Outputs, cancellationToken) : null;
+            ? new StageOut(client, id, frozen.Graph, folder, options.Pegasus.Outputs, null, cancellationToken) : null;
         return await FollowAsync(notice, options, open, client, stageOut, context, cancellationToken);
     }
 

@@ -15,9 +15,12 @@ internal sealed class StageOut : IAsyncDisposable
 
     internal StageOut(
         SwarmClient client, string id, CampaignGraph? graph, string folder, OutputPlan? plan,
-        CancellationToken cancellationToken)
+        Func<bool>? maySave, CancellationToken cancellationToken)
     {
-        _download = new FlatDownload(client, id, folder) { PlacesOf = plan is null ? null : plan.PlacesOf };
+        IEnumerable<string> PlacesOf(string activity, string name) => maySave?.Invoke() == false
+            ? throw new IOException("The submit directory is gone, so no outputs are saved.")
+            : plan!.PlacesOf(activity, name);
+        _download = new FlatDownload(client, id, folder) { PlacesOf = plan is null ? null : PlacesOf };
         Folder = plan?.Describe() ?? Path.GetFullPath(folder);
         _stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         _following = _download.FollowAsync(graph, _stop.Token);

@@ -55,12 +55,20 @@ internal sealed class RunMonitor(SubmitFolder folder, CommandContext context)
         string id = _state.Campaigns[^1];
         _state = _state with { Monitor = Environment.ProcessId };
         folder.Write(_state, context.Time);
-        await using StageOut stageOut = new(client, id, GraphOf(plan), folder.Path, plan.Outputs, cancellationToken);
+        await using StageOut stageOut =
+            new(client, id, GraphOf(plan), folder.Path, plan.Outputs, () => OwnsFolder, cancellationToken);
         Task watching = WatchAsync(client, id, cancellationToken);
         while (!watching.IsCompleted)
         {
             await watching.WaitAsync(s_interval, context.Time, CancellationToken.None)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!OwnsFolder)
+            {
+                // Its outputs would replace those of the run that has taken its place.
+                await client.CancelCampaignAsync(id, "its submit directory was deleted or moved", cancellationToken);
+                return _state;
+            }
+
             RecordProgress();
         }
 
