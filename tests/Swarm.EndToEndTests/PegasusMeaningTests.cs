@@ -95,6 +95,7 @@ public sealed class PegasusMeaningTests : IAsyncLifetime
             jobs:
             - {id: b, name: sh, arguments: [-c, 'cat raw -; echo $TOOL'], stdin: said, stdout: b,
                uses: [{lfn: raw, type: input}]}
+            - {id: skipped, name: sh, arguments: [-c, 'exit 1'], stdout: in}
             """);
 
         (await RunAsync(
@@ -102,12 +103,15 @@ public sealed class PegasusMeaningTests : IAsyncLifetime
             jobs:
             - {id: one, type: pegasusWorkflow, file: first.yml}
             - {id: write, name: sh, arguments: [-c, 'cat {{second}}'], stdout: second.yml}
-            - {id: two, type: pegasusWorkflow, file: second.yml, arguments: [--input-dir, inputs]}
+            - {id: two, type: pegasusWorkflow, file: second.yml, arguments: [--input-dir, inputs],
+               uses: [{lfn: in, type: output}]}
+            - {id: last, name: sh, arguments: [-c, cat], stdin: in, stdout: copy}
             jobDependencies: [{id: one, children: [two]}]
             """,
             "pegasus.data.configuration = sharedfs")).AssertSuccess();
 
         Assert.Equal("raw v2 condorpool\nv2\n", Result("b"));
+        Assert.Equal("data\n", Result("copy"));
     }
 
     [RequiresTool("nats-server", "condor_master", "condor_submit")]

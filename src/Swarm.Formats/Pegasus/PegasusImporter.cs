@@ -107,9 +107,23 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
             _diagnostics.Escalate();
         }
 
-        return _diagnostics.HasErrors ? throw _diagnostics.ToException() : new SubCampaign(
-            context.Activities.Specs,
-            [.. outer.Outputs.Select(use => planned.SourceOf(use.Lfn)?.As(use.Lfn)).OfType<ActivityInput>()]);
+        ActivityInput[] results =
+        [
+            .. outer.Outputs.Select(use => planned.SourceOf(use.Lfn)?.As(use.Lfn)).OfType<ActivityInput>()
+                .Select(file => file.Ref is DataRef.Output ? file : AsOutput(file, context.Activities, job.At)),
+        ];
+        return _diagnostics.HasErrors
+            ? throw _diagnostics.ToException() : new SubCampaign(context.Activities.Specs, results);
+    }
+
+    // The result of a sub-campaign must be an activity's output, also if it is the replica of a skipped job.
+    private static ActivityInput AsOutput(ActivityInput replica, ActivityList activities, Position at)
+    {
+        const string Name = "file";
+        ActivitySpec copy =
+            JobPlanner.Forwarder(activities.Reserve("stage_out_replica", at), [replica with { Name = Name }]);
+        activities.Specs.Add(copy with { Outputs = [new DataRef.Relative(Name)], IsIntermediate = true });
+        return new ActivityInput(new DataRef.Output(copy.Name, Name), replica.Name);
     }
 
     private Variables NewVariables() => new(name => PlannerVariables.Read(name, environment, options), _diagnostics)
