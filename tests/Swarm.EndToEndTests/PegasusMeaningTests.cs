@@ -129,6 +129,20 @@ public sealed class PegasusMeaningTests : IAsyncLifetime
         Assert.Equal("lab", (await pool.RunAsync("condor_q", "-af", "ProjectName")).Trim());
     }
 
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    public async Task A_sharedfs_job_does_not_find_the_outputs_of_its_failed_attempt()
+    {
+        const string Job = """
+            jobs:
+            - {id: a, name: sh, arguments: [-c, 'echo 1 >>res; ! mkdir tried'], uses: [{lfn: res, type: output}]}
+            """;
+
+        (await RunAsync(Job, "pegasus.data.configuration = sharedfs\ndagman.retry = 1")).AssertSuccess();
+
+        Assert.Equal("1\n", Result("res"));
+    }
+
     private string Result(string name) => File.ReadAllText(Home.File("out/" + name));
 
     private async Task<CommandResult> RunAsync(string jobs, string properties)

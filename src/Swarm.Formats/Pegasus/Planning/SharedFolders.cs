@@ -69,10 +69,14 @@ internal sealed class SharedFolders(ImportContext context, WorkflowScope scope)
             links.Reads.Where(read => read.Use.Link == link).Select(read => read.Use.Lfn);
         IEnumerable<string> programs = program.Inputs.Where(input => input.Executable).Select(input => input.Name);
         string[] streams = [.. new[] { links.Job.Stdout, links.Job.Stderr }.OfType<string>()];
+        IEnumerable<string> outputs = links.Writes.Where(use => use.Link == LinkType.Output).Select(use => use.Lfn);
+        string started = $".pegasus/started-{Digest.Of(Encoding.UTF8.GetBytes(links.Job.Id))}";
         command.RunElsewhere(
             [
                 Functions,
                 $"cd {ShellWords.Quote(FolderOf(program.Site))} || {{ echo {ShellWords.Quote(Missing)} >&2; exit 1; }}",
+                .. Each(outputs, $"[ ! -e {started} ] || rm -rf \"$file\" || exit"),
+                $"mkdir -p .pegasus && : >{started} || exit",
                 .. Each(Read(LinkType.Input).Concat(programs), "put \"$file\""),
                 .. Each(Read(LinkType.InOut), "rm -f \".pegasus/$file\"; put \"$file\""),
                 .. Each(Read(LinkType.Checkpoint), "[ -e \"$file\" ] || put \"$file\""),
