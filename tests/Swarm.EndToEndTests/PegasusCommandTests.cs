@@ -34,7 +34,7 @@ public sealed class PegasusCommandTests : IAsyncLifetime
         Assert.Matches(@"Tasks +3 +0 +0 +3 +0 +3", (await RunScriptAsync("pipeline")).Error);
         Assert.Matches(
             @"(?s)Status +: failure.*/words' does not exist.*=mark_ID0000003=.*licence: No such file"
-            + ".*add_inputs.*Tasks +3 +0 +0 +3 +1 +4",
+            + ".*add_inputs.*pegasus-run.*Workflow failed.*Tasks +3 +0 +0 +3 +1 +4",
             (await RunScriptAsync("rescue")).Error);
         await RunScriptAsync("hierarchy");
         Assert.False(Directory.Exists(Home.StateOf("_local")));

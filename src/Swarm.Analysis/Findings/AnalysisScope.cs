@@ -138,10 +138,17 @@ internal sealed class AnalysisScope(CampaignTrace trace, AnalysisContext context
     /// <summary>Whether the campaign ran on the private agent, which stops and starts between commands.</summary>
     internal bool IsLocal => Context.AgentFlag == " --local";
 
-    internal NextStep RetryStep(string text) => Step(text, $"campaign retry {ShellWords.Quote(trace.Id)}");
+    internal NextStep RetryStep(string text) => ResumeCommand.IsOfPegasus(context.CommandLine)
+        ? new(text, ResumeCommand.Of(context.CommandLine, trace.Id, false, ""))
+        : Step(text, $"campaign retry {ShellWords.Quote(trace.Id)}");
 
     internal NextStep ResumeStep()
     {
+        if (ResumeCommand.IsOfPegasus(context.CommandLine))
+        {
+            return RetryStep("Run it again; after a change of the workflow or its profiles, plan it again instead");
+        }
+
         if (ResumeCommand.IsOfTrigger(context.CommandLine))
         {
             return RetryStep("Run it again; after a change of the campaign file, update the trigger instead");

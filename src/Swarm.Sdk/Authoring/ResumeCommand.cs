@@ -12,6 +12,11 @@ internal static class ResumeCommand
     /// <param name="agentFlag">What reaches the same agent, for a command line that is not known.</param>
     internal static string Of(string commandLine, string campaign, bool hasResumed, string agentFlag)
     {
+        if (IsOfPegasus(commandLine))
+        {
+            return ShellWords.Join(WordsOf(commandLine));
+        }
+
         string[] words = WordsOf(commandLine);
         string[] own = [.. words.TakeWhile(word => word != "--")];
         if (!own.SkipWhile(word => word != "campaign").Contains("run"))
@@ -36,6 +41,9 @@ internal static class ResumeCommand
 
         return ShellWords.Join([.. kept, Resume, campaign, .. words.Skip(own.Length)]);
     }
+
+    /// <summary>Whether it ran a submit directory. Only that command saves the outputs of another attempt.</summary>
+    internal static bool IsOfPegasus(string commandLine) => WordsOf(commandLine) is ["pegasus-run", _];
 
     /// <summary>Whether a command line added a trigger, whose campaigns can be retried but not resumed.</summary>
     internal static bool IsOfTrigger(string commandLine) =>

@@ -80,6 +80,10 @@ internal sealed class CommandRunner(Lazy<string[]> agentFlags, TimeProvider time
             start.Environment["PWD"] = folder;
         }
 
+        // Assistants drop most of the user's variables, and with them the user's choice of these.
+        start.Environment.TryAdd("DOTNET_NOLOGO", "1");
+        start.Environment.TryAdd("DOTNET_CLI_TELEMETRY_OPTOUT", "1");
+        start.Environment.TryAdd("DOTNET_GENERATE_ASPNET_CERTIFICATE", "false");
         CommandSession.Request(start.Environment);
         try
         {

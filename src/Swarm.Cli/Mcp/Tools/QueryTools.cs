@@ -48,7 +48,10 @@ internal static class QueryTools
                 ],
                 given => new("campaign", "logs", given.Text(s_campaign))),
             Query("list_results", "Lists a campaign's output files and their sizes. 'swarm data get' downloads them.",
-                [s_campaign, s_below, Flag("all", "Include outputs that other activities read", "--all")],
+                [
+                    s_campaign, s_below,
+                    Flag("all", "Include outputs that other activities read", "--all").WithDefault(true),
+                ],
                 given => new("data", "ls", $"{given.Text(s_campaign)}/{given.Text(s_below)}".TrimEnd('/'))),
         ];
 

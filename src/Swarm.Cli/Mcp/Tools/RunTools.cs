@@ -38,6 +38,7 @@ internal static class RunTools
         List("sites", "Pegasus: where each site's jobs run, as SITE=AGENT or SITE=tag:NAME", "--site"),
         List("execution_sites", "Pegasus: the sites that run jobs", "--sites"),
         Flag("as_pegasus", "Pegasus: plan as pegasus-plan does, with batch sites and sharedfs", "--as-pegasus"),
+        Flag("force", "Pegasus: also run the jobs whose outputs have replicas", "--force"),
     ];
 
     private static readonly ToolParameter[] s_launch =

@@ -49,6 +49,8 @@ internal sealed class AnalyzerTool(SubmitFolder folder, RunState state)
     // Only pegasus-run saves the outputs of another attempt.
     private static Finding WithoutReruns(Finding finding) => finding with
     {
+        // A generated script would hide the job's own command.
+        Arguments = finding.Arguments is [{ } script] && script.Contains('\n') ? [] : finding.Arguments,
         NextSteps =
         [
             .. finding.NextSteps.Where(step => !step.Command.Contains("campaign retry", StringComparison.Ordinal)

@@ -34,7 +34,7 @@ internal static class RunTool
         string path = ShellWords.Quote(folder.Path);
         await context.Terminal.Output.WriteLineAsync(asJson
             ? JsonSerializer.Serialize(plan.Braindump, SubmitFolder.Json)
-            : $"The workflow was submitted. To follow it, or to stop it:\n\n  pegasus-status -l {path}\n"
+            : $"To follow the workflow, or to stop it:\n\n  pegasus-status -l {path}\n"
                 + $"  pegasus-remove {path}\n");
     }
 }

@@ -121,6 +121,8 @@ internal sealed class RunControl(SubmitFolder folder, CommandContext context)
                 frozen = await CampaignResume.ApplyAsync(frozen, last.Id, client, cancellationToken);
             }
 
+            frozen = frozen with { Launch = new() { CommandLine = ShellWords.Join(["pegasus-run", folder.Path]) } };
+
             // The id is recorded first, so that no campaign runs unknown if this command is killed.
             folder.Write(state with { Campaigns = [.. state.Campaigns, frozen.Graph.Id.Text] }, context.Time);
             try

@@ -105,6 +105,8 @@ internal sealed partial class ProfileReader(Diagnostics diagnostics)
         "selector.pfn" or "hints.pfn" => to with { Pfn = setting.Text },
         "pegasus.exitcode.failuremsg" => to with { FailureMessages = setting.Text is { } text ? [text] : [] },
         "pegasus.exitcode.successmsg" => to with { SuccessMessages = setting.Text is { } text ? [text] : [] },
+        "pegasus.data.configuration" when setting.Value.ToLowerInvariant()
+            is not ("sharedfs" or "nonsharedfs" or "condorio") => IgnoreConfiguration(to, setting),
         "pegasus.data.configuration" => Keep(to, setting) with
         {
             SharesFileSystem = setting.Value.Equals("sharedfs", StringComparison.OrdinalIgnoreCase),
@@ -119,6 +121,15 @@ internal sealed partial class ProfileReader(Diagnostics diagnostics)
             [setting.Name] = new(setting.Name, setting.Value, setting.At, setting.Folder),
         },
     };
+
+    private Profiles IgnoreConfiguration(Profiles to, Setting setting)
+    {
+        diagnostics.Warn(
+            setting.At,
+            $"the data configuration {Diagnostics.Quote(setting.Value)} is unknown, so jobs share no folder; write "
+            + "sharedfs, nonsharedfs or condorio");
+        return to with { SharesFileSystem = false };
+    }
 
     private Profiles KeepCount(Profiles to, Setting setting, string name) =>
         double.TryParse(setting.Value, CultureInfo.InvariantCulture, out double count) && count is >= 1 and <= MaxNumber

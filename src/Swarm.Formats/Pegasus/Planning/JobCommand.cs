@@ -72,7 +72,8 @@ internal sealed class JobCommand(string program, JobArguments arguments)
         string streams = job.Stderr is null ? ">&2" : job.Stdout is null ? "2>&1" : ">/dev/null 2>&1";
         _before.Add(
             $"job_folder=$PWD; . {ShellWords.Quote(path)} </dev/null {streams} "
-            + "|| { echo 'the environment script failed' >&2; exit 1; }; set +eu; cd \"$job_folder\" || exit");
+            + "|| { echo \"the environment script ended with $?\" >&2; exit 1; }; "
+            + "set +eu; cd \"$job_folder\" || exit");
     }
 
     /// <summary>Runs the program in another folder. The lines find the activity's folder in <c>$own</c>.</summary>

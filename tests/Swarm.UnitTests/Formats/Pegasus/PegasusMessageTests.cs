@@ -32,4 +32,12 @@ public sealed class PegasusMessageTests : IDisposable
     [InlineData("at Tool.Reads(file) in .Main()", "at Tool.Reads(file) in .Main()")]
     public void Advice_is_in_the_terms_of_Pegasus(string advice, string expected) =>
         Assert.Equal(expected, PegasusTerms.For(_folder.Import("jobs: [{id: a, name: tool}]"), advice));
+
+    [Fact]
+    public void A_misspelt_data_configuration_gets_a_warning()
+    {
+        _folder.Import("jobs: [{id: a, name: tool, profiles: {pegasus: {data.configuration: sharefs}}}]");
+
+        _folder.AssertWarnings("workflow.yml:3: the data configuration 'sharefs' is unknown");
+    }
 }
