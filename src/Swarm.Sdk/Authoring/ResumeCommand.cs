@@ -63,7 +63,8 @@ internal static class ResumeCommand
         try
         {
             return commandLine.EndsWith('…') || commandLine.Any(char.IsControl)
-                || ShellWords.Split(commandLine) is not ["swarm", ..] words ? [] : [.. words];
+                || ShellWords.Split(commandLine) is not ["swarm" or "pegasus-run", ..] words
+                ? [] : [.. words];
         }
         catch (FormatException)
         {
