@@ -91,6 +91,7 @@ public sealed class PegasusCommandTests : IAsyncLifetime
 
     [RequiresTool("nats-server", Python, "podman", "runc", AsRoot = true)]
     [Trait("Tier", "Full")]
+    [Trait("User", "Root")]
     public async Task Jobs_run_in_a_container_with_its_mounts()
     {
         Directory.CreateDirectory(Home.File("config/swarm"));
