@@ -79,7 +79,12 @@ public sealed class HostedLifetimeTests : TwoSites
         Lab.Swarm.Configure =
             options => options with { Fabric = options.Fabric with { KeepCopies = options.Name != "scope" } };
         LiveAgent gateway = await Lab.Swarm.AddAsync("scope");
-        await Lab.WhenAsync(Hpc, Core.State.Sites.LinkState.Connected);
+
+        // The log shows the crashed process as connected at first, and a second member could take over from it.
+        await Until.HoldsAsync(
+            () => gateway.QueryAsync(core => core.Queries.Sites.Find(Hpc.Name)?.IsServedBy(core.Self) == true),
+            LiveSite.Timeout,
+            "the restarted agent is the gateway");
         LiveAgent store = await Lab.Swarm.AddAsync("store");
 
         CampaignGraph graph = await RunAsync(null, Far("far", "echo said | tee out", "out"));
