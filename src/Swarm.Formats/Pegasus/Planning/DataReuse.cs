@@ -1,4 +1,5 @@
 using Swarm.Formats.Pegasus.Definitions;
+using Swarm.Formats.Yaml;
 
 namespace Swarm.Formats.Pegasus.Planning;
 
@@ -42,6 +43,7 @@ internal sealed class DataReuse(ImportContext context, WorkflowScope scope, JobG
                 && outputs.Where(IsNeeded).All(MayReuse) && (isUnused || outputs.Any(MayReuse)))
             {
                 skipped.Add(index);
+                CautionIfShared(job, outputs.Where(MayReuse));
             }
             else
             {
@@ -50,6 +52,18 @@ internal sealed class DataReuse(ImportContext context, WorkflowScope scope, JobG
         }
 
         return skipped;
+    }
+
+    private void CautionIfShared(Job job, IEnumerable<FileUse> reused)
+    {
+        foreach (FileUse use in reused.Where(use => !context.Reused.Add((use.Lfn, ReplicaOf(use.Lfn)!.Ref))))
+        {
+            context.Diagnostics.Caution(
+                job.At,
+                $"several workflows write {Diagnostics.Quote(use.Lfn)}, and one replica stands for all of them; "
+                + "if their files differ, pass --force or give them different names",
+                "shared replica");
+        }
     }
 
     private bool IsEnabled(Job job) => !scope.Defaults.Has(ScopeKey, "partial")

@@ -1,4 +1,5 @@
 using Swarm.Formats.Yaml;
+using Swarm.Model;
 
 namespace Swarm.Formats.Pegasus.Planning;
 
@@ -32,6 +33,9 @@ internal sealed class ImportContext(
 
     /// <summary>The sub-workflows that were planned, inner ones first.</summary>
     internal List<PlannedSubWorkflow> SubWorkflows { get; } = [];
+
+    /// <summary>The outputs for which a replica is used.</summary>
+    internal HashSet<(string Lfn, DataRef Replica)> Reused { get; } = [];
 
     /// <summary>Whether an agent imports a sub-workflow that a job has written.</summary>
     internal bool IsGenerated => files is InheritedFiles;

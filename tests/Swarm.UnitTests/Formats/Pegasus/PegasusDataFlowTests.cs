@@ -98,4 +98,20 @@ public sealed class PegasusDataFlowTests : IDisposable
         Assert.False(plan.IsRegistered("subworkflow_s.tool_x", "unlisted"));
         Assert.False(plan.IsRegistered("tool_w.one", "summary"));
     }
+
+    [Fact]
+    public void One_replica_for_the_outputs_of_several_sub_workflows_gets_a_warning()
+    {
+        const string One = "jobs:\n- {id: one, type: pegasusWorkflow, file: write.yml}";
+        _folder.Options = new() { FollowsPlanner = true };
+        _folder.Write("have.txt", "");
+        _folder.Write("replicas.yml", "replicas: [{lfn: summary, pfns: [{pfn: have.txt}]}]");
+        _folder.WriteWorkflow("jobs: [{id: w, name: tool, stdout: summary}]", "write.yml");
+
+        _folder.Import(One);
+        Assert.DoesNotContain(_folder.Warnings, line => line.Contains("one replica"));
+
+        _folder.Import(One + "\n- {id: two, type: pegasusWorkflow, file: write.yml}");
+        Assert.Single(_folder.Warnings, line => line.Contains("write 'summary', and one replica"));
+    }
 }
