@@ -27,6 +27,10 @@ internal static class Names
         return true;
     }
 
+    /// <summary>Whether a text has a control character.</summary>
+    internal static bool HasControl(ReadOnlySpan<char> text) =>
+        text.ContainsAnyInRange('\0', '\x1f') || text.ContainsAnyInRange('\x7f', '\x9f');
+
     /// <summary>Describes the problem with an activity or campaign name; null if it is valid.</summary>
     internal static string? ProblemOf(string name)
     {
@@ -40,7 +44,7 @@ internal static class Names
             return $"has {name.Length} characters; {MaxActivityName} are allowed";
         }
 
-        if (name.Any(char.IsControl))
+        if (HasControl(name))
         {
             return "contains a control character";
         }

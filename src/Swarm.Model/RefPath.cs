@@ -21,6 +21,13 @@ public static class RefPath
             throw new FormatException($"'{Printable.Of(shownAs, 60)}' is longer than {MaxLength} characters");
         }
 
+        // Nearly every path is in this form already, and a large campaign has millions.
+        if (path.Length <= MaxSegmentLength && path is not (['/' or '.', ..] or [.., '/'])
+            && !path.Contains("//", StringComparison.Ordinal) && !path.Contains("/.", StringComparison.Ordinal))
+        {
+            return path;
+        }
+
         List<string> segments = [];
         foreach (string segment in path.Split('/'))
         {
@@ -94,7 +101,7 @@ public static class RefPath
 
     internal static void RefuseControls(string path, string shownAs)
     {
-        if (path.Any(char.IsControl))
+        if (Names.HasControl(path))
         {
             throw new FormatException($"'{Printable.Of(shownAs)}' contains a control character");
         }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.RegularExpressions;
 
@@ -130,7 +131,7 @@ internal sealed partial class TemplateFiller(
     private string Name(string name) => Keep(rename(name));
 
     private string Word(string word) => Text(
-        MentionedActivity.Replace(
+        !word.Contains("activity://", StringComparison.Ordinal) ? word : MentionedActivity.Replace(
             word,
             match => Uri.UnescapeDataString(match.Value) is var name && rename(name) is var full && full != name
                 ? Uri.EscapeDataString(full)
@@ -138,13 +139,31 @@ internal sealed partial class TemplateFiller(
 
     private string Text(string text) => Text(text, value => value);
 
-    private string Text(string text, Func<string, string> encode) => item is null
-        ? Keep(text)
-        : Placeholders.Any.Replace(
-            Keep(text),
-            match => match.Groups["level"].ValueSpan[0] - '0' == level
-                ? Keep(encode(item.ValueOf(match.Groups["field"].Value)))
-                : match.Value);
+    // A fan-out fills millions of texts on the event loop, so this makes no Match objects.
+    private string Text(string text, Func<string, string> encode)
+    {
+        Keep(text);
+        if (item is null || !text.Contains("%%", StringComparison.Ordinal))
+        {
+            return text;
+        }
+
+        DefaultInterpolatedStringHandler filled = new(text.Length, 1);
+        int copied = 0;
+        foreach (ValueMatch match in Placeholders.Any.EnumerateMatches(text))
+        {
+            if (text.AsSpan(match.Index, match.Length) is ['%', '%', char digit, '.', .. var name, '%', '%']
+                && digit - '0' == level)
+            {
+                filled.AppendFormatted(text.AsSpan(copied..match.Index));
+                filled.AppendLiteral(Keep(encode(item.ValueOf(name.ToString()))));
+                copied = match.Index + match.Length;
+            }
+        }
+
+        filled.AppendFormatted(text.AsSpan(copied));
+        return filled.ToStringAndClear();
+    }
 
     private string Keep(string text)
     {
