@@ -14,11 +14,24 @@ internal sealed class ActivityKinds
 
     private static readonly SearchValues<char> s_separators = SearchValues.Create("-_. :/[(");
 
-    private readonly int[] _indexes;
-    private readonly List<(string Name, string Plugin)> _kinds = [];
+    private readonly ForkingList<int> _indexes;
+    private readonly ForkingList<(string Name, string Plugin)> _kinds;
+    private readonly ForkingMap<(string Name, string Plugin), int> _numbers;
+
+    // How many activities share each guess.
+    private readonly ForkingMap<(string Pattern, string Plugin), int> _firstWords;
+    private readonly ForkingMap<(string Pattern, string Plugin), int> _lastWords;
+    private bool _hasCompletedSeries;
 
     /// <summary>Groups activities, given the name, plugin and step of each.</summary>
     internal ActivityKinds(int count, Func<int, (string Name, string Plugin)> activity, Func<int, string?>? step = null)
+        : this(null, count, activity, step)
+    {
+    }
+
+    // Appends activities to the known ones.
+    private ActivityKinds(
+        ActivityKinds? known, int count, Func<int, (string Name, string Plugin)> activity, Func<int, string?>? step)
     {
         string?[] patterns = new string?[count];
         for (int i = 0; i < count; i++)
@@ -26,24 +39,31 @@ internal sealed class ActivityKinds
             patterns[i] = step?.Invoke(i) ?? NumberedPattern(activity(i).Name, i > 0 ? patterns[i - 1] : null);
         }
 
-        AdoptSeries(patterns, activity, FirstWordPattern);
-        AdoptSeries(patterns, activity, LastWordPattern);
-        Dictionary<(string, string), int> known = [];
-        _indexes = new int[count];
+        _firstWords = AdoptSeries(patterns, activity, FirstWordPattern, known?._firstWords);
+        _lastWords = AdoptSeries(patterns, activity, LastWordPattern, known?._lastWords);
+        _numbers = known?._numbers.Fork() ?? new();
+        int[] indexes = new int[count];
+        List<(string Name, string Plugin)> kinds = [];
+        (string, string) previous = default;
         for (int i = 0; i < count; i++)
         {
             (string Name, string Plugin) kind = activity(i);
             kind.Name = patterns[i] ?? kind.Name;
-            if (i > 0 && kind == _kinds[_indexes[i - 1]])
+            if (i > 0 && kind == previous)
             {
-                _indexes[i] = _indexes[i - 1];
+                indexes[i] = indexes[i - 1];
             }
-            else if (!known.TryGetValue(kind, out _indexes[i]))
+            else if (!_numbers.TryGetValue(kind, out indexes[i]))
             {
-                known[kind] = _indexes[i] = _kinds.Count;
-                _kinds.Add(kind);
+                _numbers[kind] = indexes[i] = _numbers.Count;
+                kinds.Add(kind);
             }
+
+            previous = kind;
         }
+
+        _indexes = known?._indexes.Fork(indexes) ?? new(indexes);
+        _kinds = known?._kinds.Fork(kinds) ?? new([.. kinds]);
     }
 
     /// <summary>The kinds, in order of their first activity.</summary>
@@ -52,6 +72,17 @@ internal sealed class ActivityKinds
     /// <summary>The kinds of a campaign.</summary>
     internal static ActivityKinds Of(CampaignGraph graph) => graph.NamedKinds;
 
+    /// <summary>The kinds of some activities, of which the first may have been grouped already.</summary>
+    internal static ActivityKinds Of(IReadOnlyList<ActivitySpec> all, ActivityKinds? known)
+    {
+        int first = known?._indexes.Count ?? 0;
+        ActivityKinds kinds =
+            new(known, all.Count - first, i => (all[first + i].Name, all[first + i].Plugin), i => all[first + i].Step);
+
+        // Earlier activities change their kind when the new ones make them a series.
+        return kinds._hasCompletedSeries ? Of(all, null) : kinds;
+    }
+
     /// <summary>The index in <see cref="All"/> of an activity's kind.</summary>
     internal int IndexOf(int activity) => _indexes[activity];
 
@@ -59,8 +90,11 @@ internal sealed class ActivityKinds
     internal string NameOf(int activity) => _kinds[_indexes[activity]].Name;
 
     // Gives the activities without a pattern the guessed one, if enough of them share it.
-    private static void AdoptSeries(
-        string?[] patterns, Func<int, (string Name, string Plugin)> activity, Func<string, string?, string?> guess)
+    private ForkingMap<(string, string), int> AdoptSeries(
+        string?[] patterns,
+        Func<int, (string Name, string Plugin)> activity,
+        Func<string, string?, string?> guess,
+        ForkingMap<(string, string), int>? known)
     {
         List<(int Start, int Count, string Pattern, string Plugin)> runs = [];
         string? previous = null;
@@ -80,12 +114,18 @@ internal sealed class ActivityKinds
             previous = pattern;
         }
 
-        Dictionary<(string, string), int> sizes =
-            runs.AggregateBy(run => (run.Pattern, run.Plugin), 0, (sum, run) => sum + run.Count).ToDictionary();
+        ForkingMap<(string, string), int> sizes = known?.Fork() ?? new();
+        runs.ForEach(run => sizes[(run.Pattern, run.Plugin)] += run.Count);
         foreach ((int start, int count, string pattern, string plugin) in runs)
         {
-            Array.Fill(patterns, sizes[(pattern, plugin)] >= MinSeries ? pattern : null, start, count);
+            if (sizes[(pattern, plugin)] >= MinSeries)
+            {
+                Array.Fill(patterns, pattern, start, count);
+                _hasCompletedSeries |= known?[(pattern, plugin)] is > 0 and < MinSeries;
+            }
         }
+
+        return sizes;
     }
 
     // Everything from the first later word with a digit varies.

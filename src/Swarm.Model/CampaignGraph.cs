@@ -13,7 +13,7 @@ public sealed class CampaignGraph
     private readonly AdjacencyList _children;
     private readonly long[] _ranks;
     private readonly int[] _kinds;
-    private readonly Dictionary<string, int> _indexes;
+    private readonly ForkingMap<string, int> _indexes;
 
     private CampaignGraph(CampaignId id, string name, CampaignValidator check, AdjacencyList parents)
     {
@@ -25,7 +25,7 @@ public sealed class CampaignGraph
         _indexes = check.Indexes;
         _parents = parents;
         _children = parents.Reversed();
-        OptionalParents = new OptionalParents(check.Resolved, _indexes);
+        OptionalParents = new(check.Resolved, _indexes, [.. Enumerable.Range(0, parents.Count)], null);
         _ranks = CriticalPath.Ranks(check.Resolved, _parents, _children);
         _kinds = KindsOf(check.Resolved);
         NamedKinds = new ActivityKinds(

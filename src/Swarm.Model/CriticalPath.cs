@@ -76,17 +76,22 @@ internal static class CriticalPath
         for (int i = order.Count - 1; i >= 0; i--)
         {
             int node = order[i];
-            long below = 0;
-            foreach (int child in children.Of(node))
-            {
-                below = Math.Max(below, ranks[child]);
-            }
-
-            TimeSpan? expected = activities[node].ExpectedTime;
-            ranks[node] = below + (expected is { } time ? (long)time.TotalMicroseconds : UnknownMicros);
+            ranks[node] = RankOf(activities[node], children.Of(node), ranks);
         }
 
         return ranks;
+    }
+
+    /// <summary>The rank of an activity with these children.</summary>
+    internal static long RankOf(ActivitySpec activity, ReadOnlySpan<int> children, IReadOnlyList<long> ranks)
+    {
+        long below = 0;
+        foreach (int child in children)
+        {
+            below = Math.Max(below, ranks[child]);
+        }
+
+        return below + (activity.ExpectedTime is { } time ? (long)time.TotalMicroseconds : UnknownMicros);
     }
 
     private static int FirstUnordered(ReadOnlySpan<int> nodes, HashSet<int> ordered)

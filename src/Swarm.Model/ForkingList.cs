@@ -41,6 +41,18 @@ internal sealed class ForkingList<T> : IReadOnlyList<T>
     /// <summary>A list with the same items, and then default values up to this count.</summary>
     internal ForkingList<T> Fork(int count) => new(this, count);
 
+    /// <summary>A list with the same items, and then these.</summary>
+    internal ForkingList<T> Fork(IReadOnlyList<T> added)
+    {
+        ForkingList<T> fork = Fork(Count + added.Count);
+        for (int i = 0; i < added.Count; i++)
+        {
+            fork[Count + i] = added[i];
+        }
+
+        return fork;
+    }
+
     /// <inheritdoc/>
     public IEnumerator<T> GetEnumerator()
     {

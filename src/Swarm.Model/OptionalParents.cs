@@ -7,15 +7,23 @@ namespace Swarm.Model;
 /// <remarks>Replay depends on it: a change to what it selects is a new replicated rule.</remarks>
 internal sealed class OptionalParents
 {
-    private readonly Dictionary<int, HashSet<int>> _parents = [];
+    private readonly ForkingMap<int, HashSet<int>?> _parents;
 
-    internal OptionalParents(IReadOnlyList<ActivitySpec> activities, Dictionary<string, int> indexes)
+    /// <summary>Selects them for the changed activities, and takes the others' from the graph before.</summary>
+    internal OptionalParents(
+        IReadOnlyList<ActivitySpec> activities, ForkingMap<string, int> indexes, int[] changed, OptionalParents? known)
     {
-        for (int i = 0; i < activities.Count; i++)
+        _parents = known?._parents.Fork() ?? new();
+        foreach (int i in changed)
         {
             ActivitySpec activity = activities[i];
             if (activity.Inputs.Count == 0 || !activity.Inputs.Any(input => input.IsIfCompleted))
             {
+                if (Any(i))
+                {
+                    _parents[i] = null;
+                }
+
                 continue;
             }
 
@@ -29,9 +37,8 @@ internal sealed class OptionalParents
     }
 
     /// <summary>Whether an activity has such parents.</summary>
-    internal bool Any(int index) => _parents.Count > 0 && _parents.ContainsKey(index);
+    internal bool Any(int index) => _parents.Count > 0 && _parents[index] is not null;
 
     /// <summary>Whether an activity can run without one of its parents.</summary>
-    internal bool Contains(int index, int parent) =>
-        _parents.Count > 0 && _parents.TryGetValue(index, out HashSet<int>? parents) && parents.Contains(parent);
+    internal bool Contains(int index, int parent) => _parents.Count > 0 && _parents[index]?.Contains(parent) == true;
 }

@@ -35,17 +35,17 @@ internal static class ResultValidator
         }
     }
 
-    /// <summary>Finds declared outputs that are saved in one place.</summary>
-    internal static void CheckClashes(IReadOnlyList<ActivitySpec> activities, ProblemList problems)
+    /// <summary>Finds declared outputs that are saved in one place, and records the owner of each place.</summary>
+    internal static void CheckClashes(
+        IEnumerable<ActivitySpec> activities, ForkingMap<string, string> owners, ProblemList problems)
     {
-        Dictionary<string, string> owners = new(StringComparer.Ordinal);
         foreach (ActivitySpec activity in activities.Where(one => one.Results.Count > 0))
         {
             foreach (string path in PlacesOf(activity).Where(path => !owners.TryAdd(path, activity.Name)))
             {
                 problems.Add(
                     activity.Name,
-                    $"it saves a result as '{Printable.Of(path)}', and so does '{Printable.Of(owners[path], 60)}'",
+                    $"it saves a result as '{Printable.Of(path)}', and so does '{Printable.Of(owners[path]!, 60)}'",
                     "give each a place of its own, such as a folder for each sample");
             }
         }
