@@ -9,29 +9,37 @@ public sealed class CampaignGraph
     /// <summary>The maximum number of activities in a campaign.</summary>
     public const int MaxActivities = 1_000_000;
 
-    private readonly AdjacencyList _parents;
-    private readonly AdjacencyList _children;
-    private readonly long[] _ranks;
-    private readonly int[] _kinds;
-    private readonly ForkingMap<string, int> _indexes;
+    private readonly GraphStructure _structure;
+    private readonly ForkingList<int> _kinds;
+    private readonly ForkingMap<(string Plugin, string? Step, string Program), int> _kindNumbers;
 
-    private CampaignGraph(CampaignId id, string name, CampaignValidator check, AdjacencyList parents)
+    // Only the changed activities are examined. What is known of the others comes from the graph before.
+    private CampaignGraph(
+        (CampaignId, string, CampaignSettings, IReadOnlyList<CarriedFile>) campaign,
+        IReadOnlyList<ActivitySpec> activities,
+        GraphStructure structure,
+        int[] changed,
+        CampaignGraph? known)
     {
-        Settings = check.Settings;
-        Id = id;
-        Name = name;
-        Activities = check.Resolved;
-        Files = check.Files;
-        _indexes = check.Indexes;
-        _parents = parents;
-        _children = parents.Reversed();
-        OptionalParents = new(check.Resolved, _indexes, [.. Enumerable.Range(0, parents.Count)], null);
-        _ranks = CriticalPath.Ranks(check.Resolved, _parents, _children);
-        _kinds = KindsOf(check.Resolved);
-        NamedKinds = new ActivityKinds(
-            _kinds.Length, i => (check.Resolved[i].Name, check.Resolved[i].Plugin), i => check.Resolved[i].Step);
-        Hooks = Enumerable.Range(0, _kinds.Length).Where(i => check.Resolved[i].Hook is not null)
-            .ToLookup(i => check.Resolved[i].Hook!.Target is { } target ? _indexes[target] : -1);
+        (Id, Name, Settings, Files) = campaign;
+        (Activities, _structure) = (activities, structure);
+        OptionalParents = new OptionalParents(activities, structure.Indexes, changed, known?.OptionalParents);
+        NamedKinds = ActivityKinds.Of(activities, known?.NamedKinds);
+        int first = known?.Activities.Count ?? 0;
+        int[] added = changed[^(activities.Count - first)..];
+        _kindNumbers = known?._kindNumbers.Fork() ?? new();
+        int[] kinds = Array.ConvertAll(added, NumberKind);
+        _kinds = known?._kinds.Fork(kinds) ?? new(kinds);
+        int[] hooks = Array.FindAll(added, i => activities[i].Hook is not null);
+        Hooks = known is not null && hooks.Length == 0 ? known.Hooks
+            : (known?.Hooks.SelectMany(old => old) ?? []).Concat(hooks)
+                .ToLookup(i => activities[i].Hook!.Target is { } target ? structure.Indexes[target] : -1);
+        GeneratedBytes = known?.GeneratedBytes ?? 0;
+        foreach (int i in changed)
+        {
+            GeneratedBytes += activities[i].Expansion?.SizeBytes ?? 0;
+            GeneratedBytes -= i < first ? known!.Activities[i].Expansion?.SizeBytes ?? 0 : 0;
+        }
     }
 
     /// <summary>The id of this dispatch.</summary>
@@ -57,6 +65,9 @@ public sealed class CampaignGraph
 
     /// <summary>The indexes of the hooks, by the index of their target or -1 for the campaign.</summary>
     internal ILookup<int, int> Hooks { get; }
+
+    /// <summary>The sum of its generators' <see cref="Expansion.SizeBytes"/>.</summary>
+    internal long GeneratedBytes { get; }
 
     /// <summary>The indexes of the activities with an output at an agent's path or in external storage.</summary>
     internal IReadOnlyList<int> Publishers => field ??=
@@ -93,16 +104,16 @@ public sealed class CampaignGraph
     /// <summary>
     /// The activities that must succeed before this one starts, or only end if it can run without them.
     /// </summary>
-    public ReadOnlySpan<int> Parents(int index) => _parents.Of(index);
+    public ReadOnlySpan<int> Parents(int index) => _structure.Parents.Of(index);
 
     /// <summary>The activities that wait for this one.</summary>
-    public ReadOnlySpan<int> Children(int index) => _children.Of(index);
+    public ReadOnlySpan<int> Children(int index) => _structure.Children.Of(index);
 
     /// <summary>
     /// The length of the longest path from this activity (inclusive) to the end of the campaign, in microseconds of
     /// expected time. Higher ranks start first (upward rank: Topcuoglu, Hariri, Wu, IEEE TPDS 13(3), 2002).
     /// </summary>
-    public long Rank(int index) => _ranks[index];
+    public long Rank(int index) => _structure.Ranks[index];
 
     /// <summary>
     /// A zero-based number shared by activities with the same plugin and step, or else program. Measurements of one
@@ -111,12 +122,29 @@ public sealed class CampaignGraph
     public int Kind(int index) => _kinds[index];
 
     /// <summary>Finds an activity by its name.</summary>
-    public bool TryFind(string name, out int index) => _indexes.TryGetValue(name, out index);
+    public bool TryFind(string name, out int index) => _structure.Indexes.TryGetValue(name, out index);
 
     /// <summary>The campaign with some activities replaced and others appended. Only those are validated.</summary>
     /// <exception cref="CampaignInvalidException">The result is invalid.</exception>
     internal CampaignGraph With(IReadOnlyList<ActivitySpec> activities) =>
         Create(Id, Name, new CampaignValidator(Name, activities, Files, Settings, known: this));
+
+    /// <summary>The same for a generator's result, in a time that is proportional to what changes.</summary>
+    /// <exception cref="CampaignInvalidException">The result is invalid.</exception>
+    internal CampaignGraph Grow(Dictionary<int, ActivitySpec> replaced, IReadOnlyList<ActivitySpec> added)
+    {
+        ForkingList<ActivitySpec> all = _structure.Activities.Fork(added);
+        foreach ((int index, ActivitySpec activity) in replaced)
+        {
+            all[index] = activity;
+        }
+
+        // If most of it is new, building it anew is as fast, and the result is more compact.
+        int[] changed = [.. replaced.Keys.Order(), .. Enumerable.Range(Activities.Count, added.Count)];
+        return added.Count <= Activities.Count
+            && new GraphGrowth(_structure, all, (CarriedFile[])Files).Run(changed) is { } grown
+                ? new((Id, Name, Settings, Files), grown.Activities, grown, changed, this) : With(all);
+    }
 
     /// <summary>The bundled file at a path, or those below it.</summary>
     // The files are in ordinal order, so those of a folder are contiguous, starting at its name plus '/'.
@@ -142,26 +170,22 @@ public sealed class CampaignGraph
         return low;
     }
 
-    private static CampaignGraph Create(CampaignId id, string name, CampaignValidator check) =>
-        check.Run() is { } parents
-            ? new CampaignGraph(id, name, check, parents)
-            : throw new CampaignInvalidException(check.Problems.Kept, check.Problems.Unlisted);
-
-    private static int[] KindsOf(ActivitySpec[] activities)
+    private static CampaignGraph Create(CampaignId id, string name, CampaignValidator check)
     {
-        Dictionary<(string Plugin, string? Step, string Program), int> known = [];
-        int[] kinds = new int[activities.Length];
-        for (int i = 0; i < kinds.Length; i++)
-        {
-            ActivitySpec activity = activities[i];
-            (string, string?, string) kind =
-                (activity.Plugin, activity.Step, activity.Step is null ? activity.Arguments.FirstOrDefault("") : "");
-            if (!known.TryGetValue(kind, out kinds[i]))
-            {
-                known[kind] = kinds[i] = known.Count;
-            }
-        }
+        AdjacencyList parents =
+            check.Run() ?? throw new CampaignInvalidException(check.Problems.Kept, check.Problems.Unlisted);
+        AdjacencyList children = parents.Reversed();
+        ActivitySpec[] all = check.Resolved;
+        GraphStructure structure =
+            new(new(all), check.Indexes, parents, children, new(CriticalPath.Ranks(all, parents, children)));
+        return new((id, name, check.Settings, check.Files), all, structure, [.. Enumerable.Range(0, all.Length)], null);
+    }
 
-        return kinds;
+    private int NumberKind(int index)
+    {
+        ActivitySpec activity = Activities[index];
+        (string, string?, string) kind =
+            (activity.Plugin, activity.Step, activity.Step is null ? activity.Arguments.FirstOrDefault("") : "");
+        return _kindNumbers.TryGetValue(kind, out int number) ? number : _kindNumbers[kind] = _kindNumbers.Count;
     }
 }

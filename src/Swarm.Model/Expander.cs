@@ -19,7 +19,7 @@ internal sealed class Expander
     private readonly ActivitySpec _generator;
     private readonly Expansion _expansion;
     private readonly long _maxBytes;
-    private readonly List<ActivitySpec> _all;
+    private readonly Dictionary<int, ActivitySpec> _replaced = [];
     private readonly List<ActivitySpec> _added = [];
     private readonly List<ActivityInput> _results = [];
     private readonly ProblemList _problems = new();
@@ -29,8 +29,7 @@ internal sealed class Expander
     {
         (_graph, _index, _generator) = (graph, index, graph.Activities[index]);
         _expansion = hasKeys ? _generator.Expansion! : _generator.Expansion! with { KeyColumn = null };
-        _all = [.. graph.Activities];
-        _maxBytes = MaxGeneratedBytes - _all.Sum(activity => activity.Expansion?.SizeBytes ?? 0);
+        _maxBytes = MaxGeneratedBytes - graph.GeneratedBytes;
     }
 
     /// <summary>The campaign with the activities of a generator that has not added them yet.</summary>
@@ -84,21 +83,22 @@ internal sealed class Expander
             throw new CampaignInvalidException(_problems.Kept, _problems.Unlisted);
         }
 
-        Expansion counted = _all[_index].Expansion!;
-        _all[_index] = _generator with
+        Expansion counted = Current(_index).Expansion!;
+        _replaced[_index] = _generator with
         {
             Expansion = counted with { IsDone = true, SizeBytes = _bytes, Body = null, Otherwise = null },
         };
 
         // A loop that stops keeps the results of its last round.
-        _all[join] = _all[join] with
+        _replaced[join] = Current(join) with
         {
-            After = [.. _all[join].After, .. AwaitedNames()],
-            Inputs = _added.Count + _results.Count > 0 ? _results : _all[join].Inputs,
+            After = [.. Current(join).After, .. AwaitedNames()],
+            Inputs = _added.Count + _results.Count > 0 ? _results : Current(join).Inputs,
         };
-        _all.AddRange(_added);
-        return _graph.With(_all);
+        return _graph.Grow(_replaced, _added);
     }
+
+    private ActivitySpec Current(int index) => _replaced.GetValueOrDefault(index) ?? _graph.Activities[index];
 
     private void Instantiate(ExpansionResult result)
     {
@@ -189,7 +189,7 @@ internal sealed class Expander
     private void CheckDependencies()
     {
         HashSet<string> own = [.. _added.Select(activity => activity.Name)];
-        HashSet<string> visible = [.. own, .. _graph.Parents(_index).ToArray().Select(i => _all[i].Name)];
+        HashSet<string> visible = [.. own, .. _graph.Parents(_index).ToArray().Select(i => Current(i).Name)];
         ActivitySpec gather = new() { Name = _expansion.Join, Plugin = Expansion.Plugin, Inputs = _results };
         foreach (ActivitySpec activity in _added.Append(gather))
         {
@@ -249,7 +249,8 @@ internal sealed class Expander
             }
 
             _graph.TryFind(above.Name, out int index);
-            _all[index] = above with { Expansion = expansion with { Generated = expansion.Generated + _added.Count } };
+            _replaced[index] =
+                above with { Expansion = expansion with { Generated = expansion.Generated + _added.Count } };
         }
 
         if (depth > 0 && !isBounded)

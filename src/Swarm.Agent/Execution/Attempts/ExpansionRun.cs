@@ -34,7 +34,9 @@ internal sealed class ExpansionRun(Workspace workspace, DataFabric fabric, Trans
                 $"is too large for the log: {GeneratorInput.MaxCompressedBytes >> 10} KiB are allowed after "
                 + "compression; split it between several generators");
         CampaignGraph grown = Expander.Grow(_order.Graph, _order.Activity.Index, result);
-        ActivitySpec[] added = [.. grown.Activities.Skip(_order.Graph.Activities.Count)];
+        int first = _order.Graph.Activities.Count;
+        ActivitySpec[] added =
+            [.. Enumerable.Range(first, grown.Activities.Count - first).Select(index => grown.Activities[index])];
         CampaignProblem[] problems =
         [
             .. MetadataLimits.Check(CampaignSettings.Default, added).Kept,
