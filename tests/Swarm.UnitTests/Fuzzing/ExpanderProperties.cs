@@ -87,6 +87,7 @@ public sealed class ExpanderProperties
             CampaignGraph before = graph;
             Expansion block = before.Activities[generator].Expansion!;
             Fuzz.Accepts<SwarmException>(() => graph = Expander.Grow(before, generator, ResultOf(block, items, file)));
+            Model.GraphGrowthTests.AssertEqualsRebuilt(graph);
             Assert.Equal(
                 before.Activities.Select(one => one.Name),
                 graph.Activities.Take(before.Activities.Count).Select(one => one.Name));
