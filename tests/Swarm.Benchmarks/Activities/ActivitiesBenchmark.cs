@@ -21,6 +21,9 @@ internal static class ActivitiesBenchmark
     internal static async Task RunAsync(Func<string, bool> isWanted, BenchmarkReport figures, CancellationToken ct)
     {
         BenchmarkParts parts = new(isWanted, figures);
+        await LocalPipelineBenchmark.RunAsync(parts, figures, ct);
+        await parts.RunAsync("first.agents", () => NewSwarmBenchmark.RunAsync(figures, ct));
+        await parts.RunAsync("first.idle", () => NewSwarmBenchmark.RunIdleAsync(figures, ct));
         await PeersBenchmark.RunAsync(parts, figures, ct);
         await parts.RunAsync("startup", () => StartupBenchmark.RunAsync(figures, ct));
         await parts.RunAsync("rest", () => IdleBenchmark.RunAsync(figures, ct));

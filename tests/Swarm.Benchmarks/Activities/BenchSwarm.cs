@@ -31,6 +31,9 @@ internal sealed class BenchSwarm : IAsyncDisposable
     /// <summary>The first agent, which also runs the broker.</summary>
     internal int FirstPid => _daemons[0].Id;
 
+    /// <summary>The agent that was started last.</summary>
+    internal int LastPid => _daemons[^1].Id;
+
     /// <summary>Starts agents with the given environment variables and waits until all are members.</summary>
     internal static async Task<BenchSwarm> StartAsync(
         int agents, CancellationToken ct, params (string Name, string Value)[] variables)
@@ -286,7 +289,7 @@ internal sealed class BenchSwarm : IAsyncDisposable
             ArgumentList =
             {
                 "-c",
-                $"exec dotnet exec '{Program()}' agent start --name {name} --port {port} "
+                $"exec '{Program()}' agent start --name {name} --port {port} "
                 + $"--secret-file '{secret}'{joining} >'{log}' 2>&1",
             },
             Environment =
@@ -308,7 +311,7 @@ internal sealed class BenchSwarm : IAsyncDisposable
     // As bench.sh publishes it.
     internal static string Program()
     {
-        string path = Path.Combine(Artifacts, "swarm", "swarm.dll");
+        string path = Path.Combine(Artifacts, "swarm", "swarm");
         return File.Exists(path) ? path : throw new FileNotFoundException(
             $"{path} is missing: dotnet publish src/Swarm.Cli -o artifacts/swarm");
     }

@@ -100,7 +100,7 @@ internal sealed partial class LabSwarm : IAsyncDisposable
     private string StateOf(string agent) => Path.Combine(_folder, "state", "swarm", agent);
 
     private Task<string> RunAsync(CancellationToken ct, params string[] args) => OutputOfAsync(
-        new ProcessStartInfo("dotnet", ["exec", BenchSwarm.Program(), .. args])
+        new ProcessStartInfo(BenchSwarm.Program(), args)
         {
             Environment =
             {

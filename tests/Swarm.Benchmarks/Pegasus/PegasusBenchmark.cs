@@ -51,7 +51,7 @@ internal static class PegasusBenchmark
         using Process command = Process.Start(
             "/usr/bin/time",
             [
-                "-f", "%e %U %S %M", "-o", usage, "dotnet", "exec", BenchSwarm.Program(),
+                "-f", "%e %U %S %M", "-o", usage, BenchSwarm.Program(),
                 "campaign", "run", file, "--detach", "--strict", "--agent", swarm.SocketOf("a0"),
             ]);
         await command.WaitForExitAsync(ct);

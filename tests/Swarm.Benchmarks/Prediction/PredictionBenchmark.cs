@@ -57,10 +57,10 @@ internal static class PredictionBenchmark
     {
         string file = Path.GetFullPath($"../../../../campaigns/{name}/campaign.cs", AppContext.BaseDirectory);
         string[] command =
-            [BenchSwarm.Program(), "campaign", "run", file, "--agent", swarm.SocketOf("a0"), "--",
+            ["campaign", "run", file, "--agent", swarm.SocketOf("a0"), "--",
                 .. arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries)];
         using Process run = Process.Start(
-            new ProcessStartInfo("dotnet", command) { RedirectStandardOutput = true, RedirectStandardError = true })!;
+            new ProcessStartInfo(BenchSwarm.Program(), command) { RedirectStandardOutput = true, RedirectStandardError = true })!;
         try
         {
             string[] text = await Task.WhenAll(
