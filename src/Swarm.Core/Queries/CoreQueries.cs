@@ -161,7 +161,8 @@ public sealed class CoreQueries
     /// <summary>The number of open attempts assigned to a member.</summary>
     public int HeldBy(MemberKey member) => _state.Ledger.Campaigns
         .Where(campaign => !campaign.IsFinal)
-        .Sum(campaign => campaign.Activities.Count(record => record.State.IsOpen() && record.Holder == member));
+        .Sum(campaign => Enumerable.Range(0, campaign.Activities.Length)
+            .Count(i => campaign.Activities[i].State.IsOpen() && campaign.Activities[i].Holder == member));
 
     /// <summary>The bids that this agent had as the proposer of a recent assignment.</summary>
     public IReadOnlyList<RecordedBid> BidsFor(ActivityId activity, Attempt attempt) =>

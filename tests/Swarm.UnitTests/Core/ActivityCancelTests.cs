@@ -65,5 +65,5 @@ public sealed class ActivityCancelTests
     }
 
     private IEnumerable<ActivityState> States(CampaignGraph graph) =>
-        _log.State.Ledger.Find(graph.Id)!.Activities.Select(record => record.State);
+        _log.State.Ledger.Find(graph.Id)!.Activities.ToArray().Select(record => record.State);
 }

@@ -31,7 +31,7 @@ public sealed class CampaignEndTests
     {
         CampaignRecord campaign = LoseResultAtSite(protocol);
 
-        Assert.Equal([Failed, Skipped], campaign.Activities.Select(activity => activity.State));
+        Assert.Equal([Failed, Skipped], campaign.Activities.ToArray().Select(activity => activity.State));
         Assert.Equal(expected, campaign.State);
         Assert.Equal(protocol == New ? -1 : 1, _log.LastResult.Changes[^1].Activity);
     }
@@ -43,7 +43,7 @@ public sealed class CampaignEndTests
     {
         CampaignRecord campaign = AbandonReuseCheck(protocol);
 
-        Assert.Equal([Failed, Skipped, Skipped, Skipped], campaign.Activities.Select(activity => activity.State));
+        Assert.Equal([Failed, Skipped, Skipped, Skipped], campaign.Activities.ToArray().Select(activity => activity.State));
         Assert.Equal(expected, campaign.State);
     }
 

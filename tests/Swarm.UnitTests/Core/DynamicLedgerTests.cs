@@ -254,7 +254,7 @@ public sealed class DynamicLedgerTests
     ];
 
     private static IEnumerable<ActivityState> States(CampaignRecord campaign) =>
-        campaign.Activities.Select(record => record.State);
+        campaign.Activities.ToArray().Select(record => record.State);
 
     private (CampaignRecord Campaign, Action EndHook) RetryWhileHookRuns(string? target, int protocol)
     {

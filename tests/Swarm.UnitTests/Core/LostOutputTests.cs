@@ -29,7 +29,7 @@ public sealed class LostOutputTests
 
     public static TheoryData<string> Cases => [.. LossCase.All.Select(one => one.Name)];
 
-    private ActivityState[] States => [.. _campaign.Activities.Select(activity => activity.State)];
+    private ActivityState[] States => [.. _campaign.Activities.ToArray().Select(activity => activity.State)];
 
     [Theory]
     [MemberData(nameof(Cases))]

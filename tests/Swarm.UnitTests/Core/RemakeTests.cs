@@ -27,7 +27,7 @@ public sealed class RemakeTests
 
         _log.Read("a", retry);
 
-        Assert.Equal([Completed, Queued, Created], campaign.Activities.Select(one => one.State));
+        Assert.Equal([Completed, Queued, Created], campaign.Activities.ToArray().Select(one => one.State));
         _log.Run(campaign.Graph, 1, s_done);
         _log.Run(campaign.Graph, 2, s_done);
         Assert.Equal(Completed, campaign.State);
@@ -54,8 +54,8 @@ public sealed class RemakeTests
             _log.End(running, agent, s_done);
         }
 
-        Assert.Equal(expected, string.Join(' ', campaign.Activities.Select(one => one.State)));
-        Assert.All(campaign.Activities, one => Assert.Equal((0, 0), (one.Tries, one.Releases)));
+        Assert.Equal(expected, string.Join(' ', campaign.Activities.ToArray().Select(one => one.State)));
+        Assert.All(campaign.Activities.ToArray(), one => Assert.Equal((0, 0), (one.Tries, one.Releases)));
         if (content != "same")
         {
             _log.Run(graph, 1, Made(graph, 1, content));

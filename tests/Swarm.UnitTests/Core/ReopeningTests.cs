@@ -108,5 +108,5 @@ public sealed class ReopeningTests
         new ActivityOutcome.Released(ErrorCode.InputMissing, "nobody holds it", producer);
 
     private ActivityState[] States(CampaignGraph graph) =>
-        [.. _log.State.Ledger.Find(graph.Id)!.Activities.Select(activity => activity.State)];
+        [.. _log.State.Ledger.Find(graph.Id)!.Activities.ToArray().Select(activity => activity.State)];
 }

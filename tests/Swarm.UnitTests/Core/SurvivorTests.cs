@@ -269,7 +269,7 @@ public sealed class SurvivorTests
     private static ActivityInput Input(string producer) => new(new DataRef.Output(producer, "x"), producer);
 
     private static IEnumerable<ActivityState> States(CampaignRecord campaign) =>
-        campaign.Activities.Select(one => one.State);
+        campaign.Activities.ToArray().Select(one => one.State);
 
     private CampaignRecord RunWithGap()
     {

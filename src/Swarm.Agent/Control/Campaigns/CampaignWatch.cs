@@ -154,7 +154,10 @@ internal sealed class CampaignWatch
             lock (_gate)
             {
                 Graph = grown;
-                Array.Resize(ref _last, grown.Activities.Count);
+                if (grown.Activities.Count > _last.Length)
+                {
+                    Array.Resize(ref _last, grown.Activities.Count + (_last.Length / 4));
+                }
             }
         }
 

@@ -35,9 +35,9 @@ internal sealed partial class CampaignLedger
     /// </summary>
     internal void RerankRemade(CampaignRecord campaign)
     {
-        for (int i = 0; i < campaign.Activities.Length; i++)
+        foreach (int i in campaign.Repeated)
         {
-            if (campaign.Activities[i] is { State: ActivityState.Queued, Attempt.Number: > 1 })
+            if (campaign.Activities[i].State == ActivityState.Queued)
             {
                 Ready.Rerank(campaign, i, _policy.Urgency(campaign.Work(i)));
             }

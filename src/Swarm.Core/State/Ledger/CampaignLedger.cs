@@ -312,7 +312,7 @@ internal sealed partial class CampaignLedger
     internal void Reset(CampaignRecord campaign, int index)
     {
         ref ActivityRecord record = ref campaign.Activities[index];
-        record.Attempt = record.Attempt.Next;
+        campaign.AdvanceAttempt(index);
         record.Tries = 0;
         record.Releases = 0;
         record.DelayMillis = 0;
@@ -664,7 +664,7 @@ internal sealed partial class CampaignLedger
                 ? RetryEscalation.Apply(campaign, index, failed.Code, View, Sites, _micros) : "";
             ChangeReason reason = new(failed.Code, FailureMessage.AfterCause(failed.Message, next), failed.Figures);
             RecordChange(campaign, index, ActivityState.Failed, applied, reason);
-            record.Attempt = record.Attempt.Next;
+            campaign.AdvanceAttempt(index);
             campaign.Set(index, ActivityState.Created);
             AwaitParents(campaign, index, applied);
         }
@@ -828,7 +828,7 @@ internal sealed partial class CampaignLedger
     {
         ref ActivityRecord record = ref campaign.Activities[index];
         RecordChange(campaign, index, ActivityState.Created, applied, reason);
-        record.Attempt = record.Attempt.Next;
+        campaign.AdvanceAttempt(index);
         campaign.Set(index, ActivityState.Created);
     }
 

@@ -56,6 +56,10 @@ internal sealed partial class CampaignRecord
             ActivityRecord record = ActivityRecord.Load(from);
             Set(i, record.State);
             Activities[i] = record;
+            if (record.Attempt != Attempt.First)
+            {
+                (_repeated ??= []).Add(i);
+            }
         }
 
         from.Each(() => _failedAt.Add(from.Int32(), [.. from.List(from.Agent)]));

@@ -14,6 +14,9 @@ internal sealed partial class CampaignRecord
     private readonly SortedDictionary<int, SortedSet<AgentId>> _failedAt = [];
     private readonly SortedDictionary<int, string> _notes = [];
     private Dictionary<int, ActivitySpec>? _raised;
+    private ActivityRecord[] _activities;
+    private int _count;
+    private SortedSet<int>? _repeated;
 
     internal CampaignRecord(LogEntry.CampaignSubmitted submission, ulong accepted, long brokerMicros)
     {
@@ -24,7 +27,8 @@ internal sealed partial class CampaignRecord
         Hash = RendezvousHash.Hash(graph.Id.Text);
         Accepted = accepted;
         AcceptedMicros = brokerMicros;
-        Activities = new ActivityRecord[graph.Activities.Count];
+        _count = graph.Activities.Count;
+        _activities = new ActivityRecord[_count];
         _counts[(int)ActivityState.Created] = Activities.Length;
         for (int i = 0; i < Activities.Length; i++)
         {
@@ -93,8 +97,11 @@ internal sealed partial class CampaignRecord
     /// <summary>The failure message of <see cref="RootCause"/>.</summary>
     internal string RootCauseMessage { get; set; } = "";
 
-    /// <summary>The state of each activity. <see cref="Grow"/> replaces the array.</summary>
-    internal ActivityRecord[] Activities { get; private set; }
+    /// <summary>The state of each activity. <see cref="Grow"/> may move them.</summary>
+    internal Span<ActivityRecord> Activities => _activities.AsSpan(0, _count);
+
+    /// <summary>The activities that have had more than one attempt here, in order.</summary>
+    internal IEnumerable<int> Repeated => _repeated ?? [];
 
     /// <summary>Whether it has ended. Only a retry reopens it.</summary>
     internal bool IsFinal => State.IsFinal();
@@ -144,8 +151,21 @@ internal sealed partial class CampaignRecord
         int added = grown.Activities.Count - Activities.Length;
         Graph = grown;
         Submission = Submission with { Graph = grown, HasOtherGraph = true };
-        Activities = [.. Activities, .. Enumerable.Repeat(new ActivityRecord { Attempt = Attempt.First }, added)];
+        _count += added;
+        if (_count > _activities.Length)
+        {
+            Array.Resize(ref _activities, _count + (_activities.Length / 4));
+        }
+
+        Activities[^added..].Fill(new ActivityRecord { Attempt = Attempt.First });
         _counts[(int)ActivityState.Created] += added;
+    }
+
+    /// <summary>Gives an activity the number of its next attempt.</summary>
+    internal void AdvanceAttempt(int index)
+    {
+        Activities[index].Attempt = Activities[index].Attempt.Next;
+        (_repeated ??= []).Add(index);
     }
 
     /// <summary>Sets an activity's state and updates the counts.</summary>
