@@ -189,6 +189,7 @@ internal sealed class BidBuilder(
         BackfillWindow backfill = Reservation?.WindowFor(free with { MilliCores = room }) ?? default;
         Listing listing = default;
         Evaluation? last = null;
+        bool areCoresUsable = room > 0;
         _onTrial.Clear();
         foreach ((CampaignRecord campaign, int index) in RunnableIn(scan, self).Take(MaxEvaluated))
         {
@@ -243,7 +244,10 @@ internal sealed class BidBuilder(
                 // If memory may run out before the items do, the proposer needs a new bid after every run.
                 listing.IsPartial |= !free.CoversMemoryAndGpus(needs);
                 free = free.Minus(needs);
-                if (room > 0 && !listing.ExpectsAssignment)
+
+                // A correct proposer keeps the free cores for an activity that needs more, and proposes nothing.
+                areCoresUsable &= needs.MilliCores <= room || state.Policy.BindsEarly;
+                if (areCoresUsable && !listing.ExpectsAssignment)
                 {
                     (bool expects, listing.ExpectsAssignment) =
                         GetExpectation(last, campaign, index, context, self.Agent);
