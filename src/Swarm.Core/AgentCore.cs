@@ -26,6 +26,9 @@ namespace Swarm.Core;
 /// </remarks>
 public sealed class AgentCore
 {
+    // Thousands of brief runs end in a second, and reporting and bidding after each would cost more than the runs.
+    private const long OnlyStartsMicros = 5_000;
+
     private readonly AgentId _agent;
     private readonly ApplyResult _applied = new();
     private readonly ReplicatedState _state;
@@ -55,6 +58,7 @@ public sealed class AgentCore
     private readonly Preemption _preemption = new();
 
     private Instant _now;
+    private Instant _onlyStartsUntil;
     private bool _isCaughtUp;
     private bool _isDraining;
     private bool _wasMember;
@@ -135,10 +139,20 @@ public sealed class AgentCore
 
         _detector.OnInput(now);
         outbox.IsMute = input is not AgentInput.Peer && _detector.IsIsolated(now);
+        if (input is not (AgentInput.Idle or AgentInput.RunAdvanced
+            or AgentInput.RunEnded { Result.Outcome: ActivityOutcome.Succeeded }))
+        {
+            _onlyStartsUntil = default;
+        }
+
         switch (input)
         {
             case AgentInput.Tick:
                 OnTick(outbox);
+                break;
+            case AgentInput.Idle when now < _onlyStartsUntil && _runs.HasBriefBacklog:
+                _runs.StartWhatFits(_membership.Key, now, outbox);
+                _runs.PrefetchInputs(_membership.Key, now, outbox);
                 break;
             case AgentInput.Idle:
                 RunDeferredWork(outbox);
@@ -272,6 +286,7 @@ public sealed class AgentCore
         _scheduler.Work(_membership.Key, AcceptsWork, agent => _detector.IsLost(agent, _now), _now, outbox);
         _delegations.Work(_membership.Key, _now, outbox);
         _sizes.Send(_membership.Key, outbox);
+        _onlyStartsUntil = _now.Plus(OnlyStartsMicros);
     }
 
     private void OnPeer(AgentInput.Peer peer, Outbox outbox)

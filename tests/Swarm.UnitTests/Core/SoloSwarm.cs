@@ -168,6 +168,18 @@ internal sealed class SoloSwarm
         }
     }
 
+    /// <summary>Ends a run successfully after some time, without a tick.</summary>
+    internal void EndAfter(RunOrder run, long micros)
+    {
+        _now += micros;
+        Step(new AgentInput.RunEnded(new RunResult(
+            run.Activity, run.Attempt, new ActivityOutcome.Succeeded(OutputManifest.Empty, new(0, micros)))));
+        while (_inputs.TryDequeue(out AgentInput? input))
+        {
+            Step(input);
+        }
+    }
+
     internal void Post(AgentInput input) => _inputs.Enqueue(input);
 
     private void Step(AgentInput input)

@@ -44,6 +44,9 @@ internal sealed class LocalRunQueue(
     /// <summary>Whether the moving average of recent run times is within the prefetch time.</summary>
     internal bool AreRunsBrief => _meanMicros <= settings.AheadMicros;
 
+    /// <summary>Whether many brief runs are queued, and no activity waits for a result.</summary>
+    internal bool HasBriefBacklog => AreRunsBrief && _queue.Count >= MinBacklogShare && _unconfirmed.Count == 0;
+
     // The work to prefetch in order to hide decision latency, if runs stay as short as the recent ones.
     private long PrefetchMilliCores =>
         Math.Min(settings.MaxAhead, Lanes * settings.AheadMicros / Math.Max(1, _meanMicros)) * 1000;
@@ -261,7 +264,7 @@ internal sealed class LocalRunQueue(
 
         Remove(run);
         _results.Add(result);
-        if (run.Order.Spec.Limits.Count > 0 || !run.Order.Graph.Children(result.Activity.Index).IsEmpty)
+        if (run.Order.Spec.Limits.Count > 0 || MayMakeWorkReady(run.Order))
         {
             _unconfirmed[(result.Activity, result.Attempt)] = run.Order.Spec.Resources;
             _withheld = _withheld.Plus(run.Order.Spec.Resources);
@@ -363,6 +366,11 @@ internal sealed class LocalRunQueue(
         _withheld = default;
         _reserved = new Resources(0);
     }
+
+    // The readers of a fan-in also wait for the last queued run, so its other results can share log entries.
+    private bool MayMakeWorkReady(RunOrder ended) => ended.Graph.Children(ended.Activity.Index) is [_, ..] children
+        && !(AreRunsBrief && _queue is [.., { Order: var last }] && last.Activity.Campaign == ended.Activity.Campaign
+            && children.SequenceEqual(last.Graph.Children(last.Activity.Index)));
 
     private bool MayLinger(Instant now) =>
         now < _lingersUntil && AreRunsBrief && _queue.Count > 0 && _unconfirmed.Count == 0
