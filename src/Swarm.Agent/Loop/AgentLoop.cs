@@ -85,12 +85,22 @@ internal sealed class AgentLoop : IAsyncDisposable
         {
             while (await _mailbox.Reader.WaitToReadAsync(cancellationToken))
             {
+                bool hasDeferredWork = false;
                 for (int i = 0; i < MaxBurst && _mailbox.TryTake(out AgentInput? input); i++)
                 {
-                    Step(input);
+                    // A query posts Idle only to wake the loop.
+                    if (input is not AgentInput.Idle)
+                    {
+                        Step(input);
+                        hasDeferredWork = true;
+                    }
                 }
 
-                Step(AgentInput.Idle.Instance);
+                if (hasDeferredWork)
+                {
+                    Step(AgentInput.Idle.Instance);
+                }
+
                 _queries.RunPending(_core);
                 AdjustTickRate();
             }
