@@ -55,7 +55,7 @@ public sealed class CampaignGraph
     public IReadOnlyList<CarriedFile> Files { get; }
 
     /// <summary>Its priority, and the campaign that it resumes.</summary>
-    public CampaignSettings Settings { get; }
+    public CampaignSettings Settings { get; private set; }
 
     /// <summary>The groups of activities by name, which unlike <see cref="Kind"/> recur in other campaigns.</summary>
     internal ActivityKinds NamedKinds { get; }
@@ -144,6 +144,14 @@ public sealed class CampaignGraph
         return added.Count <= Activities.Count
             && new GraphGrowth(_structure, all, (CarriedFile[])Files).Run(changed) is { } grown
                 ? new((Id, Name, Settings, Files), grown.Activities, grown, changed, this) : With(all);
+    }
+
+    /// <summary>The campaign with another record of how it was started, which needs no validation.</summary>
+    internal CampaignGraph WithLaunch(LaunchRecord? launch)
+    {
+        CampaignGraph copy = (CampaignGraph)MemberwiseClone();
+        copy.Settings = Settings with { Launch = launch };
+        return copy;
     }
 
     /// <summary>The bundled file at a path, or those below it.</summary>

@@ -537,7 +537,12 @@ public sealed class SwarmClient : IDisposable
         }
 
         Feature[] needed = _link.Features.UsedBy(frozen.Graph);
-        await _link.RequireAsync(needed, cancellationToken).ConfigureAwait(false);
+        if (frozen.Files.Count > 0 || frozen.Bytes.Length > CampaignBytes.MaxInline)
+        {
+            // The submission checks them too, but only after the uploads.
+            await _link.RequireAsync(needed, cancellationToken).ConfigureAwait(false);
+        }
+
         await new FileUploader(_link).PutFilesAsync(frozen, cancellationToken).ConfigureAwait(false);
         SubmitRequest request = await RequestOfAsync(frozen.Bytes, cancellationToken).ConfigureAwait(false);
         try

@@ -79,11 +79,11 @@ internal sealed class ControlService(
         V1.WatchCampaignRequest request,
         IServerStreamWriter<V1.CampaignChange> responseStream,
         ServerCallContext context) =>
-        StreamAsync(
-            context,
-            new(request.Campaign, id => request.Campaign = id),
-            responseStream,
-            (caller, token) => campaigns.WatchAsync(request, caller, token));
+        SelectAsync(context, new(request.Campaign, id => request.Campaign = id), async (caller, token) =>
+        {
+            await responseStream.WriteInBurstsAsync(campaigns.WatchAsync(request, caller, token), token);
+            return true;
+        });
 
     public override Task<V1.CancelCampaignReply> CancelCampaign(
         V1.CancelCampaignRequest request, ServerCallContext context) =>
@@ -197,7 +197,7 @@ internal sealed class ControlService(
             (caller, token) => activities.ReadProvenanceAsync(request, caller, token));
 
     public override Task<V1.AgentStatusReply> AgentStatus(V1.AgentStatusRequest request, ServerCallContext context) =>
-        HandleAsync(context, (_, token) => agents.StatusAsync(token));
+        HandleAsync(context, (_, token) => agents.StatusAsync(request.Brief, token));
 
     public override Task<V1.SwarmHealthReply> SwarmHealth(V1.SwarmHealthRequest request, ServerCallContext context) =>
         HandleAsync(context, (caller, token) => health.AnswerAsync(request, caller, token));

@@ -91,6 +91,21 @@ internal static class RpcHosting
         }
     }
 
+    /// <summary>The same for small messages that come in bursts: each burst takes one flush.</summary>
+    internal static async Task WriteInBurstsAsync<T>(
+        this IServerStreamWriter<T> responses, IAsyncEnumerable<T[]> bursts, CancellationToken cancellationToken)
+    {
+        WriteOptions buffered = new(WriteFlags.BufferHint);
+        await foreach (T[] burst in bursts.WithCancellation(cancellationToken))
+        {
+            for (int i = 0; i < burst.Length; i++)
+            {
+                responses.WriteOptions = i < burst.Length - 1 ? buffered : WriteOptions.Default;
+                await responses.WriteAsync(burst[i], cancellationToken);
+            }
+        }
+    }
+
     // A "trailers-only" response.
     private static void Refuse(HttpResponse response, Status status)
     {

@@ -15,7 +15,7 @@ internal static class EarlierRuns
     private const int MaxRuns = 10;
 
     /// <summary>The latest other runs, and the latest ones from the current folder, newest first.</summary>
-    internal static async Task<CampaignSummary[]> OfAsync(
+    internal static async Task<IEnumerable<CampaignSummary>> OfAsync(
         SwarmClient client, CampaignSummary campaign, CancellationToken cancellationToken)
     {
         try
@@ -23,11 +23,10 @@ internal static class EarlierRuns
             IReadOnlyList<CampaignSummary> own =
                 await client.OwnCampaignsAsync(campaign.Name, cancellationToken).ConfigureAwait(false);
             CampaignSummary[] others = [.. own.Where(other => other.Id != campaign.Id)];
-            return
-            [
-                .. others.Take(MaxRuns)
-                    .Union(others.Where(other => DispatchRecord.IsOfThisFolder(other.Id)).Take(MaxRuns)),
-            ];
+
+            // Lazy, because it reads a file for each run, and most commands need only the latest.
+            return others.Take(MaxRuns)
+                .Union(others.Where(other => DispatchRecord.IsOfThisFolder(other.Id)).Take(MaxRuns));
         }
         catch (SwarmException)
         {

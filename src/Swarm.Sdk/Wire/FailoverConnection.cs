@@ -100,12 +100,13 @@ internal sealed class FailoverConnection : IDisposable
     {
         if (needed.Length > 0)
         {
-            FeatureCheck.Require(
-                needed,
-                await CallAsync((c, r, o) => c.AgentStatusAsync(r, o), new AgentStatusRequest(), cancellationToken)
-                    .ConfigureAwait(false));
+            FeatureCheck.Require(needed, await BriefStatusAsync(cancellationToken).ConfigureAwait(false));
         }
     }
+
+    /// <summary>The agent's version, protocol and features.</summary>
+    internal Task<AgentStatusReply> BriefStatusAsync(CancellationToken cancellationToken) =>
+        CallAsync((c, r, o) => c.AgentStatusAsync(r, o), new AgentStatusRequest { Brief = true }, cancellationToken);
 
     /// <summary>Selects a reachable agent with a cheap call, because streaming calls do not fail over.</summary>
     /// <exception cref="SwarmException">No agent is reachable.</exception>
@@ -113,7 +114,7 @@ internal sealed class FailoverConnection : IDisposable
     {
         try
         {
-            // A status call would make the agent query the broker's clock.
+            // A status call would make an older agent query the broker's clock.
             ListCampaignsRequest small = new() { Limit = 1 };
             await CallAsync((c, r, o) => c.ListCampaignsAsync(r, o), small, cancellationToken).ConfigureAwait(false);
         }
@@ -183,7 +184,7 @@ internal sealed class FailoverConnection : IDisposable
         if (needed.Length > 0)
         {
             using AsyncUnaryCall<AgentStatusReply> status =
-                agent.AgentStatusAsync(new AgentStatusRequest(), Options(s_callTimeout, cancellationToken));
+                agent.AgentStatusAsync(new() { Brief = true }, Options(s_callTimeout, cancellationToken));
             FeatureCheck.Require(needed, await status.ResponseAsync.ConfigureAwait(false));
         }
     }

@@ -77,7 +77,8 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
             cancellationToken).ConfigureAwait(false);
         string[] saved = [.. Saved.Select(file => file.Path).Distinct().Order(StringComparer.Ordinal)];
         CampaignSummary summary = await client.SummaryOfAsync(campaign, cancellationToken).ConfigureAwait(false);
-        CampaignSummary[] runs = await EarlierRuns.OfAsync(client, summary, cancellationToken).ConfigureAwait(false);
+        CampaignSummary[] runs =
+            [.. await EarlierRuns.OfAsync(client, summary, cancellationToken).ConfigureAwait(false)];
         ResultFolder files = new(folder, campaign);
         HashSet<string> own = [.. saved];
         IEnumerable<string> others = runs.Length == 0 || PlacesOf is not null ? [] : files.FilesAt("")

@@ -73,7 +73,7 @@ internal static class LaunchRecorder
         (await TryReadAsync(client, campaign, cancellationToken).ConfigureAwait(false))?.CommandLine ?? "";
 
     private static async Task<bool> CanRecordAsync(SwarmClient client, CancellationToken cancellationToken) =>
-        (await client.StatusAsync(cancellationToken).ConfigureAwait(false)).Protocol >= NeededProtocol;
+        (await client.Connection.BriefStatusAsync(cancellationToken).ConfigureAwait(false)).Protocol >= NeededProtocol;
 
     private static async Task<LaunchRecord?> TryReadAsync(
         SwarmClient client, string campaign, CancellationToken cancellationToken)
@@ -91,9 +91,7 @@ internal static class LaunchRecorder
 
     private static FrozenCampaign With(FrozenCampaign frozen, LaunchRecord? launch)
     {
-        CampaignGraph graph = frozen.Graph;
-        graph = CampaignGraph.Create(
-            graph.Id, graph.Name, graph.Activities, graph.Files, graph.Settings with { Launch = launch });
+        CampaignGraph graph = frozen.Graph.WithLaunch(launch);
         return frozen with { Graph = graph, Bytes = CampaignBytes.Encode(graph) };
     }
 }

@@ -12,7 +12,8 @@ internal static class StepLabels
         FrozenCampaign frozen, SwarmClient client, CancellationToken cancellationToken)
     {
         if (!frozen.StepsAreLabels
-            || (await client.StatusAsync(cancellationToken).ConfigureAwait(false)).Protocol >= NeededProtocol)
+            || (await client.Connection.BriefStatusAsync(cancellationToken).ConfigureAwait(false)).Protocol
+                >= NeededProtocol)
         {
             return frozen;
         }

@@ -179,6 +179,16 @@ public sealed class ControlApiTests(ControlApiTests.OneAgent shared) : IClassFix
     public async Task The_agent_advertises_every_feature_of_its_version() =>
         Assert.Equal(Feature.All.Select(feature => feature.Name), (await Agent.StatusAsync()).Features);
 
+    [RequiresTool("nats-server")]
+    public async Task A_brief_status_has_the_features_and_does_not_query_the_broker()
+    {
+        var (full, brief) = (await Agent.StatusAsync(), await Agent.Client.AgentStatusAsync(new() { Brief = true }));
+
+        Assert.Equal(full.Features, brief.Features);
+        Assert.Equal((full.Agent, full.Version, full.Protocol), (brief.Agent, brief.Version, brief.Protocol));
+        Assert.Equal((true, false), (full.HasBrokerAheadMicros, brief.HasBrokerAheadMicros));
+    }
+
     [RequiresTool("nats-server", "grpcurl")]
     public async Task Grpcurl_lists_describes_calls_and_checks_health()
     {

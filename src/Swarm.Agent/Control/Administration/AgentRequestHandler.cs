@@ -51,12 +51,17 @@ internal sealed class AgentRequestHandler(
         : await reader.QueryAsync((core, _) => IsMember(core), cancellationToken) ? null
         : "the agent has not joined its swarm";
 
-    internal async Task<V1.AgentStatusReply> StatusAsync(CancellationToken cancellationToken)
+    internal async Task<V1.AgentStatusReply> StatusAsync(bool isBrief, CancellationToken cancellationToken)
     {
         V1.AgentStatusReply reply = await reader.QueryAsync(Describe, cancellationToken);
-        using Process process = Process.GetCurrentProcess();
         reply.Version = LocalAgentInfo.Version;
         reply.Features.AddRange(Feature.All.Select(feature => feature.Name));
+        if (isBrief)
+        {
+            return reply;
+        }
+
+        using Process process = Process.GetCurrentProcess();
         reply.ProcessId = Environment.ProcessId;
         reply.MemoryBytes = process.WorkingSet64;
         reply.UptimeMicros = (long)time.GetElapsedTime(state.StartedAt).TotalMicroseconds;

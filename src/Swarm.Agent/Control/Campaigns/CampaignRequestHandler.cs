@@ -60,7 +60,7 @@ internal sealed class CampaignRequestHandler(
         return reply;
     }
 
-    internal async IAsyncEnumerable<V1.CampaignChange> WatchAsync(
+    internal async IAsyncEnumerable<V1.CampaignChange[]> WatchAsync(
         V1.WatchCampaignRequest request,
         CampaignOwner caller,
         [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -73,12 +73,18 @@ internal sealed class CampaignRequestHandler(
             },
             cancellationToken);
         Func<CampaignGraph> latestGraph = watch.TrackGraph(graph.Id);
-        await foreach (CampaignChange change in watch.ReadAsync(graph.Id, request.After, cancellationToken))
+        await foreach (IReadOnlyList<CampaignChange> slice in
+            watch.ReadAsync(graph.Id, request.After, cancellationToken))
+        {
+            yield return [.. slice.Select(Encode)];
+        }
+
+        V1.CampaignChange Encode(CampaignChange change)
         {
             graph = change.Activity < graph.Activities.Count ? graph : latestGraph();
             V1.CampaignChange wire = ControlMapping.Write(change, graph);
             wire.Message = isOwn ? wire.Message : "";
-            yield return wire;
+            return wire;
         }
     }
 

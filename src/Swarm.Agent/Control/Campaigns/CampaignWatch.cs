@@ -80,7 +80,7 @@ internal sealed class CampaignWatch
     /// <summary>
     /// Streams the changes after a number until the campaign is final. A later retry needs a new watch.
     /// </summary>
-    internal async IAsyncEnumerable<CampaignChange> ReadAsync(
+    internal async IAsyncEnumerable<IReadOnlyList<CampaignChange>> ReadAsync(
         CampaignId campaign, long after, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         ChangeHistory history = Require(campaign);
@@ -88,19 +88,17 @@ internal sealed class CampaignWatch
         while (true)
         {
             (IReadOnlyList<CampaignChange> slice, bool isFinal, Task more) = history.From(next, MaxSlice);
-            foreach (CampaignChange change in slice)
-            {
-                yield return change;
-            }
-
             next += slice.Count;
-            if (slice.Count == 0)
+            if (slice.Count > 0)
             {
-                if (isFinal)
-                {
-                    yield break;
-                }
-
+                yield return slice;
+            }
+            else if (isFinal)
+            {
+                yield break;
+            }
+            else
+            {
                 await more.WaitAsync(cancellationToken);
             }
         }
