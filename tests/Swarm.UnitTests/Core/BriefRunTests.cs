@@ -26,7 +26,7 @@ public sealed class BriefRunTests
         EndRuns(Count);
 
         Assert.Equal("sum", _swarm.Runs[^1].Spec.Name);
-        Assert.Equal(Count, Finished.Sum(entry => entry.Results.Count));
+        Assert.Equal(Count, Finished.Sum(entry => entry.Runs.Count));
         Assert.InRange(Finished.Count(), 1, Count / 10);
     }
 
@@ -37,7 +37,7 @@ public sealed class BriefRunTests
 
         _swarm.Pass(200_000);
 
-        Assert.Equal(200, Finished.Sum(entry => entry.Results.Count));
+        Assert.Equal(200, Finished.Sum(entry => entry.Runs.Count));
     }
 
     private void EndRuns(int count)
