@@ -184,8 +184,8 @@ public sealed class CampaignGraph
             check.Run() ?? throw new CampaignInvalidException(check.Problems.Kept, check.Problems.Unlisted);
         AdjacencyList children = parents.Reversed();
         ActivitySpec[] all = check.Resolved;
-        GraphStructure structure =
-            new(new(all), check.Indexes, parents, children, new(CriticalPath.Ranks(all, parents, children)));
+        long[] ranks = CriticalPath.Ranks(all, parents, children);
+        GraphStructure structure = new(new(all), check.Indexes, parents, children, new(ranks), check.ResultOwners);
         return new((id, name, check.Settings, check.Files), all, structure, [.. Enumerable.Range(0, all.Length)], null);
     }
 

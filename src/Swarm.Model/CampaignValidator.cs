@@ -15,6 +15,9 @@ internal sealed class CampaignValidator(
     /// <summary>The index of each activity by name.</summary>
     internal ForkingMap<string, int> Indexes { get; } = new(activities.Count);
 
+    /// <summary>The activity that saves a result at each place.</summary>
+    internal ForkingMap<string, string> ResultOwners { get; } = new();
+
     /// <summary>The activities with their placements resolved.</summary>
     internal ActivitySpec[] Resolved { get; } = new ActivitySpec[activities.Count];
 
@@ -50,7 +53,7 @@ internal sealed class CampaignValidator(
 
         DependencyValidator dependencies = new(activities, Indexes, Files, Problems);
         CheckDynamic(dependencies);
-        ResultValidator.CheckClashes(activities, new(), Problems);
+        ResultValidator.CheckClashes(activities, ResultOwners, Problems);
         AdjacencyList parents = AdjacencyList.From(
             [.. Resolved.Select((one, i) => IsKnown(i) ? known!.Parents(i).ToArray() : dependencies.ParentsOf(one))]);
         CheckCycles(parents);

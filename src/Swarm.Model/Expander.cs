@@ -25,6 +25,9 @@ internal sealed class Expander
     private readonly ProblemList _problems = new();
     private long _bytes;
 
+    // A generator copies only one body.
+    private HashSet<string>? _bodyNames;
+
     private Expander(CampaignGraph graph, int index, bool hasKeys)
     {
         (_graph, _index, _generator) = (graph, index, graph.Activities[index]);
@@ -75,7 +78,7 @@ internal sealed class Expander
         Instantiate(result);
 
         // Each new activity names its generator and is named by the join.
-        _added.ForEach(activity => Charge(_generator.Name, activity.Name));
+        _added.ForEach(activity => Charge(SizeOf(_generator.Name) + SizeOf(activity.Name)));
         CheckDependencies();
         ApplyBounds();
         if (!_problems.IsEmpty)
@@ -132,7 +135,7 @@ internal sealed class Expander
             if (_expansion.Kind == ExpansionKind.Loop && _expansion.Round < _expansion.MaxItems)
             {
                 _added.Add(NextRound((DataRef.Output)filler.Fill(_expansion.Until!)));
-                Charge([.. _added[^1].After]);
+                Charge(_added[^1].After.Sum(SizeOf));
             }
         }
     }
@@ -140,7 +143,7 @@ internal sealed class Expander
     private TemplateFiller Add(SubCampaign body, TemplateItem? item)
     {
         string suffix = item is { Key.Length: > 0 } ? $".{item.Key}" : "";
-        HashSet<string> own = [.. body.Activities.Select(activity => activity.Name)];
+        HashSet<string> own = _bodyNames ??= [.. body.Activities.Select(activity => activity.Name)];
         string? previous = _expansion.Kind == ExpansionKind.Loop ? Placeholders.PreviousOf(_expansion.Level) : null;
         TemplateFiller filler = new(
             _expansion.Level,
@@ -149,7 +152,7 @@ internal sealed class Expander
                 : name == previous ? _expansion.Previous
                 : name,
             Charge);
-        _added.AddRange(body.Activities.Select(one => filler.Fill(one) with { GeneratedBy = _generator.Name }));
+        _added.AddRange(body.Activities.Select(one => filler.Fill(one, _generator.Name)));
         _results.AddRange(body.Results.Select(filler.Fill));
         return filler;
     }
@@ -174,7 +177,7 @@ internal sealed class Expander
     private ActivitySpec Find(string name) =>
         _graph.TryFind(name, out int index) ? _graph.Activities[index] : throw Invariant.Unreachable(name);
 
-    private void Charge(params string[] names) => Charge(names.Sum(name => Encoding.UTF8.GetByteCount(name) + 3));
+    private static int SizeOf(string name) => Encoding.UTF8.GetByteCount(name) + 3;
 
     private void Charge(int bytes)
     {
@@ -189,11 +192,11 @@ internal sealed class Expander
     private void CheckDependencies()
     {
         HashSet<string> own = [.. _added.Select(activity => activity.Name)];
-        HashSet<string> visible = [.. own, .. _graph.Parents(_index).ToArray().Select(i => Current(i).Name)];
+        HashSet<string> visible = [.. _graph.Parents(_index).ToArray().Select(i => Current(i).Name)];
         ActivitySpec gather = new() { Name = _expansion.Join, Plugin = Expansion.Plugin, Inputs = _results };
         foreach (ActivitySpec activity in _added.Append(gather))
         {
-            foreach (string name in activity.Dependencies().Where(name => !visible.Contains(name)))
+            foreach (string name in activity.Dependencies().Where(name => !visible.Contains(name) && !own.Contains(name)))
             {
                 _problems.Add(
                     activity.Name,

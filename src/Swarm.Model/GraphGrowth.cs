@@ -32,9 +32,8 @@ internal sealed class GraphGrowth(GraphStructure known, ForkingList<ActivitySpec
             _parents[i] = dependencies.ParentsOf(_resolved[i]);
         }
 
-        ForkingMap<string, string> owners = known.ResultOwners?.Fork() ?? new();
-        ResultValidator.CheckClashes(
-            known.ResultOwners is null ? activities : Added.Select(i => activities[i]), owners, _problems);
+        ForkingMap<string, string> owners = known.ResultOwners.Fork();
+        ResultValidator.CheckClashes(Added.Select(i => activities[i]), owners, _problems);
         if (!_problems.IsEmpty || FindNewEdges(changed) is not { } edges)
         {
             return null;
@@ -45,8 +44,9 @@ internal sealed class GraphGrowth(GraphStructure known, ForkingList<ActivitySpec
             _indexes,
             known.Parents.With(activities.Count, _parents),
             known.Children.With(activities.Count, edges.ToDictionary(one => one.Key, ChildrenWith)),
-            known.Ranks.Fork(activities.Count));
-        return TryRankAdded(grown) && TryRaiseRanks(grown, edges) ? grown with { ResultOwners = owners } : null;
+            known.Ranks.Fork(activities.Count),
+            owners);
+        return TryRankAdded(grown) && TryRaiseRanks(grown, edges) ? grown : null;
     }
 
     // The new children of each activity, in ascending order. Null if an edge is gone, which could lower ranks.

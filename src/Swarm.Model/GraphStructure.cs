@@ -6,8 +6,5 @@ internal sealed record GraphStructure(
     ForkingMap<string, int> Indexes,
     AdjacencyList Parents,
     AdjacencyList Children,
-    ForkingList<long> Ranks)
-{
-    /// <summary>The activity that saves a result at each place; null until the graph has grown.</summary>
-    public ForkingMap<string, string>? ResultOwners { get; init; }
-}
+    ForkingList<long> Ranks,
+    ForkingMap<string, string> ResultOwners);

@@ -20,13 +20,14 @@ internal sealed partial class TemplateFiller(
     private static partial Regex MentionedActivity { get; }
 
     /// <exception cref="FormatException">A value does not fit its place.</exception>
-    internal ActivitySpec Fill(ActivitySpec spec)
+    internal ActivitySpec Fill(ActivitySpec spec, string? generator)
     {
         charge(ActivityBytes);
         bool isScript = spec.Options.ContainsKey(Placeholders.ShellOption);
         return spec with
         {
             Name = Name(spec.Name),
+            GeneratedBy = generator,
             Plugin = Keep(spec.Plugin),
             Arguments = Each(spec.Arguments, word => isScript ? Keep(word) : Word(word)),
             Options = Each(spec.Options, (key, value) => key == Placeholders.ShellOption ? Keep(value) : Word(value)),
@@ -74,8 +75,8 @@ internal sealed partial class TemplateFiller(
         };
 
         // A value such as '../x' or 'hpc://x' must not turn it into another reference.
-        return filled == reference || DataRef.Parse(filled.ToString()!) == filled
-            ? filled
+        return filled == reference ? reference
+            : DataRef.Parse(filled.ToString()!) == filled ? filled
             : throw new FormatException($"'{Printable.Of(filled.Redacted, 200)}' is not a plain path");
     }
 
@@ -87,8 +88,21 @@ internal sealed partial class TemplateFiller(
     private static string Literal(string value) =>
         string.Concat(value.Select(c => c is '*' or '?' or '[' or '\\' ? $"\\{c}" : $"{c}"));
 
-    private static IReadOnlyList<T> Each<T>(IReadOnlyList<T> values, Func<T, T> fill) =>
-        values.Count == 0 ? values : [.. values.Select(fill)];
+    private static IReadOnlyList<T> Each<T>(IReadOnlyList<T> values, Func<T, T> fill)
+        where T : class
+    {
+        // The copies of a body share the lists that have no placeholder.
+        T[]? filled = null;
+        for (int i = 0; i < values.Count; i++)
+        {
+            if (fill(values[i]) is var value && !ReferenceEquals(value, values[i]))
+            {
+                (filled ??= [.. values])[i] = value;
+            }
+        }
+
+        return filled ?? values;
+    }
 
     private IReadOnlyDictionary<string, string> Each(
         IReadOnlyDictionary<string, string> pairs, Func<string, string, string> fill) =>
@@ -125,7 +139,8 @@ internal sealed partial class TemplateFiller(
     {
         HashSet<string> own = [Placeholders.PreviousOf(nestedLevel), .. body.Activities.Select(spec => spec.Name)];
         TemplateFiller inner = new(level, item, name => own.Contains(name) ? name : rename(name), charge);
-        return new SubCampaign(Each(body.Activities, inner.Fill), Each(body.Results, inner.Fill));
+        return new SubCampaign(
+            Each(body.Activities, spec => inner.Fill(spec, spec.GeneratedBy)), Each(body.Results, inner.Fill));
     }
 
     private string Name(string name) => Keep(rename(name));

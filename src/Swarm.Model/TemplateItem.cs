@@ -84,8 +84,14 @@ internal sealed record TemplateItem(string Key, string Text = "", int Number = 1
     // The digest is that of the whole text, of which the stem is the readable part.
     private static string KeyOf(string stem, string text, bool isUnique)
     {
-        string key = string.Concat(stem.Take(MaxKeyLength).Select(
-            (c, i) => char.IsAsciiLetterOrDigit(c) || c == '-' || (c == '.' && i > 0) ? c : '_'));
+        string key = string.Create(Math.Min(stem.Length, MaxKeyLength), stem, static (plain, from) =>
+        {
+            for (int i = 0; i < plain.Length; i++)
+            {
+                char c = from[i];
+                plain[i] = char.IsAsciiLetterOrDigit(c) || c == '-' || (c == '.' && i > 0) ? c : '_';
+            }
+        });
         return isUnique && key == stem ? key : $"{key}-{Digest.Of(Encoding.UTF8.GetBytes(text)).ToString()[..8]}";
     }
 
