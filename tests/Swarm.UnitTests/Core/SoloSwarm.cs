@@ -172,8 +172,8 @@ internal sealed class SoloSwarm
     internal void EndAfter(RunOrder run, long micros)
     {
         _now += micros;
-        Step(new AgentInput.RunEnded(new RunResult(
-            run.Activity, run.Attempt, new ActivityOutcome.Succeeded(OutputManifest.Empty, new(0, micros)))));
+        ActivityOutcome done = new ActivityOutcome.Succeeded(OutputManifest.Empty, new(RunMicros: micros));
+        Step(new AgentInput.RunEnded(new RunResult(run.Activity, run.Attempt, done)));
         while (_inputs.TryDequeue(out AgentInput? input))
         {
             Step(input);

@@ -164,7 +164,7 @@ internal sealed partial class CampaignLedger
 
         if (_protocol >= ProtocolVersion.ContinuedDelegations && campaign.Hosted is { } hosted)
         {
-            campaign.Activities[^1].Attempt = hosted.Attempt;
+            campaign.SetAttempt(campaign.Activities.Length - 1, hosted.Attempt);
         }
 
         Add(campaign);

@@ -56,10 +56,7 @@ internal sealed partial class CampaignRecord
             ActivityRecord record = ActivityRecord.Load(from);
             Set(i, record.State);
             Activities[i] = record;
-            if (record.Attempt != Attempt.First)
-            {
-                (_repeated ??= []).Add(i);
-            }
+            SetAttempt(i, record.Attempt);
         }
 
         from.Each(() => _failedAt.Add(from.Int32(), [.. from.List(from.Agent)]));

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
 using Swarm.Core.Policies;
@@ -10,12 +11,11 @@ internal sealed partial class CampaignRecord
 {
     private static readonly int s_states = Enum.GetValues<ActivityState>().Length;
 
+    private readonly List<ActivityRecord> _activities;
     private readonly int[] _counts = new int[s_states];
     private readonly SortedDictionary<int, SortedSet<AgentId>> _failedAt = [];
     private readonly SortedDictionary<int, string> _notes = [];
     private Dictionary<int, ActivitySpec>? _raised;
-    private ActivityRecord[] _activities;
-    private int _count;
     private SortedSet<int>? _repeated;
 
     internal CampaignRecord(LogEntry.CampaignSubmitted submission, ulong accepted, long brokerMicros)
@@ -27,8 +27,8 @@ internal sealed partial class CampaignRecord
         Hash = RendezvousHash.Hash(graph.Id.Text);
         Accepted = accepted;
         AcceptedMicros = brokerMicros;
-        _count = graph.Activities.Count;
-        _activities = new ActivityRecord[_count];
+        _activities = new(graph.Activities.Count);
+        CollectionsMarshal.SetCount(_activities, graph.Activities.Count);
         _counts[(int)ActivityState.Created] = Activities.Length;
         for (int i = 0; i < Activities.Length; i++)
         {
@@ -98,9 +98,9 @@ internal sealed partial class CampaignRecord
     internal string RootCauseMessage { get; set; } = "";
 
     /// <summary>The state of each activity. <see cref="Grow"/> may move them.</summary>
-    internal Span<ActivityRecord> Activities => _activities.AsSpan(0, _count);
+    internal Span<ActivityRecord> Activities => CollectionsMarshal.AsSpan(_activities);
 
-    /// <summary>The activities that have had more than one attempt here, in order.</summary>
+    /// <summary>The activities that have had more than one attempt, in order.</summary>
     internal IEnumerable<int> Repeated => _repeated ?? [];
 
     /// <summary>Whether it has ended. Only a retry reopens it.</summary>
@@ -151,21 +151,21 @@ internal sealed partial class CampaignRecord
         int added = grown.Activities.Count - Activities.Length;
         Graph = grown;
         Submission = Submission with { Graph = grown, HasOtherGraph = true };
-        _count += added;
-        if (_count > _activities.Length)
-        {
-            Array.Resize(ref _activities, _count + (_activities.Length / 4));
-        }
-
-        Activities[^added..].Fill(new ActivityRecord { Attempt = Attempt.First });
+        _activities.AddRange(Enumerable.Repeat(new ActivityRecord { Attempt = Attempt.First }, added));
         _counts[(int)ActivityState.Created] += added;
     }
 
     /// <summary>Gives an activity the number of its next attempt.</summary>
-    internal void AdvanceAttempt(int index)
+    internal void AdvanceAttempt(int index) => SetAttempt(index, Activities[index].Attempt.Next);
+
+    /// <summary>Sets the number of an activity's attempt, which never falls.</summary>
+    internal void SetAttempt(int index, Attempt attempt)
     {
-        Activities[index].Attempt = Activities[index].Attempt.Next;
-        (_repeated ??= []).Add(index);
+        Activities[index].Attempt = attempt;
+        if (attempt.Number > 1)
+        {
+            (_repeated ??= []).Add(index);
+        }
     }
 
     /// <summary>Sets an activity's state and updates the counts.</summary>
