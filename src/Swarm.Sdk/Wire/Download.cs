@@ -2,11 +2,17 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Sdk.Wire;
 
-/// <summary>Downloads data to files. Each is written under a temporary name, verified, and then renamed.</summary>
+/// <summary>Downloads data to files. Each is written under a temporary name, verified, synced and renamed.</summary>
 internal sealed class Download(SwarmClient client, string reference)
 {
     private const int MaxPieceBytes = 16 << 20;
     private const int MaxNameInTemporary = 40;
+    private const int MaxFetches = 8;
+    private const int MaxBatchFiles = 512;
+    private const int MaxBatchedBytes = 1 << 20;
+
+    // The sync of a batch also waits for what other programs have written, which a few files do not justify.
+    private const int MinFilesPerSync = 64;
 
     /// <summary>Protects the inputs of the campaign; null for no protection.</summary>
     internal InputGuard? Guard { get; init; }
@@ -26,7 +32,7 @@ internal sealed class Download(SwarmClient client, string reference)
         string full = Path.GetFullPath(path);
         string target = Directory.Exists(full) || path.EndsWith('/')
             ? Path.Combine(full, Path.GetFileName(Below(full, file.Path))) : full;
-        await SaveOneAsync(file, target, cancellationToken).ConfigureAwait(false);
+        await SaveBatchAsync([new Part(file, target)], new SavedTimes(), cancellationToken).ConfigureAwait(false);
         return [target];
     }
 
@@ -78,41 +84,22 @@ internal sealed class Download(SwarmClient client, string reference)
             Directory.CreateDirectory(Below(full, directory));
         }
 
-        DateTime earlier = DateTime.MinValue;
-        foreach (IGrouping<int, OutputFile> rank
-            in places.Files.GroupBy(file => file.WriteOrder).OrderBy(one => one.Key))
+        SavedTimes times = new();
+        List<Part> batch = [];
+        foreach (OutputFile file in places.Files.OrderBy(file => file.WriteOrder))
         {
-            DateTime? time = null;
-            foreach (OutputFile file in rank)
-            {
-                string target = Below(full, file.Path);
-                if (Guard is { } guard
-                    && !await guard.MayWriteAsync(target, file, cancellationToken).ConfigureAwait(false))
-                {
-                    continue;
-                }
+            batch.Add(new Part(file, Below(full, file.Path)));
 
-                await SaveOneAsync(file, target, cancellationToken).ConfigureAwait(false);
-                time ??= new DateTime(
-                    Math.Max(File.GetLastWriteTimeUtc(target).Ticks, earlier.Ticks + TimeSpan.TicksPerMicrosecond),
-                    DateTimeKind.Utc);
-                SetTime(target, earlier = time.Value);
+            // Where times cannot be set, only the order of saving orders the files.
+            if (batch.Count == MaxBatchFiles || file.SizeBytes > MaxBatchedBytes || !times.CanBeSet)
+            {
+                await SaveBatchAsync(batch, times, cancellationToken).ConfigureAwait(false);
+                batch.Clear();
             }
         }
 
+        await SaveBatchAsync(batch, times, cancellationToken).ConfigureAwait(false);
         return [.. places.Files.Select(file => Below(full, file.Path))];
-    }
-
-    private static void SetTime(string path, DateTime time)
-    {
-        try
-        {
-            File.SetLastWriteTimeUtc(path, time);
-        }
-        catch (Exception unsupported) when (unsupported is IOException or UnauthorizedAccessException)
-        {
-            // Some network file systems refuse this. The order of saving still orders files of different ranks.
-        }
     }
 
     // Those who may not read the file may not write it either.
@@ -134,44 +121,97 @@ internal sealed class Download(SwarmClient client, string reference)
         }
     }
 
-    private async Task SaveOneAsync(OutputFile file, string target, CancellationToken cancellationToken)
+    private async Task SaveBatchAsync(List<Part> batch, SavedTimes times, CancellationToken cancellationToken)
     {
-        Directory.CreateDirectory(Path.GetDirectoryName(target)!);
-
-        // Truncate the name so that the temporary name fits even if the file's own name has the maximum length.
-        string name = string.Concat(Path.GetFileName(target).EnumerateRunes().Take(MaxNameInTemporary));
-        string temporary = Path.Combine(Path.GetDirectoryName(target)!, $".{name}.{Guid.NewGuid():N}.part");
+        Dictionary<string, BatchSync?> syncs = [];
         try
         {
-            // Write through in large chunks, because a later flush would not report a disk error.
-            int piece = (int)Math.Clamp(file.SizeBytes, 0, MaxPieceBytes);
-            using (FileStream stream = new(
-                temporary, FileMode.CreateNew, FileAccess.Write, FileShare.None, piece, FileOptions.WriteThrough))
+            foreach ((string folder, int count) in batch.CountBy(part => part.Folder))
             {
-                if (Contents?.GetValueOrDefault(file.Digest) is { } content)
-                {
-                    await stream.WriteAsync(content, cancellationToken).ConfigureAwait(false);
-                }
-                else
-                {
-                    await client.FetchAsync(file.Digest, stream, mask => Restrict(temporary, mask), cancellationToken)
-                        .ConfigureAwait(false);
-                }
+                Directory.CreateDirectory(folder);
+                syncs[folder] = count >= MinFilesPerSync ? BatchSync.TryBegin(folder) : null;
             }
 
-            if (file.Executable && !OperatingSystem.IsWindows())
+            // After a failure the fetches that have begun go on, and the complete files are saved.
+            Task fetching = Parallel.ForEachAsync(
+                batch,
+                new ParallelOptions { MaxDegreeOfParallelism = MaxFetches, CancellationToken = cancellationToken },
+                (part, _) => FetchAsync(part, writesThrough: syncs[part.Folder] is null, cancellationToken));
+            await fetching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            foreach (BatchSync? sync in syncs.Values)
             {
-                // Those who may read a program may run it.
-                UnixFileMode mode = File.GetUnixFileMode(temporary);
-                UnixFileMode readers = mode & (UnixFileMode.UserRead | UnixFileMode.GroupRead | UnixFileMode.OtherRead);
-                File.SetUnixFileMode(temporary, mode | UnixFileMode.UserExecute | (UnixFileMode)((int)readers >> 2));
+                sync?.Flush();
             }
 
-            File.Move(temporary, target, overwrite: true);
+            foreach (Part part in batch.Where(part => part.IsComplete))
+            {
+                File.Move(part.Temporary!, part.Target, overwrite: true);
+                part.Temporary = null;
+                times.Set(part.Target, part.File.WriteOrder);
+            }
+
+            await fetching.ConfigureAwait(false);
         }
         finally
         {
-            File.Delete(temporary);
+            foreach (BatchSync? sync in syncs.Values)
+            {
+                sync?.Dispose();
+            }
+
+            foreach (string temporary in batch.Select(part => part.Temporary).OfType<string>())
+            {
+                File.Delete(temporary);
+            }
         }
+    }
+
+    private async ValueTask FetchAsync(Part part, bool writesThrough, CancellationToken cancellationToken)
+    {
+        (OutputFile file, string target) = part;
+        if (Guard is { } guard && !await guard.MayWriteAsync(target, file, cancellationToken).ConfigureAwait(false))
+        {
+            return;
+        }
+
+        // Truncate the name so that the temporary name fits even if the file's own name has the maximum length.
+        string name = string.Concat(Path.GetFileName(target).EnumerateRunes().Take(MaxNameInTemporary));
+        string temporary = part.Temporary = Path.Combine(part.Folder, $".{name}.{Guid.NewGuid():N}.part");
+
+        // Outside a batch, write through in large chunks, because FileStream.Flush would not report a disk error.
+        int piece = writesThrough ? (int)Math.Clamp(file.SizeBytes, 0, MaxPieceBytes) : 0;
+        FileOptions options = writesThrough ? FileOptions.WriteThrough : FileOptions.None;
+        using (FileStream stream = new(temporary, FileMode.CreateNew, FileAccess.Write, FileShare.None, piece, options))
+        {
+            if (Contents?.GetValueOrDefault(file.Digest) is { } content)
+            {
+                await stream.WriteAsync(content, cancellationToken).ConfigureAwait(false);
+            }
+            else
+            {
+                await client.FetchAsync(file.Digest, stream, mask => Restrict(temporary, mask), cancellationToken)
+                    .ConfigureAwait(false);
+            }
+        }
+
+        if (file.Executable && !OperatingSystem.IsWindows())
+        {
+            // Those who may read a program may run it.
+            UnixFileMode mode = File.GetUnixFileMode(temporary);
+            UnixFileMode readers = mode & (UnixFileMode.UserRead | UnixFileMode.GroupRead | UnixFileMode.OtherRead);
+            File.SetUnixFileMode(temporary, mode | UnixFileMode.UserExecute | (UnixFileMode)((int)readers >> 2));
+        }
+
+        part.IsComplete = true;
+    }
+
+    /// <summary>A file on its way to its target.</summary>
+    private sealed record Part(OutputFile File, string Target)
+    {
+        internal string Folder { get; } = Path.GetDirectoryName(Target)!;
+
+        internal string? Temporary { get; set; }
+
+        internal bool IsComplete { get; set; }
     }
 }

@@ -162,8 +162,14 @@ internal sealed class FailoverConnection : IDisposable
     internal Protocol.V1.SignedOrder? ProveRequest(string request) =>
         _users[Volatile.Read(ref _current)].Value?.ProveRequest(request, Time.GetUtcNow());
 
+    /// <summary>The index of the agent in use.</summary>
+    internal int CurrentIndex => Volatile.Read(ref _current);
+
     /// <summary>Switches to the next agent.</summary>
-    internal void FailOver() => FailOver(Volatile.Read(ref _current));
+    internal void FailOver() => FailOver(CurrentIndex);
+
+    /// <summary>The same, unless another call that failed at that agent has switched already.</summary>
+    internal void FailOver(int used) => Interlocked.CompareExchange(ref _current, (used + 1) % _addresses.Length, used);
 
     /// <inheritdoc/>
     public void Dispose()
@@ -235,8 +241,6 @@ internal sealed class FailoverConnection : IDisposable
             OnNote?.Invoke($"Note: {clause}.");
         }
     }
-
-    private void FailOver(int used) => Interlocked.CompareExchange(ref _current, (used + 1) % _addresses.Length, used);
 
     private string AddressesTried(int tries) =>
         tries == 1 ? Name : string.Join(", ", _addresses.Select(address => address.ToString()));

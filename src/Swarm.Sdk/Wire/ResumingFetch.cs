@@ -10,6 +10,7 @@ internal sealed class ResumingFetch(FailoverConnection link, string reference, S
 {
     private IAsyncEnumerator<FetchChunk>? _chunks;
     private long _offset;
+    private int _agent;
     private string _failedAgent = "";
 
     /// <summary>Receives, before any content, the read permissions that the file denies its group and others.</summary>
@@ -67,6 +68,7 @@ internal sealed class ResumingFetch(FailoverConnection link, string reference, S
         if (_chunks is null)
         {
             FetchRequest request = new() { Reference = reference, Offset = (ulong)_offset };
+            _agent = link.CurrentIndex;
             _chunks = link.ReadAsync((c, r, o) => c.Fetch(r, o), request, cancellationToken)
                 .GetAsyncEnumerator(cancellationToken);
         }
@@ -78,7 +80,7 @@ internal sealed class ResumingFetch(FailoverConnection link, string reference, S
         catch (RpcException)
         {
             _failedAgent = link.Name;
-            link.FailOver();
+            link.FailOver(_agent);
             await CloseAsync().ConfigureAwait(false);
             throw;
         }

@@ -66,6 +66,36 @@ public sealed class DownloadTests : IAsyncLifetime
         Assert.Equal(times[0], times[2]);
     }
 
+    [Fact]
+    public async Task A_batch_of_files_is_saved_with_its_contents_and_its_order()
+    {
+        string[] names = [.. Enumerable.Range(0, 100).Select(i => $"d/{i}")];
+        Array.ForEach(names, name => Keep(name, Array.IndexOf(names, name) / 2));
+        using SwarmClient client = _agent.Connect();
+
+        IReadOnlyList<string> saved = await client.Find("c/all").SaveAsAsync(Target);
+
+        Assert.Equal(names, saved.Select(File.ReadAllText));
+        DateTime[] times = [.. saved.Select(File.GetLastWriteTimeUtc)];
+        Assert.Equal(times.Distinct().Order().SelectMany(time => new[] { time, time }), times);
+        Assert.Equal(100, Directory.GetFiles($"{Target}/d").Length);
+    }
+
+    [Fact]
+    public async Task A_corrupt_file_in_a_batch_leaves_nothing_and_those_before_it_are_saved()
+    {
+        string[] names = [.. Enumerable.Range(100, 70).Select(i => $"{i}")];
+        Array.ForEach(names, name => Keep(name));
+        Keep("bad");
+        _agent.Blobs[Digest.Of("bad"u8)] = [1, 2, 3];
+        using SwarmClient client = _agent.Connect();
+
+        SwarmException error = await Assert.ThrowsAsync<SwarmException>(() => client.Find("c/all").SaveAsAsync(Target));
+
+        Assert.Equal(ErrorCode.ChecksumMismatch, error.Code);
+        Assert.Equal(names, Directory.GetFiles(Target).Select(Path.GetFileName).Order(StringComparer.Ordinal));
+    }
+
     private void Keep(string path, int order = 0)
     {
         byte[] content = Encoding.UTF8.GetBytes(path);

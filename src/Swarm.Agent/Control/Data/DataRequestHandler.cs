@@ -29,6 +29,7 @@ internal sealed class DataRequestHandler(
 {
     private const int MaxNamed = 10;
     private const int ChunkBytes = 256 * 1024;
+    private const int MinChunkBytes = 4096;
 
     internal async Task<V1.PutReply> PutAsync(
         IAsyncEnumerable<V1.PutChunk> chunks, CampaignOwner caller, CancellationToken cancellationToken)
@@ -86,7 +87,7 @@ internal sealed class DataRequestHandler(
         await using ServedStream content = fabric.OpenBlob(file.Digest, (long)request.Offset)
             ?? throw new SwarmException(ErrorCode.InputMissing, $"'{Printable.Of(request.Reference)}' is gone");
         yield return new V1.FetchChunk { File = ModelCodec.Encode(file), ModeMask = content.ModeMask };
-        byte[] buffer = new byte[ChunkBytes];
+        byte[] buffer = new byte[Math.Clamp(file.SizeBytes, MinChunkBytes, ChunkBytes)];
         int count;
         while ((count = await content.ReadAsync(buffer, cancellationToken)) > 0)
         {
@@ -192,8 +193,9 @@ internal sealed class DataRequestHandler(
     // Includes files that this agent serves in place, outside its content store.
     private long? LocalSizeOf(Digest digest)
     {
-        using Stream? content = store.TryOpen(digest) ?? fabric.Outside.TryOpen(digest);
-        return content?.Length;
+        long? stored = store.SizeOf(digest);
+        using Stream? content = stored is null ? fabric.Outside.TryOpen(digest) : null;
+        return stored ?? content?.Length;
     }
 
     // The broker may have the content although this agent has evicted it, or another agent received it.
