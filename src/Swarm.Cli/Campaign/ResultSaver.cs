@@ -11,6 +11,7 @@ internal sealed class ResultSaver : IAsyncDisposable
     private readonly string _campaign;
     private readonly ResultDownload _download;
     private readonly CancellationTokenSource _stop;
+    private readonly CancellationTokenSource _ended;
     private readonly Task _following;
 
     internal ResultSaver(
@@ -19,14 +20,15 @@ internal sealed class ResultSaver : IAsyncDisposable
         _campaign = campaign;
         _download = new ResultDownload(client, folder, terminal.Warn);
         _stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        _following = _download.FollowAsync(campaign, _stop.Token);
+        _ended = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
+        _following = _download.FollowAsync(campaign, _ended.Token, _stop.Token);
     }
 
     /// <summary>Saves the rest, once the campaign has ended.</summary>
     /// <returns>The number of saved files.</returns>
     internal async Task<int> FinishAsync(CancellationToken cancellationToken)
     {
-        await _stop.CancelAsync();
+        await _ended.CancelAsync();
         await _following.WaitAsync(cancellationToken);
         return (await _download.SaveAsync(_campaign, OutputScope.Final, cancellationToken)).Count;
     }
@@ -36,6 +38,7 @@ internal sealed class ResultSaver : IAsyncDisposable
     {
         await _stop.CancelAsync();
         await _following.WaitAsync(CancellationToken.None);
+        _ended.Dispose();
         _stop.Dispose();
     }
 }

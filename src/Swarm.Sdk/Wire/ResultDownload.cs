@@ -35,8 +35,9 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
     /// the rest, and reports what cannot be saved.
     /// </summary>
     /// <param name="campaign">The campaign's id.</param>
-    /// <param name="cancellationToken">Ends it without an exception.</param>
-    internal async Task FollowAsync(string campaign, CancellationToken cancellationToken)
+    /// <param name="ended">Ends it after the downloads that have begun, which would otherwise start again.</param>
+    /// <param name="cancellationToken">Ends those downloads too. Neither token causes an exception.</param>
+    internal async Task FollowAsync(string campaign, CancellationToken ended, CancellationToken cancellationToken)
     {
         TimeProvider time = client.Connection.Time;
         HashSet<(int Index, int Attempt)> seen = [];
@@ -45,8 +46,8 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
         {
             try
             {
-                await Task.Delay(pause, time, cancellationToken).ConfigureAwait(false);
-                CampaignSummary now = await client.SummaryOfAsync(campaign, cancellationToken).ConfigureAwait(false);
+                await Task.Delay(pause, time, ended).ConfigureAwait(false);
+                CampaignSummary now = await client.SummaryOfAsync(campaign, ended).ConfigureAwait(false);
                 if (now.LastChange == change || now.Completed == 0)
                 {
                     continue;

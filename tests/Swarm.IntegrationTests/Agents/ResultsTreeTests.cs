@@ -29,7 +29,7 @@ public sealed class ResultsTreeTests
         Directory.CreateDirectory(folder.Below("out", "gone", "bam"));
         using (CancellationTokenSource stop = new())
         {
-            Task following = download.FollowAsync(first.Id, stop.Token);
+            Task following = download.FollowAsync(first.Id, stop.Token, stop.Token);
             await TempFolder.WaitForFileAsync(folder.Below("out", "gone", "bam", "x.bam"));
             await stop.CancelAsync();
             await following;
