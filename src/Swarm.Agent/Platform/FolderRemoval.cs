@@ -6,12 +6,21 @@ namespace Swarm.Agent.Platform;
 /// <summary>Deletes directory trees regardless of their permissions.</summary>
 internal static class FolderRemoval
 {
+    private const int MinParallelFolders = 4;
+    private const int MaxDepth = 32;
+
+    private static readonly ParallelOptions s_allCores = new() { MaxDegreeOfParallelism = Environment.ProcessorCount };
+
     /// <summary>Deletes a tree without following links. Returns false if some of it remains.</summary>
     internal static bool Remove(string folder)
     {
         try
         {
-            Directory.Delete(folder, recursive: true);
+            if (!TryRemoveTree(folder, 0))
+            {
+                Directory.Delete(folder, recursive: true);
+            }
+
             return true;
         }
         catch (DirectoryNotFoundException)
@@ -22,6 +31,36 @@ internal static class FolderRemoval
         {
             return ForceRemove(folder);
         }
+    }
+
+    // The kernel locks a folder for each removal, so only different folders gain from more threads.
+    private static bool TryRemoveTree(string folder, int depth)
+    {
+        if (depth == MaxDepth || FileCalls.Stat(folder, follow: false) is not { IsFolder: true })
+        {
+            return false;
+        }
+
+        List<string> left;
+        try
+        {
+            left = [.. Directory.EnumerateFileSystemEntries(folder).Where(entry => !FileCalls.TryDelete(entry))];
+        }
+        catch (Exception refused) when (refused is UnauthorizedAccessException or IOException)
+        {
+            return false;
+        }
+
+        if (left.Count < MinParallelFolders)
+        {
+            left.ForEach(below => TryRemoveTree(below, depth + 1));
+        }
+        else
+        {
+            Parallel.ForEach(left, s_allCores, below => TryRemoveTree(below, depth + 1));
+        }
+
+        return FileCalls.TryRemoveEmpty(folder);
     }
 
     private static bool ForceRemove(string folder)
