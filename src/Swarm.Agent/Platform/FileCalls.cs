@@ -21,19 +21,19 @@ internal static class FileCalls
     /// <summary>The status of a path; null if it does not exist.</summary>
     internal static FileStat? Stat(string path, bool follow)
     {
-        byte[] status = new byte[StatusSizeBytes];
-        if (StatX(CurrentFolder, path, follow ? 0 : NoFollow, BasicFields, status) != 0)
+        Span<byte> status = stackalloc byte[StatusSizeBytes];
+        if (StatX(CurrentFolder, path, follow ? 0 : NoFollow, BasicFields, ref status[0]) != 0)
         {
             return null;
         }
 
         return new FileStat(
-            BinaryPrimitives.ReadUInt16LittleEndian(status.AsSpan(28)),
-            BinaryPrimitives.ReadUInt32LittleEndian(status.AsSpan(16)),
-            BinaryPrimitives.ReadUInt64LittleEndian(status.AsSpan(32)),
-            BinaryPrimitives.ReadInt64LittleEndian(status.AsSpan(40)),
-            Nanoseconds(status.AsSpan(112)),
-            Nanoseconds(status.AsSpan(96)));
+            BinaryPrimitives.ReadUInt16LittleEndian(status[28..]),
+            BinaryPrimitives.ReadUInt32LittleEndian(status[16..]),
+            BinaryPrimitives.ReadUInt64LittleEndian(status[32..]),
+            BinaryPrimitives.ReadInt64LittleEndian(status[40..]),
+            Nanoseconds(status[112..]),
+            Nanoseconds(status[96..]));
     }
 
     /// <summary>Gives an open file the owner and group of a path, if that exists and has another owner.</summary>
@@ -51,7 +51,7 @@ internal static class FileCalls
     internal static (uint User, uint Group)? OwnerOf(string path)
     {
         byte[] status = new byte[StatusSizeBytes];
-        return StatX(CurrentFolder, path, NoFollow, BasicFields, status) != 0 ? null : (
+        return StatX(CurrentFolder, path, NoFollow, BasicFields, ref status[0]) != 0 ? null : (
             BinaryPrimitives.ReadUInt32LittleEndian(status.AsSpan(20)),
             BinaryPrimitives.ReadUInt32LittleEndian(status.AsSpan(24)));
     }
@@ -147,7 +147,7 @@ internal static class FileCalls
 
     [DllImport("libc", EntryPoint = "statx", SetLastError = true)]
     private static extern int StatX(
-        int folder, [MarshalAs(UnmanagedType.LPUTF8Str)] string path, int flags, uint mask, byte[] status);
+        int folder, [MarshalAs(UnmanagedType.LPUTF8Str)] string path, int flags, uint mask, ref byte status);
 
     [DllImport("libc", EntryPoint = "realpath", SetLastError = true)]
     private static extern nint RealPath([MarshalAs(UnmanagedType.LPUTF8Str)] string path, nint buffer);

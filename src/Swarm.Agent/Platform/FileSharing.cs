@@ -7,9 +7,6 @@ internal sealed class FileSharing
 {
     private const int AlreadyExists = 17;
 
-    // Smaller files are copied faster than a thread switch.
-    private const int SmallBytes = 64 * 1024;
-
     /// <summary>
     /// Whether tasks run as root, which ignores file modes and could modify a blob through a hard link.
     /// </summary>
@@ -17,6 +14,20 @@ internal sealed class FileSharing
 
     // Cleared at the first failure, because the agent's root is on one file system.
     private volatile bool _canClone = true;
+    private volatile bool _hasCloned;
+
+    /// <summary>Whether files are shared by reflink. Until that is known, it clones a file into a folder.</summary>
+    internal bool UsesReflinks(string sample, string folder)
+    {
+        if (_canClone && !_hasCloned)
+        {
+            string probe = Path.Combine(folder, $"probe-{Guid.NewGuid():N}");
+            _hasCloned = TryClone(sample, probe);
+            File.Delete(probe);
+        }
+
+        return _canClone;
+    }
 
     /// <summary>Creates an independent copy, by reflink if possible.</summary>
     internal async ValueTask CopyAsync(string source, string target, CancellationToken cancellationToken)
@@ -28,7 +39,8 @@ internal sealed class FileSharing
                 return;
             }
 
-            if (new FileInfo(source).Length <= SmallBytes)
+            // A small file is copied faster than a thread switch.
+            if (new FileInfo(source).Length <= SmallFile.MaxBytes)
             {
                 File.Copy(source, target);
                 return;
@@ -48,12 +60,21 @@ internal sealed class FileSharing
     }
 
     /// <summary>A reflink, else a hard link, else a copy.</summary>
-    internal async ValueTask LinkAsync(string source, string target, CancellationToken cancellationToken)
+    /// <returns>Whether it is a hard link.</returns>
+    internal async ValueTask<bool> LinkAsync(string source, string target, CancellationToken cancellationToken)
     {
-        if (!TryClone(source, target) && !FileCalls.TryLink(source, target))
+        if (TryClone(source, target))
         {
-            await CopyAsync(source, target, cancellationToken);
+            return false;
         }
+
+        if (FileCalls.TryLink(source, target))
+        {
+            return true;
+        }
+
+        await CopyAsync(source, target, cancellationToken);
+        return false;
     }
 
     private bool TryClone(string source, string target)

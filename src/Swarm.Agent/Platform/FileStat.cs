@@ -41,6 +41,9 @@ internal readonly record struct FileStat(
     /// <summary>Whether its owner may execute it.</summary>
     internal bool IsExecutable => (Mode & 0x40) != 0;
 
+    /// <summary>Its mode without the file type.</summary>
+    internal ushort Permissions => (ushort)(Mode & PermissionMask);
+
     /// <summary>Its permissions with all execute bits added.</summary>
     internal ushort ExecutableMode => (ushort)((Mode & PermissionMask) | AnyExecute);
 

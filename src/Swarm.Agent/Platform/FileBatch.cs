@@ -1,0 +1,32 @@
+namespace Swarm.Agent.Platform;
+
+/// <summary>Works on many files with all cores.</summary>
+internal static class FileBatch
+{
+    private const int MaxRunLength = 512;
+    private const int RunsPerCore = 16;
+
+    /// <summary>Calls a function for each index. After a failure, it waits for the calls that have begun.</summary>
+    internal static async ValueTask ForAsync(
+        int count, Func<int, CancellationToken, ValueTask> work, CancellationToken cancellationToken)
+    {
+        // Neighbours tend to share a folder, which the kernel locks for each change. So a thread takes a run of them.
+        int length = Math.Clamp(count / (RunsPerCore * Environment.ProcessorCount), 1, MaxRunLength);
+        if (count <= 1)
+        {
+            await RunAsync(0, cancellationToken);
+            return;
+        }
+
+        await Parallel.ForAsync(0, (count + length - 1) / length, cancellationToken, RunAsync);
+
+        async ValueTask RunAsync(int run, CancellationToken token)
+        {
+            for (int i = run * length; i < Math.Min(count, (run + 1) * length); i++)
+            {
+                token.ThrowIfCancellationRequested();
+                await work(i, token);
+            }
+        }
+    }
+}
