@@ -10,6 +10,7 @@ internal static class FileHasher
 {
     private const int ChunkSizeBytes = 1 << 20;
     private const int SmallSizeBytes = 128 * 1024;
+    private const int MaxPasses = 3;
 
     private static readonly SemaphoreSlim s_slots = new(Environment.ProcessorCount);
 
@@ -51,8 +52,42 @@ internal static class FileHasher
         }
     }
 
-    /// <summary>The digest and length of an open file, computed synchronously.</summary>
-    internal static (Digest Digest, long SizeBytes) Hash(SafeFileHandle file)
+    /// <summary>The same, but a file that is written meanwhile is hashed again.</summary>
+    /// <exception cref="SwarmException">It keeps changing.</exception>
+    internal static async ValueTask<(Digest Digest, long SizeBytes)> HashSettledAsync(
+        string path, CancellationToken cancellationToken)
+    {
+        for (int pass = 0; pass < MaxPasses; pass++)
+        {
+            long? writtenNanos = FileCalls.Stat(path, follow: true)?.WrittenNanos;
+            (Digest Digest, long SizeBytes) hashed = await HashAsync(path, cancellationToken);
+            if (FileCalls.Stat(path, follow: true) is { } after
+                && after.WrittenNanos == writtenNanos && after.SizeBytes == hashed.SizeBytes)
+            {
+                return hashed;
+            }
+        }
+
+        throw new SwarmException(
+            ErrorCode.OutputRejected,
+            $"'{Printable.Of(Path.GetFileName(path))}' keeps changing while it is stored; let the program wait for "
+            + "the process that writes it");
+    }
+
+    /// <summary>The digest of a file whose probable size is known, computed synchronously.</summary>
+    internal static Digest Hash(string path, long sizeBytes)
+    {
+        using SmallFile? small = SmallFile.TryRead(path, sizeBytes);
+        if (small is not null)
+        {
+            return Digest.Of(small.Content);
+        }
+
+        using SafeFileHandle file = File.OpenHandle(path);
+        return Hash(file).Digest;
+    }
+
+    private static (Digest Digest, long SizeBytes) Hash(SafeFileHandle file)
     {
         byte[] chunk = ArrayPool<byte>.Shared.Rent(SmallSizeBytes);
         try

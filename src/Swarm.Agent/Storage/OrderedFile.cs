@@ -6,4 +6,8 @@ namespace Swarm.Agent.Storage;
 /// <param name="Level">Files of a higher level were written later; 0 for data that no activity wrote.</param>
 /// <param name="Group">Files of one level and different groups have no known order.</param>
 /// <param name="Rank">Within a group, files of a higher rank were written later.</param>
-internal sealed record OrderedFile(string Path, Digest Digest, int Level, int Group, int Rank);
+internal sealed record OrderedFile(string Path, Digest Digest, int Level, int Group, int Rank)
+{
+    /// <summary>Whether others may be reading it, so that it must be replaced atomically.</summary>
+    internal bool IsVisible { get; init; }
+}

@@ -105,6 +105,47 @@ public sealed class DiskContentStoreTests : IDisposable
         Assert.Single(Directory.GetFiles(_folders.Quarantine));
     }
 
+    [Theory]
+    [InlineData("hello", true, true)]
+    [InlineData("jello", true, false)]
+    [InlineData("jello", false, false)]
+    public async Task A_small_output_is_verified_without_changing_its_time(string text, bool restarts, bool isServed)
+    {
+        Digest digest = await _store.ImportAsync(_folder.Write("root/.swarm/runs/c/0.1/a", "hello"), default);
+        string kept = _store.PathOf(digest, executable: false)!;
+        EditInPlace(kept, text);
+        DateTime written = File.GetLastWriteTimeUtc(kept);
+
+        string? found = (restarts ? Open(_folders.Root) : _store).PathOf(digest, executable: false);
+
+        Assert.Equal(isServed, found is not null);
+        Assert.Equal(written, File.GetLastWriteTimeUtc(found ?? Directory.GetFiles(_folders.Quarantine).Single()));
+    }
+
+    [Fact]
+    public async Task Staging_a_small_input_does_not_undo_the_chmod_of_another_reader()
+    {
+        Digest digest = await _store.ImportAsync(_folder.Write("a", "hello"), default);
+        string[] inputs = [_folder.Below("first"), _folder.Below("second")];
+        await _store.ShareIntoAsync(digest, inputs[0], executable: false, default);
+        FileCalls.SetMode(inputs[0], FileStat.Runnable);
+
+        await _store.ShareIntoAsync(digest, inputs[1], executable: false, default);
+
+        Assert.Equal([true, false], inputs.Select(path => FileCalls.Stat(path, follow: false)!.Value.IsExecutable));
+    }
+
+    [Fact]
+    public async Task A_file_whose_status_never_matches_what_was_hashed_is_refused()
+    {
+        // Its size is 0 whatever it holds, as if it were truncated after each pass.
+        SwarmException error =
+            await Assert.ThrowsAsync<SwarmException>(async () => await _store.ImportAsync("/proc/version", default));
+
+        Assert.Equal(ErrorCode.OutputRejected, error.Code);
+        Assert.Equal(new ContentUsage(0, 0), _store.Usage);
+    }
+
     [Fact]
     public async Task A_touched_file_is_hashed_again_and_stays()
     {

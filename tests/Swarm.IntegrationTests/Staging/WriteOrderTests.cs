@@ -36,7 +36,7 @@ public sealed class WriteOrderTests
             await site.Succeed(Orders.Single(Sh("published", Check).Reads($"alpha://campaigns/{graph.Id}/make/d")));
         }
 
-        Assert.All(made.Files!, file => Assert.True(ContentSeal.IsIntact(
+        Assert.All(made.Files!, file => Assert.True(sites[0].Store.IsIntact(
             FileCalls.Stat(sites[0].Store.PathOf(file.Digest, false)!, follow: false)!.Value, file.Digest)));
     }
 
@@ -70,13 +70,15 @@ public sealed class WriteOrderTests
         using TempFolder folder = new();
         OrderedFile[] files = [Stored("data", 2 << 20, 0, daysAgo: 1), Stored("index", 10, 1, daysAgo: 2)];
         FileStat[] before = [.. files.Select(file => FactsOf(file.Path))];
+        VerifiedFiles verified = new();
 
-        await new WriteOrder(new FileSharing()).ApplyAsync(files, WriteWindow.Since(0, TimeProvider.System), default);
+        await new WriteOrder(new FileSharing(), verified)
+            .ApplyAsync(files, WriteWindow.Since(0, TimeProvider.System), default);
 
         Assert.True(FactsOf(files[1].Path).WrittenNanos > FactsOf(files[0].Path).WrittenNanos);
         Assert.Equal(before[0].Inode, FactsOf(files[0].Path).Inode);
         Assert.Equal(isInUse, before[1].Inode != FactsOf(files[1].Path).Inode);
-        Assert.All(files, file => Assert.True(ContentSeal.IsIntact(FactsOf(file.Path + ".stored"), file.Digest)));
+        Assert.All(files, file => Assert.True(verified.IsIntact(FactsOf(file.Path + ".stored"), file.Digest)));
         Assert.Equal(isInUse, before.Select(facts => facts.WrittenNanos)
             .SequenceEqual(files.Select(file => FactsOf(file.Path + ".stored").WrittenNanos)));
 

@@ -61,6 +61,7 @@ internal sealed class OutputPublisher(DiskContentStore store)
     {
         Publication publication = new(_pending, runFolder);
         List<PreparedOutput> prepared = [];
+        PreparedFolders folders = new(Root);
         string current = "";
         bool isDone = false;
         _pending.Begin();
@@ -69,10 +70,11 @@ internal sealed class OutputPublisher(DiskContentStore store)
             foreach (IGrouping<string, PublishItem> output in items.GroupBy(item => item.Place, StringComparer.Ordinal))
             {
                 current = output.Key;
-                prepared.Add(Locate(output, publication));
-                await PrepareAsync(prepared[^1], output, publication, cancellationToken);
+                prepared.Add(Locate(output, folders, publication));
+                PrepareFolders(prepared[^1], output, folders, publication);
             }
 
+            await PrepareFilesAsync(prepared, failed => current = failed, cancellationToken);
             await OrderTimesAsync(prepared, cancellationToken);
             List<string> superseded = await FindSupersededAsync(items, order, cancellationToken);
             lock (_pending.Gate)
@@ -125,10 +127,10 @@ internal sealed class OutputPublisher(DiskContentStore store)
         + $"{Printable.Of(why.TrimEnd('.'), MaxReasonLength)}; make its folder writable for the agent's user, and run "
         + "'swarm campaign retry'");
 
-    private PreparedOutput Locate(IGrouping<string, PublishItem> output, Publication publication)
+    private PreparedOutput Locate(IGrouping<string, PublishItem> output, PreparedFolders folders, Publication publication)
     {
         publication.NoteNewFolders(Path.GetDirectoryName(Path.Combine(Root, output.Key))!);
-        string place = SafePath.Prepare(Root, output.Key);
+        string place = folders.Prepare(output.Key);
         if (RefPath.IsWithin(place, _own))
         {
             throw new SwarmException(
@@ -139,12 +141,10 @@ internal sealed class OutputPublisher(DiskContentStore store)
         return new PreparedOutput(output.Key, place, isNewFolder ? DiskContentStore.TemporarySiblingOf(place) : null);
     }
 
-    private async ValueTask PrepareAsync(
-        PreparedOutput output,
-        IEnumerable<PublishItem> items,
-        Publication publication,
-        CancellationToken cancellationToken)
+    private void PrepareFolders(
+        PreparedOutput output, IEnumerable<PublishItem> items, PreparedFolders folders, Publication publication)
     {
+        PreparedFolders? inNewFolder = output.NewFolder is null ? null : new(output.NewFolder);
         foreach (PublishItem item in items)
         {
             string named = Path.Combine(Root, item.Target);
@@ -154,22 +154,39 @@ internal sealed class OutputPublisher(DiskContentStore store)
             }
 
             publication.NoteNewFolders(item.IsDirectory ? named : Path.GetDirectoryName(named)!);
-            string path = output.NewFolder is { } folder
-                ? SafePath.Prepare(folder, item.Below) : SafePath.Prepare(Root, item.Target);
+            string path = inNewFolder?.Prepare(item.Below) ?? folders.Prepare(item.Target);
             if (item.IsDirectory)
             {
                 MakeFolder(path);
-                output.Files.Add(new PreparedOutput.Entry(item, path, null));
             }
-            else if (output.NewFolder is null && await IsPublishedAsync(item, path, cancellationToken))
+
+            output.Files.Add(new PreparedOutput.Entry(item, path));
+        }
+    }
+
+    private async ValueTask PrepareFilesAsync(
+        List<PreparedOutput> prepared, Action<string> onFailure, CancellationToken cancellationToken)
+    {
+        (PreparedOutput, PreparedOutput.Entry)[] files =
+            [.. from output in prepared from file in output.Files where !file.Item.IsDirectory select (output, file)];
+        await FileBatch.ForAsync(files.Length, PrepareAsync, cancellationToken);
+
+        async ValueTask PrepareAsync(int index, CancellationToken token)
+        {
+            (PreparedOutput output, PreparedOutput.Entry file) = files[index];
+            (PublishItem item, string path) = file;
+            try
             {
-                output.Files.Add(new PreparedOutput.Entry(item, path, null));
+                if (output.NewFolder is not null || !await IsPublishedAsync(item, path, token))
+                {
+                    file.Temporary = output.NewFolder is null ? DiskContentStore.TemporarySiblingOf(path) : path;
+                    await store.PublishAsync(DigestOf(item), file.Temporary, item.Executable, item.Mode, token);
+                }
             }
-            else
+            catch (Exception failure) when (failure is not OperationCanceledException)
             {
-                string temporary = output.NewFolder is null ? DiskContentStore.TemporarySiblingOf(path) : path;
-                output.Files.Add(new PreparedOutput.Entry(item, path, temporary));
-                await store.PublishAsync(DigestOf(item), temporary, item.Executable, item.Mode, cancellationToken);
+                onFailure(output.Name);
+                throw;
             }
         }
     }
@@ -200,10 +217,12 @@ internal sealed class OutputPublisher(DiskContentStore store)
                 $"'{Printable.Of(path)}' is a folder; remove it, or publish under another name");
         }
 
+        Digest digest = DigestOf(item);
         ushort allowed = ContentModes.Of(item.Executable, item.Mode ?? FileStat.ReadOnly);
         return there.IsExecutable == item.Executable
             && (there.IsWritable || (there.Mode & FileStat.ReadOnly & ~allowed) == 0)
-            && await HasContentAsync(path, item.Content, cancellationToken);
+            && (store.SizeOf(digest) ?? there.SizeBytes) == there.SizeBytes
+            && (store.IsLinkTo(there, digest) || await HasContentAsync(path, item.Content, cancellationToken));
     }
 
     private async ValueTask OrderTimesAsync(List<PreparedOutput> prepared, CancellationToken cancellationToken)
@@ -212,7 +231,10 @@ internal sealed class OutputPublisher(DiskContentStore store)
         {
             await store.WriteOrder.ApplyAsync(
                 prepared.SelectMany(output => output.Files).Where(file => !file.Item.IsDirectory).Select(file =>
-                    new OrderedFile(file.Temporary ?? file.Path, DigestOf(file.Item), 1, 0, file.Item.WriteOrder)),
+                    new OrderedFile(file.Temporary ?? file.Path, DigestOf(file.Item), 1, 0, file.Item.WriteOrder)
+                    {
+                        IsVisible = file.Temporary is null,
+                    }),
                 window,
                 cancellationToken);
         }
@@ -274,9 +296,11 @@ internal sealed class OutputPublisher(DiskContentStore store)
         }
 
         // Also for a new folder that another attempt has created meanwhile.
-        foreach ((PublishItem item, string path, string? temporary) in output.Files)
+        PreparedFolders folders = new(Root);
+        foreach (PreparedOutput.Entry file in output.Files)
         {
-            string target = output.NewFolder is null ? path : SafePath.Prepare(Root, item.Target);
+            (PublishItem item, string? temporary) = (file.Item, file.Temporary);
+            string target = output.NewFolder is null ? file.Path : folders.Prepare(item.Target);
             if (item.IsDirectory)
             {
                 MakeFolder(target);

@@ -31,6 +31,9 @@ internal sealed record PreparedOutput(string Name, string Path, string? NewFolde
     /// <summary>A file or an empty folder.</summary>
     /// <param name="Item">What it is.</param>
     /// <param name="Path">Its destination, or its path in the temporary folder.</param>
-    /// <param name="Temporary">The file to rename; null if the destination is already as it should be.</param>
-    internal sealed record Entry(PublishItem Item, string Path, string? Temporary);
+    internal sealed record Entry(PublishItem Item, string Path)
+    {
+        /// <summary>The file to rename; null if the destination is already as it should be.</summary>
+        internal string? Temporary { get; set; }
+    }
 }

@@ -10,6 +10,7 @@ namespace Swarm.Agent.Staging.Outputs;
 internal sealed class Publication(PendingFiles pending, string runFolder)
 {
     private readonly List<Change> _changes = [];
+    private readonly HashSet<string> _seenFolders = new(StringComparer.Ordinal);
     private readonly HashSet<string> _newFolders = new(StringComparer.Ordinal);
     private readonly Dictionary<string, (string Backup, long ChangedNanos)> _replaced = new(StringComparer.Ordinal);
 
@@ -21,7 +22,7 @@ internal sealed class Publication(PendingFiles pending, string runFolder)
     /// <summary>Notes which of a folder and its ancestors do not exist yet.</summary>
     internal void NoteNewFolders(string folder)
     {
-        while (!_newFolders.Contains(folder) && !Path.Exists(folder))
+        while (_seenFolders.Add(folder) && !Path.Exists(folder))
         {
             lock (pending.Gate)
             {
@@ -42,6 +43,12 @@ internal sealed class Publication(PendingFiles pending, string runFolder)
     /// <param name="temporary">The file.</param>
     internal void Replace(string target, string path, string temporary)
     {
+        if (FileCalls.TryRename(temporary, path))
+        {
+            NoteCreated(path);
+            return;
+        }
+
         FileStat? before = FileCalls.Stat(path, follow: false);
         Apply(path, () => File.Move(temporary, path, overwrite: true));
         if (before is { IsFile: true } file && _changes[^1].Backup is { } backup)

@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using Microsoft.Win32.SafeHandles;
 using Swarm.Agent.Platform;
 
 namespace Swarm.Agent.Storage.Content;
@@ -13,6 +12,9 @@ internal sealed class BlobDirectory
     private const int MaxLeastUsed = 65_536;
     private const string Plain = "";
     private const string Runnable = ".x";
+
+    // The coarsest modification times that a file system has.
+    private const long TimeResolutionNanos = 2_000_000_000;
 
     private static readonly string[] s_suffixes = [Plain, Runnable];
 
@@ -46,18 +48,21 @@ internal sealed class BlobDirectory
     /// <summary>The number and total size of the stored files.</summary>
     internal ContentUsage Usage => new(Interlocked.Read(ref _files), Interlocked.Read(ref _bytes));
 
-    /// <summary>The path of a blob, after an integrity check; null if it is not stored.</summary>
+    /// <summary>The small blobs that are known to be intact.</summary>
+    internal VerifiedFiles Verified { get; } = new();
+
+    /// <summary>The file of a blob, after an integrity check; null if it is not stored.</summary>
     /// <param name="digest">The blob.</param>
     /// <param name="runnable">Whether to prefer the executable copy if there are two.</param>
-    internal string? Find(Digest digest, bool runnable = false)
+    internal (string Path, FileStat Facts)? Find(Digest digest, bool runnable = false)
     {
         foreach (string suffix in runnable ? [Runnable, Plain] : s_suffixes)
         {
             string path = PathOf(digest, suffix);
             if (FileCalls.Stat(path, follow: false) is { } facts
-                && (ContentSeal.IsIntact(facts, digest) || VerifyOrQuarantine(path, digest)))
+                && (Verified.IsIntact(facts, digest) || VerifyOrQuarantine(path, digest)))
             {
-                return path;
+                return (path, facts);
             }
         }
 
@@ -139,6 +144,25 @@ internal sealed class BlobDirectory
         return file.SizeBytes;
     }
 
+    /// <summary>Adds a verified small file by a hard link, which is atomic.</summary>
+    /// <returns>The blob's path; null if it exists already, or the link cannot be made.</returns>
+    internal string? TryAddLink(Digest digest, string source, FileStat facts)
+    {
+        string path = PathOf(digest, facts.IsExecutable ? Runnable : Plain);
+        Verified.Add(facts, digest);
+        if (!FileCalls.TryLink(source, path))
+        {
+            FileCalls.TryMakeFolder(Path.GetDirectoryName(path)!);
+            if (!FileCalls.TryLink(source, path))
+            {
+                return null;
+            }
+        }
+
+        Count(facts.SizeBytes);
+        return path;
+    }
+
     /// <summary>Adds a blob by creating it under a temporary name and renaming it.</summary>
     internal async ValueTask<string> AddAsync(Digest digest, string suffix, Func<string, ValueTask> make)
     {
@@ -192,17 +216,35 @@ internal sealed class BlobDirectory
         return Path.Combine(_folders.Content, name[..2], name + suffix);
     }
 
+    private bool TryVerify(string path, Digest digest)
+    {
+        long now = WriteWindow.Now(_time);
+        FileStat facts = FileCalls.Stat(path, follow: false) ?? throw new FileNotFoundException(null, path);
+        if (FileHasher.Hash(path, facts.SizeBytes) != digest)
+        {
+            return false;
+        }
+
+        if (!VerifiedFiles.Covers(facts))
+        {
+            ContentSeal.Apply(path, digest);
+        }
+        else if (facts.WrittenNanos < now - TimeResolutionNanos)
+        {
+            // A younger file could be written again without getting another time.
+            Verified.Add(facts, digest);
+        }
+
+        return true;
+    }
+
     private bool VerifyOrQuarantine(string path, Digest digest)
     {
         try
         {
-            using (SafeFileHandle file = File.OpenHandle(path))
+            if (TryVerify(path, digest))
             {
-                if (FileHasher.Hash(file).Digest == digest)
-                {
-                    ContentSeal.Apply(path, digest);
-                    return true;
-                }
+                return true;
             }
 
             long sizeBytes = new FileInfo(path).Length;

@@ -20,11 +20,13 @@ internal sealed class ContentBudget(
     private const long MaxReserveBytes = 1L << 30;
 
     private static readonly TimeSpan s_sweepBackoff = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_limitLifetime = TimeSpan.FromMilliseconds(100);
 
     private readonly SingleFlight<bool, long> _sweeps = new();
     private readonly Lock _gate = new();
     private long _reservedBytes;
     private long? _lastFailedSweep;
+    private volatile Limit? _lastLimit;
 
     /// <summary>
     /// Whether a budget is configured. Otherwise the disk size is the limit and eviction uses the file system's own
@@ -36,8 +38,21 @@ internal sealed class ContentBudget(
     /// <exception cref="SwarmException">The budget is exhausted and nothing can be evicted.</exception>
     internal async ValueTask<IDisposable?> ReserveAsync(long sizeBytes, CancellationToken cancellationToken)
     {
+        if (sizeBytes <= 0)
+        {
+            return null;
+        }
+
+        // Far from the limit, a burst of small files shares one query for the free space.
+        if (sizeBytes <= SmallFile.MaxBytes && _lastLimit is { } last && time.GetElapsedTime(last.At) < s_limitLifetime
+            && TryReserve(sizeBytes, last.Bytes - MaxReserveBytes))
+        {
+            return new Reservation(this, sizeBytes);
+        }
+
         long maxBytes = MaxBytes;
-        while (sizeBytes > 0 && !TryReserve(sizeBytes, maxBytes))
+        _lastLimit = new Limit(maxBytes, time.GetTimestamp());
+        while (!TryReserve(sizeBytes, maxBytes))
         {
             if (sizeBytes > maxBytes || !MaySweep() || !await TryEvictAsync(sizeBytes, maxBytes, cancellationToken))
             {
@@ -48,7 +63,7 @@ internal sealed class ContentBudget(
             maxBytes = MaxBytes;
         }
 
-        return sizeBytes > 0 ? new Reservation(this, sizeBytes) : null;
+        return new Reservation(this, sizeBytes);
     }
 
     private long MaxBytes
@@ -146,7 +161,7 @@ internal sealed class ContentBudget(
         foreach (Digest digest in digests.Where(digest => !retained.Contains(digest) && !blobs.IsShared(digest)))
         {
             long removed = protection.Pins.RemoveUnlessPinned(digest, () => !isDryRun ? blobs.Remove(digest)
-                : blobs.Find(digest) is { } path ? new FileInfo(path).Length : 0);
+                : blobs.Find(digest)?.Path is { } path ? new FileInfo(path).Length : 0);
             files += removed > 0 ? 1 : 0;
             bytes += removed;
         }
@@ -186,7 +201,7 @@ internal sealed class ContentBudget(
     // Deleting a file that has other hard links, such as a published one, frees no disk space.
     private bool FreesSpace(Digest digest) => IsLimited || !blobs.IsShared(digest);
 
-    private FileStream? Open(Digest digest) => blobs.Find(digest) is { } path ? File.OpenRead(path) : null;
+    private FileStream? Open(Digest digest) => blobs.Find(digest)?.Path is { } path ? File.OpenRead(path) : null;
 
     /// <summary>Space reserved for a pending write.</summary>
     private sealed class Reservation(ContentBudget budget, long sizeBytes) : IDisposable
@@ -199,4 +214,6 @@ internal sealed class ContentBudget(
             }
         }
     }
+
+    private sealed record Limit(long Bytes, long At);
 }

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Microsoft.Win32.SafeHandles;
 using Swarm.Agent.Platform;
 
 namespace Swarm.Agent.Storage.Content;
@@ -27,14 +26,6 @@ internal static class ContentSeal
         FileInfo file = new(path);
         long wholeSeconds = file.LastWriteTimeUtc.Ticks / TicksPerSecond * TicksPerSecond;
         file.LastWriteTimeUtc = new DateTime(wholeSeconds + FractionOf(digest, file.Length), DateTimeKind.Utc);
-    }
-
-    /// <summary>Seals a file that was just written and is still open.</summary>
-    internal static void Apply(SafeFileHandle file, long sizeBytes, Digest digest, DateTimeOffset now)
-    {
-        long wholeSeconds = now.UtcTicks / TicksPerSecond * TicksPerSecond;
-        File.SetLastWriteTimeUtc(
-            file, new DateTime(wholeSeconds + FractionOf(digest, sizeBytes), DateTimeKind.Utc));
     }
 
     /// <summary>The latest sealed time that is not after a moment, in nanoseconds since 1970.</summary>

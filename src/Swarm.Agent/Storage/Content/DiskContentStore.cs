@@ -6,28 +6,18 @@ using Swarm.Agent.Runtime;
 namespace Swarm.Agent.Storage.Content;
 
 /// <summary>
-/// The content store on the agent's local disk. Blobs are read-only, sealed files that are checked before each use; a
+/// The content store on the agent's local disk. Blobs are read-only files that are checked before each use; a
 /// modified one is quarantined and never served.
 /// </summary>
 /// <remarks>
 /// File systems with reflinks (btrfs, XFS) need no hard links. Elsewhere an output is stored and published by hard
-/// link, so nothing is stored twice. The file mode stops writes except by root, whose edits break the seal. Inputs are
+/// link, so nothing is stored twice. The file mode stops writes except by root, whose edits are detected. Inputs are
 /// hard links too, but tasks that run as root get copies. A blob that reaches the link limit (65,000 on ext4) is
 /// copied.
 /// </remarks>
 internal sealed class DiskContentStore : IContentStore
 {
     private const string RunnableSuffix = ".x";
-
-    // Creates the file with its final mode, because each extra system call matters with many small files.
-    private static readonly FileStreamOptions s_small = new()
-    {
-        Mode = FileMode.CreateNew,
-        Access = FileAccess.Write,
-        Share = FileShare.ReadWrite | FileShare.Delete,
-        BufferSize = 0,
-        UnixCreateMode = (UnixFileMode)FileStat.ReadOnly,
-    };
 
     private readonly TimeProvider _time;
     private readonly string _own;
@@ -48,7 +38,7 @@ internal sealed class DiskContentStore : IContentStore
         _budget = new ContentBudget(options, _blobs, _protection, time, logger);
         _own = FileCalls.RealPath(Folders.Own) ?? Folders.Own;
         _receiver = new BlobReceiver(Folders.Partial, options.StallTimeout, time);
-        WriteOrder = new WriteOrder(_sharing);
+        WriteOrder = new WriteOrder(_sharing, _blobs.Verified);
     }
 
     /// <summary>The directory layout.</summary>
@@ -104,18 +94,18 @@ internal sealed class DiskContentStore : IContentStore
         _blobs.All.Where(blob => condition(blob.SizeBytes)).Select(blob => blob.Digest);
 
     /// <inheritdoc/>
-    public long? SizeOf(Digest digest) => Find(digest) is { } path ? new FileInfo(path).Length : null;
+    public long? SizeOf(Digest digest) => Find(digest)?.Facts.SizeBytes;
 
     /// <summary>Whether the store has an executable copy of a blob.</summary>
     internal bool IsRunnable(Digest digest) =>
-        Find(digest, executable: true)?.EndsWith(RunnableSuffix, StringComparison.Ordinal) == true;
+        Find(digest, executable: true)?.Path.EndsWith(RunnableSuffix, StringComparison.Ordinal) == true;
 
     /// <inheritdoc/>
     public Stream? TryOpen(Digest digest)
     {
         try
         {
-            return Find(digest) is { } path
+            return Find(digest) is { Path: var path }
                 ? new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete)
                 : null;
         }
@@ -152,14 +142,8 @@ internal sealed class DiskContentStore : IContentStore
         using IDisposable? reservation = await _budget.ReserveAsync(content.Length, cancellationToken);
         await AddAsync(digest, "", place =>
         {
-            using FileStream file = new(place, s_small);
-            if (modeMask != 0)
-            {
-                FileCalls.SetMode(place, ContentModes.Of(executable: false, ~modeMask));
-            }
-
-            file.Write(content.Span);
-            ContentSeal.Apply(file.SafeFileHandle, content.Length, digest, _time.GetUtcNow());
+            SmallFile.Create(place, content.Span, ContentModes.Of(executable: false, ~modeMask));
+            FileCalls.TrySetWriteTime(place, ContentSeal.LatestTime(WriteWindow.Now(_time), digest, content.Length));
             return ValueTask.CompletedTask;
         });
     }
@@ -172,17 +156,22 @@ internal sealed class DiskContentStore : IContentStore
     {
         try
         {
-            (Digest digest, long sizeBytes) = await FileHasher.HashAsync(path, cancellationToken);
             FileStat? facts = FileCalls.Stat(path, follow: false);
             bool executable = facts is { IsExecutable: true };
+            (Digest Digest, FileStat Facts)? small = TryHashOwnSmall(path, facts);
+            (Digest digest, long sizeBytes) = small is { } known
+                ? (known.Digest, known.Facts.SizeBytes) : await FileHasher.HashSettledAsync(path, cancellationToken);
             pins.Pin(digest);
             if (Find(digest) is null)
             {
                 using IDisposable? reservation = await _budget.ReserveAsync(sizeBytes, cancellationToken);
-                await AddAsync(
-                    digest,
-                    executable ? RunnableSuffix : "",
-                    place => PutAsync(path, place, digest, executable, cancellationToken));
+                if (small is null || !TryAddLink(digest, path, small.Value.Facts))
+                {
+                    await AddAsync(
+                        digest,
+                        executable ? RunnableSuffix : "",
+                        place => PutAsync(path, place, digest, executable, cancellationToken));
+                }
             }
 
             if (facts is { } file)
@@ -244,17 +233,9 @@ internal sealed class DiskContentStore : IContentStore
     public async ValueTask LinkIntoAsync(
         Digest digest, string path, bool executable, CancellationToken cancellationToken)
     {
-        string source = await WithMode(digest, executable, cancellationToken);
-        if (FileSharing.IgnoresModes)
-        {
-            await _sharing.CopyAsync(source, path, cancellationToken);
-        }
-        else
-        {
-            await _sharing.LinkAsync(source, path, cancellationToken);
-        }
-
-        FileCalls.SetMode(path, ContentModes.Like(source, executable));
+        (string source, FileStat stored) = await WithMode(digest, executable, cancellationToken);
+        ushort mode = ContentModes.Of(executable, stored.Mode);
+        await PlaceAsync(source, stored, path, mode, mayLink: !FileSharing.IgnoresModes, cancellationToken);
     }
 
     /// <summary>
@@ -263,9 +244,9 @@ internal sealed class DiskContentStore : IContentStore
     internal async ValueTask ShareIntoAsync(
         Digest digest, string path, bool executable, CancellationToken cancellationToken)
     {
-        string source = await WithMode(digest, executable, cancellationToken);
-        await _sharing.LinkAsync(source, path, cancellationToken);
-        FileCalls.SetMode(path, ContentModes.Like(source, executable));
+        (string source, FileStat stored) = await WithMode(digest, executable, cancellationToken);
+        ushort mode = ContentModes.Of(executable, stored.Mode);
+        await PlaceAsync(source, stored, path, mode, mayLink: true, cancellationToken);
     }
 
     /// <summary>Denies more readers a stored blob. Files that are linked to it keep their mode.</summary>
@@ -278,9 +259,9 @@ internal sealed class DiskContentStore : IContentStore
             return;
         }
 
-        foreach (string path in new[] { Find(digest), Find(digest, executable: true) }.OfType<string>().Distinct())
+        foreach (bool executable in (bool[])[false, true])
         {
-            if (FileCalls.Stat(path, follow: false) is not { SizeBytes: > 0 } facts || (facts.Mode & denied) == 0)
+            if (Find(digest, executable) is not (string path, { SizeBytes: > 0 } facts) || (facts.Mode & denied) == 0)
             {
                 continue;
             }
@@ -304,7 +285,13 @@ internal sealed class DiskContentStore : IContentStore
     }
 
     /// <summary>The path of a blob; null if it is not stored.</summary>
-    internal string? PathOf(Digest digest, bool executable) => Find(digest, executable);
+    internal string? PathOf(Digest digest, bool executable) => Find(digest, executable)?.Path;
+
+    /// <inheritdoc cref="VerifiedFiles.IsIntact"/>
+    internal bool IsIntact(FileStat facts, Digest digest) => _blobs.Verified.IsIntact(facts, digest);
+
+    /// <summary>Whether a file is a hard link to an intact blob.</summary>
+    internal bool IsLinkTo(FileStat facts, Digest digest) => Find(digest, facts.IsExecutable)?.Facts == facts;
 
     /// <summary>Stores the empty content if a list has empty folders, so every digest in the list is here.</summary>
     internal async ValueTask EnsureEmptyBlobAsync(
@@ -330,19 +317,10 @@ internal sealed class DiskContentStore : IContentStore
     internal async ValueTask PublishAsync(
         Digest digest, string path, bool executable, int? ownMode, CancellationToken cancellationToken)
     {
-        string source = await WithMode(digest, executable, cancellationToken);
-        int stored = FileCalls.Stat(source, follow: false)?.Mode ?? 0;
-        ushort mode = ContentModes.Of(executable, ownMode ?? stored);
-        if ((stored & FileStat.Runnable) == mode)
-        {
-            await _sharing.LinkAsync(source, path, cancellationToken);
-        }
-        else
-        {
-            await _sharing.CopyAsync(source, path, cancellationToken);
-        }
-
-        FileCalls.SetMode(path, mode);
+        (string source, FileStat stored) = await WithMode(digest, executable, cancellationToken);
+        ushort mode = ContentModes.Of(executable, ownMode ?? stored.Mode);
+        bool hasMode = (stored.Mode & FileStat.Runnable) == mode;
+        await PlaceAsync(source, stored, path, mode, mayLink: hasMode, cancellationToken);
     }
 
     /// <summary>
@@ -352,25 +330,69 @@ internal sealed class DiskContentStore : IContentStore
     internal static string TemporarySiblingOf(string place) =>
         Path.Combine(Path.GetDirectoryName(place)!, $"{AgentFolders.Hidden}-{Guid.NewGuid():N}");
 
-    private string? Find(Digest digest, bool executable = false)
+    private (string Path, FileStat Facts)? Find(Digest digest, bool executable = false)
     {
-        string? path = _blobs.Find(digest, executable);
+        (string Path, FileStat Facts)? blob = _blobs.Find(digest, executable);
+        NoteUse(blob?.Path);
+        return blob;
+    }
+
+    private void NoteUse(string? path)
+    {
         if (path is not null && _budget.IsLimited)
         {
             _blobs.Touch(path);
         }
-
-        return path;
     }
+
+    private async ValueTask PlaceAsync(
+        string source, FileStat stored, string path, ushort mode, bool mayLink, CancellationToken cancellationToken)
+    {
+        // A running program may have changed the mode, as with 'chmod +x', and resetting it would affect that program.
+        if (!mayLink || (stored.Permissions != mode && stored.Links > 1 && !WriteOrder.IsLarge(stored.SizeBytes)))
+        {
+            await _sharing.CopyAsync(source, path, cancellationToken);
+        }
+        else if (await _sharing.LinkAsync(source, path, cancellationToken) && stored.Permissions == mode)
+        {
+            return;
+        }
+
+        FileCalls.SetMode(path, mode);
+    }
+
+    // Null unless the file can become a blob without a seal.
+    private (Digest Digest, FileStat Facts)? TryHashOwnSmall(string path, FileStat? status)
+    {
+        if (status is not { Links: 1 } facts || !VerifiedFiles.Covers(facts) || !RefPath.IsWithin(path, _own)
+            || _sharing.UsesReflinks(path, Folders.Content))
+        {
+            return null;
+        }
+
+        // The kernel's file clock ticks in milliseconds. Moving the time back first makes every later write show.
+        facts = facts with { WrittenNanos = facts.WrittenNanos - TimeSpan.NanosecondsPerTick };
+        using SmallFile? file =
+            FileCalls.TrySetWriteTime(path, facts.WrittenNanos) ? SmallFile.TryRead(path, facts.SizeBytes) : null;
+        return file is null ? null : (Digest.Of(file.Content), facts);
+    }
+
+    private bool TryAddLink(Digest digest, string path, FileStat facts)
+    {
+        FileCalls.SetMode(path, StoredModeOf(facts, facts.IsExecutable));
+        string? blob = _blobs.TryAddLink(digest, path, facts);
+        NoteUse(blob);
+        return blob is not null;
+    }
+
+    // Unrelated activities share the empty blob, so one private file must not decide its mode.
+    private static ushort StoredModeOf(FileStat? facts, bool executable) =>
+        ContentModes.Of(executable, facts is { SizeBytes: > 0 } file ? file.Mode : FileStat.ReadOnly);
 
     private async ValueTask<string> AddAsync(Digest digest, string suffix, Func<string, ValueTask> make)
     {
         string path = await _blobs.AddAsync(digest, suffix, make);
-        if (_budget.IsLimited)
-        {
-            _blobs.Touch(path);
-        }
-
+        NoteUse(path);
         return path;
     }
 
@@ -394,28 +416,27 @@ internal sealed class DiskContentStore : IContentStore
             await _sharing.LinkAsync(path, place, cancellationToken);
         }
 
-        // Unrelated activities share the empty blob, so one private file must not decide its mode.
-        int ownMode = facts is { SizeBytes: > 0 } file ? file.Mode : FileStat.ReadOnly;
-        Seal(place, digest, ContentModes.Of(executable, ownMode));
+        Seal(place, digest, StoredModeOf(facts, executable));
     }
 
     // Hard links share their mode, so a blob may be stored twice: once executable and once not.
-    private async ValueTask<string> WithMode(Digest digest, bool executable, CancellationToken cancellationToken)
+    private async ValueTask<(string Path, FileStat Facts)> WithMode(
+        Digest digest, bool executable, CancellationToken cancellationToken)
     {
-        string suffix = executable ? RunnableSuffix : "";
-        string source = Find(digest, executable)
-            ?? throw new SwarmException(ErrorCode.InputMissing, $"content {digest.Short} is no longer in the store");
-        if (source.EndsWith(RunnableSuffix, StringComparison.Ordinal) != executable)
+        (string source, FileStat facts) = Find(digest, executable) ?? throw Gone();
+        if (source.EndsWith(RunnableSuffix, StringComparison.Ordinal) == executable)
         {
-            long sizeBytes = new FileInfo(source).Length;
-            using IDisposable? reservation = await _budget.ReserveAsync(sizeBytes, cancellationToken);
-            source = await AddAsync(digest, suffix, async place =>
-            {
-                await _sharing.CopyAsync(source, place, cancellationToken);
-                Seal(place, digest, ContentModes.Like(source, executable));
-            });
+            return (source, facts);
         }
 
-        return source;
+        using IDisposable? reservation = await _budget.ReserveAsync(facts.SizeBytes, cancellationToken);
+        string copy = await AddAsync(digest, executable ? RunnableSuffix : "", async place =>
+        {
+            await _sharing.CopyAsync(source, place, cancellationToken);
+            Seal(place, digest, ContentModes.Like(source, executable));
+        });
+        return (copy, FileCalls.Stat(copy, follow: false) ?? throw Gone());
+
+        SwarmException Gone() => new(ErrorCode.InputMissing, $"content {digest.Short} is no longer in the store");
     }
 }

@@ -4,11 +4,11 @@ namespace Swarm.Agent.Storage.Content;
 
 /// <summary>Sets modification times so that a file never looks older than one that was written before it.</summary>
 /// <remarks>
-/// A private copy can get any time. A hard link to stored content shares its time with the store, where the fraction of
-/// the second is the <see cref="ContentSeal"/>: only the whole seconds can change, and only while no other workspace or
-/// published output links to it. Otherwise the link is replaced by a copy. Small files yield to large ones.
+/// A private copy can get any time. A hard link to stored content shares its time with the store, so it can change only
+/// while no other workspace or published output links to it, and only by whole seconds if it needs a
+/// <see cref="ContentSeal"/>. Otherwise the link is replaced by a copy. Small files yield to large ones.
 /// </remarks>
-internal sealed class WriteOrder(FileSharing sharing)
+internal sealed class WriteOrder(FileSharing sharing, VerifiedFiles verified)
 {
     private const long StepNanos = 1000;
 
@@ -50,21 +50,9 @@ internal sealed class WriteOrder(FileSharing sharing)
     internal async ValueTask ApplyAsync(
         IEnumerable<OrderedFile> files, WriteWindow window, CancellationToken cancellationToken)
     {
-        foreach ((Entry entry, long nanos) in Order(files, window, isInStore: false, mayCopy: true))
-        {
-            string copy = DiskContentStore.TemporarySiblingOf(entry.File.Path);
-            try
-            {
-                await sharing.CopyAsync(entry.File.Path, copy, cancellationToken);
-                FileCalls.SetMode(copy, ContentModes.Of(entry.Facts.IsExecutable, entry.Facts.Mode));
-                FileCalls.TrySetWriteTime(copy, nanos);
-                File.Move(copy, entry.File.Path, overwrite: true);
-            }
-            finally
-            {
-                File.Delete(copy);
-            }
-        }
+        List<(Entry Entry, long Nanos)> copies = Order(files, window, isInStore: false, mayCopy: true);
+        await FileBatch.ForAsync(
+            copies.Count, (i, token) => CopyAsync(copies[i].Entry, copies[i].Nanos, token), cancellationToken);
     }
 
     /// <summary>Orders files as far as that needs no copy, so that later links to them are in order already.</summary>
@@ -73,6 +61,40 @@ internal sealed class WriteOrder(FileSharing sharing)
     /// <param name="isInStore">Whether the paths are those of the store itself.</param>
     internal void Prepare(IEnumerable<OrderedFile> files, WriteWindow window, bool isInStore) =>
         Order(files, window, isInStore, mayCopy: false);
+
+    private async ValueTask CopyAsync(Entry entry, long nanos, CancellationToken cancellationToken)
+    {
+        string path = entry.File.Path;
+        ushort mode = ContentModes.Of(entry.Facts.IsExecutable, entry.Facts.Mode);
+        using SmallFile? small = entry.File.IsVisible ? null : SmallFile.TryRead(path, entry.Facts.SizeBytes);
+        if (small is not null)
+        {
+            File.Delete(path);
+            SmallFile.Create(path, small.Content, mode);
+            FileCalls.TrySetWriteTime(path, nanos);
+            return;
+        }
+
+        string copy = DiskContentStore.TemporarySiblingOf(path);
+        try
+        {
+            await sharing.CopyAsync(path, copy, cancellationToken);
+            FileCalls.SetMode(copy, mode);
+            FileCalls.TrySetWriteTime(copy, nanos);
+            if (!entry.File.IsVisible)
+            {
+                // ext4 starts writing a file to disk when it is renamed over another.
+                File.Delete(path);
+            }
+
+            File.Move(copy, path, overwrite: true);
+        }
+        catch
+        {
+            File.Delete(copy);
+            throw;
+        }
+    }
 
     private List<(Entry Entry, long Nanos)> Order(
         IEnumerable<OrderedFile> files, WriteWindow window, bool isInStore, bool mayCopy)
@@ -86,7 +108,8 @@ internal sealed class WriteOrder(FileSharing sharing)
                     .Select(level => level.GroupBy(entry => entry.File.Group).Select(StepsOf).ToArray()),
             ];
             long ceiling = Math.Max(SetFloors(levels), Math.Max(window.NotBefore, window.NotAfter));
-            Pass pass = new(window.NotBefore, mayCopy);
+            MarkOutliers(levels);
+            Pass pass = new(verified, window.NotBefore, mayCopy);
             foreach (Step[][] level in levels.AsEnumerable().Reverse())
             {
                 long above = ceiling;
@@ -97,12 +120,12 @@ internal sealed class WriteOrder(FileSharing sharing)
         }
     }
 
-    private static Entry? Read(OrderedFile file, bool isInStore) =>
+    private Entry? Read(OrderedFile file, bool isInStore) =>
         FileCalls.Stat(file.Path, follow: false) is not { IsFile: true } facts ? null : new Entry(
             file,
             facts,
             facts.Links == 1 && !isInStore ? Ownership.Private
-            : facts.Links == (isInStore ? 1 : 2) && ContentSeal.IsIntact(facts, file.Digest) ? Ownership.Exclusive
+            : facts.Links == (isInStore ? 1 : 2) && verified.IsIntact(facts, file.Digest) ? Ownership.Exclusive
             : Ownership.Shared);
 
     // Files of one rank get one time. Large links cannot share a time without a copy: of those, the larger counts as
@@ -114,7 +137,9 @@ internal sealed class WriteOrder(FileSharing sharing)
             Entry[] all =
             [
                 .. rank.OrderBy(entry => entry.Ownership == Ownership.Private)
-                    .ThenByDescending(entry => entry.Facts.SizeBytes)
+                    .ThenByDescending(entry => Math.Max(entry.Facts.SizeBytes, SmallFile.MaxBytes))
+                    .ThenBy(entry => entry.Ownership != Ownership.Shared)
+                    .ThenByDescending(entry => entry.IsTiny ? entry.Facts.WrittenNanos : 0)
                     .ThenBy(entry => entry.File.Digest.Prefix),
             ];
             int last = Math.Max(0, all.Count(entry => entry.IsLargeLink) - 1);
@@ -146,8 +171,35 @@ internal sealed class WriteOrder(FileSharing sharing)
         return highest;
     }
 
+    // Content that was stored long ago, such as an empty marker file, would push all earlier files before its time. One
+    // copy of it is cheaper than a copy of each of them.
+    private static void MarkOutliers(Step[][][] levels)
+    {
+        long latest = 0;
+        foreach (Step[][] level in levels)
+        {
+            long below = latest;
+            foreach (Step[] steps in level)
+            {
+                long before = below;
+                foreach (Step step in steps)
+                {
+                    if (step.Entries[0] is { Ownership: Ownership.Shared, IsTiny: true, File.Level: > 0 } first)
+                    {
+                        step.IsOutlier = first.Facts.WrittenNanos <= before;
+                        before = Math.Max(before, first.Facts.WrittenNanos);
+                    }
+                }
+
+                latest = Math.Max(latest, before);
+            }
+        }
+    }
+
     private sealed record Entry(OrderedFile File, FileStat Facts, Ownership Ownership)
     {
+        internal bool IsTiny => VerifiedFiles.Covers(Facts);
+
         internal bool IsLargeLink => Ownership != Ownership.Private && IsLarge(Facts.SizeBytes);
     }
 
@@ -155,10 +207,12 @@ internal sealed class WriteOrder(FileSharing sharing)
     private sealed record Step(Entry[] Entries)
     {
         internal long Floor { get; set; }
+
+        internal bool IsOutlier { get; set; }
     }
 
     /// <summary>One walk from the latest file to the earliest.</summary>
-    private sealed class Pass(long notBefore, bool mayCopy)
+    private sealed class Pass(VerifiedFiles verified, long notBefore, bool mayCopy)
     {
         internal List<(Entry Entry, long Nanos)> Copies { get; } = [];
 
@@ -169,14 +223,14 @@ internal sealed class WriteOrder(FileSharing sharing)
             long floor = Math.Min(ceiling, step.Floor);
             long wanted = Math.Min(ceiling, Math.Max(floor, first.File.Level > 0 ? notBefore : 0));
             long time = first.Facts.WrittenNanos;
-            if (first.Ownership == Ownership.Exclusive && (time > ceiling || time < wanted))
+            if (first.Ownership == Ownership.Exclusive && !first.IsTiny && (time > ceiling || time < wanted))
             {
                 long sealedTime = ContentSeal.LatestTime(ceiling, first.File.Digest, first.Facts.SizeBytes);
                 time = FileCalls.TrySetWriteTime(first.File.Path, sealedTime) ? sealedTime : time;
             }
 
             bool isCheap = first.Ownership == Ownership.Private || first.Facts.SizeBytes <= MaxWindowCopyBytes;
-            if ((time > ceiling || time < (isCheap ? wanted : floor)) && TryMove(first, ceiling))
+            if ((step.IsOutlier || time > ceiling || time < (isCheap ? wanted : floor)) && TryMove(first, ceiling))
             {
                 time = ceiling;
             }
@@ -194,6 +248,13 @@ internal sealed class WriteOrder(FileSharing sharing)
             if (entry.Ownership == Ownership.Private)
             {
                 return FileCalls.TrySetWriteTime(entry.File.Path, nanos);
+            }
+
+            if (entry is { Ownership: Ownership.Exclusive, IsTiny: true }
+                && FileCalls.TrySetWriteTime(entry.File.Path, nanos))
+            {
+                verified.Add(entry.Facts with { WrittenNanos = nanos }, entry.File.Digest);
+                return true;
             }
 
             if (!mayCopy || entry.Facts.SizeBytes > MaxOrderCopyBytes)
