@@ -54,6 +54,7 @@ internal sealed class DataFabric : IAsyncDisposable
     private readonly RemoteFetcher _remote;
     private readonly FtpReferences _ftp;
     private readonly RemoteSender _sender;
+    private readonly ManifestCache _manifests;
     private readonly ResultCache _resultCache;
     private readonly IntermediateCollector _intermediates;
     private readonly FileDigestCache _outside = new();
@@ -98,6 +99,7 @@ internal sealed class DataFabric : IAsyncDisposable
         _remote = new RemoteFetcher(store, movers, logger, Traffic, _stopping.Token);
         _ftp = new FtpReferences(reader);
         _sender = new RemoteSender(movers, logger, Traffic);
+        _manifests = new ManifestCache(time);
         _resultCache = new ResultCache(store, _outside, time);
         _intermediates = new IntermediateCollector(store, time, logger, _background, _stopping.Token);
         // A previous process may have left spent intermediates.
@@ -131,7 +133,7 @@ internal sealed class DataFabric : IAsyncDisposable
     /// <summary>Creates the planner that resolves and fetches the inputs of an attempt.</summary>
     internal InputPlanner PlannerFor(Workspace workspace, TransferTracker transfers) => new(
         workspace.Order, _self, _local, _store, _fetcher, _small, RemoteInputsFor(workspace, transfers), _ftp, Sites,
-        _mailbox, transfers, workspace.Pins, _outside);
+        _mailbox, transfers, workspace.Pins, _outside, _manifests);
 
     /// <summary>Creates what fetches external content for the owner of an attempt.</summary>
     internal RemoteInputs RemoteInputsFor(Workspace workspace, TransferTracker transfers) => new(
@@ -231,7 +233,7 @@ internal sealed class DataFabric : IAsyncDisposable
     internal async ValueTask<OutputManifest> CollectOutputsAsync(
         Workspace workspace, Func<OutputManifest, Task> claim, CancellationToken cancellationToken)
     {
-        await SharedInputCheck.RequireUnchangedAsync(workspace, cancellationToken);
+        await SharedInputCheck.RequireUnchangedAsync(workspace, _store, cancellationToken);
         IReadOnlyList<OutputFile> outputs = await _collector.CollectAsync(workspace, cancellationToken);
         outputs = await RemadeOutputs.AsBeforeAsync(
             outputs, workspace.Order.EarlierOutputs, list => ReadListAsync(list, cancellationToken));
@@ -511,6 +513,7 @@ internal sealed class DataFabric : IAsyncDisposable
         _locator.Dispose();
         await _background.WhenAllAsync();
         _published.Dispose();
+        _manifests.Dispose();
         _stopping.Dispose();
     }
 

@@ -11,6 +11,7 @@ internal sealed class InputPlacer(
     Workspace workspace, DiskContentStore store, IReadOnlyList<IReadOnlyList<PlannedFile>> plans, TimeProvider time)
 {
     private readonly ReadOnlyInputs _readOnly = new(workspace, plans);
+    private readonly PreparedFolders _folders = new(workspace.WorkingDir);
 
     private IReadOnlyList<ActivityInput> Inputs => workspace.Order.Spec.Inputs;
 
@@ -91,13 +92,9 @@ internal sealed class InputPlacer(
         }
         else
         {
-            // Group by folder, so that each is resolved once.
-            foreach (IGrouping<string, PlannedFile> folder in files.GroupBy(FolderOf, StringComparer.Ordinal))
-            {
-                string place = Path.GetDirectoryName(SafePath.Prepare(workspace.WorkingDir, folder.First().Target))!;
-                await Parallel.ForEachAsync(
-                    folder, cancellationToken, (file, token) => PutIntoAsync(place, file, input, method, token));
-            }
+            string[] targets = [.. files.Select(file => _folders.Prepare(file.Target))];
+            await FileBatch.ForAsync(
+                files.Count, (i, token) => PutAsync(targets[i], files[i], input, method, token), cancellationToken);
         }
 
         if (method == ReadOnlyInputs.Method.MountStored)
@@ -185,18 +182,13 @@ internal sealed class InputPlacer(
         }
     }
 
-    private static string FolderOf(PlannedFile file) =>
-        file.Target[..Math.Max(0, file.Target.LastIndexOf('/'))];
-
-    private async ValueTask PutIntoAsync(
-        string folder,
+    private async ValueTask PutAsync(
+        string target,
         PlannedFile file,
         ActivityInput input,
         ReadOnlyInputs.Method method,
         CancellationToken cancellationToken)
     {
-        SafePath.Check(file.Target);
-        string target = Path.Combine(folder, RefPath.BaseName(file.Target));
         if (FileCalls.Stat(target, follow: false) is { } there && !(there.IsFolder && file.IsDirectory))
         {
             throw new SwarmException(

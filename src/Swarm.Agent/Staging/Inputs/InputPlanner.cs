@@ -26,7 +26,8 @@ internal sealed class InputPlanner(
     AgentMailbox mailbox,
     TransferTracker travel,
     ContentPins.Scope pins,
-    FileDigestCache digests)
+    FileDigestCache digests,
+    ManifestCache manifests)
 {
     private const int MaxListBytes = 256 << 20;
     private const int MaxOpenFetches = 64;
@@ -134,8 +135,7 @@ internal sealed class InputPlanner(
         DataRef.Output output, CancellationToken cancellationToken)
     {
         (int producer, ProducedOutput produced) = ProducerOf(output);
-        IReadOnlyList<OutputFile> all =
-            produced.Manifest.Files ?? await ReadManifestAsync(produced, producer, cancellationToken);
+        ManifestIndex all = await ReadManifestAsync(produced, producer, cancellationToken);
         return SelectFiles(output, new ActivityInput(output, output.Path), all, _graph.Activities[producer]);
     }
 
@@ -215,24 +215,22 @@ internal sealed class InputPlanner(
         string TargetOf(string path) => RefPath.Join(input.Name, Rest(path, relative.Path));
     }
 
-    private Task<bool> EnsureBundledAsync(CarriedFile file, CancellationToken cancellationToken) => EnsureAsync(
+    private Task EnsureBundledAsync(CarriedFile file, CancellationToken cancellationToken) => EnsureAsync(
         file.Digest,
         $"the campaign's file '{Printable.Of(file.Path)}' (content {file.Digest.Short})",
         -1,
         () => fetcher.FetchBundledAsync(file, _campaign, cancellationToken));
 
-    // Returns whether the blob had to be fetched.
-    private async Task<bool> EnsureAsync(Digest digest, string what, int producer, Func<Task<FetchOutcome>> fetch)
+    private async Task EnsureAsync(Digest digest, string what, int producer, Func<Task<FetchOutcome>> fetch)
     {
         pins.Pin(digest);
         if (store.SizeOf(digest) is not null)
         {
-            return false;
+            return;
         }
 
         await _transfers.BeginAsync();
         RequireFetched(await fetch(), what, producer);
-        return true;
     }
 
     private (int Index, ProducedOutput Outputs) ProducerOf(DataRef.Output output)
@@ -248,24 +246,19 @@ internal sealed class InputPlanner(
         DataRef.Output output, ActivityInput input, CancellationToken cancellationToken)
     {
         (int producer, ProducedOutput produced) = ProducerOf(output);
-        IReadOnlyList<OutputFile> all =
-            produced.Manifest.Files ?? await ReadManifestAsync(produced, producer, cancellationToken);
-        bool fetched = produced.Manifest.Files is null;
+        ManifestIndex all = await ReadManifestAsync(produced, producer, cancellationToken);
         List<PlannedFile> planned = SelectFiles(output, input, all, _graph.Activities[producer]);
-        await store.EnsureEmptyBlobAsync(all, pins, cancellationToken);
+        await store.EnsureEmptyBlobAsync(all.EmptyFolders, pins, cancellationToken);
         await ImportAsync(producer, planned.Select(file => (file.Digest!.Value, file.SizeBytes)), cancellationToken);
+        planned.ForEach(file => pins.Pin(file.Digest!.Value));
+        List<PlannedFile> missing = await FindMissingAsync(planned, cancellationToken);
         await FetchSmallAsync(
-            planned.Select(file => (file.Digest!.Value, file.SizeBytes)),
+            missing.Select(file => (file.Digest!.Value, file.SizeBytes)),
             order.Activity with { Index = producer },
             cancellationToken);
-        await ForEachAsync(planned, async file =>
-        {
-            if (await EnsureOutputAsync(file, produced, producer, cancellationToken))
-            {
-                fetched = true;
-            }
-        });
-        if (fetched && all.All(file => store.SizeOf(file.Digest) is not null))
+        await ForEachAsync(missing, file => EnsureOutputAsync(file, produced, producer, cancellationToken));
+        if ((missing.Count > 0 || produced.Manifest.Files is null)
+            && (planned.Count == all.Files.Count || all.WereAllHeld(digest => store.SizeOf(digest) is not null)))
         {
             await mailbox.PostAsync(
                 new AgentInput.OutputsHeld(order.Activity with { Index = producer }), cancellationToken);
@@ -274,13 +267,37 @@ internal sealed class InputPlanner(
         return planned;
     }
 
-    private async Task<IReadOnlyList<OutputFile>> ReadManifestAsync(
+    // In parallel, because the first lookup of a small blob after a restart hashes it.
+    private async Task<List<PlannedFile>> FindMissingAsync(List<PlannedFile> files, CancellationToken cancellationToken)
+    {
+        bool[] isMissing = new bool[files.Count];
+        await FileBatch.ForAsync(files.Count, LookUp, cancellationToken);
+        return [.. files.Where((_, i) => isMissing[i])];
+
+        ValueTask LookUp(int index, CancellationToken _)
+        {
+            isMissing[index] = store.SizeOf(files[index].Digest!.Value) is null;
+            return ValueTask.CompletedTask;
+        }
+    }
+
+    private async Task<ManifestIndex> ReadManifestAsync(
         ProducedOutput produced, int producer, CancellationToken cancellationToken)
     {
+        if (produced.Manifest.Files is { } inline)
+        {
+            return new ManifestIndex(inline);
+        }
+
         PlannedFile list = new("", produced.Manifest.Digest, 0, false);
         await ImportAsync(producer, [(produced.Manifest.Digest, BlobReceiver.UnknownSize)], cancellationToken);
         await EnsureOutputAsync(list, produced, producer, cancellationToken);
-        using Stream content = store.TryOpen(produced.Manifest.Digest)
+        return manifests.GetOrAdd(produced.Manifest.Digest, () => Decode(produced.Manifest.Digest, producer));
+    }
+
+    private IReadOnlyList<OutputFile> Decode(Digest manifest, int producer)
+    {
+        using Stream content = store.TryOpen(manifest)
             ?? throw new SwarmException(ErrorCode.InputMissing, "a manifest is no longer in the store");
         if (content.Length > MaxListBytes)
         {
@@ -288,7 +305,7 @@ internal sealed class InputPlanner(
         }
 
         byte[] bytes = new byte[content.Length];
-        await content.ReadExactlyAsync(bytes, cancellationToken);
+        content.ReadExactly(bytes);
         try
         {
             return OutputManifest.Decode(bytes);
@@ -306,20 +323,22 @@ internal sealed class InputPlanner(
     /// <summary>The files of a producer that an input reads.</summary>
     /// <exception cref="StagingEndedException">It did not produce them.</exception>
     internal static List<PlannedFile> SelectFiles(
-        DataRef.Output output, ActivityInput input, IReadOnlyList<OutputFile> all, ActivitySpec producer)
+        DataRef.Output output, ActivityInput input, IReadOnlyList<OutputFile> all, ActivitySpec producer) =>
+        SelectFiles(output, input, new ManifestIndex(all), producer);
+
+    private static List<PlannedFile> SelectFiles(
+        DataRef.Output output, ActivityInput input, ManifestIndex all, ActivitySpec producer)
     {
         if (output.Path.Length == 0 && StepLogs.NamesOf(producer) is [_, ..] logs)
         {
-            all = [.. all.Where(file => !logs.Contains(ResultLayout.FirstSegmentOf(file.Path)))];
+            all = new([.. all.Files.Where(file => !logs.Contains(ResultLayout.FirstSegmentOf(file.Path)))]);
         }
 
         // A path may begin with the declared output's name or leave it out, as in results/loss.csv or loss.csv.
         List<PlannedFile> chosen = Matching(output.Path, input, all);
-        if (chosen.Count == 0 && !IsOptional(output.Path, producer))
+        if (chosen.Count == 0 && !IsOptional(output.Path, producer) && all.TopOf(output.Path) is { } top)
         {
-            IEnumerable<string> tops = all.Select(file => file.Path.Split('/')[0]).Distinct(StringComparer.Ordinal);
-            chosen = tops.Select(top => Matching(RefPath.Join(top, output.Path), input, all))
-                .FirstOrDefault(found => found.Count > 0, []);
+            chosen = Matching(RefPath.Join(top, output.Path), input, all);
         }
 
         return chosen.Count > 0 || output.Path.Length == 0 || IsOptional(output.Path, producer)
@@ -327,7 +346,7 @@ internal sealed class InputPlanner(
             : throw StagingEndedException.Failed(
                 ErrorCode.BadReference,
                 $"'{Printable.Of(output.Activity)}' did not produce '{Printable.Of(output.Path)}'; it produced "
-                + Printable.Of(string.Join(", ", all.Take(5).Select(file => file.Path)), 200));
+                + Printable.Of(string.Join(", ", all.Files.Take(5).Select(file => file.Path)), 200));
     }
 
     // An input that names an optional output is absent when that was not written.
@@ -335,13 +354,12 @@ internal sealed class InputPlanner(
         producer.OptionalOutputs.Any(output => RefPath.IsWithin(path, output.BaseName))
         || producer.OutputPatterns.Any(pattern => pattern.IsOptional && new OutputGlob(pattern.Glob).Covers(path));
 
-    private static List<PlannedFile> Matching(string path, ActivityInput input, IReadOnlyList<OutputFile> all) =>
+    private static List<PlannedFile> Matching(string path, ActivityInput input, ManifestIndex all) =>
     [
-        .. all.Where(file => RefPath.IsWithin(file.Path, path))
-            .Select(file => PlannedFile.Of(file, RefPath.Join(input.Name, Rest(file.Path, path)), input)),
+        .. all.Within(path).Select(file => PlannedFile.Of(file, RefPath.Join(input.Name, Rest(file.Path, path)), input)),
     ];
 
-    private Task<bool> EnsureOutputAsync(
+    private Task EnsureOutputAsync(
         PlannedFile file, ProducedOutput produced, int producer, CancellationToken cancellationToken)
     {
         Digest digest = file.Digest!.Value;
@@ -446,7 +464,7 @@ internal sealed class InputPlanner(
         }
     }
 
-    private Task<bool> EnsureFromPeerAsync(OutputFile file, DataRef.At at, CancellationToken cancellationToken) =>
+    private Task EnsureFromPeerAsync(OutputFile file, DataRef.At at, CancellationToken cancellationToken) =>
         EnsureAsync(
         file.Digest,
         $"'{Printable.Of(file.Path)}' of '{Printable.Of(at.ToString())}'",

@@ -10,21 +10,25 @@ namespace Swarm.Agent.Staging.Inputs;
 /// </summary>
 internal static class SharedInputCheck
 {
-    /// <summary>Checks the inputs of a program that has ended. Only a file whose seal is broken is hashed.</summary>
+    /// <summary>Checks the inputs of a program that has ended. Only a file that looks changed is hashed.</summary>
     /// <exception cref="SwarmException">One was changed.</exception>
-    internal static async Task RequireUnchangedAsync(Workspace workspace, CancellationToken cancellationToken)
+    internal static async Task RequireUnchangedAsync(
+        Workspace workspace, DiskContentStore store, CancellationToken cancellationToken)
     {
         if (workspace.FiredOriginals.Find(original => !original.IsUnchanged()).Ref is { } changed)
         {
             throw FiredVersions.Changed(changed);
         }
 
-        foreach ((string name, Digest digest) in workspace.SharedInputs)
+        await FileBatch.ForAsync(workspace.SharedInputs.Count, CheckAsync, cancellationToken);
+
+        async ValueTask CheckAsync(int index, CancellationToken token)
         {
+            (string name, Digest digest) = workspace.SharedInputs[index];
             string path = workspace.PathOf(name);
             if (FileCalls.Stat(path, follow: false) is { IsFile: true, Links: > 1 } facts
-                && !ContentSeal.IsIntact(facts, digest) && FileCalls.MayRead(path)
-                && (await FileHasher.HashAsync(path, cancellationToken)).Digest != digest)
+                && !store.IsIntact(facts, digest) && FileCalls.MayRead(path)
+                && (await FileHasher.HashAsync(path, token)).Digest != digest)
             {
                 throw new SwarmException(
                     ErrorCode.OutputRejected,
