@@ -11,15 +11,13 @@ internal sealed class TreeWalk(string boundary, ErrorCode refusal)
     private const int MaxDepth = 128;
 
     private readonly string _boundary = FileCalls.RealPath(boundary) ?? boundary;
+    private string? _checkedFolder;
 
     /// <summary>Whether to skip agents' internal and campaign folders.</summary>
     internal bool SkipsInternal { get; init; }
 
     /// <summary>Whether empty folders are found too.</summary>
     internal bool FindsEmptyFolders { get; init; }
-
-    /// <summary>Entries to leave out, by their path from the start.</summary>
-    internal Predicate<string> Skips { get; init; } = _ => false;
 
     /// <summary>
     /// Whether the walk so far showed the folder as it would look when mounted elsewhere: nothing was left out, and no
@@ -28,13 +26,17 @@ internal sealed class TreeWalk(string boundary, ErrorCode refusal)
     internal bool IsRelocatable { get; private set; } = true;
 
     /// <summary>All files at and below a path, unordered.</summary>
+    /// <param name="start">The path.</param>
+    /// <param name="skips">Entries to leave out, by their path from the start.</param>
     /// <exception cref="SwarmException">An entry is rejected.</exception>
-    internal IEnumerable<FoundFile> Files(string start)
+    internal IEnumerable<FoundFile> Files(string start, Predicate<string>? skips = null)
     {
-        string above = FileCalls.RealPath(Path.GetDirectoryName(start)!) ?? "/";
-        if (start != _boundary && !RefPath.IsWithin(above, _boundary))
+        // The matches of a pattern are many starts in one folder.
+        string above = Path.GetDirectoryName(start)!;
+        if (start != _boundary && above != _checkedFolder)
         {
-            throw Refuse(start, "is reached through a link that leads out");
+            _checkedFolder = RefPath.IsWithin(FileCalls.RealPath(above) ?? "/", _boundary)
+                ? above : throw Refuse(start, "is reached through a link that leads out");
         }
 
         Stack<(string Path, string Below, int Depth)> open = new();
@@ -70,7 +72,7 @@ internal sealed class TreeWalk(string boundary, ErrorCode refusal)
                 }
 
                 isEmpty = false;
-                if (!Skips(below))
+                if (skips?.Invoke(below) != true)
                 {
                     open.Push((entry, below, next.Depth + 1));
                 }

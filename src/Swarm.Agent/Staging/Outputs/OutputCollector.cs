@@ -1,4 +1,6 @@
+using System.Collections.Concurrent;
 using System.Text;
+using Swarm.Agent.Platform;
 using Swarm.Agent.Staging.Published;
 using Swarm.Agent.Storage;
 using Swarm.Agent.Storage.Content;
@@ -35,22 +37,17 @@ internal sealed class OutputCollector(
             RefuseUnusable(RefPath.Join(place, below), path);
         }
 
-        OutputFile[] taken = new OutputFile[found.Length];
-        if (found.Length == 1)
-        {
-            taken[0] = await CollectAsync(found[0], workspace, cancellationToken);
-        }
-        else
-        {
-            await Parallel.ForAsync(
-                0,
-                found.Length,
-                cancellationToken,
-                async (i, token) => taken[i] = await CollectAsync(found[i], workspace, token));
-        }
-
-        IReadOnlyList<OutputFile> ranked =
-            WriteOrder.Ranked([.. taken.Zip(found.Select(one => one.File.Stat.WrittenNanos))]);
+        // Symbolic links can give a file several names, and it is read only once. Of equal files the earliest should
+        // become the blob, whose time then fits the order.
+        (FoundFile File, string Path)[] distinct =
+            [.. found.DistinctBy(one => one.File.Path).OrderBy(one => one.File.Stat.WrittenNanos)];
+        ConcurrentDictionary<string, OutputFile> stored = new(StringComparer.Ordinal);
+        await FileBatch.ForAsync(
+            distinct.Length,
+            async (i, token) => stored[distinct[i].File.Path] = await CollectAsync(distinct[i], workspace, token),
+            cancellationToken);
+        IReadOnlyList<OutputFile> ranked = WriteOrder.Ranked(
+            [.. found.Select(one => (stored[one.File.Path] with { Path = one.Path }, one.File.Stat.WrittenNanos))]);
 
         // Sealing changed the times. While only this workspace links to the files, they can be put in order again.
         store.WriteOrder.Prepare(
@@ -126,8 +123,7 @@ internal sealed class OutputCollector(
 
         try
         {
-            OutputFile taken = await store.ImportFileAsync(found.File.Path, workspace.Pins, cancellationToken);
-            return taken with { Path = found.Path };
+            return await store.ImportFileAsync(found.File.Path, workspace.Pins, cancellationToken);
         }
         catch (UnauthorizedAccessException refused)
         {

@@ -21,6 +21,7 @@ internal sealed class OutputFinder(Workspace workspace)
     };
 
     private readonly ActivitySpec _spec = workspace.Order.Spec;
+    private readonly TreeWalk _walk = new(workspace.Root, ErrorCode.OutputRejected) { FindsEmptyFolders = true };
 
     /// <summary>The files and empty folders, by their paths in the manifest.</summary>
     /// <exception cref="SwarmException">A required output is missing, or one has an unsupported file type.</exception>
@@ -75,8 +76,7 @@ internal sealed class OutputFinder(Workspace workspace)
             ? place with { WorkPath = beside } : place;
 
     private IEnumerable<(string Path, FoundFile File)> Walk(string start, string name, Predicate<string> skips) =>
-        new TreeWalk(workspace.Root, ErrorCode.OutputRejected) { FindsEmptyFolders = true, Skips = skips }
-            .Files(start).Select(file => (RefPath.Join(name, file.RelativePath), file));
+        _walk.Files(start, skips).Select(file => (RefPath.Join(name, file.RelativePath), file));
 
     private IEnumerable<(string Path, FoundFile File)> Match(OutputPattern pattern)
     {
@@ -103,7 +103,7 @@ internal sealed class OutputFinder(Workspace workspace)
 
     private void RefuseClash(string top, OutputPattern pattern)
     {
-        if (workspace.Outputs.FirstOrDefault(place => place.Ref.BaseName == top) is { } declared
+        if (workspace.OutputNamed(top) is { } declared
             && declared.WorkPath != Path.Combine(workspace.OutputDir, top))
         {
             throw new SwarmException(

@@ -15,13 +15,13 @@ internal sealed class RemoteSender(MoverCatalog movers, ILogger logger, Transfer
     internal async ValueTask SendAsync(Workspace workspace, CancellationToken cancellationToken)
     {
         string campaign = workspace.Order.Activity.Campaign.Text;
-        IReadOnlyList<PublishItem>? kept = null;
+        ILookup<string, PublishItem>? kept = null;
         foreach (OutputPlace place in workspace.Outputs)
         {
             if (place.Ref is DataRef.Uri remote)
             {
-                kept ??= PublishItem.Read(workspace.Root);
-                PublishItem[] items = [.. kept.Where(item => item.Place == place.PublishedPath)];
+                kept ??= PublishItem.Read(workspace.Root).ToLookup(item => item.Place);
+                PublishItem[] items = [.. kept[place.PublishedPath]];
                 PublishItem[] files =
                 [
                     .. items.Where(

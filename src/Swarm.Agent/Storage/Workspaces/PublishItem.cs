@@ -62,8 +62,7 @@ internal sealed record PublishItem(string Place, string Below, string Content, b
     internal static (string Place, string Below) Locate(Workspace workspace, string path)
     {
         string[] parts = path.Split('/', 2);
-        OutputPlace place =
-            workspace.Outputs.FirstOrDefault(place => place.Ref.BaseName == parts[0]) ?? workspace.PlaceOf(parts[0]);
+        OutputPlace place = workspace.OutputNamed(parts[0]) ?? workspace.PlaceOf(parts[0]);
         return (place.PublishedPath, parts.Length > 1 ? parts[1] : "");
     }
 

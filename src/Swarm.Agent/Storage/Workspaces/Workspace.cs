@@ -24,6 +24,7 @@ internal sealed class Workspace
 
     private readonly AgentFolders _folders;
     private HashSet<string>? _inputs;
+    private ILookup<string, OutputPlace>? _outputsByName;
 
     internal Workspace(AgentFolders folders, RunOrder order, ContentPins.Scope pins)
     {
@@ -160,6 +161,10 @@ internal sealed class Workspace
     internal string SourceOf(string path) => PathOf(path) is var full
         && Mounts.Find(mount => RefPath.IsWithin(full, mount.Target)) is { } mounted
             ? mounted.Source + full[mounted.Target.Length..] : full;
+
+    /// <summary>The declared output with a base name; null if there is none.</summary>
+    internal OutputPlace? OutputNamed(string name) =>
+        (_outputsByName ??= Outputs.ToLookup(place => place.Ref.BaseName))[name].FirstOrDefault();
 
     /// <summary>The place of a file or folder of the output directory that a pattern matched.</summary>
     internal OutputPlace PlaceOf(string name) => Place(new DataRef.Relative(name));
