@@ -356,7 +356,8 @@ internal sealed class InputPlanner(
 
     private static List<PlannedFile> Matching(string path, ActivityInput input, ManifestIndex all) =>
     [
-        .. all.Within(path).Select(file => PlannedFile.Of(file, RefPath.Join(input.Name, Rest(file.Path, path)), input)),
+        .. all.Within(path)
+            .Select(file => PlannedFile.Of(file, RefPath.Join(input.Name, Rest(file.Path, path)), input)),
     ];
 
     private Task EnsureOutputAsync(

@@ -127,7 +127,8 @@ internal sealed class OutputPublisher(DiskContentStore store)
         + $"{Printable.Of(why.TrimEnd('.'), MaxReasonLength)}; make its folder writable for the agent's user, and run "
         + "'swarm campaign retry'");
 
-    private PreparedOutput Locate(IGrouping<string, PublishItem> output, PreparedFolders folders, Publication publication)
+    private PreparedOutput Locate(
+        IGrouping<string, PublishItem> output, PreparedFolders folders, Publication publication)
     {
         publication.NoteNewFolders(Path.GetDirectoryName(Path.Combine(Root, output.Key))!);
         string place = folders.Prepare(output.Key);
