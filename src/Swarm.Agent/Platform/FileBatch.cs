@@ -5,6 +5,7 @@ internal static class FileBatch
 {
     private const int MaxRunLength = 512;
     private const int RunsPerCore = 16;
+    private const int FilesPerYield = 64;
 
     /// <summary>Calls a function for each index. After a failure, it waits for the calls that have begun.</summary>
     internal static async ValueTask ForAsync(
@@ -26,6 +27,12 @@ internal static class FileBatch
             {
                 token.ThrowIfCancellationRequested();
                 await work(i, token);
+
+                // Small files complete synchronously, and the event loop needs a thread of the same pool.
+                if (i % FilesPerYield == FilesPerYield - 1)
+                {
+                    await Task.Yield();
+                }
             }
         }
     }
