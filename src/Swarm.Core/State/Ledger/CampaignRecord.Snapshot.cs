@@ -55,8 +55,8 @@ internal sealed partial class CampaignRecord
         {
             ActivityRecord record = ActivityRecord.Load(from);
             Set(i, record.State);
-            Activities[i] = record;
             SetAttempt(i, record.Attempt);
+            Activities[i] = record;
         }
 
         from.Each(() => _failedAt.Add(from.Int32(), [.. from.List(from.Agent)]));
