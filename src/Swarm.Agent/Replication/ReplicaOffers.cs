@@ -17,7 +17,7 @@ internal sealed class ReplicaOffers(
     AgentOptions options, PeerIdentity identity, ReplicaDirectory directory, ILogger<ReplicaOffers> logger)
 {
     // The oldest release on which the steps of replication were verified.
-    private static readonly Version s_minimumVersion = new(2, 10, 23);
+    private static readonly Version s_minimumVersion = BrokerExecutable.ReplicaVersion;
 
     private readonly Lock _gate = new();
     private (DateTime KeyWritten, ByteString? Request) _checked;

@@ -56,6 +56,26 @@ public sealed class BrokerConfigTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData("2.10.22", "packed")]
+    [InlineData("2.10.23", "host")]
+    public async Task A_replica_takes_the_tarballs_server_only_if_the_hosts_is_too_old(string version, string expected)
+    {
+        DirectoryInfo root = Directory.CreateTempSubdirectory("swarm-search-");
+        try
+        {
+            await File.WriteAllTextAsync($"{root}/host", $"#!/bin/sh\necho nats-server: v{version}\n");
+            File.SetUnixFileMode($"{root}/host", UnixFileMode.UserRead | UnixFileMode.UserExecute);
+
+            Assert.Equal($"{root}/{expected}", await BrokerExecutable.ChooseForReplicaAsync(
+                $"{root}/host", $"{root}/packed", TimeSpan.FromMinutes(1), CancellationToken.None));
+        }
+        finally
+        {
+            root.Delete(recursive: true);
+        }
+    }
+
     [Fact]
     public async Task The_configuration_names_its_users_and_quotes_paths()
     {

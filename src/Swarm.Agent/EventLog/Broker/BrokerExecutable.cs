@@ -8,7 +8,11 @@ namespace Swarm.Agent.EventLog.Broker;
 /// <summary>The installed nats-server executable.</summary>
 internal sealed record BrokerExecutable(string Path, Version Version)
 {
+    /// <summary>The oldest version that can replicate the log.</summary>
+    internal static readonly Version ReplicaVersion = new(2, 10, 23);
+
     private const string Name = "nats-server";
+    private const string FallbackMark = "nats-server.fallback";
     private static readonly Version MinimumVersion = new(2, 9, 0);
     private static readonly Version SyncAlwaysVersion = new(2, 10, 0);
 
@@ -22,6 +26,12 @@ internal sealed record BrokerExecutable(string Path, Version Version)
     internal static async Task<BrokerExecutable> FindAsync(
         string? configured, TimeSpan timeout, CancellationToken cancellationToken)
     {
+        if (System.IO.Path.GetFileName(configured) == FallbackMark)
+        {
+            configured = await ChooseForReplicaAsync(
+                BrokerOptions.Search(), System.IO.Path.ChangeExtension(configured!, null), timeout, cancellationToken);
+        }
+
         string path = configured ?? BrokerOptions.Search() ?? throw Missing("nats-server is not installed");
         Version? version = ReadVersion(await QueryVersionAsync(path, timeout, cancellationToken));
         return version >= MinimumVersion
@@ -31,11 +41,18 @@ internal sealed record BrokerExecutable(string Path, Version Version)
 
     /// <summary>
     /// The executable for a replica, or null to search for one. The single broker does not switch from the system's
-    /// server to the one beside swarm, because the older server could not open its store again.
+    /// server to the one beside swarm, because the older server could not open its store again. For the
+    /// tarball's server it is the path of a mark, which leaves the choice to <see cref="FindAsync"/>.
     /// </summary>
     internal static string? OfReplica(BrokerOptions options) => options.ReplicaExecutable ?? options.Executable
-        ?? (System.IO.Path.Combine(AppContext.BaseDirectory, Name) is var bundled && File.Exists(bundled)
-            ? bundled : null);
+        ?? ((string[])[FallbackMark, Name]).Select(name => System.IO.Path.Combine(AppContext.BaseDirectory, name))
+            .FirstOrDefault(File.Exists);
+
+    /// <summary>Prefers a host's server that can replicate: the tarball's may be too old for its store.</summary>
+    internal static async Task<string> ChooseForReplicaAsync(
+        string? ofHost, string packed, TimeSpan timeout, CancellationToken cancellationToken) =>
+        ofHost is not null && ReadVersion(await QueryVersionAsync(ofHost, timeout, cancellationToken)) >= ReplicaVersion
+            ? ofHost : packed;
 
     /// <summary>Reads what <c>nats-server --version</c> prints, such as <c>nats-server: v2.9.10</c>.</summary>
     internal static Version? ReadVersion(string text)
