@@ -1,5 +1,5 @@
-# The daemon and the command line, with the tools they call. Campaign scripts (campaign.cs) need the SDK and are run from
-# where it is; this image runs agents.
+# The daemon and the command line, with the tools they call. Campaigns with packages or build files need the .NET SDK,
+# which this image lacks.
 #
 #   docker build -t localhost/swarm-agent .
 #   docker run -v swarm-state:/var/lib/swarm -v ./agents:/etc/swarm:ro localhost/swarm-agent \
@@ -8,8 +8,10 @@
 FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
 WORKDIR /source
 COPY . .
+ARG COMPOSITE_IMAGE=true
 RUN dotnet publish src/Swarm.Cli -c Release -o /app
 
+# Swarm has its own runtime; this one is for the function plugin and other activities.
 # .NET 10 has no image on Debian; its files run there as they are.
 FROM mcr.microsoft.com/dotnet/aspnet:10.0 AS runtime
 

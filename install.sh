@@ -5,6 +5,7 @@
 #   ./install.sh [--prefix DIR] --uninstall   removes both; state and results stay
 #
 # It needs the .NET SDK 10. With root it installs missing Debian packages; nats-server needs no root.
+# With COMPOSITE_IMAGE=true the build is minutes longer, and agents and commands start faster.
 # Exit codes: 0 done · 1 the build or the installation failed · 2 bad usage, or the SDK is missing.
 set -euo pipefail
 source=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
@@ -20,7 +21,7 @@ while [ $# -gt 0 ]; do
       prefix=$2; shift ;;
     --prefix=*) prefix=${1#*=} ;;
     --uninstall) uninstall=yes ;;
-    -h | --help) sed -n '2,8s/^# \{0,1\}//p' "${BASH_SOURCE[0]}"; exit 0 ;;
+    -h | --help) sed -n '2,9s/^# \{0,1\}//p' "${BASH_SOURCE[0]}"; exit 0 ;;
     *) die 2 "unknown argument '$1'; see ./install.sh --help" ;;
   esac
   shift
@@ -32,7 +33,7 @@ prefix=$(realpath -ms -- "$prefix")
 lib=$prefix/lib/swarm
 command=$prefix/bin/swarm
 marker=$lib/.installed-by-install-sh
-launcher_note="# Written by Swarm's install.sh."
+launcher_note="# Written by Swarm's install.sh."   # marks the command of an older installation
 
 # Nothing that this script did not create is replaced or removed.
 if [ -e "$command" ] || [ -L "$command" ]; then
@@ -74,7 +75,7 @@ fi
 build=$(mktemp -d "$lib/build-$(date -u +%Y%m%d-%H%M%S)-XXXX")
 log=$(mktemp)
 trap '[ "$(readlink "$lib/current")" = "${build##*/}" ] || rm -rf "$build"; rm -f "$log"' EXIT
-echo "Building Swarm; this takes about a minute." >&2
+echo "Building Swarm; this takes a few minutes." >&2
 # MSBuild gives ',' and ';' in a path a meaning, so it publishes below the clone.
 published=artifacts/install
 rm -rf "$published"
@@ -92,7 +93,7 @@ host_version=$(nats_version "$host_nats")
 preferred=nats-server.preferred
 if older "$host_version" 2.10.23 || [ -e "$lib/current/$preferred" ]; then
   if scripts/install-nats.sh artifacts/tools/nats >"$log" 2>&1 9<&-; then
-    cp artifacts/tools/nats/nats-server "$build"
+    cp artifacts/tools/nats/nats-server* "$build"
   else
     scripts/install-nats.sh --static "$build" >/dev/null 9<&- || true
   fi
@@ -112,18 +113,8 @@ if older "$host_version" 2.10.23 || [ -e "$lib/current/$preferred" ]; then
 fi
 chmod -R u=rwX,go=rX "$build"
 
-# Where .NET is not in a standard place, the command has to be told where it is.
-if version=$(env -u DOTNET_ROOT "$build/swarm" --version 2>/dev/null); then
-  ln -sfn "$lib/current/swarm" "$command.new"
-else
-  runtime=$(dotnet --list-runtimes | sed -n 's|^Microsoft.NETCore.App [^ ]* \[\(.*\)/shared/.*|\1|p' | tail -n 1)
-  version=$(DOTNET_ROOT=$runtime "$build/swarm" --version) || die 1 "the new command does not start; see above"
-  rm -f "$command.new"
-  # shellcheck disable=SC2016 # The launcher expands these.
-  printf '#!/usr/bin/env bash\n%s\n[ -n "${DOTNET_ROOT:-}" ] || export DOTNET_ROOT=%q\nexec %q "$@"\n' \
-    "$launcher_note" "$runtime" "$lib/current/swarm" >"$command.new"
-  chmod 755 "$command.new"
-fi
+version=$("$build/swarm" --version) || die 1 "the new command does not start; see above"
+ln -sfn "$lib/current/swarm" "$command.new"
 
 previous=$(readlink "$lib/current" || true)
 ln -sfn "${build##*/}" "$lib/current.new"

@@ -13,17 +13,32 @@ internal sealed class StartupProfile(string own, string shared) : IDisposable
 {
     private const int MaxVerbLength = 16;
 
-    /// <summary>Starts the profile of a client command; null for other commands, or without a writable cache.</summary>
-    internal static StartupProfile? Start(string[] args)
+    /// <summary>Starts the profile of a short-lived command; null for others, or without a writable cache.</summary>
+    internal static StartupProfile? Start(string[] args) => args switch
     {
-        if (args is not ["campaign" or "activity" or "data", { Length: > 0 and <= MaxVerbLength } verb, ..]
-            || verb.AsSpan().ContainsAnyExceptInRange('a', 'z')
-            || CacheFolder() is not { } folder)
+        ["campaign" or "activity" or "data", { Length: > 0 and <= MaxVerbLength } verb, ..]
+            when !verb.AsSpan().ContainsAnyExceptInRange('a', 'z') => Start(args[0] + "-" + verb),
+        ["agent", Local.ServeCommand.Name] => Start(Local.ServeCommand.Name),
+        _ => null,
+    };
+
+    /// <summary>Starts a profile that is saved when the process exits, which a campaign may do anywhere.</summary>
+    internal static void StartUntilExit(string name)
+    {
+        if (Start(name) is { } profile)
+        {
+            AppDomain.CurrentDomain.ProcessExit += (_, _) => profile.Dispose();
+        }
+    }
+
+    private static StartupProfile? Start(string name)
+    {
+        if (CacheFolder() is not { } folder)
         {
             return null;
         }
 
-        string shared = Path.Combine(folder, args[0] + "-" + verb);
+        string shared = Path.Combine(folder, name);
         string own = shared + "." + Path.GetRandomFileName();
         try
         {

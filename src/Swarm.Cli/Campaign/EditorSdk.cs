@@ -75,7 +75,7 @@ internal static class EditorSdk
     // The shared frameworks are left out, also where a self-contained installation has them in the same folder.
     private static void AddWithReferences(Assembly assembly, HashSet<string> paths)
     {
-        if (paths.Add(assembly.Location))
+        if (paths.Add(Path.Combine(SdkReference.Folder, Path.GetFileName(assembly.Location))))
         {
             foreach (AssemblyName reference in assembly.GetReferencedAssemblies().Where(name => !IsFramework(name)))
             {

@@ -11,8 +11,12 @@ internal static class SdkReference
     private const string Sdk = "Swarm.Sdk";
     private const string Directive = "#:";
 
+    /// <summary>The folder of the assemblies for other programs. Those of the image load only in it.</summary>
+    internal static string Folder => Path.Combine(AppContext.BaseDirectory, "sdk") is var copies
+        && Directory.Exists(copies) ? copies : AppContext.BaseDirectory;
+
     /// <summary>The MSBuild file that references the SDK in its own folder.</summary>
-    internal static string TargetsFile => Path.Combine(AppContext.BaseDirectory, "campaign.targets");
+    internal static string TargetsFile => Path.Combine(Folder, "campaign.targets");
 
     private static string TargetsArgument => $"--property:CustomBeforeMicrosoftCommonTargets={TargetsFile}";
 

@@ -51,7 +51,10 @@ internal sealed class FunctionPlugin : IActivityPlugin
         // The agent's installation folder is not visible in a sandbox or container.
         string agentAssembly = typeof(StartupHook).Assembly.Location;
         string hook = Path.Combine(context.Folder, Path.GetFileName(agentAssembly));
-        File.Copy(agentAssembly, hook, overwrite: true);
+
+        // A published assembly loads only beside the image that has its code, so there is an ordinary copy in sdk/.
+        string standalone = Path.Combine(AppContext.BaseDirectory, "sdk", Path.GetFileName(agentAssembly));
+        File.Copy(File.Exists(standalone) ? standalone : agentAssembly, hook, overwrite: true);
         Dictionary<string, string> environment = new(context.Environment, StringComparer.Ordinal)
         {
             ["DOTNET_STARTUP_HOOKS"] = hook,

@@ -23,7 +23,7 @@ public sealed class TestPrograms : IAsyncLifetime
         foreach (string built in Directory.GetFiles(SwarmBinary.Built("Swarm.TestCampaign")))
         {
             string name = Path.GetFileName(built);
-            string shipped = Path.Combine(SwarmBinary.Folder, name);
+            string shipped = Path.Combine(SwarmBinary.Folder, "sdk", name);
             File.Copy(File.Exists(shipped) ? shipped : built, Path.Combine(_folder, name));
         }
 

@@ -113,6 +113,9 @@ public sealed class SourceBuild : IAsyncLifetime
                 .. AmbientEnvironment.Variables, .. Compiler, .. inherited, new("GIT_CONFIG_GLOBAL", "/dev/null"),
                 new("GIT_CONFIG_NOSYSTEM", "1"), new("XDG_STATE_HOME", Home.File("state")),
                 new("NATS_ARCHIVE", Home.File("no-download")),
+
+                // The image takes minutes. Without it, the tarball reuses the build of install.sh.
+                new("COMPOSITE_IMAGE", "false"),
             ],
             folder);
         return (await program.WaitAsync(s_buildLimit)).AssertSuccess().Output.Trim();
