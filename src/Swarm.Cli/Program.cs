@@ -1,20 +1,36 @@
-using Swarm.Cli;
 using Swarm.Cli.Agent;
+using Swarm.Cli.Compilation;
 using Swarm.Cli.Mcp.Processes;
 using Swarm.Cli.Output;
 
-// This must precede any console I/O, which makes .NET capture the terminal and the signal handlers.
-ChildSignal.Restore();
-Daemonizer.DetachIfRequested();
-CommandSession.StartIfRequested();
-using StartupProfile? profile = StartupProfile.Start(args);
-using CommandHost host = new(
-    Terminal.OfProcess(Environment.GetEnvironmentVariable), Environment.GetEnvironmentVariable);
-try
+namespace Swarm.Cli;
+
+/// <summary>The entry point, which runs a command or a compiled campaign.</summary>
+internal static class Program
 {
-    return await host.RunAsync(args);
-}
-catch (Exception failure) when (!host.WantsTraces)
-{
-    return FailureReporter.Report(failure, host.Terminal);
+    // It is not asynchronous, because a task would catch a campaign's unhandled exception.
+    private static int Main(string[] args) => args is [ProgramHost.Verb, var assembly, var source, .. var arguments]
+        ? ProgramHost.Run(assembly, source, arguments)
+#pragma warning disable VSTHRD002 // The main thread has nothing else to do.
+        : RunCommandAsync(args).GetAwaiter().GetResult();
+#pragma warning restore VSTHRD002
+
+    private static async Task<int> RunCommandAsync(string[] args)
+    {
+        // This must precede any console I/O, which makes .NET capture the terminal and the signal handlers.
+        ChildSignal.Restore();
+        Daemonizer.DetachIfRequested();
+        CommandSession.StartIfRequested();
+        using StartupProfile? profile = StartupProfile.Start(args);
+        using CommandHost host = new(
+            Terminal.OfProcess(Environment.GetEnvironmentVariable), Environment.GetEnvironmentVariable);
+        try
+        {
+            return await host.RunAsync(args);
+        }
+        catch (Exception failure) when (!host.WantsTraces)
+        {
+            return FailureReporter.Report(failure, host.Terminal);
+        }
+    }
 }

@@ -1,0 +1,168 @@
+using System.Globalization;
+using System.Text;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.Emit;
+using Microsoft.CodeAnalysis.Text;
+using Swarm.Model;
+using Swarm.Sdk;
+
+namespace Swarm.Cli.Compilation;
+
+/// <summary>
+/// Compiles C# in this process, with the options and references that <c>dotnet run FILE</c> and
+/// <c>campaign.targets</c> give the compiler.
+/// </summary>
+internal static class BuiltInCompiler
+{
+    private const int WarningLevel = 10;
+
+    private static readonly string[] s_symbols =
+    [
+        "TRACE", "DEBUG", "NET", "NET10_0", "NETCOREAPP",
+        .. "5 6 7 8 9 10".Split(' ').Select(version => $"NET{version}_0_OR_GREATER"),
+        .. "1_0 1_1 2_0 2_1 2_2 3_0 3_1".Split(' ').Select(version => $"NETCOREAPP{version}_OR_GREATER"),
+    ];
+
+    /// <summary>Compiles a program, which is named after the first file.</summary>
+    /// <exception cref="HostConfigurationException">The installation is incomplete.</exception>
+    internal static CompilerOutput CompileProgram(
+        IReadOnlyList<CSharpSource> sources, CancellationToken cancellationToken)
+    {
+        CompilerOutput output = Compile(
+            Path.GetFileNameWithoutExtension(sources[0].Path), sources, OutputKind.ConsoleApplication,
+            cancellationToken);
+        return output.Image is { } image && SdkFeatures.FindOutputFolderUse(image) is { } member
+            ? new CompilerOutput(null, [], $"it looks for its own build output with {member}") : output;
+    }
+
+    /// <summary>Compiles a library.</summary>
+    /// <exception cref="HostConfigurationException">The installation is incomplete.</exception>
+    internal static CompilerOutput CompileLibrary(
+        string name, CSharpSource source, CancellationToken cancellationToken) =>
+        Compile(name, [source], OutputKind.DynamicallyLinkedLibrary, cancellationToken);
+
+    private static CompilerOutput Compile(
+        string name, IReadOnlyList<CSharpSource> sources, OutputKind kind, CancellationToken cancellationToken)
+    {
+        CSharpParseOptions parsing =
+            new CSharpParseOptions(LanguageVersion.CSharp14, DocumentationMode.None, preprocessorSymbols: s_symbols)
+                .WithFeatures([new("FileBasedProgram", "true")]);
+        List<SyntaxTree> trees = [];
+        foreach (CSharpSource source in sources.Append(ImplicitSource(name)))
+        {
+            if (Decode(source) is not { } text)
+            {
+                return new CompilerOutput(null, [$"{source.Path}: error CS2015: This is not text. Save it as UTF-8."]);
+            }
+
+            trees.Add(CSharpSyntaxTree.ParseText(text, parsing, source.Path, cancellationToken));
+        }
+
+        // Like csc, it stops at syntax errors, because each would cause misleading errors in the later phases.
+        Diagnostic[] syntax = [.. trees.SelectMany(tree => tree.GetDiagnostics(cancellationToken))];
+        if (syntax.Any(one => one.Severity == DiagnosticSeverity.Error))
+        {
+            return new CompilerOutput(null, Format(syntax));
+        }
+
+        if (SdkFeatures.FindGenerator(trees) is { } generator)
+        {
+            return new CompilerOutput(null, [], $"{generator} needs a source generator");
+        }
+
+        List<AssemblyMetadata> references = [];
+        try
+        {
+            CSharpCompilation compilation =
+                CSharpCompilation.Create(name, trees, OpenReferences(references), OptionsFor(kind));
+            using MemoryStream image = new();
+            EmitResult result = compilation.Emit(
+                image, options: new EmitOptions(debugInformationFormat: DebugInformationFormat.Embedded),
+                cancellationToken: cancellationToken);
+            return new CompilerOutput(result.Success ? image.ToArray() : null, Format(result.Diagnostics));
+        }
+        finally
+        {
+            references.ForEach(reference => reference.Dispose());
+        }
+    }
+
+    private static SourceText? Decode(CSharpSource source)
+    {
+        try
+        {
+            return SourceText.From(
+                source.Content, source.Content.Length, Encoding.UTF8, SourceHashAlgorithm.Sha256,
+                throwIfBinaryDetected: true);
+        }
+        catch (InvalidDataException)
+        {
+            return null;
+        }
+    }
+
+    // It is not optimised, so that an exception has its exact line.
+    private static CSharpCompilationOptions OptionsFor(OutputKind kind) => new(
+        kind,
+        warningLevel: WarningLevel,
+        specificDiagnosticOptions:
+        [
+            new("CS1701", ReportDiagnostic.Suppress), new("CS1702", ReportDiagnostic.Suppress),
+            new("CS8002", ReportDiagnostic.Suppress), new("SYSLIB0011", ReportDiagnostic.Error),
+        ],
+        concurrentBuild: false,
+        deterministic: true,
+        sourceReferenceResolver: SourceFileResolver.Default,
+        nullableContextOptions: NullableContextOptions.Enable);
+
+    // They are mapped, not read, and the caller closes them: the command may go on for days.
+    private static List<MetadataReference> OpenReferences(List<AssemblyMetadata> opened)
+    {
+        string folder = Path.Combine(AppContext.BaseDirectory, "refs");
+        if (!File.Exists(Path.Combine(folder, "System.Runtime.dll")))
+        {
+            throw new HostConfigurationException(
+                $"The reference assemblies in '{folder}' are missing. Install Swarm again.");
+        }
+
+        List<MetadataReference> references = [];
+        string[] sdk = [typeof(CampaignRun).Assembly.Location, typeof(ActivitySpec).Assembly.Location];
+        foreach (string file in Directory.GetFiles(folder, "*.dll").Order(StringComparer.Ordinal).Concat(sdk))
+        {
+            opened.Add(AssemblyMetadata.CreateFromFile(file));
+            references.Add(opened[^1].GetReference(filePath: file));
+        }
+
+        return references;
+    }
+
+    private static CSharpSource ImplicitSource(string name)
+    {
+        string title = SymbolDisplay.FormatLiteral(name, quote: true);
+        return new CSharpSource("Implicit.g.cs", Encoding.UTF8.GetBytes($"""
+            global using System;
+            global using System.Collections.Generic;
+            global using System.IO;
+            global using System.Linq;
+            global using System.Net.Http;
+            global using System.Threading;
+            global using System.Threading.Tasks;
+            [assembly: System.Reflection.AssemblyCompany({title})]
+            [assembly: System.Reflection.AssemblyProduct({title})]
+            [assembly: System.Reflection.AssemblyTitle({title})]
+            [assembly: System.Reflection.AssemblyConfiguration("Debug")]
+            [assembly: System.Reflection.AssemblyVersion("1.0.0.0")]
+            [assembly: System.Reflection.AssemblyFileVersion("1.0.0.0")]
+            [assembly: System.Reflection.AssemblyInformationalVersion("1.0.0")]
+            [assembly: System.Runtime.Versioning.TargetFramework(
+                ".NETCoreApp,Version=v10.0", FrameworkDisplayName = ".NET 10.0")]
+            """));
+    }
+
+    private static string[] Format(IEnumerable<Diagnostic> diagnostics) =>
+    [
+        .. diagnostics.Where(one => one.Severity >= DiagnosticSeverity.Warning)
+            .Select(one => CSharpDiagnosticFormatter.Instance.Format(one, CultureInfo.InvariantCulture)).Distinct(),
+    ];
+}

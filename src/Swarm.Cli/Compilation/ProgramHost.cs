@@ -1,0 +1,51 @@
+using System.Diagnostics;
+using System.Reflection;
+using System.Runtime.Loader;
+using Swarm.Sdk.Authoring;
+
+namespace Swarm.Cli.Compilation;
+
+/// <summary>
+/// Runs a compiled program in place of a command, so that it gets the runtime and the precompiled code of <c>swarm</c>.
+/// </summary>
+internal static class ProgramHost
+{
+    /// <summary>The first argument; the assembly, its source file and the program's arguments follow.</summary>
+    internal const string Verb = "run-compiled";
+
+    /// <summary>Calls the entry point and returns the exit code. Exceptions stay unhandled.</summary>
+    [StackTraceHidden]
+    internal static int Run(string assembly, string source, string[] arguments)
+    {
+        bool plans = Environment.GetEnvironmentVariable(CampaignNotice.ModeVariable) == CampaignNotice.PlanMode;
+        StartupProfile.StartUntilExit(plans ? "program-plan" : "program-run");
+        AppContext.SetData("EntryPointFilePath", source);
+        AppContext.SetData("EntryPointFileDirectoryPath", Path.GetDirectoryName(source));
+
+        // In a context of its own, the program may have the name of an installed assembly. It is loaded from memory,
+        // so that the cache can be deleted while it runs.
+        Assembly program =
+            new AssemblyLoadContext("campaign").LoadFromStream(new MemoryStream(File.ReadAllBytes(assembly)));
+        Assembly.SetEntryAssembly(program);
+
+        // Unlike Invoke, a delegate adds no frames to a stack trace.
+        MethodInfo main = program.EntryPoint!;
+        bool takesArguments = main.GetParameters().Length > 0;
+        if (main.ReturnType == typeof(int))
+        {
+            return takesArguments
+                ? main.CreateDelegate<Func<string[], int>>()(arguments) : main.CreateDelegate<Func<int>>()();
+        }
+
+        if (takesArguments)
+        {
+            main.CreateDelegate<Action<string[]>>()(arguments);
+        }
+        else
+        {
+            main.CreateDelegate<Action>()();
+        }
+
+        return Environment.ExitCode;
+    }
+}
