@@ -1,21 +1,25 @@
 #!/usr/bin/env bash
-# Makes a tarball of Swarm with its own .NET runtime, for agent hosts without .NET, and prints its path.
+# Makes a tarball of Swarm with its own .NET runtime, C# compiler and nats-server, and prints its path.
 #
-#   scripts/pack-tarball.sh [--runtime RID] [FOLDER]
+#   scripts/pack-tarball.sh [--runtime RID] [--without-nats] [FOLDER]
 #
 # RID is linux-x64 or linux-arm64; by default that of this machine. FOLDER is artifacts/package by default.
-# Exit codes: 0 done · 1 the build failed · 2 bad usage, or the SDK is missing.
+# nats-server is the static release (NATS_ARCHIVE names a copy), or else Debian 13's, which needs glibc 2.34.
+# Exit codes: 0 done · 1 the build or the download failed · 2 bad usage, or the SDK is missing.
 set -euo pipefail
 root=$(dirname "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")")
 
 die() { local code=$1; shift; printf 'pack-tarball.sh: %s\n' "$*" >&2; exit "$code"; }
 
-runtime=linux-$(uname -m | sed 's/x86_64/x64/; s/aarch64/arm64/')
+native=linux-$(uname -m | sed 's/x86_64/x64/; s/aarch64/arm64/')
+runtime=$native
 folder=
+nats=yes
 while [ $# -gt 0 ]; do
   case $1 in
     --runtime) runtime=${2:-}; shift $(($# > 1)) ;;
-    -h | --help) sed -n '2,7s/^# \{0,1\}//p' "${BASH_SOURCE[0]}"; exit 0 ;;
+    --without-nats) nats=no ;;
+    -h | --help) sed -n '2,8s/^# \{0,1\}//p' "${BASH_SOURCE[0]}"; exit 0 ;;
     -*) die 2 "unknown option '$1'; see --help" ;;
     *) [ -z "$folder" ] || die 2 "name one folder, not '$folder' and '$1'"; folder=$1 ;;
   esac
@@ -24,7 +28,7 @@ done
 [[ $runtime == linux-x64 || $runtime == linux-arm64 ]] || die 2 "--runtime is linux-x64 or linux-arm64, not '$runtime'"
 folder=$(realpath -m -- "${folder:-$root/artifacts/package}")
 
-export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
+export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 COMPOSITE_IMAGE=${COMPOSITE_IMAGE:-true}
 cd "$root"
 dotnet --version >/dev/null 2>&1 || die 2 "the .NET SDK 10 is missing; install it and put 'dotnet' on PATH"
 mkdir -p "$folder" artifacts || die 1 "$folder cannot be created; name another folder"
@@ -32,7 +36,32 @@ mkdir -p "$folder" artifacts || die 1 "$folder cannot be created; name another f
 name=swarm-$(dotnet msbuild src/Swarm.Cli -getProperty:Version)-$runtime
 stage=$(mktemp -d artifacts/tarball-XXXXXX)
 trap 'rm -rf "$stage" "$folder/$name.tar.gz.new"' EXIT
-dotnet publish src/Swarm.Cli -c Release -r "$runtime" --self-contained -o "$stage/$name/lib/swarm" \
+lib=$stage/$name/lib/swarm
+
+add_nats() {
+  local cached=artifacts/tools/nats/nats-server
+  export NATS_MACHINE=x86_64
+  [ "$runtime" = linux-x64 ] || NATS_MACHINE=aarch64
+  if scripts/install-nats.sh --static "$lib"; then return 0; fi
+  if [[ $NATS_MACHINE = "$(uname -m)" && -x $cached && -f $cached.LICENSE ]]; then
+    cp $cached $cached.LICENSE "$lib" || return
+  else
+    scripts/install-nats.sh "$lib" || return
+  fi
+  echo "pack-tarball.sh: packing Debian's nats-server instead; a host with a glibc before 2.34 needs its own" >&2
+}
+
+if [ $nats = yes ]; then
+  add_nats >/dev/null || die 1 "there is no nats-server to pack; see above, or use --without-nats"
+  [ -f "$lib/nats-server.LICENSE" ] || die 1 "the archive of nats-server has no LICENSE; use the NATS project's release"
+  # With this mark, a replica stays on a suitable server of the host, whose store this one may be unable to open.
+  touch "$lib/nats-server.fallback"
+fi
+
+# Without -r, the build of install.sh is reused.
+target=()
+[ "$runtime" = "$native" ] || target=(-r "$runtime")
+dotnet publish src/Swarm.Cli -c Release "${target[@]}" -o "$lib" \
   -p:RunAnalyzers=false -nodeReuse:false -v quiet >"$stage/build.log" 2>&1 \
   || { tail -n 20 "$stage/build.log" >&2; die 1 "the build failed"; }
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Runs a command beside a private C# compiler server, and stops the server afterwards. The end-to-end tests compile
-# dozens of campaigns, and starting the compiler takes far longer than compiling one.
+# Runs a command beside a private C# compiler server, and stops the server afterwards. The end-to-end tests build
+# many programs with MSBuild, and starting the compiler takes far longer than compiling one.
 #
 #   scripts/with-compiler.sh COMMAND...
 set -euo pipefail

@@ -23,7 +23,7 @@ public sealed class BrokerInstallTests : IAsyncLifetime
         Script("bin/apt-get", "");
         Script("bin/dotnet", "mkdir -p artifacts/install && cp /bin/true artifacts/install/swarm");
         Script("scripts/install.sh", "");
-        foreach (string file in new[] { "install.sh", "scripts/install-nats.sh", "LICENSE" })
+        foreach (string file in new[] { "install.sh", "scripts/install-nats.sh", "scripts/pack-tarball.sh", "LICENSE" })
         {
             File.Copy(Path.Combine(SwarmBinary.Repository, file), Home.File(file));
         }
@@ -107,6 +107,28 @@ public sealed class BrokerInstallTests : IAsyncLifetime
 
         Assert.Equal(replicasNeedAnother, File.Exists(Home.File(Installed)));
         Assert.False(File.Exists(Home.File($"{Installed}.preferred")));
+    }
+
+    [Theory]
+    [InlineData("linux-x64")]
+    [InlineData("linux-arm64")]
+    public async Task The_tarball_has_the_release_and_its_licence_unless_they_are_declined(string runtime)
+    {
+        string[] pack = ["scripts/pack-tarball.sh", "--runtime", runtime];
+        Script("agents/none", "");
+        Script("docs/swarm-agent.service", "");
+        Script("release/LICENSE", "# the licence");
+        await ReleaseAsync("echo nats-server: v2.10.29");
+
+        string tarball = (await RunAsync(pack)).AssertSuccess().Output.Trim();
+
+        (await RunAsync("tar", "-xzf", tarball, "--strip-components=3")).AssertSuccess();
+        Assert.Equal("nats-server: v2.10.29", (await RunAsync("./nats-server")).Output.Trim());
+        Assert.Contains("the licence", File.ReadAllText(Home.File("nats-server.LICENSE")), StringComparison.Ordinal);
+        Assert.True(File.Exists(Home.File("nats-server.fallback")));
+        File.Delete(_archive!);
+        (await RunAsync(pack)).AssertRefused(1, "NATS_ARCHIVE", "--without-nats");
+        (await RunAsync([.. pack, "--without-nats"])).AssertSuccess();
     }
 
     private void AssertNoneInstalled() =>
