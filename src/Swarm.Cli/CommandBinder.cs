@@ -49,10 +49,12 @@ internal sealed class CommandBinder(Terminal terminal, Func<string, string?> var
     /// <param name="command">The command.</param>
     /// <param name="read">Reads the command's options.</param>
     /// <param name="run">The handler, which returns the exit code.</param>
+    /// <param name="campaignFile">Names a file to compile while the local agent starts.</param>
     internal Command Bind<TOptions>(
         Command command,
         Func<ParseResult, TOptions> read,
-        Func<TOptions, CommandContext, CancellationToken, Task<int>> run)
+        Func<TOptions, CommandContext, CancellationToken, Task<int>> run,
+        Func<TOptions, FileInfo>? campaignFile = null)
     {
         command.SetAction(async (parsed, cancellationToken) =>
         {
@@ -60,6 +62,11 @@ internal sealed class CommandBinder(Terminal terminal, Func<string, string?> var
             try
             {
                 TOptions options = read(parsed);
+                if (campaignFile is not null)
+                {
+                    context.Compiler.Begin(campaignFile(options), cancellationToken);
+                }
+
                 return _local.TryGetValue(command, out var local) && parsed.GetValue(local.Flag)
                     ? await LocalOption.RunAsync(
                         local.Use, context, (inner, token) => run(options, inner, token), cancellationToken)
@@ -92,6 +99,7 @@ internal sealed class CommandBinder(Terminal terminal, Func<string, string?> var
             Locator = _locator,
             Variable = variable,
             Time = time,
+            Compiler = new CampaignCompiler(DotnetFolders.CreateData, variable, time),
             Pipeline = Pipeline,
         };
     }

@@ -32,6 +32,9 @@ internal sealed record CommandContext
     /// <summary>The clock.</summary>
     internal required TimeProvider Time { get; init; }
 
+    /// <summary>Compiles campaign files.</summary>
+    internal required CampaignCompiler Compiler { get; init; }
+
     /// <summary>The command line, with its options for pipelines.</summary>
     internal PipelineFlags Pipeline { get; init; } = PipelineFlags.None;
 

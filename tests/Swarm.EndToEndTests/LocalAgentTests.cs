@@ -207,10 +207,11 @@ public sealed class LocalAgentTests : IAsyncLifetime
                 UnixFileMode.UserRead | UnixFileMode.UserExecute);
         }
 
+        // The build property makes it look for dotnet.
         string hello = Path.Combine(SwarmBinary.Repository, "campaigns", "hello", "campaign.cs");
         await using ChildProgram run = Home.Start(
             ["campaign", "run", hello, "--local", "--results", "out"],
-            [new("DOTNET_HOST_PATH", null), .. TestPrograms.BuildVariables]);
+            [new("DOTNET_HOST_PATH", null), new("LangVersion", "14"), .. TestPrograms.BuildVariables]);
         (await run.WaitAsync(TimeSpan.FromMinutes(2))).AssertSuccess();
         await Home.RunAsync("agent", "doctor", "--port", "0");
 

@@ -128,7 +128,9 @@ public sealed class SoloTests(SoloSwarm solo, ITestOutputHelper output) : IClass
 
             """);
         File.SetUnixFileMode(dotnet, UnixFileMode.UserRead | UnixFileMode.UserExecute);
-        string file = swarm.Home.File("shape.cs", "");
+        Directory.CreateDirectory(swarm.Home.File("for-dotnet"));
+        swarm.Home.File("for-dotnet/global.json", "{}");
+        string file = swarm.Home.File("for-dotnet/shape.cs", "");
         (await RunAsync()).AssertSuccess();
         (await RunAsync()).AssertSuccess();
         Assert.Single(swarm.Executions());

@@ -196,7 +196,7 @@ internal sealed class HostChecks(ResolvedAgentConfig config, CommandContext cont
         string? output = await ProbeAsync("dotnet", "--version", cancellationToken);
         return output is null
             ? DoctorFinding.Note(
-                "dotnet", "not found; agents run without the SDK, but 'swarm campaign run FILE.cs' does not")
+                "dotnet", "not found; only campaigns with packages or build files need the .NET SDK")
             : DoctorFinding.Ok("dotnet", output.Trim());
     }
 

@@ -3,6 +3,8 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using Swarm.Agent.Platform;
+using Swarm.Cli.Agent;
+using Swarm.Cli.Compilation;
 using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
@@ -12,12 +14,13 @@ using Swarm.Sdk.Wire;
 namespace Swarm.Cli.Campaign;
 
 /// <summary>
-/// A running campaign program: <c>dotnet run FILE</c>, with a private socket on which it reports its dispatches. Its
-/// output is passed through.
+/// A running campaign program, in a <see cref="ProgramHost"/> or under <c>dotnet run FILE</c>, with a private socket on
+/// which it reports its dispatches. Its output is passed through.
 /// </summary>
 internal sealed class CampaignProgram : IDisposable
 {
     private const int MaxKeptOutput = 64 * 1024;
+    private const int MaxLineLength = 4000;
 
     private static readonly TimeSpan s_drainTimeout = TimeSpan.FromSeconds(5);
 
@@ -25,15 +28,16 @@ internal sealed class CampaignProgram : IDisposable
     private readonly Socket _listener;
     private readonly Process _process;
     private readonly CommandContext _context;
-    private readonly DotnetFolders _folders;
+    private readonly DotnetFolders? _folders;
     private readonly StringBuilder _firstOutput = new();
     private readonly ProgressLine _uploads;
     private CompiledProgram? _toRemember;
 
-    private CampaignProgram(CampaignLaunch launch, CommandContext context)
+    private CampaignProgram(CampaignLaunch launch, CampaignBuild build, CommandContext context)
     {
         _context = context;
-        _folders = DotnetFolders.Create(context.Variable);
+        SdkReason = build.SdkReason;
+        _folders = SdkReason is null ? null : DotnetFolders.Create(context.Variable);
         _uploads = new ProgressLine(context);
         _pipe = SocketFolder.CreateFor("pipe");
         _listener = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
@@ -41,24 +45,39 @@ internal sealed class CampaignProgram : IDisposable
         OwnerOnly.Restrict(_pipe);
         _listener.Listen();
         File.WriteAllBytes(RequestPath, JsonSerializer.SerializeToUtf8Bytes(LaunchRequests.For(launch, context)));
-        _process = new Process { StartInfo = StartOf(launch, _pipe, context) };
+        _process = new Process { StartInfo = StartOf(launch, build, _pipe, context) };
     }
 
     /// <summary>The exit code, once the program has exited.</summary>
     internal int ExitCode => _process.ExitCode;
 
+    /// <summary>Why the .NET SDK builds the program; null if the built-in compiler did.</summary>
+    internal string? SdkReason { get; }
+
     // The folder is the user's alone, so parameters from a file appear in no process list.
     private string RequestPath => Path.Combine(Path.GetDirectoryName(_pipe)!, "launch.json");
 
-    /// <summary>Starts a campaign file.</summary>
-    /// <exception cref="HostConfigurationException">There is no dotnet.</exception>
-    internal static CampaignProgram Start(CampaignLaunch launch, CommandContext context)
+    /// <summary>Compiles a campaign file if necessary, and starts it.</summary>
+    /// <exception cref="FormatException">The built-in compiler found errors, which are printed.</exception>
+    /// <exception cref="HostConfigurationException">It needs dotnet, and there is none.</exception>
+    internal static async Task<CampaignProgram> StartAsync(
+        CampaignLaunch launch, CommandContext context, CancellationToken cancellationToken)
     {
+        string name = Path.GetFileName(launch.File);
         EditorSdk.RefreshBeside(launch.File, context.Terminal);
-        CampaignProgram program = new(launch, context);
-        if (context.Terminal.IsInteractive)
+        CampaignBuild build = await context.Compiler.BuildAsync(launch.File, cancellationToken);
+        context.Terminal.WriteMessage(build.Messages.Select(message => Printable.Of(message, MaxLineLength)));
+        if (build is { Assembly: null, SdkReason: null })
         {
-            context.Terminal.WriteMessage($"Building and starting {Path.GetFileName(launch.File)} …");
+            context.Terminal.WriteMessage(
+                CompilerHints.For(string.Join('\n', build.Messages), CompilerHints.ReadSource));
+            throw new FormatException($"'{name}' does not compile; see above.");
+        }
+
+        CampaignProgram program = new(launch, build, context);
+        if (context.Terminal.IsInteractive && program._toRemember is not null)
+        {
+            context.Terminal.WriteMessage($"Building {name} with the .NET SDK, because {build.SdkReason} …");
         }
 
         try
@@ -71,8 +90,11 @@ internal sealed class CampaignProgram : IDisposable
         {
             program.Dispose();
             throw new HostConfigurationException(
-                $"A campaign in C# needs 'dotnet' ({missing.Message}). Install the .NET SDK 10, or add it to "
-                    + "PATH.", missing);
+                build.SdkReason is { } reason
+                    ? $"'{name}' needs the .NET SDK, because {reason}, and 'dotnet' cannot be run ({missing.Message}). "
+                        + "Install the .NET SDK 10, or add it to PATH."
+                    : $"'{name}' cannot be started: {missing.Message}",
+                missing);
         }
     }
 
@@ -114,7 +136,10 @@ internal sealed class CampaignProgram : IDisposable
             await CopyAsync(_process.StandardOutput.BaseStream, cancellationToken);
         }
 
-        _context.Terminal.WriteMessage(CompilerHints.For(_firstOutput.ToString(), CompilerHints.ReadSource));
+        if (SdkReason is not null)
+        {
+            _context.Terminal.WriteMessage(CompilerHints.For(_firstOutput.ToString(), CompilerHints.ReadSource));
+        }
     }
 
     /// <summary>Waits for the program's end.</summary>
@@ -166,11 +191,15 @@ internal sealed class CampaignProgram : IDisposable
         }
     }
 
-    private ProcessStartInfo StartOf(CampaignLaunch launch, string pipe, CommandContext context)
+    private ProcessStartInfo StartOf(CampaignLaunch launch, CampaignBuild build, string pipe, CommandContext context)
     {
+        string[] command = _folders is null
+            ? [.. SelfExecutable.CommandPrefix(), ProgramHost.Verb, build.Assembly!, launch.File]
+            : [context.Variable("DOTNET_HOST_PATH") ?? "dotnet", .. CommandFor(launch.File, _folders.Data)];
+
         // The program must not write directly into the live display or into machine-readable output.
         bool forward = context.Terminal.IsInteractive || context.Form != OutputForm.Table;
-        ProcessStartInfo start = new(context.Variable("DOTNET_HOST_PATH") ?? "dotnet")
+        ProcessStartInfo start = new(command[0], [.. command[1..], .. launch.Arguments])
         {
             RedirectStandardOutput = forward,
             RedirectStandardError = forward,
@@ -198,11 +227,7 @@ internal sealed class CampaignProgram : IDisposable
             start.Environment[CampaignFreezer.FreshVariable] = "1";
         }
 
-        _folders.Configure(start);
-        foreach (string argument in CommandFor(launch.File, _folders.Data).Concat(launch.Arguments))
-        {
-            start.ArgumentList.Add(argument);
-        }
+        _folders?.Configure(start);
 
         // The compiler's errors are needed for hints.
         start.RedirectStandardOutput |= _toRemember is not null;
@@ -262,7 +287,7 @@ internal sealed class CampaignProgram : IDisposable
 
         if (_context.Form == OutputForm.Table)
         {
-            _context.Terminal.Console.Write(new Spectre.Console.Text(Printable.Of(line, 4000) + "\n"));
+            _context.Terminal.Console.Write(new Spectre.Console.Text(Printable.Of(line, MaxLineLength) + "\n"));
         }
         else
         {

@@ -33,14 +33,12 @@ internal sealed record CampaignSources(string Own, string Others, bool NeedsDotn
             [file],
             (path, content) => others.AddRange([path, content]),
             () => others.Add(Guid.NewGuid().ToString()));
-        bool hasLaunchProfile = File.Exists(Path.ChangeExtension(file, ".run.json"))
-            || File.Exists(Path.Combine(beside, "Properties", "launchSettings.json"));
 
         // A new time can cause a build, but an old one never prevents it.
         return new CampaignSources(
             HashOf($"{File.GetLastWriteTimeUtc(file).Ticks} {source}"),
             HashOf(string.Join('\0', others)),
-            hasLaunchProfile || DirectivesOf(source).Any());
+            BuildSettings.LaunchProfileOf(file) is not null || DirectivesOf(source).Any());
     }
 
     /// <summary>The paths and texts of a campaign file and its includes.</summary>

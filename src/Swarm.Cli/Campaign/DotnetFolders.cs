@@ -14,20 +14,14 @@ internal sealed record DotnetFolders(string Data, string? Home)
     /// <exception cref="HostConfigurationException">There is no place for them.</exception>
     internal static DotnetFolders Create(Func<string, string?> variable)
     {
-        try
-        {
-            string data = Environment.GetFolderPath(
-                Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.Create);
-            return new DotnetFolders(data, CreateHome(variable, data));
-        }
-        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
-        {
-            throw new HostConfigurationException(
-                $"Compiling a campaign needs a writable folder ({refused.Message.TrimEnd('.')}). If your home folder "
-                + $"is read-only, set XDG_DATA_HOME and {HomeVariable} to one that is not.",
-                refused);
-        }
+        string data = CreateData();
+        return new DotnetFolders(data, Creating(() => CreateHome(variable, data)));
     }
+
+    /// <summary>Creates the data folder alone, which is all that the built-in compiler needs.</summary>
+    /// <exception cref="HostConfigurationException">There is no place for it.</exception>
+    internal static string CreateData() => Creating(() => Environment.GetFolderPath(
+        Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.Create));
 
     /// <summary>Creates a home below the data folder if the user's is read-only, and returns it; else null.</summary>
     internal static string? CreateHome(Func<string, string?> variable, string data)
@@ -47,6 +41,21 @@ internal sealed record DotnetFolders(string Data, string? Home)
 
         // At its first use, the SDK would report that it cannot verify its workloads, of which a campaign needs none.
         start.Environment["DOTNET_SKIP_WORKLOAD_INTEGRITY_CHECK"] = "true";
+    }
+
+    private static T Creating<T>(Func<T> create)
+    {
+        try
+        {
+            return create();
+        }
+        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+        {
+            throw new HostConfigurationException(
+                $"Compiling a campaign needs a writable folder ({refused.Message.TrimEnd('.')}). If your home folder "
+                + $"is read-only, set XDG_DATA_HOME and {HomeVariable} to one that is not.",
+                refused);
+        }
     }
 
     private static bool TryCreate(string folder)

@@ -56,7 +56,8 @@ internal static class PlanCommand
                     Warnings = warnings,
                 };
             },
-            RunAsync);
+            RunAsync,
+            options => options.File);
     }
 
     internal static async Task<int> RunAsync(
@@ -78,7 +79,7 @@ internal static class PlanCommand
                 Results = options.Results,
                 ReadsInPlace = true,
             };
-        using CampaignProgram program = CampaignProgram.Start(launch, context);
+        using CampaignProgram program = await CampaignProgram.StartAsync(launch, context, cancellationToken);
         Task pump = program.PumpAsync(cancellationToken);
         (CampaignNotice Notice, byte[] Campaign)? received = await program.NextAsync(cancellationToken);
         await program.WaitAsync(cancellationToken);
@@ -87,7 +88,7 @@ internal static class PlanCommand
         if (received is not var (notice, bytes))
         {
             return program.ExitCode == ExitCode.Done && options.Arguments is ["--help"]
-                ? ExitCode.Done : ProgramExitReporter.WithoutCampaign(program.ExitCode, options.File, context);
+                ? ExitCode.Done : ProgramExitReporter.WithoutCampaign(program, options.File, context);
         }
 
         FrozenCampaign planned = new(CampaignBytes.Decode(bytes), bytes, []);

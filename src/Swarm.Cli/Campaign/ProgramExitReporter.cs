@@ -10,22 +10,26 @@ internal static class ProgramExitReporter
     private const int NoFittingSdk = 155;
 
     /// <summary>Prints the explanation and returns the exit code.</summary>
-    internal static int WithoutCampaign(int programExitCode, FileInfo file, CommandContext context)
+    internal static int WithoutCampaign(CampaignProgram program, FileInfo file, CommandContext context)
     {
+        int programExitCode = program.ExitCode;
         switch (programExitCode)
         {
             case ExitCode.Done:
                 context.Terminal.WriteMessage(
                     $"'{file.Name}' exited without dispatching a campaign. Call 'await campaign.DispatchAsync()'.");
                 return ExitCode.Usage;
+            case ExitCode.Failed when program.SdkReason is null:
+                context.Terminal.WriteMessage($"'{file.Name}' exited with 1 before it dispatched a campaign.");
+                return ExitCode.Usage;
             case ExitCode.Failed:
                 context.Terminal.WriteMessage(
                     $"'{file.Name}' does not compile, or exited with 1 before it dispatched a campaign; see above.");
                 return ExitCode.Usage;
-            case NoSdk or NoFittingSdk:
+            case NoSdk or NoFittingSdk when program.SdkReason is { } reason:
                 context.Terminal.WriteMessage(
-                    $"'{file.Name}' cannot be compiled: a campaign in C# needs the .NET SDK 10, and 'dotnet' found "
-                    + "none. Install it; the runtime alone is not enough.");
+                    $"'{file.Name}' needs the .NET SDK 10, because {reason}, and 'dotnet' found none. "
+                    + "Install it; the runtime alone is not enough.");
                 return ExitCode.HostUnfit;
             case > ExitCode.Interrupted:
                 context.Terminal.WriteMessage(

@@ -98,7 +98,8 @@ internal static class RunCommand
                     Warnings = warnings,
                 });
             },
-            RunAsync);
+            RunAsync,
+            options => options.File);
     }
 
     private static Options Checked(Options options) => options switch
@@ -167,7 +168,7 @@ internal static class RunCommand
         open.IdleMessage = $"Interrupted; if '{options.File.Name}' was just sending a campaign, "
             + $"'swarm campaign list{context.AgentFlag}' shows whether it was accepted.";
         using SwarmClient client = SwarmClient.Connect(agents);
-        using CampaignProgram program = CampaignProgram.Start(launch, context);
+        using CampaignProgram program = await CampaignProgram.StartAsync(launch, context, cancellationToken);
         Task pump = program.PumpAsync(cancellationToken);
         int code = ExitCode.Done;
         try
@@ -207,7 +208,7 @@ internal static class RunCommand
 
         await pump;
         return !open.HadAny
-            ? ProgramExitReporter.WithoutCampaign(program.ExitCode, options.File, context)
+            ? ProgramExitReporter.WithoutCampaign(program, options.File, context)
             : CodeOf(code, program.ExitCode, options.File, context);
     }
 

@@ -77,7 +77,8 @@ internal static class Starter
                 + "'_' and '.', beginning with a letter or digit, such as 'my-study'.");
     }
 
-    private static string TemplateOf(string file)
+    /// <summary>The template of one of its files.</summary>
+    internal static string TemplateOf(string file)
     {
         using StreamReader reader = new(typeof(Starter).Assembly.GetManifestResourceStream(file.TrimStart('.'))!);
         return reader.ReadToEnd();

@@ -90,7 +90,8 @@ internal static class GraphCommand
         CampaignLaunch launch = CampaignLaunch.Of(file, CampaignNotice.PlanMode, null, options.Arguments, []);
 
         // With machine-readable output, what the program prints goes to standard error and not into the graph.
-        using CampaignProgram program = CampaignProgram.Start(launch, context with { Form = OutputForm.Quiet });
+        using CampaignProgram program =
+            await CampaignProgram.StartAsync(launch, context with { Form = OutputForm.Quiet }, cancellationToken);
         Task pump = program.PumpAsync(cancellationToken);
         (CampaignNotice Notice, byte[] Campaign)? received = await program.NextAsync(cancellationToken);
         await program.WaitAsync(cancellationToken);
@@ -98,7 +99,7 @@ internal static class GraphCommand
         context.Terminal.Warn(received?.Notice.Warnings ?? []);
         return received is { } found
             ? await WriteAsync(CampaignTrace.Of(CampaignBytes.Decode(found.Campaign)))
-            : ProgramExitReporter.WithoutCampaign(program.ExitCode, file, context);
+            : ProgramExitReporter.WithoutCampaign(program, file, context);
 
         Task<int> WriteAsync(CampaignTrace trace) => WriteGraphAsync(trace, options, context, cancellationToken);
     }

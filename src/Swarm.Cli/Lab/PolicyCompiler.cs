@@ -1,8 +1,10 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using System.Text;
 using System.Text.Json;
 using Swarm.Agent.Platform;
 using Swarm.Cli.Campaign;
+using Swarm.Cli.Compilation;
 using Swarm.Lab.Experiments;
 using Swarm.Lab.Nodes;
 using Swarm.Model;
@@ -14,9 +16,9 @@ namespace Swarm.Cli.Lab;
 internal sealed class PolicyCompiler(CommandContext context)
 {
     private const int MaxErrors = 20;
+    private const string SourceName = "policy.cs";
 
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(10);
-    private static readonly TimeSpan s_cacheLifetime = TimeSpan.FromDays(90);
 
     // Only the file determines the result. It is not optimised, so that an exception has its exact line.
     private static readonly string[] s_properties =
@@ -46,29 +48,19 @@ internal sealed class PolicyCompiler(CommandContext context)
 
     private async Task<string> AssemblyOfAsync(PolicyFile file, CancellationToken cancellationToken)
     {
-        DotnetFolders folders = DotnetFolders.Create(context.Variable);
-        DirectoryInfo cache = Directory.CreateDirectory(
-            Path.Combine(folders.Data, "swarm-policies"),
-            UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        string key = CampaignSources.HashOf($"{typeof(IPolicy).Module.ModuleVersionId} {file.Source}")[^32..];
-        string assembly = Path.Combine(cache.FullName, $"{key}.dll");
-        DateTime now = context.Time.GetUtcNow().UtcDateTime;
-        if (File.Exists(assembly))
+        AssemblyCache cache = new(Path.Combine(DotnetFolders.CreateData(), "swarm-policies"), context.Time);
+        CSharpSource source = new(SourceName, Encoding.UTF8.GetBytes(file.Source));
+        string assembly = cache.PathOf([source]);
+        if (cache.TryUse(assembly))
         {
-            File.SetLastWriteTimeUtc(assembly, now);
             return assembly;
         }
 
-        foreach (FileInfo unused in cache.GetFiles().Where(one => now - one.LastWriteTimeUtc > s_cacheLifetime))
-        {
-            unused.Delete();
-        }
-
         context.Terminal.WriteMessage($"Compiling {Printable.Of(file.Path, 400)} …");
-        DirectoryInfo scratch = cache.CreateSubdirectory(Path.GetRandomFileName());
+        DirectoryInfo scratch = cache.Prepare().CreateSubdirectory(Path.GetRandomFileName());
         try
         {
-            string built = await BuildAsync(file, scratch.FullName, folders, cancellationToken);
+            string built = await BuildAsync(file, source, scratch.FullName, cancellationToken);
             string[] greeting = await RunAsync(StartOf(PolicyServer.CommandFor(built, "0")), cancellationToken);
             string problem = greeting is [['{', ..] line, ..]
                 ? JsonSerializer.Deserialize<PolicyReply>(line)!.Cause : Describe(greeting);
@@ -86,11 +78,27 @@ internal sealed class PolicyCompiler(CommandContext context)
         }
     }
 
-    // A copy is compiled, so that an edit meanwhile cannot make the assembly differ from the fingerprint.
     private async Task<string> BuildAsync(
-        PolicyFile file, string folder, DotnetFolders folders, CancellationToken cancellationToken)
+        PolicyFile file, CSharpSource source, string folder, CancellationToken cancellationToken)
     {
-        (string copy, string built) = ($"{folder}/policy.cs", $"{folder}/out/policy.dll");
+        (string copy, string built) = ($"{folder}/{SourceName}", $"{folder}/policy.dll");
+        CompilerOutput output =
+            BuiltInCompiler.CompileLibrary("policy", source with { Path = copy }, cancellationToken);
+        if (output.SdkReason is { } reason)
+        {
+            context.Terminal.WriteMessage($"That takes the .NET SDK, because {reason}.");
+            return await BuildWithSdkAsync(file, folder, cancellationToken);
+        }
+
+        await File.WriteAllBytesAsync(
+            built, output.Image ?? throw CompileError(file, copy, output.Messages), cancellationToken);
+        return built;
+    }
+
+    // A copy is compiled, so that an edit meanwhile cannot make the assembly differ from the fingerprint.
+    private async Task<string> BuildWithSdkAsync(PolicyFile file, string folder, CancellationToken cancellationToken)
+    {
+        (string copy, string built) = ($"{folder}/{SourceName}", $"{folder}/out/policy.dll");
         await File.WriteAllTextAsync(copy, file.Source, cancellationToken);
         ProcessStartInfo start = StartOf(
         [
@@ -99,22 +107,28 @@ internal sealed class PolicyCompiler(CommandContext context)
             .. s_properties.Select(property => $"--property:{property}"),
         ]);
         start.WorkingDirectory = folder;
-        folders.Configure(start);
+        DotnetFolders.Create(context.Variable).Configure(start);
         string[] output = await RunAsync(start, cancellationToken);
         if (File.Exists(built))
         {
             return built;
         }
 
-        string[] errors =
-            [.. output.Where(line => line.Contains(": error ")).Select(line => line.Replace(copy, file.Path))];
-        if (errors.Length == 0)
+        if (!output.Any(IsError))
         {
             throw new HostConfigurationException(
                 $"'dotnet build' failed for {file.Path}. It needs the .NET SDK 10, and printed:{Describe(output)}");
         }
 
-        throw new FormatException(
+        throw CompileError(file, copy, output);
+    }
+
+    private static bool IsError(string line) => line.Contains(": error ");
+
+    private static FormatException CompileError(PolicyFile file, string copy, IEnumerable<string> output)
+    {
+        string[] errors = [.. output.Where(IsError).Select(line => line.Replace(copy, file.Path))];
+        return new FormatException(
             $"The policy does not compile:{Describe(errors)}" + (file.Source.Contains(typeof(IPolicy).Namespace!)
                 ? "" : $"\nBegin the file with 'using {typeof(IPolicy).Namespace};'."));
     }
@@ -141,7 +155,7 @@ internal sealed class PolicyCompiler(CommandContext context)
         catch (Win32Exception missing)
         {
             throw new HostConfigurationException(
-                $"A policy in C# needs 'dotnet' ({missing.Message}). Install the .NET SDK 10, or add it to PATH.",
+                $"This policy needs 'dotnet' ({missing.Message}). Install the .NET SDK 10, or add it to PATH.",
                 missing);
         }
 

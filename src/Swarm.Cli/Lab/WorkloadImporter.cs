@@ -26,8 +26,8 @@ internal sealed class WorkloadImporter(CommandContext context)
 
     private async Task<FrozenCampaign> PlanAsync(FileInfo file, string[] arguments, CancellationToken cancellationToken)
     {
-        using CampaignProgram program =
-            CampaignProgram.Start(CampaignLaunch.Of(file, CampaignNotice.PlanMode, Id, arguments, []), context);
+        using CampaignProgram program = await CampaignProgram.StartAsync(
+            CampaignLaunch.Of(file, CampaignNotice.PlanMode, Id, arguments, []), context, cancellationToken);
         Task pump = program.PumpAsync(cancellationToken);
         (CampaignNotice Notice, byte[] Campaign)? received = await program.NextAsync(cancellationToken);
         await program.WaitAsync(cancellationToken);

@@ -74,14 +74,14 @@ internal static class AddCommand
         IReadOnlyList<AgentAddress> agents = context.LocateAll();
         CampaignLaunch launch =
             CampaignLaunch.Of(options.File, CampaignNotice.PlanMode, null, options.Arguments, agents);
-        using CampaignProgram program = CampaignProgram.Start(launch, context);
+        using CampaignProgram program = await CampaignProgram.StartAsync(launch, context, cancellationToken);
         Task pump = program.PumpAsync(cancellationToken);
         (CampaignNotice Notice, byte[] Campaign)? received = await program.NextAsync(cancellationToken);
         await program.WaitAsync(cancellationToken);
         await pump;
         if (received is not var (notice, bytes))
         {
-            return ProgramExitReporter.WithoutCampaign(program.ExitCode, options.File, context);
+            return ProgramExitReporter.WithoutCampaign(program, options.File, context);
         }
 
         CampaignGraph graph = CampaignBytes.Decode(bytes);

@@ -15,8 +15,13 @@ public sealed class TarballTests(SourceBuild build)
         await using TestHome host = new();
         (await build.RunAsync(host, ["tar", "-xzf", build.Tarball, "--strip-components=1"])).AssertSuccess();
         (await build.RunAsync(host, [host.File("share/swarm/install-nats.sh")])).AssertRefused(2, "--static FOLDER");
+        Assert.Contains(
+            "Apache", File.ReadAllText(host.File("lib/swarm/nats-server.LICENSE")), StringComparison.Ordinal);
+
+        // The agent would otherwise find this machine's server in /usr/sbin.
+        host.File("lib/swarm/nats-server.preferred", "");
         string tools = Directory.CreateDirectory(host.File("tools")).FullName;
-        foreach (string tool in new[] { "nats-server", "setsid", "sh", "tr" })
+        foreach (string tool in new[] { "setsid", "sh", "bash", "tr" })
         {
             File.CreateSymbolicLink(Path.Combine(tools, tool), RequiresToolAttribute.Find(tool)!);
         }
@@ -32,12 +37,15 @@ public sealed class TarballTests(SourceBuild build)
         Assert.DoesNotContain("/shared/Microsoft.", mapped, StringComparison.Ordinal);
         (await SwarmAsync("campaign", "run", host.File("one.json", WorkflowText.Waiting("one", 0)))).AssertSuccess();
         string hello = Path.Combine(build.Campaigns, "hello", "campaign.cs");
-        (await SwarmAsync("campaign", "run", hello)).AssertRefused(78, "Install the .NET SDK");
+        (await SwarmAsync("campaign", "run", hello, "--results", "out")).AssertSuccess();
+        Assert.Equal("HELLO, SWARM\n", File.ReadAllText(host.File("out/shout/loud.txt")));
+        hello = host.File("hello.cs", $"#:property Optimize=true\n//{File.ReadAllText(hello)}");
+        (await SwarmAsync("campaign", "run", hello)).AssertRefused(78, "#:property Optimize", "Install the .NET SDK");
         Assert.Contains(
             "install the .NET runtime", (await SwarmAsync("plugin", "check", "function")).Output,
             StringComparison.Ordinal);
 
-        // Where the SDK is installed, the tarball's command compiles campaigns too.
+        // Where the SDK is installed, the tarball's command builds that file too.
         (await build.RunAsync(host, [host.File("bin/swarm"), "campaign", "run", hello])).AssertSuccess();
         (await SwarmAsync("data", "get", "hello/shout/loud.txt")).AssertSuccess();
         Assert.Equal("HELLO, SWARM\n", File.ReadAllText(host.File("loud.txt")));

@@ -35,6 +35,8 @@ internal sealed class CapturedContext
             Locator = new AgentLocator(Variables.GetValueOrDefault),
             Variable = Variables.GetValueOrDefault,
             Time = TimeProvider.System,
+            Compiler = new(
+                Swarm.Cli.Campaign.DotnetFolders.CreateData, Variables.GetValueOrDefault, TimeProvider.System),
         };
     }
 }

@@ -106,7 +106,7 @@ public sealed class InterruptTests : IAsyncLifetime
         string campaign = Path.Combine(_agent.Folder.FullName, "campaign.cs");
         await File.WriteAllTextAsync(program, Program);
         File.SetUnixFileMode(program, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        await File.WriteAllTextAsync(campaign, "");
+        await File.WriteAllTextAsync(campaign, "#:property BuiltBy=dotnet");
         using CancellationTokenSource interrupt = new(TimeSpan.FromSeconds(30));
         CliRunner swarm = new(("DOTNET_HOST_PATH", program)) { Interrupt = interrupt.Token };
 

@@ -36,9 +36,9 @@ internal sealed class CampaignFiles(TestHome home, TestPrograms programs)
             return TestPrograms.BuildVariables;
         }
 
-        // The command starts a campaign file through DOTNET_HOST_PATH. This stand-in saves the compilation.
+        // The command starts a file with a property through DOTNET_HOST_PATH. This stand-in saves the compilation.
         File.WriteAllText(described, json);
-        WriteSource("// described.json");
+        WriteSource("#:property Described=described.json");
         string command = ShellWords.Join([.. programs.Shape, "--described", described]);
         WriteProgram(home.File("host"), $"#!/bin/sh\nexec {command}\n");
         return [new("DOTNET_HOST_PATH", home.File("host"))];

@@ -1,0 +1,108 @@
+using System.Text;
+using Swarm.Cli.Compilation;
+using Swarm.Model;
+
+namespace Swarm.Cli.Campaign;
+
+/// <summary>Compiles campaigns with the built-in compiler, unless the .NET SDK could give another result.</summary>
+/// <param name="dataFolder">Creates the folder below which the programs are cached, and returns it.</param>
+/// <param name="variable">Reads an environment variable.</param>
+/// <param name="time">The clock.</param>
+internal sealed class CampaignCompiler(Func<string> dataFolder, Func<string, string?> variable, TimeProvider time)
+{
+    private (string Assembly, Task<CampaignBuild> Build)? _begun;
+
+    /// <summary>Begins to compile a file in the background, for <see cref="BuildAsync"/> to take over.</summary>
+    /// <exception cref="FormatException">An include is missing.</exception>
+    /// <exception cref="HostConfigurationException">There is no folder for the cache.</exception>
+    internal void Begin(FileInfo file, CancellationToken cancellationToken)
+    {
+        if (!WorkflowFileImporter.IsDocument(file))
+        {
+            _ = BuildAsync(file.FullName, cancellationToken);
+        }
+    }
+
+    /// <summary>Compiles a file as it is now, or finds its program in the cache.</summary>
+    /// <exception cref="FormatException">An include is missing.</exception>
+    /// <exception cref="HostConfigurationException">The cache cannot be written.</exception>
+    internal Task<CampaignBuild> BuildAsync(string file, CancellationToken cancellationToken)
+    {
+        List<CSharpSource> sources = [new(file, File.ReadAllBytes(file))];
+        if ((AddIncludes(sources) ?? BuildSettings.Find([.. sources.Select(one => one.Path)], variable)) is { } reason)
+        {
+            return Task.FromResult(new CampaignBuild(null, [], reason));
+        }
+
+        AssemblyCache cache = new(Path.Combine(dataFolder(), "swarm-programs"), time);
+        string assembly = cache.PathOf(sources);
+        if (_begun?.Assembly != assembly)
+        {
+            // Its own thread leaves the small thread pool to the rest of the command.
+            _begun = (assembly, Task.Factory.StartNew(
+                () => FindOrCompileAsync(sources, cache, assembly, cancellationToken), cancellationToken,
+                TaskCreationOptions.LongRunning, TaskScheduler.Default).Unwrap());
+        }
+
+        return _begun.Value.Build.WaitAsync(cancellationToken);
+    }
+
+    private static async Task<CampaignBuild> FindOrCompileAsync(
+        List<CSharpSource> sources, AssemblyCache cache, string assembly, CancellationToken cancellationToken)
+    {
+        if (cache.TryUse(assembly))
+        {
+            return new CampaignBuild(assembly, []);
+        }
+
+        string reasonFile = Path.ChangeExtension(assembly, ".needs-sdk");
+        if (cache.TryUse(reasonFile))
+        {
+            return new CampaignBuild(null, [], await File.ReadAllTextAsync(reasonFile, cancellationToken));
+        }
+
+        CompilerOutput output = BuiltInCompiler.CompileProgram(sources, cancellationToken);
+        if (output.Image is { } image)
+        {
+            await cache.StoreAsync(assembly, image);
+            return new CampaignBuild(assembly, output.Messages);
+        }
+
+        if (output.SdkReason is { } reason)
+        {
+            await cache.StoreAsync(reasonFile, Encoding.UTF8.GetBytes(reason));
+        }
+
+        return new CampaignBuild(null, output.Messages, output.SdkReason);
+    }
+
+    // Returns why a directive needs the .NET SDK; null if each just names a C# file.
+    private static string? AddIncludes(List<CSharpSource> sources)
+    {
+        string? missing = null;
+        for (int next = 0; next < sources.Count; next++)
+        {
+            foreach (string directive in sources[next].Directives())
+            {
+                if (directive.Split([' ', '\t'], 2, StringSplitOptions.TrimEntries) is not ["#:include", var name]
+                    || !name.EndsWith(".cs", StringComparison.Ordinal) || name.AsSpan().ContainsAny("*?$@%;\"\\\0"))
+                {
+                    return $"it has the directive '{Printable.Of(directive, 120)}'";
+                }
+
+                string path = Path.GetFullPath(name, Path.GetDirectoryName(sources[next].Path)!);
+                if (!File.Exists(path))
+                {
+                    missing ??= $"'{sources[next].Path}' includes '{Printable.Of(path, 400)}', which does not exist. "
+                        + "Write the path relative to the file that includes it.";
+                }
+                else if (!sources.Exists(source => source.Path == path))
+                {
+                    sources.Add(new CSharpSource(path, File.ReadAllBytes(path)));
+                }
+            }
+        }
+
+        return missing is null ? null : throw new FormatException(missing);
+    }
+}
