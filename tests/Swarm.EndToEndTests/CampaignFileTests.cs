@@ -12,12 +12,14 @@ public sealed class CampaignFileTests
     public async Task A_program_cannot_tell_which_compiler_built_it()
     {
         await using TestHome home = new();
+
+        // Only the SDK adds an id for user secrets, so a program that reads them is left to it.
         string file = home.File("my study.cs", """
             using System.Reflection;
             Assembly self = Assembly.GetEntryAssembly()!;
             Print(string.Join('|', args), 0.5, self.FullName, Type.GetType("Program"), Here());
             Print(AppContext.GetData("EntryPointFilePath"), AppContext.GetData("EntryPointFileDirectoryPath"));
-            Print(self.CustomAttributes.Select(one => $"{one}").Order().ToArray());
+            Print(self.CustomAttributes.Select(one => $"{one}").Where(one => !one.Contains("Secrets")).Order().ToArray());
             Print(new Microsoft.AspNetCore.Http.PathString("/a b"), Environment.CurrentDirectory);
             #if DEBUG && TRACE && NET10_0 && NET8_0_OR_GREATER && NETCOREAPP3_1_OR_GREATER
             string unset = null;

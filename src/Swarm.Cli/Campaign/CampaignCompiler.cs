@@ -10,6 +10,9 @@ namespace Swarm.Cli.Campaign;
 /// <param name="time">The clock.</param>
 internal sealed class CampaignCompiler(Func<string> dataFolder, Func<string, string?> variable, TimeProvider time)
 {
+    // In a path, these have a meaning that only MSBuild resolves.
+    private const string MSBuildSyntax = "*?$@%;\"\\\0";
+
     private (string Assembly, Task<CampaignBuild> Build)? _begun;
 
     /// <summary>Begins to compile a file in the background, for <see cref="BuildAsync"/> to take over.</summary>
@@ -85,7 +88,7 @@ internal sealed class CampaignCompiler(Func<string> dataFolder, Func<string, str
             foreach (string directive in sources[next].Directives())
             {
                 if (directive.Split([' ', '\t'], 2, StringSplitOptions.TrimEntries) is not ["#:include", var name]
-                    || !name.EndsWith(".cs", StringComparison.Ordinal) || name.AsSpan().ContainsAny("*?$@%;\"\\\0"))
+                    || !name.EndsWith(".cs", StringComparison.Ordinal) || name.Any(MSBuildSyntax.Contains))
                 {
                     return $"it has the directive '{Printable.Of(directive, 120)}'";
                 }

@@ -33,7 +33,7 @@ internal static class BuiltInCompiler
             Path.GetFileNameWithoutExtension(sources[0].Path), sources, OutputKind.ConsoleApplication,
             cancellationToken);
         return output.Image is { } image && SdkFeatures.FindOutputFolderUse(image) is { } member
-            ? new CompilerOutput(null, [], $"it looks for its own build output with {member}") : output;
+            ? new CompilerOutput(null, [], $"it looks for its own files with {member}") : output;
     }
 
     /// <summary>Compiles a library.</summary>

@@ -15,12 +15,14 @@ internal static class SdkFeatures
         "JSImport", "JSExport", "LoggerMessage", "OptionsValidator", "ValidatableType", "AddValidation",
     ];
 
-    // A program that ProgramHost runs has no folder, executable or resources of its own.
+    // A program that ProgramHost runs has no folder, executable, resources or user secrets of its own.
     private static readonly HashSet<string> s_outputFolderMembers =
     [
         "AppContext.BaseDirectory", "AppDomain.BaseDirectory", "Assembly.Location", "Assembly.CodeBase",
         "Module.FullyQualifiedName", "Environment.ProcessPath", "Environment.CommandLine",
         "Environment.GetCommandLineArgs", "Process.MainModule", "ResourceManager.GetString",
+        "UserSecretsConfigurationExtensions.AddUserSecrets", "Host.CreateApplicationBuilder",
+        "Host.CreateDefaultBuilder", "WebApplication.CreateBuilder", "WebApplication.CreateSlimBuilder",
     ];
 
     /// <summary>The first name that activates a source generator; null if there is none.</summary>

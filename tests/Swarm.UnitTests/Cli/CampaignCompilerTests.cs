@@ -102,6 +102,8 @@ public sealed class CampaignCompilerTests : IDisposable
     [InlineData("using R = System.Text.RegularExpressions.GeneratedRegexAttribute;", "GeneratedRegex")]
     [InlineData("[JsonSerializable(typeof(int))] partial class C;", "JsonSerializable")]
     [InlineData("return typeof(Program).Assembly.Location.Length;", "Assembly.Location")]
+    [InlineData(
+        "using Microsoft.Extensions.Configuration; new ConfigurationBuilder().AddUserSecrets<Program>();", "Secrets")]
     public async Task Some_code_needs_the_sdk_also_when_it_is_cached(string source, string reason)
     {
         Assert.Contains(reason, (await BuildAsync(source)).SdkReason);
