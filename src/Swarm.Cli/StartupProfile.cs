@@ -13,12 +13,11 @@ internal sealed class StartupProfile(string own, string shared) : IDisposable
 {
     private const int MaxVerbLength = 16;
 
-    /// <summary>Starts the profile of a short-lived command; null for others, or without a writable cache.</summary>
+    /// <summary>Starts the profile of a client command; null for other commands, or without a writable cache.</summary>
     internal static StartupProfile? Start(string[] args) => args switch
     {
         ["campaign" or "activity" or "data", { Length: > 0 and <= MaxVerbLength } verb, ..]
             when !verb.AsSpan().ContainsAnyExceptInRange('a', 'z') => Start(args[0] + "-" + verb),
-        ["agent", Local.ServeCommand.Name] => Start(Local.ServeCommand.Name),
         _ => null,
     };
 
