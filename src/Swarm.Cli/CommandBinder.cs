@@ -62,15 +62,13 @@ internal sealed class CommandBinder(Terminal terminal, Func<string, string?> var
             try
             {
                 TOptions options = read(parsed);
-                if (campaignFile is not null)
-                {
-                    context.Compiler.Begin(campaignFile(options), cancellationToken);
-                }
-
-                return _local.TryGetValue(command, out var local) && parsed.GetValue(local.Flag)
-                    ? await LocalOption.RunAsync(
-                        local.Use, context, (inner, token) => run(options, inner, token), cancellationToken)
-                    : await run(options, context, cancellationToken);
+                return await context.Compiler.CompileDuringAsync(
+                    campaignFile?.Invoke(options),
+                    () => _local.TryGetValue(command, out var local) && parsed.GetValue(local.Flag)
+                        ? LocalOption.RunAsync(
+                            local.Use, context, (inner, token) => run(options, inner, token), cancellationToken)
+                        : run(options, context, cancellationToken),
+                    cancellationToken);
             }
             catch (Exception failure) when (variable("SWARM_DEBUG") != "1")
             {

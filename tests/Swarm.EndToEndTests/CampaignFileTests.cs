@@ -19,7 +19,7 @@ public sealed class CampaignFileTests
             Assembly self = Assembly.GetEntryAssembly()!;
             Print(string.Join('|', args), 0.5, self.FullName, Type.GetType("Program"), Here());
             Print(AppContext.GetData("EntryPointFilePath"), AppContext.GetData("EntryPointFileDirectoryPath"));
-            Print(self.CustomAttributes.Select(one => $"{one}").Where(one => !one.Contains("Secrets")).Order().ToArray());
+            Print(self.CustomAttributes.Select(a => $"{a}").Where(a => !a.Contains("Secrets")).Order().ToArray());
             Print(new Microsoft.AspNetCore.Http.PathString("/a b"), Environment.CurrentDirectory);
             #if DEBUG && TRACE && NET10_0 && NET8_0_OR_GREATER && NETCOREAPP3_1_OR_GREATER
             string unset = null;

@@ -15,14 +15,27 @@ internal sealed class CampaignCompiler(Func<string> dataFolder, Func<string, str
 
     private (string Assembly, Task<CampaignBuild> Build)? _begun;
 
-    /// <summary>Begins to compile a file in the background, for <see cref="BuildAsync"/> to take over.</summary>
+    /// <summary>Compiles a file during some work, whose call of <see cref="BuildAsync"/> gets the result.</summary>
     /// <exception cref="FormatException">An include is missing.</exception>
     /// <exception cref="HostConfigurationException">There is no folder for the cache.</exception>
-    internal void Begin(FileInfo file, CancellationToken cancellationToken)
+    internal async Task<int> CompileDuringAsync(
+        FileInfo? file, Func<Task<int>> work, CancellationToken cancellationToken)
     {
-        if (!WorkflowFileImporter.IsDocument(file))
+        if (file is null || WorkflowFileImporter.IsDocument(file))
         {
-            _ = BuildAsync(file.FullName, cancellationToken);
+            return await work();
+        }
+
+        using CancellationTokenSource ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        Task compiling = BuildAsync(file.FullName, ended.Token);
+        try
+        {
+            return await work();
+        }
+        finally
+        {
+            await ended.CancelAsync();
+            await compiling.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

@@ -19,6 +19,8 @@ internal static class TaskRules
             "waits for one program where there is no pidfd; the program's owner waits for its last action",
         ["src/Swarm.Dashboard/Server/BackgroundCache.cs"] =
             "reads for later pages; the server's DisposeAsync cancels and joins it",
+        ["src/Swarm.Cli/Campaign/CampaignCompiler.cs"] =
+            "compiles a campaign; awaited, except that a command that ends early only cancels it",
         ["src/Swarm.Testbed/Network/NetSwitch.cs"] = "forwards frames; Dispose ends and joins it",
         ["src/Swarm.Agent/Execution/Cgroups/MemoryCgroupV1.cs"] =
             "starts programs in a group; Dispose ends and joins it",
