@@ -48,6 +48,7 @@ if [ "${1:-}" = fuzz ]; then shift; exec tests/fuzz.sh "$@"; fi
 if [ "${1:-}" = histories ]; then shift; exec tests/histories.sh "$@"; fi
 program=Swarm.Benchmarks
 if [ "${1:-}" = faults ]; then program=Swarm.Faults; export SWARM_PUBLISHED=$root/artifacts/swarm; shift; fi
+[ "${1:-}" != activities ] || export COMPOSITE_IMAGE=${COMPOSITE_IMAGE:-true}
 # Measured and harmed is what people use, which is compiled ahead.
 for order in "publish src/Swarm.Cli -o artifacts/swarm" "build tests/$program -c Release"; do
   read -ra words <<<"$order"
