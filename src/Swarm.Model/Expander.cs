@@ -196,7 +196,8 @@ internal sealed class Expander
         ActivitySpec gather = new() { Name = _expansion.Join, Plugin = Expansion.Plugin, Inputs = _results };
         foreach (ActivitySpec activity in _added.Append(gather))
         {
-            foreach (string name in activity.Dependencies().Where(name => !visible.Contains(name) && !own.Contains(name)))
+            foreach (string name in activity.Dependencies()
+                .Where(name => !visible.Contains(name) && !own.Contains(name)))
             {
                 _problems.Add(
                     activity.Name,

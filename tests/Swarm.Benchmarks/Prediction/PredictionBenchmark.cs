@@ -60,7 +60,11 @@ internal static class PredictionBenchmark
             ["campaign", "run", file, "--agent", swarm.SocketOf("a0"), "--",
                 .. arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries)];
         using Process run = Process.Start(
-            new ProcessStartInfo(BenchSwarm.Program(), command) { RedirectStandardOutput = true, RedirectStandardError = true })!;
+            new ProcessStartInfo(BenchSwarm.Program(), command)
+            {
+                RedirectStandardOutput = true,
+                RedirectStandardError = true,
+            })!;
         try
         {
             string[] text = await Task.WhenAll(

@@ -1,7 +1,6 @@
 using System.Globalization;
 using Swarm.Agent.Platform;
 using Swarm.Model;
-using Swarm.Tests;
 using Xunit;
 using static Swarm.IntegrationTests.Staging.Orders;
 

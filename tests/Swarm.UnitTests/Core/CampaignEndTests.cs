@@ -43,7 +43,7 @@ public sealed class CampaignEndTests
     {
         CampaignRecord campaign = AbandonReuseCheck(protocol);
 
-        Assert.Equal([Failed, Skipped, Skipped, Skipped], campaign.Activities.ToArray().Select(activity => activity.State));
+        Assert.Equal([Failed, Skipped, Skipped, Skipped], campaign.Activities.ToArray().Select(one => one.State));
         Assert.Equal(expected, campaign.State);
     }
 
