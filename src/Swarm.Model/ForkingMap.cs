@@ -54,12 +54,19 @@ internal sealed class ForkingMap<TKey, TValue>(int capacity = 0)
             return fork;
         }
 
-        (fork._oldest, fork._recent) = (new(_oldest), null);
+        (fork._oldest, fork._recent) = (ToDictionary(), null);
+        return fork;
+    }
+
+    /// <summary>A copy of its entries.</summary>
+    internal Dictionary<TKey, TValue> ToDictionary()
+    {
+        Dictionary<TKey, TValue> all = new(_oldest ?? []);
         foreach ((TKey key, TValue value) in _recent?.Concat(_own) ?? _own)
         {
-            fork._oldest[key] = value;
+            all[key] = value;
         }
 
-        return fork;
+        return all;
     }
 }

@@ -54,6 +54,11 @@ internal sealed class StateComparer
         CatalogPage page => page.Headers,
         SortedReadyList ready => ready.All,
         MovingMedian median => Saved(median),
+
+        // A graph that has grown stores the same content in layers.
+        AdjacencyList edges => Enumerable.Range(0, edges.Count).Select(node => edges.Of(node).ToArray()),
+        not null when value.GetType().Name == typeof(ForkingMap<,>).Name =>
+            value.GetType().GetMethod(nameof(ForkingMap<,>.ToDictionary), Fields)!.Invoke(value, null),
         _ => value,
     };
 
