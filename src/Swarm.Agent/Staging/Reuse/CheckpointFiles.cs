@@ -128,15 +128,7 @@ internal sealed class CheckpointFiles(
     private async Task<OutputFile> StoreAsync(
         FoundFile file, ContentPins.Scope use, CancellationToken cancellationToken)
     {
-        int descriptor = Libc.Open(file.Path, Libc.ReadOnly | Libc.CloseOnExec | Libc.NonBlocking);
-        using SafeFileHandle source = descriptor >= 0 ? new SafeFileHandle(descriptor, ownsHandle: true)
-            : throw new IOException($"'{Printable.Of(file.Path)}' cannot be read: {Libc.LastError()}");
-        string opened = $"/proc/self/fd/{descriptor}";
-        if (FileCalls.RealPath(opened) != file.Path || FileCalls.Stat(opened, follow: true) is not { IsFile: true })
-        {
-            throw new IOException($"'{Printable.Of(file.Path)}' was replaced while it was read");
-        }
-
+        using SafeFileHandle source = LiveFile.Open(file.Path);
         string copy = Path.Combine(workspace.Root, CopyName);
         try
         {
