@@ -8,59 +8,27 @@ namespace Swarm.Agent.Platform;
 /// </summary>
 internal static class FileHasher
 {
-    private const int ChunkSizeBytes = 1 << 20;
+    private const int ChunkSizeBytes = PrefixHash.ChunkSizeBytes;
     private const int SmallSizeBytes = 128 * 1024;
     private const int MaxPasses = 3;
 
     private static readonly SemaphoreSlim s_slots = new(Environment.ProcessorCount);
 
     /// <summary>The digest and length of a file.</summary>
-    internal static async ValueTask<(Digest Digest, long SizeBytes)> HashAsync(
-        string path, CancellationToken cancellationToken)
-    {
-        using SafeFileHandle file = File.OpenHandle(path, options: FileOptions.SequentialScan);
-        if (RandomAccess.GetLength(file) <= SmallSizeBytes)
-        {
-            return Hash(file);
-        }
+    internal static ValueTask<(Digest Digest, long SizeBytes)> HashAsync(
+        string path, CancellationToken cancellationToken) => HashAsync(path, null, cancellationToken);
 
-        await s_slots.WaitAsync(cancellationToken);
-        byte[] chunk = ArrayPool<byte>.Shared.Rent(ChunkSizeBytes);
-        byte[] next = ArrayPool<byte>.Shared.Rent(ChunkSizeBytes);
-        try
-        {
-            using DigestBuilder hash = new();
-            long length = 0;
-            int count = await RandomAccess.ReadAsync(file, chunk, 0, cancellationToken);
-            while (count > 0)
-            {
-                // Another thread reads the next chunk meanwhile.
-                length += count;
-                ValueTask<int> reading = RandomAccess.ReadAsync(file, next, length, cancellationToken);
-                hash.Append(chunk.AsSpan(0, count));
-                count = await reading;
-                (chunk, next) = (next, chunk);
-            }
-
-            return (hash.Finish(), length);
-        }
-        finally
-        {
-            ArrayPool<byte>.Shared.Return(chunk);
-            ArrayPool<byte>.Shared.Return(next);
-            s_slots.Release();
-        }
-    }
-
-    /// <summary>The same, but a file that is written meanwhile is hashed again.</summary>
+    /// <summary>
+    /// The same, but a file that is written meanwhile is hashed again. A prefix is used as far as it still matches.
+    /// </summary>
     /// <exception cref="SwarmException">It keeps changing.</exception>
     internal static async ValueTask<(Digest Digest, long SizeBytes)> HashSettledAsync(
-        string path, CancellationToken cancellationToken)
+        string path, PrefixHash? prefix, CancellationToken cancellationToken)
     {
         for (int pass = 0; pass < MaxPasses; pass++)
         {
             long? writtenNanos = FileCalls.Stat(path, follow: true)?.WrittenNanos;
-            (Digest Digest, long SizeBytes) hashed = await HashAsync(path, cancellationToken);
+            (Digest Digest, long SizeBytes) hashed = await HashAsync(path, prefix, cancellationToken);
             if (FileCalls.Stat(path, follow: true) is { } after
                 && after.WrittenNanos == writtenNanos && after.SizeBytes == hashed.SizeBytes)
             {
@@ -85,6 +53,60 @@ internal static class FileHasher
 
         using SafeFileHandle file = File.OpenHandle(path);
         return Hash(file).Digest;
+    }
+
+    private static async ValueTask<(Digest Digest, long SizeBytes)> HashAsync(
+        string path, PrefixHash? prefix, CancellationToken cancellationToken)
+    {
+        using SafeFileHandle file = File.OpenHandle(path, options: FileOptions.SequentialScan);
+        if (RandomAccess.GetLength(file) <= SmallSizeBytes)
+        {
+            return Hash(file);
+        }
+
+        (DigestBuilder hash, long start) = prefix is null
+            ? (new DigestBuilder(), 0) : prefix.Resume(await ReadAsync(file, 0, prefix.Matches, cancellationToken));
+        using (hash)
+        {
+            long length = await ReadAsync(file, start, Append, cancellationToken);
+            return (hash.Finish(), length);
+        }
+
+        bool Append(long _, ReadOnlySpan<byte> chunk)
+        {
+            hash.Append(chunk);
+            return true;
+        }
+    }
+
+    // Returns the offset of the first chunk that is not accepted, or the length of the file.
+    private static async Task<long> ReadAsync(
+        SafeFileHandle file, long offset, Func<long, ReadOnlySpan<byte>, bool> accept, CancellationToken token)
+    {
+        await s_slots.WaitAsync(token);
+        byte[] buffer = ArrayPool<byte>.Shared.Rent(2 * ChunkSizeBytes);
+        try
+        {
+            Memory<byte> chunk = buffer.AsMemory(0, ChunkSizeBytes);
+            Memory<byte> next = buffer.AsMemory(ChunkSizeBytes, ChunkSizeBytes);
+            int count = await RandomAccess.ReadAsync(file, chunk, offset, token);
+            while (count > 0)
+            {
+                // Another thread reads the next chunk meanwhile.
+                ValueTask<int> reading = RandomAccess.ReadAsync(file, next, offset + count, token);
+                bool isAccepted = accept(offset, chunk.Span[..count]);
+                int following = await reading;
+                (offset, count) = isAccepted ? (offset + count, following) : (offset, 0);
+                (chunk, next) = (next, chunk);
+            }
+
+            return offset;
+        }
+        finally
+        {
+            ArrayPool<byte>.Shared.Return(buffer);
+            s_slots.Release();
+        }
     }
 
     private static (Digest Digest, long SizeBytes) Hash(SafeFileHandle file)

@@ -151,8 +151,13 @@ internal sealed class DiskContentStore : IContentStore
     /// <summary>
     /// Imports and pins a file. A file in a workspace stays there, read-only, and shares its data with the store.
     /// </summary>
+    internal ValueTask<OutputFile> ImportFileAsync(
+        string path, ContentPins.Scope pins, CancellationToken cancellationToken) =>
+        ImportFileAsync(path, null, pins, cancellationToken);
+
+    /// <summary>The same for a file whose start may have been hashed while it was written.</summary>
     internal async ValueTask<OutputFile> ImportFileAsync(
-        string path, ContentPins.Scope pins, CancellationToken cancellationToken)
+        string path, PrefixHash? prefix, ContentPins.Scope pins, CancellationToken cancellationToken)
     {
         try
         {
@@ -160,7 +165,8 @@ internal sealed class DiskContentStore : IContentStore
             bool executable = facts is { IsExecutable: true };
             (Digest Digest, FileStat Facts)? small = TryHashOwnSmall(path, facts);
             (Digest digest, long sizeBytes) = small is { } known
-                ? (known.Digest, known.Facts.SizeBytes) : await FileHasher.HashSettledAsync(path, cancellationToken);
+                ? (known.Digest, known.Facts.SizeBytes)
+                : await FileHasher.HashSettledAsync(path, prefix, cancellationToken);
             pins.Pin(digest);
             if (Find(digest) is null)
             {
