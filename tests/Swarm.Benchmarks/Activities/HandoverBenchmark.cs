@@ -19,7 +19,8 @@ internal static class HandoverBenchmark
         figures.WriteLine("1 GiB from one agent to another");
         double hashSeconds = SizeBytes / DataBenchmark.HashBytesPerSecond();
         figures.Add("data.sha256_mb_s", SizeBytes / hashSeconds / 1e6, "MB/s, in memory, on one core");
-        figures.Add("data.write_against_sha256", hashSeconds / WriteSeconds(swarm.Folder), "of its speed: a new file");
+        double writeSeconds = WriteSeconds(swarm.Folder);
+        figures.Add("data.write_against_sha256", hashSeconds / writeSeconds, "of its speed: a new file");
         List<double> transfers = [];
         foreach ((string name, bool isReadOnly) in new[] { ("reader", false), ("read_only_reader", true) })
         {
@@ -33,6 +34,7 @@ internal static class HandoverBenchmark
 
             double ratio = BenchmarkReport.Median(gaps) / hashSeconds;
             figures.Add($"data.{name}_starts", ratio, "x the time of hashing, after the writer's end");
+            figures.Add($"data.{name}_starts_against_write", ratio * hashSeconds / writeSeconds, "x that of writing");
         }
 
         figures.Add("data.transfer_against_sha256", hashSeconds / BenchmarkReport.Median(transfers), "of its speed");

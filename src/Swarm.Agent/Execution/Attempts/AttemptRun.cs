@@ -229,6 +229,7 @@ internal sealed class AttemptRun(
         }
         finally
         {
+            Workspace.DropPrefixes();
             await _progress.EndAsync();
         }
     }
@@ -284,7 +285,7 @@ internal sealed class AttemptRun(
         try
         {
             PluginOutcome? outcome =
-                await RunWithCheckpointsAsync(plugin, context, workspace, handle, cancellationToken);
+                await RunAndFollowAsync(plugin, context, workspace, handle, cancellationToken);
             await (late?.WaitAsync(
                 wait,
                 outcome is { IsDone: true },
@@ -307,21 +308,26 @@ internal sealed class AttemptRun(
         }
     }
 
-    private async ValueTask<PluginOutcome?> RunWithCheckpointsAsync(
+    private async ValueTask<PluginOutcome?> RunAndFollowAsync(
         IActivityPlugin plugin,
         ActivityContext context,
         Workspace workspace,
         string? handle,
         CancellationToken cancellationToken)
     {
-        if (_checkpointer is null)
+        // On a shared file system, a reader makes the writer flush its cache.
+        bool hashesEarly = workspace == Workspace && order.Spec.Outputs.Count + order.Spec.OutputPatterns.Count > 0
+            && !plugin.WaitsElsewhere && !fabric.Folders.FileSystem.MayBeShared;
+        if (_checkpointer is null && !hashesEarly)
         {
             return await PluginCall.RunInTimeAsync(plugin, context, _progress, handle, cancellationToken);
         }
 
         using CancellationTokenSource running = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Task saving =
-            _checkpointer.SavePeriodicallyAsync(CheckpointFilesOf(workspace), _progress.Repeat, running.Token);
+        Task following = Task.WhenAll(
+            _checkpointer?.SavePeriodicallyAsync(CheckpointFilesOf(workspace), _progress.Repeat, running.Token)
+                ?? Task.CompletedTask,
+            hashesEarly ? new GrowingOutputs(workspace).FollowAsync(time, running.Token) : Task.CompletedTask);
         try
         {
             return await PluginCall.RunInTimeAsync(plugin, context, _progress, handle, cancellationToken);
@@ -329,8 +335,8 @@ internal sealed class AttemptRun(
         finally
         {
             await running.CancelAsync();
-            await saving.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await (saving.IsFaulted ? saving : Task.CompletedTask);
+            await following.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await (following.IsFaulted ? following : Task.CompletedTask);
         }
     }
 

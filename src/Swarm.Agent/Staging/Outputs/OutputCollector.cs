@@ -123,7 +123,8 @@ internal sealed class OutputCollector(
 
         try
         {
-            return await store.ImportFileAsync(found.File.Path, workspace.Pins, cancellationToken);
+            using PrefixHash? prefix = workspace.TakePrefix(found.File.Stat.Inode);
+            return await store.ImportFileAsync(found.File.Path, prefix, workspace.Pins, cancellationToken);
         }
         catch (UnauthorizedAccessException refused)
         {

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.Json;
 using Swarm.Agent.Platform;
 using Swarm.Core.Messages;
@@ -24,6 +25,7 @@ internal sealed class Workspace
 
     private readonly AgentFolders _folders;
     private HashSet<string>? _inputs;
+    private ConcurrentDictionary<ulong, PrefixHash>? _prefixes;
     private ILookup<string, OutputPlace>? _outputsByName;
 
     internal Workspace(AgentFolders folders, RunOrder order, ContentPins.Scope pins)
@@ -72,6 +74,9 @@ internal sealed class Workspace
 
     /// <summary>The modes that its program gave the output files, by their paths in the manifest.</summary>
     internal Dictionary<string, ushort> OutputModes => field ??= new(StringComparer.Ordinal);
+
+    /// <summary>What was hashed of its outputs while they were written, by inode.</summary>
+    internal ConcurrentDictionary<ulong, PrefixHash> HashedPrefixes => _prefixes ??= [];
 
     /// <summary>The inputs that may be links to stored content, by their paths from the working directory.</summary>
     internal IReadOnlyList<(string Name, Digest Digest)> SharedInputs { get; set; } = [];
@@ -182,6 +187,19 @@ internal sealed class Workspace
 
     /// <summary>Whether an absolute path is that of an input file.</summary>
     internal bool IsInput(string path) => (_inputs ??= ReadInputs()).Contains(Path.GetRelativePath(WorkingDir, path));
+
+    /// <summary>Removes a file's hashed prefix, which the caller disposes of; null if it has none.</summary>
+    internal PrefixHash? TakePrefix(ulong inode) =>
+        _prefixes is not null && _prefixes.TryRemove(inode, out PrefixHash? prefix) ? prefix : null;
+
+    /// <summary>Disposes of the prefixes that were not taken.</summary>
+    internal void DropPrefixes()
+    {
+        foreach (ulong inode in _prefixes?.Keys ?? [])
+        {
+            TakePrefix(inode)?.Dispose();
+        }
+    }
 
     /// <summary>Takes over an earlier attempt's folders and their contents.</summary>
     internal void TakeOver(Workspace earlier)

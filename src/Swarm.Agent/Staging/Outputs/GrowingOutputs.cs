@@ -1,0 +1,140 @@
+using System.Buffers;
+using Microsoft.Win32.SafeHandles;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Storage.Workspaces;
+
+namespace Swarm.Agent.Staging.Outputs;
+
+/// <summary>
+/// Hashes large outputs from the page cache while their program writes them, so that their readers start sooner.
+/// </summary>
+/// <remarks>A file that it misses or gives up is hashed when it is collected, with the same result.</remarks>
+internal sealed class GrowingOutputs(Workspace workspace)
+{
+    /// <summary>Smaller files are hashed in milliseconds.</summary>
+    internal const long MinSizeBytes = 4 << 20;
+
+    // A look must stay cheap for a program that writes a million files.
+    private const int MaxEntries = 128;
+    private const int MaxChunksPerTurn = 64;
+
+    private static readonly TimeSpan s_minPause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan s_maxPause = TimeSpan.FromSeconds(3);
+
+    // The programs need the cores too.
+    private static readonly SemaphoreSlim s_slots = new(Math.Max(1, Environment.ProcessorCount / 2));
+
+    private readonly HashSet<ulong> _abandoned = [];
+    private Dictionary<ulong, long> _sizes = [];
+    private bool _isBehind;
+
+    /// <summary>Fills <see cref="Workspace.HashedPrefixes"/> until it is canceled.</summary>
+    internal async Task FollowAsync(TimeProvider time, CancellationToken cancellationToken)
+    {
+        TimeSpan pause = s_minPause;
+        while (true)
+        {
+            // Most programs end during the first pause, and an exception for each would be costly.
+            await Task.Delay(_isBehind ? TimeSpan.Zero : pause, time, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
+            if (cancellationToken.IsCancellationRequested)
+            {
+                return;
+            }
+
+            pause = await AdvanceAsync(cancellationToken) ? s_minPause : pause < s_maxPause ? 2 * pause : pause;
+        }
+    }
+
+    /// <summary>Looks at the outputs once, and hashes more of those that grow.</summary>
+    /// <returns>Whether a large one has appeared or grown.</returns>
+    internal async Task<bool> AdvanceAsync(CancellationToken cancellationToken)
+    {
+        _isBehind = false;
+        try
+        {
+            (string Path, FileStat Stat)[] large =
+                [.. Find().Where(file => file.Stat.SizeBytes >= MinSizeBytes).DistinctBy(file => file.Stat.Inode)];
+            Dictionary<ulong, long> before = _sizes;
+            _sizes = large.ToDictionary(file => file.Stat.Inode, file => file.Stat.SizeBytes);
+            foreach (ulong gone in before.Keys.Where(inode => _sizes.GetValueOrDefault(inode) < before[inode]))
+            {
+                _abandoned.Remove(gone);
+                workspace.TakePrefix(gone)?.Dispose();
+            }
+
+            // A file that has never grown is an input, or was allocated in advance and is still being filled.
+            foreach ((string path, FileStat stat) in large.Where(file => !_abandoned.Contains(file.Stat.Inode)
+                && (file.Stat.SizeBytes > before.GetValueOrDefault(file.Stat.Inode, long.MaxValue)
+                    || workspace.HashedPrefixes.ContainsKey(file.Stat.Inode))))
+            {
+                await HashAsync(path, stat, cancellationToken);
+            }
+
+            return _sizes.Any(file => file.Value > before.GetValueOrDefault(file.Key));
+        }
+        catch (Exception changed) when (changed is IOException or UnauthorizedAccessException)
+        {
+            // The program has removed or replaced something during this look.
+            return false;
+        }
+    }
+
+    private async Task HashAsync(string path, FileStat stat, CancellationToken cancellationToken)
+    {
+        const int ChunkBytes = PrefixHash.ChunkSizeBytes;
+        PrefixHash prefix = workspace.HashedPrefixes.GetOrAdd(stat.Inode, _ => new PrefixHash());
+        long chunks = (stat.SizeBytes - prefix.SizeBytes) / ChunkBytes;
+        if (chunks <= 0 || FileCalls.RealPath(workspace.Root) is not { } root)
+        {
+            return;
+        }
+
+        await s_slots.WaitAsync(cancellationToken);
+        byte[] chunk = ArrayPool<byte>.Shared.Rent(ChunkBytes);
+        try
+        {
+            using SafeFileHandle file = LiveFile.Open(root + path[workspace.Root.Length..]);
+            for (int i = 0; i < Math.Min(chunks, MaxChunksPerTurn) && !cancellationToken.IsCancellationRequested; i++)
+            {
+                if (!LiveFile.TryReadCached(file, chunk, ChunkBytes, prefix.SizeBytes))
+                {
+                    _abandoned.Add(stat.Inode);
+                    return;
+                }
+
+                prefix.Append(chunk.AsSpan(0, ChunkBytes));
+            }
+
+            _isBehind |= chunks > MaxChunksPerTurn;
+        }
+        finally
+        {
+            ArrayPool<byte>.Shared.Return(chunk);
+            s_slots.Release();
+        }
+    }
+
+    private IEnumerable<(string Path, FileStat Stat)> Find()
+    {
+        OutputGlob[] globs = [.. workspace.Order.Spec.OutputPatterns.Select(pattern => new OutputGlob(pattern.Glob))];
+        List<(string Path, bool IsOutput)> entries =
+            [.. workspace.Outputs.Take(MaxEntries).Select(place => (place.WorkPath, true))];
+        entries.AddRange(globs.Length > 0 ? [(workspace.OutputDir, false)] : []);
+        for (int i = 0; i < entries.Count; i++)
+        {
+            (string path, bool isOutput) = entries[i];
+            FileStat? stat = FileCalls.Stat(path, follow: false);
+            if (stat is { IsFolder: true } && entries.Count < MaxEntries)
+            {
+                entries.AddRange(Directory.EnumerateFileSystemEntries(path).Take(MaxEntries - entries.Count)
+                    .Select(entry => (entry, isOutput)));
+            }
+            else if (stat is { IsFile: true } file
+                && (isOutput || globs.Any(glob => glob.Covers(Path.GetRelativePath(workspace.OutputDir, path)))))
+            {
+                yield return (path, file);
+            }
+        }
+    }
+}

@@ -1,0 +1,111 @@
+using Swarm.Agent.Platform;
+using Swarm.Agent.Staging.Outputs;
+using Swarm.Agent.Storage.Workspaces;
+using Swarm.Model;
+using Xunit;
+using static Swarm.IntegrationTests.Staging.Orders;
+
+namespace Swarm.IntegrationTests.Staging;
+
+/// <summary>An output that is hashed while it grows gets the digest of its final content.</summary>
+public sealed class GrowingOutputTests : IAsyncLifetime
+{
+    private const int MiB = 1 << 20;
+
+    private readonly TestNet _net = TestNet.Create();
+    private readonly Random _random = new(1);
+    private readonly TestSite _site;
+    private readonly Workspace _workspace;
+    private readonly GrowingOutputs _growing;
+
+    public GrowingOutputTests()
+    {
+        _site = _net.Add("alpha");
+        ActivitySpec spec = Sh("make", "true", "d") with { OutputPatterns = [new OutputPattern("*.bam")] };
+        _workspace = new Workspace(_site.Folders, Orders.Single(spec), _site.Fabric.BeginPinScope());
+        _workspace.Create();
+        Directory.CreateDirectory(_workspace.PathOf("d"));
+        File.WriteAllText(_workspace.PathOf("empty.bam"), "");
+        _growing = new GrowingOutputs(_workspace);
+    }
+
+    private long HashedBytes => _workspace.HashedPrefixes.Values.Sum(prefix => prefix.SizeBytes);
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await _net.DisposeAsync();
+
+    [Theory]
+    [InlineData(null, 18 * MiB)]
+    [InlineData(null, (19 * MiB) + 5)]
+    [InlineData(null, (18 * MiB) - 1)]
+    [InlineData(null, 16 * MiB)]
+    [InlineData(null, 0)]
+    [InlineData(0, 18 * MiB)]
+    [InlineData((16 * MiB) - 1, 18 * MiB)]
+    [InlineData((18 * MiB) - 1, 20 * MiB)]
+    public async Task The_digest_is_right_whatever_the_program_does_afterwards(int? rewritten, int length)
+    {
+        await GrowAsync("d/f", 9 * MiB, 9 * MiB);
+        Assert.Equal(18 * MiB, HashedBytes);
+        byte[] content = File.ReadAllBytes(_workspace.PathOf("d/f"));
+        Array.Resize(ref content, length);
+        if (rewritten is { } offset)
+        {
+            content[offset] ^= 1;
+        }
+
+        File.WriteAllBytes(_workspace.PathOf("d/f"), content);
+
+        OutputManifest made = await _site.Fabric.CollectOutputsAsync(_workspace, _ => Task.CompletedTask, default);
+
+        Assert.Equal((Digest.Of(content), (long)length), (made.Files![0].Digest, made.Files[0].SizeBytes));
+        Assert.Empty(_workspace.HashedPrefixes);
+    }
+
+    [Theory]
+    [InlineData("a.bam", MiB + 1, 5 * MiB)]
+    [InlineData("a.bam", 0, 0)]
+    [InlineData("scratch", MiB, 0)]
+    public async Task Only_whole_chunks_of_outputs_that_grow_are_hashed(string name, int growth, long hashed)
+    {
+        await GrowAsync(name, 4 * MiB, growth);
+
+        Assert.Equal(hashed, HashedBytes);
+    }
+
+    [Fact]
+    public async Task A_prefix_matches_its_own_chunks_and_is_dropped_with_its_file()
+    {
+        await GrowAsync("a.bam", 4 * MiB, MiB);
+        byte[] second = File.ReadAllBytes(_workspace.PathOf("a.bam"))[MiB..(2 * MiB)];
+        PrefixHash prefix = _workspace.HashedPrefixes.Values.Single();
+        Assert.Equal((false, true), (prefix.Matches(0, second), prefix.Matches(MiB, second)));
+
+        File.Delete(_workspace.PathOf("a.bam"));
+        await _growing.AdvanceAsync(default);
+
+        Assert.Empty(_workspace.HashedPrefixes);
+    }
+
+    [Fact]
+    public void A_link_in_place_of_the_file_is_not_opened()
+    {
+        string link = Path.Combine(FileCalls.RealPath(_workspace.WorkingDir)!, "a.bam");
+        File.CreateSymbolicLink(link, _site.WriteOutside("secret", "text"));
+
+        Assert.Contains("was replaced", Assert.Throws<IOException>(() => LiveFile.Open(link)).Message);
+    }
+
+    // The file is locked meanwhile, as HDF5 locks its own.
+    private async Task GrowAsync(string name, params int[] steps)
+    {
+        await using FileStream file = new(_workspace.PathOf(name), FileMode.Create, FileAccess.Write, FileShare.None);
+        foreach (byte[] more in steps.Select(step => new byte[step]))
+        {
+            _random.NextBytes(more);
+            await file.WriteAsync(more);
+            await _growing.AdvanceAsync(default);
+        }
+    }
+}
