@@ -393,19 +393,13 @@ internal sealed class DataFabric : IAsyncDisposable
     internal async Task<IReadOnlyList<OutputFile>> ReadListAsync(Digest digest, CancellationToken cancellationToken)
     {
         FetchOutcome? fetched = _store.SizeOf(digest) is null ? await FetchAsync(digest, 0, cancellationToken) : null;
-        await using Stream? content = _store.TryOpen(digest);
-        byte[] bytes = content is { Length: <= MaxListBytes } ? new byte[content.Length] : throw new SwarmException(
-            ErrorCode.InputMissing, $"the list of its files: {fetched?.Reason ?? "it is gone or unusable"}");
-        await content.ReadExactlyAsync(bytes, cancellationToken);
-        try
-        {
-            return OutputManifest.Decode(bytes);
-        }
-        catch (FormatException bad)
-        {
-            throw new SwarmException(ErrorCode.InputMissing, $"the list of its files is unusable: {bad.Message}", bad);
-        }
+        return ReadList(digest, fetched?.Reason);
     }
+
+    /// <summary>A stored list of files, which is decoded once for all of its pages.</summary>
+    /// <exception cref="SwarmException">It is gone or invalid.</exception>
+    internal IReadOnlyList<OutputFile> ReadCachedList(Digest digest) =>
+        _manifests.GetOrAdd(digest, () => ReadList(digest, null)).Files;
 
     /// <summary>
     /// Checks in the background whether this agent can offer what a peer needs, and posts the result.
@@ -616,4 +610,20 @@ internal sealed class DataFabric : IAsyncDisposable
 
     private DataOffer Offer(Digest digest, long sizeBytes) =>
         new(_self.Agent, _self.Endpoint, sizeBytes, digest, ActiveTransfers);
+
+    private IReadOnlyList<OutputFile> ReadList(Digest digest, string? whyMissing)
+    {
+        using Stream? content = _store.TryOpen(digest);
+        byte[] bytes = content is { Length: <= MaxListBytes } ? new byte[content.Length] : throw new SwarmException(
+            ErrorCode.InputMissing, $"the list of its files: {whyMissing ?? "it is gone or unusable"}");
+        content.ReadExactly(bytes);
+        try
+        {
+            return OutputManifest.Decode(bytes);
+        }
+        catch (FormatException bad)
+        {
+            throw new SwarmException(ErrorCode.InputMissing, $"the list of its files is unusable: {bad.Message}", bad);
+        }
+    }
 }

@@ -17,7 +17,6 @@ internal sealed class OutputPageReader(
     LocalAgentInfo facts, DataFabric fabric, DiskContentStore store, TimeProvider time)
 {
     private const int PageSize = 1000;
-    private const int MaxListBytes = 256 << 20;
     private const int MaxRemembered = 1_000_000;
 
     // A status request must still be answered if the agent that holds a manifest is gone.
@@ -109,22 +108,7 @@ internal sealed class OutputPageReader(
         }
 
         await FetchManifestAsync(outputs, cancellationToken);
-        await using Stream? content = store.TryOpen(outputs.Digest);
-        if (content is not { Length: <= MaxListBytes })
-        {
-            throw new SwarmException(ErrorCode.InputMissing, "the list of its files is gone or unusable");
-        }
-
-        byte[] bytes = new byte[content.Length];
-        await content.ReadExactlyAsync(bytes, cancellationToken);
-        try
-        {
-            return OutputManifest.Decode(bytes, skip, take);
-        }
-        catch (FormatException bad)
-        {
-            throw new SwarmException(ErrorCode.InputMissing, $"the list of its files is unusable: {bad.Message}", bad);
-        }
+        return [.. fabric.ReadCachedList(outputs.Digest).Skip(skip).Take(take)];
     }
 
     /// <summary>Reads all output files of an activity.</summary>
