@@ -65,8 +65,7 @@ internal sealed class CopyKeeper(
         AllowPolicy allow = self.Capabilities.Allow;
         return !options.KeepCopies ? "its 'fabric.keepCopies' is false"
             : !allow.Names(owner) ? $"its 'allow' has no rule for {owner}"
-            : allow.GetStorageQuota(owner) is { } quota
-                && store.Copies.All.Where(kept => kept.Owner == owner.Name).Sum(kept => kept.Bytes) + set.Bytes > quota
+            : allow.GetStorageQuota(owner) is { } quota && store.Copies.BytesOf(owner.Name) + set.Bytes > quota
                 ? $"its 'allow' stores at most {quota} bytes for {owner}"
             : null;
     }

@@ -123,6 +123,23 @@ public sealed class DiskContentStoreTests : IDisposable
     }
 
     [Fact]
+    public void The_size_of_an_owners_copies_follows_each_change()
+    {
+        CopySet first = new(CampaignId.New(), Digest.Of("a"u8), 2, 10, "ana", null);
+        CopySet second = first with { List = Digest.Of("b"u8), Bytes = 200 };
+        long After(CopySet added)
+        {
+            _store.Copies.Add(added);
+            return _store.Copies.BytesOf("ana");
+        }
+
+        CopySet[] sets = [first, second, first with { List = default, Owner = "bo" }, first with { Bytes = 3 }];
+        Assert.Equal([10, 210, 210, 203], Array.ConvertAll(sets, After));
+        _store.Copies.Remove([second]);
+        Assert.Equal(3, _store.Copies.BytesOf("ana"));
+    }
+
+    [Fact]
     public async Task Staging_a_small_input_does_not_undo_the_chmod_of_another_reader()
     {
         Digest digest = await _store.ImportAsync(_folder.Write("a", "hello"), default);

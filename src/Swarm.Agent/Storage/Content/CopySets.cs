@@ -13,6 +13,9 @@ internal sealed class CopySets(AgentFolders folders)
     private readonly HashSet<Digest> _digests = [];
     private readonly HashSet<Digest> _unread = [];
 
+    // The totals of the owners that were asked for since a set was last removed or replaced.
+    private readonly Dictionary<string, long> _bytes = new(StringComparer.Ordinal);
+
     /// <summary>All sets.</summary>
     internal CopySet[] All
     {
@@ -33,6 +36,16 @@ internal sealed class CopySets(AgentFolders folders)
         lock (_gate)
         {
             return Sets.GetValueOrDefault(key);
+        }
+    }
+
+    /// <summary>The total size of an owner's sets.</summary>
+    internal long BytesOf(string owner)
+    {
+        lock (_gate)
+        {
+            return _bytes.TryGetValue(owner, out long known)
+                ? known : _bytes[owner] = Sets.Values.Where(set => set.Owner == owner).Sum(set => set.Bytes);
         }
     }
 
@@ -62,6 +75,15 @@ internal sealed class CopySets(AgentFolders folders)
                 throw DiskFailure.Of(failure, path);
             }
 
+            if (Sets.ContainsKey(set.Key))
+            {
+                _bytes.Clear();
+            }
+            else if (_bytes.TryGetValue(set.Owner, out long total))
+            {
+                _bytes[set.Owner] = total + set.Bytes;
+            }
+
             Sets[set.Key] = set;
         }
     }
@@ -73,6 +95,7 @@ internal sealed class CopySets(AgentFolders folders)
         {
             foreach (CopySet set in sets.Where(set => Sets.Remove(set.Key)))
             {
+                _bytes.Clear();
                 _digests.Clear();
                 _unread.Remove(set.List);
                 if (File.Exists(PathOf(set)))
