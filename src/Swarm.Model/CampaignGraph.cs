@@ -30,10 +30,9 @@ public sealed class CampaignGraph
         _kindNumbers = known?._kindNumbers.Fork() ?? new();
         int[] kinds = Array.ConvertAll(added, NumberKind);
         _kinds = known?._kinds.Fork(kinds) ?? new(kinds);
-        int[] hooks = Array.FindAll(added, i => activities[i].Hook is not null);
-        Hooks = known is not null && hooks.Length == 0 ? known.Hooks
-            : (known?.Hooks.SelectMany(old => old) ?? []).Concat(hooks)
-                .ToLookup(i => activities[i].Hook!.Target is { } target ? structure.Indexes[target] : -1);
+        ILookup<int, int> hooks = added.Where(i => activities[i].Hook is not null)
+            .ToLookup(i => activities[i].Hook!.Target is { } target ? structure.Indexes[target] : -1);
+        Hooks = known is not null && hooks.Count == 0 ? known.Hooks : new HookIndex(known?.Hooks, hooks);
         GeneratedBytes = known?.GeneratedBytes ?? 0;
         foreach (int i in changed)
         {
@@ -64,7 +63,7 @@ public sealed class CampaignGraph
     internal OptionalParents OptionalParents { get; }
 
     /// <summary>The indexes of the hooks, by the index of their target or -1 for the campaign.</summary>
-    internal ILookup<int, int> Hooks { get; }
+    internal HookIndex Hooks { get; }
 
     /// <summary>The sum of its generators' <see cref="Expansion.SizeBytes"/>.</summary>
     internal long GeneratedBytes { get; }

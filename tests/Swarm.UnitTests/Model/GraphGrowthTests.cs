@@ -61,7 +61,7 @@ public sealed class GraphGrowthTests
     private static List<string> Describe(CampaignGraph graph) =>
     [
         $"{graph.GeneratedBytes} {string.Join(',', graph.NamedKinds.All)}",
-        .. graph.Hooks.Select(hooks => $"{hooks.Key}: {string.Join(',', hooks)}"),
+        .. graph.Hooks.Select(one => $"{one.Target}: {string.Join(',', one.Hooks)}"),
         .. graph.Activities.Select((activity, i) => string.Join(
             ' ',
             activity.Name,

@@ -143,7 +143,7 @@ internal static class HookTransitions
 
     private static bool HasWork(CampaignRecord campaign, ActivityState state) =>
         campaign.Count(state)
-        > campaign.Graph.Hooks.SelectMany(hooks => hooks).Count(hook => campaign.Activities[hook].State == state);
+        > campaign.Graph.Hooks.Sum(one => one.Hooks.Count(hook => campaign.Activities[hook].State == state));
 
     private static IEnumerable<int> ClosingHooks(CampaignRecord campaign) =>
         campaign.Graph.Hooks[-1].Where(hook => campaign.Graph.Activities[hook].Hook!.IsClosing);
@@ -191,13 +191,13 @@ internal static class HookTransitions
 
     private static void SettleForBlocks(CampaignLedger ledger, CampaignRecord campaign, ApplyResult applied)
     {
-        foreach (IGrouping<int, int> hooks in campaign.Graph.Hooks.Where(hooks => hooks.Key >= 0
-            && campaign.Activities[hooks.Key].State == ActivityState.Skipped
-            && BlockHooks.IsJoin(campaign.Graph.Activities[hooks.Key])
-            && hooks.Any(hook => campaign.Activities[hook].State == ActivityState.Created)
-            && BlockHooks.HasEnded(campaign, hooks.Key)))
+        foreach ((int join, IReadOnlyList<int> hooks) in campaign.Graph.Hooks.Where(one => one.Target >= 0
+            && campaign.Activities[one.Target].State == ActivityState.Skipped
+            && BlockHooks.IsJoin(campaign.Graph.Activities[one.Target])
+            && one.Hooks.Any(hook => campaign.Activities[hook].State == ActivityState.Created)
+            && BlockHooks.HasEnded(campaign, one.Target)))
         {
-            HookEvent? happened = BlockHooks.HasFailed(campaign, hooks.Key) ? HookEvent.Failure : null;
+            HookEvent? happened = BlockHooks.HasFailed(campaign, join) ? HookEvent.Failure : null;
             foreach (int hook in hooks)
             {
                 Decide(ledger, campaign, hook, happened, applied);
