@@ -23,24 +23,29 @@ internal static class ExportRedactor
     private const int MinSecretLength = 4;
     private const int MaxSecrets = 256;
 
-    // Matching takes linear time, because the text is a user's.
-    private const RegexOptions Options =
-        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.NonBacktracking;
+    private const string LoginFlag = "-u|--user|--proxy-user";
+    private const RegexOptions Options = RegexOptions.IgnoreCase | RegexOptions.CultureInvariant;
 
-    private static readonly Regex s_userInfo = new(@"(://)[^\s/?]*@", Options);
-    private static readonly Regex s_password = new(@"(://[^\s/?:@]*:)[^\s/?]+@", Options);
+    // Matching takes linear time, because the text is a user's.
+    private static readonly ScreenedRegex s_userInfo = new(@"(://)[^\s/?]*@", "@", Options);
+    private static readonly ScreenedRegex s_password = new(@"(://[^\s/?:@]*:)[^\s/?]+@", "://", Options);
 
     // A password with an unescaped '/'. Only digits before the slash would be a port.
-    private static readonly Regex s_slashedLogin = new(@"(://)[\w.-]+:[0-9]*[^\s@?/0-9][^\s@?]*@", Options);
-    private static readonly Regex s_query = new(@"(://[^\s?""]*\?)[^\s'""]+(?:'+[^\s'"":;,.)][^\s'""]*)*", Options);
-    private static readonly Regex s_assignment =
-        new($@"({SecretPatterns.Name}[""']?\s*[=:]{Gap}*){Value}", Options);
-    private static readonly Regex s_flag = new($@"((?:^|\s)-{SecretPatterns.Name}{Gap}+){FlagValue}", Options);
-    private static readonly Regex s_login =
-        new(@"((?:^|\s)(?:-u|--user|--proxy-user)[\s=]*[""']?[a-z0-9_.@-]+:)[^\s""']+", Options);
-    private static readonly Regex s_header = new(@"((?:authorization|cookie):\s*|\bbearer\s+)[^""'\n]+", Options);
-    private static readonly Regex s_name = new($"^{SecretPatterns.Name}$", Options);
-    private static readonly Regex s_token = new(SecretPatterns.Token, Options & ~RegexOptions.IgnoreCase);
+    private static readonly ScreenedRegex s_slashedLogin =
+        new(@"(://)[\w.-]+:[0-9]*[^\s@?/0-9][^\s@?]*@", "@", Options);
+    private static readonly ScreenedRegex s_query =
+        new(@"(://[^\s?""]*\?)[^\s'""]+(?:'+[^\s'"":;,.)][^\s'""]*)*", @"\?", Options);
+    private static readonly ScreenedRegex s_assignment =
+        new($@"({SecretPatterns.Name}[""']?\s*[=:]{Gap}*){Value}", SecretPatterns.NameWord, Options);
+    private static readonly ScreenedRegex s_flag =
+        new($@"((?:^|\s)-{SecretPatterns.Name}{Gap}+){FlagValue}", SecretPatterns.NameWord, Options);
+    private static readonly ScreenedRegex s_login =
+        new($@"((?:^|\s)(?:{LoginFlag})[\s=]*[""']?[a-z0-9_.@-]+:)[^\s""']+", LoginFlag, Options);
+    private static readonly ScreenedRegex s_header =
+        new(@"((?:authorization|cookie):\s*|\bbearer\s+)[^""'\n]+", "authorization|cookie|bearer", Options);
+    private static readonly ScreenedRegex s_name = new($"^{SecretPatterns.Name}$", SecretPatterns.NameWord, Options);
+    private static readonly ScreenedRegex s_token =
+        new(SecretPatterns.Token, SecretPatterns.TokenStart, RegexOptions.CultureInvariant);
 
     /// <summary>A reference without its user name, password, query and tokens.</summary>
     internal static string Reference(string text) =>
@@ -72,7 +77,7 @@ internal static class ExportRedactor
     internal static string Code(string text, Func<string, bool> isReference)
     {
         text = s_token.Replace(Urls(text), Hidden);
-        foreach (Regex secret in (ReadOnlySpan<Regex>)[s_header, s_assignment, s_flag, s_login])
+        foreach (ScreenedRegex secret in (ReadOnlySpan<ScreenedRegex>)[s_header, s_assignment, s_flag, s_login])
         {
             text = secret.Replace(
                 text,

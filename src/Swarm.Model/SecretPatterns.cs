@@ -15,13 +15,21 @@ internal static partial class SecretPatterns
     /// </summary>
     internal const string PossibleName = $@"(?:{Name}|[a-z0-9_.-]*(?:[_-]keys?|signatures?|tokens){NextWords})";
 
+    /// <summary>What every <see cref="Name"/> contains.</summary>
+    internal const string NameWord = $"{Words}|{LastWords}";
+
     /// <summary>A token or key that its form gives away. Case matters.</summary>
     internal const string Token =
         @"\b(?:(?:AKIA|ASIA)[A-Z0-9]{12,}|eyJ[A-Za-z0-9_-]{8,}[A-Za-z0-9_.-]*"
-        + @"|(?:gh[pousr]_|github_pat_|glpat-|sk-(?:proj|ant|svcacct|admin|or)-|xox[a-z]-|swarm-(?:join|site)-)"
-        + @"[A-Za-z0-9_-]{8,}"
+        + "|(?:" + TokenPrefixes + ")[A-Za-z0-9_-]{8,}"
         + @"|(?:sk-[A-Za-z0-9]{12,}|(?:hf|npm)_[A-Za-z0-9]{20,}|AIza[A-Za-z0-9_-]{20,})[A-Za-z0-9_-]*)"
         + @"|-----BEGIN [A-Z ]+-----(?s:.*?-----END [A-Z ]+-----|.*)";
+
+    /// <summary>How every <see cref="Token"/> begins.</summary>
+    internal const string TokenStart = $@"\b(?:AKIA|ASIA|eyJ|{TokenPrefixes}|sk-|hf_|npm_|AIza)|-----BEGIN ";
+
+    private const string TokenPrefixes =
+        "gh[pousr]_|github_pat_|glpat-|sk-(?:proj|ant|svcacct|admin|or)-|xox[a-z]-|swarm-(?:join|site)-";
 
     // These count anywhere in a name, unless the word goes on: 'tokenizer' and 'secretome' are harmless.
     private const string Words =

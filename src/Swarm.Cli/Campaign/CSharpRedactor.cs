@@ -25,6 +25,12 @@ internal sealed partial class CSharpRedactor
         "ReadAllTextAsync", "Combine",
     ];
 
+    // The end of a string that a value is appended to: "--password " or "TOKEN=". Only a secret's name matters.
+    private static readonly ScreenedRegex s_openEnd = new(
+        @"(?:(?<name>-[\w-]+) |(?<name>[\w.-]+)(?:=|: ?))\z",
+        SecretPatterns.NameWord,
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant);
+
     private readonly List<CSharpToken> _tokens;
 
     // The variables that are used where a secret stands.
@@ -108,8 +114,8 @@ internal sealed partial class CSharpRedactor
                     scope.IsSecret |= target.Text == "defaultValue" && scope.HasSecretName;
                     break;
                 case "+" when Near(-1).IsString:
-                    scope.IsSecret |= OpenEnd().Match(Near(-1).Content) is { Success: true } end
-                        && NamesSecret(end.Groups["name"].Value);
+                    scope.IsSecret |= s_openEnd.Matches(Near(-1).Content)
+                        .Any(end => NamesSecret(end.Groups["name"].Value));
                     break;
                 case ",":
                     scope.NextArgument(Near(-1).IsString && NamesSecret(Near(-1).Content));
@@ -169,10 +175,6 @@ internal sealed partial class CSharpRedactor
 
     [GeneratedRegex(@"[\uE000-\uF8FF]")]
     private static partial Regex Hole();
-
-    // The end of a string that a value is appended to: "--password " or "TOKEN=".
-    [GeneratedRegex(@"(?:(?<name>-[\w-]+) |(?<name>[\w.-]+)(?:=|: ?))\z", RegexOptions.NonBacktracking)]
-    private static partial Regex OpenEnd();
 
     /// <summary>What is between two brackets: the arguments of a call, a collection or a block.</summary>
     private sealed class Scope(string callee, bool isAllSecret)

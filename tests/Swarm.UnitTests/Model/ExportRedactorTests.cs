@@ -70,4 +70,9 @@ public sealed class ExportRedactorTests
     [InlineData("publish npm_", "publish ***")]
     public void Dollar_quotes_and_npm_tokens_are_hidden(string text, string shown) =>
         Assert.Equal(shown, ExportRedactor.Text(text.EndsWith('_') ? text + new string('a', 36) : text));
+
+    [Fact]
+    public void Each_kind_of_token_is_hidden_when_it_is_the_only_one() => Assert.All(
+        "AKIA ASIA eyJ ghp_ github_pat_ glpat- sk- sk-proj- xoxb- swarm-join- swarm-site- hf_ npm_ AIza".Split(' '),
+        prefix => Assert.Equal("use ***", ExportRedactor.WithoutTokens($"use {prefix}{new string('A', 24)}")));
 }
