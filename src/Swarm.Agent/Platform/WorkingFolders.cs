@@ -10,10 +10,11 @@ internal sealed class WorkingFolders(AgentFolders folders)
     // The number of attempts of each campaign that may have an empty folder; 0 if an earlier process left it.
     private readonly Dictionary<CampaignId, long> _uses = [];
     private CampaignId _last;
+    private bool _lastHasLogs;
     private bool _hasScanned;
 
     /// <summary>Creates the folders for an attempt.</summary>
-    internal void Prepare(CampaignId campaign)
+    internal void Prepare(CampaignId campaign, bool withLogs = true)
     {
         lock (_gate)
         {
@@ -23,8 +24,13 @@ internal sealed class WorkingFolders(AgentFolders folders)
             if (_last != campaign)
             {
                 Directory.CreateDirectory(Path.Combine(folders.Runs, campaign.Text));
+                (_last, _lastHasLogs) = (campaign, false);
+            }
+
+            if (withLogs && !_lastHasLogs)
+            {
                 Directory.CreateDirectory(folders.Logs(campaign));
-                _last = campaign;
+                _lastHasLogs = true;
             }
         }
     }

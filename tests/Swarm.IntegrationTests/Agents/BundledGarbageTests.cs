@@ -225,6 +225,7 @@ public sealed class BundledGarbageTests
         Housekeeper keeper =
             alpha.Create<Housekeeper>(alpha.Create<GarbageCollector>(alpha.Create<BrokerGarbage>(log), time), time);
         await Until.HoldsAsync(() => !alpha.Store.Folders.Workspaces.Any(), TimeSpan.FromSeconds(30), "all have ended");
+        Assert.False(Directory.Exists(alpha.Store.Folders.Logs(CampaignId.Parse("silent"))));
 
         time.By = TimeSpan.FromDays(400);
         await keeper.SweepAsync(default);

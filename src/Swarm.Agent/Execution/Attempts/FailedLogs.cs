@@ -33,6 +33,7 @@ internal static class FailedLogs
                     quote = (File.GetLastWriteTimeUtc(file), $"\n{Printable.Of(name, 60)} ends:\n{lines}");
                 }
 
+                Directory.CreateDirectory(Path.GetDirectoryName(workspace.ErrorLog)!);
                 File.AppendAllBytes(workspace.ErrorLog, StepLogs.Write(name, log));
             }
             catch (Exception lost) when (lost is IOException or UnauthorizedAccessException)

@@ -120,7 +120,12 @@ internal sealed class OutputPipe(int descriptor, string? path, long capBytes, in
 
     private void Write(ReadOnlySpan<byte> bytes)
     {
-        _file ??= File.OpenHandle(path!, FileMode.Create, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
+        if (_file is null)
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(path!))!);
+            _file = File.OpenHandle(path!, FileMode.Create, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
+        }
+
         RandomAccess.Write(_file, bytes, _written);
         _written += bytes.Length;
     }

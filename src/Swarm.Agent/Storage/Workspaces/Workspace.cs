@@ -131,7 +131,8 @@ internal sealed class Workspace
 
         try
         {
-            _folders.Working.Prepare(Order.Activity.Campaign);
+            // The agent writes a shell program's logs, and makes their folder on demand. Other plugins expect it.
+            _folders.Working.Prepare(Order.Activity.Campaign, withLogs: Order.Spec.Plugin != "shell");
             if (!FileCalls.TryMakeFolder(Root))
             {
                 FolderRemoval.Remove(Root);
