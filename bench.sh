@@ -2,7 +2,7 @@
 # Measures: installs what a group needs, builds Release, prints a table, and writes every figure as flat JSON.
 #
 #   ./bench.sh                      lists the groups
-#   ./bench.sh NAME [--json FILE]   runs one, in less than 25 minutes
+#   ./bench.sh NAME [--json FILE]   runs one, in up to 40 minutes
 #   ./bench.sh activities|archive|objectives|selection|sites --only PART,... [--json FILE]
 #                                   only the parts with such names, such as all4.batch1, references or daemons10
 #   ./bench.sh lab [--agents N] [--only join|sites] [--json FILE]
