@@ -1,6 +1,7 @@
 using System.Buffers;
 using Microsoft.Win32.SafeHandles;
 using Swarm.Agent.Platform;
+using Swarm.Agent.Security.Signing;
 using Swarm.Agent.Storage.Workspaces;
 
 namespace Swarm.Agent.Staging.Outputs;
@@ -83,7 +84,7 @@ internal sealed class GrowingOutputs(Workspace workspace)
     private async Task HashAsync(string path, FileStat stat, CancellationToken cancellationToken)
     {
         const int ChunkBytes = PrefixHash.ChunkSizeBytes;
-        PrefixHash prefix = workspace.HashedPrefixes.GetOrAdd(stat.Inode, _ => new PrefixHash());
+        PrefixHash prefix = workspace.HashedPrefixes.GetOrAdd(stat.Inode, _ => new PrefixHash(new ChunkGmac()));
         long chunks = (stat.SizeBytes - prefix.SizeBytes) / ChunkBytes;
         if (chunks <= 0 || FileCalls.RealPath(workspace.Root) is not { } root)
         {
