@@ -115,6 +115,10 @@ internal static class FileCalls
         }
     }
 
+    /// <summary>Removes the write permissions of a file; false when that is refused.</summary>
+    internal static bool TryMakeReadOnly(string path, FileStat stat) =>
+        !stat.IsWritable || ChangeMode(path, (uint)(stat.Mode & FileStat.Runnable)) == 0;
+
     /// <summary>Sets only the access time, because the modification time is the seal.</summary>
     internal static void SetAccessTime(string path, DateTimeOffset time)
     {

@@ -56,7 +56,7 @@ internal sealed class ResumingFetch(FailoverConnection link, string reference, S
             throw new SwarmException(
                 ErrorCode.ChecksumMismatch,
                 $"The data received for '{reference}' has the digest {actual.Short}…, not {wanted.Short}…; "
-                + "nothing was saved. Try again.");
+                + "that file was not saved. Try again.");
         }
     }
 

@@ -345,7 +345,9 @@ internal sealed class DataRequestHandler(
             // A published file for which the store has no room is served in place.
             if (!fetched.Succeeded && LocalSizeOf(file.Digest) is null)
             {
-                throw new SwarmException(fetched.Code, $"'{Printable.Of(reference)}': {fetched.Reason}");
+                string cause = store.Quarantined.Any(damaged => damaged.Digest == file.Digest)
+                    ? $"; the copy at '{facts.Agent}' was changed after it was stored, and is in quarantine" : "";
+                throw new SwarmException(fetched.Code, $"'{Printable.Of(reference)}': {fetched.Reason}{cause}");
             }
         }
 

@@ -60,7 +60,7 @@ internal sealed class BlobDirectory
         {
             string path = PathOf(digest, suffix);
             if (FileCalls.Stat(path, follow: false) is { } facts
-                && (Verified.IsIntact(facts, digest) || VerifyOrQuarantine(path, digest)))
+                && (IsIntact(facts, digest) || VerifyOrQuarantine(path, digest)))
             {
                 return (path, facts);
             }
@@ -68,6 +68,9 @@ internal sealed class BlobDirectory
 
         return null;
     }
+
+    /// <summary>Whether a file needs no hashing. Who made it writable may also have restored its time.</summary>
+    internal bool IsIntact(FileStat facts, Digest digest) => !facts.IsWritable && Verified.IsIntact(facts, digest);
 
     /// <summary>Rehashes a blob regardless of its seal, and quarantines it if it is corrupt.</summary>
     internal void Verify(Digest digest)
@@ -228,6 +231,7 @@ internal sealed class BlobDirectory
         if (!VerifiedFiles.Covers(facts))
         {
             ContentSeal.Apply(path, digest);
+            FileCalls.TryMakeReadOnly(path, facts);
         }
         else if (facts.WrittenNanos < now - TimeResolutionNanos)
         {

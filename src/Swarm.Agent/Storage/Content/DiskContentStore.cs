@@ -293,8 +293,8 @@ internal sealed class DiskContentStore : IContentStore
     /// <summary>The path of a blob; null if it is not stored.</summary>
     internal string? PathOf(Digest digest, bool executable) => Find(digest, executable)?.Path;
 
-    /// <inheritdoc cref="VerifiedFiles.IsIntact"/>
-    internal bool IsIntact(FileStat facts, Digest digest) => _blobs.Verified.IsIntact(facts, digest);
+    /// <inheritdoc cref="BlobDirectory.IsIntact"/>
+    internal bool IsIntact(FileStat facts, Digest digest) => _blobs.IsIntact(facts, digest);
 
     /// <summary>Whether a file is a hard link to an intact blob.</summary>
     internal bool IsLinkTo(FileStat facts, Digest digest) => Find(digest, facts.IsExecutable)?.Facts == facts;
