@@ -23,6 +23,13 @@ internal sealed class ContentPins
         }
     }
 
+    /// <summary>Changes a blob unless it is pinned.</summary>
+    internal void ChangeUnlessPinned(Digest digest, Action change) => RemoveUnlessPinned(digest, () =>
+    {
+        change();
+        return 0;
+    });
+
     private void Pin(Digest digest)
     {
         lock (_gate)

@@ -124,7 +124,7 @@ internal sealed class OutputCollector(
         try
         {
             using PrefixHash? prefix = workspace.TakePrefix(found.File.Stat.Inode);
-            return await store.ImportFileAsync(found.File.Path, prefix, workspace.Pins, cancellationToken);
+            return await store.ImportOutputAsync(found.File.Path, prefix, workspace.Pins, cancellationToken);
         }
         catch (UnauthorizedAccessException refused)
         {

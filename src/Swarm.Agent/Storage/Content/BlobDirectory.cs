@@ -166,6 +166,36 @@ internal sealed class BlobDirectory
         return path;
     }
 
+    /// <summary>Lets a verified file take the place of a stored one, with the stricter of their modes.</summary>
+    /// <param name="digest">The content of both.</param>
+    /// <param name="source">The file, which has no other hard link.</param>
+    /// <param name="facts">Its status when it was hashed.</param>
+    internal void Replace(Digest digest, string source, FileStat facts)
+    {
+        string path = PathOf(digest, facts.IsExecutable ? Runnable : Plain);
+        if (FileCalls.Stat(path, follow: false) is not { } old || old.SizeBytes != facts.SizeBytes)
+        {
+            return;
+        }
+
+        if (VerifiedFiles.Covers(facts))
+        {
+            Verified.Add(facts, digest);
+        }
+        else
+        {
+            ContentSeal.Apply(source, digest);
+        }
+
+        int mode = old.SizeBytes > 0 ? old.Mode & facts.Mode : old.Mode;
+        FileCalls.SetMode(source, ContentModes.Of(facts.IsExecutable, mode));
+        string temporary = $"{path}.{Guid.NewGuid():N}";
+        if (FileCalls.TryLink(source, temporary))
+        {
+            File.Move(temporary, path, overwrite: true);
+        }
+    }
+
     /// <summary>Adds a blob by creating it under a temporary name and renaming it.</summary>
     internal async ValueTask<string> AddAsync(Digest digest, string suffix, Func<string, ValueTask> make)
     {

@@ -153,45 +153,16 @@ internal sealed class DiskContentStore : IContentStore
     /// </summary>
     internal ValueTask<OutputFile> ImportFileAsync(
         string path, ContentPins.Scope pins, CancellationToken cancellationToken) =>
-        ImportFileAsync(path, null, pins, cancellationToken);
+        ImportFileAsync(path, isOutput: false, null, pins, cancellationToken);
 
-    /// <summary>The same for a file whose start may have been hashed while it was written.</summary>
-    internal async ValueTask<OutputFile> ImportFileAsync(
-        string path, PrefixHash? prefix, ContentPins.Scope pins, CancellationToken cancellationToken)
-    {
-        try
-        {
-            FileStat? facts = FileCalls.Stat(path, follow: false);
-            bool executable = facts is { IsExecutable: true };
-            (Digest Digest, FileStat Facts)? small = TryHashOwnSmall(path, facts);
-            (Digest digest, long sizeBytes) = small is { } known
-                ? (known.Digest, known.Facts.SizeBytes)
-                : await FileHasher.HashSettledAsync(path, prefix, cancellationToken);
-            pins.Pin(digest);
-            if (Find(digest) is null)
-            {
-                using IDisposable? reservation = await _budget.ReserveAsync(sizeBytes, cancellationToken);
-                if (small is null || !TryAddLink(digest, path, small.Value.Facts))
-                {
-                    await AddAsync(
-                        digest,
-                        executable ? RunnableSuffix : "",
-                        place => PutAsync(path, place, digest, executable, cancellationToken));
-                }
-            }
-
-            if (facts is { } file)
-            {
-                await RestrictAsync(digest, ContentModes.MaskOf(file.Mode), cancellationToken);
-            }
-
-            return new OutputFile(path, sizeBytes, digest, executable);
-        }
-        catch (IOException failure)
-        {
-            throw DiskFailure.Of(failure, path);
-        }
-    }
+    /// <summary>The same for an output, whose start may have been hashed while it was written.</summary>
+    /// <remarks>
+    /// It replaces an equal blob that is not in use. That one may be silently corrupt, and is a hard link to an earlier
+    /// result, which the readers of this output could damage.
+    /// </remarks>
+    internal ValueTask<OutputFile> ImportOutputAsync(
+        string path, PrefixHash? prefix, ContentPins.Scope pins, CancellationToken cancellationToken) =>
+        ImportFileAsync(path, isOutput: true, prefix, pins, cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask ReceiveAsync(
@@ -367,11 +338,58 @@ internal sealed class DiskContentStore : IContentStore
         FileCalls.SetMode(path, mode);
     }
 
+    private async ValueTask<OutputFile> ImportFileAsync(
+        string path, bool isOutput, PrefixHash? prefix, ContentPins.Scope pins, CancellationToken cancellationToken)
+    {
+        try
+        {
+            FileStat? facts = FileCalls.Stat(path, follow: false);
+            bool executable = facts is { IsExecutable: true };
+            (Digest Digest, FileStat Facts)? small = TryHashOwnSmall(path, facts);
+            (Digest digest, long sizeBytes) = small is { } known
+                ? (known.Digest, known.Facts.SizeBytes)
+                : await FileHasher.HashSettledAsync(path, prefix, cancellationToken);
+            if (isOutput && (small?.Facts ?? OwnLarge(path, facts)) is { } own)
+            {
+                _protection.Pins.ChangeUnlessPinned(digest, () => _blobs.Replace(digest, path, own));
+            }
+
+            pins.Pin(digest);
+            if (Find(digest) is null)
+            {
+                using IDisposable? reservation = await _budget.ReserveAsync(sizeBytes, cancellationToken);
+                if (small is null || !TryAddLink(digest, path, small.Value.Facts))
+                {
+                    await AddAsync(
+                        digest,
+                        executable ? RunnableSuffix : "",
+                        place => PutAsync(path, place, digest, executable, cancellationToken));
+                }
+            }
+
+            if (facts is { } file)
+            {
+                await RestrictAsync(digest, ContentModes.MaskOf(file.Mode), cancellationToken);
+            }
+
+            return new OutputFile(path, sizeBytes, digest, executable);
+        }
+        catch (IOException failure)
+        {
+            throw DiskFailure.Of(failure, path);
+        }
+    }
+
+    private bool IsLinkable(string path, FileStat facts) =>
+        facts.Links == 1 && RefPath.IsWithin(path, _own) && !_sharing.UsesReflinks(path, Folders.Content);
+
+    private FileStat? OwnLarge(string path, FileStat? status) =>
+        status is { IsFile: true } facts && !VerifiedFiles.Covers(facts) && IsLinkable(path, facts) ? facts : null;
+
     // Null unless the file can become a blob without a seal.
     private (Digest Digest, FileStat Facts)? TryHashOwnSmall(string path, FileStat? status)
     {
-        if (status is not { Links: 1 } facts || !VerifiedFiles.Covers(facts) || !RefPath.IsWithin(path, _own)
-            || _sharing.UsesReflinks(path, Folders.Content))
+        if (status is not { } facts || !VerifiedFiles.Covers(facts) || !IsLinkable(path, facts))
         {
             return null;
         }
