@@ -23,6 +23,8 @@ internal static class ExportRedactor
     private const int MinSecretLength = 4;
     private const int MaxSecrets = 256;
 
+    // A flag may begin the value of another: --extra='--token X'.
+    private const string FlagStart = @"(?:^|[\s=""'])";
     private const string LoginFlag = "-u|--user|--proxy-user";
     private const RegexOptions Options = RegexOptions.IgnoreCase | RegexOptions.CultureInvariant;
 
@@ -38,9 +40,9 @@ internal static class ExportRedactor
     private static readonly ScreenedRegex s_assignment =
         new($@"({SecretPatterns.Name}[""']?\s*[=:]{Gap}*){Value}", SecretPatterns.NameWord, Options);
     private static readonly ScreenedRegex s_flag =
-        new($@"((?:^|\s)-{SecretPatterns.Name}{Gap}+){FlagValue}", SecretPatterns.NameWord, Options);
+        new($@"({FlagStart}-{SecretPatterns.Name}{Gap}+){FlagValue}", SecretPatterns.NameWord, Options);
     private static readonly ScreenedRegex s_login =
-        new($@"((?:^|\s)(?:{LoginFlag})[\s=]*[""']?[a-z0-9_.@-]+:)[^\s""']+", LoginFlag, Options);
+        new($@"({FlagStart}(?:{LoginFlag})[\s=]*[""']?[a-z0-9_.@-]+:)[^\s""']+", LoginFlag, Options);
     private static readonly ScreenedRegex s_header =
         new(@"((?:authorization|cookie):\s*|\bbearer\s+)[^""'\n]+", "authorization|cookie|bearer", Options);
     private static readonly ScreenedRegex s_name = new($"^{SecretPatterns.Name}$", SecretPatterns.NameWord, Options);

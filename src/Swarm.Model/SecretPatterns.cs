@@ -45,7 +45,7 @@ internal static partial class SecretPatterns
     internal static bool IsHarmless(ReadOnlySpan<char> nameAndValue) => Harmless().IsMatch(nameAndValue);
 
     [GeneratedRegex(
-        @"^\s*(?:[a-z0-9_.-]*(?:pass|auth)[""']?\s*[=:\s]\s*(?:[0-9]{1,2}|true|false|yes|no|none),?|pwd[=:]/\S*"
+        @"^[\s=""']*(?:[a-z0-9_.-]*(?:pass|auth)[""']?\s*[=:\s]\s*(?:[0-9]{1,2}|true|false|yes|no|none),?|pwd[=:]/\S*"
         + @"|[a-z0-9_.-]*[_-](?:file|path|dir|stdin|length|limit|count)[=\s]\s*[a-z0-9_./~-]+)\z",
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.NonBacktracking)]
     private static partial Regex Harmless();

@@ -90,6 +90,7 @@ internal sealed partial class CSharpRedactor
         Scope scope = new("", isSecret);
         CSharpToken[] code = [.. _tokens.Where(IsCode)];
         int at = -1;
+        CSharpToken? closed = null;
         CSharpToken Near(int offset) => code.ElementAtOrDefault(at + offset) ?? new CSharpToken(";");
         foreach (CSharpToken token in _tokens)
         {
@@ -98,17 +99,22 @@ internal sealed partial class CSharpRedactor
             switch (token.Text)
             {
                 case "(" or "[" or "{":
+                    scope.IsSecret |= token.Text == "{" && Near(1).Text == "get" && NamesSecret(Near(-1).Text);
                     string callee = token.Text == "(" ? CalleeBefore(code, at) : "";
                     outer.Push(scope);
-                    scope = new Scope(callee, scope.IsSecret && !s_naming.Contains(callee));
+                    scope = new Scope(callee, scope.IsSecret && !s_naming.Contains(callee)) { Owner = Near(-1) };
                     break;
                 case ")" or "]" or "}":
+                    closed = scope.Owner;
                     scope = outer.TryPop(out Scope? above) ? above : scope;
                     scope.IsSecret &= token.Text != "}" || scope.IsAllSecret;
                     break;
                 case "=" or ":" when Near(1).Text != "=" || token.Text == ":":
                     // The target of an assignment or a comparison, the key of an indexer, or a named argument.
                     CSharpToken target = Near(-1).Text is "]" or "=" or "!" or "+" ? Near(-2) : Near(-1);
+
+                    // A property's accessors stand between its name and its value.
+                    target = target.Text == "}" ? closed ?? target : target;
                     scope.IsSecret |= target.IsString ? NamesSecret(target.Content)
                         : NamesSecret(target.Text) || _secretVariables.Contains(target.Text);
                     scope.IsSecret |= target.Text == "defaultValue" && scope.HasSecretName;
@@ -180,6 +186,9 @@ internal sealed partial class CSharpRedactor
     private sealed class Scope(string callee, bool isAllSecret)
     {
         private int _argument;
+
+        /// <summary>The token before its opening bracket.</summary>
+        internal CSharpToken? Owner { get; init; }
 
         internal bool IsAllSecret { get; } = isAllSecret;
 

@@ -36,7 +36,19 @@ internal static class LaunchRequests
 
     /// <summary>The command line without its secrets; empty if there is none.</summary>
     internal static string CommandLineOf(PipelineFlags flags) => flags.CommandLine.Count == 0 ? "" : Printable.Of(
-        ShellWords.Join(["swarm", .. ExportRedactor.Arguments(flags.CommandLine, [])]), MaxCommandLength);
+        ShellWords.Join(["swarm", .. WithoutSecrets(flags.CommandLine)]), MaxCommandLength);
+
+    // A parameter may be a list, whose values go on until the next option.
+    private static IEnumerable<string> WithoutSecrets(IReadOnlyList<string> words)
+    {
+        string option = "";
+        foreach (string word in ExportRedactor.Arguments(words, []))
+        {
+            bool isOption = word.StartsWith("--", StringComparison.Ordinal);
+            option = isOption ? word.Split('=')[0] : word.EndsWith(".cs", StringComparison.Ordinal) ? "" : option;
+            yield return !isOption && ExportRedactor.IsSecret(option, word) ? ExportRedactor.Hidden : word;
+        }
+    }
 
     private static Dictionary<string, string> SourcesOf(string file, string[] profiles)
     {

@@ -16,6 +16,7 @@ public sealed class ResumeCommandTests
     [InlineData("x.cs -- --password=hunter2 --id 3", "x.cs --resume c1 -- '--password=***' --id 3")]
     [InlineData("--resume x.cs --id a --rerun fit --until b", "x.cs --until b --resume c1")]
     [InlineData("x.cs --resume c0 --id=a --n 3", "x.cs --n 3 --resume c1")]
+    [InlineData("x.cs --secret a b --n 1 2", "x.cs --secret '***' '***' --n 1 2 --resume c1")]
     [InlineData("x.cs --no-reuse --resume", "x.cs --resume c1")]
     public void It_is_the_typed_command_without_what_applied_only_once(string typed, string expected)
     {

@@ -21,6 +21,7 @@ public sealed class SourceRedactionTests
     [InlineData("""c.Bash("a", "DB_PASS=§ run --token §"); // password: §""")]
     [InlineData("""s.Bash($"get --token {token} --password \"$PW\" > {Out("a")}; TOKEN={t ?? "§"} x --auth §");""")]
     [InlineData("s.Bash($$\"\"\"\n  awk '{print \"a\"}' {{Out(\"a\")}}\n  export API_KEY=§\n  \"\"\"); var c = '\"';")]
+    [InlineData("""string Password { get; } = "§"; string User { get; } = "a"; string Token { get => "§"; }""")]
     [InlineData("""var token = "§""")]
     public void A_program_keeps_its_code(string source) =>
         Assert.Equal(With(source, "***"), CSharpRedactor.Redact(With(source, "hunter2")));

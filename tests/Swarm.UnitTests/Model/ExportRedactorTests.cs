@@ -20,6 +20,7 @@ public sealed class ExportRedactorTests
     [InlineData("psql postgres://ann:pw@example.org/db", "psql postgres://example.org/db")]
     [InlineData("curl -H 'Authorization: Basic YW5u' -u ann:pw x", "curl -H 'Authorization: ***' -u ann:*** x")]
     [InlineData("AWS_SECRET_ACCESS_KEY=\"a b\" run --api-key=k; ls", "AWS_SECRET_ACCESS_KEY=*** run --api-key=***; ls")]
+    [InlineData("go --x='--token t' --y=-u a:pw --z='-pass 2'", "go --x='--token ***' --y=-u a:*** --z='-pass 2'")]
     [InlineData("login --password hunter2 --verbose", "login --password *** --verbose")]
     [InlineData("post {\"token\": \"abc\"}", "post {\"token\": ***}")]
     [InlineData("sort -u a.txt --key=2 | tokenize --max-tokens=5", "sort -u a.txt --key=2 | tokenize --max-tokens=5")]
