@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Swarm.Cli.Agent;
 using Swarm.Cli.Compilation;
 using Swarm.Cli.Mcp.Processes;
@@ -9,6 +10,7 @@ namespace Swarm.Cli;
 internal static class Program
 {
     // It is not asynchronous, because a task would catch a campaign's unhandled exception.
+    [StackTraceHidden]
     private static int Main(string[] args) => args is [ProgramHost.Verb, var assembly, var source, .. var arguments]
         ? ProgramHost.Run(assembly, source, arguments)
 #pragma warning disable VSTHRD002 // The main thread has nothing else to do.

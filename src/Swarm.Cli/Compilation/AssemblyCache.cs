@@ -23,7 +23,7 @@ internal sealed class AssemblyCache(string folder, TimeProvider time)
     /// <summary>Whether an entry exists. If so, its lifetime begins again.</summary>
     internal bool TryUse(string path)
     {
-        if (!File.Exists(path))
+        if (new FileInfo(path) is not { Exists: true, Length: > 0 })
         {
             return false;
         }

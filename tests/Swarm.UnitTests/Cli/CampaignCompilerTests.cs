@@ -32,6 +32,14 @@ public sealed class CampaignCompilerTests : IDisposable
     }
 
     [Fact]
+    public async Task An_emptied_cache_entry_is_compiled_again()
+    {
+        File.WriteAllBytes((await BuildAsync("return 7;")).Assembly!, []);
+
+        Assert.Equal(7, Run(await BuildAsync("return 7;")));
+    }
+
+    [Fact]
     public async Task An_edit_while_the_agent_starts_is_compiled()
     {
         CampaignCompiler compiler = NewCompiler();
