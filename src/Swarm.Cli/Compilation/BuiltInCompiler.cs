@@ -29,8 +29,11 @@ internal static class BuiltInCompiler
     internal static CompilerOutput CompileProgram(
         IReadOnlyList<CSharpSource> sources, CancellationToken cancellationToken)
     {
+        // A program with the name of a library would look for that library's types in itself.
+        string name = Path.GetFileNameWithoutExtension(sources[0].Path);
+        bool isTaken = name.Contains('.') && File.Exists(Path.Combine(AppContext.BaseDirectory, $"{name}.dll"));
         CompilerOutput output = Compile(
-            Path.GetFileNameWithoutExtension(sources[0].Path), sources, OutputKind.ConsoleApplication,
+            isTaken ? $"{name}.campaign" : name, sources, OutputKind.ConsoleApplication,
             cancellationToken);
         return output.Image is { } image && SdkFeatures.FindOutputFolderUse(image) is { } member
             ? new CompilerOutput(null, [], $"it looks for its own files with {member}") : output;

@@ -40,6 +40,10 @@ public sealed class CampaignCompilerTests : IDisposable
     }
 
     [Fact]
+    public async Task A_file_may_have_the_name_of_a_library() => Assert.Equal(3, Run(await NewCompiler().BuildAsync(
+        Write("work/Swarm.Sdk.cs", "return new Swarm.Sdk.Campaign(\"abc\").Name.Length;"), default)));
+
+    [Fact]
     public async Task An_edit_while_the_agent_starts_is_compiled()
     {
         CampaignCompiler compiler = NewCompiler();
