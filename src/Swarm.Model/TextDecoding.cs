@@ -9,13 +9,13 @@ public static class TextDecoding
     private const int Windows1252 = 1252;
 
     /// <summary>
-    /// Decodes UTF-8, UTF-16 or UTF-32 with a byte order mark, UTF-8 or UTF-16 without one, and otherwise Windows-1252.
-    /// The mark is removed.
+    /// Decodes UTF-8, UTF-16 or UTF-32 with a byte order mark, UTF-8 or UTF-16 without one, and Windows-1252 in each
+    /// line that is not UTF-8. The mark is removed.
     /// </summary>
     /// <exception cref="FormatException">The bytes are not text. The message continues "the file …".</exception>
     public static string Decode(ReadOnlySpan<byte> bytes)
     {
-        Encoding encoding = bytes switch
+        Encoding? encoding = bytes switch
         {
             [0x50, 0x4B, 3, 4, ..] or [0xD0, 0xCF, 0x11, 0xE0, ..] =>
                 throw new FormatException("is a workbook or an archive, not text"),
@@ -24,10 +24,10 @@ public static class TextDecoding
             [0xFF, 0xFE, ..] or [not 0, 0, not 0, 0, ..] => Encoding.Unicode,
             [0xFE, 0xFF, ..] or [0, not 0, 0, not 0, ..] => Encoding.BigEndianUnicode,
             _ when Utf8.IsValid(bytes) => Encoding.UTF8,
-            _ => CodePagesEncodingProvider.Instance.GetEncoding(Windows1252)!,
+            _ => null,
         };
-        string text = encoding.GetString(bytes.StartsWith(Encoding.UTF8.Preamble) ? bytes[3..] : bytes)
-            .TrimStart('\uFEFF');
+        bytes = bytes.StartsWith(Encoding.UTF8.Preamble) ? bytes[3..] : bytes;
+        string text = (encoding?.GetString(bytes) ?? DecodeLines(bytes)).TrimStart('\uFEFF');
         return text.Contains('\0') ? throw new FormatException("is binary, not text") : text;
     }
 
@@ -49,5 +49,20 @@ public static class TextDecoding
         return isTooLong
             ? throw new FormatException($"is larger than {maxBytes >> 20} MiB")
             : Decode(bytes.GetBuffer().AsSpan(0, (int)bytes.Length)).Replace("\r\n", "\n").Replace('\r', '\n');
+    }
+
+    // A list that was joined from several files may have lines in both encodings.
+    private static string DecodeLines(ReadOnlySpan<byte> bytes)
+    {
+        Encoding legacy = CodePagesEncodingProvider.Instance.GetEncoding(Windows1252)!;
+        StringBuilder text = new(bytes.Length);
+        while (!bytes.IsEmpty)
+        {
+            ReadOnlySpan<byte> line = bytes.IndexOfAny("\r\n"u8) is >= 0 and var end ? bytes[..(end + 1)] : bytes;
+            text.Append((Utf8.IsValid(line) ? Encoding.UTF8 : legacy).GetString(line));
+            bytes = bytes[line.Length..];
+        }
+
+        return text.ToString();
     }
 }
