@@ -264,6 +264,9 @@ internal static class RunCommand
             ? new ResultSaver(client, notice.Id, tree, context.Terminal, cancellationToken) : null;
         CampaignReport report =
             await new CampaignFollower(client, context).FollowAsync(notice.Id, 0, cancellationToken);
+        string idle = open.IdleMessage;
+        open.IdleMessage = saver is null ? idle : "Interrupted before all results were saved. To save the rest: "
+            + ShellWords.Join(["swarm", "data", "get", notice.Id, options.Results!]) + context.AgentFlag;
         open.End(notice.Id);
         CampaignOverview overview = new(client, context)
         {
@@ -291,6 +294,7 @@ internal static class RunCommand
                 : Data.GetCommand.NoResults(notice.Id, context));
         }
 
+        open.IdleMessage = idle;
         return await CampaignExitCode.ResolveAsync(report, client, cancellationToken);
     }
 
