@@ -9,7 +9,9 @@ namespace Swarm.IntegrationTests.Nats;
 [Trait("Tier", "Full")]
 public abstract class NatsServerTest : IAsyncLifetime, IDisposable
 {
-    private readonly CancellationTokenSource _limit = new(TimeSpan.FromSeconds(60));
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(60);
+
+    private readonly CancellationTokenSource _limit = new(s_timeout);
     private readonly List<NatsConnection> _connections = [];
     private NatsServer? _server;
 
@@ -105,4 +107,7 @@ public abstract class NatsServerTest : IAsyncLifetime, IDisposable
 
         return taken;
     }
+
+    /// <summary>Restarts the timeout of <see cref="Ct"/>, so that a long test fails only if it stalls.</summary>
+    protected void NoteProgress() => _limit.CancelAfter(s_timeout);
 }

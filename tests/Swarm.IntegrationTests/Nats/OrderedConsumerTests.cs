@@ -86,6 +86,7 @@ public sealed class OrderedConsumerTests : NatsServerTest
             await FillAsync(js, 1, 10);
             Assert.True(await next);
             consumers.Add(reader.Current.Metadata.Consumer);
+            NoteProgress();
         }
 
         Assert.Single(consumers);
