@@ -107,7 +107,8 @@ internal sealed record ProgramResponse
     /// <summary>Parses a line; null if it is not a response.</summary>
     internal static ProgramResponse? Read(string line)
     {
-        if (!line.StartsWith('{'))
+        // An exception for each of many incomplete lines would take minutes.
+        if (!line.StartsWith('{') || !line.Contains('}'))
         {
             return null;
         }
