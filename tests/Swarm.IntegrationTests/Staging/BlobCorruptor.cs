@@ -14,10 +14,12 @@ internal static class BlobCorruptor
     {
         string path = Path.Combine(folders.Content, digest.ToString()[..2], digest.ToString());
         DateTime written = File.GetLastWriteTimeUtc(path);
+        UnixFileMode mode = File.GetUnixFileMode(path);
         FileCalls.SetMode(path, 0x1a4);
         byte[] bytes = File.ReadAllBytes(path);
         bytes[^1] ^= 4;
         File.WriteAllBytes(path, bytes);
+        File.SetUnixFileMode(path, mode);
         if (isSilent)
         {
             File.SetLastWriteTimeUtc(path, written);
