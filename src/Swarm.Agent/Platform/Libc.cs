@@ -153,6 +153,15 @@ internal static class Libc
     [DllImport("libc", EntryPoint = "access")]
     internal static extern int Access([MarshalAs(UnmanagedType.LPUTF8Str)] string path, int mode);
 
+    [DllImport("libc", EntryPoint = "inotify_init1")]
+    internal static extern int NotifyInit(int flags);
+
+    [DllImport("libc", EntryPoint = "inotify_add_watch")]
+    internal static extern int NotifyAdd(int instance, [MarshalAs(UnmanagedType.LPUTF8Str)] string path, uint events);
+
+    [DllImport("libc", EntryPoint = "inotify_rm_watch")]
+    internal static extern int NotifyRemove(int instance, int watch);
+
     [DllImport("libc", EntryPoint = "eventfd", SetLastError = true)]
     internal static extern int EventFd(uint value, int flags);
 

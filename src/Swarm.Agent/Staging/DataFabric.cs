@@ -233,7 +233,7 @@ internal sealed class DataFabric : IAsyncDisposable
     internal async ValueTask<OutputManifest> CollectOutputsAsync(
         Workspace workspace, Func<OutputManifest, Task> claim, CancellationToken cancellationToken)
     {
-        await SharedInputCheck.RequireUnchangedAsync(workspace, _store, cancellationToken);
+        await SharedInputCheck.RequireUnchangedAsync(workspace, _store);
         IReadOnlyList<OutputFile> outputs = await _collector.CollectAsync(workspace, cancellationToken);
         outputs = await RemadeOutputs.AsBeforeAsync(
             outputs, workspace.Order.EarlierOutputs, list => ReadListAsync(list, cancellationToken));

@@ -39,6 +39,32 @@ public sealed class ChangedLinkTests
         Assert.Equal(1, site.Store.Usage.Files);
     }
 
+    [Theory]
+    [InlineData(1, 1, 0)]
+    [InlineData(1, 70, 0)]
+    [InlineData(100_000, 1, 0)]
+    [InlineData(100_000, 1, 1)]
+    public async Task A_reader_that_also_restores_the_mode_has_a_copy_or_is_found_out(int lines, int files, int exit)
+    {
+        await using TestNet net = TestNet.Create();
+        TestSite site = net.Add("alpha");
+        const string Change = "sleep 0.05; touch -r d/1 t; chmod u+w d/1; printf X 1<> d/1; touch -r t d/1";
+        CampaignGraph graph = Graph(
+            [],
+            Sh("make", $"mkdir d; for i in $(seq {files}); do seq $i $((i + {lines})) > d/$i; done", "d"),
+            Sh("change", $"{Change}; chmod u-w d/1; exit {exit}").Reads("activity://make"));
+        OutputManifest made = await site.Succeed(Of(graph, "make"));
+
+        ActivityOutcome outcome = await site.Start(Of(graph, "change", 1, ("make", site.Agent, made)));
+
+        bool hadCopy = FileSharing.IgnoresModes || lines * files == 1;
+        Assert.Equal(
+            exit > 0 ? ErrorCode.ExitCode : hadCopy ? null : ErrorCode.OutputRejected,
+            (outcome as ActivityOutcome.Failed)?.Code);
+        Assert.Equal(hadCopy ? 0 : 1, site.Store.Quarantined.Count);
+        Assert.Equal(hadCopy, site.Read($"campaigns/{graph.Id}/make/d/1")[0] == '1');
+    }
+
     private static async Task<Digest> MakeAsync(TestSite site, string name, int lines) =>
         (await site.Succeed(Orders.Single(Sh(name, $"seq {lines} > {name}", $"alpha://{name}")))).Files![0].Digest;
 

@@ -230,6 +230,7 @@ internal sealed class AttemptRun(
         finally
         {
             Workspace.DropPrefixes();
+            await SharedInputCheck.EndAsync(Workspace, fabric.Store);
             await _progress.EndAsync();
         }
     }

@@ -10,6 +10,9 @@ namespace Swarm.Agent.Staging.Inputs;
 internal sealed class InputPlacer(
     Workspace workspace, DiskContentStore store, IReadOnlyList<IReadOnlyList<PlannedFile>> plans, TimeProvider time)
 {
+    private const int MaxCopiedFiles = 64;
+
+    private readonly bool _hasFewFiles = plans.Sum(files => files.Count) <= MaxCopiedFiles;
     private readonly ReadOnlyInputs _readOnly = new(workspace, plans);
     private readonly PreparedFolders _folders = new(workspace.WorkingDir);
 
@@ -49,14 +52,16 @@ internal sealed class InputPlacer(
         }
 
         workspace.NoteInputs(plans.SelectMany(files => files).Select(file => file.Target));
-        workspace.SharedInputs =
-        [
-            .. from file in plans.Where((_, i) => !Inputs[i].IsWritable).SelectMany(files => files)
-               where file is { Digest: not null, IsDirectory: false }
-               select (file.Target, file.Digest!.Value),
-        ];
+        SharedInputCheck.Begin(
+            workspace,
+            plans.Where((_, i) => !Inputs[i].IsWritable).SelectMany(files => files)
+                .Where(file => file is { Digest: not null, IsDirectory: false } && !IsCheapToCopy(file)),
+            time);
         return staged;
     }
+
+    // Its owner can unlock a hard link, and then damages the producer's result.
+    private bool IsCheapToCopy(PlannedFile file) => _hasFewFiles && file.SizeBytes <= SmallFile.MaxBytes;
 
     // Files without a known order form one group of one rank, so none looks older than another.
     private List<OrderedFile> Ordered(Func<PlannedFile, string?> pathOf)
@@ -208,6 +213,7 @@ internal sealed class InputPlacer(
         {
             await (method == ReadOnlyInputs.Method.MountStored
                 ? store.ShareIntoAsync(digest, target, file.Executable, cancellationToken)
+                : IsCheapToCopy(file) ? store.CopyIntoAsync(digest, target, file.Executable, cancellationToken)
                 : store.LinkIntoAsync(digest, target, file.Executable, cancellationToken));
         }
         else if (method == ReadOnlyInputs.Method.Link)

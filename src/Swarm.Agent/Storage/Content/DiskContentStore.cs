@@ -207,24 +207,23 @@ internal sealed class DiskContentStore : IContentStore
     }
 
     /// <inheritdoc/>
-    public async ValueTask LinkIntoAsync(
-        Digest digest, string path, bool executable, CancellationToken cancellationToken)
-    {
-        (string source, FileStat stored) = await WithMode(digest, executable, cancellationToken);
-        ushort mode = ContentModes.Of(executable, stored.Mode);
-        await PlaceAsync(source, stored, path, mode, mayLink: !FileSharing.IgnoresModes, cancellationToken);
-    }
+    public ValueTask LinkIntoAsync(Digest digest, string path, bool executable, CancellationToken cancellationToken) =>
+        PlaceAsync(digest, path, executable, mayLink: !FileSharing.IgnoresModes, cancellationToken);
 
     /// <summary>
     /// Links a blob even for tasks that run as root; the caller must protect it with a read-only mount.
     /// </summary>
-    internal async ValueTask ShareIntoAsync(
-        Digest digest, string path, bool executable, CancellationToken cancellationToken)
-    {
-        (string source, FileStat stored) = await WithMode(digest, executable, cancellationToken);
-        ushort mode = ContentModes.Of(executable, stored.Mode);
-        await PlaceAsync(source, stored, path, mode, mayLink: true, cancellationToken);
-    }
+    internal ValueTask ShareIntoAsync(
+        Digest digest, string path, bool executable, CancellationToken cancellationToken) =>
+        PlaceAsync(digest, path, executable, mayLink: true, cancellationToken);
+
+    /// <summary>Makes a read-only copy of a blob.</summary>
+    internal ValueTask CopyIntoAsync(
+        Digest digest, string path, bool executable, CancellationToken cancellationToken) =>
+        PlaceAsync(digest, path, executable, mayLink: false, cancellationToken);
+
+    /// <inheritdoc cref="BlobDirectory.Verify"/>
+    internal void Verify(Digest digest) => _blobs.Verify(digest);
 
     /// <summary>Denies more readers a stored blob. Files that are linked to it keep their mode.</summary>
     /// <exception cref="SwarmException">The disk is full.</exception>
@@ -320,6 +319,13 @@ internal sealed class DiskContentStore : IContentStore
         {
             _blobs.Touch(path);
         }
+    }
+
+    private async ValueTask PlaceAsync(
+        Digest digest, string path, bool executable, bool mayLink, CancellationToken cancellationToken)
+    {
+        (string source, FileStat stored) = await WithMode(digest, executable, cancellationToken);
+        await PlaceAsync(source, stored, path, ContentModes.Of(executable, stored.Mode), mayLink, cancellationToken);
     }
 
     private async ValueTask PlaceAsync(

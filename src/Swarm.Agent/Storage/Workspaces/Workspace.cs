@@ -79,7 +79,10 @@ internal sealed class Workspace
     internal ConcurrentDictionary<ulong, PrefixHash> HashedPrefixes => _prefixes ??= [];
 
     /// <summary>The inputs that may be links to stored content, by their paths from the working directory.</summary>
-    internal IReadOnlyList<(string Name, Digest Digest)> SharedInputs { get; set; } = [];
+    internal IReadOnlyList<(string Name, Digest Digest, WriteWatch? Watch)> SharedInputs { get; set; } = [];
+
+    /// <summary>When those were in place, in nanoseconds of the file system's clock.</summary>
+    internal long SharedNanos { get; set; }
 
     /// <summary>The files and folders of a trigger that the program reads in place.</summary>
     internal List<(DataRef Ref, Func<bool> IsUnchanged)> FiredOriginals { get; } = [];
