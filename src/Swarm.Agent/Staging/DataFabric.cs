@@ -47,6 +47,7 @@ internal sealed class DataFabric : IAsyncDisposable
     private readonly ContentLocator _locator;
     private readonly PublishedFiles _published;
     private readonly PublishedSearch _search;
+    private readonly ServedCheck _check;
     private readonly ContentFetcher _fetcher;
     private readonly SmallBlobFetcher _small;
     private readonly OutputCollector _collector;
@@ -90,6 +91,11 @@ internal sealed class DataFabric : IAsyncDisposable
         Traffic = new TransferLimiter(options, time);
         _locator = new ContentLocator(options, mailbox, time, logger);
         _published = new PublishedFiles(reader, store, _outside, time);
+        _check = new ServedCheck(time, digest =>
+        {
+            store.Verify(digest);
+            _published.Distrust(digest);
+        });
         _search = new PublishedSearch(facts.Agent, reader, peers, _published);
         _fetcher = new ContentFetcher(
             store, eventLog, peers, mailbox, time, logger, _locator, Traffic, _published, _search, _stopping.Token);
@@ -411,7 +417,10 @@ internal sealed class DataFabric : IAsyncDisposable
     }
 
     /// <summary>Opens a blob at an offset for a peer or client; null if it is not stored.</summary>
-    internal ServedStream? OpenBlob(Digest digest, long offsetBytes)
+    /// <param name="digest">The blob.</param>
+    /// <param name="offsetBytes">Where to begin.</param>
+    /// <param name="verifies">Whether to hash it, for a receiver that does not ask again by itself.</param>
+    internal ServedStream? OpenBlob(Digest digest, long offsetBytes, bool verifies = false)
     {
         Stream? content = _store.TryOpen(digest) ?? _outside.TryOpen(digest);
         if (content is null || offsetBytes < 0 || offsetBytes > content.Length)
@@ -422,7 +431,11 @@ internal sealed class DataFabric : IAsyncDisposable
 
         content.Position = offsetBytes;
         Interlocked.Increment(ref _served);
-        return new ServedStream(content, _ => Interlocked.Decrement(ref _served));
+        return new ServedStream(content, _ => Interlocked.Decrement(ref _served))
+        {
+            Hash = offsetBytes == 0 && (verifies || _check.TakeTurn(digest)) ? new DigestBuilder() : null,
+            OnEnd = found => _check.OnRead(digest, found),
+        };
     }
 
     /// <summary>

@@ -70,7 +70,13 @@ internal sealed class FileDigestCache(int maxFiles = 262_144)
     }
 
     /// <summary>Stops serving a file that turned out not to have its digest.</summary>
-    internal void Withdraw(Digest digest) => _byDigest.TryRemove(digest, out _);
+    internal void Withdraw(Digest digest)
+    {
+        if (_byDigest.TryRemove(digest, out Entry? entry))
+        {
+            _byPath.TryRemove(entry.Path, out _);
+        }
+    }
 
     /// <summary>Opens an unchanged cached file by digest; null if there is none.</summary>
     internal FileStream? TryOpen(Digest digest)

@@ -65,6 +65,27 @@ public sealed class ChangedLinkTests
         Assert.Equal(hadCopy, site.Read($"campaigns/{graph.Id}/make/d/1")[0] == '1');
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(300_000)]
+    public async Task A_holder_quarantines_what_a_peer_rejects_so_that_it_is_made_again(int lines)
+    {
+        await using TestNet net = TestNet.Create();
+        (TestSite holder, TestSite reader) = (net.Add("alpha"), net.Add("beta"));
+        CampaignGraph graph =
+            Graph([], Sh("make", $"seq {lines} > x", "x"), Sh("use", "cat x").Reads("activity://make"));
+        OutputManifest made = await holder.Succeed(Of(graph, "make"));
+        string path = holder.Store.PathOf(made.Files![0].Digest, executable: false)!;
+        Overwrite(path);
+        FileCalls.SetMode(path, FileStat.ReadOnly);
+
+        await reader.Start(Of(graph, "use", 1, ("make", holder.Agent, made)));
+        ActivityOutcome again = await reader.Start(Of(graph, "use", 2, ("make", holder.Agent, made)));
+
+        Assert.Single(holder.Store.Quarantined);
+        Assert.Equal(ErrorCode.InputMissing, Assert.IsType<ActivityOutcome.Released>(again).Code);
+    }
+
     private static async Task<Digest> MakeAsync(TestSite site, string name, int lines) =>
         (await site.Succeed(Orders.Single(Sh(name, $"seq {lines} > {name}", $"alpha://{name}")))).Files![0].Digest;
 

@@ -84,7 +84,7 @@ internal sealed class DataRequestHandler(
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         OutputFile file = await ResolveAsync(request.Reference, caller, cancellationToken);
-        await using ServedStream content = fabric.OpenBlob(file.Digest, (long)request.Offset)
+        await using ServedStream content = fabric.OpenBlob(file.Digest, (long)request.Offset, verifies: true)
             ?? throw new SwarmException(ErrorCode.InputMissing, $"'{Printable.Of(request.Reference)}' is gone");
         yield return new V1.FetchChunk { File = ModelCodec.Encode(file), ModeMask = content.ModeMask };
         byte[] buffer = new byte[Math.Clamp(file.SizeBytes, MinChunkBytes, ChunkBytes)];

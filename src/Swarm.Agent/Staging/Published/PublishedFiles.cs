@@ -108,8 +108,7 @@ internal sealed class PublishedFiles(
         }
         catch (SwarmException changed) when (changed.Code != ErrorCode.DiskFull)
         {
-            _mismatched[digest] = true;
-            inPlace.Withdraw(digest);
+            Distrust(digest);
             return false;
         }
 
@@ -127,6 +126,13 @@ internal sealed class PublishedFiles(
             content.Position = offset;
             return ValueTask.FromResult(content);
         }
+    }
+
+    /// <summary>Stops serving a file that turned out not to have its digest, whatever its seal says.</summary>
+    internal void Distrust(Digest digest)
+    {
+        _mismatched[digest] = true;
+        inPlace.Withdraw(digest);
     }
 
     /// <inheritdoc/>

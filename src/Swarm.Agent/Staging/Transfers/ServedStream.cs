@@ -6,7 +6,15 @@ namespace Swarm.Agent.Staging.Transfers;
 internal sealed class ServedStream(Stream content, Action<long> ended) : Stream
 {
     private readonly long _begin = content.Position;
+    private readonly long _length = content.Length;
     private Action<long>? _ended = ended;
+    private long _read;
+
+    /// <summary>Hashes what is read; null for no hashing.</summary>
+    internal DigestBuilder? Hash { get; init; }
+
+    /// <summary>Called before the last bytes are returned, with the digest if all were hashed.</summary>
+    internal Action<Digest?>? OnEnd { get; init; }
 
     /// <summary>The read permissions that the file denies its group and others.</summary>
     internal int ModeMask => content is ServedStream served ? served.ModeMask : ContentModes.MaskOf(content);
@@ -27,18 +35,19 @@ internal sealed class ServedStream(Stream content, Action<long> ended) : Stream
     public override long Position { get => content.Position; set => content.Position = value; }
 
     /// <inheritdoc/>
-    public override int Read(byte[] buffer, int offset, int count) => content.Read(buffer, offset, count);
+    public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
 
     /// <inheritdoc/>
-    public override int Read(Span<byte> buffer) => content.Read(buffer);
+    public override int Read(Span<byte> buffer) => Count(buffer[..content.Read(buffer)]);
 
     /// <inheritdoc/>
-    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
-        content.ReadAsync(buffer, cancellationToken);
+    public override async ValueTask<int> ReadAsync(
+        Memory<byte> buffer, CancellationToken cancellationToken = default) =>
+        Count(buffer[..await content.ReadAsync(buffer, cancellationToken)].Span);
 
     /// <inheritdoc/>
     public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-        content.ReadAsync(buffer, offset, count, cancellationToken);
+        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
 
     /// <inheritdoc/>
     public override long Seek(long offset, SeekOrigin origin) => content.Seek(offset, origin);
@@ -63,9 +72,22 @@ internal sealed class ServedStream(Stream content, Action<long> ended) : Stream
             Action<long>? report = Interlocked.Exchange(ref _ended, null);
             long bytes = report is null ? 0 : content.Position - _begin;
             content.Dispose();
+            Hash?.Dispose();
             report?.Invoke(bytes);
         }
 
         base.Dispose(disposing);
+    }
+
+    private int Count(ReadOnlySpan<byte> bytes)
+    {
+        Hash?.Append(bytes);
+        _read += bytes.Length;
+        if (!bytes.IsEmpty && content.Position == _length)
+        {
+            OnEnd?.Invoke(_read == _length ? Hash?.Finish() : null);
+        }
+
+        return bytes.Length;
     }
 }
