@@ -16,6 +16,7 @@ internal sealed class OutputPipe(int descriptor, string? path, long capBytes, in
 {
     // More than a pipe's capacity. Further output from a daemonized process is not awaited.
     private const int MaxDrainBytes = 1 << 20;
+    private const int KeptOnFullDiskBytes = 1 << 20;
 
     private readonly TailBuffer _tail = new(tailBytes);
     private SafeFileHandle? _file;
@@ -76,10 +77,11 @@ internal sealed class OutputPipe(int descriptor, string? path, long capBytes, in
         }
     }
 
+    /// <summary>Takes bytes that the program wrote.</summary>
+    internal void Append(ReadOnlySpan<byte> bytes) => Store(Mask is null ? bytes : Mask.Pass(bytes));
+
     private static bool IsOver() =>
         System.Runtime.InteropServices.Marshal.GetLastPInvokeError() is not (Libc.TryAgain or Libc.Interrupted);
-
-    private void Append(ReadOnlySpan<byte> bytes) => Store(Mask is null ? bytes : Mask.Pass(bytes));
 
     private void Store(ReadOnlySpan<byte> bytes)
     {
@@ -109,6 +111,26 @@ internal sealed class OutputPipe(int descriptor, string? path, long capBytes, in
             // Losing the log must not fail the program. Further output goes only to the tail.
             _isCut = true;
             _tail.Add(Encoding.UTF8.GetBytes($"\n[swarm: the log ends here: {full.Message}]\n"));
+            GiveSpaceBack();
+        }
+    }
+
+    // Logs stay until their campaign is deleted, so one that has filled the disk would fail all later work.
+    private void GiveSpaceBack()
+    {
+        if (_written <= KeptOnFullDiskBytes)
+        {
+            return;
+        }
+
+        try
+        {
+            RandomAccess.SetLength(_file!, _written = KeptOnFullDiskBytes);
+            Cut("cut here, because the disk had no room for the whole log");
+        }
+        catch (IOException)
+        {
+            // The tail already says that the log is incomplete.
         }
     }
 
