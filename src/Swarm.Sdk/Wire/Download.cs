@@ -6,7 +6,6 @@ namespace Swarm.Sdk.Wire;
 internal sealed class Download(SwarmClient client, string reference)
 {
     private const int MaxPieceBytes = 16 << 20;
-    private const int MaxNameInTemporary = 40;
     private const int MaxFetches = 8;
     private const int MaxBatchFiles = 512;
     private const int MaxBatchedBytes = 1 << 20;
@@ -129,6 +128,7 @@ internal sealed class Download(SwarmClient client, string reference)
             foreach ((string folder, int count) in batch.CountBy(part => part.Folder))
             {
                 Directory.CreateDirectory(folder);
+                PartFiles.Sweep(folder);
                 syncs[folder] = count >= MinFilesPerSync ? BatchSync.TryBegin(folder) : null;
             }
 
@@ -174,9 +174,7 @@ internal sealed class Download(SwarmClient client, string reference)
             return;
         }
 
-        // Truncate the name so that the temporary name fits even if the file's own name has the maximum length.
-        string name = string.Concat(Path.GetFileName(target).EnumerateRunes().Take(MaxNameInTemporary));
-        string temporary = part.Temporary = Path.Combine(part.Folder, $".{name}.{Guid.NewGuid():N}.part");
+        string temporary = part.Temporary = PartFiles.For(target, Environment.ProcessId);
 
         // Outside a batch, write through in large chunks, because FileStream.Flush would not report a disk error.
         int piece = writesThrough ? (int)Math.Clamp(file.SizeBytes, 0, MaxPieceBytes) : 0;

@@ -2,6 +2,7 @@ using System.Text;
 using Swarm.Model;
 using Swarm.Protocol;
 using Swarm.Sdk;
+using Swarm.Sdk.Wire;
 using Xunit;
 
 namespace Swarm.UnitTests.Sdk;
@@ -94,6 +95,21 @@ public sealed class DownloadTests : IAsyncLifetime
 
         Assert.Equal(ErrorCode.ChecksumMismatch, error.Code);
         Assert.Equal(names, Directory.GetFiles(Target).Select(Path.GetFileName).Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public async Task The_partial_file_of_a_killed_download_is_removed_and_that_of_a_running_one_stays()
+    {
+        Keep("f");
+        Directory.CreateDirectory(Target);
+        string running = PartFiles.For($"{Target}/f", Environment.ProcessId);
+        File.WriteAllText(running, "");
+        File.WriteAllText(PartFiles.For($"{Target}/f", int.MaxValue), "");
+        using SwarmClient client = _agent.Connect();
+
+        await client.Find("c/all").SaveAsAsync(Target);
+
+        Assert.Equal([running, $"{Target}/f"], Directory.GetFiles(Target).Order(StringComparer.Ordinal));
     }
 
     private void Keep(string path, int order = 0)
