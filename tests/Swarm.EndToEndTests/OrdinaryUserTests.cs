@@ -31,8 +31,8 @@ public sealed class OrdinaryUserTests(SoloSwarm solo, ITestOutputHelper output) 
 
         string id = await swarm.DispatchAsync(
             "solo", "unlocked",
-            "--bash", "one", "echo unlocked > f", "--writes", "f",
-            "--bash", "two", "echo touched > f", "--writes", "f",
+            "--bash", "one", "seq 20000 > f", "--writes", "f",
+            "--bash", "two", "seq 30000 > f", "--writes", "f",
             "--bash", "change", "chmod u+w f; echo changed >> f", "--reads", "one",
             "--bash", "touch", "touch f", "--reads", "two");
 
