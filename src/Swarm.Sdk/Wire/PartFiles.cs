@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Text;
-using Swarm.Model;
 
 namespace Swarm.Sdk.Wire;
 
