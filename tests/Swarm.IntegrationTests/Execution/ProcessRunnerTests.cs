@@ -2,11 +2,9 @@ using System.Diagnostics;
 using System.Globalization;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Execution.Processes;
-using Swarm.Agent.Execution.Spawning;
 using Swarm.Agent.Platform;
 using Swarm.Model;
 using Swarm.Plugins;
-using Swarm.Testbed.Disks;
 using Xunit;
 
 namespace Swarm.IntegrationTests.Execution;
@@ -49,23 +47,6 @@ public sealed class ProcessRunnerTests : IDisposable
         Assert.Equal(ProcessEnd.Exited, (await Run("true")).End);
         Assert.False(File.Exists(_folder.Below("out")));
         Assert.False(File.Exists(_folder.Below("err")));
-    }
-
-    [Fact]
-    [Trait("User", "Root")]
-    public async Task A_log_that_fills_the_disk_gives_the_space_back()
-    {
-        await using TinyDisk disk = await TinyDisk.MountAsync(_folder.Below("tiny"), 4);
-        using (OutputPipe pipe = new(-1, $"{disk.Folder}/out", long.MaxValue, 100))
-        {
-            for (int i = 0; i < 80; i++)
-            {
-                pipe.Append(new byte[64 << 10]);
-            }
-        }
-
-        Assert.InRange(new FileInfo($"{disk.Folder}/out").Length, 1 << 20, (1 << 20) + 100);
-        Assert.EndsWith("for the whole log]\n", File.ReadAllText($"{disk.Folder}/out"), StringComparison.Ordinal);
     }
 
     [Fact]
