@@ -7,6 +7,7 @@ using Swarm.Core.Local.Runs;
 using Swarm.Core.Local.Scheduling;
 using Swarm.Core.Local.Sites;
 using Swarm.Core.Local.Snapshots;
+using Swarm.Core.Local.Workers;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.Queries;
@@ -40,6 +41,7 @@ public sealed class AgentCore
     private readonly ConsensusReplica _consensus;
     private readonly LinkTable _links;
     private readonly HeldOutputs _held = new();
+    private readonly WorkerTable _workers;
     private readonly LocalRunQueue _runs;
     private readonly OrphanedRuns _orphans = new();
     private readonly QueuePlanner _planner;
@@ -85,7 +87,8 @@ public sealed class AgentCore
             _state, new BallotTimeout(settings, _state, _detector), new EvidencePool(settings, _state, _appends));
         _links = new LinkTable(settings.UnknownBytesPerSecond);
         WorkAuthorizer permit = new(settings, _state);
-        _runs = new LocalRunQueue(settings, _state, _appends, permit);
+        _workers = new WorkerTable(settings, _state, _appends, KeptData.Marked);
+        _runs = new LocalRunQueue(settings, _state, _appends, permit, _workers);
         CostModel costs = new(settings, _state, _links, _held);
         _planner = new QueuePlanner(_state, self);
         BidBuilder bids = new(settings, permit, _state, costs, _runs, _planner);
@@ -181,12 +184,23 @@ public sealed class AgentCore
                 _runs.OnAdvanced(run.Report);
                 break;
             case AgentInput.RunEnded run:
-                _runs.OnEnded(run.Result, outbox);
+                _runs.OnEnded(run.Result, now, outbox);
                 _scheduler.Invalidate();
                 break;
             case AgentInput.PolicyAnswered answer:
                 _questions?.OnAnswered(answer, now);
                 RunDeferredWork(outbox);
+                break;
+            case AgentInput.WorkersConfigured configured:
+                _workers.OnConfigured(configured.Offer);
+                break;
+            case AgentInput.WorkerJoined joined:
+                _workers.OnJoined(joined, now);
+                _scheduler.Invalidate();
+                break;
+            case AgentInput.WorkerLeft left:
+                _workers.OnLeft(left.Name);
+                _scheduler.Invalidate();
                 break;
             case AgentInput.Operator command:
                 OnOperator(command.Command);
@@ -274,6 +288,7 @@ public sealed class AgentCore
 
         _upgrader.Work(_membership.Key, _now, outbox);
         _overlay.Work(_now, outbox);
+        _workers.Offer(_membership.Key, _now, outbox);
         _runs.StartWhatFits(_membership.Key, _now, outbox);
         _runs.PrefetchInputs(_membership.Key, _now, outbox);
         if (IsDraining)

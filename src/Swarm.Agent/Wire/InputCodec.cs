@@ -120,6 +120,12 @@ internal static class InputCodec
             AgentId.Parse(wire.Measured.Holder), wire.Measured.Bytes, wire.Measured.Micros),
         Kind.Arranged => new InputCase.RingsComputed(RingCodec.Read(wire.Arranged)),
         Kind.Advised => new InputCase.PolicyAnswered([.. wire.Advised.Priorities], wire.Advised.Choice),
+        Kind.WorkersConfigured => new InputCase.WorkersConfigured(WorkerCodec.Read(wire.WorkersConfigured)),
+        Kind.WorkerJoined => new InputCase.WorkerJoined(
+            wire.WorkerJoined.Name,
+            WorkerCodec.Read(WireCheck.Required(wire.WorkerJoined.Shape, "a worker's shape")),
+            wire.WorkerJoined.RemainingMicros),
+        Kind.WorkerLeft => new InputCase.WorkerLeft(wire.WorkerLeft),
         Kind.Held => new InputCase.OutputsHeld(ReadActivity(wire.Held)),
         _ => throw new FormatException("a step is of a kind that this version does not know"),
     };
@@ -154,6 +160,17 @@ internal static class InputCodec
         {
             Advised = new Raw.Advised { Priorities = { answer.Priorities }, Choice = answer.Choice },
         },
+        InputCase.WorkersConfigured all => new V1.RecordedStep { WorkersConfigured = WorkerCodec.Write(all.Offer) },
+        InputCase.WorkerJoined joined => new V1.RecordedStep
+        {
+            WorkerJoined = new Raw.WorkerJoined
+            {
+                Name = joined.Name,
+                Shape = WorkerCodec.Write(joined.Shape),
+                RemainingMicros = joined.RemainingMicros,
+            },
+        },
+        InputCase.WorkerLeft left => new V1.RecordedStep { WorkerLeft = left.Name },
         InputCase.OutputsHeld held => new V1.RecordedStep { Held = Write(held.Activity, default) },
         _ => throw Invariant.Unreachable(input),
     };

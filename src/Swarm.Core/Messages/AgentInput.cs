@@ -1,4 +1,5 @@
 using Swarm.Core.Primitives;
+using Swarm.Core.Views;
 
 namespace Swarm.Core.Messages;
 
@@ -99,6 +100,18 @@ public abstract record AgentInput
     /// <param name="Priorities">The priority of each job, or NaN.</param>
     /// <param name="Choice">The index of the chosen offer, or -1.</param>
     public sealed record PolicyAnswered(IReadOnlyList<double> Priorities, int Choice) : AgentInput;
+
+    /// <summary>This agent has groups of workers. The offer has their shapes, and no total.</summary>
+    public sealed record WorkersConfigured(WorkerOffer Offer) : AgentInput;
+
+    /// <summary>A worker has connected.</summary>
+    /// <param name="Name">Its name, which no connected worker has.</param>
+    /// <param name="Shape">What it can run.</param>
+    /// <param name="RemainingMicros">How long it stays; 0 if it has no end.</param>
+    public sealed record WorkerJoined(string Name, WorkerShape Shape, long RemainingMicros) : AgentInput;
+
+    /// <summary>A worker takes no more work. Each of its runs still reports its end.</summary>
+    public sealed record WorkerLeft(string Name) : AgentInput;
 
     /// <summary>An operator command.</summary>
     public sealed record Operator(OperatorCommand Command) : AgentInput;

@@ -24,6 +24,7 @@ public abstract partial record LogEntry
         && (this is not (PolicyChanged or QueueAdvised) || protocol >= ProtocolVersion.SchedulingObjectives)
         && (this is not CopiesChanged || protocol >= ProtocolVersion.Copies)
         && (this is not (CampaignPinned or RetentionChanged or RetentionDue) || protocol >= ProtocolVersion.Retention)
+        && (this is not WorkersOffered || protocol >= ProtocolVersion.Workers)
         && (!NeedsDataSetTriggers || protocol >= ProtocolVersion.DataSetTriggers)
         && (!IsAboutTrigger || protocol >= ProtocolVersion.Triggers);
 
@@ -325,4 +326,9 @@ public abstract partial record LogEntry
 
     /// <summary>The results of some of the author's runs: succeeded, failed or released.</summary>
     public sealed record Finished(MemberKey Author, IReadOnlyList<RunResult> Runs) : LogEntry;
+
+    /// <summary>A member's workers have changed.</summary>
+    /// <param name="Incarnation">The author's incarnation.</param>
+    /// <param name="Offer">It replaces that incarnation's earlier offer.</param>
+    public sealed record WorkersOffered(Incarnation Incarnation, WorkerOffer Offer) : LogEntry;
 }

@@ -16,6 +16,9 @@ public sealed record RunOrder(
     /// <summary>The activity with raised limits, or without resources for a reuse check; null if as declared.</summary>
     public ActivitySpec? Adjusted { get; init; }
 
+    /// <summary>The worker that starts its programs; null if the agent does.</summary>
+    public string? Worker { get; init; }
+
     /// <summary>The earlier result to check and adopt. An attempt that has one never starts a program.</summary>
     public ReuseCandidate? Reuse { get; init; }
 

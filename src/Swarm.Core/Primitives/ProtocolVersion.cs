@@ -104,6 +104,9 @@ public static class ProtocolVersion
     /// <summary>A hosted campaign is removed when its origin no longer needs it.</summary>
     public const int HostedLifetime = 17;
 
+    /// <summary>An agent offers its workers' resources, and a lost worker is no failure of the agent.</summary>
+    public const int Workers = 18;
+
     /// <summary>The highest version that this build supports.</summary>
-    public const int Latest = 17;
+    public const int Latest = 18;
 }

@@ -3,6 +3,7 @@ using Swarm.Core.Local.Consensus;
 using Swarm.Core.Local.Membership;
 using Swarm.Core.Local.Runs;
 using Swarm.Core.Local.Scheduling;
+using Swarm.Core.Local.Sites;
 using Swarm.Core.Messages;
 using Swarm.Core.Policies;
 using Swarm.Core.Primitives;
@@ -44,6 +45,9 @@ public sealed class CoreQueries
         _scheduler = market;
         _authorizer = permit;
     }
+
+    /// <summary>The queries about workers.</summary>
+    public WorkerQueries Workers => field ??= new WorkerQueries(_state, _runs.Workers, _authorizer);
 
     /// <summary>The ledger's rules for reuse.</summary>
     internal ReuseFinder ReuseFinder => _state.Ledger.Finder;
@@ -176,8 +180,8 @@ public sealed class CoreQueries
             (long cores, Int128 weighted) = (0, 0);
             foreach (Member member in _state.View.Members)
             {
-                cores += member.Capabilities.Resources.MilliCores;
-                weighted += (long)member.Capabilities.Resources.MilliCores * _state.Performance.SpeedOf(member);
+                cores += member.Capabilities.Total.MilliCores;
+                weighted += (long)member.Capabilities.Total.MilliCores * _state.Performance.SpeedOf(member);
             }
 
             return (cores, cores > 0 ? (int)(weighted / cores) : 1000);
@@ -236,12 +240,13 @@ public sealed class CoreQueries
                 : _authorizer.GetRefusalReason(member, owner, spec)
                     ?? _authorizer.GetLifetimeRefusalReason(member.Capabilities, graph, index, brokerMicros)) ?? "";
             Bid? bid = _scheduler.BidsIn(bucket).FirstOrDefault(known => known.Bidder == member.Key).Bid;
-            Resources offered = member.Capabilities.Resources;
+            Resources offered = member.Capabilities.Total;
             BidItem? item = bid?.Items.Where(line => line.Activity == id).Cast<BidItem?>().FirstOrDefault();
             int speed = _state.Performance.SpeedOf(member);
             long run = (planned * 1000 / speed) ?? _state.Performance.Corrected(
                 _state.History.ExpectedMicros(graph, index, speed), member.Agent, graph, index);
-            LaneSchedule lanes = member.Agent == self
+            LaneSchedule lanes = member.Capabilities.Workers is not null
+                ? _state.Performance.LanesOf(member, brokerMicros) : member.Agent == self
                 ? _runs.LanesAt(now) : new LaneSchedule(offered.MilliCores, bid?.BusyMicros ?? []);
             long wait = lanes.WaitMicros(spec.Resources.MilliCores);
             long bytes = own ? _costs.MoveBytes(campaign!, index, member.Key) : 0;
@@ -367,7 +372,7 @@ public sealed class CoreQueries
 
     private IEnumerable<string> ExplainQueued(CampaignRecord campaign, int index, Instant now, AgentId? draining)
     {
-        ActivitySpec spec = campaign.Spec(index);
+        ActivitySpec spec = KeptData.Marked(campaign.Graph, campaign.Spec(index));
         long brokerMicros = EstimateBrokerMicros(now);
         string? GetRefusalReason(Member member) => _authorizer.GetRefusalReason(member, campaign.Owner, spec)
             ?? _authorizer.GetLifetimeRefusalReason(member.Capabilities, campaign.Graph, index, brokerMicros);
@@ -430,7 +435,8 @@ public sealed class CoreQueries
 
         string[] limits = [.. QueueExplainer.FullLimits(_state.Ledger, campaign, index)];
         IEnumerable<string> reasons = limits.Length > 0 ? limits
-            : ExplainUndecided(id, [.. eligible.Select(member => member.Agent)], now, draining)
+            : eligible.Select(member => WorkerQueries.Explain(member, campaign.Owner, spec)).OfType<string>()
+                .Concat(ExplainUndecided(id, [.. eligible.Select(member => member.Agent)], now, draining))
                 .Concat(QueueExplainer.Ahead(_state.Ledger, campaign, index))
                 .Concat(ExplainReservation(campaign, index));
 

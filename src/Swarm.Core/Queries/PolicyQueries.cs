@@ -122,10 +122,10 @@ public sealed class PolicyQueries
                 .Select(run => (run.Needs, Micros: Math.Max(0, run.ExpectedMicros - run.RanMicros)))
                 .OrderBy(run => run.Micros),
         ];
-        Resources free = runs.Aggregate(member.Capabilities.Resources, (left, run) => left.Minus(run.Needs));
+        Resources free = runs.Aggregate(member.Capabilities.Total, (left, run) => left.Minus(run.Needs));
         return new QueueSnapshot.Host(
             member.Agent,
-            member.Capabilities.Resources,
+            member.Capabilities.Total,
             new Resources(Math.Max(0, free.MilliCores), Math.Max(0, free.MemoryBytes), Math.Max(0, free.Gpus)),
             [.. runs.Take(MaxReleases)]);
     }

@@ -121,7 +121,7 @@ public sealed class SiteQueries
 
         Member[] hosts = [.. Hosts(link)];
         long free = hosts.Sum(
-            member => member.Capabilities.Resources.MilliCores - _state.Ledger.HeldMilliCores(member.Agent));
+            member => member.Capabilities.Total.MilliCores - _state.Ledger.HeldMilliCores(member.Agent));
         free += HostedFor(link).Select(id => _state.Ledger.Find(id)!)
             .Where(campaign => campaign.Activities[^1].State.IsOpen())
             .Sum(campaign => (long)campaign.Graph.Activities[^1].Resources.MilliCores);

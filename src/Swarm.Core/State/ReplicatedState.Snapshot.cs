@@ -37,6 +37,11 @@ internal sealed partial class ReplicatedState
         WorkMicros = from.Int64();
         Snapshots.Load(image);
         Rings.Load(from);
+        if (Views.Protocol >= ProtocolVersion.Workers)
+        {
+            _workers.Load(from, Views.View);
+        }
+
         BeginEntry();
         Ledger.Load(from, image, View);
         ProposerShares.Load(from);
@@ -98,6 +103,11 @@ internal sealed partial class ReplicatedState
         Views.Save(to.Add(BrokerMicros));
         _decisions.Save(to);
         Rings.Save(to.Add(WorkMicros));
+        if (Views.Protocol >= ProtocolVersion.Workers)
+        {
+            _workers.Save(to);
+        }
+
         Ledger.Save(to, Views.Protocol);
         ProposerShares.Save(to);
         History.Save(to);

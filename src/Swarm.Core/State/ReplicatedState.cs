@@ -23,6 +23,7 @@ namespace Swarm.Core.State;
 internal sealed partial class ReplicatedState
 {
     private readonly DecisionState _decisions = new();
+    private readonly WorkerOffers _workers = new();
     private readonly Func<PolicyKind, ISchedulingPolicy> _createPolicy;
 
     internal ReplicatedState(CoreSettings settings, ulong policySeed = 0)
@@ -104,11 +105,15 @@ internal sealed partial class ReplicatedState
     /// </summary>
     internal long WorkMicros { get; private set; }
 
-    /// <summary>The current view.</summary>
-    internal MemberView View => Views.View;
+    /// <summary>The current view, with the members' workers.</summary>
+    internal MemberView View => _workers.View ?? Views.View;
 
     /// <summary>The timeouts and counts of the founding entry.</summary>
     internal ReplayLimits Limits => Views.Rules.Limits;
+
+    /// <summary>This agent's capabilities, with the workers that the log knows.</summary>
+    internal Capabilities WithWorkers(AgentId self, Capabilities own) =>
+        _workers.View?.Find(self)?.Capabilities is { Workers: not null } known ? known : own;
 
     /// <summary>The committee of a bucket.</summary>
     internal Committee CommitteeOf(int bucket) => _decisions.CommitteeOf(bucket);
@@ -152,6 +157,7 @@ internal sealed partial class ReplicatedState
         Kinds.MaxMemoryBytes > own.Resources.MemoryBytes
         && campaign.Spec(index).Resources.MemoryBytes == 0
         && LearnedOf(campaign, index)?.HighMemoryBytes is { } needed && needed > own.Resources.MemoryBytes
+        && own.Workers?.Shapes.Any(shape => shape.Resources.MemoryBytes >= needed) != true
         && Ledger.HasTakerWith(needed, campaign, index, brokerMicros);
 
     /// <summary>
@@ -328,9 +334,10 @@ internal sealed partial class ReplicatedState
             Ledger.OnProcessSurvived(new MemberKey(entry.Author, before));
         }
 
-        result.IsViewNew = View.Epoch != epoch;
+        result.IsViewNew = Views.View.Epoch != epoch;
         if (result.IsViewNew)
         {
+            _workers.OnViewChanged(Views.View);
             _decisions.Reset(Views);
             ProposerShares.OnViewChanged(View, BrokerMicros);
             Sites.OnViewChanged(View, BrokerMicros);
@@ -401,6 +408,10 @@ internal sealed partial class ReplicatedState
                 break;
             case LogEntry.CopiesChanged changed:
                 applied.IgnoreReason = Copies.Change(entry.Author, changed, Views);
+                break;
+            case LogEntry.WorkersOffered offered:
+                applied.IgnoreReason = _workers.Apply(entry.Author, offered, Views.View);
+                Ledger.OnWorkersChanged(View);
                 break;
             case LogEntry.PolicyChanged changed:
                 applied.IgnoreReason = SharedPolicy.Change(entry, changed, Views, BrokerMicros);

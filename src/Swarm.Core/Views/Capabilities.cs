@@ -29,6 +29,12 @@ public sealed record Capabilities(
     /// <summary>The capabilities of the pilots that it can launch; null if it has none.</summary>
     public PilotOffer? Pilots { get; init; }
 
+    /// <summary>Its workers; null if it has none. The state adds them to the view, whose digest omits them.</summary>
+    public WorkerOffer? Workers { get; init; }
+
+    /// <summary>Its own resources and those of its connected workers. No single activity can use them all.</summary>
+    public Resources Total => Workers is null ? Resources : Resources.Plus(Workers.Total);
+
     /// <summary>Set by replay for an agent that joined before <see cref="AnyPlace"/> had a meaning.</summary>
     internal bool IgnoresAnyPlace { get; init; }
 
@@ -39,14 +45,21 @@ public sealed record Capabilities(
 
     /// <summary>Whether the agent can run an owner's activity and its policy allows it.</summary>
     public bool CanRun(AgentId self, CampaignOwner owner, ActivitySpec activity) =>
-        CanRun(self, activity) && Allow.Allows(owner, activity);
+        FindObstacle(self, owner, activity) is null && Allow.Allows(owner, activity);
 
     /// <summary>Why the agent cannot or may not run an owner's activity; null if it can.</summary>
     public string? GetRefusalReason(AgentId self, CampaignOwner owner, ActivitySpec activity) =>
-        GetRefusalReason(self, activity) ?? Allow.GetRefusalReason(self, owner, activity);
+        FindObstacle(self, owner, activity) ?? Allow.GetRefusalReason(self, owner, activity);
 
     /// <summary>Why the agent cannot run an activity; null if it can.</summary>
-    public string? GetRefusalReason(AgentId self, ActivitySpec activity)
+    public string? GetRefusalReason(AgentId self, ActivitySpec activity) => FindObstacle(self, null, activity);
+
+    /// <summary>Why an agent that leaves programs to its workers refuses one; otherwise null.</summary>
+    internal string? GetExclusionReason(CampaignOwner owner, ActivitySpec activity) =>
+        Workers is { IsExclusive: true } && WorkerShape.IsProgram(activity)
+        && Workers.GetRefusalReason(owner, activity) is { } why ? $"it runs programs only on workers, and {why}" : null;
+
+    private string? FindObstacle(AgentId self, CampaignOwner? owner, ActivitySpec activity)
     {
         if (!MatchesPlacement(self, activity.Placement))
         {
@@ -68,9 +81,10 @@ public sealed record Capabilities(
             return $"it has no plugin '{provider}' for the activity's environment ('swarm plugin list' says why)";
         }
 
-        return activity.Resources.FitsIn(Resources)
+        return activity.Resources.FitsIn(Resources) || Workers?.CanRun(owner, activity) == true
             ? null
-            : $"it offers {Describe(Resources)}, the activity needs {Describe(activity.Resources)}";
+            : $"it offers {Describe(Resources)}, the activity needs {Describe(activity.Resources)}"
+                + (Workers is null ? "" : $" on one node, and {Workers.GetRefusalReason(owner, activity)}");
     }
 
     /// <summary>Describes why an activity would not finish before the agent leaves; null if it would.</summary>
@@ -91,6 +105,6 @@ public sealed record Capabilities(
                     || Aliases.Contains(name, StringComparer.Ordinal)))
         || MatchesEveryPlacement;
 
-    private static string Describe(Resources resources) =>
+    internal static string Describe(Resources resources) =>
         $"{resources.Cores} cores, {resources.MemoryBytes >> 20} MiB and {resources.Gpus} GPUs";
 }

@@ -17,5 +17,6 @@ public sealed record PilotOffer(IReadOnlyList<string> Plugins, Resources Resourc
         Resources = Resources,
         EndsMicros = LifetimeMicros,
         Pilots = null,
+        Workers = null,
     };
 }

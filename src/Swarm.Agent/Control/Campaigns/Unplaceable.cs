@@ -1,5 +1,6 @@
 using Swarm.Agent.Staging.Inputs;
 using Swarm.Core.Authorisation;
+using Swarm.Core.Local.Sites;
 using Swarm.Core.Queries;
 using Swarm.Core.Views;
 
@@ -15,6 +16,7 @@ internal static class Unplaceable
     {
         HashSet<((string, bool, bool), Placement, Resources, TimeSpan?, string, string)> seen = [];
         List<string> problems = [];
+        bool hasWorkers = queries.View.Members.Any(member => member.Capabilities.Workers is not null);
         graph = SiteReferences.SeenFrom(queries.Sites.Name, graph);
         foreach (ActivitySpec spec in graph.Activities.Concat(graph.Activities.SelectMany(BodyOf)))
         {
@@ -23,8 +25,8 @@ internal static class Unplaceable
                 spec.TimeLimit, spec.Arguments.Count > 0 ? spec.Arguments[0] : "",
                 string.Join('\n', spec.Inputs.Select(input => input.Ref).Concat(spec.Outputs).OfType<DataRef.At>()));
 
-            // Whether it may leave the site also depends on what else it reads.
-            if ((seen.Add(kind) || graph.Settings.KeptAtSite.Count > 0) && problems.Count < MaxProblems
+            // Whether it may leave the site or go to a worker also depends on what else it reads and uses.
+            if ((seen.Add(kind) || graph.Settings.KeptAtSite.Count > 0 || hasWorkers) && problems.Count < MaxProblems
                 && (FindUnreachableInput(spec, queries) ?? GetRefusals(graph, owner, spec, queries)) is { } problem)
             {
                 problems.Add($"'{Printable.Of(spec.Name, 60)}': {problem}");
@@ -41,7 +43,9 @@ internal static class Unplaceable
     private static string? GetRefusals(CampaignGraph graph, CampaignOwner owner, ActivitySpec spec, CoreQueries queries)
     {
         (IReadOnlyList<Member> members, SiteQueries sites) = (queries.View.Members, queries.Sites);
-        if (members.Any(member => queries.GetRefusalReason(member, owner, spec) is null)
+        ActivitySpec here =
+            members.Any(member => member.Capabilities.Workers is not null) ? KeptData.Marked(graph, spec) : spec;
+        if (members.Any(member => queries.GetRefusalReason(member, owner, here) is null)
             || sites.Links.Any(link => sites.GetRefusalReason(link, graph, owner, spec) is null))
         {
             return null;
@@ -56,7 +60,7 @@ internal static class Unplaceable
 
         IEnumerable<string> reasons =
             from member in members
-            group member.Agent by queries.GetRefusalReason(member, owner, spec) into same
+            group member.Agent by queries.GetRefusalReason(member, owner, here) into same
             select $"{string.Join(", ", same.Take(MaxProblems))}: {same.Key}";
         return string.Join(
             "; ",

@@ -108,7 +108,7 @@ internal sealed class LogSubjects
         LogEntry.TriggerAdded or LogEntry.TriggerUpdated or LogEntry.TriggerRequested => "trigger",
         LogEntry.SiteRequested or LogEntry.SiteEntry => "site",
         LogEntry.Assigned => "assigned",
-        LogEntry.Running => "running",
+        LogEntry.Running or LogEntry.WorkersOffered => "running",
         LogEntry.Finished => "finished",
         _ => throw Invariant.Unreachable(entry),
     };

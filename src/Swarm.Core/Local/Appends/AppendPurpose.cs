@@ -36,6 +36,9 @@ internal enum AppendPurpose
     /// <summary>Activate a protocol version.</summary>
     Protocol = 10,
 
+    /// <summary>Offer this agent's workers.</summary>
+    Workers = 11,
+
     /// <summary>Request a snapshot.</summary>
     Snapshot = 40,
 

@@ -48,7 +48,7 @@ internal sealed class LongBidWait(CoreSettings settings, ReplicatedState state)
     /// <summary>Whether a member has the cores for an activity, and would end it clearly sooner than another.</summary>
     internal bool Pays(CampaignRecord campaign, int index, Member awaited, Member chosen) =>
         IsClearGain(campaign, index, chosen.Capabilities.SpeedPermille, awaited.Capabilities.SpeedPermille)
-        && awaited.Capabilities.Resources.MilliCores - state.Ledger.HeldMilliCores(awaited.Agent)
+        && awaited.Capabilities.Total.MilliCores - state.Ledger.HeldMilliCores(awaited.Agent)
             >= campaign.Spec(index).Resources.MilliCores;
 
     private bool IsClearGain(CampaignRecord campaign, int index, int slowPermille, int fastPermille)

@@ -1,4 +1,5 @@
 using Swarm.Core.Local.Appends;
+using Swarm.Core.Local.Workers;
 using Swarm.Core.Messages;
 using Swarm.Core.Policies;
 using Swarm.Core.Primitives;
@@ -13,7 +14,7 @@ namespace Swarm.Core.Local.Runs;
 /// are reserved before a run starts and freed when it ends.
 /// </summary>
 internal sealed class LocalRunQueue(
-    CoreSettings settings, ReplicatedState state, AppendTracker appends, WorkAuthorizer authorizer)
+    CoreSettings settings, ReplicatedState state, AppendTracker appends, WorkAuthorizer authorizer, WorkerTable workers)
 {
     private const int MaxResults = 512;
     private const int MinBacklogShare = 8;
@@ -39,6 +40,7 @@ internal sealed class LocalRunQueue(
     private long _meanMicros = settings.UnknownRunMicros;
     private Resources _reserved = new(0);
     private Instant _lingersUntil;
+    private Instant _reportsFrom;
     private (long Number, List<RunReport> Reports)? _lastProgress;
 
     /// <summary>Whether the moving average of recent run times is within the prefetch time.</summary>
@@ -51,7 +53,12 @@ internal sealed class LocalRunQueue(
     private long PrefetchMilliCores =>
         Math.Min(settings.MaxAhead, Lanes * settings.AheadMicros / Math.Max(1, _meanMicros)) * 1000;
 
+    private IEnumerable<Run> OnOwnCores =>
+        _runs.Values.Where(run => run is { State: not ActivityState.Assigned, Worker: null });
+
     private int Lanes => Math.Max(1, settings.Capabilities.Resources.MilliCores / 1000);
+
+    internal WorkerTable Workers => workers;
 
     /// <summary>The number of started runs.</summary>
     internal int Running => _runs.Count - _queue.Count;
@@ -59,7 +66,7 @@ internal sealed class LocalRunQueue(
     /// <summary>The number of queued runs.</summary>
     internal int Queued => _queue.Count;
 
-    /// <summary>The resources of the started runs.</summary>
+    /// <summary>The resources of the runs on the agent's own cores.</summary>
     internal Resources Used => _used;
 
     /// <summary>What neither running nor queued activities need; negative where the queue exceeds it.</summary>
@@ -108,6 +115,22 @@ internal sealed class LocalRunQueue(
         return (int)(settings.Capabilities.Resources.MilliCores + ahead - _used.MilliCores - QueuedMilliCores());
     }
 
+    /// <summary>Starts a trial placement on this agent and its workers, after the queued runs.</summary>
+    internal TrialPlacement BeginTrial(bool isForLongWork, Instant now)
+    {
+        Resources ahead = new(isForLongWork ? 0 : (int)PrefetchMilliCores);
+        TrialPlacement trial = workers.BeginTrial(settings.Capabilities.Resources.Plus(ahead).Minus(_used), now);
+        foreach (Run run in _queue.Where(run => run.Order.Reuse is null))
+        {
+            trial.TryPlace(DemandOf(run));
+        }
+
+        return trial;
+    }
+
+    private WorkerDemand DemandOf(Run run) =>
+        workers.DemandOf(state.Ledger.Find(run.Order.Activity.Campaign)!, run.Order.Activity.Index);
+
     // A run that waits for memory or a GPU does not count against the cores.
     private long QueuedMilliCores() => _used.MemoryBytes == 0 && _used.Gpus == 0 ? _queued.MilliCores
         : _queue.Select(run => run.Order.Spec.Resources).Where(HasRoomFor).Sum(needs => (long)needs.MilliCores);
@@ -116,7 +139,7 @@ internal sealed class LocalRunQueue(
     internal LaneSchedule LanesAt(Instant now)
     {
         LaneSchedule lanes = new(settings.Capabilities.Resources.MilliCores);
-        foreach (Run run in _runs.Values.Where(run => run.State != ActivityState.Assigned))
+        foreach (Run run in OnOwnCores)
         {
             lanes.Take(run.Order.Spec.Resources.MilliCores, run.RemainingMicros(now));
         }
@@ -133,7 +156,7 @@ internal sealed class LocalRunQueue(
     internal ResourceTimeline TimelineAt(Instant now)
     {
         ResourceTimeline timeline = new(settings.Capabilities.Resources);
-        foreach (Run run in _runs.Values.Where(run => run.State != ActivityState.Assigned))
+        foreach (Run run in OnOwnCores)
         {
             timeline.Add(run.Order.Spec.Resources, run.ExpectedMicros, Math.Max(0, now.Since(run.Since)));
         }
@@ -189,15 +212,22 @@ internal sealed class LocalRunQueue(
             Run run = _queue[i];
             Resources needs = run.Order.Spec.Resources;
             Resources free = settings.Capabilities.Resources.Minus(_used);
-            if (!needs.FitsIn(free) || IsReserved(needs))
+            bool suitsAgent = run.Order.Reuse is not null || workers.SuitsAgent(run.Order.Spec);
+            if ((!suitsAgent || !needs.FitsIn(free) || IsReserved(needs)) && !TryTakeWorker(run, now))
             {
+                if (!suitsAgent && !workers.CouldRun(DemandOf(run), now))
+                {
+                    Release(run, ErrorCode.JobLost, "the workers that could run it have left");
+                    continue;
+                }
+
                 i++;
-                if (free.MilliCores <= 0)
+                if (free.MilliCores <= 0 && !workers.HasFreeCores && suitsAgent)
                 {
                     return;
                 }
 
-                if (now.Since(run.Since) > Math.Max(MaxBackfillMicros, run.ExpectedMicros))
+                if (suitsAgent && now.Since(run.Since) > Math.Max(MaxBackfillMicros, run.ExpectedMicros))
                 {
                     _reserved = _reserved.Plus(LackingIn(free, needs));
                 }
@@ -216,12 +246,15 @@ internal sealed class LocalRunQueue(
 
             _queue.RemoveAt(i);
             _queued = _queued.Minus(needs);
-            _used = _used.Plus(needs);
+            _used = run.Worker is null ? _used.Plus(needs) : _used;
             run.State = ActivityState.StagingIn;
             run.Since = now;
-            outbox.Add(new Effect.Run(run.Order));
+            outbox.Add(new Effect.Run(run.Worker is null ? run.Order : run.Order with { Worker = run.Worker.Name }));
         }
     }
+
+    private bool TryTakeWorker(Run run, Instant now) =>
+        workers.HasFreeCores && run.Order.Reuse is null && (run.Worker = workers.TryTake(DemandOf(run), now)) != null;
 
     /// <summary>Has the inputs of the next waiting runs fetched, as many as there are cores.</summary>
     internal void PrefetchInputs(MemberKey self, Instant now, Outbox outbox)
@@ -253,7 +286,7 @@ internal sealed class LocalRunQueue(
     }
 
     /// <summary>Records a run's result, unless its attempt is no longer assigned to this agent.</summary>
-    internal void OnEnded(RunResult result, Outbox outbox)
+    internal void OnEnded(RunResult result, Instant now, Outbox outbox)
     {
         if (Find(result.Activity, result.Attempt) is not { } run)
         {
@@ -264,6 +297,12 @@ internal sealed class LocalRunQueue(
 
         Remove(run);
         _results.Add(result);
+        if (run.Worker is { } worker)
+        {
+            WorkerTable.OnEnded(worker, result.Outcome, now);
+            return;
+        }
+
         if (run.Order.Spec.Limits.Count > 0 || MayMakeWorkReady(run.Order))
         {
             _unconfirmed[(result.Activity, result.Attempt)] = run.Order.Spec.Resources;
@@ -356,6 +395,11 @@ internal sealed class LocalRunQueue(
             outbox.Add(new Effect.Discard(result.Activity, result.Attempt));
         }
 
+        foreach (Run run in _runs.Values.Where(run => run.Worker is not null).ToArray())
+        {
+            Remove(run);
+        }
+
         _runs.Clear();
         _queue.Clear();
         _results.Clear();
@@ -385,11 +429,13 @@ internal sealed class LocalRunQueue(
 
     private void ReportProgress(MemberKey self, Instant now, Outbox outbox)
     {
-        if (appends.IsInFlight(new AppendKey(AppendPurpose.Progress), now))
+        if (now < _reportsFrom || appends.IsInFlight(new AppendKey(AppendPurpose.Progress), now))
         {
             return;
         }
 
+        // Workers may have thousands of runs, which are too many to look at after each input.
+        _reportsFrom = workers.IsEmpty ? default : now.Plus(4 * LingerMicros);
         List<RunReport> due = [];
         foreach (Run run in _runs.Values)
         {
@@ -459,9 +505,14 @@ internal sealed class LocalRunQueue(
         {
             _queued = _queued.Minus(run.Order.Spec.Resources);
         }
-        else
+        else if (run.Worker is null)
         {
             _used = _used.Minus(run.Order.Spec.Resources);
+        }
+
+        if (run.Worker is { } worker)
+        {
+            workers.Release(worker, run.Order.Spec.Resources);
         }
     }
 
@@ -475,6 +526,8 @@ internal sealed class LocalRunQueue(
         internal ActivityState State { get; set; } = ActivityState.Assigned;
 
         internal Instant Since { get; set; }
+
+        internal WorkerNode? Worker { get; set; }
 
         internal bool IsPrefetched { get; set; }
 

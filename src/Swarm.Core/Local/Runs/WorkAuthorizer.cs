@@ -24,8 +24,10 @@ internal sealed class WorkAuthorizer(CoreSettings settings, ReplicatedState stat
     internal string? GetRefusalReason(CampaignRecord campaign, int index, AgentId self, long brokerMicros)
     {
         ActivitySpec spec = campaign.AttemptSpec(index);
+        Capabilities own = state.WithWorkers(self, settings.Capabilities);
         return GetOwnerRefusalReason(campaign.Owner, self)
-            ?? settings.Capabilities.GetRefusalReason(self, campaign.Owner, spec)
+            ?? own.GetRefusalReason(self, campaign.Owner, spec)
+            ?? (campaign.IsReuseCheck(index) ? null : own.GetExclusionReason(campaign.Owner, spec))
             ?? Data.GetRefusalReason(self, settings.Capabilities, campaign.Owner, spec)
             ?? (campaign.IsReuseCheck(index)
                 ? null : GetLifetimeRefusalReason(settings.Capabilities, campaign.Graph, index, brokerMicros));
@@ -53,6 +55,7 @@ internal sealed class WorkAuthorizer(CoreSettings settings, ReplicatedState stat
     /// </summary>
     internal string? GetRefusalReason(Member member, CampaignOwner owner, ActivitySpec activity) =>
         member.Capabilities.GetRefusalReason(member.Agent, owner, activity)
+        ?? member.Capabilities.GetExclusionReason(owner, activity)
         ?? Data.GetRefusalReason(member.Agent, member.Capabilities, owner, activity);
 
     private static string? GetRefusalReason(CampaignOwner owner) =>

@@ -305,7 +305,7 @@ internal sealed class AuctionScheduler(
         CampaignRecord campaign = state.Ledger.Find(item.Activity.Campaign)!;
         ActivitySpec spec = campaign.Spec(item.Activity.Index);
         long waited = state.Clock.EstimateMicros(now) - campaign.Activities[item.Activity.Index].ReadyMicros;
-        long free = member.Capabilities.Resources.MilliCores - state.Ledger.HeldMilliCores(bidder.Agent);
+        long free = member.Capabilities.Total.MilliCores - state.Ledger.HeldMilliCores(bidder.Agent);
         return waited >= settings.RepeatMicros / 2
             && state.Ledger.Ready.Limits.HasRoom(campaign, item.Activity.Index)
             && free >= spec.Resources.MilliCores

@@ -1,10 +1,12 @@
 using Swarm.Core.Local.Runs;
+using Swarm.Core.Local.Workers;
 using Swarm.Core.Messages;
 using Swarm.Core.Policies;
 using Swarm.Core.Primitives;
 using Swarm.Core.Settings;
 using Swarm.Core.State;
 using Swarm.Core.State.Ledger;
+using Swarm.Core.Views;
 
 namespace Swarm.Core.Local.Scheduling;
 
@@ -51,13 +53,14 @@ internal sealed class BidBuilder(
     private readonly List<BidItem> _items = [];
     private readonly HashSet<WorkKind> _onTrial = [];
     private long _number;
+    private Instant _searchesFrom;
     private Instant? _freeSince;
     private Instant? _idleSince;
     private (ulong Sequence, (bool IsLong, int Brief) Work) _next;
-    private (long Epoch, int Cores, int SlowestPermille) _view = (-1, 0, 0);
+    private (MemberView? Of, int Cores, int SlowestPermille) _view;
 
     /// <summary>Whether the mean run time is within the prefetch time.</summary>
-    internal bool AreRunsBrief => runs.AreRunsBrief;
+    internal bool AreRunsBrief => runs.AreRunsBrief && !HasWorkers;
 
     /// <summary>Whether this agent bids for all ready work, as in a small swarm.</summary>
     internal bool BidsForAll => _biddable.IsAll;
@@ -88,14 +91,16 @@ internal sealed class BidBuilder(
     /// <param name="now">The current time.</param>
     internal IEnumerable<OwnBid> Build(MemberKey self, bool acceptsWork, Func<int, int> promised, Instant now)
     {
-        LaneSchedule lanes = runs.LanesAt(now);
+        // With workers, all that a bid lists starts at once.
+        LaneSchedule lanes = HasWorkers ? new(Own(self.Agent).Total.MilliCores) : runs.LanesAt(now);
         (bool isLong, int brief) = runs.DependsOnLength ? NextWork(self.Agent) : default;
         int budget = runs.BudgetMilliCores(isLong, briefShare: brief / (2 * state.View.Members.Count));
+        budget = HasWorkers ? Math.Max(0, budget) + runs.Workers.FreeMilliCores : budget;
         _freeSince = budget > 0 ? _freeSince ?? now : null;
         _idleSince = _freeSince is null ? null : _idleSince ?? now;
         long idleMicros = _freeSince is { } since ? now.Since(since) : 0;
         long turns = _idleSince is { } given ? now.Since(given) / (TurnRepeats * settings.RepeatMicros) : 0;
-        _reservations.Plan(self.Agent, acceptsWork, now);
+        _reservations.Plan(self.Agent, acceptsWork && !HasWorkers, now);
         long brokerMicros = state.Clock.EstimateMicros(now);
         Func<CampaignRecord, int, bool> canBegin = (campaign, index) => CanBegin(campaign, index, self)
             && !planner.IsHeld(campaign, index, brokerMicros)
@@ -108,11 +113,18 @@ internal sealed class BidBuilder(
             {
                 LaneSchedule seen = split.LanesFor(bucket, lanes, settings.Capabilities.SpeedPermille);
                 int? share = acceptsWork ? split.ShareOf(bucket) : null;
-                BidContext context = new(seen, idleMicros, brokerMicros, now);
+                BidContext context = new(seen, idleMicros, brokerMicros, now)
+                {
+                    Trial = HasWorkers ? runs.BeginTrial(isLong, now) : null,
+                };
                 yield return Build(bucket, self, share, context);
             }
         }
     }
+
+    private bool HasWorkers => !runs.Workers.IsEmpty;
+
+    private Capabilities Own(AgentId self) => state.WithWorkers(self, settings.Capabilities);
 
     // It depends only on the log, and is asked for after every run.
     private (bool IsLong, int Brief) NextWork(AgentId self)
@@ -162,9 +174,12 @@ internal sealed class BidBuilder(
     {
         int room = budget ?? 0;
         _items.Clear();
-        Listing listing = budget is not null && (room > 0 || state.Policy.BindsEarly || !AreRunsBrief)
-            ? ListItems(_biddable.Scan(bucket), self, room, context) : default;
-        ResourceSum free = runs.Free;
+        Listing listing = budget is null ? default
+            : context.Trial is { } trial ? ListPlaced(_biddable.Scan(bucket), self, ref room, trial, context)
+            : room > 0 || state.Policy.BindsEarly || !AreRunsBrief
+                ? ListItems(_biddable.Scan(bucket), self, room, context)
+            : default;
+        ResourceSum free = HasWorkers ? ResourceSum.Of(WorkerOffer.MaxTotal) : runs.Free;
         Bid bid =
             new(state.View.Epoch, bucket, ++_number, state.AppliedSequence, room, context.Lanes.BusyMicros, _items)
             {
@@ -191,9 +206,9 @@ internal sealed class BidBuilder(
         Evaluation? last = null;
         bool areCoresUsable = room > 0;
         _onTrial.Clear();
-        foreach ((CampaignRecord campaign, int index) in RunnableIn(scan, self).Take(MaxEvaluated))
+        foreach ((CampaignRecord campaign, int index) in RunnableIn(scan, self)
+            .Where(one => IsForOwnCores(one.Campaign.Spec(one.Index))).Take(MaxEvaluated))
         {
-            listing.HasWork = true;
             bool isBehind = IsBehindReservation(campaign, index);
             if (last is null || last.IsBehindReservation != isBehind || !last.Covers(campaign, index))
             {
@@ -257,6 +272,60 @@ internal sealed class BidBuilder(
         }
 
         return listing;
+
+        // The proposer awaits a bid also for work that needs workers.
+        bool IsForOwnCores(ActivitySpec spec)
+        {
+            listing.HasWork = true;
+            return runs.Workers.SuitsAgent(spec);
+        }
+    }
+
+    // Lists what fits together on the agent and its workers, and lowers the budget to its cores.
+    private Listing ListPlaced(ReadyScan scan, MemberKey self, ref int room, TrialPlacement trial, BidContext context)
+    {
+        // Work behind much that does not fit is looked for only now and then, and for as long as some is found.
+        bool isDeep = context.Now >= _searchesFrom;
+        _searchesFrom = isDeep ? context.Now.Plus(settings.RepeatMicros) : _searchesFrom;
+        Listing listing = new() { IsPartial = true };
+        (int placed, int missed) = (0, 0);
+        _onTrial.Clear();
+        foreach ((CampaignRecord campaign, int index) in RunnableIn(scan, self))
+        {
+            listing.HasWork = true;
+            if (room <= 0 || trial.IsFull || _items.Count == MaxItems || (missed > Spare && !isDeep))
+            {
+                break;
+            }
+
+            WorkerDemand demand = runs.Workers.DemandOf(campaign, index);
+            if (trial.IsHopeless(demand) || campaign.Activities[index].RemainingBackoffMicros(context.BrokerMicros) > 0
+                || IsLeftToOthers(campaign, index, self.Agent, context)
+                || IsWithheldByPolicy(campaign, index, self.Agent, context.BrokerMicros)
+                || Evaluate(campaign, index, room, context, self) is not { Item: { } item } terms
+                || !trial.TryPlace(demand))
+            {
+                missed++;
+                continue;
+            }
+
+            _searchesFrom = missed > Spare ? default : _searchesFrom;
+            scan.Charge(campaign, index);
+            placed += Math.Max(1, demand.Needs.MilliCores);
+            _items.Add(item with
+            {
+                Activity = new ActivityId(campaign.Graph.Id, index),
+                Attempt = campaign.Activities[index].Attempt,
+            });
+            if (!listing.ExpectsAssignment && placed <= room)
+            {
+                (bool expects, listing.ExpectsAssignment) = GetExpectation(terms, campaign, index, context, self.Agent);
+                listing.ExpectsProposal |= expects;
+            }
+        }
+
+        room = Math.Min(room, placed);
+        return listing;
     }
 
     // The most urgent first.
@@ -264,6 +333,7 @@ internal sealed class BidBuilder(
     {
         CampaignRecord? last = null;
         bool isServed = false;
+        Capabilities own = Own(self.Agent);
         foreach (ReadyActivity ready in _biddable.In(scan).Take(MaxScanned))
         {
             CampaignRecord campaign = state.Ledger.Find(ready.Activity.Campaign)!;
@@ -273,7 +343,7 @@ internal sealed class BidBuilder(
                 (last, isServed) = (campaign, authorizer.GetOwnerRefusalReason(campaign.Owner, self.Agent) is null);
             }
 
-            if (isServed && settings.Capabilities.CanRun(self.Agent, campaign.Owner, campaign.Spec(index)))
+            if (isServed && own.CanRun(self.Agent, campaign.Owner, campaign.Spec(index)))
             {
                 yield return (campaign, index);
             }
@@ -317,7 +387,7 @@ internal sealed class BidBuilder(
     private bool IsLeftToOthers(CampaignRecord campaign, int index, AgentId self, BidContext context) =>
         state.Ledger.IsLeftToOthers(campaign, index, self, context.BrokerMicros)
         || costs.Sites.IsLeftToSite(campaign, index, context.BrokerMicros)
-        || state.IsLeftToLarger(campaign, index, settings.Capabilities, context.BrokerMicros)
+        || state.IsLeftToLarger(campaign, index, Own(self), context.BrokerMicros)
         || state.Ledger.GetQuarantineReason(new ActivityId(campaign.Graph.Id, index), self) is not null;
 
     // An agent on trial bids for one activity of each plugin and owner: its kinds may all be new and all fail.
@@ -355,8 +425,8 @@ internal sealed class BidBuilder(
     private bool CanBegin(CampaignRecord campaign, int index, MemberKey self)
     {
         ActivitySpec spec = campaign.Spec(index);
-        return runs.Free.CoversMemoryAndGpus(spec.Resources)
-            && settings.Capabilities.CanRun(self.Agent, campaign.Owner, spec)
+        return (HasWorkers || (runs.Workers.SuitsAgent(spec) && runs.Free.CoversMemoryAndGpus(spec.Resources)))
+            && Own(self.Agent).CanRun(self.Agent, campaign.Owner, spec)
             && (!IsBehindReservation(campaign, index)
                 || Reservation!.Window.Admits(spec.Resources, KnownMicros(campaign, index)));
     }
@@ -394,13 +464,13 @@ internal sealed class BidBuilder(
             || !member.Capabilities.CanRun(member.Agent, campaign.Owner, campaign.Spec(index)));
 
     // The cores per bucket and the slowest speed, cached per view because every bid needs them.
-    private (long Epoch, int Cores, int SlowestPermille) ViewStats()
+    private (MemberView? Of, int Cores, int SlowestPermille) ViewStats()
     {
-        if (_view.Epoch != state.View.Epoch)
+        if (!ReferenceEquals(_view.Of, state.View))
         {
-            long milliCores = state.View.Members.Sum(member => (long)member.Capabilities.Resources.MilliCores);
+            long milliCores = state.View.Members.Sum(member => (long)member.Capabilities.Total.MilliCores);
             _view = (
-                state.View.Epoch,
+                state.View,
                 (int)(milliCores / 1000 / state.View.Buckets),
                 state.View.Members.Min(member => member.Capabilities.SpeedPermille));
         }
@@ -413,7 +483,11 @@ internal sealed class BidBuilder(
     /// <param name="IdleMicros">How long it has had free cores.</param>
     /// <param name="BrokerMicros">The estimated broker time.</param>
     /// <param name="Now">The local time.</param>
-    private readonly record struct BidContext(LaneSchedule Lanes, long IdleMicros, long BrokerMicros, Instant Now);
+    private readonly record struct BidContext(LaneSchedule Lanes, long IdleMicros, long BrokerMicros, Instant Now)
+    {
+        /// <summary>The free resources of each node; null if no worker is connected.</summary>
+        internal TrialPlacement? Trial { get; init; }
+    }
 
     /// <summary>The flags found while listing a bid's items; see <see cref="OwnBid"/>.</summary>
     private record struct Listing(bool HasWork, bool ExpectsProposal, bool ExpectsAssignment, bool IsPartial);

@@ -115,7 +115,7 @@ internal sealed class BudgetSplit
         foreach (Member member in state.View.Members)
         {
             long free = Math.Max(
-                0, member.Capabilities.Resources.MilliCores - state.Ledger.HeldMilliCores(member.Agent));
+                0, member.Capabilities.Total.MilliCores - state.Ledger.HeldMilliCores(member.Agent));
             int other = member.Capabilities.SpeedPermille;
             before += other > speed || (other == speed && member.Agent.CompareTo(self) < 0) ? free : 0;
             all += free;

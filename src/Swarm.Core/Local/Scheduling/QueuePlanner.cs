@@ -193,7 +193,7 @@ internal sealed class QueuePlanner(ReplicatedState state, AgentId self)
 
     // A run that is overdue is expected to take as long again as it is late, up to a quarter of its time so far.
     private PlanAgent AgentOf(Member member) => new(
-        member.Capabilities.Resources,
+        member.Capabilities.Total,
         state.Performance.SpeedOf(member),
         [
             .. from run in state.Performance.RunsOf(member, state.BrokerMicros)

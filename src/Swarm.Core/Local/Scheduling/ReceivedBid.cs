@@ -60,7 +60,7 @@ internal sealed class ReceivedBid
     {
         RemainingItems = _items.Count;
         _speed = _performance.SpeedOf(_member);
-        Resources offered = _member.Capabilities.Resources;
+        Resources offered = _member.Capabilities.Total;
         Worker = new WorkerCapacity(
             _member.Key,
             offered,
@@ -129,7 +129,7 @@ internal sealed class ReceivedBid
     private bool IsWorthWaitingFor(int milliCores)
     {
         if (Bid.BudgetMilliCores > 0
-            && Bid.BudgetMilliCores >= Math.Min(milliCores, _member.Capabilities.Resources.MilliCores))
+            && Bid.BudgetMilliCores >= Math.Min(milliCores, _member.Capabilities.Total.MilliCores))
         {
             return true;
         }

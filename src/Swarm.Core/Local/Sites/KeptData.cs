@@ -87,6 +87,18 @@ public static class KeptData
             .OfType<DataRef.At>().Where(at => at.Place.Site is null).Distinct(),
     ];
 
+    /// <summary>The activity, marked to stay at the site if it may handle anything that is kept here.</summary>
+    public static ActivitySpec Marked(CampaignGraph graph, ActivitySpec activity)
+    {
+        // Only staging finds out whether a path is a link to kept data.
+        bool hasMarks = graph.Settings.KeptAtSite.Count > 0;
+        bool stays = graph.Settings.StaysAtSite
+            || ((hasMarks || activity.GeneratedBy is not null) && GetRefusalReason(graph, activity) is not null)
+            || (hasMarks && PathsOf(Reach(graph, CarriedBy(graph, activity))).Any())
+            || (hasMarks && ReferencesOf(activity).Any(data => IsKept(graph, data)));
+        return stays ? activity with { StaysAtSite = true } : activity;
+    }
+
     private static IEnumerable<string> PathsOf(IEnumerable<DataRef> references) => references
         .Select(data => data switch
         {

@@ -47,12 +47,12 @@ internal sealed partial class AgentPerformanceTracker(CoreSettings settings, Run
         record.HeldGpus += needs.Gpus;
         HeldRun run = new(StartOf(campaign.Graph, index, needs, brokerMicros), index)
         {
-            IsBlocked = record.IsBlocked(needs, holder.Capabilities.Resources),
+            IsBlocked = record.IsBlocked(needs, holder.Capabilities.Total),
         };
         record.HeldMilliCores += run.MilliCores;
         record.Add(run with
         {
-            IsSpeedSample = run.MilliCores > 0 && record.HeldMilliCores <= holder.Capabilities.Resources.MilliCores
+            IsSpeedSample = run.MilliCores > 0 && record.HeldMilliCores <= holder.Capabilities.Total.MilliCores
                 && HasLocalInputs(campaign, index, holder),
         });
     }
@@ -144,7 +144,7 @@ internal sealed partial class AgentPerformanceTracker(CoreSettings settings, Run
     /// </summary>
     internal long MaxBudget(Member member, long brokerMicros)
     {
-        long offered = member.Capabilities.Resources.MilliCores;
+        long offered = member.Capabilities.Total.MilliCores;
         if (!_records.TryGetValue(member.Agent, out AgentRecord? record))
         {
             return offered;
@@ -169,7 +169,7 @@ internal sealed partial class AgentPerformanceTracker(CoreSettings settings, Run
     /// </summary>
     internal bool IsBusyFor(Member member, int milliCores, long brokerMicros)
     {
-        int offered = member.Capabilities.Resources.MilliCores;
+        int offered = member.Capabilities.Total.MilliCores;
         return _records.TryGetValue(member.Agent, out AgentRecord? record)
             && (record.HeldMilliCores >= offered / 2
                 || record.HeldMilliCores + milliCores > offered
@@ -179,7 +179,7 @@ internal sealed partial class AgentPerformanceTracker(CoreSettings settings, Run
     /// <summary>When a member's cores become free, according to its open attempts.</summary>
     internal LaneSchedule LanesOf(Member member, long brokerMicros)
     {
-        LaneSchedule lanes = new(member.Capabilities.Resources.MilliCores);
+        LaneSchedule lanes = new(member.Capabilities.Total.MilliCores);
         if (!_records.TryGetValue(member.Agent, out AgentRecord? record))
         {
             return lanes;
@@ -198,7 +198,7 @@ internal sealed partial class AgentPerformanceTracker(CoreSettings settings, Run
     /// <summary>When a member's open attempts release their resources.</summary>
     internal ResourceTimeline TimelineOf(Member member, long brokerMicros)
     {
-        ResourceTimeline timeline = new(member.Capabilities.Resources);
+        ResourceTimeline timeline = new(member.Capabilities.Total);
         int speed = SpeedOf(member);
         foreach (HeldRun run in _records.GetValueOrDefault(member.Agent)?.Held ?? [])
         {

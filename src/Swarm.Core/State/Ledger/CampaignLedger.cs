@@ -129,7 +129,7 @@ internal sealed partial class CampaignLedger
     {
         long since = Math.Max(campaign.Activities[index].BackoffEndMicros, LastChangeMicros(other.Agent));
         long needed = HeldMilliCores(other.Agent) + campaign.Graph.Activities[index].Resources.MilliCores;
-        return brokerMicros - since >= IdleAgentWaitMicros && needed <= other.Capabilities.Resources.MilliCores;
+        return brokerMicros - since >= IdleAgentWaitMicros && needed <= other.Capabilities.Total.MilliCores;
     }
 
     /// <summary>The agents that were lost while they held an activity, in order of their names.</summary>
@@ -477,6 +477,9 @@ internal sealed partial class CampaignLedger
         }
     }
 
+    /// <summary>Takes the same members with other workers.</summary>
+    internal void OnWorkersChanged(MemberView view) => Ready.OnWorkersChanged(View = view);
+
     private void OnHolderLost(CampaignRecord campaign, int index, string reason, bool isOrderly, ApplyResult applied)
     {
         MemberKey holder = campaign.Activities[index].Holder;
@@ -690,7 +693,8 @@ internal sealed partial class CampaignLedger
         AgentId holder = campaign.Activities[index].Holder.Agent;
         bool gone = missing && IsMissingForAll(campaign, producer, index, holder);
 
-        if (!missing && released.Code != ErrorCode.Draining)
+        bool lostWorker = released.Code == ErrorCode.JobLost && _protocol >= ProtocolVersion.Workers;
+        if (!missing && !lostWorker && released.Code != ErrorCode.Draining)
         {
             applied.Ended.Add(new EndedRun(campaign.Graph, index, holder, -1));
         }

@@ -25,7 +25,7 @@ internal sealed partial class FairShareTable
 
     /// <summary>Starts a new view.</summary>
     internal void OnViewChanged(MemberView view) =>
-        Total = view.Members.Aggregate(default(ResourceSum), (sum, member) => sum.Plus(member.Capabilities.Resources));
+        Total = view.Members.Aggregate(default(ResourceSum), (sum, member) => sum.Plus(member.Capabilities.Total));
 
     /// <summary>A campaign with its account and its owner's; null when it has neither ready nor open work.</summary>
     internal (CampaignRecord Record, Account Own, Account Owner)? Find(CampaignId id) =>

@@ -184,5 +184,8 @@ internal sealed class ReadySet(ISchedulingPolicy policy)
         }
     }
 
+    /// <summary>Takes the same members with other workers.</summary>
+    internal void OnWorkersChanged(MemberView view) => Shares.OnViewChanged(_view = view);
+
     private ReadyQueue QueueOf(ReadyActivity ready) => _buckets[RendezvousHash.Bucket(ready.Activity, _view)];
 }

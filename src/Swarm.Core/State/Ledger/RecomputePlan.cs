@@ -60,7 +60,7 @@ internal sealed class RecomputePlan
     {
         Int128 work = Producers.Aggregate(Int128.Zero, (sum, index) =>
             sum + ((long)_campaign.Activities[index].RunMillis * _campaign.Spec(index).Resources.MilliCores));
-        long milliCores = Math.Max(1, view.Members.Sum(member => (long)member.Capabilities.Resources.MilliCores));
+        long milliCores = Math.Max(1, view.Members.Sum(member => (long)member.Capabilities.Total.MilliCores));
         return Math.Max(_endMillis.Values.Max(), long.CreateSaturating(work / milliCores));
     }
 }

@@ -1,0 +1,24 @@
+using Swarm.Core.Authorisation;
+using Swarm.Core.Views;
+
+namespace Swarm.Core.Local.Workers;
+
+/// <summary>What an activity asks of the node that runs it.</summary>
+/// <param name="Owner">Its owner.</param>
+/// <param name="Spec">The activity. It stays at the site if any of its data does.</param>
+/// <param name="ExpectedMicros">Its expected run time.</param>
+/// <param name="SuitsAgent">Whether the agent could run it on its own cores.</param>
+internal readonly record struct WorkerDemand(
+    CampaignOwner Owner, ActivitySpec Spec, long ExpectedMicros, bool SuitsAgent)
+{
+    internal Resources Needs => Spec.Resources;
+
+    /// <summary>Demands with equal keys fit the same nodes.</summary>
+    internal (string, Resources, long, long, (bool, bool, bool, bool)) Key => (
+        Owner.Name,
+        Needs,
+        ExpectedMicros,
+        WorkerShape.DeclaredMicros(Spec),
+        (WorkerShape.IsProgram(Spec), WorkerShape.NeedsSharing(Spec), Spec.StaysAtSite,
+            Spec.Options.ContainsKey(EnvironmentOptions.Secrets)));
+}

@@ -1,0 +1,31 @@
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Views;
+
+namespace Swarm.Core.Local.Workers;
+
+/// <summary>A connected worker and its free resources.</summary>
+internal sealed class WorkerNode(AgentInput.WorkerJoined joined, long number, Instant since)
+{
+    internal string Name => joined.Name;
+
+    internal WorkerShape Shape => joined.Shape;
+
+    /// <summary>Its place in the order of filling: GPUs are spared, and the newest workers become idle first.</summary>
+    internal (int Gpus, long Number) Rank => (Shape.Resources.Gpus, number);
+
+    internal Resources Free { get; set; } = joined.Shape.Resources;
+
+    /// <summary>It gets no work before this time.</summary>
+    internal Instant PausedUntil { get; set; }
+
+    /// <summary>Whether it could run an activity if it had nothing else to do.</summary>
+    internal bool CouldRun(WorkerDemand demand, Instant now)
+    {
+        // An estimate that no worker had time for could never be corrected by a run.
+        long micros = Math.Max(
+            WorkerShape.DeclaredMicros(demand.Spec), Math.Min(demand.ExpectedMicros, joined.RemainingMicros / 2));
+        return (joined.RemainingMicros == 0 || now.Since(since) + micros <= joined.RemainingMicros)
+            && Shape.CanRun(demand.Owner, demand.Spec);
+    }
+}

@@ -1,0 +1,138 @@
+using Swarm.Core.Local.Appends;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Settings;
+using Swarm.Core.State;
+using Swarm.Core.State.Ledger;
+using Swarm.Core.Views;
+
+namespace Swarm.Core.Local.Workers;
+
+/// <summary>This agent's workers. It places runs on them, and keeps the log's offer up to date.</summary>
+/// <param name="markKept">Marks an activity as staying at the site if it may handle data that does.</param>
+internal sealed class WorkerTable(
+    CoreSettings settings,
+    ReplicatedState state,
+    AppendTracker appends,
+    Func<CampaignGraph, ActivitySpec, ActivitySpec> markKept)
+{
+    // The workers of one job connect within moments, and share an entry.
+    private const long OfferPaceMicros = 200_000;
+
+    // A broken node is free again at once, and would otherwise draw all the waiting work.
+    private const long PauseMicros = 30_000_000;
+
+    private readonly Dictionary<string, WorkerNode> _nodes = [];
+    private readonly SortedSet<WorkerNode> _open = new(Comparer<WorkerNode>.Create((a, b) => a.Rank.CompareTo(b.Rank)));
+    private WorkerOffer? _offer;
+    private TrialPlacement? _lastTrial;
+    private Instant _offersFrom;
+    private long _joined;
+
+    /// <summary>Whether all work goes to the agent's own cores for now.</summary>
+    internal bool IsEmpty => _nodes.Count == 0;
+
+    internal bool HasFreeCores => _open.Count > 0;
+
+    internal int FreeMilliCores => _open.Sum(node => node.Free.MilliCores);
+
+    internal bool Has(string name) => _nodes.ContainsKey(name);
+
+    internal void OnConfigured(WorkerOffer offer) => _offer ??= offer;
+
+    internal void OnJoined(AgentInput.WorkerJoined joined, Instant now)
+    {
+        OnLeft(joined.Name);
+        _open.Add(_nodes[joined.Name] = new WorkerNode(joined, ++_joined, now));
+        _offer ??= new WorkerOffer([], new Resources(0), IsExclusive: false);
+        _offer = _offer with { Total = _offer.Total.Plus(joined.Shape.Resources) };
+
+        // A group with a lifetime starts workers only for what its own shape fits, so it must promise no more.
+        if (joined.Shape.LifetimeMicros == 0 && !_offer.Shapes.Any(shape => shape.Covers(joined.Shape)))
+        {
+            WorkerShape[] shapes = [.. _offer.Shapes.Where(shape => !joined.Shape.Covers(shape)), joined.Shape];
+            _offer = shapes.Length <= WorkerOffer.MaxShapes ? _offer with { Shapes = shapes } : _offer;
+        }
+    }
+
+    internal void OnLeft(string name)
+    {
+        if (_nodes.Remove(name, out WorkerNode? node))
+        {
+            _open.Remove(node);
+            _offer = _offer! with { Total = _offer.Total.Minus(node.Shape.Resources) };
+        }
+    }
+
+    /// <summary>Appends the offer if the log has another.</summary>
+    internal void Offer(MemberKey self, Instant now, Outbox outbox)
+    {
+        if (_offer is not null && now >= _offersFrom && state.Views.Protocol >= ProtocolVersion.Workers
+            && !_offer.IsSameAs(state.View.Find(self.Agent)?.Capabilities.Workers))
+        {
+            _offersFrom = now.Plus(OfferPaceMicros);
+            LogEntry.WorkersOffered entry = new(self.Incarnation, _offer);
+            appends.TryAppend(new AppendKey(AppendPurpose.Workers), entry, now, outbox);
+        }
+    }
+
+    /// <summary>Whether the agent could run an activity on its own cores.</summary>
+    internal bool SuitsAgent(ActivitySpec spec) => _offer is null
+        || (spec.Resources.FitsIn(settings.Capabilities.Resources)
+            && !(_offer.IsExclusive && WorkerShape.IsProgram(spec)));
+
+    internal WorkerDemand DemandOf(CampaignRecord campaign, int index) => new(
+        campaign.Owner,
+        markKept(campaign.Graph, campaign.Spec(index)),
+        state.History.ExpectedMicros(campaign.Graph, index, settings.Capabilities.SpeedPermille),
+        SuitsAgent(campaign.Spec(index)));
+
+    /// <summary>Whether a connected worker could run an activity once it has room.</summary>
+    internal bool CouldRun(WorkerDemand demand, Instant now) => _nodes.Values.Any(node => node.CouldRun(demand, now));
+
+    /// <summary>Takes resources on one worker; null if none has them free.</summary>
+    internal WorkerNode? TryTake(WorkerDemand demand, Instant now)
+    {
+        IEnumerable<WorkerNode> fitting = !WorkerShape.IsProgram(demand.Spec) ? []
+            : Available(now).Where(node => demand.Needs.FitsIn(node.Free) && node.CouldRun(demand, now));
+        if ((fitting.FirstOrDefault(node => _lastTrial?.HasReserved(node) != true) ?? fitting.FirstOrDefault())
+            is not { } chosen)
+        {
+            return null;
+        }
+
+        chosen.Free = chosen.Free.Minus(demand.Needs);
+        if (chosen.Free.MilliCores <= 0)
+        {
+            _open.Remove(chosen);
+        }
+
+        return chosen;
+    }
+
+    /// <summary>Returns what <see cref="TryTake"/> took.</summary>
+    internal void Release(WorkerNode node, Resources needs)
+    {
+        node.Free = node.Free.Plus(needs);
+        if (_nodes.GetValueOrDefault(node.Name) == node)
+        {
+            _open.Add(node);
+        }
+    }
+
+    /// <summary>Pauses a worker at which a run has ended through a fault of the node.</summary>
+    internal static void OnEnded(WorkerNode node, ActivityOutcome outcome, Instant now)
+    {
+        if (outcome is ActivityOutcome.Released { Code: ErrorCode.JobLost }
+            or ActivityOutcome.Failed { Code: ErrorCode.DiskFull })
+        {
+            node.PausedUntil = now.Plus(PauseMicros);
+        }
+    }
+
+    /// <summary>Starts to place work on a copy of the free resources.</summary>
+    internal TrialPlacement BeginTrial(Resources freeAtAgent, Instant now) =>
+        _lastTrial = new TrialPlacement(freeAtAgent, Available(now), now);
+
+    internal IEnumerable<WorkerNode> Available(Instant now) => _open.Where(node => now >= node.PausedUntil);
+}

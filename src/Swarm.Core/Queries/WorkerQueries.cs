@@ -1,0 +1,94 @@
+using Swarm.Core.Authorisation;
+using Swarm.Core.Local.Runs;
+using Swarm.Core.Local.Workers;
+using Swarm.Core.Primitives;
+using Swarm.Core.State;
+using Swarm.Core.State.Ledger;
+using Swarm.Core.Views;
+
+namespace Swarm.Core.Queries;
+
+/// <summary>Queries about workers, and about the work that waits for more of them.</summary>
+public sealed class WorkerQueries
+{
+    // First fit looks only at the last few nodes, so that thousands of them cost no more than a few.
+    private const int MaxOpenNodes = 8;
+    private const int MaxScanned = 1 << 15;
+
+    private readonly ReplicatedState _state;
+    private readonly WorkerTable _workers;
+    private readonly WorkAuthorizer _authorizer;
+
+    internal WorkerQueries(ReplicatedState state, WorkerTable workers, WorkAuthorizer authorizer) =>
+        (_state, _workers, _authorizer) = (state, workers, authorizer);
+
+    /// <summary>Whether runs may still be placed on a worker of this agent.</summary>
+    public bool Has(string worker) => _workers.Has(worker);
+
+    /// <summary>
+    /// How many more nodes of each group the ready work would fill. Earlier groups go first, and a group with GPUs gets
+    /// only what no group without them can run.
+    /// </summary>
+    /// <param name="self">This agent.</param>
+    /// <param name="groups">The shape of each group, and how many more nodes it may have.</param>
+    /// <param name="now">The current time.</param>
+    public int[] GetWantedNodes(AgentId self, IReadOnlyList<(WorkerShape Shape, int MaxNodes)> groups, Instant now)
+    {
+        List<Resources>[] nodes = [.. groups.Select(_ => new List<Resources>())];
+        TrialPlacement connected = new(new Resources(0), _workers.Available(now), now);
+        long brokerMicros = _state.Clock.EstimateMicros(now);
+        ReadyScan scan = _state.Ledger.Ready.ScanAll();
+        foreach (ReadyActivity ready in scan.Activities.Take(MaxScanned)
+            .TakeWhile(_ => groups.Index().Any(one => nodes[one.Index].Count < one.Item.MaxNodes)))
+        {
+            CampaignRecord campaign = _state.Ledger.Find(ready.Campaign)!;
+            WorkerDemand demand = _workers.DemandOf(campaign, ready.Index);
+            int[] able = [.. Enumerable.Range(0, groups.Count)
+                .Where(i => groups[i].Shape.CanRun(demand.Owner, demand.Spec))];
+            if (able.Length == 0 || campaign.Activities[ready.Index].RemainingBackoffMicros(brokerMicros) > 0
+                || _authorizer.GetRefusalReason(campaign, ready.Index, self, brokerMicros) is not null)
+            {
+                continue;
+            }
+
+            scan.TakePlaces(campaign, ready.Index);
+            bool sparesGpus = able.Any(i => groups[i].Shape.Resources.Gpus == 0);
+            bool isPlaced = !connected.IsHopeless(demand) && connected.TryPlace(demand);
+            foreach (int i in able.Where(i => !sparesGpus || groups[i].Shape.Resources.Gpus == 0))
+            {
+                isPlaced = isPlaced || TryPack(demand.Needs, nodes[i], groups[i]);
+            }
+        }
+
+        return [.. nodes.Select(group => group.Count)];
+    }
+
+    /// <summary>Says which of a member's workers a ready activity waits for; null if none could run it.</summary>
+    internal static string? Explain(Member member, CampaignOwner owner, ActivitySpec activity)
+    {
+        WorkerShape[] able = [.. member.Capabilities.Workers?.Shapes.Where(one => one.CanRun(owner, activity)) ?? []];
+        return able.Length == 0 ? null
+            : $"it waits for a worker of {member.Agent} with {Capabilities.Describe(activity.Resources)} free on one "
+                + $"node (group {string.Join(" or ", able.Select(one => Printable.Of(one.Group, 40)).Distinct())}); "
+                + (member.Capabilities.Workers!.Total.MilliCores == 0 ? "none is connected, and " : "")
+                + (able.Any(one => one.LifetimeMicros > 0)
+                    ? "'swarm status' shows the pending allocations" : "'swarm worker start' adds one");
+    }
+
+    private static bool TryPack(Resources needs, List<Resources> free, (WorkerShape Shape, int MaxNodes) group)
+    {
+        int place = free.FindIndex(Math.Max(0, free.Count - MaxOpenNodes), needs.FitsIn);
+        if (place < 0 && free.Count < group.MaxNodes)
+        {
+            place = free.Count;
+            free.Add(group.Shape.Resources);
+        }
+
+        if (place >= 0)
+        {
+            free[place] = free[place].Minus(needs);
+        }
+
+        return place >= 0;
+    }
+}

@@ -1,0 +1,74 @@
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Views;
+
+namespace Swarm.Core.State.Membership;
+
+/// <summary>The members' offers of workers. They change without a new epoch, and end with their incarnation.</summary>
+internal sealed class WorkerOffers
+{
+    private readonly SortedDictionary<AgentId, (MemberKey Key, WorkerOffer Offer)> _offers = [];
+
+    /// <summary>The current view with the offers in its capabilities; null if there is no offer.</summary>
+    internal MemberView? View { get; private set; }
+
+    /// <summary>Applies an offer.</summary>
+    /// <returns>Why it is ignored, or null.</returns>
+    internal string? Apply(AgentId author, LogEntry.WorkersOffered entry, MemberView view)
+    {
+        MemberKey key = new(author, entry.Incarnation);
+        if (!view.Has(key))
+        {
+            return "its author is not a member";
+        }
+
+        // Otherwise a voter that has read further would take a correct proposal for misbehaviour.
+        if (_offers.GetValueOrDefault(author).Offer is { } earlier && !entry.Offer.Covers(earlier))
+        {
+            return "it withdraws a shape of workers";
+        }
+
+        _offers[author] = (key, entry.Offer);
+        OnViewChanged(view);
+        return null;
+    }
+
+    internal void OnViewChanged(MemberView view)
+    {
+        foreach ((MemberKey key, _) in _offers.Values.Where(one => !view.Has(one.Key)).ToArray())
+        {
+            _offers.Remove(key.Agent);
+        }
+
+        View = _offers.Count == 0 ? null : view with { Members = [.. view.Members.Select(WithOffer)] };
+    }
+
+    internal void Save(SnapshotWriter to) => to.AddEach(_offers.Values, one => to
+        .Add(one.Key)
+        .AddEach(one.Offer.Shapes, shape => to
+            .Add(shape.Group).Add(shape.Resources).Add(shape.Owner)
+            .Add(shape.IsShared).Add(shape.GetsSecrets).Add(shape.GetsKeptData).Add(shape.LifetimeMicros))
+        .Add(one.Offer.Total).Add(one.Offer.IsExclusive));
+
+    internal void Load(SnapshotReader from, MemberView view)
+    {
+        from.Each(() =>
+        {
+            MemberKey key = from.Key();
+            _offers[key.Agent] = (key, new WorkerOffer(from.List(Shape), from.Resources(), from.Flag()));
+        });
+        OnViewChanged(view);
+
+        WorkerShape Shape() => new(from.Text(), from.Resources())
+        {
+            Owner = from.Text(),
+            IsShared = from.Flag(),
+            GetsSecrets = from.Flag(),
+            GetsKeptData = from.Flag(),
+            LifetimeMicros = from.Int64(),
+        };
+    }
+
+    private Member WithOffer(Member member) => _offers.GetValueOrDefault(member.Agent).Offer is { } offer
+        ? member with { Capabilities = member.Capabilities with { Workers = offer } } : member;
+}
