@@ -157,6 +157,9 @@ public sealed record AgentOptions
     /// <summary>Pilot jobs that add agents through a batch system.</summary>
     public PilotOptions Pilots { get; init; } = new();
 
+    /// <summary>The workers that lend this agent their cores.</summary>
+    public WorkerOptions Workers { get; init; } = new();
+
     /// <summary>When the agent leaves the swarm automatically.</summary>
     public ShiftOptions Shift { get; init; } = new();
 

@@ -42,6 +42,7 @@ public sealed class AgentOptionsValidator : IValidateOptions<AgentOptions>
                 .Concat(options.Lab.GetProblems(options.Name))
                 .Concat(options.Webhooks.GetProblems())
                 .Concat(options.Execution.GetProblems())
+                .Concat(options.Workers.GetProblems())
                 .Concat(options.Adviser.GetProblems())
                 .Concat(options.Pool.GetProblems()).Select(problem => $"The setting {problem}."),
         ];
