@@ -112,6 +112,7 @@ internal sealed class PeerNode : IAsyncDisposable
             listen,
             () => identity.Credentials,
             logger,
+            certificateFor: null,
             (TlsMiddleware.Link, connection => node!.Link(connection)),
             (TlsMiddleware.Relay, relay.ServeAsync))));
         builder.Services.AddSingleton(service).AddGuardedGrpc();

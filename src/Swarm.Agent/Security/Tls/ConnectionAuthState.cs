@@ -21,6 +21,9 @@ internal sealed class ConnectionAuthState
     /// </summary>
     internal IReadOnlyList<X509Certificate2> Presented { get; set; } = [];
 
+    /// <summary>The digest of the client's key, once a worker's first call has needed it.</summary>
+    internal Digest? PresentedKey { get; set; }
+
     /// <summary>Whether the caller has made a request.</summary>
     internal bool HasRequests { get => _hasRequests; set => _hasRequests = value; }
 

@@ -30,11 +30,13 @@ internal static class TlsMiddleware
     /// <param name="listen">The listener.</param>
     /// <param name="identity">Returns the current identity; called for each connection.</param>
     /// <param name="log">The logger.</param>
+    /// <param name="certificateFor">Returns another certificate for a server name, or null.</param>
     /// <param name="others">The handlers of non-HTTP connections, by ALPN protocol.</param>
     internal static void Secure(
         ListenOptions listen,
         Func<AgentIdentity> identity,
         ILogger log,
+        Func<string, SslStreamCertificateContext?>? certificateFor = null,
         params (SslApplicationProtocol Use, ConnectionDelegate Serve)[] others)
     {
         listen.Protocols = HttpProtocols.Http1AndHttp2;
@@ -44,7 +46,13 @@ internal static class TlsMiddleware
         listen.UseHttps(new TlsHandshakeCallbackOptions
         {
             HandshakeTimeout = s_handshakeTimeout,
-            OnConnection = context => ValueTask.FromResult(OptionsOf(context.Connection, identity(), protocols)),
+            OnConnection = context =>
+            {
+                SslServerAuthenticationOptions tls = OptionsOf(context.Connection, identity(), protocols);
+                tls.ServerCertificateContext =
+                    certificateFor?.Invoke(context.ClientHelloInfo.ServerName) ?? tls.ServerCertificateContext;
+                return ValueTask.FromResult(tls);
+            },
         });
         listen.Use(next => connection =>
         {
