@@ -27,7 +27,7 @@ internal static class BoundaryRules
             "src/Swarm.Protocol/", "src/Swarm.Agent/Wire/", "src/Swarm.Agent/Peers/", "src/Swarm.Agent/Control/",
             "src/Swarm.Agent/Rpc/", "src/Swarm.Agent/Replication/", "src/Swarm.Analysis/Client/",
             "src/Swarm.Agent/Snapshots/", "src/Swarm.Agent/Sites/", "src/Swarm.Sdk/SwarmClient.cs",
-            "src/Swarm.Sdk/Wire/"),
+            "src/Swarm.Agent/Workers/", "src/Swarm.Sdk/Wire/"),
         Only("ECDsa", @"\b(ECDsa|ECDiffieHellman|RSA|DSA|Aes\w*|RandomNumberGenerator|CertificateRequest)\b",
             "keys and signatures", "src/Swarm.Agent/Platform/RandomBytes", "src/Swarm.Agent/Security/",
             "src/Swarm.Dashboard/Server/AccessGuard", "src/Swarm.Sdk/Wire/",

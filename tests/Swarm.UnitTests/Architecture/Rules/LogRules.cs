@@ -25,6 +25,7 @@ internal static class LogRules
         [Agent + "Lab/"] = 1900,
         [Agent + "Advising/"] = 3800,
         [Agent + "Copies/"] = 3900,
+        [Agent + "Workers/"] = 4000,
         ["src/Swarm.Plugins/"] = 2000,
         [Agent + "EventLog/Connection/"] = 3000,
         [Agent + "Rpc/"] = 3100,
