@@ -10,6 +10,7 @@ namespace Swarm.Model;
 public sealed record RunFigures(long StagedBytes = 0, long StagingMicros = 0, long RunMicros = 0, long KeepMicros = 0)
 {
     private const int MaxEnvironmentLength = 16_384;
+    private const string WorkerLabel = "worker: ";
 
     /// <summary>Nothing was measured.</summary>
     public static RunFigures None { get; } = new();
@@ -28,6 +29,15 @@ public sealed record RunFigures(long StagedBytes = 0, long StagingMicros = 0, lo
     /// <c>image:</c>. Empty if it asked for none.
     /// </summary>
     public string Environment { get; init => field = Shorten(value); } = "";
+
+    /// <summary>The worker that ran the attempt, which the first line of the environment names; null if none.</summary>
+    internal string? Worker => Environment.StartsWith(WorkerLabel, StringComparison.Ordinal)
+        ? Environment[WorkerLabel.Length..].Split('\n')[0] : null;
+
+    internal RunFigures OnWorker(string name) => this with
+    {
+        Environment = WorkerLabel + name + (Environment.Length > 0 ? "\n" : "") + Environment,
+    };
 
     private static string Shorten(string text) =>
         text.Length <= MaxEnvironmentLength ? text : $"{text.AsSpan(0, MaxEnvironmentLength - 1)}…";

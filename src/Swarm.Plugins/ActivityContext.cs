@@ -11,6 +11,9 @@ public sealed class ActivityContext
     /// </summary>
     public const string ElementsFile = "elements.tsv";
 
+    /// <summary>A file in <see cref="Folder"/> while the journal may list elements whose files a worker has.</summary>
+    internal const string UncollectedMark = "uncollected";
+
     /// <summary>The activity's id.</summary>
     public required ActivityId Id { get; init; }
 

@@ -76,6 +76,9 @@ internal sealed class AgentFolders(string root)
     /// <summary>The enrolment credentials of pilots.</summary>
     internal string Pilots => Path.Combine(Own, "pilots");
 
+    /// <summary>The scripts, tokens and logs of the allocations of workers.</summary>
+    internal string Workers => Path.Combine(Own, "workers");
+
     /// <summary>The records of running processes.</summary>
     internal string RunRecords => Path.Combine(Own, "running");
 

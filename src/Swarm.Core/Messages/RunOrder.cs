@@ -1,4 +1,5 @@
 using Swarm.Core.Authorisation;
+using Swarm.Core.Views;
 
 namespace Swarm.Core.Messages;
 
@@ -18,6 +19,9 @@ public sealed record RunOrder(
 
     /// <summary>The worker that starts its programs; null if the agent does.</summary>
     public string? Worker { get; init; }
+
+    /// <summary>The shape that made that worker eligible.</summary>
+    public WorkerShape? WorkerShape { get; init; }
 
     /// <summary>The earlier result to check and adopt. An attempt that has one never starts a program.</summary>
     public ReuseCandidate? Reuse { get; init; }

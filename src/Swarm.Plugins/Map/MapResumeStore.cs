@@ -110,7 +110,8 @@ internal sealed class MapResumeStore
     {
         string journal = Path.Combine(context.WorkingDirectory, ElementJournal.FileName);
         string old = Path.Combine(earlier, Path.GetRelativePath(context.Folder, journal));
-        if (!File.Exists(old) || !IsReachedWithoutLink(old, earlier))
+        if (!File.Exists(old) || !IsReachedWithoutLink(old, earlier)
+            || File.Exists(Path.Combine(earlier, ActivityContext.UncollectedMark)))
         {
             return false;
         }

@@ -121,6 +121,9 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
     /// </summary>
     internal CancellationToken AllocationEnding { get; init; }
 
+    /// <summary>Takes hold of an attempt's worker, and returns null if that has left.</summary>
+    internal Func<RunOrder, IWorkerLease?>? LeaseWorker { get; init; }
+
     /// <inheritdoc cref="AttemptRun.Destinations"/>
     internal DestinationGuard? Destinations { get; init; }
 
@@ -143,6 +146,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
             HasUntriedAgent = token => HasUntriedAgent(order.Activity, token),
             Destinations = Destinations,
             Software = _software,
+            Worker = order.Worker is null ? null : LeaseWorker?.Invoke(order),
             Prefetched = _prefetcher.Take(order.Activity, order.Attempt),
         };
         RunState state = new(run, _stopToken);
@@ -302,6 +306,10 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
             bool isPreempted = state.Interruption.IsCancellationRequested && !state.Token.IsCancellationRequested;
             outcome = new ActivityOutcome.Released(
                 ErrorCode.Draining, $"agent '{_agent}' {(isPreempted ? "is draining" : "was stopped")}");
+        }
+        finally
+        {
+            state.Run.Worker?.Dispose();
         }
 
         if (!state.IsCanceled)

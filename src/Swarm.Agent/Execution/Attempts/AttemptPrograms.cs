@@ -18,7 +18,7 @@ namespace Swarm.Agent.Execution.Attempts;
 /// </summary>
 internal sealed class AttemptPrograms(
     ProcessRunner runner, ReadOnlyMounts mounts, Workspace workspace, IReadOnlyList<string> hidden)
-    : IProcessRunner, IAsyncDisposable
+    : IAttemptPrograms
 {
     /// <summary>The name of an image beside the work folders, where programs cannot replace it.</summary>
     internal const string ImageFile = "image";
@@ -35,12 +35,12 @@ internal sealed class AttemptPrograms(
     private IReadOnlyList<int> _gpus = [];
 
     /// <summary>The total usage of the programs that have exited.</summary>
-    internal ProgramUsage Usage { get; private set; } = ProgramUsage.None;
+    public ProgramUsage Usage { get; private set; } = ProgramUsage.None;
 
     /// <summary>
     /// Whether the work runs in an external system that enforces its limits; only the client commands run here.
     /// </summary>
-    internal bool IsExternal { get; init; }
+    public bool IsExternal { get; init; }
 
     /// <summary>Whether the external work is started through <see cref="EncloseExternal"/>.</summary>
     internal bool IsExternallyEnclosed { get; init; }
@@ -49,10 +49,10 @@ internal sealed class AttemptPrograms(
     internal bool NeedsNetwork { get; init; }
 
     /// <summary>Whether the programs run in a sandbox, without access to other hosts.</summary>
-    internal bool IsSandboxed { get; private set; }
+    public bool IsSandboxed { get; private set; }
 
-    /// <summary>How many threads each of them should start.</summary>
-    internal int Threads { get; init; } = 1;
+    /// <summary>Whether a background process did not finish an output.</summary>
+    internal bool HasUnfinishedOutput => _writers is { HasGivenUp: true };
 
     /// <summary>The secrets that they get.</summary>
     internal AttemptSecrets Secrets { get; init; } = AttemptSecrets.None;
@@ -64,11 +64,11 @@ internal sealed class AttemptPrograms(
     internal string? CondaFolder { get; init; }
 
     /// <summary>The variables that show their GPUs. A batch system assigns those of its jobs itself.</summary>
-    internal IEnumerable<KeyValuePair<string, string>> GpuVariables =>
+    public IEnumerable<KeyValuePair<string, string>> GpuVariables =>
         IsExternal ? [] : runner.Gpus.VariablesOf(_gpus);
 
     /// <summary>The file for standard input; null for none.</summary>
-    internal string? StandardInputPath { get; private set; }
+    public string? StandardInputPath { get; private set; }
 
     // The combined resource limit; null for none.
     private Resources? Needs => IsExternal ? null : workspace.Order.Spec.Resources;
@@ -83,7 +83,7 @@ internal sealed class AttemptPrograms(
     /// Prepares the GPUs and the sandbox or container. The image is one of the <paramref name="inputs"/>.
     /// </summary>
     /// <returns>The reason why the programs cannot run here; null if they can.</returns>
-    internal async ValueTask<PluginOutcome?> EncloseAsync(
+    public async ValueTask<PluginOutcome?> EncloseAsync(
         IReadOnlyList<StagedInput> inputs, CancellationToken cancellationToken)
     {
         ActivitySpec spec = workspace.Order.Spec;
@@ -154,7 +154,7 @@ internal sealed class AttemptPrograms(
     /// <summary>
     /// The sandbox or container wrapper for externally started programs (null for none), and their environment.
     /// </summary>
-    internal (Enclosure? Enclosure, IReadOnlyDictionary<string, string> Environment) EncloseExternal(
+    public (Enclosure? Enclosure, IReadOnlyDictionary<string, string> Environment) EncloseExternal(
         IReadOnlyDictionary<string, string> environment)
     {
         if (IsExternal && IsExternallyEnclosed)
@@ -182,7 +182,7 @@ internal sealed class AttemptPrograms(
     }
 
     /// <summary>Adds details from the wrapper script, the output streams and script hints to an outcome.</summary>
-    internal PluginOutcome Explain(PluginOutcome outcome)
+    public PluginOutcome Explain(PluginOutcome outcome)
     {
         if (IsExternal)
         {
@@ -192,7 +192,7 @@ internal sealed class AttemptPrograms(
             };
         }
 
-        if (_writers is { HasGivenUp: true } && outcome.Code == ErrorCode.ExitCode)
+        if (HasUnfinishedOutput && outcome.Code == ErrorCode.ExitCode)
         {
             return outcome with { Code = ErrorCode.OutputRejected };
         }
@@ -201,7 +201,7 @@ internal sealed class AttemptPrograms(
     }
 
     /// <summary>Warns of background processes that were killed, and removes their mark from the outputs.</summary>
-    internal string TakeWarning()
+    public string TakeWarning()
     {
         bool isMarked = HasOutputs && new DirectoryInfo(KilledMark) is { Exists: true, LinkTarget: null };
         if (isMarked)

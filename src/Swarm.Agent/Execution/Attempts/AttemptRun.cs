@@ -41,6 +41,8 @@ internal sealed class AttemptRun(
     private const int MaxWarningLength = 400;
     private const string EnvironmentFile = "environment";
 
+    private static readonly TimeSpan s_lastFetchLimit = TimeSpan.FromMinutes(5);
+
     private RunFigures _figures = RunFigures.None;
     private Provenance? _generatedFrom;
     private StagingResult _staging = StagingResult.Empty;
@@ -107,6 +109,9 @@ internal sealed class AttemptRun(
     /// <summary>The fetch that began while it waited for resources, with its bytes; null for none.</summary>
     internal Task<long>? Prefetched { get; init; }
 
+    /// <summary>The worker that starts its programs; null if the agent does.</summary>
+    internal IWorkerLease? Worker { get; init; }
+
     /// <summary>The checkpoint that it saved last, or null.</summary>
     internal SavedCheckpoint? Checkpoint => _checkpointer?.Latest;
 
@@ -121,6 +126,13 @@ internal sealed class AttemptRun(
         CancellationToken cancellationToken)
     {
         ActivityOutcome outcome = await ProduceAsync(advance, interruption, cancellationToken);
+        if (outcome is ActivityOutcome.Failed && Worker?.Fault is { } fault)
+        {
+            string message = _secrets.Mask($"worker {order.Worker}: {fault.Message}");
+            return fault.Code == ErrorCode.JobLost
+                ? new ActivityOutcome.Released(fault.Code, message) : Failed(fault.Code, message);
+        }
+
         if (outcome is ActivityOutcome.Failed failed && _hasProgramStarted)
         {
             return FailedLogs.Keep(failed, Workspace, _secrets, processes.Options.MaxLogBytes);
@@ -182,6 +194,11 @@ internal sealed class AttemptRun(
                 Workspace, candidate, () => advance(ActivityState.StagingIn, ""), cancellationToken);
         }
 
+        if (order.Worker is not null && Worker is null)
+        {
+            return new ActivityOutcome.Released(ErrorCode.JobLost, $"worker {order.Worker}: it has left");
+        }
+
         if (plugins.Find(order.Spec.Plugin) is not { } plugin)
         {
             return Failed(ErrorCode.PluginRefused, $"agent '{agent}' has no plugin '{order.Spec.Plugin}'");
@@ -241,8 +258,8 @@ internal sealed class AttemptRun(
     /// <returns>The outcome, with whether a checkpoint was saved in its message.</returns>
     internal async ValueTask<ActivityOutcome> SaveCheckpointAsync(ActivityOutcome outcome, bool isStopping)
     {
-        if (_checkpointer is null || !_hasProgramStarted || outcome is not
-            (ActivityOutcome.Released { Code: ErrorCode.Draining }
+        if (_checkpointer is null || !_hasProgramStarted || Worker is { IsFinished: false } || outcome is not
+            (ActivityOutcome.Released { Code: ErrorCode.Draining or ErrorCode.JobLost }
                 or ActivityOutcome.Failed { Code: ErrorCode.TimedOut or ErrorCode.JobLost }))
         {
             return outcome;
@@ -267,7 +284,10 @@ internal sealed class AttemptRun(
         _digests = digests;
         if (order.Spec.Checkpoint is not null && digests.AllInputs is { } inputs)
         {
-            _checkpointer = new Checkpointer(order, inputs, fabric.ReplicatorFor(resume.Peers), time, logger);
+            _checkpointer = new Checkpointer(order, inputs, fabric.ReplicatorFor(resume.Peers), time, logger)
+            {
+                Worker = Worker,
+            };
             fabric.CollectGarbage();
         }
     }
@@ -281,12 +301,14 @@ internal sealed class AttemptRun(
     {
         _hasProgramStarted = true;
         TimeSpan wait = LateOutputs.LimitFor(processes.Options, fabric.Folders);
-        LateOutputs? late = plugin.WaitsElsewhere && (wait > TimeSpan.Zero || fabric.Folders.FileSystem.MayBeShared)
+        bool isWrittenElsewhere = plugin.WaitsElsewhere || Worker is { IsShared: true };
+        LateOutputs? late = isWrittenElsewhere && (wait > TimeSpan.Zero || fabric.Folders.FileSystem.MayBeShared)
             ? new LateOutputs(workspace, time) : null;
         try
         {
             PluginOutcome? outcome =
                 await RunAndFollowAsync(plugin, context, workspace, handle, cancellationToken);
+            await (Worker?.FinishAsync(outcome is { IsDone: true }, cancellationToken) ?? Task.CompletedTask);
             await (late?.WaitAsync(
                 wait,
                 outcome is { IsDone: true },
@@ -297,6 +319,12 @@ internal sealed class AttemptRun(
         catch (OperationCanceledException) when (!HasDetached)
         {
             // Its last checkpoint and its logs are still read.
+            await FinishInterruptedAsync();
+            late?.Refresh();
+            throw;
+        }
+        catch (SwarmException) when (Worker is { IsFinished: true })
+        {
             late?.Refresh();
             throw;
         }
@@ -309,6 +337,16 @@ internal sealed class AttemptRun(
         }
     }
 
+    private async Task FinishInterruptedAsync()
+    {
+        if (Worker is not null && (_checkpointer is not null || Worker.IsShared))
+        {
+            using CancellationTokenSource limit = new(s_lastFetchLimit, time);
+            await Worker.FinishAsync(hasSucceeded: false, limit.Token)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
     private async ValueTask<PluginOutcome?> RunAndFollowAsync(
         IActivityPlugin plugin,
         ActivityContext context,
@@ -318,7 +356,7 @@ internal sealed class AttemptRun(
     {
         // On a shared file system, a reader makes the writer flush its cache.
         bool hashesEarly = workspace == Workspace && order.Spec.Outputs.Count + order.Spec.OutputPatterns.Count > 0
-            && !plugin.WaitsElsewhere && !fabric.Folders.FileSystem.MayBeShared;
+            && !plugin.WaitsElsewhere && Worker is null && !fabric.Folders.FileSystem.MayBeShared;
         if (_checkpointer is null && !hashesEarly)
         {
             return await PluginCall.RunInTimeAsync(plugin, context, _progress, handle, cancellationToken);
@@ -376,7 +414,7 @@ internal sealed class AttemptRun(
         {
             Workspace.Create();
             fabric.CheckDestinations(Workspace);
-            Workspace.Sharing = await mounts.SharingOfAsync(plugin, spec, cancellationToken);
+            Workspace.Sharing = await mounts.SharingOfAsync(plugin, spec, Worker?.IsShared, cancellationToken);
             long start = time.GetTimestamp();
             await (Prefetched is { IsCompleted: false } ? advance(ActivityState.StagingIn, "") : default);
             long prefetchedBytes = Prefetched is null ? 0 : await Prefetched.WaitAsync(cancellationToken);
@@ -463,15 +501,16 @@ internal sealed class AttemptRun(
     private async ValueTask<ActivityOutcome?> ExecuteAsync(
         IActivityPlugin plugin, Func<ActivityState, string, ValueTask> advance, CancellationToken cancellationToken)
     {
-        await using AttemptPrograms programs =
-            ProgramsOf(Workspace, plugin, _secrets, await StageImageAsync(advance, cancellationToken));
+        StagedInput? image = await StageImageAsync(advance, cancellationToken);
+        await using IAttemptPrograms programs =
+            Worker is null ? ProgramsOf(Workspace, plugin, _secrets, image) : ProgramsOn(Worker, image);
         await using LogTruncator? cap = CapOf(Workspace, plugin);
         if (await programs.EncloseAsync(_staging.Inputs, cancellationToken) is { } refusal)
         {
             return Failed(refusal.Code, refusal.Message);
         }
 
-        ActivityContext context = ContextOf(Workspace, _staging.Inputs, programs);
+        ActivityContext context = ContextOf(plugin, Workspace, _staging.Inputs, programs);
         PluginOutcome outcome = await PluginCall.PrepareAsync(plugin, context, cancellationToken);
         if (!outcome.IsDone)
         {
@@ -509,7 +548,7 @@ internal sealed class AttemptRun(
         {
             FileCalls.TryLink(old.OutputLog, Workspace.OutputLog);
             FileCalls.TryLink(old.ErrorLog, Workspace.ErrorLog);
-            ActivityContext context = ContextOf(old, [], programs);
+            ActivityContext context = ContextOf(plugin, old, [], programs);
             UseDigests(StagedDigests.Read(old.Root));
             string resolved = Path.Combine(old.Root, EnvironmentFile);
             _figures = _figures with
@@ -571,19 +610,27 @@ internal sealed class AttemptRun(
             Secrets = secrets,
             PulledImage = pulledImage,
             CondaFolder = _software.CondaFolder,
-            Threads = plugin.ThreadsPerProgram(workspace.Order.Spec),
         };
+
+    private IAttemptPrograms ProgramsOn(IWorkerLease worker, StagedInput? image)
+    {
+        _figures = _figures.OnWorker(order.Worker!);
+        IEnumerable<PlannedFile> inputs = _staging.Plans.SelectMany(files => files);
+        return worker.Open(new RemoteSetup(
+            Workspace, [.. hiddenPaths, fabric.Folders.Root], inputs, _secrets, image, _software.CondaFolder));
+    }
 
     private LogTruncator? CapOf(Workspace workspace, IActivityPlugin plugin) =>
         plugin.WaitsElsewhere && AttemptSecrets.JobLogsOf(workspace) is var (output, error)
             ? new LogTruncator(processes.Options.MaxLogBytes, time, output, error) : null;
 
     private ActivityContext ContextOf(
-        Workspace workspace, IReadOnlyList<StagedInput> inputs, AttemptPrograms programs)
+        IActivityPlugin plugin, Workspace workspace, IReadOnlyList<StagedInput> inputs, IAttemptPrograms programs)
     {
+        int threads = plugin.ThreadsPerProgram(workspace.Order.Spec);
         ArgumentExpansion expansion = new(workspace, inputs);
         (Enclosure? enclosure, IReadOnlyDictionary<string, string> variables) = programs.EncloseExternal(
-            environment.Of(workspace, programs.Threads, programs.GpuVariables, _software.Variables));
+            environment.Of(workspace, threads, programs.GpuVariables, _software.Variables));
         (string outputLog, string errorLog) =
             programs.IsExternal ? AttemptSecrets.JobLogsOf(workspace) : (workspace.OutputLog, workspace.ErrorLog);
         return new ActivityContext
@@ -640,7 +687,7 @@ internal sealed class AttemptRun(
         }
     }
 
-    private ActivityOutcome.Failed? Evaluate(PluginOutcome outcome, AttemptPrograms programs)
+    private ActivityOutcome.Failed? Evaluate(PluginOutcome outcome, IAttemptPrograms programs)
     {
         outcome = programs.Explain(outcome);
         if (!_secrets.IsEmpty)
@@ -757,7 +804,7 @@ internal sealed class AttemptRun(
     private async ValueTask<ActivityOutcome> CollectOutputsAsync(CancellationToken cancellationToken)
     {
         // Files may be missing or doubled, and a run that reused them as a repeatable result would not be warned.
-        if (_warnings is not ("", ""))
+        if (_warnings is not ("", "") || Worker is { IsReusable: false })
         {
             Workspace.ReuseKey = null;
             if (order.Spec.IsRepeatable && _digests.Provenance is { } run)

@@ -25,6 +25,9 @@ internal sealed class Checkpointer(
 
     private Digest? _replicated;
 
+    /// <summary>The worker that has the files; null if the program runs here.</summary>
+    internal IWorkerLease? Worker { get; init; }
+
     /// <summary>The checkpoint that this attempt saved last, or null.</summary>
     internal SavedCheckpoint? Latest { get; private set; }
 
@@ -89,7 +92,8 @@ internal sealed class Checkpointer(
             await (i > 0 ? Task.Delay(s_pause, time, cancellationToken) : Task.CompletedTask);
             try
             {
-                if (await files.SnapshotAsync(isLast, cancellationToken) is not { } saved)
+                if ((!isLast && Worker is not null && !await Worker.FetchCheckpointAsync(cancellationToken))
+                    || await files.SnapshotAsync(isLast, cancellationToken) is not { } saved)
                 {
                     problem = "the program was writing the files";
                     continue;

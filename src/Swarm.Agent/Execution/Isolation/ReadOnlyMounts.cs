@@ -25,18 +25,25 @@ internal sealed class ReadOnlyMounts(ProcessRunner runner)
         workspace.Mounts.SelectMany(mount => new[] { "--ro-bind", mount.Source, mount.Target });
 
     /// <summary>How the read-only inputs of an activity may be shared on this host.</summary>
+    /// <param name="isWorkerShared">Whether its worker sees the agent's root; null without a worker.</param>
     internal async ValueTask<InputSharing> SharingOfAsync(
-        IActivityPlugin plugin, ActivitySpec spec, CancellationToken cancellationToken)
+        IActivityPlugin plugin, ActivitySpec spec, bool? isWorkerShared, CancellationToken cancellationToken)
     {
         if (!spec.Inputs.Any(input => input.IsReadOnly) || !plugin.SharesInputs(spec))
         {
             return default;
         }
 
+        if (isWorkerShared == false)
+        {
+            // Nothing is mounted. The worker gets the files from the mount's source, which saves a copy here.
+            return new InputSharing(MayLink: false, MayMount: true);
+        }
+
         SandboxUse sandbox = runner.Options.Sandbox;
         bool isEnclosed = sandbox == SandboxUse.Always
             || EnvironmentOptions.HasContainer(spec) || spec.Options.ContainsKey(CommonOptions.Sandbox);
-        bool mayMount = !plugin.WaitsElsewhere
+        bool mayMount = !plugin.WaitsElsewhere && isWorkerShared is null
             && (isEnclosed || (sandbox != SandboxUse.Never && await WorksAsync(cancellationToken)));
         return new InputSharing(MayLink: !isEnclosed, mayMount);
     }

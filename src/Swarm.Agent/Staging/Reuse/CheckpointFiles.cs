@@ -29,7 +29,7 @@ internal sealed class CheckpointFiles(
         int lastRank = files.Select(file => file.WriteOrder).DefaultIfEmpty().Max();
         foreach (OutputFile file in files.Where(file => paths.Any(path => RefPath.IsWithin(file.Path, path))))
         {
-            (string folder, string below) = Locate(file.Path);
+            (string folder, string below) = workspace.Locate(file.Path);
             string target = below.Length > 0 ? SafePath.Prepare(folder, below) : folder;
             if (file.IsDirectory)
             {
@@ -96,21 +96,13 @@ internal sealed class CheckpointFiles(
         return files;
     }
 
-    private (string Folder, string Below) Locate(string path) => path.Split('/', 2) switch
-    {
-        ["@agentdir", .. var rest] => (workspace.AgentDir, rest.FirstOrDefault("")),
-        ["@workingdir", .. var rest] => (workspace.WorkingDir, rest.FirstOrDefault("")),
-        ["@outputdir", .. var rest] => (workspace.OutputDir, rest.FirstOrDefault("")),
-        _ => (workspace.WorkingDir, path),
-    };
-
     private SortedDictionary<string, FoundFile> Find()
     {
         SortedDictionary<string, FoundFile> found = new(StringComparer.Ordinal);
         TreeWalk walk = new(workspace.Root, ErrorCode.OutputRejected) { FindsEmptyFolders = true };
         foreach (string path in paths)
         {
-            (string folder, string below) = Locate(path);
+            (string folder, string below) = workspace.Locate(path);
             string start = Path.Combine(folder, below);
             foreach (FoundFile file in FileCalls.Stat(start, follow: true) is null ? [] : walk.Files(start))
             {

@@ -120,6 +120,9 @@ internal sealed class Workspace
     /// <summary>Whether it has finished map elements that another attempt can reuse.</summary>
     internal bool HasElements => File.Exists(Path.Combine(WorkingDir, ActivityContext.ElementsFile));
 
+    /// <summary>Whether a path from <see cref="Root"/> lies below one of the <see cref="WorkFolders"/>.</summary>
+    internal static bool IsInWorkFolder(string path) => path.Split('/', 2) is [View or Out, _];
+
     /// <summary>Creates the folders, clearing any left by a previous process.</summary>
     /// <exception cref="SwarmException">
     /// The disk is full, or a reference leads into the agent's internal folder.
@@ -165,6 +168,15 @@ internal sealed class Workspace
 
     /// <summary>The absolute path of a path below the working directory.</summary>
     internal string PathOf(string path) => Below(WorkingDir, path);
+
+    /// <summary>The folder that a path of a checkpoint starts from, and the rest of that path.</summary>
+    internal (string Folder, string Below) Locate(string path) => path.Split('/', 2) switch
+    {
+        ["@agentdir", .. var rest] => (AgentDir, rest.FirstOrDefault("")),
+        ["@workingdir", .. var rest] => (WorkingDir, rest.FirstOrDefault("")),
+        ["@outputdir", .. var rest] => (OutputDir, rest.FirstOrDefault("")),
+        _ => (WorkingDir, path),
+    };
 
     /// <summary>Where the agent itself finds a file that programs see below the working directory.</summary>
     internal string SourceOf(string path) => PathOf(path) is var full

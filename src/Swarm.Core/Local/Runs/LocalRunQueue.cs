@@ -249,7 +249,8 @@ internal sealed class LocalRunQueue(
             _used = run.Worker is null ? _used.Plus(needs) : _used;
             run.State = ActivityState.StagingIn;
             run.Since = now;
-            outbox.Add(new Effect.Run(run.Worker is null ? run.Order : run.Order with { Worker = run.Worker.Name }));
+            outbox.Add(new Effect.Run(run.Worker is not { } worker
+                ? run.Order : run.Order with { Worker = worker.Name, WorkerShape = worker.Shape }));
         }
     }
 

@@ -1,0 +1,27 @@
+namespace Swarm.Agent.Execution.Attempts;
+
+/// <summary>One attempt's hold on the worker that the core has placed it on.</summary>
+internal interface IWorkerLease : IDisposable
+{
+    /// <summary>Whether the worker uses the agent's own workspace, and not a copy.</summary>
+    bool IsShared { get; }
+
+    /// <summary>Whether other campaigns may reuse the result, as if the agent had made it.</summary>
+    bool IsReusable { get; }
+
+    /// <summary>What went wrong on the worker or its connection. It overrides what the plugin makes of that.</summary>
+    SwarmException? Fault { get; }
+
+    /// <summary>Whether <see cref="FinishAsync"/> has succeeded, so that the workspace holds no half file.</summary>
+    bool IsFinished { get; }
+
+    IAttemptPrograms Open(RemoteSetup setup);
+
+    /// <summary>Brings the checkpoint's files into the workspace.</summary>
+    /// <returns>False if the program was writing them.</returns>
+    Task<bool> FetchCheckpointAsync(CancellationToken cancellationToken);
+
+    /// <summary>Kills what is left of the programs, and brings their files into the workspace.</summary>
+    /// <exception cref="SwarmException">The <see cref="Fault"/>.</exception>
+    Task FinishAsync(bool hasSucceeded, CancellationToken cancellationToken);
+}
