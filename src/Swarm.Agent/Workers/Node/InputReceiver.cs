@@ -1,0 +1,122 @@
+using Swarm.Agent.Platform;
+using Swarm.Agent.Workers.Transport;
+using Swarm.Protocol;
+using Swarm.Protocol.WorkerLink;
+
+namespace Swarm.Agent.Workers.Node;
+
+/// <summary>Builds a worker's copy of a workspace, and asks only for the content that its cache lacks.</summary>
+internal sealed class InputReceiver(string root, InputCache cache, FileSharing sharing) : IDisposable
+{
+    private readonly TreeWriter _tree = new(root);
+    private readonly Dictionary<int, (Entry Entry, string Path)> _unplaced = [];
+    private readonly Dictionary<int, InputCache.Blob> _pinned = [];
+    private readonly Queue<InputCache.Blob> _asked = [];
+    private (IncomingFile File, DigestBuilder Hash)? _incoming;
+
+    /// <summary>What the agent has, by absolute path, with the status of this copy.</summary>
+    internal Dictionary<string, FileStat> Known { get; } = [];
+
+    internal void OnEntries(IEnumerable<Entry> entries)
+    {
+        foreach ((int index, Entry entry) in entries.Index())
+        {
+            string path = _tree.Prepare(entry);
+            if (entry.Kind == Entry.Types.Kind.File)
+            {
+                _unplaced[index] = (entry, path);
+            }
+            else
+            {
+                Known[path] = FileCalls.Stat(path, follow: false) ?? default;
+            }
+        }
+    }
+
+    /// <exception cref="SwarmException">A file has another digest than its entry.</exception>
+    internal void OnContent(Piece piece)
+    {
+        (IncomingFile file, DigestBuilder hash) = _incoming ??= (new(_asked.Peek().Path, piece.Entry), new());
+        hash.Append(piece.Content.Span);
+        if (!file.Append(piece.Content.Span))
+        {
+            return;
+        }
+
+        if (hash.Finish() != _asked.Peek().Digest)
+        {
+            throw new SwarmException(
+                ErrorCode.ChecksumMismatch, $"the input '{Path.GetFileName(file.Entry.Path)}' has another digest");
+        }
+
+        CloseIncoming();
+        cache.Complete(_asked.Dequeue(), isWhole: true);
+    }
+
+    /// <summary>The entries whose content it needs next. If there are none, all files are in place.</summary>
+    internal async Task<Missing> SettleAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            Missing missing = new();
+            foreach ((int index, (Entry entry, _)) in _unplaced.Where(one => !_pinned.ContainsKey(one.Key)))
+            {
+                _pinned[index] = cache.Pin(ModelCodec.Decode(entry.Digest), entry.SizeBytes, out bool isNew);
+                if (isNew)
+                {
+                    _asked.Enqueue(_pinned[index]);
+                    missing.Indexes.Add(index);
+                }
+            }
+
+            // It waits for other attempts only when none waits for it.
+            if (_asked.Count > 0 || _unplaced.Count == 0)
+            {
+                return missing;
+            }
+
+            await PlaceAsync(cancellationToken);
+        }
+    }
+
+    public void Dispose()
+    {
+        CloseIncoming();
+        while (_asked.TryDequeue(out InputCache.Blob? blob))
+        {
+            cache.Complete(blob, isWhole: false);
+        }
+
+        Array.ForEach([.. _pinned.Values], cache.Unpin);
+        _pinned.Clear();
+    }
+
+    // Each attempt gets copies, so that no program can change what the next one reads.
+    private async Task PlaceAsync(CancellationToken cancellationToken)
+    {
+        foreach ((int index, InputCache.Blob blob) in _pinned.ToArray())
+        {
+            if (await blob.Arrival.Task.WaitAsync(cancellationToken))
+            {
+                (Entry entry, string path) = _unplaced[index];
+                await sharing.CopyAsync(blob.Path, path, cancellationToken);
+
+                // No write can give the file this time, however coarse the kernel's clock is.
+                entry.WrittenNanos--;
+                TreeWriter.Finish(path, entry);
+                Known[path] = FileCalls.Stat(path, follow: false) ?? default;
+                _unplaced.Remove(index);
+            }
+
+            _pinned.Remove(index);
+            cache.Unpin(blob);
+        }
+    }
+
+    private void CloseIncoming()
+    {
+        _incoming?.File.Dispose();
+        _incoming?.Hash.Dispose();
+        _incoming = null;
+    }
+}

@@ -1,0 +1,57 @@
+using System.Diagnostics;
+using Swarm.Agent.Platform;
+
+namespace Swarm.Agent.Workers.Node;
+
+/// <summary>A worker's private folder. Neither it nor a program outlives the worker, even after SIGKILL.</summary>
+internal sealed class NodeFolder : IDisposable
+{
+    /// <summary>The variable that has the worker's name in each of its programs.</summary>
+    internal const string Variable = "SWARM_WORKER";
+
+    // Its input ends with the worker. Unlike an agent, a worker has no successor that would clean up after it.
+    private const string Guard = $$"""
+        trap '' INT TERM HUP
+        read -r _
+        for round in 1 2 3; do
+          for file in $(grep -lsxzF "{{Variable}}=$1" /proc/[0-9]*/environ); do
+            pid=${file#/proc/}
+            kill -s KILL -- "-${pid%/*}" "${pid%/*}"
+          done
+        done 2>/dev/null
+        chmod -R u+rwX "$2" && rm -rf "$2"
+        """;
+
+    private readonly Process _guard;
+
+    /// <exception cref="FormatException">The folder cannot be made there.</exception>
+    internal NodeFolder(string parent, string worker)
+    {
+        string path = Path.GetFullPath(Path.Combine(parent, $"swarm-worker-{Guid.NewGuid():N}"));
+        try
+        {
+            DurableFile.CreateFolder(path);
+        }
+        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+        {
+            throw new FormatException(
+                $"No folder can be made in '{Printable.Of(parent, 200)}' ({refused.Message}). Name another with "
+                + "--scratch.");
+        }
+
+        Folders = new AgentFolders(FileCalls.RealPath(path)!);
+        _guard = Process.Start(new ProcessStartInfo("/bin/sh", ["-c", Guard, "swarm-worker-guard", worker, path])
+        {
+            RedirectStandardInput = true,
+        })!;
+    }
+
+    internal AgentFolders Folders { get; }
+
+    public void Dispose()
+    {
+        FolderRemoval.Remove(Folders.Root);
+        _guard.Kill();
+        _guard.Dispose();
+    }
+}

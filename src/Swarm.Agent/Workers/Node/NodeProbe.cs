@@ -1,0 +1,73 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Globalization;
+using Swarm.Agent.Programs;
+
+namespace Swarm.Agent.Workers.Node;
+
+/// <summary>Finds what a worker may use of its node: its batch job's share, or else all of it.</summary>
+internal sealed class NodeProbe(Func<string, string?> variable, TimeProvider time)
+{
+    private static readonly TimeSpan s_queryLimit = TimeSpan.FromSeconds(20);
+    private static readonly string[] s_jobs = ["SLURM_JOB_ID", "PBS_JOBID", "LSB_JOBID", "FLUX_JOB_ID", "_CONDOR_SLOT"];
+
+    internal string Host => string.Concat((variable("SLURMD_NODENAME") ?? Environment.MachineName)
+        .Where(c => char.IsAsciiLetterOrDigit(c) || c == '-').Take(40));
+
+    internal int Cores => (int)Math.Max(
+        1,
+        Number("SLURM_CPUS_PER_TASK") ?? (Number("SLURM_CPUS_ON_NODE") / Tasks) ?? Number("NCPUS")
+            ?? Environment.ProcessorCount);
+
+    internal long MemoryMib => (Number("SLURM_MEM_PER_NODE") / Tasks) ?? (Number("SLURM_MEM_PER_CPU") * Cores)
+        ?? ((GC.GetGCMemoryInfo().TotalAvailableMemoryBytes >> 20) / Tasks);
+
+    // A job without such a variable was given none of the node's devices.
+    internal int Gpus => GpuPool.Variables.Select(variable).OfType<string>().FirstOrDefault() is { } listed
+        ? listed.Split(',', StringSplitOptions.RemoveEmptyEntries).Count(name => name is not ("-1" or "NoDevFiles"))
+        : s_jobs.Any(name => variable(name) is not null) ? 0
+        : Enumerable.Range(0, 64).Count(number => File.Exists($"/dev/nvidia{number}"));
+
+    // The workers of one srun on this node. The variable looks like "2(x3),1".
+    private long Tasks => Parse(variable("SLURM_STEP_TASKS_PER_NODE")?.Split('(', ',')[0]) ?? 1;
+
+    /// <summary>The rest of its job's wall time; null if it has no end, or that is unknown.</summary>
+    internal async Task<TimeSpan?> GetRemainingAsync() =>
+        Number("SLURM_JOB_END_TIME") is { } end ? DateTimeOffset.FromUnixTimeSeconds(end) - time.GetUtcNow()
+        : Number("PBS_WALLTIME") is { } seconds ? TimeSpan.FromSeconds(seconds)
+        : variable("SLURM_JOB_ID") is { } job ? ParseTimeLeft(await AskSlurmAsync(job))
+        : null;
+
+    /// <summary>Reads <c>[[DAYS-]HOURS:]MINUTES:SECONDS</c>; null for a word such as UNLIMITED.</summary>
+    internal static TimeSpan? ParseTimeLeft(string text) =>
+        text.Trim().Split('\n')[0].Split('-', ':') is { Length: >= 2 and <= 4 } parts
+            ? TimeSpan.FromSeconds(
+                Enumerable.Reverse(parts).Zip([1, 60, 3600, 86_400], (part, unit) => (Parse(part) ?? 0) * unit).Sum())
+            : null;
+
+    private static long? Parse(string? text) =>
+        uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out uint number) && number > 0
+            ? number : null;
+
+    private long? Number(string name) => Parse(variable(name));
+
+    private async Task<string> AskSlurmAsync(string job)
+    {
+        using Process query = new();
+        query.StartInfo = new("squeue", ["-h", "-j", job, "-o", "%L"]) { RedirectStandardOutput = true };
+        try
+        {
+            query.Start();
+            return await query.StandardOutput.ReadToEndAsync().WaitAsync(s_queryLimit, time);
+        }
+        catch (TimeoutException)
+        {
+            query.Kill();
+            return "";
+        }
+        catch (Win32Exception)
+        {
+            return "";
+        }
+    }
+}

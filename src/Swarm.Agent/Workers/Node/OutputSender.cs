@@ -1,0 +1,106 @@
+using Swarm.Agent.Platform;
+using Swarm.Agent.Staging.Outputs;
+using Swarm.Agent.Storage.Workspaces;
+using Swarm.Agent.Workers.Transport;
+using Swarm.Protocol.WorkerLink;
+
+namespace Swarm.Agent.Workers.Node;
+
+/// <summary>Sends the agent what programs have changed in a worker's copy of a workspace.</summary>
+/// <param name="known">What the agent has, with the status of this copy.</param>
+/// <param name="agentRoot">The agent's path of the workspace.</param>
+internal sealed class OutputSender(
+    Workspace workspace, Dictionary<string, FileStat> known, string agentRoot, Func<Pieces, Task> send)
+{
+    // Some small files besides the outputs, for the hints and the kept workspace of a failure.
+    private const int MaxExtraFiles = 32;
+
+    // A write in the same tick of the file clock leaves no trace, so the last round sends these again.
+    private readonly HashSet<string> _sentEarly = [];
+
+    private ActivitySpec Spec => workspace.Order.Spec;
+
+    /// <returns>False if a file changed meanwhile.</returns>
+    internal async Task<bool> SendAsync(Collect order, CancellationToken cancellationToken)
+    {
+        (string Path, FileStat Facts)[] found = List();
+        Func<string, bool> isWanted = Wanted(order, found);
+        TreeSender tree = new(send);
+        foreach (string gone in known.Keys.Where(IsInWorkFolder).Except(found.Select(one => one.Path))
+            .OrderDescending(StringComparer.Ordinal).ToArray())
+        {
+            known.Remove(gone);
+            await tree.AddAsync(new Entry { Path = NameOf(gone) }, gone, cancellationToken);
+        }
+
+        int extra = order.IsLast ? MaxExtraFiles : 0;
+        foreach ((string path, FileStat facts) in found.Where(one => HasChanged(one.Path, one.Facts, order.IsLast)))
+        {
+            if (!facts.IsFile || isWanted(path) || (facts.SizeBytes <= SmallFile.MaxBytes && extra-- > 0))
+            {
+                await AddAsync(tree, path, facts, order.IsLast, cancellationToken);
+            }
+        }
+
+        await tree.FlushAsync();
+        return List().Where(Counts).SequenceEqual(found.Where(Counts));
+
+        bool Counts((string Path, FileStat Facts) one) => one.Facts.IsFile && isWanted(one.Path);
+    }
+
+    private (string, FileStat)[] List() => [.. workspace.WorkFolders.SelectMany(top => TreeSender.Walk(top).Skip(1))];
+
+    private string NameOf(string path) => path[(workspace.Root.Length + 1)..];
+
+    private bool IsInWorkFolder(string path) => Workspace.IsInWorkFolder(NameOf(path));
+
+    private bool HasChanged(string path, FileStat facts, bool isLast) => !known.TryGetValue(path, out FileStat old)
+        || (facts.IsFolder ? old.Mode != facts.Mode : old != facts || (isLast && _sentEarly.Contains(path)));
+
+    private async Task AddAsync(
+        TreeSender tree, string path, FileStat facts, bool isLast, CancellationToken cancellationToken)
+    {
+        Entry entry = TreeSender.Describe(NameOf(path), path, facts);
+        entry.LinkTarget = entry.LinkTarget.Replace(workspace.Root, agentRoot, StringComparison.Ordinal);
+        if (!isLast && facts.IsFolder)
+        {
+            // It may have gone since the listing, whose entries below it still need a folder.
+            entry.Kind = Entry.Types.Kind.Folder;
+        }
+
+        try
+        {
+            await tree.AddAsync(entry, path, cancellationToken);
+            known[path] = facts;
+            _sentEarly.Add(path);
+        }
+        catch (IOException) when (!isLast && FileCalls.Stat(path, follow: false) != facts)
+        {
+            // The program has replaced it, which the second listing shows.
+        }
+    }
+
+    private Func<string, bool> Wanted(Collect order, (string Path, FileStat Facts)[] found)
+    {
+        // The next attempt of a map continues with all that the finished elements have left.
+        if (order is { IsLast: true, HasSucceeded: false } && Spec.Plugin == "map")
+        {
+            return _ => true;
+        }
+
+        IEnumerable<string> named = order.HasSucceeded
+            ? workspace.Outputs.SelectMany(
+                place => new[] { place.WorkPath, Path.Combine(workspace.OutputDir, place.Ref.BaseName) })
+            : (Spec.Checkpoint?.Paths ?? []).Select(workspace.Locate).Select(at => Path.Combine(at.Folder, at.Below));
+        HashSet<string> tops = [.. named, .. order.IsLast ? StepLogs.NamesOf(Spec).Select(workspace.PathOf) : []];
+        OutputGlob[] globs = order.HasSucceeded ? [.. Spec.OutputPatterns.Select(one => new OutputGlob(one.Glob))] : [];
+
+        // A link may be an output, or lie on the way to one.
+        tops.UnionWith(found.Where(one => one.Facts.IsLink).Select(one => FileCalls.RealPath(one.Path)).OfType<string>());
+        return path => IsBelowTop(path) || (RefPath.IsWithin(path, workspace.OutputDir)
+            && globs.Any(glob => glob.Covers(Path.GetRelativePath(workspace.OutputDir, path))));
+
+        bool IsBelowTop(string path) => tops.Contains(path)
+            || (path.Length > workspace.Root.Length && IsBelowTop(Path.GetDirectoryName(path)!));
+    }
+}

@@ -1,0 +1,206 @@
+using System.Net;
+using Grpc.Core;
+using Grpc.Net.Client;
+using Swarm.Agent.Execution.Processes;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Programs;
+using Swarm.Agent.Security.Workers;
+using Swarm.Agent.Workers.Transport;
+using Swarm.Plugins.Batch;
+using Swarm.Protocol;
+using Swarm.Protocol.WorkerLink;
+
+namespace Swarm.Agent.Workers.Node;
+
+/// <summary>A worker: it lends its node to one agent, and reconnects until it is dismissed or its time is up.</summary>
+public sealed class WorkerProcess : IDisposable
+{
+    private const int MaxPauseMillis = 10_000;
+
+    private static readonly TimeSpan s_greetingLimit = TimeSpan.FromSeconds(30);
+
+    // The time for saving checkpoints.
+    private static readonly TimeSpan s_margin = TimeSpan.FromMinutes(1);
+
+    // A later end exceeds the range of timers, and counts as none.
+    private static readonly TimeSpan s_maxLifetime = TimeSpan.FromDays(49);
+
+    private readonly WorkerSettings _settings;
+    private readonly Action<string> _say;
+    private readonly TimeProvider _time;
+    private readonly WorkerToken _token;
+    private readonly DnsEndPoint _agent;
+    private readonly NodeProbe _probe;
+    private readonly string _name;
+    private readonly Resources _resources;
+    private readonly NodeFolder _folder;
+    private readonly InputCache _cache;
+    private readonly CancellationTokenSource _leaving;
+    private readonly long _began;
+    private TimeSpan _lifetime = s_maxLifetime;
+    private string _whyLeaving = "its wall time has ended";
+    private long _connectedAt;
+
+    /// <param name="say">Gets a line for each connection and each outage.</param>
+    /// <exception cref="FormatException">A setting is unusable.</exception>
+    /// <exception cref="SwarmException">The token file is unreadable, or open to other users.</exception>
+    public WorkerProcess(WorkerSettings settings, Action<string> say, TimeProvider time)
+    {
+        (_settings, _say, _time) = (settings, say, time);
+        _began = _connectedAt = time.GetTimestamp();
+        _token = WorkerToken.Read(settings.TokenFile);
+        _agent = AgentDialer.Parse(Address);
+        _probe = new NodeProbe(Environment.GetEnvironmentVariable, time);
+        _name = $"{_probe.Host}-{Convert.ToHexStringLower(RandomBytes.New(4))}";
+        _resources = new Resources(
+            (settings.Cores ?? _probe.Cores) * 1000,
+            (settings.MemoryMib ?? _probe.MemoryMib) << 20,
+            settings.Gpus ?? _probe.Gpus);
+        _leaving = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
+        _folder = new NodeFolder(settings.Scratch ?? Path.GetTempPath(), _name);
+        string cache = Directory.CreateDirectory(_folder.Folders.Content).FullName;
+        _cache = new InputCache(cache, (settings.CacheMib << 20) ?? (DiskFailure.FreeBytes(cache) / 4));
+    }
+
+    private string Address => _settings.Address ?? _token.Address;
+
+    /// <returns>Why it has ended.</returns>
+    /// <exception cref="SwarmException">The agent refuses it, or stays away.</exception>
+    public async Task<string> RunAsync(CancellationToken cancellationToken)
+    {
+        await using CancellationTokenRegistration stopped = cancellationToken.Register(() =>
+        {
+            _whyLeaving = "it was stopped";
+            _leaving.Cancel();
+        });
+        EndWithin(_settings.Walltime ?? await _probe.GetRemainingAsync());
+        for (long reported = 0; !_leaving.IsCancellationRequested;)
+        {
+            (string? dismissal, Status? failure) = await ConnectAsync();
+            if (_leaving.IsCancellationRequested || dismissal is not null)
+            {
+                return _leaving.IsCancellationRequested ? _whyLeaving : dismissal!;
+            }
+
+            TimeSpan away = _time.GetElapsedTime(_connectedAt);
+            string why = RequireHope(failure, away);
+            if (reported != _connectedAt)
+            {
+                reported = _connectedAt;
+                _say($"No connection to {Address}: {why}. Trying for {DurationParser.Write(_settings.Reconnect)}.");
+            }
+
+            // Thousands of workers must not call a restarted agent at the same moment.
+            double millis = Math.Clamp(away.TotalMilliseconds, 400, MaxPauseMillis) * Random.Shared.NextDouble();
+            await Task.Delay(TimeSpan.FromMilliseconds(50 + millis), _time, _leaving.Token)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        return _whyLeaving;
+    }
+
+    public void Dispose()
+    {
+        _folder.Dispose();
+        _leaving.Dispose();
+    }
+
+    private string RequireHope(Status? failure, TimeSpan away)
+    {
+        string why = (failure is { StatusCode: StatusCode.Cancelled } ? "the agent does not answer"
+            : failure?.DebugException?.GetBaseException().Message ?? failure?.Detail ?? "the agent has closed it")
+            .TrimEnd('.');
+        return _token.HasMetStranger ? throw new SwarmException(
+                ErrorCode.NotAllowed,
+                $"The server at {Address} did not make this token. Check the address, or make a token there.")
+            : failure is { StatusCode: StatusCode.PermissionDenied }
+                ? throw new SwarmException(ErrorCode.NotAllowed, $"The agent refuses this worker: {why}.")
+            : away >= _settings.Reconnect ? throw new SwarmException(
+                ErrorCode.PeerUnreachable,
+                $"No connection to {Address}: {why}. Start the agent, and check its 'listen' and 'advertise'.")
+            : why;
+    }
+
+    private void EndWithin(TimeSpan? remaining)
+    {
+        TimeSpan age = _time.GetElapsedTime(_began);
+        if (remaining is { } left && left - (left / 5 < s_margin ? left / 5 : s_margin) is var usable
+            && usable < _lifetime - age)
+        {
+            _lifetime = age + usable;
+            _leaving.CancelAfter(usable > TimeSpan.Zero ? usable : TimeSpan.Zero);
+        }
+    }
+
+    private async Task<(string? Dismissal, Status? Failure)> ConnectAsync()
+    {
+        using GrpcChannel channel = AgentDialer.Open(_agent, _token);
+        using CancellationTokenSource closing = new(s_greetingLimit, _time);
+        Link.LinkClient agent = new(channel);
+        using AsyncDuplexStreamingCall<FromWorker, ToWorker> call = agent.Connect(cancellationToken: closing.Token);
+        await using MessagePipe<ToWorker, FromWorker> pipe = new(call.ResponseStream, call.RequestStream, default);
+        if (await GreetAsync(pipe, closing) is not { } welcome)
+        {
+            return (null, pipe.Failure);
+        }
+
+        EndWithin(welcome.RemainingMicros > 0 ? TimeSpan.FromMicroseconds(welcome.RemainingMicros) : null);
+        Ready ready = new()
+        {
+            Probe = ReadProbe(welcome.Probe),
+            RemainingMicros = _lifetime == s_maxLifetime
+                ? 0 : Math.Max(1, (long)(_lifetime - _time.GetElapsedTime(_began)).TotalMicroseconds),
+        };
+        using PidRegistry records = new(_folder.Folders);
+        using ProcessRunner runner = new(LinkCodec.Read(welcome.Execution), records, _time)
+        {
+            Gpus = GpuPool.OfHost(_resources.Gpus),
+        };
+        await pipe.TrySendAsync(new FromWorker { Ready = ready });
+        if (await pipe.ReadAsync() is null)
+        {
+            return (null, pipe.Failure);
+        }
+
+        NodeContext node = ContextOf(runner, welcome, isShared: ready.Probe.Length > 0);
+        _say($"Worker {_name} lends {welcome.Agent} {_resources.Cores} core(s), {_resources.MemoryBytes >> 20} MiB and "
+            + $"{_resources.Gpus} GPU(s), and {(node.Own is null ? "shares its files" : "gets copies of files")}.");
+        string? dismissal = await new NodeSession(
+            node, agent, pipe, TimeSpan.FromMicroseconds(welcome.TimeoutMicros), closing).RunAsync();
+        _connectedAt = _time.GetTimestamp();
+        return (dismissal, pipe.Failure);
+    }
+
+    private async Task<Welcome?> GreetAsync(MessagePipe<ToWorker, FromWorker> pipe, CancellationTokenSource closing)
+    {
+        await using CancellationTokenRegistration stopped = _leaving.Token.Register(closing.Cancel);
+        Hello hello = new()
+        {
+            Version = LinkCodec.Version,
+            Name = _name,
+            Resources = ModelCodec.Encode(_resources),
+            IdleMicros = (long)(_settings.Idle?.TotalMicroseconds ?? 0),
+        };
+        await pipe.TrySendAsync(new FromWorker { Hello = hello });
+        return (await pipe.ReadAsync())?.Welcome;
+    }
+
+    // The agent could not collect or remove the files of another user.
+    private string ReadProbe(string path) => !_settings.Copies && SharedFiles.Revalidate(Path.GetDirectoryName(path)!)
+        && SharedFiles.Revalidate(path) && FileCalls.MayWrite(path)
+        && FileCalls.OwnerOf(path)?.User == FileCalls.OwnerOf(_folder.Folders.Root)?.User
+            ? ProcFile.Read(path) ?? "" : "";
+
+    private NodeContext ContextOf(ProcessRunner runner, Welcome welcome, bool isShared) => new(
+        runner,
+        new AgentFolders(welcome.Root),
+        isShared ? null : _folder.Folders,
+        _cache,
+        new Dictionary<string, string>(RunEnvironment.Read(runner.Options, [])) { [NodeFolder.Variable] = _name },
+        [
+            Path.GetFullPath(_settings.TokenFile), _folder.Folders.Root,
+            Environment.GetFolderPath(Environment.SpecialFolder.UserProfile),
+        ],
+        () => _whyLeaving,
+        _leaving.Token);
+}
