@@ -1,0 +1,104 @@
+using System.Text.Json;
+using Swarm.Agent.Platform;
+using V1 = Swarm.Protocol.V1;
+
+namespace Swarm.Agent.Workers.Pool;
+
+/// <summary>Counts each group's workers and cores, and sums their core-hours across restarts.</summary>
+internal sealed class CoreHourMeter(string path, TimeProvider time)
+{
+    private readonly Dictionary<string, (V1.WorkerGroupStatus Sums, long At)> _groups = Load(path);
+    private bool _isSaved = true;
+
+    internal V1.WorkerGroupStatus Read(string group)
+    {
+        lock (_groups)
+        {
+            return Advance(group).Clone();
+        }
+    }
+
+    /// <summary>Counts a worker that has come (1) or gone (-1).</summary>
+    internal void CountWorker(string group, int change, int milliCores)
+    {
+        lock (_groups)
+        {
+            V1.WorkerGroupStatus sums = Advance(group);
+            sums.Workers += change;
+            sums.MilliCores += change * milliCores;
+        }
+    }
+
+    /// <summary>Counts the cores that an attempt takes or, if negative, returns after losing some time.</summary>
+    internal void CountBusy(string group, int milliCores, TimeSpan lost = default)
+    {
+        lock (_groups)
+        {
+            V1.WorkerGroupStatus sums = Advance(group);
+            double hours = Math.Min(sums.UsedCoreHours, lost.TotalHours * Math.Abs(milliCores) / 1000);
+            sums.BusyMilliCores += milliCores;
+            sums.UsedCoreHours -= hours;
+            sums.LostCoreHours += hours;
+        }
+    }
+
+    internal void Save()
+    {
+        Dictionary<string, double[]> hours;
+        lock (_groups)
+        {
+            hours = _groups.Keys.ToArray().Select(Advance).ToDictionary(
+                sums => sums.Group, sums => new[] { sums.UsedCoreHours, sums.IdleCoreHours, sums.LostCoreHours });
+            if (_isSaved)
+            {
+                return;
+            }
+
+            _isSaved = true;
+        }
+
+        try
+        {
+            DurableFile.Replace(path, JsonSerializer.Serialize(hours));
+        }
+        catch (Exception full) when (full is IOException or UnauthorizedAccessException)
+        {
+            _isSaved = false;
+        }
+    }
+
+    private static Dictionary<string, (V1.WorkerGroupStatus, long)> Load(string path)
+    {
+        try
+        {
+            return !File.Exists(path) ? []
+                : (JsonSerializer.Deserialize<Dictionary<string, double[]>>(File.ReadAllBytes(path)) ?? [])
+                    .Where(one => one.Value is { Length: >= 3 }).ToDictionary(one => one.Key, one => (Sums(one), 0L));
+        }
+        catch (JsonException)
+        {
+            // Statistics must not keep the agent from starting.
+            return [];
+        }
+
+        static V1.WorkerGroupStatus Sums(KeyValuePair<string, double[]> saved) => new()
+        {
+            Group = saved.Key,
+            UsedCoreHours = saved.Value[0],
+            IdleCoreHours = saved.Value[1],
+            LostCoreHours = saved.Value[2],
+        };
+    }
+
+    private V1.WorkerGroupStatus Advance(string group)
+    {
+        long now = time.GetTimestamp();
+        (V1.WorkerGroupStatus sums, long at) = _groups.GetValueOrDefault(group, (new() { Group = group }, now));
+        double hours = time.GetElapsedTime(at, now).TotalHours / 1000;
+        sums.UsedCoreHours += hours * sums.BusyMilliCores;
+        sums.IdleCoreHours += hours * Math.Max(0, sums.MilliCores - sums.BusyMilliCores);
+        _isSaved &= sums.MilliCores + sums.BusyMilliCores == 0;
+        _groups[group] = (sums, now);
+        return sums;
+    }
+}

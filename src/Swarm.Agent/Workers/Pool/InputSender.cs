@@ -1,0 +1,103 @@
+using Swarm.Agent.Execution.Attempts;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Staging;
+using Swarm.Agent.Storage.Workspaces;
+using Swarm.Agent.Workers.Transport;
+using Swarm.Plugins;
+using Swarm.Protocol;
+using Swarm.Protocol.WorkerLink;
+
+namespace Swarm.Agent.Workers.Pool;
+
+/// <summary>Copies a workspace to a worker, which can ask only for the entries that it has been told of.</summary>
+internal sealed class InputSender(RemoteSetup setup, AttemptCall call, DataFabric fabric)
+{
+    private const int MaxEntries = 1000;
+    private const int WriteBits = 0x92;
+
+    private readonly Workspace _workspace = setup.Workspace;
+    private readonly HashSet<string> _sent = [];
+
+    /// <summary>Sends the entries that are new since the last call.</summary>
+    /// <exception cref="SwarmException">The worker has failed.</exception>
+    internal async Task SendAsync(CancellationToken cancellationToken)
+    {
+        // A restored checkpoint may have replaced an input.
+        Dictionary<string, Digest?> known = setup.Inputs.Where(file => !file.IsDirectory && !IsRestored(file.Target))
+            .ToDictionary(file => _workspace.PathOf(file.Target), file => file.Digest);
+        if (setup.PulledImage is { Paths: [var archive] } image)
+        {
+            known[archive] = image.Digest;
+        }
+
+        foreach ((Entry Entry, string Source)[] batch in List().Where(one => _sent.Add(one.Entry.Path)).Chunk(MaxEntries))
+        {
+            foreach ((Entry entry, string source) in batch.Where(one => one.Entry.Kind == Entry.Types.Kind.File))
+            {
+                string path = $"{_workspace.Root}/{entry.Path}";
+                entry.Digest = ModelCodec.Encode(known.GetValueOrDefault(path) ?? (IsMounted(path)
+                    ? await fabric.Outside.DescribeAsync(source, cancellationToken)
+                    : await FileHasher.HashAsync(source, cancellationToken)).Digest);
+            }
+
+            await SendAsync(batch, cancellationToken);
+        }
+    }
+
+    private async Task SendAsync((Entry Entry, string Source)[] batch, CancellationToken cancellationToken)
+    {
+        Order question = new() { Entries = new() { All = { batch.Select(one => new Piece { Entry = one.Entry }) } } };
+        TreeSender tree = new(content => call.SendAsync(new Order { Content = content }));
+        HashSet<int> asked = [];
+        try
+        {
+            while ((await call.AskAsync(question, cancellationToken)).Missing.Indexes is { Count: > 0 } missing)
+            {
+                foreach (int index in missing)
+                {
+                    await ((uint)index < batch.Length && batch[index].Entry.Digest is not null && asked.Add(index)
+                        ? tree.AddAsync(batch[index].Entry, batch[index].Source, cancellationToken)
+                        : throw new SwarmException(ErrorCode.JobLost, "it asked for a file that it may not have"));
+                }
+
+                await tree.FlushAsync();
+                question = new Order { Settle = true };
+            }
+        }
+        catch (SwarmException corrupt) when (corrupt.Code == ErrorCode.ChecksumMismatch)
+        {
+            // Otherwise the next attempt would send the same damaged file.
+            Array.ForEach([.. asked.Select(index => ModelCodec.Decode(batch[index].Entry.Digest))], fabric.Store.Verify);
+            throw;
+        }
+    }
+
+    private bool IsRestored(string input) => _workspace.Order is { Checkpoint: not null, Spec.Checkpoint: { } policy }
+        && policy.Paths.Select(_workspace.Locate)
+            .Any(at => RefPath.IsWithin(_workspace.PathOf(input), Path.Combine(at.Folder, at.Below)));
+
+    private bool IsMounted(string path) =>
+        _workspace.Mounts.Any(mount => mount.Source != mount.Target && RefPath.IsWithin(path, mount.Target));
+
+    private IEnumerable<(Entry Entry, string Source)> List()
+    {
+        // The map plugin keeps its journal here.
+        string? journal = _workspace.Order.Spec.Plugin == "map" ? _workspace.PathOf(ActivityContext.ElementsFile) : null;
+        foreach (InputMount part in _workspace.Mounts.Where(mount => mount.Source != mount.Target)
+            .Prepend(new InputMount(_workspace.Root, _workspace.Root)))
+        {
+            string top = FileCalls.RealPath(part.Source) ?? throw new IOException($"'{part.Source}' has gone");
+            bool isMount = part.Source != part.Target;
+            foreach ((string source, FileStat facts) in TreeSender.Walk(top).Skip(isMount ? 0 : 1))
+            {
+                string path = part.Target + source[top.Length..];
+                if (path != journal && (isMount || !IsMounted(path)))
+                {
+                    Entry entry = TreeSender.Describe(path[(_workspace.Root.Length + 1)..], source, facts);
+                    entry.Mode &= isMount ? ~WriteBits : ~0;
+                    yield return (entry, source);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,83 @@
+using Google.Protobuf;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Storage.Workspaces;
+using Swarm.Agent.Workers.Transport;
+using Swarm.Protocol.WorkerLink;
+
+namespace Swarm.Agent.Workers.Pool;
+
+/// <summary>Writes a worker's files and logs. It can change what a sandboxed program could, and no more.</summary>
+internal sealed class OutputReceiver(Workspace workspace, ExecutionOptions options) : IDisposable
+{
+    // A log that was cut ends with a line that says so.
+    private const int LogNoteBytes = 256;
+
+    private TreeWriter? _tree;
+    private IncomingFile? _file;
+    private bool _isSkipping;
+
+    /// <summary>Whether a file is incomplete.</summary>
+    internal bool IsInFile => _file is not null;
+
+    internal void AppendLog(string path, ByteString content)
+    {
+        try
+        {
+            long length = FileCalls.Stat(path, follow: false)?.SizeBytes ?? 0;
+            if (length + content.Length - LogNoteBytes <= options.MaxLogBytes
+                && !DiskFailure.IsNearlyFull(workspace.Root))
+            {
+                Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+                using FileStream log = new(path, FileMode.Append, FileAccess.Write, FileShare.ReadWrite, 0);
+                log.Write(content.Span);
+            }
+        }
+        catch (IOException)
+        {
+            // Losing the log must not fail the program.
+        }
+    }
+
+    /// <exception cref="FormatException">The piece is out of place.</exception>
+    internal void Write(Piece piece)
+    {
+        if (piece.Entry is { } entry)
+        {
+            Begin(entry);
+        }
+        else if (_file is null && !_isSkipping)
+        {
+            throw new FormatException("it sent content without a file");
+        }
+
+        if (_file is { } file && file.Append(piece.Content.Span))
+        {
+            Dispose();
+            TreeWriter.Finish(file.Path, file.Entry);
+        }
+    }
+
+    public void Dispose()
+    {
+        _file?.Dispose();
+        _file = null;
+    }
+
+    private void Begin(Entry entry)
+    {
+        if (IsInFile || !Workspace.IsInWorkFolder(entry.Path)
+            || (options.MaxOutputBytes > 0 && entry.SizeBytes > options.MaxOutputBytes))
+        {
+            throw new FormatException($"it may not send '{Printable.Of(entry.Path)}'");
+        }
+
+        // The agent has only a placeholder for a read-only input.
+        _isSkipping = workspace.Mounts.Any(mount => RefPath.IsWithin($"{workspace.Root}/{entry.Path}", mount.Target));
+        if (!_isSkipping)
+        {
+            string path = (_tree ??= new TreeWriter(FileCalls.RealPath(workspace.Root)!)).Prepare(entry);
+            _file = entry.Kind == Entry.Types.Kind.File ? new IncomingFile(path, entry) : null;
+        }
+    }
+}

@@ -1,0 +1,184 @@
+using Swarm.Agent.Execution.Attempts;
+using Swarm.Agent.Programs;
+using Swarm.Agent.Storage.Workspaces;
+using Swarm.Agent.Workers.Transport;
+using Swarm.Core.Messages;
+using Swarm.Plugins;
+using Swarm.Protocol;
+using Swarm.Protocol.WorkerLink;
+
+namespace Swarm.Agent.Workers.Pool;
+
+/// <summary>Starts the programs of one attempt on its worker. All else about the attempt stays at the agent.</summary>
+internal sealed class RemoteAttempt(WorkerPool pool, WorkerSession session, RunOrder order)
+    : IWorkerLease, IAttemptPrograms
+{
+    private const int MaxNoteLength = 400;
+
+    private readonly Lock _gate = new();
+    private readonly long _began = pool.Time.GetTimestamp();
+    private RemoteSetup _setup = null!;
+    private AttemptCall _call = null!;
+    private InputSender? _inputs;
+    private Task? _lateInputs;
+    private Collected? _end;
+    private bool _isFinishing;
+
+    public bool IsShared => session.Shape.IsShared;
+
+    // Another machine has other programs, and one owner's worker must not affect the others.
+    public bool IsReusable => session.Shape is { IsShared: true, Owner.Length: 0 };
+
+    public SwarmException? Fault { get; private set; }
+
+    public bool IsFinished => _end is not null;
+
+    public ProgramUsage Usage { get; private set; } = ProgramUsage.None;
+
+    public string? StandardInputPath => order.Spec.StandardInput is { } name ? Workspace.PathOf(name) : null;
+
+    private Workspace Workspace => _setup.Workspace;
+
+    private string? UncollectedMark =>
+        order.Spec.Plugin == "map" ? Path.Combine(Workspace.Root, ActivityContext.UncollectedMark) : null;
+
+    public IAttemptPrograms Open(RemoteSetup setup)
+    {
+        (_setup, _call) = (setup, new AttemptCall(session, setup.Workspace, pool.Options.Execution));
+        _inputs = IsShared ? null : new InputSender(setup, _call, pool.Fabric);
+        pool.Calls[_call.Ticket] = _call;
+        return this;
+    }
+
+    public async ValueTask<PluginOutcome?> EncloseAsync(
+        IReadOnlyList<StagedInput> inputs, CancellationToken cancellationToken)
+    {
+        DataRef? named = CommonOptions.ImageOf(order.Spec);
+        StagedInput? image = _setup.PulledImage ?? inputs.FirstOrDefault(input => input.Ref == named);
+        Enclose enclose = new()
+        {
+            Hidden = { _setup.Hidden },
+            CondaFolder = _setup.CondaFolder ?? "",
+            ImagePaths = { image?.Paths ?? [] },
+            ImageDigest = image?.Digest is { } digest ? ModelCodec.Encode(digest) : null,
+        };
+        await (UncollectedMark is { } mark ? File.WriteAllTextAsync(mark, "", cancellationToken) : Task.CompletedTask);
+        await NoteFaultAsync(async () =>
+        {
+            await _call.OpenAsync(pool.Options.Workers.Timeout, cancellationToken);
+            await _call.SendAsync(new Order { Begin = LinkCodec.Write(order) });
+            await (_inputs?.SendAsync(cancellationToken) ?? Task.CompletedTask);
+            return await _call.AskAsync(new Order { Enclose = enclose }, cancellationToken);
+        });
+        return null;
+    }
+
+    public async ValueTask<ProcessResult> RunAsync(ProcessSpec process, CancellationToken cancellationToken)
+    {
+        lock (_gate)
+        {
+            // These plugins add files before their first program.
+            _lateInputs ??= order.Spec.Plugin is "function" or "map" ? _inputs?.SendAsync(cancellationToken) : null;
+        }
+
+        // The worker has its own PATH and HOME, and the agent's variables may be secrets.
+        process = _setup.Secrets.AddTo(process with
+        {
+            Environment = process.Environment.Where(one => order.Spec.Environment.ContainsKey(one.Key)
+                || pool.InheritedVariables.GetValueOrDefault(one.Key) != one.Value).ToDictionary(),
+        });
+        ProcessResult result = await NoteFaultAsync(() => RunThereAsync(process, cancellationToken));
+        lock (_gate)
+        {
+            Usage = Usage.Plus(result.Usage);
+        }
+
+        return result;
+    }
+
+    public async Task<bool> FetchCheckpointAsync(CancellationToken cancellationToken) =>
+        IsShared || !(await _call.AskAsync(new Order { Collect = new() }, cancellationToken)).Collected.IsTorn;
+
+    public async Task FinishAsync(bool hasSucceeded, CancellationToken cancellationToken)
+    {
+        // The first call was interrupted, and may have asked for the outputs instead of the checkpoint.
+        if (_isFinishing)
+        {
+            _end = null;
+            return;
+        }
+
+        _isFinishing = true;
+        Order collect = new() { Collect = new Collect { IsLast = true, HasSucceeded = hasSucceeded } };
+        _end = await NoteFaultAsync(async () =>
+            (await _call.AskAsync(collect, cancellationToken)).Collected is { IsTorn: false } end ? end
+            : throw new SwarmException(
+                ErrorCode.OutputRejected, "an output changed after the command had ended; end the script with 'wait'"));
+
+        // After a failure the worker sends all files of a map, so its next attempt can continue.
+        if (UncollectedMark is { } mark && !hasSucceeded)
+        {
+            File.Delete(mark);
+        }
+
+        if (Fault is { } fault)
+        {
+            throw fault;
+        }
+    }
+
+    public PluginOutcome Explain(PluginOutcome outcome) =>
+        _end is { HasUnfinishedOutput: true } && outcome.Code == ErrorCode.ExitCode
+            ? outcome with { Code = ErrorCode.OutputRejected } : ScriptHints.Add(outcome, Workspace);
+
+    public string TakeWarning() => Printable.Of(_end?.Warning, MaxNoteLength);
+
+    /// <summary>Ends the call, and with it the programs.</summary>
+    public ValueTask DisposeAsync()
+    {
+        pool.Calls.TryRemove(_call.Ticket, out _);
+        return _call.DisposeAsync();
+    }
+
+    /// <summary>Ends the lease.</summary>
+    public void Dispose() => pool.OnEnded(
+        session, order, lost: Fault is { Code: ErrorCode.JobLost } ? pool.Time.GetElapsedTime(_began) : default);
+
+    private async Task<ProcessResult> RunThereAsync(ProcessSpec process, CancellationToken cancellationToken)
+    {
+        await (_lateInputs ?? Task.CompletedTask);
+        cancellationToken.ThrowIfCancellationRequested();
+        Order start = new() { Start = LinkCodec.Write(process, Workspace) };
+        Task<Report> answer = await _call.PostAsync(start);
+        try
+        {
+            Exit exit = (await _call.WhileOpenAsync(answer, cancellationToken)).Exit;
+            return exit.Interruption.Length == 0 ? LinkCodec.Read(exit)
+                : throw new SwarmException(ErrorCode.JobLost, Printable.Of(exit.Interruption, MaxNoteLength));
+        }
+        catch (OperationCanceledException)
+        {
+            await StopAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
+
+        async Task StopAsync()
+        {
+            await _call.SendAsync(new Order { Stop = start.Id });
+            await _call.WhileOpenAsync(answer, CancellationToken.None);
+        }
+    }
+
+    private async Task<T> NoteFaultAsync<T>(Func<Task<T>> work)
+    {
+        try
+        {
+            return await work();
+        }
+        catch (SwarmException failure)
+        {
+            Fault ??= failure;
+            throw;
+        }
+    }
+}

@@ -1,0 +1,23 @@
+namespace Swarm.Agent.Workers.Pool;
+
+/// <summary>What the holders of one token may be. Each allocation has its own, which is also its record.</summary>
+/// <param name="Key">The digest of the token's key.</param>
+/// <param name="Owner">The only owner whose work they get; empty for the group's setting.</param>
+/// <param name="Expires">When it stops admitting workers; null for an allocation, with which it ends.</param>
+internal sealed record WorkerGrant(string Key, string Group, string Owner, DateTimeOffset? Expires)
+{
+    /// <summary>Whether its allocation stays when it is idle.</summary>
+    public bool IsPermanent { get; init; }
+
+    /// <summary>Its allocation's id at the batch system, or the start command's last line.</summary>
+    public string Job { get; init; } = "";
+
+    /// <summary>When its allocation's first worker connected.</summary>
+    public DateTimeOffset? Began { get; init; }
+
+    internal string Id => IdOf(Key);
+
+    internal bool IsAllocation => Expires is null;
+
+    internal static string IdOf(string key) => $"w{key[..12]}";
+}

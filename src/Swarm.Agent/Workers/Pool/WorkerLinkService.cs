@@ -1,0 +1,188 @@
+using Grpc.Core;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Rpc;
+using Swarm.Agent.Runtime;
+using Swarm.Agent.Security.Workers;
+using Swarm.Agent.Workers.Transport;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Views;
+using Swarm.Protocol;
+using Swarm.Protocol.WorkerLink;
+
+namespace Swarm.Agent.Workers.Pool;
+
+/// <summary>The gRPC service for workers (proto/swarm/worker/link.proto), the only one that admits them.</summary>
+internal sealed class WorkerLinkService(
+    AgentOptions options, AgentFolders folders, WorkerGrants grants, WorkerPool pool, ICoreReader reader,
+    TimeProvider time) : Link.LinkBase
+{
+    private const long MaxMicros = 1L << 50;
+    private const string Unknown = "its token was revoked or has ended; make one with 'swarm worker token'";
+
+    private static readonly Resources s_largest = new(10_000_000, 1L << 46, 64);
+
+    // Each process has its own, so that a copy of the root, or a stale cache, does not pass for the root.
+    private readonly string _probeContent = Guid.NewGuid().ToString("N");
+    private readonly string _probe = Path.Combine(folders.Workers, $"probe-{Guid.NewGuid():N}");
+    private readonly Lock _gate = new();
+
+    /// <summary>Registers the routes. The service must be registered as a singleton.</summary>
+    internal void Map(IEndpointRouteBuilder endpoints) => endpoints.MapGrpcService<WorkerLinkService>()
+        .RequireCaller(http => GrantOf(http) is null ? new Status(StatusCode.PermissionDenied, Unknown) : null);
+
+    public override async Task Connect(
+        IAsyncStreamReader<FromWorker> requestStream,
+        IServerStreamWriter<ToWorker> responseStream,
+        ServerCallContext context)
+    {
+        using CancellationTokenSource closing = new(options.Workers.Timeout, time);
+        await using MessagePipe<FromWorker, ToWorker> pipe = new(requestStream, responseStream, closing.Token);
+        if (await AdmitAsync(context, pipe, closing.Token) is not { } session)
+        {
+            return;
+        }
+
+        if (pool.TryAdd(session) is { } later)
+        {
+            throw new RpcException(new Status(StatusCode.Unavailable, later));
+        }
+
+        await pipe.TrySendAsync(new ToWorker());
+        await pool.OfferAsync(session);
+        Task listening = ListenAsync(session, closing);
+        string? dismissal = await Task.WhenAny(listening, session.Ending.Task) == listening
+            ? null : await session.Ending.Task;
+        await pool.RemoveAsync(
+            session, dismissal ?? (closing.IsCancellationRequested ? "it did not answer" : "its connection has ended"));
+        if (dismissal is not null && await pipe.TrySendAsync(new ToWorker { Dismissal = dismissal }))
+        {
+            // Aborting the call now could discard the message.
+            await listening.WaitAsync(TimeSpan.FromSeconds(1), time)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        await closing.CancelAsync();
+        await listening;
+    }
+
+    public override async Task Run(
+        IAsyncStreamReader<Report> requestStream, IServerStreamWriter<Order> responseStream, ServerCallContext context)
+    {
+        using CancellationTokenSource limit = new(options.Workers.Timeout, time);
+        await using MessagePipe<Report, Order> first = new(requestStream, responseStream, limit.Token);
+        if (await first.ReadAsync() is { } report && pool.Calls.TryGetValue(report.Ticket, out AttemptCall? call)
+            && call.Session.Grant.Key == GrantOf(context.GetHttpContext())?.Key)
+        {
+            limit.CancelAfter(Timeout.InfiniteTimeSpan);
+            await call.ServeAsync(requestStream, responseStream);
+        }
+    }
+
+    private static RpcException Refusal(string why) => new(new Status(StatusCode.PermissionDenied, why));
+
+    private WorkerGrant? GrantOf(HttpContext call) =>
+        WorkerAuthority.KeyOf(call.ConnectionItems()) is { } key ? grants.Find(key) : null;
+
+    private async Task ListenAsync(WorkerSession session, CancellationTokenSource closing)
+    {
+        closing.CancelAfter(options.Workers.Timeout);
+        while (await session.Pipe.ReadAsync() is { } message)
+        {
+            closing.CancelAfter(options.Workers.Timeout);
+            await (message.HasLeaving ? pool.RetireAsync(session, Printable.Of(message.Leaving)) : Task.CompletedTask);
+            await session.Pipe.TrySendAsync(new ToWorker());
+        }
+    }
+
+    private async Task<WorkerSession?> AdmitAsync(
+        ServerCallContext context, MessagePipe<FromWorker, ToWorker> pipe, CancellationToken closed)
+    {
+        if (await pipe.ReadAsync() is not { Hello: { } hello })
+        {
+            return null;
+        }
+
+        WorkerGrant grant = GrantOf(context.GetHttpContext()) ?? throw Refusal(Unknown);
+        WorkerGroupOptions group = await RequireGroupAsync(grant, hello, closed);
+        await pipe.TrySendAsync(new ToWorker { Welcome = WelcomeTo(grant, group) });
+        if (await pipe.ReadAsync() is not { Ready: { } ready })
+        {
+            return null;
+        }
+
+        WorkerShape shape = group.Shape with
+        {
+            Resources = ModelCodec.Decode(hello.Resources),
+            Owner = grant.Owner.Length > 0 ? grant.Owner : group.Owner,
+            IsShared = ready.Probe.Length > 0
+                && (ready.Probe == _probeContent ? true : throw Refusal("it misreads the agent's root; use --copy")),
+        };
+        TimeSpan idle =
+            hello.IdleMicros > 0 ? TimeSpan.FromMicroseconds(Math.Min(hello.IdleMicros, MaxMicros)) : group.Idle;
+        AgentInput.WorkerJoined joined = new(hello.Name, shape, Math.Clamp(ready.RemainingMicros, 0, MaxMicros));
+        return new WorkerSession(joined, grant, idle, pipe, time, closed);
+    }
+
+    private async Task<WorkerGroupOptions> RequireGroupAsync(WorkerGrant grant, Hello hello, CancellationToken closed)
+    {
+        WorkerGroupOptions? group = options.Workers.All.FirstOrDefault(one => one.Name == grant.Group);
+        Resources size = ModelCodec.Decode(hello.Resources ?? new());
+        string? refusal = hello.Version != LinkCodec.Version ? "it is of another version of Swarm; use the agent's"
+            : grant.Expires < time.GetUtcNow() ? "its token has expired; make one with 'swarm worker token'"
+            : group is null ? $"its group '{grant.Group}' is no longer in the agent's 'workers.groups'"
+            : grant.Owner.Length > 0 && group.Owner.Length > 0 && grant.Owner != group.Owner
+                ? "its group is for another owner now; make a new token"
+            : hello.Name.Length is 0 or > 64 || !hello.Name.All(c => char.IsAsciiLetterOrDigit(c) || c == '-')
+                ? "its name is not 1 to 64 letters, digits and hyphens"
+            : !Resources.OneCore.FitsIn(size) || !size.FitsIn(s_largest)
+                ? "a worker may have 1 to 10000 cores, 64 TiB and 64 GPUs; set --cores, --memory-mib and --gpus"
+            : null;
+        return refusal is not null ? throw Refusal(refusal)
+            : await reader.QueryAsync((core, _) => core.Queries.Protocol >= ProtocolVersion.Workers, closed) ? group!
+            : throw new RpcException(new Status(
+                StatusCode.Unavailable,
+                $"the agent is starting, or its swarm is not upgraded to protocol {ProtocolVersion.Workers}"));
+    }
+
+    private Welcome WelcomeTo(WorkerGrant grant, WorkerGroupOptions group)
+    {
+        DateTimeOffset now = time.GetUtcNow();
+        try
+        {
+            WriteProbe();
+            DateTimeOffset? began =
+                grant.IsAllocation ? grants.Update(grant.Id, one => one with { Began = one.Began ?? now })?.Began : null;
+            return new Welcome
+            {
+                Agent = options.Name,
+                Root = folders.Root,
+                Probe = _probe,
+                TimeoutMicros = (long)options.Workers.Timeout.TotalMicroseconds,
+                RemainingMicros = began + group.Walltime - now is { } left ? Math.Max(1, (long)left.TotalMicroseconds) : 0,
+                Execution = LinkCodec.Write(options.Execution),
+            };
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            throw new RpcException(new Status(StatusCode.Unavailable, $"the agent cannot write: {failure.Message}"));
+        }
+    }
+
+    private void WriteProbe()
+    {
+        lock (_gate)
+        {
+            if (!File.Exists(_probe))
+            {
+                DurableFile.CreateFolder(folders.Workers);
+                Array.ForEach(Directory.GetFiles(folders.Workers, "probe-*"), File.Delete);
+                DurableFile.Replace(_probe, _probeContent);
+            }
+        }
+    }
+}
