@@ -1,0 +1,39 @@
+using Swarm.Agent.Workers.Pool;
+using Swarm.Core.Local.Pilots;
+
+namespace Swarm.Agent.Workers.Allocations;
+
+/// <summary>What a group knows of one allocation, beyond its stored <see cref="WorkerGrant"/>.</summary>
+internal sealed class Allocation(WorkerGrant grant, long since)
+{
+    internal string Name => grant.Id;
+
+    internal WorkerPool.AllocationUse Use { get; } = new() { HasWorked = grant.Began is not null };
+
+    internal PilotStage Stage { get; set; } = PilotStage.Queued;
+
+    internal string Note { get; set; } = "";
+
+    /// <summary>When it was submitted. An earlier listing cannot have it.</summary>
+    internal long SubmittedAt { get; set; } = since;
+
+    /// <summary>When it was last seen in the queue, or with a worker.</summary>
+    internal long SeenAt { get; set; } = since;
+
+    /// <summary>Its submission or its stop, while that runs.</summary>
+    internal Task Work { get; set; } = Task.CompletedTask;
+
+    /// <summary>Canceled when it is to be stopped.</summary>
+    internal CancellationTokenSource Ending { get; } = new();
+
+    /// <summary>Whether the batch system no longer has its job.</summary>
+    internal bool IsGone { get; set; }
+
+    /// <summary>Whether its submission was refused.</summary>
+    internal bool IsRefused { get; set; }
+
+    /// <summary>Whether stopping it has failed, as its note says.</summary>
+    internal bool IsStuck { get; set; }
+
+    internal PilotSnapshot Snapshot => new(AgentId.Parse(Name), grant.IsPermanent, Stage);
+}

@@ -1,0 +1,75 @@
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Execution.Isolation;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Workers.Pool;
+using Swarm.Plugins;
+
+namespace Swarm.Agent.Workers.Allocations;
+
+/// <summary>Runs allocations as batch jobs, with one worker on each node.</summary>
+/// <param name="swarm">The words that start this program.</param>
+internal sealed class BatchAllocator(WorkerGroupOptions group, IPilotHost host, IReadOnlyList<string> swarm)
+    : IAllocator
+{
+    private const string Prefix = "swarm-workers-";
+    private const int OverheadMib = 128;
+
+    private static readonly TimeSpan s_endLimit = TimeSpan.FromSeconds(20);
+
+    /// <summary>What the batch system's plugin objects to in the group's settings.</summary>
+    internal IReadOnlyList<string> Problems => host.CheckPilot(new PilotOrder(Prefix, "/", Needs));
+
+    private ActivitySpec Needs => new()
+    {
+        Name = "workers",
+        Plugin = group.By!,
+        Arguments = ["workers"],
+        Resources = new Resources(
+            group.Nodes * group.Cores * 1000,
+            group.MemoryMib == 0 ? 0 : (group.Nodes * (group.MemoryMib + OverheadMib)) << 20,
+            group.Nodes * group.Gpus),
+        TimeLimit = group.Walltime,
+        Options = group.With.Append($"nodes={group.Nodes}").Select(option => option.Split('=', 2))
+            .ToDictionary(pair => pair[0], pair => pair.ElementAtOrDefault(1) ?? ""),
+    };
+
+    // Whatever the site's defaults are, the end of one worker or node must not end the others.
+    private IReadOnlyList<string> Launcher => group.Launcher.Count > 0 || group.Nodes == 1 ? group.Launcher :
+    [
+        "srun", "--ntasks-per-node=1", $"--cpus-per-task={group.Cores}", "--export=ALL", "--no-kill",
+        "--kill-on-bad-exit=0", "--wait=0",
+    ];
+
+    public async Task<string> StartAsync(
+        string name, string tokenFile, Action<string> onWaiting, CancellationToken cancellationToken)
+    {
+        string script = Path.ChangeExtension(tokenFile, ".sh");
+        string[] words =
+        [
+            .. Launcher, .. swarm, "worker", "start", "--token-file", tokenFile, "--cores", $"{group.Cores}",
+            "--memory-mib", $"{group.MemoryMib}", "--gpus", $"{group.Gpus}",
+            "--walltime", $"{(long)group.Walltime.TotalSeconds}s",
+        ];
+        string runtime = Environment.GetEnvironmentVariable("DOTNET_ROOT") is { Length: > 0 } root
+            ? $"export DOTNET_ROOT={JobEnclosure.Quote(root)}\n" : "";
+        DurableFile.Replace(script, $"#!/bin/sh\n#SBATCH --no-kill\n{runtime}exec {JobEnclosure.Quote(words)}\n");
+
+        // LSF executes the file itself, where other systems copy it.
+        FileCalls.SetMode(script, FileStat.PrivateFolder);
+        return await host.SubmitPilotAsync(new PilotOrder(Prefix + name, script, Needs), onWaiting, cancellationToken);
+    }
+
+    public async Task<IReadOnlyDictionary<string, PilotJob>?> ListAsync(CancellationToken cancellationToken) =>
+        (await host.PilotsAsync(Prefix, cancellationToken))?.DistinctBy(job => job.Name)
+            .ToDictionary(job => job.Name[Prefix.Length..]);
+
+    public async Task StopAsync(WorkerGrant allocation, CancellationToken cancellationToken)
+    {
+        string? job = allocation.Job.Length > 0
+            ? allocation.Job : (await ListAsync(cancellationToken))?.GetValueOrDefault(allocation.Id)?.Id;
+        if (job is not null && !await host.EndPilotsAsync([job], s_endLimit))
+        {
+            throw new SwarmException(ErrorCode.PluginFailed, $"job {job} could not be canceled");
+        }
+    }
+}

@@ -1,0 +1,22 @@
+using Swarm.Agent.Workers.Pool;
+using Swarm.Plugins;
+
+namespace Swarm.Agent.Workers.Allocations;
+
+/// <summary>Gets and returns the nodes of one worker group.</summary>
+internal interface IAllocator
+{
+    /// <summary>Asks for an allocation.</summary>
+    /// <param name="tokenFile">Its token. The allocation's other files differ only in their extension.</param>
+    /// <param name="onWaiting">Gets the reason of each delay.</param>
+    /// <returns>Its job's id.</returns>
+    /// <exception cref="SwarmException">It was refused.</exception>
+    Task<string> StartAsync(string name, string tokenFile, Action<string> onWaiting, CancellationToken cancellationToken);
+
+    /// <summary>The jobs that have not ended, by their allocation's name; null if that is unknown.</summary>
+    Task<IReadOnlyDictionary<string, PilotJob>?> ListAsync(CancellationToken cancellationToken);
+
+    /// <summary>Ends an allocation, which may have ended already or never begun.</summary>
+    /// <exception cref="SwarmException">It may still exist.</exception>
+    Task StopAsync(WorkerGrant allocation, CancellationToken cancellationToken);
+}

@@ -1,0 +1,229 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Workers.Pool;
+using Swarm.Core.Local.Pilots;
+using Swarm.Core.Primitives;
+using Swarm.Plugins;
+
+namespace Swarm.Agent.Workers.Allocations;
+
+/// <summary>
+/// The allocations of one group. Each is recorded before it is asked for and until it has been stopped, so a restart
+/// of the agent forgets none.
+/// </summary>
+internal sealed class WorkerGroup(
+    WorkerGroupOptions options, IAllocator allocator, WorkerGrants grants, WorkerPool pool, ILogger logger)
+{
+    private const int MaxAtOnce = 8;
+
+    private static readonly TimeSpan s_startLimit = TimeSpan.FromMinutes(15);
+    private static readonly TimeSpan s_stopPause = TimeSpan.FromSeconds(30);
+
+    private readonly ConcurrentDictionary<string, Allocation> _allocations = [];
+    private readonly PilotAutoscaler _autoscaler =
+        new(new AutoscaleRules(options.Min, options.Max, options.Nodes, (long)options.Idle.TotalMicroseconds));
+
+    private (Task<IReadOnlyDictionary<string, PilotJob>?> Jobs, long At)? _listing;
+
+    internal WorkerGroupOptions Options => options;
+
+    internal IEnumerable<Allocation> Allocations => _allocations.Values;
+
+    /// <summary>Why its last allocation failed; null once another has begun.</summary>
+    internal string? Problem { get; private set; }
+
+    /// <summary>How many nodes it could add to those that work.</summary>
+    internal int RoomNodes =>
+        Math.Max(0, options.Max - Allocations.Count(one => one.Stage == PilotStage.Working)) * options.Nodes;
+
+    private TimeProvider Time => pool.Time;
+
+    /// <summary>Takes over the allocations of an earlier process.</summary>
+    internal void Recover() =>
+        Array.ForEach([.. grants.All.Where(one => one.IsAllocation && one.Group == options.Name)], one => Track(one));
+
+    /// <summary>Follows its allocations, and starts and stops some. It waits for no other program.</summary>
+    /// <param name="workers">The number of connected workers, by allocation.</param>
+    internal async Task StepAsync(
+        int wantedNodes, IReadOnlyDictionary<string, int> workers, Instant now, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await ListAsync(cancellationToken);
+            foreach (Allocation one in Allocations.Where(one => one.Work.IsCompleted))
+            {
+                await FollowAsync(one, workers.GetValueOrDefault(one.Name), now, cancellationToken);
+            }
+
+            AutoscaleAction action = _autoscaler.Next(wantedNodes, [.. Allocations.Select(one => one.Snapshot)], now);
+            await Task.WhenAll(action.ToCancel.Select(spare => _allocations[spare.Text].Ending.CancelAsync()));
+
+            // After a failure, one allocation has to begin before more are tried.
+            int more = Problem is null ? MaxAtOnce - Allocations.Count(one => !one.Work.IsCompleted)
+                : 1 - Allocations.Count(one => one.Stage != PilotStage.Working);
+            for (int i = 0; i < Math.Min(more, action.Permanent + action.Elastic); i++)
+            {
+                (string token, WorkerGrant grant) =
+                    grants.Add(new WorkerGrant("", options.Name, "", null) { IsPermanent = i < action.Permanent });
+                Allocation added = Track(grant);
+                added.Work = SubmitAsync(added, token, cancellationToken);
+            }
+        }
+        catch (Exception failure) when (IsExpected(failure))
+        {
+            Report(failure.Message);
+        }
+    }
+
+    /// <summary>Waits for what the canceled steps have begun.</summary>
+    internal async Task WhenIdleAsync() => await Task.WhenAll(
+        Allocations.Select(one => one.Work).Append(_listing?.Jobs ?? Task.CompletedTask))
+        .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    /// <summary>Stops the allocations that have no worker. The others wait for this agent to return.</summary>
+    internal Task StopUnusedAsync(CancellationToken cancellationToken) => Task.WhenAll(
+        Allocations.Where(one => grants.Find(one.Name) is { } grant && (grant.Began is null || one.Use.IsEnding))
+            .Select(one => TryStopAsync(one, cancellationToken)));
+
+    private static bool IsExpected(Exception failure) =>
+        failure is SwarmException or IOException or UnauthorizedAccessException;
+
+    private string FileOf(string name, string extension) => Path.Combine(pool.Fabric.Folders.Workers, name + extension);
+
+    private Allocation Track(WorkerGrant grant)
+    {
+        Allocation allocation = _allocations[grant.Id] = new Allocation(grant, Time.GetTimestamp());
+        allocation.Stage = options.IsBatch && grant.Began is null ? PilotStage.Queued : PilotStage.Starting;
+        pool.Uses[grant.Id] = allocation.Use;
+        return allocation;
+    }
+
+    private void Report(string problem)
+    {
+        if (problem != Problem)
+        {
+            Log.Failed(logger, options.Name, Problem = problem);
+        }
+    }
+
+    private async Task SubmitAsync(Allocation allocation, string token, CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource either =
+            CancellationTokenSource.CreateLinkedTokenSource(allocation.Ending.Token, cancellationToken);
+        try
+        {
+            string file = FileOf(allocation.Name, ".token");
+            DurableFile.Replace(file, token + "\n");
+            string job = await allocator.StartAsync(allocation.Name, file, why => allocation.Note = why, either.Token);
+            grants.Update(allocation.Name, grant => grant with { Job = job });
+            Log.Submitted(logger, allocation.Name, options.Name, job);
+        }
+        catch (Exception failure) when (IsExpected(failure))
+        {
+            allocation.IsRefused = true;
+            Report(failure.Message);
+        }
+        catch (OperationCanceledException)
+        {
+            // It is stopped like any other, because it may have been accepted.
+        }
+
+        allocation.SubmittedAt = allocation.SeenAt = Time.GetTimestamp();
+    }
+
+    private async Task ListAsync(CancellationToken cancellationToken)
+    {
+        if (_listing is ({ IsCompleted: true } done, long at))
+        {
+            _listing = null;
+            IReadOnlyDictionary<string, PilotJob>? jobs = await done;
+            foreach (Allocation one in Allocations.Where(one => jobs != null && one.Work.IsCompleted && one.SubmittedAt < at))
+            {
+                PilotJob? job = jobs!.GetValueOrDefault(one.Name);
+                (one.IsGone, one.Note) = (job is null, job?.Note ?? "");
+                one.Stage = one.Stage == PilotStage.Queued && job is { HasBegun: true } ? PilotStage.Starting : one.Stage;
+            }
+        }
+
+        if (_listing is null && !_allocations.IsEmpty)
+        {
+            long now = Time.GetTimestamp();
+            _listing = (allocator.ListAsync(cancellationToken), now);
+        }
+    }
+
+    private async Task FollowAsync(Allocation one, int workers, Instant now, CancellationToken cancellationToken)
+    {
+        await one.Work;
+        if (grants.Find(one.Name) is not { } grant)
+        {
+            _allocations.TryRemove(one.Name, out _);
+            pool.Uses.TryRemove(one.Name, out _);
+            return;
+        }
+
+        TimeSpan timeout = pool.Options.Workers.Timeout;
+        if (workers > 0 && one.Stage != PilotStage.Working)
+        {
+            bool isComplete = workers >= options.Nodes || Time.GetUtcNow() - grant.Began > timeout;
+            (one.Stage, Problem) = (isComplete ? PilotStage.Working : PilotStage.Starting, null);
+        }
+
+        one.SeenAt = workers > 0 || one.Stage == PilotStage.Queued ? Time.GetTimestamp() : one.SeenAt;
+        bool isOver = workers == 0 && (one.IsGone || one.IsRefused || one.Use.IsEnding
+            || Time.GetElapsedTime(one.SeenAt) > (grant.Began is null ? s_startLimit : 2 * timeout));
+        if (isOver && !one.Ending.IsCancellationRequested)
+        {
+            await one.Ending.CancelAsync();
+            _autoscaler.OnEnded(one.Use.HasWorked || (grant.IsPermanent && grant.Began is not null), now);
+            if (grant.Began is null && !one.IsRefused)
+            {
+                ReportUnused(one);
+            }
+        }
+
+        if (one.Ending.IsCancellationRequested && Allocations.Count(IsStopping) < MaxAtOnce)
+        {
+            one.Work = StopOrPauseAsync(one, cancellationToken);
+        }
+
+        static bool IsStopping(Allocation other) => other.Ending.IsCancellationRequested && !other.Work.IsCompleted;
+    }
+
+    private void ReportUnused(Allocation one)
+    {
+        (string log, string kept) = (FileOf(one.Name, ".log"), FileOf(options.Name, ".failed.log"));
+        bool hasLog = File.Exists(log);
+        if (hasLog)
+        {
+            File.Move(log, kept, overwrite: true);
+        }
+
+        Report($"no worker of allocation {one.Name} connected to {grants.Address}{(hasLog ? $" (see {kept})" : "")}");
+    }
+
+    private async Task StopOrPauseAsync(Allocation one, CancellationToken cancellationToken) =>
+        await (await TryStopAsync(one, cancellationToken)
+            ? Task.CompletedTask : Task.Delay(s_stopPause, Time, cancellationToken));
+
+    private async Task<bool> TryStopAsync(Allocation one, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await (!one.IsGone && grants.Find(one.Name) is { } grant
+                ? allocator.StopAsync(grant, cancellationToken) : Task.CompletedTask);
+            Array.ForEach([".token", ".sh", ".log"], extension => FileCalls.TryDelete(FileOf(one.Name, extension)));
+            grants.Remove(one.Name);
+            Log.Ended(logger, one.Name, options.Name);
+            return true;
+        }
+        catch (Exception failure) when (IsExpected(failure))
+        {
+            one.Note = $"it cannot be stopped: {failure.Message}";
+            one.IsStuck = true;
+            return false;
+        }
+    }
+}
