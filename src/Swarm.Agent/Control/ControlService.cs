@@ -27,6 +27,7 @@ internal sealed class ControlService(
     PolicyRequestHandler policy,
     CopiesRequestHandler copies,
     RetirementHandler retirement,
+    WorkerRequestHandler workers,
     TriggerRequestHandler triggers,
     SiteRequestHandler sites,
     OverlayRequestHandler overlay,
@@ -223,6 +224,13 @@ internal sealed class ControlService(
         request.Count == 0
             ? CatchUpAsync(context, (_, token) => copies.ShowAsync(token))
             : OperateAsync(context, affectsSwarm: true, token => copies.SetAsync(request, token));
+
+    public override Task<V1.ListWorkersReply> ListWorkers(V1.ListWorkersRequest request, ServerCallContext context) =>
+        HandleAsync(context, (caller, _) => Task.FromResult(
+            workers.List(caller.IsInGroup(CampaignOwner.Operators) || context.GetHttpContext().IsLocal())));
+
+    public override Task<V1.WorkerTokenReply> WorkerToken(V1.WorkerTokenRequest request, ServerCallContext context) =>
+        OperateAsync(context, affectsSwarm: false, token => workers.TokenAsync(request, token));
 
     public override Task<V1.StopReply> Stop(V1.StopRequest request, ServerCallContext context) =>
         OperateAsync(context, affectsSwarm: false, token => agents.StopAsync(request, token));

@@ -29,6 +29,7 @@ using Swarm.Agent.Security.Signing;
 using Swarm.Agent.Security.Sites;
 using Swarm.Agent.Security.Tls;
 using Swarm.Agent.Security.Users;
+using Swarm.Agent.Security.Workers;
 using Swarm.Agent.Sites;
 using Swarm.Agent.Sites.Context;
 using Swarm.Agent.Snapshots;
@@ -39,6 +40,8 @@ using Swarm.Agent.Storage.Content;
 using Swarm.Agent.Telemetry;
 using Swarm.Agent.Triggers;
 using Swarm.Agent.Wire;
+using Swarm.Agent.Workers.Allocations;
+using Swarm.Agent.Workers.Pool;
 using Swarm.Core;
 using Swarm.Core.Messages;
 using Swarm.Core.Settings;
@@ -61,6 +64,7 @@ internal static class AgentComponents
         AddCore(services, options);
         AddArchive(services);
         AddSites(services);
+        AddWorkers(services, options);
         AddControl(services, options);
     }
 
@@ -208,6 +212,14 @@ internal static class AgentComponents
         .AddSingleton<SiteService>()
         .AddSingleton<SiteRequestHandler>();
 
+    private static void AddWorkers(IServiceCollection services, AgentOptions options) => services
+        .AddSingleton(new WorkerAuthority(options.State))
+        .AddSingleton<WorkerGrants>()
+        .AddSingleton<WorkerPool>()
+        .AddSingleton<WorkerGroups>()
+        .AddSingleton<WorkerLinkService>()
+        .AddSingleton<WorkerRequestHandler>();
+
     private static void AddControl(IServiceCollection services, AgentOptions options) => services
         .AddSingleton<CampaignWatch>()
         .AddSingleton<SwarmJournal>()
@@ -320,6 +332,7 @@ internal static class AgentComponents
         {
             GetRevocationReason = provider.Get<UserAuthenticator>().GetRevocationReason,
             Destinations = provider.Get<DestinationGuard>(),
+            LeaseWorker = provider.Get<WorkerPool>().Lease,
             FindLostInputs = provider.Get<LostInputFinder>().FindAsync,
             CopyResult = provider.Get<ResultCopier>().CopyAsync,
             GetOwnerError = (campaign, token) =>

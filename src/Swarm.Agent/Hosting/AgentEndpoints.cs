@@ -12,7 +12,9 @@ using Swarm.Agent.Lab;
 using Swarm.Agent.Peers;
 using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Security.Tls;
+using Swarm.Agent.Security.Workers;
 using Swarm.Agent.Sites;
+using Swarm.Agent.Workers.Pool;
 
 namespace Swarm.Agent.Hosting;
 
@@ -38,6 +40,7 @@ internal sealed class AgentEndpoints(
                 listen,
                 () => provider.GetRequiredService<PeerIdentity>().Credentials,
                 logger,
+                name => provider.GetRequiredService<WorkerAuthority>().CertificateFor(name),
                 (TlsMiddleware.Link,
                     WithLabLatency(link => provider.GetRequiredService<PeerService>().LinkAsync(link))),
                 (TlsMiddleware.Relay,
@@ -54,6 +57,7 @@ internal sealed class AgentEndpoints(
             provider.GetRequiredService<ControlService>().Map(endpoints);
             provider.GetRequiredService<PeerService>().Map(endpoints);
             SiteService.Map(endpoints);
+            provider.GetRequiredService<WorkerLinkService>().Map(endpoints);
         });
         next(app);
     };

@@ -57,6 +57,7 @@ public static class AgentServices
         services.AddDeferred<EventLogService>();
         services.AddDeferred<PluginService>();
         services.AddDeferred<PilotService>();
+        services.AddDeferred<WorkerService>();
         services.AddDeferred<ArchiveService>();
         services.AddDeferred<GatewayService>();
         services.AddDeferred<CoreService>();

@@ -17,23 +17,25 @@ internal sealed class HealthSurvey(GrpcPeerTransport peers, TimeProvider time)
     private static readonly TimeSpan s_callLimit = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(30);
 
-    internal async Task<IEnumerable<V1.HealthFinding>> RunAsync(
+    internal async Task<V1.SwarmHealthReply> RunAsync(
         IEnumerable<V1.AgentEntry> members, CancellationToken cancellationToken)
     {
         long began = time.GetTimestamp();
         ConcurrentQueue<V1.HealthFinding[]> answers = [];
+        ConcurrentQueue<V1.WorkerGroupStatus> workers = [];
         await Parallel.ForEachAsync(
             members,
             new ParallelOptions { MaxDegreeOfParallelism = CallsAtOnce, CancellationToken = cancellationToken },
             async (member, token) => answers.Enqueue(time.GetElapsedTime(began) < s_limit
-                ? await AskAsync(member, token) : [Unchecked(member.Agent, "others took too long")]));
-        return answers.SelectMany(findings => findings);
+                ? await AskAsync(member, workers, token) : [Unchecked(member.Agent, "others took too long")]));
+        return new() { Findings = { answers.SelectMany(findings => findings) }, Workers = { workers } };
     }
 
     private static V1.HealthFinding Unchecked(string name, string why) =>
         Problem(Member, name, $"{name} was not checked: {why}", $"run 'swarm agent status {name}' on its host");
 
-    private async Task<V1.HealthFinding[]> AskAsync(V1.AgentEntry member, CancellationToken cancellationToken)
+    private async Task<V1.HealthFinding[]> AskAsync(
+        V1.AgentEntry member, ConcurrentQueue<V1.WorkerGroupStatus> workers, CancellationToken cancellationToken)
     {
         string name = member.Agent;
         using CancellationTokenSource late = new(s_callLimit, time);
@@ -42,6 +44,12 @@ internal sealed class HealthSurvey(GrpcPeerTransport peers, TimeProvider time)
         try
         {
             V1.SwarmHealthReply reply = await peers.HealthAsync(AgentId.Parse(name), member.Endpoint, either.Token);
+            foreach (V1.WorkerGroupStatus group in reply.Workers.Take(MaxFindings)
+                .Where(one => double.IsFinite(one.UsedCoreHours + one.IdleCoreHours + one.LostCoreHours)))
+            {
+                (group.Agent, group.Group) = (name, Printable.Of(group.Group));
+                workers.Enqueue(group);
+            }
 
             // A member speaks only for itself and its triggers.
             return

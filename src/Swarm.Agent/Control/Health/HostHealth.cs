@@ -1,4 +1,5 @@
 using Swarm.Agent.Configuration;
+using Swarm.Agent.Control.Administration;
 using Swarm.Agent.Control.Campaigns;
 using Swarm.Agent.Control.Data;
 using Swarm.Agent.Copies;
@@ -27,6 +28,7 @@ internal sealed class HostHealth(
     TriggerRunner triggers,
     TriggerBacklogs backlogs,
     OrphanedCampaigns orphans,
+    WorkerRequestHandler workers,
     TimeProvider time)
 {
     private readonly string _name = options.Name;
@@ -50,9 +52,11 @@ internal sealed class HostHealth(
                     ? CertificateChecks.OfAgent(identity.Credentials, replicaNames, time.GetUtcNow()) : [],
                 CheckDisks(),
                 CheckServices(active),
+                workers.Check(await reader.QueryAsync((core, _) => core.Queries.Protocol, cancellationToken)),
                 watched.SelectMany(one => TriggerBacklogs.Check(one.Key, one.Value)),
             },
             Backlogs = { watched },
+            Workers = { workers.Groups },
         };
     }
 

@@ -46,6 +46,7 @@ internal sealed class SwarmHealth(
         return new V1.SwarmHealthReply
         {
             Members = all.Members,
+            Workers = { all.Workers },
             Findings =
             {
                 all.Findings.Where(one => one.Check != HealthFindings.Trigger || visible.Contains(one.Subject)),
@@ -57,9 +58,10 @@ internal sealed class SwarmHealth(
     internal async Task<V1.SwarmHealthReply> CheckAsync(bool asksPeers, CancellationToken cancellationToken)
     {
         Seen seen = await reader.QueryAsync(Read, cancellationToken);
-        Task<IEnumerable<V1.HealthFinding>> others =
+        Task<V1.SwarmHealthReply> others =
             survey.RunAsync(seen.Agents.Where(agent => asksPeers && agent.State == "member"), cancellationToken);
         Task<V1.HealthFinding?> retention = CheckRetentionAsync(cancellationToken);
+        V1.SwarmHealthReply own = await host.CheckAsync(cancellationToken);
         string self = identity.Self.Text;
         V1.HealthFinding?[] findings =
         [
@@ -72,12 +74,13 @@ internal sealed class SwarmHealth(
             .. seen.Triggers.Select(one => StateChecks.Of(
                 one.Trigger, users.GetVerificationError(one.Trigger) ?? one.Obstacle, time.GetUtcNow())),
             .. (await sites.ListAsync(cancellationToken)).Sites.Select(StateChecks.Of),
-            .. (await host.CheckAsync(cancellationToken)).Findings,
-            .. await others,
+            .. own.Findings,
+            .. (await others).Findings,
         ];
         return new V1.SwarmHealthReply
         {
             Members = Math.Max(1, seen.Members),
+            Workers = { own.Workers.Concat((await others).Workers).OrderBy(one => one.Agent, StringComparer.Ordinal) },
             Findings =
             {
                 findings.OfType<V1.HealthFinding>().OrderBy(one => one.IsNote)

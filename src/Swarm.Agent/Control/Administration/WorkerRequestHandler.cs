@@ -1,0 +1,153 @@
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Control.Campaigns;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Runtime;
+using Swarm.Agent.Wire;
+using Swarm.Agent.Workers.Allocations;
+using Swarm.Agent.Workers.Pool;
+using Swarm.Core.Local.Pilots;
+using Swarm.Core.Primitives;
+using Swarm.Protocol;
+using Row = Swarm.Protocol.V1.ListWorkersReply.Types;
+using V1 = Swarm.Protocol.V1;
+
+namespace Swarm.Agent.Control.Administration;
+
+/// <summary>Answers <c>swarm worker</c>, and describes the workers for <c>swarm status</c>.</summary>
+internal sealed class WorkerRequestHandler(
+    AgentOptions options, WorkerGrants grants, WorkerPool pool, WorkerGroups groups, ICoreReader reader)
+{
+    private static readonly TimeSpan s_maxValid = TimeSpan.FromDays(3650);
+
+    /// <summary>The groups that are configured or have had a worker.</summary>
+    internal IEnumerable<V1.WorkerGroupStatus> Groups => options.Workers.All.Select(StatusOf).Where((group, i) =>
+        i < options.Workers.Groups.Count || group.Workers > 0 || group.UsedCoreHours + group.IdleCoreHours > 0);
+
+    internal V1.ListWorkersReply List(bool showsTokens) => new()
+    {
+        Groups = { Groups },
+        Workers =
+        {
+            pool.Sessions.OrderBy(one => one.Name, StringComparer.Ordinal).Select(one => new Row.Worker
+            {
+                Name = one.Name,
+                Shape = WorkerCodec.Write(one.Shape),
+                Token = one.Grant.Id,
+                Attempts = one.Attempts,
+                BusyMilliCores = one.BusyMilliCores,
+                RemainingMicros = one.RemainingMicros,
+            }),
+        },
+        Allocations =
+        {
+            groups.All.SelectMany(group => group.Allocations.OrderBy(one => one.SubmittedAt).Select(one =>
+                new Row.Allocation
+                {
+                    Name = one.Name,
+                    Group = group.Options.Name,
+                    Job = grants.Find(one.Name)?.Job ?? "",
+                    State = one.Ending.IsCancellationRequested ? "ending" : one.Stage.ToString().ToLowerInvariant(),
+                    Note = one.Note,
+                })),
+        },
+        Tokens =
+        {
+            grants.All.Where(one => showsTokens && !one.IsAllocation).OrderBy(one => one.Expires).Select(one =>
+                new Row.Token
+                {
+                    Id = one.Id,
+                    Group = one.Group,
+                    Owner = one.Owner,
+                    ExpiresMicros = one.Expires!.Value.ToUnixTimeMilliseconds() * 1000,
+                }),
+        },
+    };
+
+    internal IEnumerable<V1.HealthFinding> Check(int protocol)
+    {
+        const string Forget = "end it by hand, and run 'swarm worker revoke' with its name";
+        V1.HealthFinding Problem(string group, string what, string remedy) => HealthFindings.Problem(
+            HealthFindings.Worker, options.Name, $"worker group '{group}' of {options.Name}: {what}", remedy);
+        return
+        [
+            .. (protocol < ProtocolVersion.Workers ? options.Workers.Offer?.Shapes ?? [] : []).Select(shape =>
+                Problem(shape.Group, $"it needs protocol {ProtocolVersion.Workers}", "upgrade all agents")),
+            .. groups.All.Where(group => group.Problem is not null).Select(group =>
+                Problem(group.Options.Name, group.Problem!, "correct that; the agent tries again while work waits")),
+            .. groups.All.SelectMany(group => group.Allocations.Where(one => one.IsStuck)
+                .Select(one => Problem(group.Options.Name, $"allocation {one.Name}: {one.Note}", Forget))),
+            .. grants.All.Where(one => one.IsAllocation && groups.All.All(group => group.Options.Name != one.Group))
+                .Select(one => Problem(one.Group, $"it is gone, and has left allocation {one.Id} ({one.Job})", Forget)),
+        ];
+    }
+
+    internal async Task<V1.WorkerTokenReply> TokenAsync(
+        V1.WorkerTokenRequest request, CancellationToken cancellationToken)
+    {
+        await reader.QueryAsync(
+            (core, _) =>
+            {
+                CampaignPreconditions.RequireProtocol(core.Queries, "workers", ProtocolVersion.Workers);
+                return true;
+            },
+            cancellationToken);
+        try
+        {
+            return request.Revoke.Length > 0 ? await RevokeAsync(request.Revoke) : Make(request);
+        }
+        catch (IOException failure)
+        {
+            throw DiskFailure.Of(failure, options.State);
+        }
+    }
+
+    private static SwarmException Bad(string message) => new(ErrorCode.BadReference, message);
+
+    private V1.WorkerGroupStatus StatusOf(WorkerGroupOptions group)
+    {
+        V1.WorkerGroupStatus status = pool.Meter.Read(group.Name);
+        status.Agent = options.Name;
+        status.PendingAllocations = groups.All.Where(one => one.Options.Name == group.Name)
+            .SelectMany(one => one.Allocations)
+            .Count(one => one.Stage != PilotStage.Working && !one.Ending.IsCancellationRequested);
+        return status;
+    }
+
+    private async Task<V1.WorkerTokenReply> RevokeAsync(string id)
+    {
+        if (groups.All.SelectMany(group => group.Allocations).FirstOrDefault(one => one.Name == id) is
+            { IsStuck: false } allocation)
+        {
+            await allocation.Ending.CancelAsync();
+        }
+        else
+        {
+            grants.Remove(grants.Find(id)?.Id ?? throw Bad(
+                $"{options.Name} has no token or allocation '{Printable.Of(id, 20)}'; see 'swarm worker list'"));
+            pool.DismissRevoked();
+        }
+
+        return new V1.WorkerTokenReply { Id = id };
+    }
+
+    private V1.WorkerTokenReply Make(V1.WorkerTokenRequest request)
+    {
+        if (options.Workers.All.Where(one => request.Group.Length > 0 ? one.Name == request.Group : !one.HasAllocations)
+            .ToArray() is not [var group])
+        {
+            throw Bad($"name one of the worker groups of {options.Name}: "
+                + string.Join(", ", options.Workers.All.Select(one => one.Name)));
+        }
+
+        string? problem = request.ValidMicros <= 0 || request.ValidMicros > s_maxValid.TotalMicroseconds
+            ? "a token can be valid for at most ten years"
+            : request.Owner.Length > 128 || Names.HasControl(request.Owner) || request.Owner is ['@' or '*', ..]
+                ? "the owner must be the name of one user"
+            : request.Owner.Length > 0 && group.Owner.Length > 0 && request.Owner != group.Owner
+                ? $"the group '{group.Name}' is only for {group.Owner}; choose another group"
+            : null;
+        (string token, WorkerGrant grant) = problem is not null ? throw Bad(problem) : grants.Add(new WorkerGrant(
+            "", group.Name, request.Owner, pool.Time.GetUtcNow().AddMicroseconds(request.ValidMicros)));
+        return new V1.WorkerTokenReply { Id = grant.Id, Token = token, Address = grants.Address };
+    }
+}
