@@ -37,6 +37,7 @@ internal static class StatusCommand
             .Field("healthy", "swarm", count == 0
                 ? new Cell(true, "healthy", Tone.Good) : new Cell(false, Quantities.Count(count, "problem"), Tone.Bad))
             .Field("members", "members", Cell.Of(health.Members))
+            .Table("workers", "workers", Worker.ListCommand.GridOf(health.Workers))
             .WithQuiet(health.Problems.Select(one => $"{one.Check} {one.Subject}".TrimEnd()).Distinct());
         if (form != OutputForm.Json)
         {

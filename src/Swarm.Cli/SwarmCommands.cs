@@ -69,6 +69,10 @@ internal static class SwarmCommands
                 binder.WithLocal(Data.LocateCommand.Create(binder)),
                 binder.WithLocal(Data.TransfersCommand.Create(binder))),
             Group(
+                "worker", "Lend an agent the cores of other nodes",
+                Worker.StartCommand.Create(binder), Worker.TokenCommand.Create(binder),
+                Worker.ListCommand.Create(binder), Worker.TokenCommand.CreateRevoke(binder)),
+            Group(
                 "trigger", "Start campaigns for new files or on a schedule",
                 Trigger.AddCommand.Create(binder), Trigger.AddCommand.CreateUpdate(binder),
                 Trigger.ListCommand.Create(binder),

@@ -47,6 +47,9 @@ public sealed class SwarmClient : IDisposable
 
     internal CopiesClient Copies => new(_link);
 
+    /// <summary>The calls about workers.</summary>
+    internal WorkerClient Workers => new(_link);
+
     internal RetentionClient Retention => new(_link);
 
     /// <summary>The calls about triggers.</summary>

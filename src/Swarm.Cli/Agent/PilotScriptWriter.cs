@@ -17,13 +17,16 @@ internal sealed class PilotScriptWriter(IConfiguration settings) : IPilotProgram
     [
         "Name", "State", "Socket", "Listen", "Port", "Advertise", "Join", "SecretFile", "AcceptDataLoss", "Aliases",
         "Cores", "MemoryMib", "Gpus", "Plugins", "Grace", "Record", "Broker", "Pilots", "Shift", "Metrics",
-        "Adviser",
+        "Adviser", "Workers",
     ];
+
+    /// <inheritdoc/>
+    public IReadOnlyList<string> Command => SelfExecutable.CommandPrefix();
 
     /// <inheritdoc/>
     public string ScriptOf(PilotStart start)
     {
-        string swarm = ShellWords.Join(SelfExecutable.CommandPrefix());
+        string swarm = ShellWords.Join(Command);
         string scratch = start.Scratch is { } folder ? PathTemplate.ForShell(folder) : "\"${TMPDIR:-/tmp}\"";
         string who = $"--name {start.Agent} --state \"$home/state\"";
         IEnumerable<string> variables = Shared().Concat(start.Settings)

@@ -23,6 +23,7 @@ internal static class LocalSettings
         nameof(AgentOptions.SecretFile), nameof(AgentOptions.AcceptDataLoss), nameof(AgentOptions.Aliases),
         nameof(AgentOptions.Allow), nameof(AgentOptions.Record), nameof(AgentOptions.Pool),
         nameof(AgentOptions.Pilots), nameof(AgentOptions.Shift), nameof(AgentOptions.Lab), "Broker:Port",
+        nameof(AgentOptions.Workers),
         nameof(AgentOptions.Metrics),
     ];
 

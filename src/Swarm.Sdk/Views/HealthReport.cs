@@ -5,6 +5,9 @@ namespace Swarm.Sdk.Views;
 /// <param name="Members">The number of members.</param>
 internal sealed record HealthReport(IReadOnlyList<HealthReport.Finding> Findings, int Members)
 {
+    /// <summary>The worker groups of the members that were checked.</summary>
+    internal IReadOnlyList<WorkerReport.Group> Workers { get; init; } = [];
+
     internal IReadOnlyList<Finding> Problems => [.. Findings.Where(one => !one.IsNote)];
 
     /// <summary>Whether the log takes no submission.</summary>

@@ -43,7 +43,10 @@ internal sealed class HealthClient(FailoverConnection connection)
                 .CallAsync((c, r, o) => c.SwarmHealthAsync(r, o), request, cancellationToken).ConfigureAwait(false);
             HealthReport.Finding? user = OfUser(connection.UserFolder, connection.Time.GetUtcNow());
             return reply.Members == 0 ? null : new HealthReport(
-                [.. reply.Findings.Select(Read).Prepend(user).OfType<HealthReport.Finding>()], reply.Members);
+                [.. reply.Findings.Select(Read).Prepend(user).OfType<HealthReport.Finding>()], reply.Members)
+            {
+                Workers = [.. reply.Workers.Select(WorkerClient.Read)],
+            };
         }
         catch (SwarmException old) when (old.InnerException is RpcException { StatusCode: StatusCode.Unimplemented })
         {

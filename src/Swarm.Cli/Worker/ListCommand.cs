@@ -1,0 +1,67 @@
+using System.CommandLine;
+using Swarm.Cli.Output;
+using Swarm.Sdk;
+using Swarm.Sdk.Views;
+
+namespace Swarm.Cli.Worker;
+
+/// <summary><c>swarm worker list</c>: an agent's worker groups, workers, allocations and tokens.</summary>
+internal static class ListCommand
+{
+    internal static Command Create(CommandBinder binder) => binder.Bind(
+        new Command("list", "List an agent's workers, its allocations, and the core-hours used and wasted"),
+        _ => 0,
+        async (_, context, cancellationToken) =>
+        {
+            using SwarmClient client = context.Connect();
+            WorkerReport all = await client.Workers.ListAsync(cancellationToken);
+            context.Output.Write(ReportOf(all));
+            if (all.Groups.Count == 0 && context.Form == OutputForm.Table)
+            {
+                context.Terminal.WriteMessage("No workers. Add one with 'swarm worker token' and 'swarm worker start'.");
+            }
+
+            return ExitCode.Done;
+        });
+
+    internal static Grid GridOf(IReadOnlyList<WorkerReport.Group> groups) => Grid.Of(
+        groups,
+        new Column<WorkerReport.Group>("agent", "agent", one => Cell.Of(one.Agent)),
+        new("group", "group", one => Cell.Of(one.Name)),
+        new("workers", "workers", one => Cell.Of(one.Workers), IsNumber: true),
+        new("cores", "cores", one => new Cell(one.Cores, $"{one.Cores:0.#}"), IsNumber: true),
+        new("busyCores", "busy", one => new Cell(one.BusyCores, $"{one.BusyCores:0.#}"), IsNumber: true),
+        new("pendingAllocations", "pending", one => Cell.Of(one.PendingAllocations), IsNumber: true),
+        new("usedCoreHours", "core-h used", one => Hours(one.UsedCoreHours), IsNumber: true),
+        new("idleCoreHours", "idle", one => Hours(one.IdleCoreHours), IsNumber: true),
+        new("lostCoreHours", "lost", one => Hours(one.LostCoreHours), IsNumber: true));
+
+    private static Cell Hours(double hours) => new(hours, hours < 10 ? $"{hours:0.000}" : $"{hours:0}");
+
+    private static Report ReportOf(WorkerReport all) => new Report()
+        .Table("groups", "groups", GridOf(all.Groups))
+        .Table("workers", "workers", Grid.Of(
+            all.Workers,
+            new Column<WorkerReport.Worker>("name", "name", one => Cell.Of(one.Name)),
+            new("group", "group", one => Cell.Of(one.Group)),
+            new("resources", "resources", one => Cell.Of(one.Resources)),
+            new("attempts", "attempts", one => Cell.Of(one.Attempts), IsNumber: true),
+            new("files", "files", one => Cell.Of(one.IsShared ? "shared" : "copied")),
+            new("remainingMicros", "ends in", one => Cell.Of(one.Remaining), IsNumber: true),
+            new("owner", "owner", one => Cell.Of(one.Owner)),
+            new("token", "token", one => Cell.Of(one.Token))))
+        .Table("allocations", "allocations", Grid.Of(
+            all.Allocations,
+            new Column<WorkerReport.Allocation>("name", "name", one => Cell.Of(one.Name)),
+            new("group", "group", one => Cell.Of(one.Group)),
+            new("job", "job", one => Cell.Of(one.Job)),
+            new("state", "state", one => Cell.Of(one.State)),
+            new("note", "note", one => Cell.Reason(one.Note))))
+        .Table("tokens", "tokens", Grid.Of(
+            all.Tokens,
+            new Column<WorkerReport.Token>("id", "id", one => Cell.Of(one.Id)),
+            new("group", "group", one => Cell.Of(one.Group)),
+            new("owner", "owner", one => Cell.Of(one.Owner)),
+            new("expiresMicros", "expires", one => Cell.Of(one.Expires))))
+        .WithQuiet(all.Workers.Select(one => one.Name));
+}
