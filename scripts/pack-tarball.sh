@@ -65,6 +65,10 @@ dotnet publish src/Swarm.Cli -c Release "${target[@]}" -o "$lib" \
   -p:RunAnalyzers=false -nodeReuse:false -v quiet >"$stage/build.log" 2>&1 \
   || { tail -n 20 "$stage/build.log" >&2; die 1 "the build failed"; }
 
+if [ "$runtime" != "$native" ] || ! scripts/build-worker.sh "$lib"; then
+  echo "pack-tarball.sh: there is no native worker in it, so each worker needs more memory" >&2
+fi
+
 mkdir -p "$stage/$name/bin" "$stage/$name/share/swarm"
 ln -s ../lib/swarm/swarm "$stage/$name/bin/swarm"
 cp -R LICENSE agents docs/swarm-agent.service scripts/install-nats.sh "$stage/$name/share/swarm"

@@ -21,6 +21,7 @@ internal static class Program
     {
         // This must precede any console I/O, which makes .NET capture the terminal and the signal handlers.
         ChildSignal.Restore();
+        Worker.NativeWorker.ReplaceThisProcess(args);
         Daemonizer.DetachIfRequested();
         CommandSession.StartIfRequested();
         using StartupProfile? profile = StartupProfile.Start(args);
