@@ -217,7 +217,9 @@ public static class HistoryClient
             {
                 Code = (ErrorCode)page.Codes[i],
                 Message = hasMessage ? page.Messages[message++] : null,
-                Figures = at < 0 ? null : FiguresAt(page.Figures, at),
+                Figures = at < 0 ? null
+                    : page.Workers.TryGetValue(i, out string? worker) ? FiguresAt(page.Figures, at).OnWorker(worker)
+                    : FiguresAt(page.Figures, at),
                 OutputBytes = at < 0 ? 0 : page.Figures[at + 8],
             };
         }

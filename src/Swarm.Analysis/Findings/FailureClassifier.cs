@@ -51,6 +51,7 @@ internal static partial class FailureClassifier
             ErrorCode.PluginRefused =>
                 head.StartsWith("cannot load the module") ? FailureRule.MissingModule : FailureRule.PluginRefused,
             ErrorCode.PluginFailed => FailureRule.PluginFailed,
+            ErrorCode.JobLost when head.StartsWith("worker ") => FailureRule.WorkerLost,
             ErrorCode.JobLost or ErrorCode.Canceled => FailureRule.JobLost,
             ErrorCode.Quarantined => FailureRule.CrashesAgents,
             _ => FailureRule.Infrastructure,

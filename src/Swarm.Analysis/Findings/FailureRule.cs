@@ -156,6 +156,10 @@ internal sealed record FailureRule(
         "job-lost", "its work was lost or canceled",
         "Read the agent's log; use .Checkpoint(…) if the work is often interrupted", FaultOrigin.Swarm);
 
+    internal static readonly FailureRule WorkerLost = new(
+        "worker-lost", "its worker was lost or ran out of time",
+        "Use .Within(…) so that it gets a worker with enough time, or .Checkpoint(…)", FaultOrigin.Swarm);
+
     internal static readonly FailureRule CrashesAgents = new(
         "crashes-agents", "several agents were lost while they ran it",
         "Check whether it exhausts or crashes its host, and request the memory that it needs", FaultOrigin.Activity);

@@ -37,6 +37,8 @@ internal sealed record WaitRule(string Id, string Phrase, string Problem, string
         new("agent-silent", "has been silent for", "an agent that could take the work does not respond",
             "Check that agent and the network"),
         Draining,
+        new("waiting-for-worker", "it waits for a worker", "no worker has room for the work",
+            "See 'swarm worker list' at that agent, and add workers"),
         Busy with { Phrase = "ahead of it are " },
         Busy with { Phrase = "ahead of it in the queue" },
         Busy,

@@ -52,4 +52,7 @@ public static class Quantities
     private static string Pair(long major, string majorUnit, long minor, string minorUnit) => minor == 0
         ? string.Create(CultureInfo.InvariantCulture, $"{major} {majorUnit}")
         : string.Create(CultureInfo.InvariantCulture, $"{major} {majorUnit} {minor} {minorUnit}");
+
+    /// <summary>A number of hours, without the unit.</summary>
+    public static string Hours(double hours) => hours < 10 ? $"{hours:0.000}" : $"{hours:#,0}";
 }

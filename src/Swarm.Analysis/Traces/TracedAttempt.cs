@@ -40,6 +40,10 @@ public sealed record TracedAttempt(int Number, string Agent, long ReadyMicros, l
     /// <summary>The linked site to which it was delegated; null if it was assigned to an agent.</summary>
     internal string? Site => SiteOf(Agent);
 
+    /// <summary>The worker that ran it, once it has ended; null if none. A loss names it only in its message.</summary>
+    internal string? Worker => Figures?.Worker
+        ?? (Code == ErrorCode.JobLost && Message.Split([' ', ':'], 3) is ["worker", var name, _] ? name : null);
+
     public bool IsOpen => EndedMicros == 0;
 
     /// <summary>When it began to use its agent; 0 if the log does not show that it did.</summary>

@@ -48,6 +48,13 @@ internal static class StatsReport
                 "agents",
                 Title("By agent", stats.Agents.Count, "agents"),
                 StatsTables.Agents(Largest(stats.Agents, agent => agent.CumulativeMicros, max)))
+            .Table("workers", "On workers", Grid.Of(
+                WorkerUse.Of(trace),
+                new Column<WorkerUse>("agent", "agent", use => Cell.Of(use.Agent)),
+                new("workers", "workers", use => Cell.Of(use.Workers), IsNumber: true),
+                new("attempts", "attempts", use => Cell.Of(use.Attempts), IsNumber: true),
+                new("usedCoreHours", "core-h used", use => Cell.Hours(use.UsedCoreHours), IsNumber: true),
+                new("wastedCoreHours", "wasted", use => Cell.Hours(use.WastedCoreHours), IsNumber: true)))
             .Table(
                 "criticalPath",
                 Title("Critical path", path.Count, "critical-path"),

@@ -87,4 +87,6 @@ internal readonly record struct Cell(object? Value, string Text, Tone Tone = Ton
         ActivityState.Canceled or ActivityState.Skipped => Tone.Strong,
         _ => Tone.Faint,
     };
+
+    internal static Cell Hours(double hours) => new(hours, Quantities.Hours(hours));
 }

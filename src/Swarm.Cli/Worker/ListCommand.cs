@@ -32,11 +32,9 @@ internal static class ListCommand
         new("cores", "cores", one => new Cell(one.Cores, $"{one.Cores:0.#}"), IsNumber: true),
         new("busyCores", "busy", one => new Cell(one.BusyCores, $"{one.BusyCores:0.#}"), IsNumber: true),
         new("pendingAllocations", "pending", one => Cell.Of(one.PendingAllocations), IsNumber: true),
-        new("usedCoreHours", "core-h used", one => Hours(one.UsedCoreHours), IsNumber: true),
-        new("idleCoreHours", "idle", one => Hours(one.IdleCoreHours), IsNumber: true),
-        new("lostCoreHours", "lost", one => Hours(one.LostCoreHours), IsNumber: true));
-
-    private static Cell Hours(double hours) => new(hours, hours < 10 ? $"{hours:0.000}" : $"{hours:0}");
+        new("usedCoreHours", "core-h used", one => Cell.Hours(one.UsedCoreHours), IsNumber: true),
+        new("idleCoreHours", "idle", one => Cell.Hours(one.IdleCoreHours), IsNumber: true),
+        new("lostCoreHours", "lost", one => Cell.Hours(one.LostCoreHours), IsNumber: true));
 
     private static Report ReportOf(WorkerReport all) => new Report()
         .Table("groups", "groups", GridOf(all.Groups))

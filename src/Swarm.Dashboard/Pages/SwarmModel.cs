@@ -14,6 +14,8 @@ public sealed record SwarmModel(
     public IReadOnlyList<AgentEntry> Members { get; } =
         [.. Roster.Agents.Where(agent => agent.State is "self" or "member" or "suspected")];
 
+    internal IReadOnlyList<WorkerReport.Group> Workers { get; init; } = [];
+
     internal static async Task<SwarmModel> ReadAsync(
         SwarmClient client, TimeProvider time, CancellationToken cancellationToken) => new(
         await client.StatusAsync(cancellationToken),
@@ -22,7 +24,14 @@ public sealed record SwarmModel(
         await client.ReadSwarmHistoryAsync(cancellationToken),
         await HostUsage.ReadAsync(client, cancellationToken),
         await HealthRow.ReadAsync(client, cancellationToken),
-        await TriggerRow.ReadAsync(client, time, cancellationToken));
+        await TriggerRow.ReadAsync(client, time, cancellationToken))
+        {
+            Workers = (await client.Health.RecentAsync(cancellationToken))?.Workers ?? [],
+        };
+
+    /// <summary>An agent's cores with those of its workers.</summary>
+    internal double CoresOf(AgentEntry agent) =>
+        agent.Offered.Cores + Workers.Where(group => group.Agent == agent.Agent).Sum(group => group.Cores);
 
     private static async Task<AgentRoster> ReadRosterAsync(SwarmClient client, CancellationToken cancellationToken)
     {

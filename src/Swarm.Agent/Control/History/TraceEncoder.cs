@@ -104,6 +104,11 @@ internal static class TraceEncoder
                     figures.Usage.WrittenBytes, outputBytes[i], figures.IsReused ? 1 : 0,
                 ]);
                 bytes += 100;
+                if (figures.Worker is { } worker)
+                {
+                    page.Workers[i] = worker;
+                    bytes += 12 + (MaxUtf8BytesPerChar * worker.Length);
+                }
             }
         }
 
