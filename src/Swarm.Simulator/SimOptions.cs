@@ -89,6 +89,9 @@ public sealed record SimOptions
     /// <summary>Whether campaigns are pinned, and a changing retention deletes others.</summary>
     public bool HasRetention { get; init; }
 
+    /// <summary>How many workers each agent has.</summary>
+    public int Workers { get; init; }
+
     /// <summary>Whether activities can run without inputs, and others fail, are canceled and are retried.</summary>
     public bool HasSurvivors { get; init; }
 

@@ -32,7 +32,8 @@ public sealed class Simulator
             + (options.HasSnapshots ? " --checkpoints" : "") + (options.IsDynamic ? " --dynamic" : "")
             + (options.Protocol != Core.Primitives.ProtocolVersion.Latest ? $" --protocol {options.Protocol}" : "")
             + (options.IsTriggering ? " --triggers" : "") + (options.IsRemaking ? " --remakes" : "")
-            + (options.HasSurvivors ? " --survivors" : "") + (options.HasRetention ? " --retention" : "");
+            + (options.HasSurvivors ? " --survivors" : "") + (options.HasRetention ? " --retention" : "")
+            + (options.Workers > 0 ? " --workers" : "");
 
         // Failing inputs leave little to reuse, so one agent may have to run every resumed campaign in full.
         _graceMicros = options is { HasSurvivors: true, IsResuming: true } ? 360_000_000 : 120_000_000;
@@ -55,6 +56,9 @@ public sealed class Simulator
 
     /// <summary>How many attempts were started.</summary>
     public int Runs => _world.Runs.Started;
+
+    /// <summary>How many of them were placed on workers.</summary>
+    public int RunsOnWorkers => _world.Workers?.Placed ?? 0;
 
     /// <summary>How many agents there are.</summary>
     public int Agents => _world.Agents.Count;

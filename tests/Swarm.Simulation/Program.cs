@@ -21,6 +21,7 @@ using Swarm.Simulation.Sites;
 //   --policies                                                                 changes of the policy, and random advice
 //   --remakes                                                                  retries of lost results, and copies
 //   --retention                                                                pins, and a changing retention
+//   --workers                                                                  workers that come and go
 //   --survivors                                                                optional inputs, failures and retries
 //   --triggers                                                                 triggers, fired carelessly by all agents
 //   --policy NAME                                                              use another scheduling policy

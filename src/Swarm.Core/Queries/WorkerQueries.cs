@@ -63,6 +63,10 @@ public sealed class WorkerQueries
         return [.. nodes.Select(group => group.Count)];
     }
 
+    /// <summary>How long an agent is avoided for its failures, which no lost worker may prolong.</summary>
+    internal long BackoffMicros(AgentId agent, CampaignId campaign) =>
+        _state.Backoff.RemainingMicros(agent, campaign, _state.BrokerMicros);
+
     /// <summary>Says which of a member's workers a ready activity waits for; null if none could run it.</summary>
     internal static string? Explain(Member member, CampaignOwner owner, ActivitySpec activity)
     {

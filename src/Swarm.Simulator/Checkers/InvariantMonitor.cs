@@ -12,6 +12,7 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
     private readonly LedgerChecker _ledger = new();
     private readonly ArchiveChecker _archive = new();
     private readonly OverlayChecker _overlay = new();
+    private readonly WorkerChecker _workers = new();
     private readonly List<AgentEvent> _seen = [];
     private LogChecker _log = null!;
     private VoteChecker _votes = null!;
@@ -136,6 +137,7 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
             ThrowIfViolated(Policy.Check(stored, events, process.Core.Queries));
             ThrowIfViolated(Remakes.Check(stored, events, process.Core.Queries));
             ThrowIfViolated(Retention.Check(stored, events, process.Core.Queries));
+            ThrowIfViolated(_world.Workers is null ? null : _workers.Check(stored, process.Core.Queries));
             ThrowIfViolated(Versions.Check(events, process.Core.Queries));
             ThrowIfViolated(Unreplaced.Check(events, process.Core.Queries));
             ThrowIfViolated(RemovalChecker.Check(_log.LastCut, _world));

@@ -58,7 +58,7 @@ internal sealed class SimWorld
         Agents =
         [
             .. Enumerable.Range(0, agents).Select(index => new SimAgent(index, new Capabilities(
-                options.IsDynamic ? [Expansion.Plugin, "noop", "shell"] : ["noop"],
+                options.IsDynamic || options.Workers > 0 ? [Expansion.Plugin, "noop", "shell"] : ["noop"],
                 [],
                 [],
                 new Resources(1000 * (options.Bag?.Cores ?? 1 + (int)draws.Below(2)), 1L << 30, 0),
@@ -115,6 +115,7 @@ internal sealed class SimWorld
         _retention = options.HasRetention ? new SimRetention(this, Stream(seed, 97)) : null;
         Runs.Survivors = options.HasSurvivors ? new SimSurvivors(this, Stream(seed, 95)) : null;
         Triggers = options.IsTriggering ? new SimTriggers(this, Stream(seed, 51)) : null;
+        Workers = options.Workers > 0 ? new(this, Stream(seed, 99), options.Workers, options.Bag is not null) : null;
         PlanWork(Stream(seed, 7), Stream(seed, 21), options);
     }
 
@@ -129,6 +130,9 @@ internal sealed class SimWorld
     internal SimEventLog EventLog { get; }
 
     internal SimRuns Runs { get; }
+
+    /// <summary>Null if the agents have no workers.</summary>
+    internal SimWorkers? Workers { get; }
 
     internal SimUser User { get; }
 
@@ -166,6 +170,7 @@ internal sealed class SimWorld
         _policies?.Step();
         _remakes?.Step();
         _retention?.Step();
+        Workers?.Step();
         Runs.Survivors?.Step();
         Triggers?.Step();
         foreach (SimAgent agent in Agents)
@@ -207,6 +212,7 @@ internal sealed class SimWorld
         agent.Processes.Add(process);
         Monitor.Trace($"{agent.Id} starts as process {process.Number}");
         process.Start();
+        Workers?.OnStarted(process);
         if (start is not null)
         {
             process.Post(new AgentInput.SnapshotLoaded(start));
@@ -265,8 +271,8 @@ internal sealed class SimWorld
             Campaigns = bag.EveryMicros == 0 ? 1 : Activities;
             for (int i = 0; i < Campaigns; i++)
             {
-                User.Plan(
-                    Workload.Bag(i, Activities / Campaigns, bag), bag.AtMicros + i * bag.EveryMicros);
+                LogEntry.CampaignSubmitted part = Workload.Bag(i, Activities / Campaigns, bag);
+                User.Plan(Workers?.AddTo(part) ?? part, bag.AtMicros + i * bag.EveryMicros);
             }
 
             return;
@@ -282,6 +288,7 @@ internal sealed class SimWorld
             share = Math.Max(1, share);
             Activities += share;
             LogEntry.CampaignSubmitted campaign = Workload.Draw(rng, i, share);
+            campaign = Workers?.AddTo(campaign) ?? campaign;
             campaign = Runs.Survivors?.AddTo(campaign) ?? campaign;
             if (Runs.Resume is { } resume)
             {
@@ -353,6 +360,7 @@ internal sealed class SimWorld
                 MuteFirst(process);
                 Monitor.OnRun(process, run.Order);
                 Runs.Start(process, run.Order);
+                Workers?.OnRun(process, run.Order);
                 break;
             case Effect.Cancel cancel:
                 SimRuns.Cancel(process, cancel);

@@ -8,7 +8,7 @@ internal static class RunCommand
     private static readonly string[] s_flags =
     [
         "--small", "--trace", "--words", "--shrink", "--first", "--real", "--upgrade", "--resume", "--checkpoints",
-        "--policies", "--dynamic", "--triggers", "--remakes", "--survivors", "--retention",
+        "--policies", "--dynamic", "--triggers", "--remakes", "--survivors", "--retention", "--workers",
     ];
 
     private static readonly string[] s_options =
@@ -32,6 +32,7 @@ internal static class RunCommand
             IsChangingPolicy = arguments.Has("--policies"),
             IsRemaking = arguments.Has("--remakes"),
             HasRetention = arguments.Has("--retention"),
+            Workers = arguments.Has("--workers") ? 3 : 0,
             HasSurvivors = arguments.Has("--survivors"),
             IsDynamic = arguments.Has("--dynamic"),
             TracesMessages = arguments.Has("--words"),

@@ -93,6 +93,11 @@ internal sealed class ScriptedLog
             script.AddContinuation();
         }
 
+        if (protocol >= ProtocolVersion.Workers)
+        {
+            script.AddWorkers();
+        }
+
         script.AddMembership();
         if (protocol >= ProtocolVersion.Takeover)
         {
@@ -331,6 +336,17 @@ internal sealed class ScriptedLog
         Append("b", new LogEntry.HostingCanceled("hpc", [hosted]));
         TakeSnapshot();
         Append("b", new LogEntry.HostingReleased("hpc", [hosted]));
+        TakeSnapshot();
+    }
+
+    private void AddWorkers()
+    {
+        WorkerShape[] shapes =
+        [
+            new("cpu", new Resources(4000, 5 << 20, 6)) { Owner = "ann", IsShared = true, LifetimeMicros = 7 },
+            new("cloud", new Resources(8000)) { GetsSecrets = true },
+        ];
+        Append("b", new LogEntry.WorkersOffered(_b.Incarnation, new(shapes, new Resources(9000, 10 << 20, 11), true)));
         TakeSnapshot();
     }
 

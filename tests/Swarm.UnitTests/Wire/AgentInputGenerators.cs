@@ -31,6 +31,9 @@ internal static class AgentInputGenerators
         Measured,
         RingsComputed,
         ValueGenerators.Ints.Select(n => (AgentInput)new AgentInput.PolicyAnswered([n / 3.0, double.NaN], n - 1)),
+        ValueGenerators.WorkerOffers.Select(offer => (AgentInput)new AgentInput.WorkersConfigured(offer)),
+        ValueGenerators.WorkerOffers.Select(offer => (AgentInput)new AgentInput.WorkerJoined("w", offer.Shapes[0], 9)),
+        ValueGenerators.Texts.Select(name => (AgentInput)new AgentInput.WorkerLeft(name)),
         ValueGenerators.Activities.Select(activity => (AgentInput)new AgentInput.OutputsHeld(activity)));
 
     private static Gen<AgentInput> Peer =>

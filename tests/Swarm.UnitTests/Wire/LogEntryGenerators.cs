@@ -14,7 +14,7 @@ internal static class LogEntryGenerators
     internal static Gen<LogEntry> All { get; } =
         Gen.OneOf(
             Founded, Joining, Leaving, Installed, Claimed, Present, Barred, Evicted, Cleared, Trusted,
-            PolicyChanged, QueueAdvised, CopiesChanged, Retention,
+            PolicyChanged, QueueAdvised, CopiesChanged, Retention, WorkersOffered,
             Rings, Canceled, Retried, Assigned, Running, Finished, Activated, ActivitiesCanceled, ReplicasRequested,
             ReplicaReported, Deleted, SnapshotRequested, SnapshotSigned, ApprovalDecided,
             TriggerAdded, TriggerUpdated, TriggerRequested, SiteEntryGenerators.All);
@@ -30,6 +30,9 @@ internal static class LogEntryGenerators
             Adviser = number % 2 == 0 ? adviser : default,
             CallsPerHour = number,
         });
+
+    private static Gen<LogEntry> WorkersOffered =>
+        ValueGenerators.WorkerOffers.Select(offer => (LogEntry)new LogEntry.WorkersOffered(new(5), offer));
 
     private static Gen<LogEntry> CopiesChanged =>
         ValueGenerators.Ints.Select(count => (LogEntry)new LogEntry.CopiesChanged(count));

@@ -160,6 +160,19 @@ internal static class ValueGenerators
 
     internal static Gen<PublicKey> PublicKeys { get; } = Agents.Select(FakeSignatures.KeyOf);
 
+    internal static Gen<WorkerOffer> WorkerOffers =>
+        from name in Texts
+        from n in Gen.Choose(0, 15)
+        let shape = new WorkerShape(name, new(n, n + 1, n + 2))
+        {
+            Owner = "ann",
+            IsShared = (n & 1) > 0,
+            GetsSecrets = (n & 2) > 0,
+            GetsKeptData = (n & 4) > 0,
+            LifetimeMicros = n,
+        }
+        select new WorkerOffer([shape], new(n + 3), n > 7);
+
     private static Gen<Resources> Resources =>
         from cores in Ints
         from memory in Longs
