@@ -55,9 +55,14 @@ internal static class SettingFeatures
         {
             IsCostly = true,
         },
+        Feature.Always("workers", (draft, _) => draft.Next = draft.Next with { HasWorkers = true }) with
+        {
+            IsCostly = true,
+        },
         Placed("placed", Round.Victim),
         Placed("linked-site", Step.Site),
         During("kill-during", Harm.Kill),
+        During("kill-worker", Harm.KillWorker),
         During("stop-during", Harm.Stop),
         During("lose-during", Harm.Lose),
         During("retire-during", Harm.Retire),

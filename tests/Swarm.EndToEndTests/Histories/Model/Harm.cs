@@ -14,4 +14,7 @@ internal enum Harm
 
     /// <summary>It is retired, which must lose nothing, and a new agent with its tag joins.</summary>
     Retire,
+
+    /// <summary>Its worker is killed, and a new one connects.</summary>
+    KillWorker,
 }

@@ -51,6 +51,9 @@ internal sealed record Round
     /// <summary>What happens when a step of this name first reaches its pause.</summary>
     internal ImmutableDictionary<string, Harm> HarmsDuring { get; init; } = ImmutableDictionary<string, Harm>.Empty;
 
+    /// <summary>Whether each agent leaves its programs to a worker.</summary>
+    internal bool HasWorkers { get; init; }
+
     internal bool Rejects(string approval) => IsBroken && approval.EndsWith(RejectedSuffix, StringComparison.Ordinal);
 
     /// <summary>The name of the folders for results and transfers, if this is the round of that number.</summary>

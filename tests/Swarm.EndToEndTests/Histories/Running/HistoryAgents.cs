@@ -13,8 +13,10 @@ internal sealed class HistoryAgents(TestSwarm swarm, TestSwarm site) : IAsyncDis
     private readonly List<string> _living = [];
     private readonly HashSet<string> _lost = [];
     private readonly HashSet<string> _retired = [];
+    private readonly Dictionary<string, ChildProgram> _workers = [];
     private string _victim = Round.Victim;
     private SlurmCluster? _cluster;
+    private string[]? _workerFlags;
 
     /// <summary>The founder's data root.</summary>
     internal string Root => swarm.Home.File("data-root");
@@ -35,6 +37,12 @@ internal sealed class HistoryAgents(TestSwarm swarm, TestSwarm site) : IAsyncDis
         if (rounds[0].AllSteps.Any(step => step.IsBatchJob))
         {
             _cluster = await SlurmCluster.StartAsync(nodes: 1);
+        }
+
+        if (rounds[0].HasWorkers || rounds[0].HarmsDuring.ContainsValue(Harm.KillWorker))
+        {
+            // Only a worker that shares the agent's files has its repeatable results reused.
+            _workerFlags = rounds[0].AllSteps.Any(step => step.IsRepeatable) ? [] : ["--copy"];
         }
 
         Task founding = isLinked ? site.FoundSiteAsync(Step.Site, Launch([])) : Task.CompletedTask;
@@ -62,12 +70,22 @@ internal sealed class HistoryAgents(TestSwarm swarm, TestSwarm site) : IAsyncDis
         }
     }
 
-    public ValueTask DisposeAsync() => _cluster?.DisposeAsync() ?? ValueTask.CompletedTask;
+    public async ValueTask DisposeAsync()
+    {
+        await Task.WhenAll(_workers.Values.Select(worker => worker.DisposeAsync().AsTask()));
+        await (_cluster?.DisposeAsync() ?? default);
+    }
 
     /// <summary>Harms the victim, waits until the swarm is whole again, and returns the victim's name.</summary>
     internal async Task<string> HarmAsync(Harm harm)
     {
         TestAgent agent = swarm[_victim];
+        if (harm == Harm.KillWorker)
+        {
+            await ReplaceWorkerAsync(agent.Name);
+            return agent.Name;
+        }
+
         if (harm is Harm.Stop or Harm.Retire)
         {
             string[] words = harm == Harm.Stop ? ["stop", agent.Name, "--grace", "5"] : ["retire", agent.Name];
@@ -89,6 +107,7 @@ internal sealed class HistoryAgents(TestSwarm swarm, TestSwarm site) : IAsyncDis
         else
         {
             await agent.StartAsync(swarm.JoinFlags);
+            await ReplaceWorkerAsync(agent.Name);
         }
 
         await swarm.WaitForCommonViewAsync([.. _living]);
@@ -99,8 +118,27 @@ internal sealed class HistoryAgents(TestSwarm swarm, TestSwarm site) : IAsyncDis
     {
         // An agent that is removed for being slow would run activities twice, which the checks report.
         string[] settings = ["--set", "cores=2", "--set", $"tags.0={name[0]}", "--set", "agreement.deadAfter=8s"];
-        await swarm.AddAsync(name, Launch([.. settings, .. flags]));
+        await swarm.AddAsync(
+            name, Launch([.. settings, .. flags, "--set", $"workers.only={_workerFlags is not null}"]));
         _living.Add(name);
+        await ReplaceWorkerAsync(name);
+    }
+
+    private async Task ReplaceWorkerAsync(string agent)
+    {
+        if (_workerFlags is null)
+        {
+            return;
+        }
+
+        await (_workers.GetValueOrDefault(agent)?.DisposeAsync() ?? default);
+        string token = swarm.Home.File($"{Guid.NewGuid():N}.token");
+        (await swarm.RunAsync("worker", "token", "--agent", agent, "--to", token)).AssertSuccess();
+        _workers[agent] = swarm.Home.Start(
+        [
+            "worker", "start", "--token-file", token, "--cores", "2", "--idle", "1h", "--scratch", swarm.Home.Folder,
+            .. _workerFlags,
+        ]);
     }
 
     // An agent probes each of its plugins when it starts, so it gets only those that histories use.

@@ -19,4 +19,7 @@ internal enum Place
     JobArray,
     Container,
     Site,
+
+    /// <summary>A worker that shares no folder, in a group with the default terms.</summary>
+    Worker,
 }

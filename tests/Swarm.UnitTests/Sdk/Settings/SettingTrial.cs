@@ -35,6 +35,7 @@ internal sealed class SettingTrial
 
     private readonly LogBuilder _log = new();
     private readonly CoreQueries _queries;
+    private readonly CoreQueries _withWorkers;
 
     internal SettingTrial(int siteProtocol = ProtocolVersion.Latest)
     {
@@ -59,6 +60,14 @@ internal sealed class SettingTrial
         CoreDriver observer = new(seed: 1, "observer");
         _ = observer.Read(_log.Log);
         _queries = observer.Core.Queries;
+
+        LogBuilder lending = new();
+        WorkerOffer workers = new([new WorkerShape("g", s_offer.Resources)], s_offer.Resources, IsExclusive: true);
+        lending.Read("a", _log.Log[0].Event);
+        lending.Read("a", new LogEntry.WorkersOffered(new Incarnation(lending.Log[0].Sequence), workers));
+        observer = new CoreDriver(seed: 1, "observer");
+        _ = observer.Read(lending.Log);
+        _withWorkers = observer.Core.Queries;
     }
 
     /// <summary>The campaign as the log has it, and the warnings of its dispatch.</summary>
@@ -78,12 +87,13 @@ internal sealed class SettingTrial
         }
 
         s_check.Require(graph);
-        if (Unplaceable.In(graph, CampaignOwner.Local, _queries) is [var problem, ..])
+        CoreQueries queries = place == Place.Worker ? _withWorkers : _queries;
+        if (Unplaceable.In(graph, CampaignOwner.Local, queries) is [var problem, ..])
         {
             throw new CampaignInvalidException([new CampaignProblem(Subject, problem, "change the campaign")]);
         }
 
-        IReadOnlyList<string> atSite = SiteSettingCheck.Run(graph, CampaignOwner.Local, _queries);
+        IReadOnlyList<string> atSite = SiteSettingCheck.Run(graph, CampaignOwner.Local, queries);
         return (graph, [.. frozen.Warnings, .. s_check.WarningsFor(graph), .. atSite]);
     }
 
