@@ -98,15 +98,19 @@ public sealed class FunctionPluginTests : IAsyncLifetime
         return site.Read($"campaigns/{order.Activity.Campaign}/call/result.json");
     }
 
+    private static ActivitySpec Call(TestSite site, params (string Key, string Value)[] options) =>
+        CallAt("alpha", site.Root, options);
+
     // The program is this test assembly, published like a user's.
-    private static ActivitySpec Call(TestSite site, params (string Key, string Value)[] options)
+    internal static ActivitySpec CallAt(string agent, string root, params (string Key, string Value)[] options)
     {
         string tests = typeof(FunctionTarget).Assembly.Location;
         string name = Path.GetFileNameWithoutExtension(tests);
-        site.Write($"tool/{name}.runtimeconfig.json", """
+        Directory.CreateDirectory($"{root}/tool");
+        File.WriteAllText($"{root}/tool/{name}.runtimeconfig.json", """
             {"runtimeOptions": {"framework": {"name": "Microsoft.NETCore.App", "version": "10.0.0"}}}
             """);
-        File.Copy(tests, Path.Combine(site.Root, $"tool/{name}.dll"), overwrite: true);
+        File.Copy(tests, Path.Combine(root, $"tool/{name}.dll"), overwrite: true);
         ActivitySpec call = new()
         {
             Name = "call",
@@ -116,6 +120,6 @@ public sealed class FunctionPluginTests : IAsyncLifetime
             Outputs = [DataRef.Parse("result.json")],
             Environment = new Dictionary<string, string> { ["DOTNET_SYSTEM_GLOBALIZATION_INVARIANT"] = "1" },
         };
-        return call.Reads("alpha://tool");
+        return call.Reads($"{agent}://tool");
     }
 }

@@ -1,0 +1,103 @@
+using Swarm.Agent.Workers.Node;
+using Swarm.Model;
+using Xunit;
+using static Swarm.IntegrationTests.Staging.Orders;
+
+namespace Swarm.IntegrationTests.Workers;
+
+/// <summary>Workers and their agent come and go. No activity here has a retry.</summary>
+public sealed class WorkerLossTests
+{
+    [RequiresTool("nats-server")]
+    public async Task A_preempted_program_that_exits_with_0_has_no_result_and_continues_from_its_checkpoint()
+    {
+        await using LendingAgent lender = await LendingAgent.StartAsync();
+        var first = await lender.AddAsync();
+        string line = "if [ -e state ]; then cp state x; exit; fi; echo half > x; "
+            + $"trap 'echo saved > state; exit 0' TERM; touch {lender.PathOf("runs")}; sleep 60 & wait";
+        CampaignId id = await lender.SubmitAsync(Sh("a", line, "x") with { Checkpoint = new(["state"]) });
+        await LendingAgent.UntilAsync(() => File.Exists(lender.PathOf("runs")));
+
+        await first.Stop.CancelAsync();
+
+        Assert.Equal("it was stopped", await first.Ended.WaitAsync(LendingAgent.Limit));
+        Assert.Empty(Directory.GetDirectories(lender.PathOf("scratch")));
+        await lender.AddAsync();
+        Assert.Equal("saved\n", await lender.ResultAsync(id, "a/x"));
+        await lender.UntilListedAsync(list => list.Groups is [{ LostCoreHours: > 0, BusyMilliCores: 0 }]);
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task A_lost_worker_leaves_its_periodic_checkpoint_and_a_map_does_not_trust_its_journal()
+    {
+        await using LendingAgent lender = await LendingAgent.StartAsync();
+        string token = await lender.NewTokenAsync();
+        var first = lender.Start(new WorkerSettings(token) { Copies = true });
+        string element = "[ $SWARM_ELEMENT$SWARM_ATTEMPT != 21 ] || { touch " + lender.PathOf("runs")
+            + "; sleep 60; }; echo $SWARM_ELEMENT >> x";
+        CampaignId id = await lender.SubmitAsync(
+            Sh("a", "if [ -e state ]; then cp state x; else echo saved > s; mv s state; sleep 60; fi", "x") with
+            {
+                Checkpoint = new(["state"], TimeSpan.FromSeconds(1)),
+            },
+            Spec("map", ["sh", "-c", element], "x", ("count", "3")) with { Name = "each" });
+        await lender.UntilAsync(
+            queries => queries.Find(id)!.Activity(0).Checkpoint is not null && File.Exists(lender.PathOf("runs")));
+
+        await lender.Agent.Client.WorkerTokenAsync(new() { Revoke = Path.GetFileName(token) });
+
+        Assert.Equal("its token was revoked", await first.Ended.WaitAsync(LendingAgent.Limit));
+        await lender.AddAsync();
+        Assert.Equal("saved\n", await lender.ResultAsync(id, "a/x"));
+        Assert.Equal("0\n1\n2\n", await lender.ResultAsync(id, "each/x"));
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task A_preempted_map_continues_with_the_files_of_its_finished_elements()
+    {
+        await using LendingAgent lender = await LendingAgent.StartAsync();
+        var first = await lender.AddAsync();
+        string element = "[ $SWARM_ELEMENT$SWARM_ATTEMPT != 11 ] || { touch " + lender.PathOf("runs")
+            + "; sleep 60; }; echo $SWARM_ELEMENT.$SWARM_ATTEMPT >> x";
+        CampaignId id = await lender.SubmitAsync(
+            Spec("map", ["sh", "-c", element], "x", ("count", "2")) with { Name = "each" });
+        await LendingAgent.UntilAsync(() => File.Exists(lender.PathOf("runs")));
+
+        await first.Stop.CancelAsync();
+        await first.Ended.WaitAsync(LendingAgent.Limit);
+        await lender.AddAsync();
+
+        Assert.Matches(@"^0\.1\n1\.[2-9]\n$", await lender.ResultAsync(id, "each/x"));
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task A_worker_stops_its_programs_without_its_agent_and_reconnects_after_the_restart()
+    {
+        await using LendingAgent lender = await LendingAgent.StartAsync();
+        await lender.AddAsync();
+        string pid = lender.PathOf("pid");
+        CampaignId id = await lender.SubmitAsync(
+            Sh("a", $"[ -e {pid} ] || {{ echo $$ > {pid}.; mv {pid}. {pid}; sleep 600; }}; echo done > x", "x"));
+        await LendingAgent.UntilAsync(() => File.Exists(pid));
+
+        await lender.Swarm.CrashAsync("a");
+        await LendingAgent.UntilAsync(() => !Directory.Exists($"/proc/{File.ReadAllText(pid).Trim()}"));
+        await lender.Swarm.AddAsync("a");
+
+        Assert.Equal("done\n", await lender.ResultAsync(id, "a/x"));
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task A_worker_exits_when_it_is_idle_or_its_time_is_up()
+    {
+        await using LendingAgent lender = await LendingAgent.StartAsync();
+        WorkerSettings settings = new(await lender.NewTokenAsync());
+
+        string[] reasons = await Task.WhenAll(
+            lender.Start(settings with { Idle = TimeSpan.FromSeconds(1) }).Ended,
+            lender.Start(settings with { Walltime = TimeSpan.FromSeconds(2) }).Ended).WaitAsync(LendingAgent.Limit);
+
+        Assert.Equal(["it was idle", "its wall time has ended"], reasons);
+        await lender.UntilAsync(queries => queries.View.Members[0].Capabilities.Workers!.Total.MilliCores == 0);
+    }
+}
