@@ -3,7 +3,7 @@
 #
 #   ./bench.sh                      lists the groups
 #   ./bench.sh NAME [--json FILE]   runs one, in up to 40 minutes
-#   ./bench.sh activities|archive|objectives|selection|sites --only PART,... [--json FILE]
+#   ./bench.sh activities|archive|objectives|selection|sites|workers --only PART,... [--json FILE]
 #                                   only the parts with such names, such as all4.batch1, references or daemons10
 #   ./bench.sh lab [--agents N] [--only join|sites] [--json FILE]
 #                                   with others than 30; only those that join at once, or only the rest (docs/operators/lab.md)
@@ -22,17 +22,17 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 cd "$root"
 
 case ${1:-} in
-  "" | activities | analysis | archive | core | disasters | expansion | faults | fuzz | histories | lab | objectives | overlay | pegasus | policies | prediction | selection | sites | triggers) ;;
+  "" | activities | analysis | archive | core | disasters | expansion | faults | fuzz | histories | lab | objectives | overlay | pegasus | policies | prediction | selection | sites | triggers | workers) ;;
   *) sed -n '2,19s/^# \{0,1\}//p' bench.sh >&2; exit 2 ;;
 esac
 # What faults, fuzz, histories, lab, overlay, selection and sites are told, their programs check.
-if ! [[ ${1:-} =~ ^(activities|archive|faults|fuzz|histories|lab|objectives|overlay|selection|sites)$ ]] && [ -n "${2:-}" ] && { [ "$2" != --json ] || [ $# -ne 3 ]; }; then
+if ! [[ ${1:-} =~ ^(activities|archive|faults|fuzz|histories|lab|objectives|overlay|selection|sites|workers)$ ]] && [ -n "${2:-}" ] && { [ "$2" != --json ] || [ $# -ne 3 ]; }; then
   sed -n '2,19s/^# \{0,1\}//p' bench.sh >&2; exit 2
 fi
 
 command -v dotnet >/dev/null || { echo "bench.sh: the .NET SDK is missing; global.json names the version" >&2; exit 2; }
 case ${1:-} in
-  activities) scripts/install.sh bench peers || exit 2 ;;
+  activities | workers) scripts/install.sh bench peers || exit 2 ;;
   archive | lab | selection | sites) scripts/install.sh bench || exit 2 ;;
   pegasus) scripts/install.sh run time || exit 2 ;;
   triggers) scripts/install.sh run || exit 2 ;;
@@ -54,6 +54,7 @@ for order in "publish src/Swarm.Cli -o artifacts/swarm" "build tests/$program -c
   read -ra words <<<"$order"
   dotnet "${words[@]}" -nologo -v quiet -clp:NoSummary >&2 || { echo "bench.sh: dotnet $order failed" >&2; exit 1; }
 done
+[ "${1:-}" != workers ] || scripts/build-worker.sh artifacts/swarm
 if [ "${1:-}" = objectives ]; then
   dotnet build tests/Swarm.Optimum -c Release -nologo -v quiet -clp:NoSummary >&2 || { echo "bench.sh: building OR-Tools' solver failed" >&2; exit 1; }
 fi

@@ -13,10 +13,11 @@ using Swarm.Benchmarks.Policies;
 using Swarm.Benchmarks.Prediction;
 using Swarm.Benchmarks.Selection;
 using Swarm.Benchmarks.Sites;
+using Swarm.Benchmarks.Workers;
 using Swarm.Simulation.FaultScenarios;
 
 // NAME [--json FILE]: runs a group of benchmarks, prints its table and writes every metric as flat JSON.
-// activities, archive, lab, objectives, selection and sites --only PART,...: only the parts with such names.
+// activities, archive, lab, objectives, selection, sites and workers --only PART,...: only the parts with such names.
 // lab --agents N: the number of agents (default 30).
 // overlay --data FOLDER: also use the measured latencies in a folder.
 // learn UPDATES: trains the overlay builder dgro-dqn (docs/design/overlay.md).
@@ -74,6 +75,8 @@ SortedDictionary<string, (string Help, Func<BenchmarkReport, CancellationToken, 
         (figures, ct) => SitesBenchmark.RunAsync(part => only.Any(part.Contains), figures, ct)),
     ["triggers"] = ("a real daemon: from a marker file to the first program, among 200,000 files",
         TriggerBenchmark.RunAsync),
+    ["workers"] = ("256 real workers against Parsl, 5,000 simulated ones, and a study of 945 campaigns",
+        (figures, ct) => WorkersBenchmark.RunAsync(part => only.Any(part.StartsWith), figures, ct)),
 };
 
 if (args.Length == 0)
@@ -89,7 +92,7 @@ if (args.Length == 0)
 bool AreKnown() => options.All(
     option => option is ["--json", _]
         || (option is ["--only", _] && args[0]
-            is "activities" or "archive" or "lab" or "objectives" or "selection" or "sites")
+            is "activities" or "archive" or "lab" or "objectives" or "selection" or "sites" or "workers")
         || (option is ["--data", _] && args[0] == "overlay")
         || (option is ["--agents", var count] && args[0] == "lab" && int.TryParse(count, out int wanted)
             && wanted > 3));
@@ -98,8 +101,8 @@ if (!groups.TryGetValue(args[0], out (string Help, Func<BenchmarkReport, Cancell
 {
     Console.Error.WriteLine(
         $"usage: bench.sh {string.Join('|', groups.Keys)} [--json FILE]; "
-        + "activities, archive, lab, objectives, selection and sites have --only PART,..., overlay --data FOLDER "
-        + "and lab --agents N too");
+        + "activities, archive, lab, objectives, selection, sites and workers have --only PART,..., "
+        + "overlay --data FOLDER and lab --agents N too");
     return 2;
 }
 

@@ -9,7 +9,7 @@ namespace Swarm.Benchmarks.Activities;
 /// </summary>
 internal sealed class PythonPeer : IAsyncDisposable
 {
-    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(10);
 
     private readonly string _folder = Directory.CreateTempSubdirectory("swp-").FullName;
     private readonly Process _process;

@@ -10,9 +10,9 @@ import time
 from collections.abc import Callable
 from typing import Any
 
-WORKERS = os.cpu_count() or 1
+WORKERS = int(os.environ.get("PEER_WORKERS", os.cpu_count() or 1))
 
-Submit = Callable[[], Any]
+Submit = Callable[..., Any]
 System = tuple[Submit, Submit, Callable[[list[Any]], object]]
 
 
@@ -20,11 +20,11 @@ def nothing() -> None:
     """The no-op task."""
 
 
-def run_true() -> bytes:
-    """Runs /bin/true and keeps its output."""
+def run_true(command: tuple[str, ...] = ("/bin/true",)) -> bytes:
+    """Runs a command and keeps its output."""
     from subprocess import run  # A Parsl app has none of the globals of this file.
 
-    return run(["/bin/true"], capture_output=True, check=True).stdout
+    return run(command, capture_output=True, check=True).stdout
 
 
 def start_ray(folder: str) -> System:
@@ -40,7 +40,7 @@ def start_parsl(folder: str) -> System:
     import parsl
     from parsl.executors import HighThroughputExecutor
 
-    executor = HighThroughputExecutor(address="127.0.0.1", max_workers_per_node=WORKERS)
+    executor = HighThroughputExecutor(address="127.0.0.1", max_workers_per_node=WORKERS, cores_per_worker=1 / WORKERS)
     parsl.load(parsl.Config(executors=[executor], run_dir=folder, usage_tracking=0, initialize_logging=False))
     return parsl.python_app(nothing), parsl.python_app(run_true), lambda futures: [one.result() for one in futures]
 
@@ -53,7 +53,7 @@ def main() -> None:
     print("= 0", flush=True)
     for line in sys.stdin:
         workload, count = line.split()
-        submit = {"noop": noop, "true": true}[workload]
+        submit: Submit = {"noop": noop, "true": true, "sleep": lambda: true(("sleep", "5"))}[workload]
         start = time.perf_counter()
         wait([submit() for _ in range(int(count))])
         print("=", time.perf_counter() - start, flush=True)
