@@ -22,7 +22,7 @@ internal static class BadAgentRule
         Setback[] failures =
         [
             .. setbacks.Where(one => !one.IsExplained && one.Attempt is not null
-                && one.Activity.Code != ErrorCode.Quarantined
+                && one.Activity.Code != ErrorCode.Quarantined && one.Cause.Rule != FailureRule.WorkerLost
                 && (one.Activity.State == ActivityState.Completed
                     ? one.Activity.Latest!.Agent != one.Agent : !HasFailedElsewhere(one))),
         ];

@@ -18,7 +18,8 @@ internal static class ListCommand
             context.Output.Write(ReportOf(all));
             if (all.Groups.Count == 0 && context.Form == OutputForm.Table)
             {
-                context.Terminal.WriteMessage("No workers. Add one with 'swarm worker token' and 'swarm worker start'.");
+                context.Terminal.WriteMessage(
+                    "No workers. Add one with 'swarm worker token' and 'swarm worker start'.");
             }
 
             return ExitCode.Done;

@@ -36,7 +36,8 @@ internal sealed class WorkerClient(FailoverConnection connection)
     internal async Task<(string Id, string Token, string Address)> NewTokenAsync(
         string group, string owner, TimeSpan valid, CancellationToken cancellationToken)
     {
-        WorkerTokenRequest request = new() { Group = group, Owner = owner, ValidMicros = (long)valid.TotalMicroseconds };
+        WorkerTokenRequest request =
+            new() { Group = group, Owner = owner, ValidMicros = (long)valid.TotalMicroseconds };
         WorkerTokenReply reply = await CallAsync(request, cancellationToken).ConfigureAwait(false);
         return (reply.Id, reply.Token, reply.Address);
     }

@@ -2,9 +2,8 @@ using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.Queries;
 using Swarm.Core.Views;
-using Swarm.Model;
 
-namespace Swarm.Simulator.Checkers;
+namespace Swarm.Simulation.Checkers;
 
 /// <summary>
 /// Each member has the last valid offer of workers of its own incarnation, and a lost worker does not count against it.

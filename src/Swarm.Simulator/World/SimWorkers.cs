@@ -1,9 +1,8 @@
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.Views;
-using Swarm.Model;
 
-namespace Swarm.Simulator.World;
+namespace Swarm.Simulation.World;
 
 /// <summary>
 /// Gives every agent workers, and checks what is placed on them. Unless the work is a bag, they differ, they come and

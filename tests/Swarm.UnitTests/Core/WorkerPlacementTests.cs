@@ -4,7 +4,7 @@ using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.Views;
 using Swarm.Model;
-using Swarm.Simulator;
+using Swarm.Simulation;
 using Xunit;
 
 namespace Swarm.UnitTests.Core;

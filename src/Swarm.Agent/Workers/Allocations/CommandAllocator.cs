@@ -57,7 +57,8 @@ internal sealed class CommandAllocator(
             ProcessEnd.NotStarted => "cannot run",
             _ => $"ended with {result.ExitCode}",
         };
-        return result is { End: ProcessEnd.Exited, ExitCode: 0 } ? LastLine(result.OutputTail) : throw new SwarmException(
-            ErrorCode.PluginFailed, $"its {verb} command {how}: {LastLine(result.ErrorTail)}".TrimEnd(' ', ':'));
+        return result is { End: ProcessEnd.Exited, ExitCode: 0 } ? LastLine(result.OutputTail)
+            : throw new SwarmException(
+                ErrorCode.PluginFailed, $"its {verb} command {how}: {LastLine(result.ErrorTail)}".TrimEnd(' ', ':'));
     }
 }

@@ -11,7 +11,8 @@ internal interface IAllocator
     /// <param name="onWaiting">Gets the reason of each delay.</param>
     /// <returns>Its job's id.</returns>
     /// <exception cref="SwarmException">It was refused.</exception>
-    Task<string> StartAsync(string name, string tokenFile, Action<string> onWaiting, CancellationToken cancellationToken);
+    Task<string> StartAsync(
+        string name, string tokenFile, Action<string> onWaiting, CancellationToken cancellationToken);
 
     /// <summary>The jobs that have not ended, by their allocation's name; null if that is unknown.</summary>
     Task<IReadOnlyDictionary<string, PilotJob>?> ListAsync(CancellationToken cancellationToken);

@@ -139,11 +139,13 @@ internal sealed class WorkerGroup(
         {
             _listing = null;
             IReadOnlyDictionary<string, PilotJob>? jobs = await done;
-            foreach (Allocation one in Allocations.Where(one => jobs != null && one.Work.IsCompleted && one.SubmittedAt < at))
+            foreach (Allocation one in Allocations.Where(
+                one => jobs != null && one.Work.IsCompleted && one.SubmittedAt < at))
             {
                 PilotJob? job = jobs!.GetValueOrDefault(one.Name);
                 (one.IsGone, one.Note) = (job is null, job?.Note ?? "");
-                one.Stage = one.Stage == PilotStage.Queued && job is { HasBegun: true } ? PilotStage.Starting : one.Stage;
+                one.Stage = one.Stage == PilotStage.Queued && job is { HasBegun: true }
+                    ? PilotStage.Starting : one.Stage;
             }
         }
 

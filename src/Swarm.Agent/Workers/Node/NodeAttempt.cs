@@ -77,7 +77,8 @@ internal sealed class NodeAttempt : IAsyncDisposable
                 ? DiskFailure.Of(disk, _workspace!.Root) : failure as SwarmException;
             answer = new Report
             {
-                Failure = new() { Code = (int)(known?.Code ?? ErrorCode.JobLost), Message = (known ?? failure).Message },
+                Failure =
+                    new() { Code = (int)(known?.Code ?? ErrorCode.JobLost), Message = (known ?? failure).Message },
             };
         }
         catch

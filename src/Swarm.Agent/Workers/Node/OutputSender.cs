@@ -96,7 +96,8 @@ internal sealed class OutputSender(
         OutputGlob[] globs = order.HasSucceeded ? [.. Spec.OutputPatterns.Select(one => new OutputGlob(one.Glob))] : [];
 
         // A link may be an output, or lie on the way to one.
-        tops.UnionWith(found.Where(one => one.Facts.IsLink).Select(one => FileCalls.RealPath(one.Path)).OfType<string>());
+        tops.UnionWith(
+            found.Where(one => one.Facts.IsLink).Select(one => FileCalls.RealPath(one.Path)).OfType<string>());
         return path => IsBelowTop(path) || (RefPath.IsWithin(path, workspace.OutputDir)
             && globs.Any(glob => glob.Covers(Path.GetRelativePath(workspace.OutputDir, path))));
 

@@ -30,7 +30,8 @@ internal sealed class InputSender(RemoteSetup setup, AttemptCall call, DataFabri
             known[archive] = image.Digest;
         }
 
-        foreach ((Entry Entry, string Source)[] batch in List().Where(one => _sent.Add(one.Entry.Path)).Chunk(MaxEntries))
+        foreach ((Entry Entry, string Source)[] batch in
+            List().Where(one => _sent.Add(one.Entry.Path)).Chunk(MaxEntries))
         {
             foreach ((Entry entry, string source) in batch.Where(one => one.Entry.Kind == Entry.Types.Kind.File))
             {
@@ -67,7 +68,8 @@ internal sealed class InputSender(RemoteSetup setup, AttemptCall call, DataFabri
         catch (SwarmException corrupt) when (corrupt.Code == ErrorCode.ChecksumMismatch)
         {
             // Otherwise the next attempt would send the same damaged file.
-            Array.ForEach([.. asked.Select(index => ModelCodec.Decode(batch[index].Entry.Digest))], fabric.Store.Verify);
+            Array.ForEach(
+                [.. asked.Select(index => ModelCodec.Decode(batch[index].Entry.Digest))], fabric.Store.Verify);
             throw;
         }
     }
@@ -82,7 +84,8 @@ internal sealed class InputSender(RemoteSetup setup, AttemptCall call, DataFabri
     private IEnumerable<(Entry Entry, string Source)> List()
     {
         // The map plugin keeps its journal here.
-        string? journal = _workspace.Order.Spec.Plugin == "map" ? _workspace.PathOf(ActivityContext.ElementsFile) : null;
+        string? journal =
+            _workspace.Order.Spec.Plugin == "map" ? _workspace.PathOf(ActivityContext.ElementsFile) : null;
         foreach (InputMount part in _workspace.Mounts.Where(mount => mount.Source != mount.Target)
             .Prepend(new InputMount(_workspace.Root, _workspace.Root)))
         {

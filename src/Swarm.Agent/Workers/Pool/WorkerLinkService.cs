@@ -156,14 +156,16 @@ internal sealed class WorkerLinkService(
         {
             WriteProbe();
             DateTimeOffset? began =
-                grant.IsAllocation ? grants.Update(grant.Id, one => one with { Began = one.Began ?? now })?.Began : null;
+                grant.IsAllocation ? grants.Update(grant.Id, one => one with { Began = one.Began ?? now })?.Began
+                    : null;
             return new Welcome
             {
                 Agent = options.Name,
                 Root = folders.Root,
                 Probe = _probe,
                 TimeoutMicros = (long)options.Workers.Timeout.TotalMicroseconds,
-                RemainingMicros = began + group.Walltime - now is { } left ? Math.Max(1, (long)left.TotalMicroseconds) : 0,
+                RemainingMicros =
+                    began + group.Walltime - now is { } left ? Math.Max(1, (long)left.TotalMicroseconds) : 0,
                 Execution = LinkCodec.Write(options.Execution),
             };
         }

@@ -132,7 +132,8 @@ internal sealed class WorkerPool(
     {
         foreach (WorkerSession session in Sessions.Where(one => grants.Find(one.Grant.Id) is null))
         {
-            session.Ending.TrySetResult(session.Grant.IsAllocation ? "its allocation has ended" : "its token was revoked");
+            session.Ending.TrySetResult(
+                session.Grant.IsAllocation ? "its allocation has ended" : "its token was revoked");
         }
     }
 

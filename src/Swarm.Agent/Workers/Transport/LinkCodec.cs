@@ -68,7 +68,8 @@ internal static class LinkCodec
                 Options = spec.Options.ExceptBy(CommonOptions.Without(spec).Options.Keys, option => option.Key)
                     .ToDictionary(one => one.Key, one => one.Key == CommonOptions.Mounts ? one.Value : "yes"),
                 Environment = spec.Environment,
-                Outputs = [.. spec.Outputs.Select(one => one is DataRef.Uri ? new DataRef.Relative(one.BaseName) : one)],
+                Outputs =
+                    [.. spec.Outputs.Select(one => one is DataRef.Uri ? new DataRef.Relative(one.BaseName) : one)],
                 OutputPatterns = spec.OutputPatterns,
                 WorkingDirectory = spec.WorkingDirectory,
                 OutputDirectory = spec.OutputDirectory,

@@ -77,7 +77,8 @@ internal static class SettingTable
             spec => spec.Checkpoint?.Paths is ["z"]),
         new("+w+++++++++", "CheckpointEvery/2", (it, _) => it.Checkpoint("z").CheckpointEvery(s_hour),
             spec => spec.Checkpoint?.Interval == s_hour),
-        new("+w++++ww+++", "CheckpointEvery/2 with grace", (it, _) => it.Checkpoint("z").CheckpointEvery(s_hour, s_hour),
+        new("+w++++ww+++", "CheckpointEvery/2 with grace",
+            (it, _) => it.Checkpoint("z").CheckpointEvery(s_hour, s_hour),
             spec => spec.Checkpoint?.Grace == s_hour),
 
         new("+R+++++++++", "By/1", (it, _) => it.By("lsf"), spec => spec.Plugin == "lsf"),
