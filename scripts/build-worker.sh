@@ -3,7 +3,7 @@
 #
 #   scripts/build-worker.sh FOLDER
 #
-# It needs gcc or clang, and the sysroot of glibc 2.28 that scripts/install.sh provides or WORKER_SYSROOT names. With
+# It needs gcc or clang, and a sysroot of glibc 2.28, which micromamba fetches or WORKER_SYSROOT names. With
 # WORKER_SYSROOT=/ the program may run only where glibc is as new as here.
 # Exit codes: 0 done · 1 the build failed · 2 bad usage, or there is no C compiler or sysroot.
 set -euo pipefail
@@ -16,7 +16,13 @@ cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.."
 command -v clang >/dev/null || command -v gcc >/dev/null || die 2 "there is no C compiler to link it; install gcc"
 
 sysroot=${WORKER_SYSROOT:-$(find -L artifacts/tools -maxdepth 3 -name sysroot -print -quit 2>/dev/null || true)}
-[ -d "$sysroot" ] || die 2 "there is no sysroot of glibc 2.28; run scripts/install.sh test, or set WORKER_SYSROOT"
+if [ -z "$sysroot" ] && command -v micromamba >/dev/null; then
+  prefix=$PWD/artifacts/tools/old-glibc
+  micromamba create -qy -p "$prefix" -c conda-forge --override-channels \
+    "sysroot_linux-$(uname -m | sed s/x86_//)=2.28" >&2 || rm -rf "$prefix"
+  sysroot=$prefix/$(uname -m)-conda-linux-gnu/sysroot
+fi
+[ -d "$sysroot" ] || die 2 "there is no sysroot of glibc 2.28; install micromamba, or set WORKER_SYSROOT"
 sysroot=$(realpath -- "$sysroot")
 
 mkdir -p artifacts "$folder"

@@ -51,4 +51,26 @@ public sealed class TarballTests(SourceBuild build)
         Assert.Equal("HELLO, SWARM\n", File.ReadAllText(host.File("loud.txt")));
         (await SwarmAsync("agent", "stop", "bare")).AssertSuccess();
     }
+
+    [RequiresTool("nats-server", "gcc", "objdump", RequiresToolAttribute.OldGlibc)]
+    public async Task Its_worker_is_native_and_needs_no_glibc_after_2_28()
+    {
+        const string Script = """
+            tar -xzf "$1" --strip-components=1
+            objdump -T lib/swarm/swarm-worker | grep -o 'GLIBC_2[0-9.]*' | cut -d. -f2 | sort -n | tail -1 > glibc
+            bin/swarm agent start --detach --name bare --port 0 --accept-data-loss --set workers.only=true
+            bin/swarm worker token --to token
+            bin/swarm worker start --token-file token --copy --scratch . &
+            trap "kill $!; wait; bin/swarm agent stop bare" EXIT
+            bin/swarm campaign run "$2/hello/campaign.cs" --results out
+            readlink /proc/$!/exe > program
+            """;
+        await using TestHome host = new();
+
+        (await build.RunAsync(host, ["sh", "-ec", Script, "sh", build.Tarball, build.Campaigns])).AssertSuccess();
+
+        Assert.InRange(int.Parse(File.ReadAllText(host.File("glibc"))), 2, 28);
+        Assert.Equal(host.File("lib/swarm/swarm-worker") + "\n", File.ReadAllText(host.File("program")));
+        Assert.Equal("HELLO, SWARM\n", File.ReadAllText(host.File("out/shout/loud.txt")));
+    }
 }
