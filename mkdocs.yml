@@ -25,6 +25,7 @@ nav:
       - tutorials/three-hosts.md
       - tutorials/two-sites.md
       - tutorials/slurm.md
+      - tutorials/workers.md
       - tutorials/instrument-to-cluster.md
       - tutorials/experiment.md
       - tutorials/own-policy.md
@@ -76,6 +77,7 @@ nav:
       - operators/environments.md
       - operators/batch-sites.md
       - operators/login-nodes.md
+      - operators/workers.md
       - operators/pilots.md
       - operators/monitoring.md
       - operators/upgrade.md

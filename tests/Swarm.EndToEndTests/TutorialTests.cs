@@ -53,6 +53,14 @@ public sealed partial class TutorialTests
         await FollowAsync("slurm", new KeyValuePair<string, string?>("SLURM_CONF", cluster.Configuration));
     }
 
+    [RequiresTool("nats-server", "socat", "bwrap", "slurmctld", "slurmd", "munged", "sbatch")]
+    [Trait("Tier", "Full")]
+    public async Task Workers()
+    {
+        await using SlurmCluster cluster = await SlurmCluster.StartAsync(nodes: 4);
+        await FollowAsync("workers", new KeyValuePair<string, string?>("SLURM_CONF", cluster.Configuration));
+    }
+
     [RequiresTool("nats-server", "socat", "slurmctld", "slurmd", "munged", "sbatch")]
     [Trait("Tier", "Full")]
     public async Task Instrument_to_cluster()
