@@ -774,9 +774,17 @@ internal sealed class AttemptRun(
         return new ActivityOutcome.Succeeded(outputs, new RunFigures(transfers.Bytes, MicrosSince(start)));
     }
 
-    private async ValueTask<ActivityOutcome?> ReuseAsync(CancellationToken cancellationToken) =>
-        await fabric.TryReuseAsync(Workspace, cancellationToken) is { } before
+    private async ValueTask<ActivityOutcome?> ReuseAsync(CancellationToken cancellationToken)
+    {
+        if (Worker is not null && Workspace.ReuseKey is { } key)
+        {
+            string worker = await Worker.FingerprintAsync(Workspace, cancellationToken);
+            Workspace.ReuseKey = Digest.Of(Encoding.UTF8.GetBytes($"{key} {worker}"));
+        }
+
+        return await fabric.TryReuseAsync(Workspace, cancellationToken) is { } before
             ? new ActivityOutcome.Succeeded(before, _figures with { IsReused = true }) : null;
+    }
 
     private async Task<ActivityOutcome?> CheckInputsAsync(CancellationToken cancellationToken)
     {
@@ -804,7 +812,7 @@ internal sealed class AttemptRun(
     private async ValueTask<ActivityOutcome> CollectOutputsAsync(CancellationToken cancellationToken)
     {
         // Files may be missing or doubled, and a run that reused them as a repeatable result would not be warned.
-        if (_warnings is not ("", "") || Worker is { IsReusable: false })
+        if (_warnings is not ("", ""))
         {
             Workspace.ReuseKey = null;
             if (order.Spec.IsRepeatable && _digests.Provenance is { } run)

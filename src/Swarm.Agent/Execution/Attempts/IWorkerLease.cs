@@ -1,3 +1,5 @@
+using Swarm.Agent.Storage.Workspaces;
+
 namespace Swarm.Agent.Execution.Attempts;
 
 /// <summary>One attempt's hold on the worker that the core has placed it on.</summary>
@@ -6,14 +8,15 @@ internal interface IWorkerLease : IDisposable
     /// <summary>Whether the worker uses the agent's own workspace, and not a copy.</summary>
     bool IsShared { get; }
 
-    /// <summary>Whether other campaigns may reuse the result, as if the agent had made it.</summary>
-    bool IsReusable { get; }
-
     /// <summary>What went wrong on the worker or its connection. It overrides what the plugin makes of that.</summary>
     SwarmException? Fault { get; }
 
     /// <summary>Whether <see cref="FinishAsync"/> has succeeded, so that the workspace holds no half file.</summary>
     bool IsFinished { get; }
+
+    /// <summary>Text that is equal for the workers that may reuse each other's results of this activity.</summary>
+    /// <exception cref="SwarmException">The <see cref="Fault"/>.</exception>
+    Task<string> FingerprintAsync(Workspace workspace, CancellationToken cancellationToken);
 
     IAttemptPrograms Open(RemoteSetup setup);
 

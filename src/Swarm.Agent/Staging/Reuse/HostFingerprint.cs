@@ -1,3 +1,4 @@
+using System.Text;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Programs;
 using Swarm.Plugins;
@@ -44,6 +45,19 @@ internal static class HostFingerprint
                 path is null ? [""] : PackagesOf(path).Prepend(path).Select(Describe)),
         ];
     }
+
+    internal static Digest DigestOf(ActivitySpec spec) =>
+        Digest.Of(Encoding.UTF8.GetBytes(string.Join('\0', Of(spec))));
+
+    /// <summary>The parts of an activity that its fingerprint depends on.</summary>
+    internal static ActivitySpec BasisOf(ActivitySpec spec) => new()
+    {
+        Name = spec.Name,
+        Plugin = spec.Plugin,
+        Arguments = [.. spec.Arguments.Take(1)],
+        Options = spec.Options.Where(one => one.Key is "shell" or "python" or "venv" or "conda").ToDictionary(),
+        Environment = spec.Environment,
+    };
 
     private static string[] ToolsOf(ActivitySpec spec, Dictionary<string, string> variables)
     {

@@ -22,7 +22,7 @@ internal sealed class InputDigests(FileDigestCache shared)
     /// <param name="environment">The identity of its modules, conda packages or image; null for none.</param>
     internal static Digest HostOf(ActivitySpec spec, Digest? environment)
     {
-        Digest host = Digest.Of(Encoding.UTF8.GetBytes(string.Join('\0', HostFingerprint.Of(spec))));
+        Digest host = HostFingerprint.DigestOf(spec);
         return environment is { } identity ? Combine([host, identity]) : host;
     }
 

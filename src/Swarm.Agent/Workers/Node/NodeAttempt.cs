@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Swarm.Agent.Platform;
+using Swarm.Agent.Staging.Reuse;
 using Swarm.Agent.Storage;
 using Swarm.Agent.Storage.Workspaces;
 using Swarm.Agent.Workers.Transport;
@@ -74,7 +75,8 @@ internal sealed class NodeAttempt : IAsyncDisposable
             or FormatException)
         {
             SwarmException? known = failure is IOException disk && DiskFailure.IsFull(disk)
-                ? DiskFailure.Of(disk, _workspace!.Root) : failure as SwarmException;
+                ? new(ErrorCode.DiskFull, "its disk is full; give it a larger one with --scratch")
+                : failure as SwarmException;
             answer = new Report
             {
                 Failure =
@@ -96,6 +98,8 @@ internal sealed class NodeAttempt : IAsyncDisposable
     {
         switch (order.KindCase)
         {
+            case Order.KindOneofCase.Fingerprint:
+                return new Report { Fingerprint = $"{HostFingerprint.DigestOf(LinkCodec.Read(order.Fingerprint))}" };
             case Order.KindOneofCase.Begin:
                 Begin(order.Begin);
                 return null;

@@ -148,6 +148,7 @@ public sealed class WorkerProcess : IDisposable
         Ready ready = new()
         {
             Probe = ReadProbe(welcome.Probe),
+            Path = Environment.GetEnvironmentVariable("PATH") ?? "",
             RemainingMicros = _lifetime == s_maxLifetime
                 ? 0 : Math.Max(1, (long)(_lifetime - _time.GetElapsedTime(_began)).TotalMicroseconds),
         };
@@ -163,8 +164,9 @@ public sealed class WorkerProcess : IDisposable
         }
 
         NodeContext node = ContextOf(runner, welcome, isShared: ready.Probe.Length > 0);
-        _say($"Worker {_name} lends {welcome.Agent} {_resources.Cores} core(s), {_resources.MemoryBytes >> 20} MiB and "
-            + $"{_resources.Gpus} GPU(s), and {(node.Own is null ? "shares its files" : "gets copies of files")}.");
+        _say($"Worker {_name} lends {_resources.Cores} core(s), {_resources.MemoryBytes >> 20} MiB and "
+            + $"{_resources.Gpus} GPU(s) to agent '{welcome.Agent}', and "
+            + (node.Own is null ? "shares its files." : "gets copies of files."));
         string? dismissal = await new NodeSession(
             node, agent, pipe, TimeSpan.FromMicroseconds(welcome.TimeoutMicros), closing).RunAsync();
         _connectedAt = _time.GetTimestamp();

@@ -117,7 +117,10 @@ internal sealed class AttemptCall : IAsyncDisposable
     }
 
     private SwarmException Failure =>
-        _failure ?? new SwarmException(ErrorCode.JobLost, Session.Retirement ?? "its connection has ended");
+        _failure ?? new SwarmException(
+            ErrorCode.JobLost,
+            Session.Retirement
+                ?? (Session.Closed.IsCancellationRequested ? "it did not answer" : "its connection has ended"));
 
     private static TaskCompletionSource<T> NewSource<T>() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -152,6 +155,7 @@ internal sealed class AttemptCall : IAsyncDisposable
     private bool Answers(Report report, Order order) => order.KindCase switch
     {
         Order.KindOneofCase.Entries or Order.KindOneofCase.Settle => report.Missing is not null,
+        Order.KindOneofCase.Fingerprint => report.Fingerprint.Length == 2 * Digest.SizeBytes,
         Order.KindOneofCase.Start => report.Exit is not null,
         Order.KindOneofCase.Collect => report.Collected is not null && !_outputs.IsInFile,
         _ => report.KindCase == Report.KindOneofCase.None,

@@ -1,5 +1,6 @@
 using Swarm.Agent.Execution.Attempts;
 using Swarm.Agent.Programs;
+using Swarm.Agent.Staging.Reuse;
 using Swarm.Agent.Storage.Workspaces;
 using Swarm.Agent.Workers.Transport;
 using Swarm.Core.Messages;
@@ -26,9 +27,6 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerSession session, RunO
 
     public bool IsShared => session.Shape.IsShared;
 
-    // Another machine has other programs, and one owner's worker must not affect the others.
-    public bool IsReusable => session.Shape is { IsShared: true, Owner.Length: 0 };
-
     public SwarmException? Fault { get; private set; }
 
     public bool IsFinished => _end is not null;
@@ -41,6 +39,28 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerSession session, RunO
 
     private string? UncollectedMark =>
         order.Spec.Plugin == "map" ? Path.Combine(Workspace.Root, ActivityContext.UncollectedMark) : null;
+
+    public async Task<string> FingerprintAsync(Workspace workspace, CancellationToken cancellationToken)
+    {
+        await using AttemptCall call = new(session, workspace, pool.Options.Execution);
+        Order question = new() { Fingerprint = LinkCodec.Write(HostFingerprint.BasisOf(order.Spec)) };
+        pool.Calls[call.Ticket] = call;
+        try
+        {
+            Report answer = await NoteFaultAsync(async () =>
+            {
+                await call.OpenAsync(pool.Options.Workers.Timeout, cancellationToken);
+                return await call.AskAsync(question, cancellationToken);
+            });
+
+            // A worker must not provide results for work that it would not be given.
+            return $"{session.Shape.Group}\0{session.Shape.Owner}\0{answer.Fingerprint}";
+        }
+        finally
+        {
+            pool.Calls.TryRemove(call.Ticket, out _);
+        }
+    }
 
     public IAttemptPrograms Open(RemoteSetup setup)
     {
@@ -81,12 +101,7 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerSession session, RunO
             _lateInputs ??= order.Spec.Plugin is "function" or "map" ? _inputs?.SendAsync(cancellationToken) : null;
         }
 
-        // The worker has its own PATH and HOME, and the agent's variables may be secrets.
-        process = _setup.Secrets.AddTo(process with
-        {
-            Environment = process.Environment.Where(one => order.Spec.Environment.ContainsKey(one.Key)
-                || pool.InheritedVariables.GetValueOrDefault(one.Key) != one.Value).ToDictionary(),
-        });
+        process = _setup.Secrets.AddTo(process with { Environment = ForWorker(process.Environment) });
         ProcessResult result = await NoteFaultAsync(() => RunThereAsync(process, cancellationToken));
         lock (_gate)
         {
@@ -143,6 +158,25 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerSession session, RunO
     /// <summary>Ends the lease.</summary>
     public void Dispose() => pool.OnEnded(
         session, order, lost: Fault is { Code: ErrorCode.JobLost } ? pool.Time.GetElapsedTime(_began) : default);
+
+    // The worker has its own PATH and HOME, and what the operator passes on may be secrets.
+    private Dictionary<string, string> ForWorker(IReadOnlyDictionary<string, string> variables)
+    {
+        bool isTrusted = IsShared || session.Shape.GetsSecrets;
+        Dictionary<string, string> sent = variables.Where(one => order.Spec.Environment.ContainsKey(one.Key)
+            || pool.InheritedVariables.GetValueOrDefault(one.Key) != one.Value
+            || (isTrusted && pool.Options.Execution.PassEnvironment.Contains(one.Key))).ToDictionary();
+
+        // Modules and environments have added their folders to the agent's PATH.
+        if (!order.Spec.Environment.ContainsKey("PATH") && sent.TryGetValue("PATH", out string? path)
+            && session.Path.Length > 0 && pool.InheritedVariables.GetValueOrDefault("PATH") is { Length: > 0 } own)
+        {
+            sent["PATH"] = $":{path}:".Split($":{own}:", 2) is [var before, var after]
+                ? $"{before}:{session.Path}:{after}".Trim(':') : $"{path}:{session.Path}";
+        }
+
+        return sent;
+    }
 
     private async Task<ProcessResult> RunThereAsync(ProcessSpec process, CancellationToken cancellationToken)
     {

@@ -125,7 +125,7 @@ internal sealed class WorkerLinkService(
         TimeSpan idle =
             hello.IdleMicros > 0 ? TimeSpan.FromMicroseconds(Math.Min(hello.IdleMicros, MaxMicros)) : group.Idle;
         AgentInput.WorkerJoined joined = new(hello.Name, shape, Math.Clamp(ready.RemainingMicros, 0, MaxMicros));
-        return new WorkerSession(joined, grant, idle, pipe, time, closed);
+        return new WorkerSession(joined, grant, idle, pipe, time, closed) { Path = ready.Path };
     }
 
     private async Task<WorkerGroupOptions> RequireGroupAsync(WorkerGrant grant, Hello hello, CancellationToken closed)

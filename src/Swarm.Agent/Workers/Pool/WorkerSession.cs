@@ -26,6 +26,9 @@ internal sealed class WorkerSession(
 
     internal WorkerShape Shape => joined.Shape;
 
+    /// <summary>Its PATH.</summary>
+    internal string Path { get; init; } = "";
+
     internal WorkerGrant Grant => grant;
 
     internal MessagePipe<FromWorker, ToWorker> Pipe => pipe;

@@ -52,6 +52,16 @@ internal static class LinkCodec
         ContainerMounts = wire.ContainerMounts,
     };
 
+    internal static Protocol.V1.Activity Write(ActivitySpec spec) => ActivityWriter.Write(spec);
+
+    /// <exception cref="SwarmException">This version cannot read it.</exception>
+    internal static ActivitySpec Read(Protocol.V1.Activity wire)
+    {
+        List<CampaignProblem> problems = [];
+        ActivitySpec spec = new ActivityReader(problems).Read(wire);
+        return problems is [var first, ..] ? throw new SwarmException(ErrorCode.CannotStart, $"{first}") : spec;
+    }
+
     /// <summary>Leaves out the inputs and all URLs, which may hold credentials.</summary>
     internal static Raw.Begin Write(RunOrder order)
     {
@@ -85,14 +95,11 @@ internal static class LinkCodec
     /// <exception cref="SwarmException">This version cannot read the activity.</exception>
     internal static RunOrder Read(Raw.Begin wire)
     {
-        List<CampaignProblem> problems = [];
-        ActivitySpec spec = new ActivityReader(problems).Read(wire.Activity);
         ActivityId id = new(CampaignId.Parse(wire.Campaign), wire.Index);
-        return problems is [var first, ..] ? throw new SwarmException(ErrorCode.CannotStart, $"{first}")
-            : new RunOrder(id, new Attempt(wire.Attempt), s_noGraph.Value, new Dictionary<int, ProducedOutput>())
-            {
-                Adjusted = spec,
-            };
+        return new RunOrder(id, new Attempt(wire.Attempt), s_noGraph.Value, new Dictionary<int, ProducedOutput>())
+        {
+            Adjusted = Read(wire.Activity),
+        };
     }
 
     internal static Raw.Program Write(ProcessSpec process, Workspace workspace)
