@@ -10,9 +10,13 @@ internal sealed class NodeFolder : IDisposable
     internal const string Variable = "SWARM_WORKER";
 
     // Its input ends with the worker. Unlike an agent, a worker has no successor that would clean up after it.
+    // It kills the groups in the PidRegistry's file, and then the processes that have left them.
     private const string Guard = $$"""
         trap '' INT TERM HUP
         read -r _
+        od -An -v -td8 -w16 "$3" 2>/dev/null | while read -r pid _; do
+          [ "$pid" -le 1 ] || kill -s KILL -- "-$pid" 2>/dev/null
+        done
         for round in 1 2 3; do
           for file in $(grep -lsxzF "{{Variable}}=$1" /proc/[0-9]*/environ); do
             pid=${file#/proc/}
@@ -40,10 +44,8 @@ internal sealed class NodeFolder : IDisposable
         }
 
         Folders = new AgentFolders(FileCalls.RealPath(path)!);
-        _guard = Process.Start(new ProcessStartInfo("/bin/sh", ["-c", Guard, "swarm-worker-guard", worker, path])
-        {
-            RedirectStandardInput = true,
-        })!;
+        string[] words = ["-c", Guard, "swarm-worker-guard", worker, path, Folders.RunRecords];
+        _guard = Process.Start(new ProcessStartInfo("/bin/sh", words) { RedirectStandardInput = true })!;
     }
 
     internal AgentFolders Folders { get; }
