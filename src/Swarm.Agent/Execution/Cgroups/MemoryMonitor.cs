@@ -25,10 +25,12 @@ internal sealed class MemoryMonitor : IDisposable
 
     private readonly ConcurrentDictionary<int, Watched> _programs = new();
     private readonly ITimer _timer;
+    private readonly Lock _gate = new();
     private int _sampling;
+    private bool _isTicking;
 
     internal MemoryMonitor(TimeProvider time) =>
-        _timer = time.CreateTimer(_ => Sample(), null, s_sampleInterval, s_sampleInterval);
+        _timer = time.CreateTimer(_ => Sample(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
 
     /// <inheritdoc/>
     public void Dispose() => _timer.Dispose();
@@ -38,6 +40,7 @@ internal sealed class MemoryMonitor : IDisposable
     {
         s_known[program.Pid] = true;
         _programs[program.Pid] = new Watched(program, confinement);
+        AdjustTimer();
     }
 
     /// <summary>Whether a process was started here and is still monitored.</summary>
@@ -64,8 +67,23 @@ internal sealed class MemoryMonitor : IDisposable
     /// <summary>The same with shared pages counted once, which takes longer.</summary>
     internal static long ProportionalHeldBy(int pid) => HeldBy(pid, MaxDepth, PssOf);
 
+    // Ticking without a program would be most of an idle worker's CPU time.
+    private void AdjustTimer()
+    {
+        lock (_gate)
+        {
+            if (_isTicking == _programs.IsEmpty)
+            {
+                _isTicking = !_isTicking;
+                TimeSpan interval = _isTicking ? s_sampleInterval : Timeout.InfiniteTimeSpan;
+                _timer.Change(interval, interval);
+            }
+        }
+    }
+
     private void Sample()
     {
+        AdjustTimer();
         if (_programs.IsEmpty || Interlocked.Exchange(ref _sampling, 1) != 0)
         {
             return;
