@@ -64,6 +64,19 @@ public sealed class WorkerPlacementTests
         Assert.Equal(takes, Node(1, 100).CouldRun(new(CampaignOwner.Local, spec, expected, false), new Instant(age)));
     }
 
+    [Fact]
+    public void A_full_disk_pauses_a_worker_only_when_a_second_activity_meets_it()
+    {
+        WorkerNode node = Node(1);
+        ActivityOutcome full = new ActivityOutcome.Failed(ErrorCode.DiskFull, "", RunFigures.None);
+
+        Assert.Equal([false, false, true], new[] { 0, 0, 1 }.Select(index =>
+        {
+            WorkerTable.OnEnded(node, new RunResult(new(CampaignId.Parse("c"), index), new(1), full), default);
+            return node.PausedUntil != default;
+        }).ToArray());
+    }
+
     private static WorkerNode Node(int cores, long micros = 0) =>
         new(new AgentInput.WorkerJoined("w", new WorkerShape("g", new Resources(1000 * cores)), micros), 0, default);
 

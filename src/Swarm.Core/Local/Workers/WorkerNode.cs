@@ -19,6 +19,9 @@ internal sealed class WorkerNode(AgentInput.WorkerJoined joined, long number, In
     /// <summary>It gets no work before this time.</summary>
     internal Instant PausedUntil { get; set; }
 
+    /// <summary>The activity of its last run, if that found the disk full.</summary>
+    internal ActivityId? TooLarge { get; set; }
+
     /// <summary>Whether it could run an activity if it had nothing else to do.</summary>
     internal bool CouldRun(WorkerDemand demand, Instant now)
     {

@@ -95,8 +95,8 @@ internal sealed class WorkerTable(
     {
         IEnumerable<WorkerNode> fitting = !WorkerShape.IsProgram(demand.Spec) ? []
             : Available(now).Where(node => demand.Needs.FitsIn(node.Free) && node.CouldRun(demand, now));
-        if ((fitting.FirstOrDefault(node => _lastTrial?.HasReserved(node) != true) ?? fitting.FirstOrDefault())
-            is not { } chosen)
+        if ((fitting.FirstOrDefault(node => node.TooLarge is null && _lastTrial?.HasReserved(node) != true)
+            ?? fitting.FirstOrDefault()) is not { } chosen)
         {
             return null;
         }
@@ -121,10 +121,13 @@ internal sealed class WorkerTable(
     }
 
     /// <summary>Pauses a worker at which a run has ended through a fault of the node.</summary>
-    internal static void OnEnded(WorkerNode node, ActivityOutcome outcome, Instant now)
+    internal static void OnEnded(WorkerNode node, RunResult result, Instant now)
     {
-        if (outcome is ActivityOutcome.Released { Code: ErrorCode.JobLost }
-            or ActivityOutcome.Failed { Code: ErrorCode.DiskFull })
+        // One activity that is too large for the disk must not keep the others away.
+        ActivityId? before = node.TooLarge;
+        node.TooLarge = result.Outcome is ActivityOutcome.Failed { Code: ErrorCode.DiskFull } ? result.Activity : null;
+        if (result.Outcome is ActivityOutcome.Released { Code: ErrorCode.JobLost }
+            || (before is not null && node.TooLarge is not null && before != node.TooLarge))
         {
             node.PausedUntil = now.Plus(PauseMicros);
         }
