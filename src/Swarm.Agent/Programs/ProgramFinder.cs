@@ -46,7 +46,7 @@ internal static class ProgramFinder
             : File.Exists(Path.Combine(process.WorkingDirectory, process.FileName))
             ? ScriptHints.NotOnPath(process.FileName)
             : $"'{Show(process.FileName)}' is not on PATH ({Printable.Of(PathOf(process), 200)}); install it on this "
-                + "agent, or write its path";
+                + "host, or write its path";
 
     /// <summary>The error for a failed spawn.</summary>
     internal static string Explain(int error, string path, ProcessSpec process) => error switch
@@ -87,7 +87,7 @@ internal static class ProgramFinder
             : interpreter.EndsWith('\r')
             ? ScriptHints.Crlf(process.FileName)
             : $"'{Show(process.FileName)}' names in its #! line the interpreter '{Show(interpreter)}', which does not "
-                + "exist here; fix that line or install it on this agent";
+                + "exist here; fix that line or install it on this host";
     }
 
     private static string? InterpreterOf(string path)

@@ -780,6 +780,12 @@ internal sealed class AttemptRun(
         {
             string worker = await Worker.FingerprintAsync(Workspace, cancellationToken);
             Workspace.ReuseKey = Digest.Of(Encoding.UTF8.GetBytes($"{key} {worker}"));
+
+            // A reuse check sees only the agent's programs, so it must leave this result to the cache.
+            if (Worker.DiffersFromAgent && _digests.Provenance is { } run)
+            {
+                _digests = _digests with { Provenance = run with { Host = null } };
+            }
         }
 
         return await fabric.TryReuseAsync(Workspace, cancellationToken) is { } before

@@ -8,6 +8,9 @@ internal interface IWorkerLease : IDisposable
     /// <summary>Whether the worker uses the agent's own workspace, and not a copy.</summary>
     bool IsShared { get; }
 
+    /// <summary>Whether <see cref="FingerprintAsync"/> found other programs or variables than the agent's.</summary>
+    bool DiffersFromAgent { get; }
+
     /// <summary>What went wrong on the worker or its connection. It overrides what the plugin makes of that.</summary>
     SwarmException? Fault { get; }
 

@@ -27,6 +27,8 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerSession session, RunO
 
     public bool IsShared => session.Shape.IsShared;
 
+    public bool DiffersFromAgent { get; private set; }
+
     public SwarmException? Fault { get; private set; }
 
     public bool IsFinished => _end is not null;
@@ -52,6 +54,7 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerSession session, RunO
                 await call.OpenAsync(pool.Options.Workers.Timeout, cancellationToken);
                 return await call.AskAsync(question, cancellationToken);
             });
+            DiffersFromAgent = answer.Fingerprint != $"{HostFingerprint.DigestOf(order.Spec)}";
 
             // A worker must not provide results for work that it would not be given.
             return $"{session.Shape.Group}\0{session.Shape.Owner}\0{answer.Fingerprint}";
