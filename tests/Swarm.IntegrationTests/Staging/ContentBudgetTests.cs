@@ -138,6 +138,20 @@ public sealed class ContentBudgetTests : IDisposable
     }
 
     [Fact]
+    public async Task An_upload_can_be_marked_while_another_attempt_marks_it()
+    {
+        Digest digest = await Import(0);
+        _store.MarkUpload(digest);
+        using FileStream other = new(
+            $"{_store.Folders.Uploads}/{digest}", FileMode.Open, FileAccess.Write, FileShare.Write);
+        _time.Advance(TimeSpan.FromHours(2));
+
+        _store.MarkUpload(digest);
+
+        Assert.InRange(new UploadMarks(_store.Folders, _time).Read()[digest].TotalHours, -1, 1);
+    }
+
+    [Fact]
     public async Task An_upload_is_kept_for_a_day_or_until_the_log_refers_to_it()
     {
         Digest[] kept = await Fill();

@@ -1,3 +1,4 @@
+using Microsoft.Win32.SafeHandles;
 using Swarm.Agent.Platform;
 
 namespace Swarm.Agent.Storage.Content;
@@ -18,12 +19,10 @@ internal sealed class UploadMarks(AgentFolders folders, TimeProvider time)
         try
         {
             Directory.CreateDirectory(folders.Uploads);
-            using (File.Create(path))
-            {
-                // The marker is an empty file.
-            }
 
-            File.SetLastWriteTimeUtc(path, time.GetUtcNow().UtcDateTime);
+            // Attempts that are preempted together may mark the same content at once.
+            using SafeFileHandle mark = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.Write);
+            File.SetLastWriteTimeUtc(mark, time.GetUtcNow().UtcDateTime);
         }
         catch (IOException failure)
         {
