@@ -190,6 +190,11 @@ internal sealed class DataFabric : IAsyncDisposable
         Workspace workspace, Func<ValueTask> announce, CancellationToken cancellationToken)
     {
         _guard.RequireWritable(workspace.Order.Owner, workspace.Outputs.Select(place => place.PublishedPath));
+        if (workspace.Order.Spec.IsIntermediate)
+        {
+            await _intermediates.ThrottleAsync(cancellationToken);
+        }
+
         IReadOnlyList<ActivityInput> inputs = workspace.Order.Spec.Inputs;
         workspace.BeganNanos = workspace.Order.Inputs.Count > 0 ? WriteWindow.Now(_time) : 0;
         if (inputs.Count == 0)

@@ -48,7 +48,7 @@ public sealed class CheckpointTests
         await other.WaitForEndAsync(graph.Id);
 
         Assert.Equal("first\nsignalled\nmore\n", other.Read($"campaigns/{graph.Id}/long/result"));
-        await other.Store.RemoveSpentAsync(CancellationToken.None);
+        await other.Store.RemoveSpentAsync(TimeSpan.MaxValue, default);
         Assert.False(other.Holds(s_first));
     }
 

@@ -57,7 +57,7 @@ public sealed class ContentNeedsTests
             Orders.Sh("pass", "cat x > y", "y").Reads("activity://make"));
         Assert.Equal(ActivityState.Completed, (await swarm["alpha"].RunAsync(graph)).State);
 
-        (int files, _, bool isMoreLeft) = await swarm["alpha"].Store.RemoveSpentAsync(CancellationToken.None);
+        (int files, _, bool isMoreLeft) = await swarm["alpha"].Store.RemoveSpentAsync(TimeSpan.MaxValue, default);
 
         Assert.Equal((1, false), (files, isMoreLeft));
         Assert.True(swarm["alpha"].Holds(Digest.Of("same\n"u8)));
@@ -75,7 +75,7 @@ public sealed class ContentNeedsTests
         Assert.Equal(ActivityState.Completed, (await alpha.RunAsync(graph)).State);
 
         alpha.Store.MarkUpload(carried);
-        await alpha.Store.RemoveSpentAsync(CancellationToken.None);
+        await alpha.Store.RemoveSpentAsync(TimeSpan.MaxValue, default);
 
         Assert.Equal([carried], new UploadMarks(alpha.Store.Folders, TimeProvider.System).Read().Keys);
     }

@@ -118,9 +118,14 @@ public sealed class ReuseTests : IAsyncLifetime
         Assert.False(_site.Has($"campaigns/{graph.Id}/make"));
 
         _site.Needs.Needed = ContentNeeds.None with { HasIntermediates = true };
-        Assert.Equal((0, 0L, true), await _site.Store.RemoveSpentAsync(CancellationToken.None));
+        Assert.Equal((0, 0L, true), await _site.Store.RemoveSpentAsync(TimeSpan.MaxValue, default));
         _site.Needs.Needed = ContentNeeds.None with { Spent = [made] };
-        Assert.Equal((1, made.TotalBytes, false), await _site.Store.RemoveSpentAsync(CancellationToken.None));
+
+        // What a pass has no time for is remembered when its campaign is archived.
+        Assert.Equal((0, 0L, true), await _site.Store.RemoveSpentAsync(TimeSpan.Zero, default));
+        Assert.True(_site.Store.IsDeletionBehind);
+        _site.Needs.Needed = ContentNeeds.None;
+        Assert.Equal((1, made.TotalBytes, false), await _site.Store.RemoveSpentAsync(TimeSpan.MaxValue, default));
 
         Assert.Null(_site.Store.SizeOf(made.Files![0].Digest));
         Assert.Equal("100\n", _site.Read($"campaigns/{graph.Id}/use/n"));

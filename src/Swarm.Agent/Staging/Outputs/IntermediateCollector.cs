@@ -12,6 +12,12 @@ internal sealed class IntermediateCollector(
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(30);
 
+    // A pass must not delay the next scan, which is the last one to see the campaigns that have been archived.
+    private static readonly TimeSpan s_passLimit = TimeSpan.FromSeconds(25);
+    private static readonly TimeSpan s_minPause = TimeSpan.FromSeconds(1);
+
+    private readonly Signal _passed = new();
+
     // The calls of Start that no finished scan has covered.
     private int _requests;
 
@@ -24,13 +30,21 @@ internal sealed class IntermediateCollector(
         }
     }
 
+    /// <summary>Delays a producer by one pass while outputs are spent faster than the disk can delete them.</summary>
+    internal Task ThrottleAsync(CancellationToken cancellationToken) =>
+        _passed.Next is var passed && store.IsDeletionBehind
+            ? Signal.WaitAsync([passed], s_interval, time, cancellationToken) : Task.CompletedTask;
+
     private async Task RunAsync()
     {
-        while (true)
+        for (TimeSpan pause = s_interval; ;)
         {
-            await Task.Delay(s_interval, time, stopping);
+            await Task.Delay(store.IsDeletionBehind || pause < s_minPause ? s_minPause : pause, time, stopping);
+            long start = time.GetTimestamp();
             int covered = Volatile.Read(ref _requests);
-            (int files, long bytes, bool isLeft) = await store.RemoveSpentAsync(stopping);
+            (int files, long bytes, bool isLeft) = await store.RemoveSpentAsync(s_passLimit, stopping);
+            pause = s_interval - time.GetElapsedTime(start);
+            _passed.Raise();
             if (files > 0)
             {
                 Log.IntermediatesRemoved(logger, files, bytes);

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Microsoft.Win32.SafeHandles;
 using Swarm.Agent.Platform;
 
 namespace Swarm.Agent.Storage.Content;
@@ -130,6 +131,11 @@ internal sealed class BlobDirectory
     internal long Remove(Digest digest) => s_suffixes.Sum(suffix =>
         new FileInfo(PathOf(digest, suffix)) is { Exists: true } file
             ? Remove(new StoredBlob(digest, suffix == Runnable, file.Length, 0)) : 0);
+
+    /// <summary>Keeps a blob's blocks allocated; null if it is absent or executable.</summary>
+    internal IDisposable? Hold(Digest digest) =>
+        Libc.Open(PathOf(digest, Plain), Libc.ReadOnly | Libc.NonBlocking | Libc.CloseOnExec) is >= 0 and int descriptor
+            ? new SafeFileHandle(descriptor, ownsHandle: true) : null;
 
     /// <summary>Deletes one file.</summary>
     /// <returns>Its size; 0 if it was already gone.</returns>

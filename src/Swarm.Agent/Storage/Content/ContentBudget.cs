@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Platform;
@@ -19,6 +20,8 @@ internal sealed class ContentBudget(
     private const int ReserveShare = 8;
     private const long MaxReserveBytes = 1L << 30;
 
+    private const int Deleters = 4;
+
     private static readonly TimeSpan s_sweepBackoff = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_limitLifetime = TimeSpan.FromMilliseconds(100);
 
@@ -27,6 +30,7 @@ internal sealed class ContentBudget(
     private long _reservedBytes;
     private long? _lastFailedSweep;
     private volatile Limit? _lastLimit;
+    private Digest[] _backlog = [];
 
     /// <summary>
     /// Whether a budget is configured. Otherwise the disk size is the limit and eviction uses the file system's own
@@ -123,28 +127,52 @@ internal sealed class ContentBudget(
         }
     }
 
+    /// <summary>Whether the last deletion of intermediate outputs ran out of time.</summary>
+    internal bool IsBehind => _backlog.Length > 0;
+
     /// <summary>Deletes intermediate outputs that have no remaining consumers.</summary>
+    /// <param name="limit">After this time the rest is left to the next call, which checks it again.</param>
     /// <returns>The number and total size of the deleted files, and whether more will become deletable.</returns>
     internal async ValueTask<(int Files, long Bytes, bool IsMoreLeft)> RemoveSpentAsync(
-        CancellationToken cancellationToken)
+        TimeSpan limit, CancellationToken cancellationToken)
     {
-        if (await protection.GetSpentAsync(Open, cancellationToken) is not { } known)
+        if (await protection.GetSpentAsync(_backlog, Open, cancellationToken) is not { } known)
         {
             return (0, 0, true);
         }
 
-        int files = 0;
-        long bytes = 0;
-
-        // A blob with another link may be the published output of an archived campaign.
-        foreach (Digest digest in known.Spent.Where(digest => !blobs.IsShared(digest)))
+        (int files, long bytes, long start) = (0, 0, time.GetTimestamp());
+        ConcurrentQueue<Digest> left = [];
+        ParallelOptions parallel = new() { MaxDegreeOfParallelism = Deleters, CancellationToken = cancellationToken };
+        await Parallel.ForEachAsync(known.Spent, parallel, (digest, _) =>
         {
-            long removed = protection.Pins.RemoveUnlessPinned(digest, () => blobs.Remove(digest));
-            files += removed > 0 ? 1 : 0;
-            bytes += removed;
+            if (time.GetElapsedTime(start) >= limit)
+            {
+                left.Enqueue(digest);
+            }
+            else if (RemoveSpent(digest) is > 0 and long removed)
+            {
+                Interlocked.Increment(ref files);
+                Interlocked.Add(ref bytes, removed);
+            }
+
+            return default;
+        });
+        _backlog = [.. left];
+        return (files, bytes, known.IsMoreLeft || IsBehind);
+    }
+
+    private long RemoveSpent(Digest digest)
+    {
+        // A blob with another link may be the published output of an archived campaign.
+        if (blobs.IsShared(digest))
+        {
+            return 0;
         }
 
-        return (files, bytes, known.IsMoreLeft);
+        // Freeing its blocks can take milliseconds. That happens when it is closed, outside the lock of all pins.
+        using IDisposable? held = blobs.Hold(digest);
+        return protection.Pins.RemoveUnlessPinned(digest, () => blobs.Remove(digest));
     }
 
     /// <summary>

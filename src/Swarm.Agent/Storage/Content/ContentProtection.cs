@@ -37,14 +37,14 @@ internal sealed class ContentProtection(AgentFolders folders, IContentNeeds need
     /// The intermediate blobs that can be deleted now, and whether more will follow; null if currently unknown.
     /// </summary>
     internal async ValueTask<(IReadOnlySet<Digest> Spent, bool IsMoreLeft)?> GetSpentAsync(
-        Func<Digest, Stream?> open, CancellationToken cancellationToken)
+        IEnumerable<Digest> backlog, Func<Digest, Stream?> open, CancellationToken cancellationToken)
     {
         if (await needs.GetAsync(cancellationToken) is not { } needed)
         {
             return null;
         }
 
-        HashSet<Digest> spent = [.. needed.Spent.SelectMany(manifest => DigestsOf(manifest, open))];
+        HashSet<Digest> spent = [.. backlog, .. needed.Spent.SelectMany(manifest => DigestsOf(manifest, open))];
         spent.ExceptWith(Retained(needed, open));
         // A blob can be both intermediate and final, when an activity outputs its input unchanged.
         spent.ExceptWith(needed.FinalOutputs.SelectMany(manifest => DigestsOf(manifest, open)));

@@ -78,7 +78,10 @@ internal sealed class DiskContentStore : IContentStore
     /// <summary>Deletes intermediate outputs that have no remaining consumers.</summary>
     /// <returns>The number and total size of the deleted files, and whether more will become deletable.</returns>
     internal ValueTask<(int Files, long Bytes, bool IsMoreLeft)> RemoveSpentAsync(
-        CancellationToken cancellationToken) => _budget.RemoveSpentAsync(cancellationToken);
+        TimeSpan limit, CancellationToken cancellationToken) => _budget.RemoveSpentAsync(limit, cancellationToken);
+
+    /// <inheritdoc cref="ContentBudget.IsBehind"/>
+    internal bool IsDeletionBehind => _budget.IsBehind;
 
     /// <inheritdoc cref="ContentBudget.RemoveAsync"/>
     internal ValueTask<(long Files, long Bytes)> RemoveAsync(
