@@ -38,7 +38,7 @@ public sealed record WorkerGroupOptions
     /// <summary>The most allocations at a time, queued ones included. Default 1.</summary>
     public int Max { get; init; } = 1;
 
-    /// <summary>How long an allocation lasts. Default 1 hour. An activity may need 3 minutes less.</summary>
+    /// <summary>How long an allocation lasts, from 5 minutes. Default 1 hour. Work gets 3 minutes less.</summary>
     public TimeSpan Walltime { get; init; } = TimeSpan.FromHours(1);
 
     /// <summary>How long a worker, or a whole allocation, may be idle before it ends. Default 5 minutes.</summary>

@@ -73,7 +73,8 @@ public sealed class WorkerQueries
         WorkerShape[] able = [.. member.Capabilities.Workers?.Shapes.Where(one => one.CanRun(owner, activity)) ?? []];
         return able.Length == 0 ? null
             : $"it waits for a worker of {member.Agent} with {Capabilities.Describe(activity.Resources)} free on one "
-                + $"node (group {string.Join(" or ", able.Select(one => Printable.Of(one.Group, 40)).Distinct())}); "
+                + (WorkerShape.NeedsSharing(activity) ? "node that shares its files " : "node ")
+                + $"(group {string.Join(" or ", able.Select(one => Printable.Of(one.Group, 40)).Distinct())}); "
                 + (member.Capabilities.Workers!.Total.MilliCores == 0 ? "none is connected, and " : "")
                 + (able.Any(one => one.LifetimeMicros > 0)
                     ? "'swarm status' shows the pending allocations" : "'swarm worker start' adds one");

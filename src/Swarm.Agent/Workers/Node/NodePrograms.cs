@@ -108,8 +108,10 @@ internal sealed class NodePrograms(NodeContext node, Workspace workspace, Func<R
 
             // A batch system or a shutdown signals all processes at once, and a program may react before the worker.
             // That is neither a failure nor, if it exits with 0, a result.
+            TimeSpan ran = Time.GetElapsedTime(start);
             TimeSpan skew = result is { End: ProcessEnd.Signaled } or { ExitCode: > 128 } ? s_signalSkew
-                : result.ExitCode != 0 ? s_signalSkew / 10 : Time.GetElapsedTime(start) / 100;
+                : ran > 10 * s_signalSkew ? ran / 100
+                : ran > s_signalSkew || result.ExitCode != 0 ? s_signalSkew / 10 : ran / 10;
             await Task.Delay(skew < s_signalSkew ? skew : s_signalSkew, Time, cancellationToken);
             return LinkCodec.Write(result);
         }
