@@ -8,9 +8,6 @@ namespace Swarm.Agent.Storage;
 /// </summary>
 internal sealed class TreeWalk(string boundary, ErrorCode refusal)
 {
-    /// <summary>The target of a link that stands for what a worker could not send.</summary>
-    internal const string UnsentTarget = "/dev/null/unsent";
-
     private const int MaxDepth = 128;
 
     private readonly string _boundary = FileCalls.RealPath(boundary) ?? boundary;
@@ -93,6 +90,11 @@ internal sealed class TreeWalk(string boundary, ErrorCode refusal)
 
     private (string Real, FileStat Facts) Resolve(string path)
     {
+        if (path.Contains('\ufffd') && !Path.Exists(path))
+        {
+            throw Refuse(path, "has a name with control characters or bytes that are not UTF-8; rename it");
+        }
+
         // A retry may succeed, so report a transient failure.
         FileStat facts = FileCalls.Stat(path, follow: false)
             ?? throw new SwarmException(
@@ -101,8 +103,7 @@ internal sealed class TreeWalk(string boundary, ErrorCode refusal)
         if (facts.IsLink)
         {
             IsRelocatable &= new FileInfo(path).LinkTarget is [not '/', ..] target && !target.Split('/').Contains("..");
-            real = FileCalls.RealPath(path) ?? throw Refuse(path, new FileInfo(path).LinkTarget == UnsentTarget
-                ? "is unreadable, is no regular file, or has a name that is not UTF-8" : "is a broken link");
+            real = FileCalls.RealPath(path) ?? throw Refuse(path, "is a broken link");
             facts = FileCalls.Stat(real, follow: false) ?? throw Refuse(path, "is a broken link");
             if (!RefPath.IsWithin(real, _boundary))
             {

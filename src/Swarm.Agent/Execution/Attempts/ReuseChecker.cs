@@ -90,7 +90,8 @@ internal sealed class ReuseChecker(
 
         if (candidate.Provenance.Host is not { } host)
         {
-            return "its program was not recorded, because the earlier run was not repeatable or had a warning";
+            return "its program was not recorded, because the earlier run was not repeatable, had a warning or used "
+                + "a worker's own programs";
         }
 
         return InputDigests.HostOf(spec, environment.Identity) == host

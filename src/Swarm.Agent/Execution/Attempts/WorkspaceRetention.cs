@@ -45,7 +45,12 @@ internal sealed class WorkspaceRetention
     internal ActivityOutcome WithLocation(Workspace workspace, ActivityOutcome outcome, AgentId agent) =>
         outcome is ActivityOutcome.Failed failed && workspace.IsCreated && Keeps(workspace, outcome)
             && _options.MaxKeptWorkspaces > 0
-            ? failed with { Message = $"{failed.Message}\nworkspace kept on {agent}: {workspace.WorkingDir}" }
+            ? failed with
+            {
+                Message = $"{failed.Message}\nworkspace kept on {agent}"
+                    + (workspace.Order.Worker is { } worker ? $" from worker {worker}" : "")
+                    + $": {workspace.WorkingDir}",
+            }
             : outcome;
 
     /// <summary>Finalizes an attempt: releases its pins, and keeps or deletes its workspace.</summary>

@@ -39,6 +39,15 @@ internal sealed class OutputFinder(Workspace workspace)
 
         ILookup<bool, OutputPlace> exist =
             workspace.Outputs.Select(Locate).ToLookup(place => FileCalls.Stat(place.WorkPath, follow: true) is not null);
+        if (workspace.Mounts.Any(mount => mount.Source != mount.Target) && exist[false]
+            .FirstOrDefault(place => FileCalls.Stat(place.WorkPath, follow: false) is { IsLink: true }) is { } link)
+        {
+            throw new SwarmException(
+                ErrorCode.OutputMissing,
+                $"the command did not create '{Printable.Of(link.Ref.ToString())}', but only a link to a read-only "
+                + "input or to nothing; copy the file instead");
+        }
+
         (OutputPattern Pattern, (string Path, FoundFile File)[] Files)[] matched =
             [.. _spec.OutputPatterns.Select(pattern => (pattern, Match(pattern).ToArray()))];
         RefuseMissing(

@@ -25,6 +25,14 @@ internal sealed class OutputSender(
     {
         (string Path, FileStat Facts)[] found = List();
         Func<string, bool> isWanted = Wanted(order, found);
+        if (order.HasSucceeded && Array.Find(found, one => HidesOutput(one.Path, one.Facts, isWanted)) is ({ } bad, _))
+        {
+            throw new SwarmException(
+                ErrorCode.OutputRejected,
+                $"'{Printable.Of(Path.GetRelativePath(workspace.WorkingDir, bad))}' cannot be read, is no regular "
+                + "file, or has a name that is not UTF-8; correct or remove it");
+        }
+
         TreeSender tree = new(send);
         foreach (string gone in known.Keys.Where(IsInWorkFolder).Except(found.Select(one => one.Path))
             .OrderDescending(StringComparer.Ordinal).ToArray())
@@ -49,6 +57,13 @@ internal sealed class OutputSender(
     }
 
     private (string, FileStat)[] List() => [.. workspace.WorkFolders.SelectMany(top => TreeSender.Walk(top).Skip(1))];
+
+    // The agent would take an optional output, or a pattern's match, for absent.
+    private bool HidesOutput(string path, FileStat facts, Func<string, bool> isWanted) =>
+        !facts.IsLink && !((facts.IsFile || facts.IsFolder) && FileCalls.MayRead(path))
+        && (isWanted(path) || workspace.Outputs.Any(place => RefPath.IsWithin(place.WorkPath, path))
+            || ((facts.IsFolder || facts == default)
+                && Spec.OutputPatterns.Any(one => one.Glob.Contains('/') || one.Glob.Contains("**"))));
 
     private string NameOf(string path) => path[(workspace.Root.Length + 1)..];
 

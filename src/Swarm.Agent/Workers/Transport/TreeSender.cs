@@ -1,7 +1,6 @@
 using Google.Protobuf;
 using Microsoft.Win32.SafeHandles;
 using Swarm.Agent.Platform;
-using Swarm.Agent.Storage;
 using Swarm.Protocol.WorkerLink;
 
 namespace Swarm.Agent.Workers.Transport;
@@ -34,7 +33,7 @@ internal sealed class TreeSender(Func<Pieces, Task> send)
         {
             Path = name,
             Kind = Entry.Types.Kind.Link,
-            LinkTarget = new FileInfo(path).LinkTarget ?? TreeWalk.UnsentTarget,
+            LinkTarget = new FileInfo(path).LinkTarget ?? "/dev/null/unreadable or special file",
         }
         : new Entry
         {
