@@ -33,6 +33,26 @@ public sealed class WorkerDataTests
         Assert.Equal((last, last), (await lender.ResultAsync(id, "a/y"), await lender.ResultAsync(id, "b/y")));
     }
 
+    [RequiresTool("nats-server")]
+    public async Task Cached_content_that_is_cut_or_removed_is_fetched_again_and_too_large_content_is_not_kept()
+    {
+        await using LendingAgent lender = await LendingAgent.StartAsync();
+        lender.Start(new(await lender.NewTokenAsync()) { Copies = true, CacheMib = 1 });
+        string cache = $"{lender.PathOf("scratch")}/*/.swarm/content";
+        ActivitySpec Reader(string name, string after, string harm) =>
+            Sh(name, $"echo $(cat x big | wc -l) $SWARM_ATTEMPT > y; {harm}", "y").Reads("activity://make")
+                with { After = [after] };
+
+        CampaignId id = await lender.SubmitAsync(
+            Sh("make", "seq 100 > x; seq 300000 > big", "x", "big"),
+            Reader("a", "make", $"truncate -s 9 {cache}/*"),
+            Reader("b", "a", $"rm -r {cache}"),
+            Reader("c", "b", $"ls {cache} | wc -l >> y"));
+
+        Assert.Equal("300100 1\n", await lender.ResultAsync(id, "b/y"));
+        Assert.Equal("300100 1\n1\n", await lender.ResultAsync(id, "c/y"));
+    }
+
     [RequiresTool("nats-server", "bwrap")]
     public async Task An_allowed_secret_arrives_masked_and_a_sandbox_hides_the_token()
     {

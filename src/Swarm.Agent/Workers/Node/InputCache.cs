@@ -1,3 +1,5 @@
+using Swarm.Agent.Platform;
+
 namespace Swarm.Agent.Workers.Node;
 
 /// <summary>
@@ -12,12 +14,21 @@ internal sealed class InputCache(string folder, long maxBytes)
     private readonly LinkedList<Blob> _unused = [];
     private long _bytes;
 
+    internal void CreateFolder() => Directory.CreateDirectory(folder);
+
     /// <summary>Keeps content until <see cref="Unpin"/>.</summary>
     /// <param name="isNew">Whether the caller has to write it, and then call <see cref="Complete"/>.</param>
     internal Blob Pin(Digest digest, long sizeBytes, out bool isNew)
     {
         lock (_blobs)
         {
+            // A cleaner of temporary files may have removed it.
+            if (_blobs.GetValueOrDefault(digest) is { Facts: not null, IsIntact: false } lost)
+            {
+                lost.Place.List?.Remove(lost.Place);
+                Remove(lost);
+            }
+
             isNew = !_blobs.TryGetValue(digest, out Blob? blob);
             blob ??= _blobs[digest] = new Blob(digest, sizeBytes, Path.Combine(folder, digest.ToString()));
             _bytes += isNew ? sizeBytes : 0;
@@ -40,7 +51,25 @@ internal sealed class InputCache(string folder, long maxBytes)
                 Remove(blob);
             }
 
+            blob.Facts = FileCalls.Stat(blob.Path, follow: false) ?? default;
+
             blob.Arrival.SetResult(isWhole);
+        }
+    }
+
+    /// <summary>Moves content that is too large to be kept to its only user, which saves a copy.</summary>
+    internal bool TryMove(Blob blob, string path)
+    {
+        lock (_blobs)
+        {
+            if (blob is not { Users: 1, IsIntact: true } || blob.SizeBytes <= maxBytes)
+            {
+                return false;
+            }
+
+            File.Move(blob.Path, path);
+            Remove(blob);
+            return true;
         }
     }
 
@@ -69,7 +98,7 @@ internal sealed class InputCache(string folder, long maxBytes)
     {
         _blobs.Remove(blob.Digest);
         _bytes -= blob.SizeBytes;
-        Platform.FileCalls.TryDelete(blob.Path);
+        FileCalls.TryDelete(blob.Path);
     }
 
     /// <summary>One content.</summary>
@@ -85,6 +114,11 @@ internal sealed class InputCache(string folder, long maxBytes)
         internal TaskCompletionSource<bool> Arrival { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         internal LinkedListNode<Blob> Place => field ??= new(this);
+
+        /// <summary>Its file's status when it had arrived.</summary>
+        internal FileStat? Facts { get; set; }
+
+        internal bool IsIntact => FileCalls.Stat(path, follow: false) == Facts;
 
         internal int Users { get; set; }
     }

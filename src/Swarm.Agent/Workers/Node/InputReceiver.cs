@@ -19,6 +19,7 @@ internal sealed class InputReceiver(string root, InputCache cache, FileSharing s
 
     internal void OnEntries(IEnumerable<Entry> entries)
     {
+        cache.CreateFolder();
         foreach ((int index, Entry entry) in entries.Index())
         {
             string path = _tree.Prepare(entry);
@@ -99,7 +100,7 @@ internal sealed class InputReceiver(string root, InputCache cache, FileSharing s
             if (await blob.Arrival.Task.WaitAsync(cancellationToken))
             {
                 (Entry entry, string path) = _unplaced[index];
-                await sharing.CopyAsync(blob.Path, path, cancellationToken);
+                await (cache.TryMove(blob, path) ? Task.CompletedTask : CopyAsync(blob, path, cancellationToken));
 
                 // No write can give the file this time, however coarse the kernel's clock is.
                 entry.WrittenNanos--;
@@ -110,6 +111,15 @@ internal sealed class InputReceiver(string root, InputCache cache, FileSharing s
 
             _pinned.Remove(index);
             cache.Unpin(blob);
+        }
+    }
+
+    private async Task CopyAsync(InputCache.Blob blob, string path, CancellationToken cancellationToken)
+    {
+        await sharing.CopyAsync(blob.Path, path, cancellationToken);
+        if (!blob.IsIntact)
+        {
+            throw new IOException($"another program has changed its cached input '{blob.Path}'");
         }
     }
 
