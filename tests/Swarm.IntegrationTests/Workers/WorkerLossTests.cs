@@ -5,7 +5,7 @@ using static Swarm.IntegrationTests.Staging.Orders;
 
 namespace Swarm.IntegrationTests.Workers;
 
-/// <summary>Workers and their agent come and go. No activity here has a retry.</summary>
+/// <summary>Workers and their agent come and go. That uses no retry.</summary>
 public sealed class WorkerLossTests
 {
     [RequiresTool("nats-server")]
@@ -99,5 +99,20 @@ public sealed class WorkerLossTests
 
         Assert.Equal(["it was idle", "its wall time has ended"], reasons);
         await lender.UntilAsync(queries => queries.View.Members[0].Capabilities.Workers!.Total.MilliCores == 0);
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task A_broken_worker_costs_each_activity_at_most_one_retry()
+    {
+        await using LendingAgent lender = await LendingAgent.StartAsync();
+        await lender.AddAsync(copies: true);
+        await lender.AddAsync(copies: false);
+        await lender.UntilAsync(queries => queries.View.Members[0].Capabilities.Workers!.Total.MilliCores == 4000);
+        const string Line = "pwd | grep -q scratch && exit 1; sleep 1; echo good > x";
+
+        CampaignId id = await lender.SubmitAsync(
+            [.. Enumerable.Range(0, 6).Select(i => Sh($"a{i}", Line, "x") with { Retries = 1 })]);
+
+        Assert.Equal("good\n", await lender.ResultAsync(id, "a5/x"));
     }
 }

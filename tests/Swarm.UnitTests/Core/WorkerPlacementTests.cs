@@ -72,7 +72,7 @@ public sealed class WorkerPlacementTests
 
         Assert.Equal([false, false, true], new[] { 0, 0, 1 }.Select(index =>
         {
-            WorkerTable.OnEnded(node, new RunResult(new(CampaignId.Parse("c"), index), new(1), full), default);
+            WorkerTable.PauseIfBroken(node, new(new(CampaignId.Parse("c"), index), new(1), full), default);
             return node.PausedUntil != default;
         }).ToArray());
     }

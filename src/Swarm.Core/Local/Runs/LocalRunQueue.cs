@@ -300,7 +300,7 @@ internal sealed class LocalRunQueue(
         _results.Add(result);
         if (run.Worker is { } worker)
         {
-            WorkerTable.OnEnded(worker, result, now);
+            workers.OnEnded(worker, result, now);
             return;
         }
 

@@ -10,7 +10,7 @@ internal sealed class TrialPlacement(Resources freeAtAgent, IEnumerable<WorkerNo
 {
     private readonly List<(WorkerNode Node, Resources Free)> _open = [.. workers.Select(node => (node, node.Free))];
     private readonly HashSet<WorkerNode> _reserved = [];
-    private readonly HashSet<(string, Resources, long, long, (bool, bool, bool, bool))> _hopeless = [];
+    private readonly HashSet<(object?, string, Resources, long, long, (bool, bool, bool, bool))> _hopeless = [];
     private Resources _agent = freeAtAgent;
     private bool _isAgentReserved;
 

@@ -1,4 +1,5 @@
 using Swarm.Core.Authorisation;
+using Swarm.Core.Primitives;
 using Swarm.Core.Views;
 
 namespace Swarm.Core.Local.Workers;
@@ -11,10 +12,14 @@ namespace Swarm.Core.Local.Workers;
 internal readonly record struct WorkerDemand(
     CampaignOwner Owner, ActivitySpec Spec, long ExpectedMicros, bool SuitsAgent)
 {
+    /// <summary>The workers on which it has failed, and when; null if there are none, or no others.</summary>
+    internal IReadOnlyDictionary<WorkerNode, Instant>? FailedOn { get; init; }
+
     internal Resources Needs => Spec.Resources;
 
     /// <summary>Demands with equal keys fit the same nodes.</summary>
-    internal (string, Resources, long, long, (bool, bool, bool, bool)) Key => (
+    internal (object?, string, Resources, long, long, (bool, bool, bool, bool)) Key => (
+        FailedOn,
         Owner.Name,
         Needs,
         ExpectedMicros,

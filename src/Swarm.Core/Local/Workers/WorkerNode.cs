@@ -7,6 +7,8 @@ namespace Swarm.Core.Local.Workers;
 /// <summary>A connected worker and its free resources.</summary>
 internal sealed class WorkerNode(AgentInput.WorkerJoined joined, long number, Instant since)
 {
+    private const long AvoidMicros = 60_000_000;
+
     internal string Name => joined.Name;
 
     internal WorkerShape Shape => joined.Shape;
@@ -22,9 +24,19 @@ internal sealed class WorkerNode(AgentInput.WorkerJoined joined, long number, In
     /// <summary>The activity of its last run, if that found the disk full.</summary>
     internal ActivityId? TooLarge { get; set; }
 
+    /// <summary>How many runs have failed since its last success.</summary>
+    internal int Failures { get; set; }
+
     /// <summary>Whether it could run an activity if it had nothing else to do.</summary>
     internal bool CouldRun(WorkerDemand demand, Instant now)
     {
+        // A broken node is always the free one, and would use up every retry.
+        if (demand.FailedOn is { } failed && failed.TryGetValue(this, out Instant at)
+            && now.Since(at) < AvoidMicros * Math.Max(1, Failures))
+        {
+            return false;
+        }
+
         // An estimate that no worker had time for could never be corrected by a run.
         long micros = Math.Max(
             WorkerShape.DeclaredMicros(demand.Spec), Math.Min(demand.ExpectedMicros, joined.RemainingMicros / 2));

@@ -21,8 +21,10 @@ internal sealed class WorkerTable(
 
     // A broken node is free again at once, and would otherwise draw all the waiting work.
     private const long PauseMicros = 30_000_000;
+    private const int MaxFailed = 1 << 16;
 
     private readonly Dictionary<string, WorkerNode> _nodes = [];
+    private readonly Dictionary<ActivityId, Dictionary<WorkerNode, Instant>> _failed = [];
     private readonly SortedSet<WorkerNode> _open = new(Comparer<WorkerNode>.Create((a, b) => a.Rank.CompareTo(b.Rank)));
     private WorkerOffer? _offer;
     private TrialPlacement? _lastTrial;
@@ -81,21 +83,29 @@ internal sealed class WorkerTable(
         || (spec.Resources.FitsIn(settings.Capabilities.Resources)
             && !(_offer.IsExclusive && WorkerShape.IsProgram(spec)));
 
-    internal WorkerDemand DemandOf(CampaignRecord campaign, int index) => new(
-        campaign.Owner,
-        markKept(campaign.Graph, campaign.Spec(index)),
-        state.History.ExpectedMicros(campaign.Graph, index, settings.Capabilities.SpeedPermille),
-        SuitsAgent(campaign.Spec(index)));
+    internal WorkerDemand DemandOf(CampaignRecord campaign, int index)
+    {
+        WorkerDemand demand = new(
+            campaign.Owner,
+            markKept(campaign.Graph, campaign.Spec(index)),
+            state.History.ExpectedMicros(campaign.Graph, index, settings.Capabilities.SpeedPermille),
+            SuitsAgent(campaign.Spec(index)));
+        return _failed.GetValueOrDefault(new ActivityId(campaign.Graph.Id, index)) is { } tried
+            && (demand.SuitsAgent
+                || _nodes.Values.Any(node => !tried.ContainsKey(node) && node.Shape.CanRun(demand.Owner, demand.Spec)))
+            ? demand with { FailedOn = tried } : demand;
+    }
 
     /// <summary>Whether a connected worker could run an activity once it has room.</summary>
-    internal bool CouldRun(WorkerDemand demand, Instant now) => _nodes.Values.Any(node => node.CouldRun(demand, now));
+    internal bool CouldRun(WorkerDemand demand, Instant now) =>
+        _nodes.Values.Any(node => node.CouldRun(demand with { FailedOn = null }, now));
 
     /// <summary>Takes resources on one worker; null if none has them free.</summary>
     internal WorkerNode? TryTake(WorkerDemand demand, Instant now)
     {
         IEnumerable<WorkerNode> fitting = !WorkerShape.IsProgram(demand.Spec) ? []
             : Available(now).Where(node => demand.Needs.FitsIn(node.Free) && node.CouldRun(demand, now));
-        if ((fitting.FirstOrDefault(node => node.TooLarge is null && _lastTrial?.HasReserved(node) != true)
+        if ((fitting.FirstOrDefault(node => _lastTrial?.HasReserved(node) != true)
             ?? fitting.FirstOrDefault()) is not { } chosen)
         {
             return null;
@@ -120,8 +130,30 @@ internal sealed class WorkerTable(
         }
     }
 
+    /// <summary>Remembers where a run has failed, so that its retry goes elsewhere.</summary>
+    internal void OnEnded(WorkerNode node, RunResult result, Instant now)
+    {
+        PauseIfBroken(node, result, now);
+        if (_failed.Count == MaxFailed)
+        {
+            _failed.Clear();
+        }
+
+        if (result.Outcome is ActivityOutcome.Failed)
+        {
+            node.Failures++;
+            _failed.TryAdd(result.Activity, []);
+            _failed[result.Activity][node] = now;
+        }
+        else if (result.Outcome is ActivityOutcome.Succeeded)
+        {
+            node.Failures = 0;
+            _failed.Remove(result.Activity);
+        }
+    }
+
     /// <summary>Pauses a worker at which a run has ended through a fault of the node.</summary>
-    internal static void OnEnded(WorkerNode node, RunResult result, Instant now)
+    internal static void PauseIfBroken(WorkerNode node, RunResult result, Instant now)
     {
         // One activity that is too large for the disk must not keep the others away.
         ActivityId? before = node.TooLarge;
