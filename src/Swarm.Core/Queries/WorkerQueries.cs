@@ -74,6 +74,9 @@ public sealed class WorkerQueries
         return able.Length == 0 ? null
             : $"it waits for a worker of {member.Agent} with {Capabilities.Describe(activity.Resources)} free on one "
                 + (WorkerShape.NeedsSharing(activity) ? "node that shares its files " : "node ")
+                + (WorkerShape.DeclaredMicros(activity) is > 0 and long micros
+                    ? $"with {Math.Ceiling(micros / 60e6)} min of wall time left " : "")
+                + (member.Capabilities.Workers!.Shapes.Any(one => one.Owner.Length > 0) ? "for its owner " : "")
                 + $"(group {string.Join(" or ", able.Select(one => Printable.Of(one.Group, 40)).Distinct())}); "
                 + (member.Capabilities.Workers!.Total.MilliCores == 0 ? "none is connected, and " : "")
                 + (able.Any(one => one.LifetimeMicros > 0)

@@ -43,6 +43,23 @@ public sealed class WorkerGroupTests
         Assert.False(File.Exists(lender.PathOf("gpu")) || File.Exists(node.TokenFile));
     }
 
+    [RequiresTool("nats-server")]
+    public async Task A_worker_that_is_too_small_is_reported_and_a_stopping_agent_stops_its_machine()
+    {
+        await using LendingAgent lender = await LendingAgent.StartAsync((it, options) => options with
+        {
+            Workers = options.Workers with { Groups = [Group(it, "cpu") with { Min = 1, Nodes = 1 }] },
+        });
+        await lender.UntilListedAsync(list => list.Allocations.Any(one => one.Job == "vm-cpu"));
+
+        lender.Start(new(File.ReadAllLines(lender.PathOf("cpu"))[0]) { Cores = 1 });
+
+        await lender.UntilListedAsync(list => list.Allocations is [{ State: "working" }]);
+        Assert.Contains("a worker has only 1 cores", $"{await lender.Agent.Client.SwarmHealthAsync(new())}");
+        await lender.Swarm.StopAsync("a");
+        Assert.Equal("stop vm-cpu", File.ReadAllLines(lender.PathOf("cpu"))[^1]);
+    }
+
     [Theory]
     [InlineData("SLURM_CPUS_ON_NODE=64 SLURM_MEM_PER_NODE=900 CUDA_VISIBLE_DEVICES=0,1", 64, 900, 2)]
     [InlineData("SLURM_CPUS_ON_NODE=8 SLURM_STEP_TASKS_PER_NODE=2(x3) SLURM_MEM_PER_CPU=10 SLURM_JOB_ID=1", 4, 40, 0)]

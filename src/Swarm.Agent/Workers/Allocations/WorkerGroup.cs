@@ -82,9 +82,12 @@ internal sealed class WorkerGroup(
         Allocations.Select(one => one.Work).Append(_listing?.Jobs ?? Task.CompletedTask))
         .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-    /// <summary>Stops the allocations that have no worker. The others wait for this agent to return.</summary>
+    /// <summary>
+    /// Stops the allocations that have no worker, or that only a stop command ends. The others wait for this agent.
+    /// </summary>
     internal Task StopUnusedAsync(CancellationToken cancellationToken) => Task.WhenAll(
-        Allocations.Where(one => grants.Find(one.Name) is { } grant && (grant.Began is null || one.Use.IsEnding))
+        Allocations.Where(one => grants.Find(one.Name) is { } grant
+                && (grant.Began is null || one.Use.IsEnding || options.Stop.Count > 0))
             .Select(one => TryStopAsync(one, cancellationToken)));
 
     private static bool IsExpected(Exception failure) =>
@@ -170,7 +173,7 @@ internal sealed class WorkerGroup(
         if (workers > 0 && one.Stage != PilotStage.Working)
         {
             bool isComplete = workers >= options.Nodes || Time.GetUtcNow() - grant.Began > timeout;
-            (one.Stage, Problem) = (isComplete ? PilotStage.Working : PilotStage.Starting, null);
+            (one.Stage, Problem) = (isComplete ? PilotStage.Working : PilotStage.Starting, ShortfallOf(one));
         }
 
         one.SeenAt = workers > 0 || one.Stage == PilotStage.Queued ? Time.GetTimestamp() : one.SeenAt;
@@ -193,6 +196,14 @@ internal sealed class WorkerGroup(
 
         static bool IsStopping(Allocation other) => other.Ending.IsCancellationRequested && !other.Work.IsCompleted;
     }
+
+    // The work that it was started for may fit none of its workers.
+    private string? ShortfallOf(Allocation one) => pool.Sessions
+        .Where(worker => worker.Grant.Id == one.Name && !options.Shape.Resources.FitsIn(worker.Shape.Resources))
+        .Select(worker => worker.Shape.Resources)
+        .Select(size => $"a worker has only {size.Cores} cores, {size.MemoryBytes >> 20} MiB and {size.Gpus} GPUs, "
+            + "which is less than the group's settings say")
+        .FirstOrDefault();
 
     private void ReportUnused(Allocation one)
     {
