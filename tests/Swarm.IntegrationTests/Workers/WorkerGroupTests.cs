@@ -56,7 +56,7 @@ public sealed class WorkerGroupTests
 
         await lender.UntilListedAsync(list => list.Allocations is [{ State: "working" }]);
         Assert.Contains("a worker has only 1 cores", $"{await lender.Agent.Client.SwarmHealthAsync(new())}");
-        await lender.Swarm.StopAsync("a");
+        await lender.Agent.StopAsync();
         Assert.Equal("stop vm-cpu", File.ReadAllLines(lender.PathOf("cpu"))[^1]);
     }
 

@@ -12,6 +12,7 @@ internal sealed class NodeFolder : IDisposable
     // Its input ends with the worker. Unlike an agent, a worker has no successor that would clean up after it.
     // It kills the groups in the PidRegistry's file, and then the processes that have left them.
     private const string Guard = $$"""
+        PATH=/usr/bin:/bin:$PATH
         trap '' INT TERM HUP
         read -r _
         od -An -v -td8 -w16 "$3" 2>/dev/null | while read -r pid _; do

@@ -25,12 +25,9 @@ internal sealed class OutputSender(
     {
         (string Path, FileStat Facts)[] found = List();
         Func<string, bool> isWanted = Wanted(order, found);
-        if (order.HasSucceeded && Array.Find(found, one => HidesOutput(one.Path, one.Facts, isWanted)) is ({ } bad, _))
+        if (order.HasSucceeded)
         {
-            throw new SwarmException(
-                ErrorCode.OutputRejected,
-                $"'{Printable.Of(Path.GetRelativePath(workspace.WorkingDir, bad))}' cannot be read, is no regular "
-                + "file, or has a name that is not UTF-8; correct or remove it");
+            RequireSendable(found, Wanted(order, []));
         }
 
         TreeSender tree = new(send);
@@ -59,11 +56,29 @@ internal sealed class OutputSender(
     private (string, FileStat)[] List() => [.. workspace.WorkFolders.SelectMany(top => TreeSender.Walk(top).Skip(1))];
 
     // The agent would take an optional output, or a pattern's match, for absent.
-    private bool HidesOutput(string path, FileStat facts, Func<string, bool> isWanted) =>
-        !facts.IsLink && !((facts.IsFile || facts.IsFolder) && FileCalls.MayRead(path))
-        && (isWanted(path) || workspace.Outputs.Any(place => RefPath.IsWithin(place.WorkPath, path))
-            || ((facts.IsFolder || facts == default)
-                && Spec.OutputPatterns.Any(one => one.Glob.Contains('/') || one.Glob.Contains("**"))));
+    private void RequireSendable((string Path, FileStat Facts)[] found, Func<string, bool> isOutput)
+    {
+        bool searchesFolders = Spec.OutputPatterns.Any(one => one.Glob.Contains('/') || one.Glob.Contains("**"));
+        foreach ((string path, FileStat facts) in found)
+        {
+            if (GetObstacle(path, facts) is { } obstacle
+                && (isOutput(path) || workspace.Outputs.Any(place => RefPath.IsWithin(place.WorkPath, path))
+                    || (searchesFolders && (facts.IsFolder || facts == default))))
+            {
+                throw new SwarmException(
+                    ErrorCode.OutputRejected,
+                    $"'{Printable.Of(Path.GetRelativePath(workspace.WorkingDir, path))}' {obstacle}");
+            }
+        }
+    }
+
+    private string? GetObstacle(string path, FileStat facts) =>
+        !facts.IsLink ? (facts.IsFile || facts.IsFolder) && FileCalls.MayRead(path) ? null
+            : "cannot be read, is no regular file, or has a name that is not UTF-8; correct or remove it"
+        : FileCalls.RealPath(path) is not { } real ? null
+        : workspace.WorkFolders.Any(top => RefPath.IsWithin(real, top))
+            ? GetObstacle(real, FileCalls.Stat(real, follow: false) ?? default)
+        : "is a link that leads out; copy the file instead";
 
     private string NameOf(string path) => path[(workspace.Root.Length + 1)..];
 
