@@ -60,6 +60,27 @@ public sealed class WorkerGroupTests
         Assert.Equal("stop vm-cpu", File.ReadAllLines(lender.PathOf("cpu"))[^1]);
     }
 
+    [RequiresTool("nats-server")]
+    public async Task An_idle_permanent_allocation_is_replaced_for_work_that_it_has_no_time_for()
+    {
+        await using LendingAgent lender = await LendingAgent.StartAsync((it, options) => options with
+        {
+            Workers = options.Workers with
+            {
+                Groups = [Group(it, "cpu") with { Min = 1, Max = 1, Nodes = 1, Idle = TimeSpan.FromSeconds(1) }],
+            },
+        });
+        string[] Calls() => File.ReadAllLines(lender.PathOf("cpu"));
+        await lender.UntilListedAsync(list => list.Allocations.Any(one => one.Job == "vm-cpu"));
+        lender.Start(new(Calls()[0]) { Walltime = TimeSpan.FromMinutes(10) });
+
+        CampaignId id = await lender.SubmitAsync(Sh("a", "echo > x", "x") with { TimeLimit = TimeSpan.FromHours(0.5) });
+
+        await LendingAgent.UntilAsync(() => Calls() is [_, "stop vm-cpu", _]);
+        lender.Start(new(Calls()[2]));
+        Assert.Equal("\n", await lender.ResultAsync(id, "a/x"));
+    }
+
     [Theory]
     [InlineData("SLURM_CPUS_ON_NODE=64 SLURM_MEM_PER_NODE=900 CUDA_VISIBLE_DEVICES=0,1", 64, 900, 2)]
     [InlineData("SLURM_CPUS_ON_NODE=8 SLURM_STEP_TASKS_PER_NODE=2(x3) SLURM_MEM_PER_CPU=10 SLURM_JOB_ID=1", 4, 40, 0)]

@@ -36,7 +36,8 @@ internal sealed class WorkerGroup(
 
     /// <summary>How many nodes it could add to those that work.</summary>
     internal int RoomNodes =>
-        Math.Max(0, options.Max - Allocations.Count(one => one.Stage == PilotStage.Working)) * options.Nodes;
+        Math.Max(0, options.Max - Allocations.Count(one => one.Stage == PilotStage.Working && !one.Use.IsIdle))
+        * options.Nodes;
 
     private TimeProvider Time => pool.Time;
 
@@ -55,6 +56,14 @@ internal sealed class WorkerGroup(
             foreach (Allocation one in Allocations.Where(one => one.Work.IsCompleted))
             {
                 await FollowAsync(one, workers.GetValueOrDefault(one.Name), now, cancellationToken);
+            }
+
+            // A permanent allocation makes way when its remaining time is too short for the work that waits.
+            if (wantedNodes > 0 && _allocations.Count >= options.Max
+                && Allocations.All(one => one.Stage == PilotStage.Working && !one.Ending.IsCancellationRequested)
+                && Allocations.FirstOrDefault(one => one.Use.IsIdle) is { } useless)
+            {
+                await useless.Ending.CancelAsync();
             }
 
             AutoscaleAction action = _autoscaler.Next(wantedNodes, [.. Allocations.Select(one => one.Snapshot)], now);

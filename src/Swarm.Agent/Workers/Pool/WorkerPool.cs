@@ -178,6 +178,12 @@ internal sealed class WorkerPool(
             Array.ForEach([.. retired.Where(one => one.Attempts == 0)], one => one.Ending.TrySetResult(one.Retirement));
         }
 
+        foreach (IGrouping<string, WorkerSession> kept in
+            Sessions.Where(one => one.Grant.IsPermanent).GroupBy(one => one.Grant.Id))
+        {
+            Uses.GetValueOrDefault(kept.Key)?.IsIdle = kept.All(one => one.IsIdleTooLong);
+        }
+
         // An allocation is charged for all its nodes until it ends, so its workers leave together.
         foreach (WorkerSession idle in Sessions.Where(one => !one.Grant.IsPermanent)
             .GroupBy(one => one.Grant.IsAllocation ? one.Grant.Id : $"/{one.Name}")
@@ -195,6 +201,9 @@ internal sealed class WorkerPool(
     internal sealed class AllocationUse
     {
         internal bool HasWorked { get; set; }
+
+        /// <summary>Whether they stay only because the allocation is permanent.</summary>
+        internal bool IsIdle { get; set; }
 
         /// <summary>Whether one has left in order, so that the others are not expected back.</summary>
         internal bool IsEnding { get; set; }
