@@ -7,8 +7,7 @@ namespace Swarm.Benchmarks.Workers;
 
 /// <summary>
 /// The shape of a seismic hazard study: many campaigns, each of which reduces many small intermediate files.
-/// Allocations
-/// end after a minute, and every twentieth campaign kills a worker.
+/// Allocations end after a minute, and every twentieth campaign kills a worker.
 /// </summary>
 internal static class StudyBenchmark
 {
