@@ -117,8 +117,12 @@ internal sealed class HistoryAgents(TestSwarm swarm, TestSwarm site) : IAsyncDis
     {
         // An agent that is removed for being slow would run activities twice, which the checks report.
         string[] settings = ["--set", "cores=2", "--set", $"tags.0={name[0]}", "--set", "agreement.deadAfter=8s"];
-        await swarm.AddAsync(
-            name, Launch([.. settings, .. flags, "--set", $"workers.only={_workerFlags is not null}"]));
+        string[] workers = _workerFlags is null ? [] :
+        [
+            "--set", "workers.only=true", "--set", "workers.groups.0.name=default",
+            "--set", "workers.groups.0.keptData=true",
+        ];
+        await swarm.AddAsync(name, Launch([.. settings, .. flags, .. workers]));
         _living.Add(name);
         await ReplaceWorkerAsync(name);
     }
