@@ -31,7 +31,7 @@ internal static class ProcessTable
             return
             [
                 .. Directory.EnumerateDirectories($"/proc/{pid}/task")
-                    .SelectMany(thread => File.ReadAllText($"{thread}/children").Split(
+                    .SelectMany(thread => (ProcFile.Read($"{thread}/children") ?? "").Split(
                         ' ', StringSplitOptions.RemoveEmptyEntries))
                     .Select(child => int.Parse(child, CultureInfo.InvariantCulture)),
             ];

@@ -129,24 +129,12 @@ internal sealed class MemoryMonitor : IDisposable
         }
     }
 
-    private static long HeldBy(int pid, int depth, Func<int, long> read)
-    {
-        try
-        {
-            long held = read(pid);
-            return depth == 0
-                ? held : held + ProcessTable.ChildrenOf(pid).Sum(child => HeldBy(child, depth - 1, read));
-        }
-        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
-        {
-            return 0;
-        }
-    }
+    private static long HeldBy(int pid, int depth, Func<int, long> read) =>
+        read(pid) + (depth == 0 ? 0 : ProcessTable.ChildrenOf(pid).Sum(child => HeldBy(child, depth - 1, read)));
 
     // The second field is the number of resident pages.
-    private static long ResidentOf(int pid) =>
-        long.Parse(File.ReadAllText($"/proc/{pid}/statm").Split(' ')[1], CultureInfo.InvariantCulture)
-            * Environment.SystemPageSize;
+    private static long ResidentOf(int pid) => ProcFile.Read($"/proc/{pid}/statm")?.Split(' ') is [_, var pages, ..]
+        ? long.Parse(pages, CultureInfo.InvariantCulture) * Environment.SystemPageSize : 0;
 
     // The proportional set size, which the file gives in KiB.
     private static long PssOf(int pid)
