@@ -40,8 +40,10 @@ public sealed class WorkerDataTests
         lender.Start(new(await lender.NewTokenAsync()) { Copies = true, CacheMib = 1 });
         string cache = $"{lender.PathOf("scratch")}/*/.swarm/content";
         ActivitySpec Reader(string name, string after, string harm) =>
-            Sh(name, $"echo $(cat x big | wc -l) $SWARM_ATTEMPT > y; {harm}", "y").Reads("activity://make")
-                with { After = [after] };
+            Sh(name, $"echo $(cat x big | wc -l) $SWARM_ATTEMPT > y; {harm}", "y").Reads("activity://make") with
+            {
+                After = [after],
+            };
 
         CampaignId id = await lender.SubmitAsync(
             Sh("make", "seq 100 > x; seq 300000 > big", "x", "big"),
