@@ -16,6 +16,7 @@ using Swarm.Agent.Security.Ca;
 using Swarm.Agent.Security.Certificates;
 using Swarm.Agent.Security.Identity;
 using Swarm.Agent.Security.Tls;
+using Swarm.Agent.Security.Workers;
 using Swarm.Agent.Sites;
 using Swarm.IntegrationTests.Broker;
 using Swarm.IntegrationTests.Staging;
@@ -50,6 +51,7 @@ public sealed class ControlApiTests(ControlApiTests.OneAgent shared) : IClassFix
         using HttpClient peer = OverTls(Agent.Get<PeerIdentity>().Credentials.Context);
         using HttpClient site = OverTls(Agent.Get<PeerIdentity>().Credentials.Context);
         site.DefaultRequestHeaders.Add(SiteDialer.SiteHeader, "hpc");
+        using HttpClient worker = await AsWorkerAsync();
         string[] methods = [.. Agent.Methods];
 
         // These streams turn away a site that is not linked before they read a message.
@@ -59,8 +61,13 @@ public sealed class ControlApiTests(ControlApiTests.OneAgent shared) : IClassFix
 
         foreach (string method in methods.Except([exchange, deliver]))
         {
-            HttpClient caller =
-                method.Split('/')[1] switch { "swarm.v1.Peer" => peer, "swarm.v1.Site" => site, _ => socket };
+            HttpClient caller = method.Split('/')[1] switch
+            {
+                "swarm.v1.Peer" => peer,
+                "swarm.v1.Site" => site,
+                "swarm.worker.Link" => worker,
+                _ => socket,
+            };
             Status status = await PostAsync(caller, method, s_falseLength);
 
             Assert.True(
@@ -277,6 +284,21 @@ public sealed class ControlApiTests(ControlApiTests.OneAgent shared) : IClassFix
         BaseAddress = new Uri($"https://127.0.0.1:{Agent.Options.Port}"),
         Timeout = s_timeout,
     };
+
+    private async Task<HttpClient> AsWorkerAsync()
+    {
+        V1.WorkerTokenReply reply =
+            await Agent.Client.WorkerTokenAsync(new V1.WorkerTokenRequest { ValidMicros = 3_600_000_000 });
+        string file = Path.Combine(Agent.Options.State, reply.Id);
+        await File.WriteAllTextAsync(file, reply.Token);
+        File.SetUnixFileMode(file, UnixFileMode.UserRead);
+        return new(new SocketsHttpHandler { UseProxy = false, SslOptions = WorkerToken.Read(file).ClientOptions() })
+        {
+            BaseAddress = new Uri($"https://127.0.0.1:{Agent.Options.Port}"),
+            DefaultRequestHeaders = { Host = WorkerToken.ServerName },
+            Timeout = s_timeout,
+        };
+    }
 
     private async Task<SslStreamCertificateContext> EnrolUserAsync()
     {

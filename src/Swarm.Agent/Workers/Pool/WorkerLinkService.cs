@@ -81,6 +81,10 @@ internal sealed class WorkerLinkService(
             limit.CancelAfter(Timeout.InfiniteTimeSpan);
             await call.ServeAsync(requestStream, responseStream);
         }
+        else if (first.Failure is { } malformed)
+        {
+            throw new RpcException(malformed);
+        }
     }
 
     private static RpcException Refusal(string why) => new(new Status(StatusCode.PermissionDenied, why));
@@ -104,7 +108,7 @@ internal sealed class WorkerLinkService(
     {
         if (await pipe.ReadAsync() is not { Hello: { } hello })
         {
-            return null;
+            return pipe.Failure is { } malformed ? throw new RpcException(malformed) : null;
         }
 
         WorkerGrant grant = GrantOf(context.GetHttpContext()) ?? throw Refusal(Unknown);
