@@ -179,7 +179,9 @@ public sealed class BackgroundWriterTests : IAsyncLifetime
             RedirectStandardError = true,
         };
 
-        using Process enclosure = Process.Start(start)!;
+        // --die-with-parent refers to the starting thread, which therefore has to outlive the enclosure.
+        using Process enclosure = new() { StartInfo = start };
+        Assert.True(await Task.Run(() => enclosure.Start() && enclosure.WaitForExit(TimeSpan.FromMinutes(2))));
         string errors = await enclosure.StandardError.ReadToEndAsync();
         await enclosure.WaitForExitAsync();
 
