@@ -22,11 +22,13 @@ internal static partial class SecretPatterns
     internal const string Token =
         @"\b(?:(?:AKIA|ASIA)[A-Z0-9]{12,}|eyJ[A-Za-z0-9_-]{8,}[A-Za-z0-9_.-]*"
         + "|(?:" + TokenPrefixes + ")[A-Za-z0-9_-]{8,}"
+        + @"|swarm-worker-1\.[A-Za-z0-9_-]{8,}[A-Za-z0-9_.-]*"
         + @"|(?:sk-[A-Za-z0-9]{12,}|(?:hf|npm)_[A-Za-z0-9]{20,}|AIza[A-Za-z0-9_-]{20,})[A-Za-z0-9_-]*)"
         + @"|-----BEGIN [A-Z ]+-----(?s:.*?-----END [A-Z ]+-----|.*)";
 
     /// <summary>How every <see cref="Token"/> begins.</summary>
-    internal const string TokenStart = $@"\b(?:AKIA|ASIA|eyJ|{TokenPrefixes}|sk-|hf_|npm_|AIza)|-----BEGIN ";
+    internal const string TokenStart =
+        $@"\b(?:AKIA|ASIA|eyJ|{TokenPrefixes}|swarm-worker-1|sk-|hf_|npm_|AIza)|-----BEGIN ";
 
     private const string TokenPrefixes =
         "gh[pousr]_|github_pat_|glpat-|sk-(?:proj|ant|svcacct|admin|or)-|xox[a-z]-|swarm-(?:join|site)-";

@@ -73,6 +73,11 @@ public sealed class ExportRedactorTests
         Assert.Equal(shown, ExportRedactor.Text(text.EndsWith('_') ? text + new string('a', 36) : text));
 
     [Fact]
+    public void All_parts_of_a_workers_token_are_hidden() => Assert.Equal(
+        "echo *** > swarm-worker-1.log",
+        ExportRedactor.WithoutTokens($"echo swarm-worker-1.YTo3NDEx.{new string('0', 64)}.k_e-y > swarm-worker-1.log"));
+
+    [Fact]
     public void Each_kind_of_token_is_hidden_when_it_is_the_only_one() => Assert.All(
         "AKIA ASIA eyJ ghp_ github_pat_ glpat- sk- sk-proj- xoxb- swarm-join- swarm-site- hf_ npm_ AIza".Split(' '),
         prefix => Assert.Equal("use ***", ExportRedactor.WithoutTokens($"use {prefix}{new string('A', 24)}")));
