@@ -29,9 +29,10 @@ public sealed record SwarmModel(
             Workers = (await client.Health.RecentAsync(cancellationToken))?.Workers ?? [],
         };
 
-    /// <summary>An agent's cores with those of its workers.</summary>
+    /// <summary>The cores for an agent's programs: its workers', and its own unless it runs none.</summary>
     internal double CoresOf(AgentEntry agent) =>
-        agent.Offered.Cores + Workers.Where(group => group.Agent == agent.Agent).Sum(group => group.Cores);
+        (Workers.Any(group => group.Agent == agent.Agent && group.IsWorkersOnly) ? 0 : agent.Offered.Cores)
+        + Workers.Where(group => group.Agent == agent.Agent).Sum(group => group.Cores);
 
     private static async Task<AgentRoster> ReadRosterAsync(SwarmClient client, CancellationToken cancellationToken)
     {

@@ -9,7 +9,7 @@ internal sealed record WorkerReport(
 {
     internal sealed record Group(
         string Agent, string Name, int Workers, double Cores, double BusyCores, int PendingAllocations,
-        double UsedCoreHours, double IdleCoreHours, double LostCoreHours);
+        double UsedCoreHours, double IdleCoreHours, double LostCoreHours, bool IsWorkersOnly = false);
 
     internal sealed record Worker(
         string Name, string Group, Resources Resources, string Owner, bool IsShared, string Token, int Attempts,

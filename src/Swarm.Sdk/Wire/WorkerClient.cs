@@ -9,7 +9,7 @@ internal sealed class WorkerClient(FailoverConnection connection)
 {
     internal static WorkerReport.Group Read(WorkerGroupStatus wire) => new(
         wire.Agent, wire.Group, wire.Workers, wire.MilliCores / 1e3, wire.BusyMilliCores / 1e3,
-        wire.PendingAllocations, wire.UsedCoreHours, wire.IdleCoreHours, wire.LostCoreHours);
+        wire.PendingAllocations, wire.UsedCoreHours, wire.IdleCoreHours, wire.LostCoreHours, wire.IsWorkersOnly);
 
     internal async Task<WorkerReport> ListAsync(CancellationToken cancellationToken)
     {

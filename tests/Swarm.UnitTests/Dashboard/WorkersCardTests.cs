@@ -18,4 +18,19 @@ public sealed class WorkersCardTests
         Assert.Contains(
             "a &lt;cpu&gt; 20 640 of 1,280 cores 3 1,234 56 0.500", Regex.Replace(html, @"(<[^>]*>|\s)+", " "));
     }
+
+    [Theory]
+    [InlineData(false, 12)]
+    [InlineData(true, 8)]
+    public void An_agents_own_cores_count_unless_only_its_workers_run_programs(bool isWorkersOnly, double cores)
+    {
+        SwarmModel model = new(
+            null!, new(1, [new("a", 1, "", "self", default, default, [], [], [], new(4000), 1000, 0)]),
+            null!, null!, null!, [], default!)
+        {
+            Workers = [new("a", "cpu", 1, 8, 0, 0, 0, 0, 0, isWorkersOnly)],
+        };
+
+        Assert.Equal(cores, model.CoresOf(model.Members[0]));
+    }
 }

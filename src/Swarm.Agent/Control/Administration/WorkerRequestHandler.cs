@@ -19,9 +19,10 @@ internal sealed class WorkerRequestHandler(
 {
     private static readonly TimeSpan s_maxValid = TimeSpan.FromDays(3650);
 
-    /// <summary>The groups that are configured or have had a worker.</summary>
+    /// <summary>The groups that are configured or have had a worker; at least one if only workers run.</summary>
     internal IEnumerable<V1.WorkerGroupStatus> Groups => options.Workers.All.Select(StatusOf).Where((group, i) =>
-        i < options.Workers.Groups.Count || group.Workers > 0 || group.UsedCoreHours + group.IdleCoreHours > 0);
+        i < options.Workers.Groups.Count || (i == 0 && options.Workers.Only) || group.Workers > 0
+        || group.UsedCoreHours + group.IdleCoreHours > 0);
 
     internal V1.ListWorkersReply List(bool showsTokens) => new()
     {
@@ -107,6 +108,7 @@ internal sealed class WorkerRequestHandler(
     {
         V1.WorkerGroupStatus status = pool.Meter.Read(group.Name);
         status.Agent = options.Name;
+        status.IsWorkersOnly = options.Workers.Only;
         status.PendingAllocations = groups.All.Where(one => one.Options.Name == group.Name)
             .SelectMany(one => one.Allocations)
             .Count(one => one.Stage != PilotStage.Working && !one.Ending.IsCancellationRequested);
