@@ -24,7 +24,8 @@ public sealed class WorkerLossTests
         Assert.Empty(Directory.GetDirectories(lender.PathOf("scratch")));
         await lender.AddAsync();
         Assert.Equal("saved\n", await lender.ResultAsync(id, "a/x"));
-        await lender.UntilListedAsync(list => list.Groups is [{ LostCoreHours: > 0, BusyMilliCores: 0 }]);
+        await lender.UntilListedAsync(
+            list => list.Groups is [{ UsedCoreHours: > 0, LostCoreHours: 0, BusyMilliCores: 0, IsWorkersOnly: true }]);
     }
 
     [RequiresTool("nats-server")]
@@ -50,6 +51,7 @@ public sealed class WorkerLossTests
         await lender.AddAsync();
         Assert.Equal("saved\n", await lender.ResultAsync(id, "a/x"));
         Assert.Equal("0\n1\n2\n", await lender.ResultAsync(id, "each/x"));
+        await lender.UntilListedAsync(list => list.Groups is [{ LostCoreHours: > 0, BusyMilliCores: 0 }]);
     }
 
     [RequiresTool("nats-server")]

@@ -315,6 +315,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         if (!state.IsCanceled)
         {
             outcome = await state.Run.SaveCheckpointAsync(outcome, _stopToken.IsCancellationRequested);
+            state.Run.Worker?.CountLoss(state.Run.SavedAt);
             outcome = await CopyResult(order, outcome, state.Token);
         }
 

@@ -115,6 +115,9 @@ internal sealed class AttemptRun(
     /// <summary>The checkpoint that it saved last, or null.</summary>
     internal SavedCheckpoint? Checkpoint => _checkpointer?.Latest;
 
+    /// <inheritdoc cref="Checkpointer.SavedAt"/>
+    internal long? SavedAt => _checkpointer?.SavedAt;
+
     /// <summary>Runs the attempt.</summary>
     /// <param name="advance">Receives state changes and progress.</param>
     /// <param name="interruption">Cancels staging and the program, but not the storing of outputs.</param>

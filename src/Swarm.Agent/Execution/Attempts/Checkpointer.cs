@@ -31,6 +31,9 @@ internal sealed class Checkpointer(
     /// <summary>The checkpoint that this attempt saved last, or null.</summary>
     internal SavedCheckpoint? Latest { get; private set; }
 
+    /// <summary>The timestamp at which it last found new state to save, or null.</summary>
+    internal long? SavedAt { get; private set; }
+
     /// <summary>The time between SIGTERM and SIGKILL for an activity; null if it has no checkpoint policy.</summary>
     internal static TimeSpan? GraceOf(ActivitySpec spec, ExecutionOptions options) => spec.Checkpoint is not { } policy
         ? null : policy.Grace ?? (options.KillGrace > s_defaultGrace ? options.KillGrace : s_defaultGrace);
@@ -105,7 +108,9 @@ internal sealed class Checkpointer(
                 }
 
                 OutputManifest manifest = OutputManifest.Of(saved);
+                long now = time.GetTimestamp();
                 await ReplicateAsync(manifest, replicationTimeout, cancellationToken);
+                SavedAt = (Latest ?? order.Checkpoint)?.Files.Digest == manifest.Digest ? SavedAt : now;
                 Latest = Latest?.Files.Digest == manifest.Digest ? Latest : new SavedCheckpoint(manifest, inputs);
                 return null;
             }

@@ -30,4 +30,8 @@ internal interface IWorkerLease : IDisposable
     /// <summary>Kills what is left of the programs, and brings their files into the workspace.</summary>
     /// <exception cref="SwarmException">The <see cref="Fault"/>.</exception>
     Task FinishAsync(bool hasSucceeded, CancellationToken cancellationToken);
+
+    /// <summary>After disposal, counts the work that was lost with the worker, if any.</summary>
+    /// <param name="savedAt">The timestamp of the attempt's last checkpoint, or null.</param>
+    void CountLoss(long? savedAt);
 }

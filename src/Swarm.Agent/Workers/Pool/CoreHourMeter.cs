@@ -29,14 +29,23 @@ internal sealed class CoreHourMeter(string path, TimeProvider time)
         }
     }
 
-    /// <summary>Counts the cores that an attempt takes or, if negative, returns after losing some time.</summary>
-    internal void CountBusy(string group, int milliCores, TimeSpan lost = default)
+    /// <summary>Counts the cores that an attempt takes or, if negative, returns.</summary>
+    internal void CountBusy(string group, int milliCores)
+    {
+        lock (_groups)
+        {
+            Advance(group).BusyMilliCores += milliCores;
+        }
+    }
+
+    /// <summary>Counts time as lost that was counted as used.</summary>
+    internal void CountLost(string group, int milliCores, TimeSpan lost)
     {
         lock (_groups)
         {
             V1.WorkerGroupStatus sums = Advance(group);
-            double hours = Math.Min(sums.UsedCoreHours, lost.TotalHours * Math.Abs(milliCores) / 1000);
-            sums.BusyMilliCores += milliCores;
+            double hours = Math.Min(sums.UsedCoreHours, lost.TotalHours * milliCores / 1000);
+            _isSaved = false;
             sums.UsedCoreHours -= hours;
             sums.LostCoreHours += hours;
         }

@@ -23,6 +23,7 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerSession session, RunO
     private InputSender? _inputs;
     private Task? _lateInputs;
     private Collected? _end;
+    private long _ended;
     private bool _isFinishing;
 
     public bool IsShared => session.Shape.IsShared;
@@ -159,8 +160,20 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerSession session, RunO
     }
 
     /// <summary>Ends the lease.</summary>
-    public void Dispose() => pool.OnEnded(
-        session, order, lost: Fault is { Code: ErrorCode.JobLost } ? pool.Time.GetElapsedTime(_began) : default);
+    public void Dispose()
+    {
+        _ended = pool.Time.GetTimestamp();
+        pool.OnEnded(session, order);
+    }
+
+    public void CountLoss(long? savedAt)
+    {
+        TimeSpan unsaved = pool.Time.GetElapsedTime(savedAt ?? _began, _ended);
+        if (Fault is { Code: ErrorCode.JobLost } && unsaved > TimeSpan.Zero)
+        {
+            pool.Meter.CountLost(session.Shape.Group, order.Spec.Resources.MilliCores, unsaved);
+        }
+    }
 
     // The worker has its own PATH and HOME, and what the operator passes on may be secrets.
     private Dictionary<string, string> ForWorker(IReadOnlyDictionary<string, string> variables)

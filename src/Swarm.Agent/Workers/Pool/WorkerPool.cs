@@ -65,10 +65,10 @@ internal sealed class WorkerPool(
         return new RemoteAttempt(this, session, order);
     }
 
-    internal void OnEnded(WorkerSession session, RunOrder order, TimeSpan lost)
+    internal void OnEnded(WorkerSession session, RunOrder order)
     {
         session.Count(-1, order.Spec.Resources.MilliCores);
-        Meter.CountBusy(session.Shape.Group, -order.Spec.Resources.MilliCores, lost);
+        Meter.CountBusy(session.Shape.Group, -order.Spec.Resources.MilliCores);
     }
 
     /// <summary>Registers a worker. If that succeeds, <see cref="RemoveAsync"/> has to follow.</summary>
