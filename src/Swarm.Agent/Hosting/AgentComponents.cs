@@ -135,6 +135,7 @@ internal static class AgentComponents
         .AddSingleton(provider => new PidRegistry(provider.Get<AgentFolders>()))
         .AddSingleton(provider => new ProcessRunner(options.Execution, provider.Get<PidRegistry>(), provider.Time())
         {
+            IsInPilot = options.Shift.For is not null,
             Gpus = GpuPool.OfHost(options.Gpus),
         })
         .AddSingleton(_ => CreatePlugins(options))

@@ -3,6 +3,7 @@ using Swarm.Agent.Execution.Cgroups;
 using Swarm.Agent.Execution.Environments;
 using Swarm.Agent.Execution.Isolation;
 using Swarm.Agent.Execution.Processes;
+using Swarm.Agent.Execution.Spawning;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Programs;
 using Swarm.Agent.Staging.Outputs;
@@ -50,6 +51,9 @@ internal sealed class AttemptPrograms(
 
     /// <summary>Whether the programs run in a sandbox, without access to other hosts.</summary>
     public bool IsSandboxed { get; private set; }
+
+    /// <summary>Why the exit code of a program says nothing about its work; null if it does.</summary>
+    public string? Interruption { get; private set; }
 
     /// <summary>Whether a background process did not finish an output.</summary>
     internal bool HasUnfinishedOutput => _writers is { HasGivenUp: true };
@@ -284,6 +288,7 @@ internal sealed class AttemptPrograms(
 
         ValueTask<ProcessResult> Run(ProcessSpec one) =>
             runner.RunAsync(one, confinement, _writers, cancellationToken);
+        (int signals, long start) = (IsExternal ? 0 : runner.Witness.Count(), runner.Time.GetTimestamp());
         ProcessResult result = IsExternal ? await Run(process)
             : _container is { } container ? await container.RunAsync(WithContainerPrefix(process), Run)
             : IsSandboxed ? await Run(Sandbox.Wrap(process, hidden, workspace, Options, _network))
@@ -292,6 +297,8 @@ internal sealed class AttemptPrograms(
         {
             Usage = Usage.Plus(result.Usage);
         }
+
+        await (IsExternal ? Task.CompletedTask : RequireNoSignalAsync(signals, start, cancellationToken));
 
         // A map that continues in a later attempt takes the mark over with the files of this element.
         if (_writers?.Killed is not null && !Path.Exists(KilledMark))
@@ -312,6 +319,21 @@ internal sealed class AttemptPrograms(
         finally
         {
             runner.Gpus.Release(Interlocked.Exchange(ref _gpus, []));
+        }
+    }
+
+    private async Task RequireNoSignalAsync(int signals, long start, CancellationToken cancellationToken)
+    {
+        if (runner.IsInPilot)
+        {
+            TimeSpan skew = SignalWitness.SkewAfter(runner.Time.GetElapsedTime(start));
+            await Task.Delay(skew, runner.Time, cancellationToken);
+        }
+
+        if (runner.Witness.Count() != signals)
+        {
+            Interruption = "all processes got SIGTERM, as at a shutdown";
+            throw new SwarmException(ErrorCode.JobLost, Interruption);
         }
     }
 

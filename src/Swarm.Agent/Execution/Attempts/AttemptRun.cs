@@ -528,7 +528,8 @@ internal sealed class AttemptRun(
         }
 
         outcome = (await RunPluginAsync(plugin, context, Workspace, null, cancellationToken))!;
-        return Evaluate(outcome, programs);
+        return programs.Interruption is { } why
+            ? new ActivityOutcome.Released(ErrorCode.JobLost, $"agent '{agent}': {why}") : Evaluate(outcome, programs);
     }
 
     // Reattaches to an earlier attempt's job in its workspace, which this attempt takes over when the job ends. A job

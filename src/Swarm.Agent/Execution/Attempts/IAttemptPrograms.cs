@@ -11,6 +11,8 @@ internal interface IAttemptPrograms : IProcessRunner, IAsyncDisposable
 
     string? StandardInputPath { get; }
 
+    string? Interruption => null;
+
     bool IsExternal => false;
 
     bool IsSandboxed => false;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Swarm.Agent.Execution.Spawning;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Programs;
 
@@ -30,7 +31,7 @@ internal sealed class OrphanReaper(TimeProvider time)
 
     /// <summary>The orphans in a program's session, and those of its attempt that made their own.</summary>
     internal static IEnumerable<int> LeftBy(int program, string runFolder) => Read().Where(
-        pid => !MemoryMonitor.Has(pid) && ProcessStat.Read(pid) is { } seen
+        pid => !MemoryMonitor.Has(pid) && !SignalWitness.Has(pid) && ProcessStat.Read(pid) is { } seen
             && (seen.Session == program || (!MemoryMonitor.Has(seen.Session) && IsOf(runFolder, pid))));
 
     // Orphans become children of the main thread. Programs that we started are registered, and helper tools are in our
@@ -40,8 +41,8 @@ internal sealed class OrphanReaper(TimeProvider time)
         bool any = false;
         foreach (int pid in Read())
         {
-            if (MemoryMonitor.Has(pid) || ConmonProcess.Has(pid) || ProcessStat.Read(pid) is not { } seen
-                || seen.Session == s_session)
+            if (MemoryMonitor.Has(pid) || ConmonProcess.Has(pid) || SignalWitness.Has(pid)
+                || ProcessStat.Read(pid) is not { } seen || seen.Session == s_session)
             {
                 continue;
             }

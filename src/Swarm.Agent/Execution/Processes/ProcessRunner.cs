@@ -36,9 +36,15 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
     /// <summary>The agent's GPUs.</summary>
     internal GpuPool Gpus { get; init; } = GpuPool.OfHost(0);
 
+    /// <summary>Whether the agent runs in a batch job, which may signal the programs before the witness.</summary>
+    internal bool IsInPilot { get; init; }
+
+    internal SignalWitness Witness { get; } = new();
+
     /// <inheritdoc/>
     public void Dispose()
     {
+        Witness.Dispose();
         Limits.Dispose();
         _watcher.Dispose();
         _spawner.Dispose();

@@ -1,5 +1,6 @@
 using Swarm.Agent.Execution.Attempts;
 using Swarm.Agent.Execution.Isolation;
+using Swarm.Agent.Execution.Spawning;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Programs;
 using Swarm.Agent.Storage.Workspaces;
@@ -106,14 +107,17 @@ internal sealed class NodePrograms(NodeContext node, Workspace workspace, Func<R
         {
             ProcessResult result = await _programs!.RunAsync(process, cancellationToken);
 
-            // A batch system or a shutdown signals all processes at once, and a program may react before the worker.
+            // A batch system may signal the program before the worker and its witness.
             // That is neither a failure nor, if it exits with 0, a result.
             TimeSpan ran = Time.GetElapsedTime(start);
             TimeSpan skew = result is { End: ProcessEnd.Signaled } or { ExitCode: > 128 } ? s_signalSkew
-                : ran > 10 * s_signalSkew ? ran / 100
-                : ran > s_signalSkew || result.ExitCode != 0 ? s_signalSkew / 10 : ran / 10;
-            await Task.Delay(skew < s_signalSkew ? skew : s_signalSkew, Time, cancellationToken);
+                : SignalWitness.SkewAfter(result.ExitCode != 0 && ran < s_signalSkew ? s_signalSkew : ran);
+            await Task.Delay(skew, Time, cancellationToken);
             return LinkCodec.Write(result);
+        }
+        catch (SwarmException) when (_programs!.Interruption is { } why)
+        {
+            return new Exit { Interruption = why };
         }
         catch (OperationCanceledException)
         {
