@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Runtime;
@@ -29,7 +30,7 @@ internal sealed class PublishedFiles(
     {
         try
         {
-            await (reader.IsRunning ? _index.UpdateAsync(cancellationToken) : Task.CompletedTask);
+            await (reader.IsRunning ? _index.UpdateAsync(isExact: false, cancellationToken) : Task.CompletedTask);
         }
         catch (ChannelClosedException)
         {
@@ -45,10 +46,7 @@ internal sealed class PublishedFiles(
         {
             try
             {
-                PublishedResult? result = await reader.QueryAsync(
-                    (core, _) => core.Queries.Find(candidate.Campaign) is { } campaign
-                        ? PublishedResult.Of(core.Self.Agent, campaign, candidate.Index) : null,
-                    cancellationToken);
+                PublishedResult? result = await ReadAsync(candidate, cancellationToken);
                 if (result is not null && await FindInAsync(result, digest, cancellationToken))
                 {
                     return true;
@@ -62,6 +60,24 @@ internal sealed class PublishedFiles(
         }
 
         return false;
+    }
+
+    /// <summary>Where the results in the log have published some content, whatever is there now.</summary>
+    internal async IAsyncEnumerable<string> PathsOfAsync(
+        Digest digest, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await (reader.IsRunning ? _index.UpdateAsync(isExact: true, cancellationToken) : Task.CompletedTask);
+        foreach (ActivityId candidate in _index.Find(digest))
+        {
+            PublishedResult? result = await ReadAsync(candidate, cancellationToken);
+            foreach (OutputFile file in (result is null ? null : FilesOf(result))?[digest] ?? [])
+            {
+                if (SafePath.Find(store.Folders.Root, result!.PathOf(file.Path)) is { } path)
+                {
+                    yield return path;
+                }
+            }
+        }
     }
 
     /// <summary>Makes all that is left of a result available again, however long the hashing takes.</summary>
@@ -137,6 +153,12 @@ internal sealed class PublishedFiles(
 
     /// <inheritdoc/>
     public void Dispose() => _index.Dispose();
+
+    private async Task<PublishedResult?> ReadAsync(ActivityId activity, CancellationToken cancellationToken) =>
+        await reader.QueryAsync(
+            (core, _) => core.Queries.Find(activity.Campaign) is { } campaign
+                ? PublishedResult.Of(core.Self.Agent, campaign, activity.Index) : null,
+            cancellationToken);
 
     private async Task<bool> FindInAsync(PublishedResult result, Digest digest, CancellationToken cancellationToken)
     {

@@ -38,7 +38,8 @@ internal sealed class PublishedIndex(ICoreReader reader, DiskContentStore store,
     }
 
     /// <summary>Reads the campaigns that have changed, newest first. A canceled update keeps its progress.</summary>
-    internal async Task UpdateAsync(CancellationToken cancellationToken)
+    /// <param name="isExact">Whether to read a running campaign even if it has just been read.</param>
+    internal async Task UpdateAsync(bool isExact, CancellationToken cancellationToken)
     {
         await _turn.WaitAsync(cancellationToken);
         try
@@ -68,7 +69,7 @@ internal sealed class PublishedIndex(ICoreReader reader, DiskContentStore store,
             bool isComplete = true;
             foreach (Stamp stamp in stamps.Values.Where(IsOutdated).OrderByDescending(stamp => stamp.Accepted))
             {
-                isComplete &= await ReadAsync(stamp, cancellationToken);
+                isComplete &= (isExact || !IsRecent(stamp)) && await ReadAsync(stamp, cancellationToken);
             }
 
             _indexed = isComplete ? own : _indexed;
@@ -86,17 +87,11 @@ internal sealed class PublishedIndex(ICoreReader reader, DiskContentStore store,
     /// <inheritdoc/>
     public void Dispose() => _turn.Dispose();
 
-    private bool IsOutdated(Stamp stamp)
-    {
-        if (!_parts.TryGetValue(stamp.Campaign, out Part? part))
-        {
-            return true;
-        }
+    private bool IsOutdated(Stamp stamp) => !_parts.TryGetValue(stamp.Campaign, out Part? part) || part.Stamp != stamp
+        || part.MissingLists.Any(list => store.SizeOf(list) is not null);
 
-        return part.Stamp != stamp
-            ? stamp.IsFinal || time.GetElapsedTime(part.ReadAt) >= s_runningInterval
-            : part.MissingLists.Any(list => store.SizeOf(list) is not null);
-    }
+    private bool IsRecent(Stamp stamp) => !stamp.IsFinal && _parts.TryGetValue(stamp.Campaign, out Part? part)
+        && part.Stamp != stamp && time.GetElapsedTime(part.ReadAt) < s_runningInterval;
 
     private async Task<bool> ReadAsync(Stamp stamp, CancellationToken cancellationToken)
     {
