@@ -42,6 +42,26 @@ public sealed class OrdinaryUserTests(SoloSwarm solo, ITestOutputHelper output) 
     }
 
     [RequiresTool("nats-server", AsOrdinaryUser = true)]
+    public async Task The_producer_of_an_input_that_is_unlocked_and_changed_keeps_its_result()
+    {
+        TestSwarm swarm = await solo.UseAsync();
+        string root = swarm.Home.File("root.txt");
+        const string Make =
+            "mkdir d; seq 40000 > d/large; seq 50000 > d/moved; for i in {1..70}; do seq $i > d/$i; done";
+
+        string id = await swarm.DispatchAsync(
+            "solo", "kept",
+            "--bash", "make", $"{Make}; echo -n ${{PWD%/.swarm/*}} > {root}", "--writes", "d",
+            "--bash", "change", "chmod -R u+w d; for f in d/*; do : > $f; done; mv d/moved m", "--reads", "make");
+
+        Assert.Equal("Failed", (await swarm.WaitForEndAsync(id, "solo")).StateOf("change"));
+        (await swarm.RunAsync("data", "get", $"{id}/make", "kept")).AssertSuccess();
+        Assert.All([swarm.Home.File("kept"), $"{File.ReadAllText(root)}/campaigns/{id}/make"], folder => Assert.Equal(
+            [40000, 50000, 70],
+            ((string[])["large", "moved", "70"]).Select(name => File.ReadLines($"{folder}/d/{name}").Count())));
+    }
+
+    [RequiresTool("nats-server", AsOrdinaryUser = true)]
     public async Task An_activity_cannot_change_an_input_that_it_shares_with_others()
     {
         TestSwarm swarm = await solo.UseAsync();

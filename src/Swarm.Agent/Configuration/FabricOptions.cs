@@ -49,6 +49,12 @@ public sealed record FabricOptions
     public VerifyContent Verify { get; init; } = VerifyContent.Changed;
 
     /// <summary>
+    /// Whether activities get copies of large stored inputs instead of hard links. Default false. Copies take time and
+    /// space, but protect results even from a job on another host that makes its input writable and changes it.
+    /// </summary>
+    public bool CopyInputs { get; init; }
+
+    /// <summary>
     /// The maximum number of concurrent downloads and, separately, of concurrent uploads to external locations. Default
     /// 4 each. More use high-latency links better but leave each transfer less bandwidth.
     /// </summary>

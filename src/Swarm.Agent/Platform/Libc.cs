@@ -218,11 +218,14 @@ internal static class Libc
     [DllImport("libc", EntryPoint = "malloc_trim")]
     internal static extern int MallocTrim(nuint pad);
 
+    [DllImport("libc", EntryPoint = "fcntl", SetLastError = true)]
+    internal static extern int Fcntl(int descriptor, int command, int argument);
+
+    [DllImport("libc", EntryPoint = "getdtablesize")]
+    internal static extern int MaxDescriptors();
+
     [DllImport("libc", EntryPoint = "pipe2", SetLastError = true)]
     private static extern int Pipe2(int[] ends, int flags);
-
-    [DllImport("libc", EntryPoint = "fcntl", SetLastError = true)]
-    private static extern int Fcntl(int descriptor, int command, int argument);
 
     [DllImport("libc", EntryPoint = "syscall", SetLastError = true)]
     private static extern nint Syscall(long number, nint first, nint second);

@@ -47,6 +47,7 @@ internal sealed class DataFabric : IAsyncDisposable
     private readonly ContentLocator _locator;
     private readonly PublishedFiles _published;
     private readonly PublishedSearch _search;
+    private readonly CopyOnWrite _copyOnWrite;
     private readonly ServedCheck _check;
     private readonly ContentFetcher _fetcher;
     private readonly SmallBlobFetcher _small;
@@ -91,6 +92,7 @@ internal sealed class DataFabric : IAsyncDisposable
         Traffic = new TransferLimiter(options, time);
         _locator = new ContentLocator(options, mailbox, time, logger);
         _published = new PublishedFiles(reader, store, _outside, time);
+        _copyOnWrite = new CopyOnWrite(store, digest => _published.PathsOfAsync(digest, _stopping.Token), logger);
         _check = new ServedCheck(time, digest =>
         {
             store.Verify(digest);
@@ -216,7 +218,7 @@ internal sealed class DataFabric : IAsyncDisposable
             IReadOnlyList<PlannedFile>[] plans = await planner.PlanAllAsync(inputs, cancellationToken);
             workspace.ReuseKey = await _resultCache.KeyOfAsync(workspace.Order, plans, cancellationToken);
             IReadOnlyList<StagedInput> staged =
-                await new InputPlacer(workspace, _store, plans, _time).PlaceAsync(cancellationToken);
+                await new InputPlacer(workspace, _store, plans, _copyOnWrite, _time).PlaceAsync(cancellationToken);
             if (graph.Settings.KeptAtSite.Count > 0 && await Sites.IsAnyLinkedAsync(cancellationToken))
             {
                 KeptInputs.Note(workspace, plans, _guard);

@@ -57,11 +57,14 @@ public sealed class ChangedLinkTests
 
         ActivityOutcome outcome = await site.Start(Of(graph, "change", 1, ("make", site.Agent, made)));
 
-        bool hadCopy = FileSharing.IgnoresModes || lines * files == 1;
+        bool hadCopy = FileSharing.IgnoresModes || lines == 1;
         Assert.Equal(
             exit > 0 ? ErrorCode.ExitCode : hadCopy ? null : ErrorCode.OutputRejected,
             (outcome as ActivityOutcome.Failed)?.Code);
-        Assert.Equal(hadCopy ? 0 : 1, site.Store.Quarantined.Count);
+        Assert.Empty(site.Store.Quarantined);
+        Assert.All(made.Files ?? [], file => Assert.Equal(file.SizeBytes, site.Store.SizeOf(file.Digest)));
+
+        // Without a log, this site cannot find the published link; OrdinaryUserTests covers that.
         Assert.Equal(hadCopy, site.Read($"campaigns/{graph.Id}/make/d/1")[0] == '1');
     }
 

@@ -23,8 +23,11 @@ public sealed class ReadOnceTests
 
         // The empty marker's content is older than the files that precede it.
         await site.Succeed(Orders.Single(Sh("old", "touch -d 2020-01-01 marker", "marker")));
-        CampaignGraph graph =
-            Graph([], Sh("make", $"mkdir d; {write}", "d"), Sh("read", "test -s d/f").Reads("activity://make"));
+
+        // Small inputs are linked only if they are marked.
+        ActivitySpec read = Sh("read", "test -s d/f").Reads("activity://make");
+        read = read with { Inputs = [read.Inputs[0] with { IsReadOnly = write.Contains("64K") }] };
+        CampaignGraph graph = Graph([], Sh("make", $"mkdir d; {write}", "d"), read);
         long before = ReadBytes();
 
         OutputManifest made = await site.Succeed(Of(graph, "make"));

@@ -8,12 +8,13 @@ namespace Swarm.Agent.Staging.Inputs;
 
 /// <summary>Places the files of an attempt's inputs in its working directory.</summary>
 internal sealed class InputPlacer(
-    Workspace workspace, DiskContentStore store, IReadOnlyList<IReadOnlyList<PlannedFile>> plans, TimeProvider time)
+    Workspace workspace,
+    DiskContentStore store,
+    IReadOnlyList<IReadOnlyList<PlannedFile>> plans,
+    CopyOnWrite guard,
+    TimeProvider time)
 {
-    private const int MaxCopiedFiles = 64;
-
-    private readonly bool _hasFewFiles = plans.Sum(files => files.Count) <= MaxCopiedFiles;
-    private readonly ReadOnlyInputs _readOnly = new(workspace, plans);
+    private readonly ReadOnlyInputs _readOnly = new(workspace, plans, store.CopiesInputs);
     private readonly PreparedFolders _folders = new(workspace.WorkingDir);
 
     private IReadOnlyList<ActivityInput> Inputs => workspace.Order.Spec.Inputs;
@@ -54,14 +55,16 @@ internal sealed class InputPlacer(
         workspace.NoteInputs(plans.SelectMany(files => files).Select(file => file.Target));
         SharedInputCheck.Begin(
             workspace,
-            plans.Where((_, i) => !Inputs[i].IsWritable).SelectMany(files => files)
-                .Where(file => file is { Digest: not null, IsDirectory: false } && !IsCheapToCopy(file)),
+            plans.SelectMany((files, i) => files.Where(
+                file => file is { Digest: not null, IsDirectory: false } && !IsCopied(file, Inputs[i]))),
+            guard,
             time);
         return staged;
     }
 
-    // Its owner can unlock a hard link, and then damages the producer's result.
-    private bool IsCheapToCopy(PlannedFile file) => _hasFewFiles && file.SizeBytes <= SmallFile.MaxBytes;
+    // Its owner can unlock a hard link, and small files can be too many for a lease each.
+    private static bool IsCopied(PlannedFile file, ActivityInput input) =>
+        input.IsWritable || (!input.IsReadOnly && file.SizeBytes <= SmallFile.MaxBytes);
 
     // Files without a known order form one group of one rank, so none looks older than another.
     private List<OrderedFile> Ordered(Func<PlannedFile, string?> pathOf)
@@ -213,7 +216,7 @@ internal sealed class InputPlacer(
         {
             await (method == ReadOnlyInputs.Method.MountStored
                 ? store.ShareIntoAsync(digest, target, file.Executable, cancellationToken)
-                : IsCheapToCopy(file) ? store.CopyIntoAsync(digest, target, file.Executable, cancellationToken)
+                : IsCopied(file, input) ? store.CopyIntoAsync(digest, target, file.Executable, cancellationToken)
                 : store.LinkIntoAsync(digest, target, file.Executable, cancellationToken));
         }
         else if (method == ReadOnlyInputs.Method.Link)

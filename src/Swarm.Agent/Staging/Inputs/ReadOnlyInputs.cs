@@ -4,7 +4,8 @@ using Swarm.Agent.Storage.Workspaces;
 namespace Swarm.Agent.Staging.Inputs;
 
 /// <summary>Decides how the read-only inputs of one attempt are shared. Sharing must protect the original.</summary>
-internal sealed class ReadOnlyInputs(Workspace workspace, IReadOnlyList<IReadOnlyList<PlannedFile>> plans)
+internal sealed class ReadOnlyInputs(
+    Workspace workspace, IReadOnlyList<IReadOnlyList<PlannedFile>> plans, bool copiesInputs)
 {
     // Every mount slows the start of each program.
     private const int MaxMounts = 256;
@@ -42,7 +43,7 @@ internal sealed class ReadOnlyInputs(Workspace workspace, IReadOnlyList<IReadOnl
         if (first.LocalPath is null)
         {
             // Without a sandbox or container, the mode of a link keeps all but root from writing.
-            bool needsMount = FileSharing.IgnoresModes || !sharing.MayLink;
+            bool needsMount = copiesInputs || !sharing.MayLink;
             return needsMount && MayMount(files, tops) ? Method.MountStored : Method.Usual;
         }
 

@@ -12,14 +12,11 @@ namespace Swarm.Agent.Staging.Inputs;
 internal static class SharedInputCheck
 {
     /// <summary>Begins to watch inputs that have been placed. <see cref="EndAsync"/> has to follow.</summary>
-    internal static void Begin(Workspace workspace, IEnumerable<PlannedFile> files, TimeProvider time)
+    internal static void Begin(
+        Workspace workspace, IEnumerable<PlannedFile> files, CopyOnWrite guard, TimeProvider time)
     {
-        // Each new link moves a file's change time too, so that alone would have large files hashed for most readers.
         workspace.SharedInputs =
-        [
-            .. files.Select(file => (file.Target, file.Digest!.Value,
-                file.SizeBytes > SmallFile.MaxBytes ? WriteWatch.TryBegin(workspace.PathOf(file.Target)) : null)),
-        ];
+            [.. files.Select(file => Watch(workspace.PathOf(file.Target), file, guard)).OfType<SharedInput>()];
         if (workspace.SharedInputs.Count > 0 && FileCalls.TrySetWriteTime(workspace.Root, WriteWindow.Now(time)))
         {
             workspace.SharedNanos = FileCalls.Stat(workspace.Root, follow: false)?.ChangedNanos ?? 0;
@@ -35,38 +32,71 @@ internal static class SharedInputCheck
             throw FiredVersions.Changed(changed);
         }
 
-        if (await EndAsync(workspace, store) is { } name)
+        if (await EndAsync(workspace, store) is { } input)
         {
             throw new SwarmException(
                 ErrorCode.OutputRejected,
-                $"the shared input '{Printable.Of(name)}' was changed in place, and with it the file that its "
-                + "producer published here; ask for a private copy with .Writable() wherever it is changed");
+                $"the shared input '{Printable.Of(input.Name)}' was changed in place"
+                + (store.SizeOf(input.Digest) is null ? ", and with it the file that its producer published here" : "")
+                + "; ask for a private copy with .Writable() wherever it is changed");
         }
     }
 
-    /// <summary>Quarantines the inputs that were changed. Only a file that may have been written is hashed.</summary>
-    /// <returns>The name of one of them; null if there is none.</returns>
-    internal static async ValueTask<string?> EndAsync(Workspace workspace, DiskContentStore store)
+    /// <summary>Finds the changed inputs, and quarantines stored content that has changed with them.</summary>
+    /// <returns>One of them; null if there is none.</returns>
+    internal static async ValueTask<SharedInput?> EndAsync(Workspace workspace, DiskContentStore store)
     {
-        IReadOnlyList<(string Name, Digest Digest, WriteWatch? Watch)> inputs = workspace.SharedInputs;
+        IReadOnlyList<SharedInput> inputs = workspace.SharedInputs;
         workspace.SharedInputs = [];
-        string? changed = null;
-        await FileBatch.ForAsync(inputs.Count, CheckAsync, CancellationToken.None);
-        return changed;
+        SharedInput? changed = null;
+        try
+        {
+            await FileBatch.ForAsync(inputs.Count, CheckAsync, CancellationToken.None);
+            return changed;
+        }
+        finally
+        {
+            foreach (SharedInput input in inputs)
+            {
+                input.Lease?.Dispose();
+                input.Watch?.Dispose();
+            }
+        }
 
         async ValueTask CheckAsync(int index, CancellationToken token)
         {
-            (string name, Digest digest, _) = inputs[index];
-            using WriteWatch? watch = inputs[index].Watch;
-            string path = workspace.PathOf(name);
-            if (FileCalls.Stat(path, follow: false) is { IsFile: true, Links: > 1 } facts
-                && (!store.IsIntact(facts, digest) || (watch?.WasWritten ?? facts.ChangedNanos > workspace.SharedNanos))
-                && FileCalls.MayRead(path) && !await HasDigestAsync(path, digest, token))
+            SharedInput input = inputs[index];
+            input.Lease?.StopWaiting();
+            await input.Guard;
+            bool wasOpened = input.Lease is { } lease && await lease.Break;
+            string path = wasOpened ? input.Lease!.Path : workspace.PathOf(input.Name);
+            if ((wasOpened || LooksWritten(input, path))
+                && FileCalls.MayRead(path) && !await HasDigestAsync(path, input.Digest, token))
             {
-                store.Verify(digest);
-                changed = name;
+                store.Verify(input.Digest);
+                changed = input;
             }
         }
+
+        // Each new link moves a file's change time too, so that alone would have large files hashed for most readers.
+        bool LooksWritten(SharedInput input, string path) =>
+            FileCalls.Stat(path, follow: false) is { IsFile: true } facts && facts.Inode == input.Inode
+            && (!store.IsIntact(facts, input.Digest)
+                || (input.Watch?.WasWritten ?? (facts.ChangedNanos > workspace.SharedNanos
+                    && (input.Lease is null || VerifiedFiles.Covers(facts)))));
+    }
+
+    private static SharedInput? Watch(string path, PlannedFile file, CopyOnWrite guard)
+    {
+        if (FileCalls.Stat(path, follow: false) is not { Links: > 1 } facts)
+        {
+            return null;
+        }
+
+        SharedInput input = new(file.Target, file.Digest!.Value, facts.Inode);
+        return FileLease.TryTake(path) is { } lease
+            ? input with { Lease = lease, Guard = guard.GuardAsync(lease, facts, input.Digest) }
+            : input with { Watch = VerifiedFiles.Covers(facts) ? null : WriteWatch.TryBegin(path) };
     }
 
     private static async Task<bool> HasDigestAsync(string path, Digest digest, CancellationToken cancellationToken)

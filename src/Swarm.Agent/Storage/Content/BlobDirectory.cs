@@ -73,10 +73,13 @@ internal sealed class BlobDirectory
     /// <summary>Whether a file needs no hashing. Who made it writable may also have restored its time.</summary>
     internal bool IsIntact(FileStat facts, Digest digest) => !facts.IsWritable && Verified.IsIntact(facts, digest);
 
+    /// <summary>The paths that a blob's files can have.</summary>
+    internal IEnumerable<string> PlacesOf(Digest digest) => s_suffixes.Select(suffix => PathOf(digest, suffix));
+
     /// <summary>Rehashes a blob regardless of its seal, and quarantines it if it is corrupt.</summary>
     internal void Verify(Digest digest)
     {
-        foreach (string path in s_suffixes.Select(suffix => PathOf(digest, suffix)).Where(File.Exists))
+        foreach (string path in PlacesOf(digest).Where(File.Exists))
         {
             VerifyOrQuarantine(path, digest);
         }

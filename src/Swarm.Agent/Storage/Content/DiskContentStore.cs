@@ -39,7 +39,11 @@ internal sealed class DiskContentStore : IContentStore
         _own = FileCalls.RealPath(Folders.Own) ?? Folders.Own;
         _receiver = new BlobReceiver(Folders.Partial, options.StallTimeout, time);
         WriteOrder = new WriteOrder(_sharing, _blobs.Verified);
+        CopiesInputs = FileSharing.IgnoresModes || options.CopyInputs;
     }
+
+    /// <summary>Whether programs get a hard link to a blob only below a read-only mount.</summary>
+    internal bool CopiesInputs { get; }
 
     /// <summary>The directory layout.</summary>
     internal AgentFolders Folders { get; }
@@ -211,7 +215,7 @@ internal sealed class DiskContentStore : IContentStore
 
     /// <inheritdoc/>
     public ValueTask LinkIntoAsync(Digest digest, string path, bool executable, CancellationToken cancellationToken) =>
-        PlaceAsync(digest, path, executable, mayLink: !FileSharing.IgnoresModes, cancellationToken);
+        PlaceAsync(digest, path, executable, mayLink: !CopiesInputs, cancellationToken);
 
     /// <summary>
     /// Links a blob even for tasks that run as root; the caller must protect it with a read-only mount.
@@ -221,9 +225,23 @@ internal sealed class DiskContentStore : IContentStore
         PlaceAsync(digest, path, executable, mayLink: true, cancellationToken);
 
     /// <summary>Makes a read-only copy of a blob.</summary>
-    internal ValueTask CopyIntoAsync(
-        Digest digest, string path, bool executable, CancellationToken cancellationToken) =>
-        PlaceAsync(digest, path, executable, mayLink: false, cancellationToken);
+    internal async ValueTask CopyIntoAsync(
+        Digest digest, string path, bool executable, CancellationToken cancellationToken)
+    {
+        (string source, FileStat stored) = await WithMode(digest, executable, cancellationToken);
+        ushort mode = ContentModes.Of(executable, stored.Mode);
+
+        // This takes few system calls, but the umask could clear an execute permission.
+        using SmallFile? small = executable ? null : SmallFile.TryRead(source, stored.SizeBytes);
+        if (small is null)
+        {
+            await PlaceAsync(source, stored, path, mode, mayLink: false, cancellationToken);
+            return;
+        }
+
+        SmallFile.Create(path, small.Content, mode);
+        FileCalls.TrySetWriteTime(path, stored.WrittenNanos);
+    }
 
     /// <inheritdoc cref="BlobDirectory.Verify"/>
     internal void Verify(Digest digest) => _blobs.Verify(digest);
@@ -265,6 +283,9 @@ internal sealed class DiskContentStore : IContentStore
 
     /// <summary>The path of a blob; null if it is not stored.</summary>
     internal string? PathOf(Digest digest, bool executable) => Find(digest, executable)?.Path;
+
+    /// <inheritdoc cref="BlobDirectory.PlacesOf"/>
+    internal IEnumerable<string> PlacesOf(Digest digest) => _blobs.PlacesOf(digest);
 
     /// <inheritdoc cref="BlobDirectory.IsIntact"/>
     internal bool IsIntact(FileStat facts, Digest digest) => _blobs.IsIntact(facts, digest);

@@ -8,7 +8,7 @@ namespace Swarm.Agent.Storage.Content;
 /// </summary>
 /// <remarks>
 /// A seal dictates a file's time, so files that must look equally old could not be links to sealed blobs. Each would
-/// be copied where it is published, and again for each reader.
+/// be copied where it is published.
 /// </remarks>
 /// <param name="generationSize">It holds up to twice as many files, at about 25 bytes each.</param>
 internal sealed class VerifiedFiles(int generationSize = 300_000)

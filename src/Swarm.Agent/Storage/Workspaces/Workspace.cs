@@ -78,8 +78,8 @@ internal sealed class Workspace
     /// <summary>What was hashed of its outputs while they were written, by inode.</summary>
     internal ConcurrentDictionary<ulong, PrefixHash> HashedPrefixes => _prefixes ??= [];
 
-    /// <summary>The inputs that may be links to stored content, by their paths from the working directory.</summary>
-    internal IReadOnlyList<(string Name, Digest Digest, WriteWatch? Watch)> SharedInputs { get; set; } = [];
+    /// <summary>The inputs that are links to stored content.</summary>
+    internal IReadOnlyList<SharedInput> SharedInputs { get; set; } = [];
 
     /// <summary>When those were in place, in nanoseconds of the file system's clock.</summary>
     internal long SharedNanos { get; set; }

@@ -1,0 +1,53 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Staging.Inputs;
+using Swarm.IntegrationTests.Broker;
+using Swarm.Model;
+using Xunit;
+
+namespace Swarm.IntegrationTests.Staging;
+
+public sealed class CopyOnWriteTests
+{
+    [Theory]
+    [InlineData(1, FileMode.Append)]
+    [InlineData(100_000, FileMode.Open)]
+    [InlineData(100_000, FileMode.Truncate)]
+    public async Task A_write_through_a_link_changes_neither_the_store_nor_the_published_file(int lines, FileMode mode)
+    {
+        await using TestNet net = TestNet.Create();
+        TestSite site = net.Add("alpha");
+        OutputManifest made = await site.Succeed(Orders.Single(Orders.Sh("a", $"seq {lines} > x", "alpha://x")));
+        (Digest digest, string published, string input) = (made.Files![0].Digest, $"{site.Root}/x", $"{site.Root}/in");
+        Assert.True(FileCalls.TryLink(published, input));
+        FileStat before = FileCalls.Stat(input, follow: false)!.Value;
+        CopyOnWrite guard = new(site.Store, _ => new[] { published }.ToAsyncEnumerable(), NullLogger.Instance);
+        using FileLease first = await TakeOnEndedThreadAsync(input), second = await TakeOnEndedThreadAsync(input);
+        Task guards = Task.WhenAll(guard.GuardAsync(first, before, digest), guard.GuardAsync(second, before, digest));
+
+        FileCalls.SetMode(input, (ushort)(before.Permissions | FileStat.OwnerWrites));
+        await using (FileStream writer = await Task.Run(() => File.Open(input, mode, FileAccess.Write)))
+        {
+            writer.WriteByte(0);
+        }
+
+        await guards.WaitAsync(TimeSpan.FromMinutes(1));
+        Assert.NotEqual(digest, Digest.Of(File.ReadAllBytes(input)));
+        Assert.Equal(digest, Digest.Of(File.ReadAllBytes(published)));
+        Assert.Equal(digest, Digest.Of(File.ReadAllBytes(site.Store.PathOf(digest, executable: false)!)));
+        FileStat after = FileCalls.Stat(published, follow: false)!.Value;
+        Assert.Equal(
+            (before.Mode, before.WrittenNanos, before.Links - 1), (after.Mode, after.WrittenNanos, after.Links));
+    }
+
+    private static async Task<FileLease> TakeOnEndedThreadAsync(string path)
+    {
+        (FileLease? lease, string? thread) = await Task.Factory.StartNew(
+            () => (FileLease.TryTake(path), FileCalls.RealPath("/proc/thread-self")),
+            default,
+            TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously,
+            TaskScheduler.Default);
+        await Until.HoldsAsync(() => !Directory.Exists(thread), TimeSpan.FromMinutes(1), "the thread's end");
+        return lease!;
+    }
+}
