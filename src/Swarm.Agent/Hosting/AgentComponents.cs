@@ -135,7 +135,9 @@ internal static class AgentComponents
         .AddSingleton(provider => new PidRegistry(provider.Get<AgentFolders>()))
         .AddSingleton(provider => new ProcessRunner(options.Execution, provider.Get<PidRegistry>(), provider.Time())
         {
-            IsInPilot = options.Shift.For is not null,
+            Skew = new SignalSkew(
+                options.Shift.For is not null || SignalSkew.IsInBatchJob(Environment.GetEnvironmentVariable),
+                provider.Time()),
             Gpus = GpuPool.OfHost(options.Gpus),
         })
         .AddSingleton(_ => CreatePlugins(options))

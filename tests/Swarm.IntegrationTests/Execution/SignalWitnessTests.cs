@@ -1,6 +1,10 @@
+using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Execution.Spawning;
 using Swarm.Agent.Platform;
 using Swarm.IntegrationTests.Broker;
+using Swarm.IntegrationTests.Staging;
+using Swarm.Model;
+using Swarm.Plugins;
 using Xunit;
 
 namespace Swarm.IntegrationTests.Execution;
@@ -27,6 +31,36 @@ public sealed class SignalWitnessTests
     }
 
     [Fact]
+    public async Task A_signal_that_arrives_while_a_success_is_held_back_releases_the_attempt()
+    {
+        await using TestNet net = TestNet.Create();
+        SignalingTime time = new();
+        net.Skew = new SignalSkew(isPreemptible: false, time);
+        TestSite site = net.Add("alpha");
+        time.Witness = site.Witness;
+
+        ActivityOutcome outcome =
+            await site.Start(Orders.Single(Orders.Sh("a", "echo half > x; sleep 0.2", "alpha://x")));
+
+        Assert.Equal(ErrorCode.JobLost, Assert.IsType<ActivityOutcome.Released>(outcome).Code);
+        Assert.False(File.Exists($"{site.Root}/x"));
+    }
+
+    [Theory]
+    [InlineData(false, 0, 5, 50)]
+    [InlineData(false, 0, 3600, 1000)]
+    [InlineData(true, 0, 0.5, 50)]
+    [InlineData(true, 0, 5, 100)]
+    [InlineData(true, 0, 60, 600)]
+    [InlineData(true, 1, 0.5, 100)]
+    [InlineData(true, 143, 0.5, 1000)]
+    public void The_hold_grows_with_the_run_time(bool isPreemptible, int exit, double seconds, int millis) =>
+        Assert.Equal(
+            TimeSpan.FromMilliseconds(millis),
+            new SignalSkew(isPreemptible, TimeProvider.System)
+                .After(new(ProcessEnd.Exited, exit, "", ""), TimeSpan.FromSeconds(seconds)));
+
+    [Fact]
     public async Task A_killed_witness_is_replaced_and_does_not_count()
     {
         using SignalWitness witness = new();
@@ -39,5 +73,18 @@ public sealed class SignalWitnessTests
 
         Assert.Equal(0, witness.Count());
         Assert.False(ProcessStat.Read(witness.Pid)!.IsDead);
+    }
+
+    // Signals the witness at the very end of a wait.
+    private sealed class SignalingTime : TimeProvider
+    {
+        internal SignalWitness? Witness { get; set; }
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            int pid = Witness!.Pid;
+            Assert.True(pid > 1);
+            return base.CreateTimer((_ => _ = Libc.Kill(pid, Libc.SignalTerminate)) + callback, state, dueTime, period);
+        }
     }
 }

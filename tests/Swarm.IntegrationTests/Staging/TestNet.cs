@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Swarm.Agent.Configuration;
+using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Programs;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Staging.Transfers;
@@ -31,6 +32,8 @@ internal sealed class TestNet : IBlobSource, IAsyncDisposable
 
     /// <summary>The clock for program time limits.</summary>
     internal TimeProvider ProgramTime { get; set; } = TimeProvider.System;
+
+    internal SignalSkew? Skew { get; set; }
 
     /// <summary>The clock of attempts and their plugins.</summary>
     internal TimeProvider RunTime { get; init; } = TimeProvider.System;

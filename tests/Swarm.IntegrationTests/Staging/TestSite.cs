@@ -4,6 +4,7 @@ using Swarm.Agent.Configuration;
 using Swarm.Agent.Execution.Attempts;
 using Swarm.Agent.Execution.PluginCalls;
 using Swarm.Agent.Execution.Processes;
+using Swarm.Agent.Execution.Spawning;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Programs;
 using Swarm.Agent.Runtime;
@@ -51,7 +52,7 @@ internal sealed class TestSite : IAsyncDisposable
         _records = new PidRegistry(Folders);
         _records.Clear();
         execution ??= new ExecutionOptions { KillGrace = TimeSpan.FromMilliseconds(300) };
-        _processes = new ProcessRunner(execution, _records, net.ProgramTime) { Gpus = net.Gpus };
+        _processes = new ProcessRunner(execution, _records, net.ProgramTime) { Gpus = net.Gpus, Skew = net.Skew };
         MoverTools movers =
             new(_processes, fabric.StallTimeout, TimeProvider.System) { TemporaryFolder = Folders.Scratch };
         Capabilities capabilities = new(["shell", "noop", "transfer"], ["viz"], [name[..1]], new Resources(4000), 1000);
@@ -97,6 +98,8 @@ internal sealed class TestSite : IAsyncDisposable
     }
 
     internal AgentId Agent { get; }
+
+    internal SignalWitness Witness => _processes.Witness;
 
     internal string Root { get; }
 

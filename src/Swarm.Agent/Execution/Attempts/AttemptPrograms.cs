@@ -3,7 +3,6 @@ using Swarm.Agent.Execution.Cgroups;
 using Swarm.Agent.Execution.Environments;
 using Swarm.Agent.Execution.Isolation;
 using Swarm.Agent.Execution.Processes;
-using Swarm.Agent.Execution.Spawning;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Programs;
 using Swarm.Agent.Staging.Outputs;
@@ -298,7 +297,7 @@ internal sealed class AttemptPrograms(
             Usage = Usage.Plus(result.Usage);
         }
 
-        await (IsExternal ? Task.CompletedTask : RequireNoSignalAsync(signals, start, cancellationToken));
+        await (IsExternal ? Task.CompletedTask : RequireNoSignalAsync(result, signals, start, cancellationToken));
 
         // A map that continues in a later attempt takes the mark over with the files of this element.
         if (_writers?.Killed is not null && !Path.Exists(KilledMark))
@@ -322,14 +321,11 @@ internal sealed class AttemptPrograms(
         }
     }
 
-    private async Task RequireNoSignalAsync(int signals, long start, CancellationToken cancellationToken)
+    private async Task RequireNoSignalAsync(
+        ProcessResult result, int signals, long start, CancellationToken cancellationToken)
     {
-        if (runner.IsInPilot)
-        {
-            TimeSpan skew = SignalWitness.SkewAfter(runner.Time.GetElapsedTime(start));
-            await Task.Delay(skew, runner.Time, cancellationToken);
-        }
-
+        TimeSpan ran = runner.Time.GetElapsedTime(start);
+        await (runner.Skew?.WaitAsync(result, ran, cancellationToken) ?? Task.CompletedTask);
         if (runner.Witness.Count() != signals)
         {
             Interruption = "all processes got SIGTERM, as at a shutdown";

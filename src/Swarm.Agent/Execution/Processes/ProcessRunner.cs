@@ -36,8 +36,8 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
     /// <summary>The agent's GPUs.</summary>
     internal GpuPool Gpus { get; init; } = GpuPool.OfHost(0);
 
-    /// <summary>Whether the agent runs in a batch job, which may signal the programs before the witness.</summary>
-    internal bool IsInPilot { get; init; }
+    /// <summary>How long an attempt waits for the witness after a program's end; null for not at all.</summary>
+    internal SignalSkew? Skew { get; init; }
 
     internal SignalWitness Witness { get; } = new();
 

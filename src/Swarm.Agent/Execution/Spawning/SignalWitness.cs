@@ -17,7 +17,6 @@ internal sealed class SignalWitness : IDisposable
     private const string Shell = "/bin/sh";
     private const ulong TerminateBit = 1UL << (Libc.SignalTerminate - 1);
 
-    private static readonly TimeSpan s_maxSkew = TimeSpan.FromSeconds(1);
     private static readonly ConcurrentDictionary<int, bool> s_all = new();
 
     private readonly Lock _gate = new();
@@ -30,11 +29,6 @@ internal sealed class SignalWitness : IDisposable
 
     /// <summary>Whether a child is a witness, and so no orphan.</summary>
     internal static bool Has(int pid) => s_all.ContainsKey(pid);
-
-    /// <summary>How long to hold a success back, for batch systems that signal the youngest process first.</summary>
-    internal static TimeSpan SkewAfter(TimeSpan ran) => ran > 100 * s_maxSkew ? s_maxSkew
-        : ran > 10 * s_maxSkew ? ran / 100
-        : ran > s_maxSkew ? s_maxSkew / 10 : ran / 10;
 
     /// <summary>The number of signals since the first call.</summary>
     internal int Count()

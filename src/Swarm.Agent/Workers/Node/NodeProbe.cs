@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
+using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Programs;
 
 namespace Swarm.Agent.Workers.Node;
@@ -9,7 +10,6 @@ namespace Swarm.Agent.Workers.Node;
 internal sealed class NodeProbe(Func<string, string?> variable, TimeProvider time)
 {
     private static readonly TimeSpan s_queryLimit = TimeSpan.FromSeconds(20);
-    private static readonly string[] s_jobs = ["SLURM_JOB_ID", "PBS_JOBID", "LSB_JOBID", "FLUX_JOB_ID", "_CONDOR_SLOT"];
 
     internal string Host => string.Concat((variable("SLURMD_NODENAME") ?? Environment.MachineName)
         .Where(c => char.IsAsciiLetterOrDigit(c) || c == '-').Take(40));
@@ -25,7 +25,7 @@ internal sealed class NodeProbe(Func<string, string?> variable, TimeProvider tim
     // A job without such a variable was given none of the node's devices.
     internal int Gpus => GpuPool.Variables.Select(variable).OfType<string>().FirstOrDefault() is { } listed
         ? listed.Split(',', StringSplitOptions.RemoveEmptyEntries).Count(name => name is not ("-1" or "NoDevFiles"))
-        : s_jobs.Any(name => variable(name) is not null) ? 0
+        : SignalSkew.IsInBatchJob(variable) ? 0
         : Enumerable.Range(0, 64).Count(number => File.Exists($"/dev/nvidia{number}"));
 
     // The workers of one srun on this node. The variable looks like "2(x3),1".

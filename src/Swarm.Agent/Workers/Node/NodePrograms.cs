@@ -1,6 +1,5 @@
 using Swarm.Agent.Execution.Attempts;
 using Swarm.Agent.Execution.Isolation;
-using Swarm.Agent.Execution.Spawning;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Programs;
 using Swarm.Agent.Storage.Workspaces;
@@ -15,7 +14,6 @@ namespace Swarm.Agent.Workers.Node;
 internal sealed class NodePrograms(NodeContext node, Workspace workspace, Func<Report, Task> send) : IAsyncDisposable
 {
     private static readonly TimeSpan s_logInterval = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan s_signalSkew = TimeSpan.FromSeconds(1);
 
     private AttemptPrograms? _programs;
 
@@ -102,18 +100,9 @@ internal sealed class NodePrograms(NodeContext node, Workspace workspace, Func<R
 
     private async Task<Exit> RunToEndAsync(ProcessSpec process, CancellationToken cancellationToken)
     {
-        long start = Time.GetTimestamp();
         try
         {
-            ProcessResult result = await _programs!.RunAsync(process, cancellationToken);
-
-            // A batch system may signal the program before the worker and its witness.
-            // That is neither a failure nor, if it exits with 0, a result.
-            TimeSpan ran = Time.GetElapsedTime(start);
-            TimeSpan skew = result is { End: ProcessEnd.Signaled } or { ExitCode: > 128 } ? s_signalSkew
-                : SignalWitness.SkewAfter(result.ExitCode != 0 && ran < s_signalSkew ? s_signalSkew : ran);
-            await Task.Delay(skew, Time, cancellationToken);
-            return LinkCodec.Write(result);
+            return LinkCodec.Write(await _programs!.RunAsync(process, cancellationToken));
         }
         catch (SwarmException) when (_programs!.Interruption is { } why)
         {

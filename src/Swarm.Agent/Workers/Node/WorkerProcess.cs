@@ -156,6 +156,7 @@ public sealed class WorkerProcess : IDisposable
         using ProcessRunner runner = new(LinkCodec.Read(welcome.Execution), records, _time)
         {
             Gpus = GpuPool.OfHost(_resources.Gpus),
+            Skew = new SignalSkew(isPreemptible: true, _time),
         };
         await pipe.TrySendAsync(new FromWorker { Ready = ready });
         if (await pipe.ReadAsync() is null)

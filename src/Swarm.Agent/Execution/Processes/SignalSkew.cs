@@ -1,0 +1,25 @@
+using Swarm.Plugins;
+
+namespace Swarm.Agent.Execution.Processes;
+
+/// <summary>
+/// How much later than a program its signal witness may get a SIGTERM that goes to all processes. The wait takes time
+/// from the next program, so it grows with the run time.
+/// </summary>
+/// <param name="isPreemptible">Whether a batch system may send it. Some begin with the youngest process.</param>
+internal sealed class SignalSkew(bool isPreemptible, TimeProvider time)
+{
+    private static readonly TimeSpan s_max = TimeSpan.FromSeconds(1);
+    private static readonly string[] s_jobs = ["SLURM_JOB_ID", "PBS_JOBID", "LSB_JOBID", "FLUX_JOB_ID", "_CONDOR_SLOT"];
+
+    internal static bool IsInBatchJob(Func<string, string?> variable) => s_jobs.Any(name => variable(name) is not null);
+
+    internal Task WaitAsync(ProcessResult result, TimeSpan ran, CancellationToken cancellationToken) =>
+        Task.Delay(After(result, ran), time, cancellationToken);
+
+    internal TimeSpan After(ProcessResult result, TimeSpan ran) => ran > 100 * s_max ? s_max
+        : !isPreemptible ? ran / 100
+        : result is { End: ProcessEnd.Signaled } or { ExitCode: > 128 } ? s_max
+        : ran > 10 * s_max ? ran / 100
+        : ran > s_max || result.ExitCode != 0 ? s_max / 10 : ran / 10;
+}
