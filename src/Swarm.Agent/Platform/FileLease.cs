@@ -23,12 +23,16 @@ internal sealed class FileLease : IDisposable
     private static PosixSignalRegistration? s_signal;
 
     private readonly int _descriptor;
-    private readonly TaskCompletionSource<bool> _break = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private TaskCompletionSource<bool> _break = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private bool _isEnding;
 
     private FileLease(int descriptor) => _descriptor = descriptor;
 
     /// <summary>Completes with true when a writer waits, or with false if the waiting ends first.</summary>
     internal Task<bool> Break => _break.Task;
+
+    /// <summary>Whether a writer may have been let through.</summary>
+    internal bool WasReleased { get; private set; }
 
     /// <summary>A path to the file until disposal, even if the file is renamed or deleted.</summary>
     internal string Path => $"/proc/self/fd/{_descriptor}";
@@ -45,9 +49,7 @@ internal sealed class FileLease : IDisposable
                 return null;
             }
 
-            // By default the signal is addressed to this thread, and is lost once the pool has retired it.
-            if (Libc.Fcntl(descriptor, SetOwner, Environment.ProcessId) != 0
-                || Libc.Fcntl(descriptor, SetLease, ReadLock) != 0)
+            if (!TrySet(descriptor))
             {
                 _ = Libc.Close(descriptor);
                 return null;
@@ -60,10 +62,32 @@ internal sealed class FileLease : IDisposable
     }
 
     /// <summary>Completes <see cref="Break"/> now, without letting a writer continue.</summary>
-    internal void StopWaiting() => _break.TrySetResult(IsBreaking);
+    internal void StopWaiting()
+    {
+        lock (s_leases)
+        {
+            _isEnding = true;
+            _break.TrySetResult(IsBreaking);
+        }
+    }
 
     /// <summary>Lets writers continue.</summary>
-    internal void Release() => _ = Libc.Fcntl(_descriptor, SetLease, Unlock);
+    internal void Release()
+    {
+        WasReleased = true;
+        _ = Libc.Fcntl(_descriptor, SetLease, Unlock);
+    }
+
+    /// <summary>Takes it again after its release, with a new <see cref="Break"/>.</summary>
+    /// <returns>False while the file has a writer, or another lease that is being broken.</returns>
+    internal bool TryRenew()
+    {
+        lock (s_leases)
+        {
+            _break = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            return _isEnding ? _break.TrySetResult(false) : TrySet(_descriptor);
+        }
+    }
 
     /// <inheritdoc/>
     public void Dispose()
@@ -72,6 +96,7 @@ internal sealed class FileLease : IDisposable
         {
             if (s_leases.Remove(this))
             {
+                _isEnding = true;
                 _break.TrySetResult(false);
                 _ = Libc.Close(_descriptor);
             }
@@ -79,6 +104,10 @@ internal sealed class FileLease : IDisposable
     }
 
     private bool IsBreaking => Libc.Fcntl(_descriptor, GetLease, 0) != ReadLock;
+
+    // By default the signal is addressed to this thread, and is lost once the pool has retired it.
+    private static bool TrySet(int descriptor) => Libc.Fcntl(descriptor, SetOwner, Environment.ProcessId) == 0
+        && Libc.Fcntl(descriptor, SetLease, ReadLock) == 0;
 
     // The runtime does not say which descriptor a signal is about.
     private static void OnSignal(PosixSignalContext context)

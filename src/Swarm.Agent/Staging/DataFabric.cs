@@ -92,7 +92,7 @@ internal sealed class DataFabric : IAsyncDisposable
         Traffic = new TransferLimiter(options, time);
         _locator = new ContentLocator(options, mailbox, time, logger);
         _published = new PublishedFiles(reader, store, _outside, time);
-        _copyOnWrite = new CopyOnWrite(store, digest => _published.PathsOfAsync(digest, _stopping.Token), logger);
+        _copyOnWrite = new(store, digest => _published.PathsOfAsync(digest, _stopping.Token), time, logger);
         _check = new ServedCheck(time, digest =>
         {
             store.Verify(digest);

@@ -1,3 +1,5 @@
+using System.Diagnostics;
+using System.Threading.Channels;
 using Microsoft.Extensions.Logging.Abstractions;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Staging.Inputs;
@@ -21,7 +23,8 @@ public sealed class CopyOnWriteTests
         (Digest digest, string published, string input) = (made.Files![0].Digest, $"{site.Root}/x", $"{site.Root}/in");
         Assert.True(FileCalls.TryLink(published, input));
         FileStat before = FileCalls.Stat(input, follow: false)!.Value;
-        CopyOnWrite guard = new(site.Store, _ => new[] { published }.ToAsyncEnumerable(), NullLogger.Instance);
+        CopyOnWrite guard =
+            new(site.Store, _ => new[] { published }.ToAsyncEnumerable(), TimeProvider.System, NullLogger.Instance);
         using FileLease first = await TakeOnEndedThreadAsync(input), second = await TakeOnEndedThreadAsync(input);
         Task guards = Task.WhenAll(guard.GuardAsync(first, before, digest), guard.GuardAsync(second, before, digest));
 
@@ -39,6 +42,49 @@ public sealed class CopyOnWriteTests
         Assert.Equal(
             (before.Mode, before.WrittenNanos, before.Links - 1), (after.Mode, after.WrittenNanos, after.Links));
     }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Each_writer_is_refused_while_the_copy_fails_or_is_late(bool isLate)
+    {
+        await using TestNet net = TestNet.Create();
+        TestSite site = net.Add("alpha");
+        OutputManifest made = await site.Succeed(Orders.Single(Orders.Sh("a", "seq 100000 > x", "alpha://x")));
+        (Digest digest, string path) = (made.Files![0].Digest, $"{site.Root}/x");
+        FileStat before = FileCalls.Stat(path, follow: false)!.Value;
+        Channel<string> published = Channel.CreateUnbounded<string>();
+        Assert.True(isLate || published.Writer.TryComplete(new IOException("No space left on device")));
+        CopyOnWrite guard =
+            new(site.Store, _ => published.Reader.ReadAllAsync(), TimeProvider.System, NullLogger.Instance)
+            {
+                Limit = isLate ? TimeSpan.FromMilliseconds(1) : TimeSpan.FromHours(1),
+            };
+        using FileLease first = FileLease.TryTake(path)!, second = FileLease.TryTake(path)!;
+        Task guards = Task.WhenAll(guard.GuardAsync(first, before, digest), guard.GuardAsync(second, before, digest));
+        string[] unprivileged = FileSharing.IgnoresModes ? ["setpriv", "--bounding-set=-all", "--inh-caps=-all"] : [];
+
+        for (int i = 0; i < 2; i++)
+        {
+            await Until.HoldsAsync(() => IsActive(first) && IsActive(second), TimeSpan.FromMinutes(1), "the leases");
+            using Process writer = Process.Start(new ProcessStartInfo(
+                "env", ["LC_ALL=C", .. unprivileged, "sh", "-c", $"chmod 644 {path} || exit 0; echo > {path}"])
+            {
+                RedirectStandardError = true,
+            })!;
+            Assert.Contains("Permission denied", await writer.StandardError.ReadToEndAsync(), StringComparison.Ordinal);
+        }
+
+        published.Writer.TryComplete();
+        first.StopWaiting();
+        second.StopWaiting();
+        await guards.WaitAsync(TimeSpan.FromMinutes(1));
+        Assert.Equal(digest, Digest.Of(File.ReadAllBytes(path)));
+        Assert.Equal(before.Mode, FileCalls.Stat(path, follow: false)!.Value.Mode);
+    }
+
+    private static bool IsActive(FileLease lease) =>
+        File.ReadAllText($"/proc/self/fdinfo/{Path.GetFileName(lease.Path)}").Contains("ACTIVE");
 
     private static async Task<FileLease> TakeOnEndedThreadAsync(string path)
     {

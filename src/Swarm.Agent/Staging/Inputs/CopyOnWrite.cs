@@ -7,20 +7,46 @@ namespace Swarm.Agent.Staging.Inputs;
 
 /// <summary>
 /// Protects results from a program that unlocks a linked input. While its call to open the file waits, a copy takes the
-/// file's place in the store and wherever it is published.
+/// file's place in the store and wherever it is published. If no copy can be made in time, the call fails.
 /// </summary>
 /// <param name="findPublished">Lists the paths at which some content was published.</param>
 internal sealed class CopyOnWrite(
-    DiskContentStore store, Func<Digest, IAsyncEnumerable<string>> findPublished, ILogger logger)
+    DiskContentStore store, Func<Digest, IAsyncEnumerable<string>> findPublished, TimeProvider time, ILogger logger)
 {
+    private static readonly TimeSpan s_renewInterval = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>How long a writer may wait for the copy.</summary>
+    internal TimeSpan Limit { get; init; } = LeaseBreakers.MaxWait * 0.75;
+
     /// <param name="linked">The file's status before the program started.</param>
     internal async Task GuardAsync(FileLease lease, FileStat linked, Digest digest)
     {
-        if (!await lease.Break)
+        Task<bool>? copying = null;
+        while (await lease.Break)
         {
-            return;
+            copying = copying is null || (copying.IsCompleted && !await copying)
+                ? TryReplaceAllAsync(lease, linked, digest) : copying;
+            await Signal.WaitAsync([copying], Limit, time, CancellationToken.None);
+            if (copying.IsCompleted && await copying)
+            {
+                lease.Release();
+                return;
+            }
+
+            // If a writer still gets through, SharedInputCheck fails the file's readers and quarantines it.
+            await LeaseBreakers.RefuseAsync(lease, linked, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            lease.Release();
+            while (!lease.TryRenew())
+            {
+                await Task.Delay(s_renewInterval, time);
+            }
         }
 
+        await (copying ?? Task.CompletedTask);
+    }
+
+    private async Task<bool> TryReplaceAllAsync(FileLease lease, FileStat linked, Digest digest)
+    {
         string copy = Path.Combine(store.Folders.Content, $"copy-{Guid.NewGuid():N}");
         try
         {
@@ -32,17 +58,18 @@ internal sealed class CopyOnWrite(
                 await (File.Exists(copy) ? Task.CompletedTask : CopyAsync(lease.Path, copy, linked));
                 Replace(path, linked, copy);
             }
+
+            return true;
         }
         catch (Exception failure) when (failure is SwarmException or IOException or UnauthorizedAccessException
             or ChannelClosedException or OperationCanceledException)
         {
-            // If the file is then changed, SharedInputCheck fails its readers and quarantines it.
             Log.NotCopiedOnWrite(logger, digest.ToString(), failure.Message);
+            return false;
         }
         finally
         {
             FileCalls.TryDelete(copy);
-            lease.Release();
         }
     }
 
@@ -54,8 +81,13 @@ internal sealed class CopyOnWrite(
         string sibling = DiskContentStore.TemporarySiblingOf(path);
         try
         {
+            if (!FileCalls.TryLink(copy, sibling))
+            {
+                throw new IOException($"no file can be created beside '{Printable.Of(path)}'");
+            }
+
             // A later result may have taken the path during the copying.
-            if (FileCalls.TryLink(copy, sibling) && IsLinkTo(path, linked))
+            if (IsLinkTo(path, linked))
             {
                 File.Move(sibling, path, overwrite: true);
             }

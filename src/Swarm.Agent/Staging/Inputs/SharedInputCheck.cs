@@ -68,7 +68,7 @@ internal static class SharedInputCheck
             SharedInput input = inputs[index];
             input.Lease?.StopWaiting();
             await input.Guard;
-            bool wasOpened = input.Lease is { } lease && await lease.Break;
+            bool wasOpened = input.Lease is { WasReleased: true };
             string path = wasOpened ? input.Lease!.Path : workspace.PathOf(input.Name);
             if ((wasOpened || LooksWritten(input, path))
                 && FileCalls.MayRead(path) && !await HasDigestAsync(path, input.Digest, token))
