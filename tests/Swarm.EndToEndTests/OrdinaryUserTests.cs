@@ -33,12 +33,27 @@ public sealed class OrdinaryUserTests(SoloSwarm solo, ITestOutputHelper output) 
             "solo", "unlocked",
             "--bash", "one", "seq 20000 > f", "--writes", "f",
             "--bash", "two", "seq 30000 > f", "--writes", "f",
-            "--bash", "change", "chmod u+w f; echo changed >> f", "--reads", "one",
+            "--bash", "change", "chmod 644 f; echo changed >> f", "--reads", "one",
             "--bash", "touch", "touch f", "--reads", "two");
 
         CampaignJson facts = await swarm.WaitForEndAsync(id, "solo");
         Assert.Equal(("Failed", "Completed"), (facts.StateOf("change"), facts.StateOf("touch")));
         Assert.Contains(".Writable()", facts.RootCause, StringComparison.Ordinal);
+    }
+
+    [RequiresTool("nats-server", AsOrdinaryUser = true)]
+    public async Task A_command_that_says_that_it_unlocks_its_input_gets_a_copy()
+    {
+        TestSwarm swarm = await solo.UseAsync();
+
+        string id = await swarm.DispatchAsync(
+            "solo", "unlocks",
+            "--bash", "make", "seq 41000 > f", "--writes", "f",
+            "--bash", "change", "test $(stat -c %h f) = 1 && chmod u+w f && : > f", "--reads", "make");
+
+        Assert.Equal("Completed", (await swarm.WaitForEndAsync(id, "solo")).StateOf("change"));
+        (await swarm.RunAsync("data", "get", $"{id}/make/f", "unlocked")).AssertSuccess();
+        Assert.Equal(41000, File.ReadLines(swarm.Home.File("unlocked")).Count());
     }
 
     [RequiresTool("nats-server", AsOrdinaryUser = true)]
@@ -52,7 +67,7 @@ public sealed class OrdinaryUserTests(SoloSwarm solo, ITestOutputHelper output) 
         string id = await swarm.DispatchAsync(
             "solo", "kept",
             "--bash", "make", $"{Make}; echo -n ${{PWD%/.swarm/*}} > {root}", "--writes", "d",
-            "--bash", "change", "chmod -R u+w d; for f in d/*; do : > $f; done; mv d/moved m", "--reads", "make");
+            "--bash", "change", "chmod 644 d/*; for f in d/*; do : > $f; done; mv d/moved m", "--reads", "make");
 
         Assert.Equal("Failed", (await swarm.WaitForEndAsync(id, "solo")).StateOf("change"));
         (await swarm.RunAsync("data", "get", $"{id}/make", "kept")).AssertSuccess();

@@ -48,7 +48,7 @@ public sealed class ChangedLinkTests
     {
         await using TestNet net = TestNet.Create();
         TestSite site = net.Add("alpha");
-        const string Change = "sleep 0.05; touch -r d/1 t; chmod u+w d/1; printf X 1<> d/1; touch -r t d/1";
+        const string Change = "sleep 0.05; touch -r d/1 t; chmod 644 d/1; printf X 1<> d/1; touch -r t d/1";
         CampaignGraph graph = Graph(
             [],
             Sh("make", $"mkdir d; for i in $(seq {files}); do seq $i $((i + {lines})) > d/$i; done", "d"),

@@ -23,7 +23,7 @@ public sealed class WorkerDataTests
         await lender.AddAsync();
         string cached = $"stat -c '%i %z' {lender.PathOf("scratch")}/*/.swarm/content/*";
         ActivitySpec Reader(string name) =>
-            Sh(name, $"wc -l < x > y; {cached} >> y; chmod u+w x; echo >> x", "y").Reads("activity://make");
+            Sh(name, $"wc -l < x > y; {cached} >> y; chmod 644 x; echo >> x", "y").Reads("activity://make");
 
         CampaignId id = await lender.SubmitAsync(
             Sh("make", "seq 300000 > x", "x"), Reader("a"), Reader("b"), Reader("c") with { After = ["a", "b"] });

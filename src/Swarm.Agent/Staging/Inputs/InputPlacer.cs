@@ -15,6 +15,7 @@ internal sealed class InputPlacer(
     TimeProvider time)
 {
     private readonly ReadOnlyInputs _readOnly = new(workspace, plans, store.CopiesInputs);
+    private readonly bool _unlocks = UnlockingCommand.Is(workspace.Order.Spec);
     private readonly PreparedFolders _folders = new(workspace.WorkingDir);
 
     private IReadOnlyList<ActivityInput> Inputs => workspace.Order.Spec.Inputs;
@@ -63,8 +64,8 @@ internal sealed class InputPlacer(
     }
 
     // Its owner can unlock a hard link, and small files can be too many for a lease each.
-    private static bool IsCopied(PlannedFile file, ActivityInput input) =>
-        input.IsWritable || (!input.IsReadOnly && file.SizeBytes <= SmallFile.MaxBytes);
+    private bool IsCopied(PlannedFile file, ActivityInput input) =>
+        input.IsWritable || (!input.IsReadOnly && (_unlocks || file.SizeBytes <= SmallFile.MaxBytes));
 
     // Files without a known order form one group of one rank, so none looks older than another.
     private List<OrderedFile> Ordered(Func<PlannedFile, string?> pathOf)
