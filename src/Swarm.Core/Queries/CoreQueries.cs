@@ -436,7 +436,7 @@ public sealed class CoreQueries
         string[] limits = [.. QueueExplainer.FullLimits(_state.Ledger, campaign, index)];
         IEnumerable<string> reasons = limits.Length > 0 ? limits
             : eligible.Select(member => WorkerQueries.Explain(member, campaign.Owner, spec)).OfType<string>()
-                .Concat(ExplainUndecided(id, [.. eligible.Select(member => member.Agent)], now, draining))
+                .Concat(ExplainUndecided(id, [.. eligible.Where(HasCores).Select(one => one.Agent)], now, draining))
                 .Concat(QueueExplainer.Ahead(_state.Ledger, campaign, index))
                 .Concat(ExplainReservation(campaign, index));
 
@@ -444,6 +444,10 @@ public sealed class CoreQueries
         {
             yield return reason;
         }
+
+        bool HasCores(Member member) => member.Agent == draining
+            || member.Capabilities.Workers is not { IsExclusive: true, Total.MilliCores: 0 }
+            || WorkerQueries.Explain(member, campaign.Owner, spec) is null;
     }
 
     private IEnumerable<string> ExplainReservation(CampaignRecord campaign, int index)

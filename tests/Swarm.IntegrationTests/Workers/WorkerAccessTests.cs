@@ -12,6 +12,18 @@ namespace Swarm.IntegrationTests.Workers;
 public sealed class WorkerAccessTests
 {
     [RequiresTool("nats-server")]
+    public async Task An_agent_that_lacks_workers_is_not_called_busy()
+    {
+        await using LendingAgent lender = await LendingAgent.StartAsync();
+        CampaignId id = await lender.SubmitAsync(Sh("a", "true"));
+
+        string reasons = string.Concat(await lender.Agent.ExplainAsync(id, "a"));
+
+        Assert.Contains("none is connected", reasons);
+        Assert.DoesNotContain("busy", reasons);
+    }
+
+    [RequiresTool("nats-server")]
     public async Task A_worker_gets_no_other_owners_work_and_no_activity_gets_two_nodes()
     {
         await using LendingAgent lender = await LendingAgent.StartAsync();
