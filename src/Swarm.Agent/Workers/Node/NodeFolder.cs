@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text;
 using Swarm.Agent.Platform;
 
 namespace Swarm.Agent.Workers.Node;
@@ -9,11 +10,18 @@ internal sealed class NodeFolder : IDisposable
     /// <summary>The variable that has the worker's name in each of its programs.</summary>
     internal const string Variable = "SWARM_WORKER";
 
-    // Its input ends with the worker. Unlike an agent, a worker has no successor that would clean up after it.
+    // Its input ends with the worker. Unlike an agent, a worker may have no successor that would clean up after it.
     // It kills the groups in the PidRegistry's file, and then the processes that have left them.
+    // At its start it removes the folders of workers that were killed together with their guards.
     private const string Guard = $$"""
         PATH=/usr/bin:/bin:$PATH
         trap '' INT TERM HUP
+        for old in "$4"*; do
+          pid=${old#"$4"}
+          if [ ! -e "/proc/${pid%-*}" ] && [ ! -L "$old" ] && [ -O "$old" ]; then
+            { chmod -R u+rwX "$old"; rm -rf "$old"; } >/dev/null 2>&1 &
+          fi
+        done
         read -r _
         od -An -v -td8 -w16 "$3" 2>/dev/null | while read -r pid _; do
           [ "$pid" -le 1 ] || kill -s KILL -- "-$pid" 2>/dev/null
@@ -32,7 +40,8 @@ internal sealed class NodeFolder : IDisposable
     /// <exception cref="FormatException">The folder cannot be made there.</exception>
     internal NodeFolder(string parent, string worker)
     {
-        string path = Path.GetFullPath(Path.Combine(parent, $"swarm-worker-{Guid.NewGuid():N}"));
+        string prefix = Path.GetFullPath(Path.Combine(parent, $"swarm-worker-{ProcessScope()}-"));
+        string path = $"{prefix}{new FileInfo("/proc/self").LinkTarget}-{Guid.NewGuid().ToString("N")[..12]}";
         try
         {
             DurableFile.CreateFolder(path);
@@ -45,7 +54,7 @@ internal sealed class NodeFolder : IDisposable
         }
 
         Folders = new AgentFolders(FileCalls.RealPath(path)!);
-        string[] words = ["-c", Guard, "swarm-worker-guard", worker, path, Folders.RunRecords];
+        string[] words = ["-c", Guard, "swarm-worker-guard", worker, path, Folders.RunRecords, prefix];
         _guard = Process.Start(new ProcessStartInfo("/bin/sh", words) { RedirectStandardInput = true })!;
     }
 
@@ -57,4 +66,11 @@ internal sealed class NodeFolder : IDisposable
         _guard.Kill();
         _guard.Dispose();
     }
+
+    // The folder may be shared with other hosts and containers, whose process ids mean nothing here.
+    private static string ProcessScope() => Digest.Of(Encoding.UTF8.GetBytes(string.Join(
+        ' ',
+        Environment.MachineName,
+        ProcFile.Read("/proc/sys/kernel/random/boot_id") ?? $"{Guid.NewGuid()}",
+        new FileInfo("/proc/self/ns/pid").LinkTarget))).ToString()[..12];
 }
