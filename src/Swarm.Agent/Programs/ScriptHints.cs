@@ -55,8 +55,10 @@ internal static partial class ScriptHints
             return null;
         }
 
+        // The script that complains is named before the file.
         string? name = message.Split('\n').Where(line => NotWritable().IsMatch(line))
-            .SelectMany(line => Token().Matches(line)).Select(token => token.Value.Trim(':', ',', '‘', '’'))
+            .SelectMany(line => Token().Matches(line).Reverse())
+            .Select(token => token.Value.Trim(':', ',', '‘', '’'))
             .Take(MaxNames).FirstOrDefault(IsShared);
         return name is null
             ? null
@@ -70,6 +72,7 @@ internal static partial class ScriptHints
             string path = Path.GetFullPath(name, workspace.WorkingDir);
             return RefPath.IsWithin(path, workspace.AgentDir)
                 && (workspace.Mounts.Any(mount => RefPath.IsWithin(path, mount.Target))
+                    || workspace.SharedInputs.Any(input => workspace.PathOf(input.Name) == path)
                     || FileCalls.Stat(path, follow: true) is { IsFile: true, IsWritable: false });
         }
     }
@@ -126,7 +129,7 @@ internal static partial class ScriptHints
     private static partial Regex Denied();
 
     [GeneratedRegex(
-        "permission denied|read-?only|other link|not permitted|resource busy|levels of symbolic links",
+        "permission denied|read-?only|other link|not permitted|resource (busy|temporarily)|levels of symbolic links",
         RegexOptions.IgnoreCase)]
     private static partial Regex NotWritable();
 

@@ -40,6 +40,7 @@ public sealed class WritableInputTests : IAsyncLifetime
     [InlineData("gzip: x has 1 other link -- file ignored", true)]
     [InlineData("bash: line 1: copy: Permission denied", true)]
     [InlineData("PermissionError: [Errno 13] Permission denied: 'x'", true)]
+    [InlineData("truncate: cannot open 'x' for writing: Resource temporarily unavailable", true)]
     [InlineData("bash: line 1: /etc/x: Permission denied", false)]
     [InlineData("x: malformed header", false)]
     public async Task A_failure_on_a_shared_input_names_the_remedy(string error, bool isNamed)
@@ -48,6 +49,15 @@ public sealed class WritableInputTests : IAsyncLifetime
             Orders.Sh("change", $"cp x copy; echo \"{error}\" >&2; exit 1").Reads("activity://make/x"));
 
         Assert.Equal(isNamed, (await _site.Fail(order)).Message.Contains(".Writable()", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task The_remedy_names_the_input_rather_than_the_script_that_complains()
+    {
+        RunOrder order = await AfterMakeAsync(Orders
+            .Sh("change", "cp x s; echo 's: line 1: x: Permission denied' >&2; exit 1").Reads("activity://make/x"));
+
+        Assert.Contains("hint: 'x' is a shared", (await _site.Fail(order)).Message, StringComparison.Ordinal);
     }
 
     [Fact]
