@@ -11,7 +11,10 @@ public sealed class ActivityContext
     /// </summary>
     public const string ElementsFile = "elements.tsv";
 
-    /// <summary>A file in <see cref="Folder"/> while the journal may list elements whose files a worker has.</summary>
+    /// <summary>
+    /// A file in <see cref="Folder"/> while the journal may list elements whose files a worker has, or that have read a
+    /// changed input.
+    /// </summary>
     internal const string UncollectedMark = "uncollected";
 
     /// <summary>The activity's id.</summary>

@@ -119,6 +119,12 @@ internal static class FileCalls
     internal static bool TryMakeReadOnly(string path, FileStat stat) =>
         !stat.IsWritable || ChangeMode(path, (uint)(stat.Mode & FileStat.Runnable)) == 0;
 
+    internal static bool TrySetMode(string path, ushort mode) => ChangeMode(path, mode) == 0;
+
+    /// <summary>Lets the owner read a file.</summary>
+    internal static bool TryMakeReadable(string path, FileStat stat) =>
+        (stat.Mode & FileStat.OwnerReads) != 0 || TrySetMode(path, (ushort)(stat.Permissions | FileStat.OwnerReads));
+
     /// <summary>Sets only the access time, because the modification time is the seal.</summary>
     internal static void SetAccessTime(string path, DateTimeOffset time)
     {

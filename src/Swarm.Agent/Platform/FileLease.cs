@@ -31,9 +31,6 @@ internal sealed class FileLease : IDisposable
     /// <summary>Completes with true when a writer waits, or with false if the waiting ends first.</summary>
     internal Task<bool> Break => _break.Task;
 
-    /// <summary>Whether a writer may have been let through.</summary>
-    internal bool WasReleased { get; private set; }
-
     /// <summary>A path to the file until disposal, even if the file is renamed or deleted.</summary>
     internal string Path => $"/proc/self/fd/{_descriptor}";
 
@@ -72,11 +69,7 @@ internal sealed class FileLease : IDisposable
     }
 
     /// <summary>Lets writers continue.</summary>
-    internal void Release()
-    {
-        WasReleased = true;
-        _ = Libc.Fcntl(_descriptor, SetLease, Unlock);
-    }
+    internal void Release() => _ = Libc.Fcntl(_descriptor, SetLease, Unlock);
 
     /// <summary>Takes it again after its release, with a new <see cref="Break"/>.</summary>
     /// <returns>False while the file has a writer, or another lease that is being broken.</returns>

@@ -16,6 +16,9 @@ internal readonly record struct FileStat(
     /// <summary><c>r-xr-xr-x</c></summary>
     internal const ushort Runnable = 0x16d;
 
+    /// <summary><c>r--------</c></summary>
+    internal const ushort OwnerReads = 0x100;
+
     /// <summary><c>-w-------</c></summary>
     internal const ushort OwnerWrites = 0x80;
 

@@ -8,6 +8,7 @@ internal sealed class WriteWatch : IDisposable
 {
     // The user's other programs need watches too, and old kernels allow 8,192.
     private const int MaxWatches = 2048;
+    private const uint Modified = 0x2;
     private const uint ClosedAfterWrite = 0x8;
     private const int EventBytes = 16;
 
@@ -17,7 +18,9 @@ internal sealed class WriteWatch : IDisposable
 
     private readonly int _id;
     private int _users;
+    private int _changes;
     private bool _wasWritten;
+    private bool _isModified;
 
     private WriteWatch(int id) => _id = id;
 
@@ -34,12 +37,25 @@ internal sealed class WriteWatch : IDisposable
         }
     }
 
+    /// <summary>How often a writer has modified and closed it.</summary>
+    internal int Changes
+    {
+        get
+        {
+            lock (s_watches)
+            {
+                ReadEvents();
+                return _changes;
+            }
+        }
+    }
+
     /// <summary>Watches a file until the result is disposed of, once. Null if no watch is left.</summary>
     internal static WriteWatch? TryBegin(string path)
     {
         lock (s_watches)
         {
-            int id = s_watches.Count < MaxWatches ? Libc.NotifyAdd(s_instance, path, ClosedAfterWrite) : -1;
+            int id = s_watches.Count < MaxWatches ? Libc.NotifyAdd(s_instance, path, Modified | ClosedAfterWrite) : -1;
             if (id < 0)
             {
                 return null;
@@ -64,6 +80,14 @@ internal sealed class WriteWatch : IDisposable
         }
     }
 
+    // Setting the modification time is reported as a modification too, but closes nothing.
+    private void Note(uint kind)
+    {
+        _wasWritten = true;
+        _changes += _isModified && kind == ClosedAfterWrite ? 1 : 0;
+        _isModified = kind == Modified;
+    }
+
     // The events of a file have no name, and so a fixed length. The id -1 says that events were lost.
     private static void ReadEvents()
     {
@@ -72,9 +96,10 @@ internal sealed class WriteWatch : IDisposable
             for (int at = 0; at < count; at += EventBytes)
             {
                 int id = BinaryPrimitives.ReadInt32LittleEndian(s_events.AsSpan(at));
+                uint kind = BinaryPrimitives.ReadUInt32LittleEndian(s_events.AsSpan(at + sizeof(int)));
                 foreach (int written in id < 0 ? s_watches.Keys.ToArray() : [id])
                 {
-                    s_watches.GetValueOrDefault(written)?._wasWritten = true;
+                    s_watches.GetValueOrDefault(written)?.Note(kind);
                 }
             }
         }

@@ -47,7 +47,6 @@ internal sealed class DataFabric : IAsyncDisposable
     private readonly ContentLocator _locator;
     private readonly PublishedFiles _published;
     private readonly PublishedSearch _search;
-    private readonly CopyOnWrite _copyOnWrite;
     private readonly ServedCheck _check;
     private readonly ContentFetcher _fetcher;
     private readonly SmallBlobFetcher _small;
@@ -92,7 +91,8 @@ internal sealed class DataFabric : IAsyncDisposable
         Traffic = new TransferLimiter(options, time);
         _locator = new ContentLocator(options, mailbox, time, logger);
         _published = new PublishedFiles(reader, store, _outside, time);
-        _copyOnWrite = new(store, digest => _published.PathsOfAsync(digest, _stopping.Token), time, logger);
+        CopyOnWrite guard = new(store, digest => _published.PathsOfAsync(digest, _stopping.Token), time, logger);
+        SharedInputs = new SharedInputs(store, guard, time);
         _check = new ServedCheck(time, digest =>
         {
             store.Verify(digest);
@@ -119,6 +119,8 @@ internal sealed class DataFabric : IAsyncDisposable
 
     /// <summary>Transfer limits and statistics.</summary>
     internal TransferLimiter Traffic { get; }
+
+    internal SharedInputs SharedInputs { get; }
 
     /// <summary>The movers for external locations.</summary>
     internal IReadOnlyList<IDataMover> Movers => _movers.Movers;
@@ -218,7 +220,7 @@ internal sealed class DataFabric : IAsyncDisposable
             IReadOnlyList<PlannedFile>[] plans = await planner.PlanAllAsync(inputs, cancellationToken);
             workspace.ReuseKey = await _resultCache.KeyOfAsync(workspace.Order, plans, cancellationToken);
             IReadOnlyList<StagedInput> staged =
-                await new InputPlacer(workspace, _store, plans, _copyOnWrite, _time).PlaceAsync(cancellationToken);
+                await new InputPlacer(workspace, _store, plans, SharedInputs, _time).PlaceAsync(cancellationToken);
             if (graph.Settings.KeptAtSite.Count > 0 && await Sites.IsAnyLinkedAsync(cancellationToken))
             {
                 KeptInputs.Note(workspace, plans, _guard);

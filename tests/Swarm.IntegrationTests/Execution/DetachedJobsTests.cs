@@ -2,6 +2,8 @@ using System.Collections.Concurrent;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Execution.Attempts;
 using Swarm.Agent.Platform;
+using Swarm.Agent.Staging.Inputs;
+using Swarm.Agent.Storage.Workspaces;
 using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
@@ -63,6 +65,24 @@ public sealed class DetachedJobsTests : IAsyncLifetime, IDisposable
         await Restart().Succeed(first with { Attempt = new Attempt(2) });
 
         Assert.Equal(["attach J1 1"], _plugin.Calls);
+    }
+
+    [Theory]
+    [InlineData("right", null)]
+    [InlineData("wrong", ErrorCode.OutputRejected)]
+    public async Task A_shared_input_is_checked_after_reattaching(string found, ErrorCode? code)
+    {
+        RunOrder first = Orders.Of(_graph, "job");
+        string input = Path.Combine(SaveHandle(first), "view/job/an input");
+        await File.WriteAllTextAsync(input, found);
+        Workspace old = new(new AgentFolders(_folder.Below("root")), first, null!);
+        old.SharedInputs.Add(new(
+            "an input", Digest.Of("right"u8), FileCalls.Stat(input, follow: false)!.Value.Inode, FileStat.ReadOnly));
+        SharedInputs.Save(old);
+
+        ActivityOutcome outcome = await Restart().Start(first with { Attempt = new Attempt(2) });
+
+        Assert.Equal(code, outcome is ActivityOutcome.Succeeded ? null : ((ActivityOutcome.Failed)outcome).Code);
     }
 
     [Fact]

@@ -26,7 +26,8 @@ public sealed class CopyOnWriteTests
         CopyOnWrite guard =
             new(site.Store, _ => new[] { published }.ToAsyncEnumerable(), TimeProvider.System, NullLogger.Instance);
         using FileLease first = await TakeOnEndedThreadAsync(input), second = await TakeOnEndedThreadAsync(input);
-        Task guards = Task.WhenAll(guard.GuardAsync(first, before, digest), guard.GuardAsync(second, before, digest));
+        Task guards =
+            Task.WhenAll(new[] { first, second }.Select(one => guard.GuardAsync(one, before, digest, () => { })));
 
         FileCalls.SetMode(input, (ushort)(before.Permissions | FileStat.OwnerWrites));
         await using (FileStream writer = await Task.Run(() => File.Open(input, mode, FileAccess.Write)))
@@ -61,7 +62,8 @@ public sealed class CopyOnWriteTests
                 Limit = isLate ? TimeSpan.FromMilliseconds(1) : TimeSpan.FromHours(1),
             };
         using FileLease first = FileLease.TryTake(path)!, second = FileLease.TryTake(path)!;
-        Task guards = Task.WhenAll(guard.GuardAsync(first, before, digest), guard.GuardAsync(second, before, digest));
+        Task guards =
+            Task.WhenAll(new[] { first, second }.Select(one => guard.GuardAsync(one, before, digest, () => { })));
         string[] unprivileged = FileSharing.IgnoresModes ? ["setpriv", "--bounding-set=-all", "--inh-caps=-all"] : [];
 
         for (int i = 0; i < 2; i++)

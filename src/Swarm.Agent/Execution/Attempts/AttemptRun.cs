@@ -250,7 +250,7 @@ internal sealed class AttemptRun(
         finally
         {
             Workspace.DropPrefixes();
-            await SharedInputCheck.EndAsync(Workspace, fabric.Store);
+            await fabric.SharedInputs.EndAsync(Workspace);
             await _progress.EndAsync();
         }
     }
@@ -524,6 +524,7 @@ internal sealed class AttemptRun(
         _progress.Restart();
         if (plugin.WaitsElsewhere)
         {
+            SharedInputs.Save(Workspace);
             _secrets.BeginJob(Workspace);
         }
 
@@ -562,6 +563,7 @@ internal sealed class AttemptRun(
             bool isLost = false;
             try
             {
+                fabric.SharedInputs.Resume(old);
                 outcome = await RunPluginAsync(plugin, context, old, detached.Run.Handle, cancellationToken);
                 isLost = outcome is null;
             }
@@ -574,6 +576,10 @@ internal sealed class AttemptRun(
                     FileCalls.TryLink(old.OutputLog, Workspace.OutputLog);
                     FileCalls.TryLink(old.ErrorLog, Workspace.ErrorLog);
                     Workspace.TakeOver(old);
+                }
+                else
+                {
+                    await fabric.SharedInputs.EndAsync(old);
                 }
             }
         }

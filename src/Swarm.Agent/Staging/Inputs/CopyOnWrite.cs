@@ -19,11 +19,13 @@ internal sealed class CopyOnWrite(
     internal TimeSpan Limit { get; init; } = LeaseBreakers.MaxWait * 0.75;
 
     /// <param name="linked">The file's status before the program started.</param>
-    internal async Task GuardAsync(FileLease lease, FileStat linked, Digest digest)
+    /// <param name="beforeRelease">Called while a writer still waits.</param>
+    internal async Task GuardAsync(FileLease lease, FileStat linked, Digest digest, Action beforeRelease)
     {
         Task<bool>? copying = null;
         while (await lease.Break)
         {
+            beforeRelease();
             copying = copying is null || (copying.IsCompleted && !await copying)
                 ? TryReplaceAllAsync(lease, linked, digest) : copying;
             await Signal.WaitAsync([copying], Limit, time, CancellationToken.None);

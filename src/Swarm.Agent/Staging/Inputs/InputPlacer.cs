@@ -11,7 +11,7 @@ internal sealed class InputPlacer(
     Workspace workspace,
     DiskContentStore store,
     IReadOnlyList<IReadOnlyList<PlannedFile>> plans,
-    CopyOnWrite guard,
+    SharedInputs shared,
     TimeProvider time)
 {
     private readonly ReadOnlyInputs _readOnly = new(workspace, plans, store.CopiesInputs);
@@ -54,12 +54,10 @@ internal sealed class InputPlacer(
         }
 
         workspace.NoteInputs(plans.SelectMany(files => files).Select(file => file.Target));
-        SharedInputCheck.Begin(
+        shared.Begin(
             workspace,
             plans.SelectMany((files, i) => files.Where(
-                file => file is { Digest: not null, IsDirectory: false } && !IsCopied(file, Inputs[i]))),
-            guard,
-            time);
+                file => file is { Digest: not null, IsDirectory: false } && !IsCopied(file, Inputs[i]))));
         return staged;
     }
 

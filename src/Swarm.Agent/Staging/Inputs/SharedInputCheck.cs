@@ -1,5 +1,4 @@
 using Swarm.Agent.Platform;
-using Swarm.Agent.Storage;
 using Swarm.Agent.Storage.Content;
 using Swarm.Agent.Storage.Workspaces;
 
@@ -11,18 +10,6 @@ namespace Swarm.Agent.Staging.Inputs;
 /// </summary>
 internal static class SharedInputCheck
 {
-    /// <summary>Begins to watch inputs that have been placed. <see cref="EndAsync"/> has to follow.</summary>
-    internal static void Begin(
-        Workspace workspace, IEnumerable<PlannedFile> files, CopyOnWrite guard, TimeProvider time)
-    {
-        workspace.SharedInputs =
-            [.. files.Select(file => Watch(workspace.PathOf(file.Target), file, guard)).OfType<SharedInput>()];
-        if (workspace.SharedInputs.Count > 0 && FileCalls.TrySetWriteTime(workspace.Root, WriteWindow.Now(time)))
-        {
-            workspace.SharedNanos = FileCalls.Stat(workspace.Root, follow: false)?.ChangedNanos ?? 0;
-        }
-    }
-
     /// <summary>Checks the inputs of a program that has succeeded.</summary>
     /// <exception cref="SwarmException">One was changed.</exception>
     internal static async Task RequireUnchangedAsync(Workspace workspace, DiskContentStore store)
@@ -32,7 +19,8 @@ internal static class SharedInputCheck
             throw FiredVersions.Changed(changed);
         }
 
-        if (await EndAsync(workspace, store) is { } input)
+        await FinishAsync(workspace, store);
+        if (workspace.ChangedInput is { } input)
         {
             throw new SwarmException(
                 ErrorCode.OutputRejected,
@@ -42,62 +30,56 @@ internal static class SharedInputCheck
         }
     }
 
-    /// <summary>Finds the changed inputs, and quarantines stored content that has changed with them.</summary>
-    /// <returns>One of them; null if there is none.</returns>
-    internal static async ValueTask<SharedInput?> EndAsync(Workspace workspace, DiskContentStore store)
+    /// <summary>Ends the leases and makes the last check, once.</summary>
+    internal static async ValueTask FinishAsync(Workspace workspace, DiskContentStore store)
     {
-        IReadOnlyList<SharedInput> inputs = workspace.SharedInputs;
-        workspace.SharedInputs = [];
-        SharedInput? changed = null;
-        try
+        if (workspace.SharedInputs.Count == 0 || workspace.AreInputsChecked)
         {
-            await FileBatch.ForAsync(inputs.Count, CheckAsync, CancellationToken.None);
-            return changed;
-        }
-        finally
-        {
-            foreach (SharedInput input in inputs)
-            {
-                input.Lease?.Dispose();
-                input.Watch?.Dispose();
-            }
+            return;
         }
 
-        async ValueTask CheckAsync(int index, CancellationToken token)
+        workspace.AreInputsChecked = true;
+        workspace.SharedInputs.ForEach(input => input.Lease?.StopWaiting());
+        await Task.WhenAll(workspace.SharedInputs.Select(input => input.Guard));
+        await CheckAsync(workspace, store, CancellationToken.None);
+        workspace.SharedInputs.ForEach(input => input.Lease?.Release());
+    }
+
+    /// <summary>Finds the changed inputs, and quarantines stored content that has changed with them.</summary>
+    /// <returns>One that has been found so far; null if there is none.</returns>
+    internal static async ValueTask<SharedInput?> CheckAsync(
+        Workspace workspace, DiskContentStore store, CancellationToken cancellationToken)
+    {
+        await FileBatch.ForAsync(workspace.SharedInputs.Count, CheckOneAsync, cancellationToken);
+        if (workspace.ChangedInput is not null)
         {
-            SharedInput input = inputs[index];
-            input.Lease?.StopWaiting();
-            await input.Guard;
-            bool wasOpened = input.Lease is { WasReleased: true };
-            string path = wasOpened ? input.Lease!.Path : workspace.PathOf(input.Name);
-            if ((wasOpened || LooksWritten(input, path))
-                && FileCalls.MayRead(path) && !await HasDigestAsync(path, input.Digest, token))
+            workspace.DiscardElements();
+        }
+
+        return workspace.ChangedInput;
+
+        async ValueTask CheckOneAsync(int index, CancellationToken token)
+        {
+            SharedInput input = workspace.SharedInputs[index];
+            if (input.WasModified || (PathOf(input, workspace, store) is { } path
+                && FileCalls.Stat(path, follow: true) is { } facts && FileCalls.TryMakeReadable(path, facts)
+                && LooksWritten(input, facts) && !await HasDigestAsync(path, input.Digest, token)))
             {
+                workspace.ChangedInput = input;
                 store.Verify(input.Digest);
-                changed = input;
             }
         }
 
         // Each new link moves a file's change time too, so that alone would have large files hashed for most readers.
-        bool LooksWritten(SharedInput input, string path) =>
-            FileCalls.Stat(path, follow: false) is { IsFile: true } facts && facts.Inode == input.Inode
-            && (!store.IsIntact(facts, input.Digest)
-                || (input.Watch?.WasWritten ?? (facts.ChangedNanos > workspace.SharedNanos
-                    && (input.Lease is null || VerifiedFiles.Covers(facts)))));
+        bool LooksWritten(SharedInput input, FileStat facts) => input.WasOpened || !store.IsIntact(facts, input.Digest)
+            || (input.Watch?.WasWritten ?? (facts.ChangedNanos > workspace.SharedNanos
+                && (input.Lease is null || VerifiedFiles.Covers(facts))));
     }
 
-    private static SharedInput? Watch(string path, PlannedFile file, CopyOnWrite guard)
-    {
-        if (FileCalls.Stat(path, follow: false) is not { Links: > 1 } facts)
-        {
-            return null;
-        }
-
-        SharedInput input = new(file.Target, file.Digest!.Value, facts.Inode);
-        return FileLease.TryTake(path) is { } lease
-            ? input with { Lease = lease, Guard = guard.GuardAsync(lease, facts, input.Digest) }
-            : input with { Watch = VerifiedFiles.Covers(facts) ? null : WriteWatch.TryBegin(path) };
-    }
+    /// <summary>A path to an input's file, which the program may have renamed; null if none is known.</summary>
+    internal static string? PathOf(SharedInput input, Workspace workspace, DiskContentStore store) =>
+        input.Lease?.Path ?? store.PlacesOf(input.Digest).Prepend(workspace.PathOf(input.Name)).FirstOrDefault(
+            path => FileCalls.Stat(path, follow: false) is { IsFile: true } facts && facts.Inode == input.Inode);
 
     private static async Task<bool> HasDigestAsync(string path, Digest digest, CancellationToken cancellationToken)
     {
@@ -105,7 +87,7 @@ internal static class SharedInputCheck
         {
             return (await FileHasher.HashAsync(path, cancellationToken)).Digest == digest;
         }
-        catch (IOException)
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             return false;
         }

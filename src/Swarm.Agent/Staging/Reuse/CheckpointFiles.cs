@@ -1,5 +1,6 @@
 using Microsoft.Win32.SafeHandles;
 using Swarm.Agent.Platform;
+using Swarm.Agent.Staging.Inputs;
 using Swarm.Agent.Staging.Transfers;
 using Swarm.Agent.Storage;
 using Swarm.Agent.Storage.Content;
@@ -80,6 +81,12 @@ internal sealed class CheckpointFiles(
         if (!Find().SequenceEqual(found))
         {
             return null;
+        }
+
+        if (await SharedInputCheck.CheckAsync(workspace, store, cancellationToken) is { } input)
+        {
+            throw new SwarmException(
+                ErrorCode.OutputRejected, $"the shared input '{Printable.Of(input.Name)}' was changed in place");
         }
 
         OutputFile[] files =

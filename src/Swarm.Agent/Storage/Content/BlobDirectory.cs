@@ -60,7 +60,7 @@ internal sealed class BlobDirectory
         foreach (string suffix in runnable ? [Runnable, Plain] : s_suffixes)
         {
             string path = PathOf(digest, suffix);
-            if (FileCalls.Stat(path, follow: false) is { } facts
+            if (FileCalls.Stat(path, follow: false) is { } facts && FileCalls.TryMakeReadable(path, facts)
                 && (IsIntact(facts, digest) || VerifyOrQuarantine(path, digest)))
             {
                 return (path, facts);
@@ -262,6 +262,8 @@ internal sealed class BlobDirectory
     {
         long now = WriteWindow.Now(_time);
         FileStat facts = FileCalls.Stat(path, follow: false) ?? throw new FileNotFoundException(null, path);
+        FileCalls.TryMakeReadable(path, facts);
+        facts = facts with { Mode = (ushort)(facts.Mode | FileStat.OwnerReads) };
         if (FileHasher.Hash(path, facts.SizeBytes) != digest)
         {
             return false;

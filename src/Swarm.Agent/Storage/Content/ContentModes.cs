@@ -5,8 +5,6 @@ namespace Swarm.Agent.Storage.Content;
 /// <summary>Chooses the permissions of stored and published files.</summary>
 internal static class ContentModes
 {
-    private const int OwnerReads = 0x100;
-
     // ---r--r--
     private const int OthersRead = 0x24;
 
@@ -18,7 +16,7 @@ internal static class ContentModes
     /// <summary>A read-only mode that lets nobody read whom the umask or the file's own mode excludes.</summary>
     internal static ushort Of(bool executable, int ownMode = FileStat.ReadOnly)
     {
-        int readers = (ownMode & FileStat.ReadOnly & ~s_umask) | OwnerReads;
+        int readers = (ownMode & FileStat.ReadOnly & ~s_umask) | FileStat.OwnerReads;
         return (ushort)(executable ? readers | (readers >> 2) : readers);
     }
 

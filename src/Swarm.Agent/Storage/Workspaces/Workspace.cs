@@ -79,7 +79,13 @@ internal sealed class Workspace
     internal ConcurrentDictionary<ulong, PrefixHash> HashedPrefixes => _prefixes ??= [];
 
     /// <summary>The inputs that are links to stored content.</summary>
-    internal IReadOnlyList<SharedInput> SharedInputs { get; set; } = [];
+    internal List<SharedInput> SharedInputs { get; } = [];
+
+    /// <summary>One of those that was found changed, or null.</summary>
+    internal SharedInput? ChangedInput { get; set; }
+
+    /// <summary>Whether those have had their last check.</summary>
+    internal bool AreInputsChecked { get; set; }
 
     /// <summary>When those were in place, in nanoseconds of the file system's clock.</summary>
     internal long SharedNanos { get; set; }
@@ -217,9 +223,24 @@ internal sealed class Workspace
         }
     }
 
+    /// <summary>Keeps later attempts from reusing its map elements.</summary>
+    internal void DiscardElements()
+    {
+        try
+        {
+            File.WriteAllBytes(Path.Combine(Root, ActivityContext.UncollectedMark), []);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            FileCalls.TryDelete(Path.Combine(WorkingDir, ActivityContext.ElementsFile));
+        }
+    }
+
     /// <summary>Takes over an earlier attempt's folders and their contents.</summary>
     internal void TakeOver(Workspace earlier)
     {
+        SharedInputs.AddRange(earlier.SharedInputs);
+        ChangedInput = earlier.ChangedInput;
         if (Directory.Exists(earlier.Root))
         {
             FolderRemoval.Remove(Root);
