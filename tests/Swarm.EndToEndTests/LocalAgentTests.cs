@@ -145,6 +145,19 @@ public sealed class LocalAgentTests : IAsyncLifetime
 
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
+    public async Task A_run_says_that_its_agent_was_stopped()
+    {
+        await using ChildProgram run = Start("campaign", "run", Campaign("slow", 3600), "--local");
+        await HasStartedAsync(run);
+
+        (await RunAsync("agent", "stop", "--local", "--now")).AssertSuccess();
+
+        await Until.HoldsAsync(
+            () => run.Error.Any(line => line.Contains("was stopped. '", StringComparison.Ordinal)), s_limit, "a note");
+    }
+
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     public async Task A_run_gives_up_when_its_agent_has_died_four_times()
     {
         await using ChildProgram run = Start("campaign", "run", Campaign("slow", 3600), "--local");

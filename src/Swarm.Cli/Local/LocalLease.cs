@@ -132,8 +132,16 @@ internal sealed class LocalLease : IAsyncDisposable
     {
         for (int restarts = 0; ; restarts++)
         {
-            while (!HasCrashed())
+            for (bool wasStopped = false; !HasCrashed();)
             {
+                bool isStopped = PidFile.Read(_folder.Path) is null;
+                if (isStopped && !wasStopped)
+                {
+                    _context.Terminal.WriteMessage(
+                        "The local agent was stopped. 'swarm campaign watch last --local' starts it again.");
+                }
+
+                wasStopped = isStopped;
                 await Task.Delay(s_crashCheck, _context.Time, cancellationToken);
             }
 
