@@ -7,7 +7,9 @@ internal static class LeaseBreakers
 {
     private const int SignalContinue = 18;
     private const int SignalStop = 19;
-    private const int MaxRounds = 50;
+    private const int MaxRounds = 100;
+    private const ulong OverridesModes = 0x2;
+    private const string OwnVariable = "\0SWARM_ATTEMPT=";
 
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
 
@@ -16,30 +18,76 @@ internal static class LeaseBreakers
         int.TryParse(ProcFile.Read("/proc/sys/fs/lease-break-time"), CultureInfo.InvariantCulture, out int seconds)
         && seconds > 0 ? TimeSpan.FromSeconds(Math.Min(seconds, 86_400)) : TimeSpan.FromSeconds(45);
 
-    /// <summary>Makes the file read-only again, and their calls fail with "Permission denied".</summary>
-    /// <remarks>A call that waits has passed the permission check, but a stop signal makes it start over.</remarks>
-    internal static async Task RefuseAsync(FileLease lease, FileStat file, TimeProvider time)
+    /// <summary>
+    /// Makes the file read-only again, so that their calls fail with "Permission denied", and renews the lease.
+    /// </summary>
+    /// <remarks>
+    /// A call that waits has passed the permission check, but a stop signal makes it start over. The processes stay
+    /// stopped until the renewal, or their next try could get through.
+    /// </remarks>
+    /// <param name="mayWait">Whether a process that ignores modes may wait again.</param>
+    internal static async Task RefuseAsync(FileLease lease, FileStat file, bool mayWait, TimeProvider time)
     {
-        for (int round = 0; round < MaxRounds; round++)
+        HashSet<int> stopped = [];
+        try
         {
-            FileCalls.SetMode(lease.Path, (ushort)(file.Permissions & FileStat.Runnable));
-            List<int> waiting = Find(file.Inode);
-            if (waiting.Count == 0)
+            for (int round = 0; round < MaxRounds; round++)
             {
-                return;
+                FileCalls.TrySetMode(lease.Path, (ushort)(file.Permissions & FileStat.Runnable));
+                List<int> waiting = Find(file.Inode);
+                if (waiting.Count == 0 && FileCalls.Stat(lease.Path, follow: true) is not { IsWritable: true })
+                {
+                    break;
+                }
+
+                waiting.ForEach(Interrupt);
+                await Task.Delay(s_pause, time);
             }
 
-            waiting.ForEach(pid => _ = Libc.Kill(pid, SignalStop));
-            await Task.Delay(s_pause, time);
-            waiting.ForEach(pid => _ = Libc.Kill(pid, SignalContinue));
+            lease.Release();
+            for (long start = time.GetTimestamp(); !lease.TryRenew(); await Task.Delay(s_pause, time))
+            {
+                if (time.GetElapsedTime(start) > MaxWait)
+                {
+                    Continue();
+                }
+            }
+        }
+        finally
+        {
+            Continue();
+        }
+
+        void Interrupt(int pid)
+        {
+            if (mayWait || !IgnoresModes(pid))
+            {
+                stopped.Add(pid);
+                _ = Libc.Kill(pid, SignalStop);
+            }
+            else if ($"\0{ProcFile.Read($"/proc/{pid}/environ")}".Contains(OwnVariable, StringComparison.Ordinal))
+            {
+                _ = Libc.Kill(pid, Libc.SignalKill);
+            }
+        }
+
+        void Continue()
+        {
+            stopped.ToList().ForEach(pid => _ = Libc.Kill(pid, SignalContinue));
+            stopped.Clear();
         }
     }
+
+    // As root in a container does.
+    private static bool IgnoresModes(int pid) =>
+        ProcFile.Read($"/proc/{pid}/status")?.Split("\nCapEff:\t") is [_, { Length: >= 16 } rest]
+        && (Convert.ToUInt64(rest[..16], 16) & OverridesModes) != 0;
 
     private static List<int> Find(ulong inode)
     {
         List<int> waiting = [];
         string? lease = null;
-        foreach (string line in File.ReadLines("/proc/locks"))
+        foreach (string line in ProcFile.Read("/proc/locks")?.Split('\n') ?? [])
         {
             string[] fields = line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
             if (fields is [var id, "LEASE", _, _, var holder, var file, ..] && holder == $"{Environment.ProcessId}"

@@ -66,15 +66,18 @@ public sealed class CopyOnWriteTests
             Task.WhenAll(new[] { first, second }.Select(one => guard.GuardAsync(one, before, digest, () => { })));
         string[] unprivileged = FileSharing.IgnoresModes ? ["setpriv", "--bounding-set=-all", "--inh-caps=-all"] : [];
 
-        for (int i = 0; i < 2; i++)
-        {
-            await Until.HoldsAsync(() => IsActive(first) && IsActive(second), TimeSpan.FromMinutes(1), "the leases");
-            using Process writer = Process.Start(new ProcessStartInfo(
-                "env", ["LC_ALL=C", .. unprivileged, "sh", "-c", $"chmod 644 {path} || exit 0; echo > {path}"])
+        string script = $"for i in $(seq 40); do chmod 644 {path} || exit; echo > {path}; done";
+        using Process writer = Process.Start(
+            new ProcessStartInfo("env", ["LC_ALL=C", .. unprivileged, "sh", "-c", script])
             {
                 RedirectStandardError = true,
             })!;
-            Assert.Contains("Permission denied", await writer.StandardError.ReadToEndAsync(), StringComparison.Ordinal);
+        Assert.Equal(41, (await writer.StandardError.ReadToEndAsync()).Split("Permission denied").Length);
+        if (FileSharing.IgnoresModes && !isLate)
+        {
+            using Process root = Process.Start("env", ["SWARM_ATTEMPT=1", "sh", "-c", script]);
+            await root.WaitForExitAsync();
+            Assert.Equal(128 + Libc.SignalKill, root.ExitCode);
         }
 
         published.Writer.TryComplete();
@@ -84,9 +87,6 @@ public sealed class CopyOnWriteTests
         Assert.Equal(digest, Digest.Of(File.ReadAllBytes(path)));
         Assert.Equal(before.Mode, FileCalls.Stat(path, follow: false)!.Value.Mode);
     }
-
-    private static bool IsActive(FileLease lease) =>
-        File.ReadAllText($"/proc/self/fdinfo/{Path.GetFileName(lease.Path)}").Contains("ACTIVE");
 
     private static async Task<FileLease> TakeOnEndedThreadAsync(string path)
     {

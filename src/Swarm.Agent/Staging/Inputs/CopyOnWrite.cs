@@ -13,8 +13,6 @@ namespace Swarm.Agent.Staging.Inputs;
 internal sealed class CopyOnWrite(
     DiskContentStore store, Func<Digest, IAsyncEnumerable<string>> findPublished, TimeProvider time, ILogger logger)
 {
-    private static readonly TimeSpan s_renewInterval = TimeSpan.FromMilliseconds(20);
-
     /// <summary>How long a writer may wait for the copy.</summary>
     internal TimeSpan Limit { get; init; } = LeaseBreakers.MaxWait * 0.75;
 
@@ -29,19 +27,15 @@ internal sealed class CopyOnWrite(
             copying = copying is null || (copying.IsCompleted && !await copying)
                 ? TryReplaceAllAsync(lease, linked, digest) : copying;
             await Signal.WaitAsync([copying], Limit, time, CancellationToken.None);
-            if (copying.IsCompleted && await copying)
+            bool isLate = !copying.IsCompleted;
+            if (!isLate && await copying)
             {
                 lease.Release();
                 return;
             }
 
             // If a writer still gets through, SharedInputCheck fails the file's readers and quarantines it.
-            await LeaseBreakers.RefuseAsync(lease, linked, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            lease.Release();
-            while (!lease.TryRenew())
-            {
-                await Task.Delay(s_renewInterval, time);
-            }
+            await LeaseBreakers.RefuseAsync(lease, linked, mayWait: isLate, time);
         }
 
         await (copying ?? Task.CompletedTask);
