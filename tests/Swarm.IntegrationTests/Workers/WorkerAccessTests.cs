@@ -12,15 +12,20 @@ namespace Swarm.IntegrationTests.Workers;
 public sealed class WorkerAccessTests
 {
     [RequiresTool("nats-server")]
-    public async Task An_agent_that_lacks_workers_is_not_called_busy()
+    public async Task An_agent_that_lacks_workers_is_not_called_busy_and_a_running_attempt_names_its_worker()
     {
         await using LendingAgent lender = await LendingAgent.StartAsync();
-        CampaignId id = await lender.SubmitAsync(Sh("a", "true"));
+        CampaignId id = await lender.SubmitAsync(Sh("a", "sleep 600"));
 
         string reasons = string.Concat(await lender.Agent.ExplainAsync(id, "a"));
 
         Assert.Contains("none is connected", reasons);
         Assert.DoesNotContain("busy", reasons);
+        await lender.AddAsync();
+        await Broker.Until.HoldsAsync(
+            async () => string.Concat(await lender.Agent.ExplainAsync(id, "a")).Contains("as attempt 1: worker "),
+            TimeSpan.FromMinutes(1),
+            "the worker's name");
     }
 
     [RequiresTool("nats-server")]

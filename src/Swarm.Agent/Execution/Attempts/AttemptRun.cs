@@ -625,6 +625,7 @@ internal sealed class AttemptRun(
     private IAttemptPrograms ProgramsOn(IWorkerLease worker, StagedInput? image)
     {
         _figures = _figures.OnWorker(order.Worker!);
+        _startNote = $"worker {order.Worker}{(_startNote.Length > 0 ? ", " : "")}{_startNote}";
         IEnumerable<PlannedFile> inputs = _staging.Plans.SelectMany(files => files);
         return worker.Open(new RemoteSetup(
             Workspace, [.. hiddenPaths, fabric.Folders.Root], inputs, _secrets, image, _software.CondaFolder));
