@@ -135,9 +135,7 @@ internal static class AgentComponents
         .AddSingleton(provider => new PidRegistry(provider.Get<AgentFolders>()))
         .AddSingleton(provider => new ProcessRunner(options.Execution, provider.Get<PidRegistry>(), provider.Time())
         {
-            Skew = new SignalSkew(
-                options.Shift.For is not null || SignalSkew.IsInBatchJob(Environment.GetEnvironmentVariable),
-                provider.Time()),
+            Skew = CreateSkew(provider, options),
             Gpus = GpuPool.OfHost(options.Gpus),
         })
         .AddSingleton(_ => CreatePlugins(options))
@@ -437,6 +435,14 @@ internal static class AgentComponents
         where T : notnull => provider.GetRequiredService<T>();
 
     private static ILogger<T> Logger<T>(this IServiceProvider provider) => provider.Get<ILogger<T>>();
+
+    private static SignalSkew CreateSkew(IServiceProvider provider, AgentOptions options)
+    {
+        bool isInJob = options.Shift.For is not null || SignalSkew.IsInBatchJob(Environment.GetEnvironmentVariable);
+        SignalSkew skew = new(isInJob, provider.Time());
+        provider.Get<AgentLifetime>().Interrupted.Register(skew.OnTerminated);
+        return skew;
+    }
 
     private static TimeProvider Time(this IServiceProvider provider) => provider.Get<TimeProvider>();
 

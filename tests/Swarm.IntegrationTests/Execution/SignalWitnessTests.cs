@@ -61,6 +61,18 @@ public sealed class SignalWitnessTests
                 .After(new(ProcessEnd.Exited, exit, "", ""), TimeSpan.FromSeconds(seconds)));
 
     [Fact]
+    public async Task The_agents_own_signal_holds_back_even_the_shortest_run()
+    {
+        SignalSkew skew = new(isPreemptible: false, new FrozenTime());
+        ProcessResult result = new(ProcessEnd.Exited, 0, "", "");
+        await skew.WaitAsync(result, TimeSpan.Zero, default);
+
+        skew.OnTerminated();
+
+        Assert.False(skew.WaitAsync(result, TimeSpan.Zero, default).IsCompleted);
+    }
+
+    [Fact]
     public async Task A_killed_witness_is_replaced_and_does_not_count()
     {
         using SignalWitness witness = new();
@@ -73,6 +85,14 @@ public sealed class SignalWitnessTests
 
         Assert.Equal(0, witness.Count());
         Assert.False(ProcessStat.Read(witness.Pid)!.IsDead);
+    }
+
+    private sealed class FrozenTime : TimeProvider
+    {
+        public override long GetTimestamp() => 1;
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, period);
     }
 
     // Signals the witness at the very end of a wait.

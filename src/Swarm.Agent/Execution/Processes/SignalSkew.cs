@@ -12,10 +12,22 @@ internal sealed class SignalSkew(bool isPreemptible, TimeProvider time)
     private static readonly TimeSpan s_max = TimeSpan.FromSeconds(1);
     private static readonly string[] s_jobs = ["SLURM_JOB_ID", "PBS_JOBID", "LSB_JOBID", "FLUX_JOB_ID", "_CONDOR_SLOT"];
 
+    private long _terminatedAt;
+
     internal static bool IsInBatchJob(Func<string, string?> variable) => s_jobs.Any(name => variable(name) is not null);
 
-    internal Task WaitAsync(ProcessResult result, TimeSpan ran, CancellationToken cancellationToken) =>
-        Task.Delay(After(result, ran), time, cancellationToken);
+    /// <summary>Notes this process's own signal, whose sender may still be going through the others.</summary>
+    internal void OnTerminated() => Volatile.Write(ref _terminatedAt, time.GetTimestamp());
+
+    internal async Task WaitAsync(ProcessResult result, TimeSpan ran, CancellationToken cancellationToken)
+    {
+        await Task.Delay(After(result, ran), time, cancellationToken);
+        if (Volatile.Read(ref _terminatedAt) is not 0 and long at
+            && (2 * s_max) - time.GetElapsedTime(at) is { Ticks: > 0 } rest)
+        {
+            await Task.Delay(rest, time, cancellationToken);
+        }
+    }
 
     internal TimeSpan After(ProcessResult result, TimeSpan ran) => ran > 100 * s_max ? s_max
         : !isPreemptible ? ran / 100
