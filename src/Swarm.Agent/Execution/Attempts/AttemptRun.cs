@@ -250,7 +250,7 @@ internal sealed class AttemptRun(
         finally
         {
             Workspace.DropPrefixes();
-            await fabric.SharedInputs.EndAsync(Workspace);
+            await fabric.SharedInputs.EndAsync(Workspace, HasDetached);
             await _progress.EndAsync();
         }
     }
@@ -579,7 +579,7 @@ internal sealed class AttemptRun(
                 }
                 else
                 {
-                    await fabric.SharedInputs.EndAsync(old);
+                    await fabric.SharedInputs.EndAsync(old, HasDetached);
                 }
             }
         }

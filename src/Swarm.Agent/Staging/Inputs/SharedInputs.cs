@@ -60,7 +60,8 @@ internal sealed class SharedInputs(DiskContentStore store, CopyOnWrite guard, Ti
     }
 
     /// <summary>Restores their modes, so it follows the collection of outputs, which may be renamed inputs.</summary>
-    internal async ValueTask EndAsync(Workspace workspace)
+    /// <param name="isJobRunning">Whether its job goes on, and may rely on the modes that it has set.</param>
+    internal async ValueTask EndAsync(Workspace workspace, bool isJobRunning)
     {
         try
         {
@@ -70,7 +71,8 @@ internal sealed class SharedInputs(DiskContentStore store, CopyOnWrite guard, Ti
         {
             foreach (SharedInput input in workspace.SharedInputs)
             {
-                _modes.RemoveReader(input.Inode, SharedInputCheck.PathOf(input, workspace, store));
+                string? path = isJobRunning ? null : SharedInputCheck.PathOf(input, workspace, store);
+                _modes.RemoveReader(input.Inode, path);
                 input.Lease?.Dispose();
                 input.Watch?.Dispose();
             }

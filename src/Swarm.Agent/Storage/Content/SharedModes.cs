@@ -19,7 +19,7 @@ internal sealed class SharedModes
     }
 
     /// <summary>Restores the mode after the last reader, because the others may rely on a <c>chmod +x</c>.</summary>
-    /// <param name="path">A path to the file; null if it has none.</param>
+    /// <param name="path">A path to the file; null to leave it as it is.</param>
     internal void RemoveReader(ulong inode, string? path)
     {
         lock (_files)
