@@ -83,7 +83,11 @@ internal static class LeaseBreakers
         ProcFile.Read($"/proc/{pid}/status")?.Split("\nCapEff:\t") is [_, { Length: >= 16 } rest]
         && (Convert.ToUInt64(rest[..16], 16) & OverridesModes) != 0;
 
-    private static List<int> Find(ulong inode)
+    // The kernel skips entries if locks are released between the pages of its list.
+    private static List<int> Find(ulong inode) =>
+        Enumerable.Repeat(inode, 3).Select(Scan).FirstOrDefault(waiting => waiting.Count > 0) ?? [];
+
+    private static List<int> Scan(ulong inode)
     {
         List<int> waiting = [];
         string? lease = null;
