@@ -41,9 +41,10 @@ public sealed class ChangedInputTests : IAsyncLifetime
     [RequiresTool("bwrap")]
     public async Task A_map_does_not_keep_its_elements()
     {
-        const string Element = $"if [ $SWARM_ATTEMPT = 1 ]; then {Change}; fi; tail -1 d >> x";
+        const string Element =
+            $"case $SWARM_ATTEMPT$SWARM_ELEMENT in 10) {Change};; 11) exit 1;; esac; tail -1 d >> x";
         RunOrder order = await OrderAsync(Spec("map", ["sh", "-c", Element], "x", ("count", "2")));
-        Assert.Equal(ErrorCode.OutputRejected, (await _site.Fail(order)).Code);
+        Assert.Equal(ErrorCode.ExitCode, (await _site.Fail(order)).Code);
 
         await _site.Succeed(order with { Attempt = new Attempt(2) });
 
