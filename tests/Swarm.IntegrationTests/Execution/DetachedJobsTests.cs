@@ -73,16 +73,34 @@ public sealed class DetachedJobsTests : IAsyncLifetime, IDisposable
     public async Task A_shared_input_is_checked_after_reattaching(string found, ErrorCode? code)
     {
         RunOrder first = Orders.Of(_graph, "job");
-        string input = Path.Combine(SaveHandle(first), "view/job/an input");
-        await File.WriteAllTextAsync(input, found);
-        Workspace old = new(new AgentFolders(_folder.Below("root")), first, null!);
-        old.SharedInputs.Add(new(
-            "an input", Digest.Of("right"u8), FileCalls.Stat(input, follow: false)!.Value.Inode, FileStat.ReadOnly));
-        SharedInputs.Save(old);
+        await SaveSharedInputAsync(first, found);
 
         ActivityOutcome outcome = await Restart().Start(first with { Attempt = new Attempt(2) });
 
         Assert.Equal(code, outcome is ActivityOutcome.Succeeded ? null : ((ActivityOutcome.Failed)outcome).Code);
+    }
+
+    [Fact]
+    public async Task A_shared_input_keeps_the_mode_that_a_job_set_until_the_job_ends()
+    {
+        const ushort Executable = 0b101_101_101;
+        RunOrder order = Orders.Of(_graph, "job");
+        string published = _folder.Below("published");
+        Assert.True(FileCalls.TryLink(await SaveSharedInputAsync(order, "right"), published));
+        FileCalls.SetMode(published, Executable);
+        TestSite site = Restart();
+        (_plugin.Hangs, _plugin.Detaches) = (true, true);
+        order = order with { Attempt = new Attempt(2) };
+        _ = site.Start(order);
+        await CallsAsync(1);
+
+        RemoveFromView(site, order);
+        await site.WaitUntilIdleAsync();
+        Assert.Equal(Executable, FileCalls.Stat(published, follow: false)?.Permissions);
+
+        _plugin.Hangs = false;
+        await site.Succeed(order with { Attempt = new Attempt(3) });
+        Assert.Equal(FileStat.ReadOnly, FileCalls.Stat(published, follow: false)?.Permissions);
     }
 
     [Fact]
@@ -329,6 +347,17 @@ public sealed class DetachedJobsTests : IAsyncLifetime, IDisposable
         Directory.CreateDirectory(Path.Combine(folder, "view/job"));
         SavedJobHandle.Write(folder, order, "J1");
         return folder;
+    }
+
+    private async Task<string> SaveSharedInputAsync(RunOrder first, string found)
+    {
+        string input = Path.Combine(SaveHandle(first), "view/job/an input");
+        await File.WriteAllTextAsync(input, found);
+        Workspace old = new(new AgentFolders(_folder.Below("root")), first, null!);
+        old.SharedInputs.Add(new(
+            "an input", Digest.Of("right"u8), FileCalls.Stat(input, follow: false)!.Value.Inode, FileStat.ReadOnly));
+        SharedInputs.Save(old);
+        return input;
     }
 
     /// <summary>A plugin whose jobs outlive the agent.</summary>
