@@ -1,0 +1,81 @@
+using System.Collections.Concurrent;
+using Xunit.Abstractions;
+using Xunit.Sdk;
+
+namespace Swarm.Tests;
+
+/// <summary>Runs the classes of an assembly through a <see cref="ClassGate"/>.</summary>
+internal sealed class OverlappingRunner(
+    ITestAssembly assembly, IEnumerable<IXunitTestCase> tests, IMessageSink diagnostics, IMessageSink messages,
+    ITestFrameworkExecutionOptions options) : XunitTestAssemblyRunner(assembly, tests, diagnostics, messages, options)
+{
+    private const double TicksPerSecond = 100;
+
+    private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(4);
+    private static readonly ConcurrentStack<IAsyncDisposable> s_shared = [];
+
+    private readonly ClassGate _gate =
+        new(options.MaxParallelThreadsOrDefault() is > 0 and int limit ? limit : int.MaxValue);
+
+    /// <summary>Takes over a server that several classes use.</summary>
+    internal static void DisposeAfterRun(IAsyncDisposable server) => s_shared.Push(server);
+
+    protected override async Task<RunSummary> RunTestCollectionsAsync(
+        IMessageBus messageBus, CancellationTokenSource cancellationTokenSource)
+    {
+        PeriodicTimer timer = new(s_interval);
+        Task observing = ObserveAsync(timer);
+        try
+        {
+            return await base.RunTestCollectionsAsync(messageBus, cancellationTokenSource);
+        }
+        finally
+        {
+            timer.Dispose();
+            await observing;
+        }
+    }
+
+    protected override async Task<RunSummary> RunTestCollectionAsync(
+        IMessageBus messageBus, ITestCollection testCollection, IEnumerable<IXunitTestCase> testCases,
+        CancellationTokenSource cancellationTokenSource)
+    {
+        await _gate.EnterAsync();
+        try
+        {
+            return await base.RunTestCollectionAsync(messageBus, testCollection, testCases, cancellationTokenSource);
+        }
+        finally
+        {
+            _gate.Leave();
+        }
+    }
+
+    protected override async Task BeforeTestAssemblyFinishedAsync()
+    {
+        while (s_shared.TryPop(out IAsyncDisposable? server))
+        {
+            await Aggregator.RunAsync(() => server.DisposeAsync().AsTask());
+        }
+
+        await base.BeforeTestAssemblyFinishedAsync();
+    }
+
+    // The columns nice and idle: work of a low priority gives way to a test.
+    private static double ReadFreeSeconds()
+    {
+        string[] ticks = File.ReadLines("/proc/stat").First().Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        return (long.Parse(ticks[2]) + long.Parse(ticks[4])) / TicksPerSecond;
+    }
+
+    private async Task ObserveAsync(PeriodicTimer timer)
+    {
+        double before = ReadFreeSeconds();
+        while (await timer.WaitForNextTickAsync())
+        {
+            double now = ReadFreeSeconds();
+            _gate.Observe((now - before) / s_interval.TotalSeconds);
+            before = now;
+        }
+    }
+}

@@ -1,0 +1,18 @@
+using Xunit;
+
+namespace Swarm.EndToEndTests.Tutorials;
+
+/// <summary>The tutorials that run experiments.</summary>
+public sealed class LabTutorialTests
+{
+    // The simulator runs long enough for recompiling its hot code to pay.
+    [Fact]
+    [Trait("Tier", "Full")]
+    public Task Experiment() =>
+        Tutorial.FollowAsync("experiment", new KeyValuePair<string, string?>("DOTNET_TC_CallCounting", null));
+
+    [Fact]
+    [Trait("Tier", "Full")]
+    public Task Own_policy() =>
+        Tutorial.FollowAsync("own-policy", new KeyValuePair<string, string?>("DOTNET_TC_CallCounting", null));
+}
