@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Installs the Debian packages that are missing, and nothing that is there.
 #
-#   scripts/install.sh GROUP|PACKAGE...      groups: run  test  bench  peers  faults  campaigns  all
+#   scripts/install.sh GROUP|PACKAGE...      groups: run  test-default  test  bench  peers  faults  campaigns  all
 #   scripts/install.sh --list GROUP...       prints what is missing, one a line; installs nothing
 #
 # Exit codes: 0 everything is there · 2 it may not install, or does not know a word; the command to run is printed
@@ -16,7 +16,7 @@ declare -A PROOF=(
   [bowtie2]=bowtie2 [bowtie2-examples]=/usr/share/doc/bowtie2/examples [samtools]=samtools [bcftools]=bcftools
   [imagemagick]=convert [montage]=mProjectPP [parallel]=parallel [snakemake]=snakemake
   [python3-distributed]=py:distributed [etcd-server]=etcd [faketime]=faketime [time]=/usr/bin/time
-  [python3-pip]=/usr/bin/pip3
+  [python3-pip]=/usr/bin/pip3 [curl]=curl [python3]=/usr/bin/python3
   [podman]=podman [runc]=runc [bubblewrap]=bwrap [cwltool]=cwltool
   [environment-modules]=/etc/profile.d/modules.sh [shellcheck]=shellcheck [git]=git [debootstrap]=debootstrap
   [skopeo]=skopeo [lua5.3]=lua5.3 [lua-filesystem]=/usr/share/doc/lua-filesystem [lua-json]=/usr/share/doc/lua-json
@@ -33,9 +33,11 @@ ACCOUNTS="slurmdbd mariadb-server-core"
 CAMPAIGNS="bowtie2 bowtie2-examples samtools bcftools imagemagick montage"
 FLOWS="podman runc bubblewrap python3-distributed snakemake cwltool environment-modules"
 LMOD="lua5.3 lua-filesystem lua-json lua-posix lua-term"
-TEST="$RUN openssh-server $CAMPAIGNS $SLURM $ACCOUNTS $FLOWS $LMOD skopeo strace iptables iproute2 gcc time xfsprogs"
-TEST="$TEST python3-pip python3-grpcio python3-grpc-tools shellcheck git debootstrap chromium prometheus socat tmux"
-TEST="$TEST mpich libmpich-dev openmpi-bin libopenmpi-dev bindfs"
+# What ./test.sh needs without a flag, and what all tests need.
+DEFAULT="$RUN $SLURM openssh-server podman runc bubblewrap environment-modules iptables iproute2 xfsprogs curl python3"
+DEFAULT="$DEFAULT shellcheck prometheus tmux"
+TEST="$DEFAULT $CAMPAIGNS $ACCOUNTS $FLOWS $LMOD skopeo strace gcc time python3-grpcio python3-grpc-tools git debootstrap"
+TEST="$TEST python3-pip chromium socat mpich libmpich-dev openmpi-bin libopenmpi-dev bindfs"
 FAULTS="$RUN strace iptables iproute2 faketime socat"
 BENCH="$RUN $SLURM bubblewrap time iproute2 openssh-server gcc parallel snakemake python3-distributed etcd-server"
 
@@ -48,18 +50,19 @@ has() {  # has PACKAGE: whether its proof is found
   esac
 }
 
-words=() list=no tests=no peers=no
+words=() list=no tests=no slow=no peers=no
 for word in "$@"; do
   case $word in
     --list)    list=yes ;;
     run)       read -ra more <<<"$RUN";            words+=("${more[@]}") ;;
     campaigns) read -ra more <<<"$CAMPAIGNS";      words+=("${more[@]}") ;;
-    test)      read -ra more <<<"$TEST";           words+=("${more[@]}"); tests=yes ;;
+    test-default) read -ra more <<<"$DEFAULT";     words+=("${more[@]}"); tests=yes ;;
+    test)      read -ra more <<<"$TEST";           words+=("${more[@]}"); tests=yes slow=yes ;;
     bench)     read -ra more <<<"$BENCH";          words+=("${more[@]}") ;;
     peers)     words+=(iproute2); peers=yes ;;
     faults)    read -ra more <<<"$FAULTS";         words+=("${more[@]}") ;;
-    all)       read -ra more <<<"$TEST $BENCH $FAULTS";    words+=("${more[@]}"); tests=yes ;;
-    *) [ -n "${PROOF[$word]:-}" ] || { echo "install.sh: '$word' is neither a group (run, campaigns, test, bench, peers, faults, all) nor a known package" >&2; exit 2; }
+    all)       read -ra more <<<"$TEST $BENCH $FAULTS";    words+=("${more[@]}"); tests=yes slow=yes ;;
+    *) [ -n "${PROOF[$word]:-}" ] || { echo "install.sh: '$word' is neither a group (run, campaigns, test-default, test, bench, peers, faults, all) nor a known package" >&2; exit 2; }
        words+=("$word") ;;
   esac
 done
@@ -68,22 +71,22 @@ done
 # Debian 12 lacks these tools. With micromamba they are installed from conda-forge below the build's output; without
 # it their tests are skipped.
 forge=artifacts/tools/conda-forge
-FORGE="apptainer conda grpcurl ipykernel mkdocs mypy nbconvert-core parsl pegasus-wms.api prov rocrate ruff seaweedfs"
-FORGE="$FORGE sysroot_linux-$(uname -m | sed s/x86_//)=2.28"
-FORGE="$FORGE mcp"
-if [ "$list" = no ] && [ "$tests" = yes ] && [ "$(cat $forge/complete 2>/dev/null)" != "$FORGE" ] && command -v micromamba >/dev/null; then
+FORGE="grpcurl mcp mkdocs mypy ruff sysroot_linux-$(uname -m | sed s/x86_//)=2.28"
+[ "$slow" = no ] || FORGE="$FORGE apptainer conda ipykernel nbconvert-core parsl pegasus-wms.api prov rocrate seaweedfs"
+if [ "$list" = no ] && [ "$tests" = yes ] && ! grep -qsF "$FORGE" $forge/complete && command -v micromamba >/dev/null; then
   echo "Installing $FORGE from conda-forge (log: artifacts/conda-forge.log)" >&2
   mkdir -p artifacts
   rm -rf $forge
   micromamba create -y -p "$PWD/$forge" -c conda-forge --override-channels $FORGE >artifacts/conda-forge.log 2>&1 \
     && ln -s "$(uname -m)-conda-linux-gnu/sysroot/lib64" $forge/old-glibc \
+    && { [ "$slow" = no ] || ln -s python3 $forge/bin/pegasus-python; } \
     && echo "$FORGE" >$forge/complete \
     || { tail -n 5 artifacts/conda-forge.log >&2; echo "install.sh: they are not there, and their tests find none" >&2; }
 fi
 
 # llama.cpp has an environment of its own: its math library would constrain the others'.
 llama=artifacts/tools/llama
-if [ "$list" = no ] && [ "$tests" = yes ] && [ ! -e $llama/complete ] && command -v micromamba >/dev/null; then
+if [ "$list" = no ] && [ "$slow" = yes ] && [ ! -e $llama/complete ] && command -v micromamba >/dev/null; then
   echo "Installing llama.cpp from conda-forge (log: artifacts/llama.log)" >&2
   rm -rf $llama
   micromamba create -y -p "$PWD/$llama" -c conda-forge --override-channels 'llama.cpp=*=cpu*' >artifacts/llama.log 2>&1 \
@@ -118,7 +121,7 @@ fi
 # HTCondor's daemons are neither in Debian 12 nor in conda-forge. Only root can unpack them from Debian 13.
 # Slurm 24.11 comes with them.
 htcondor() {
-  [ "$tests" = yes ] && [ "$(id -u)" = 0 ] || return 0
+  [ "$slow" = yes ] && [ "$(id -u)" = 0 ] || return 0
   mkdir -p artifacts
   scripts/install-htcondor.sh >artifacts/htcondor.log 2>&1 \
     || { tail -n 5 artifacts/htcondor.log >&2
@@ -128,8 +131,10 @@ htcondor() {
 unpacked() {
   [ "$tests" = yes ] || return 0
   mkdir -p artifacts
-  scripts/install-unpacked.sh artifacts/tools >artifacts/unpacked.log 2>&1 \
-    || { tail -n 5 artifacts/unpacked.log >&2; echo "install.sh: Lmod and the registry were not unpacked" >&2; }
+  local packages=vsftpd
+  [ "$slow" = no ] || packages+=" lmod docker-registry"
+  scripts/install-unpacked.sh artifacts/tools $packages >artifacts/unpacked.log 2>&1 \
+    || { tail -n 5 artifacts/unpacked.log >&2; echo "install.sh: not unpacked: $packages" >&2; }
 }
 
 missing=()

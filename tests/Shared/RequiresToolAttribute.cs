@@ -12,8 +12,11 @@ public sealed class RequiresToolAttribute : FactAttribute
     /// <summary>A nats-server that can replicate the log, which <c>scripts/install.sh</c> unpacks.</summary>
     public const string ReplicatingNats = "nats/nats-server";
 
-    /// <summary>The Python of the conda-forge environment, which has the API of Pegasus.</summary>
+    /// <summary>The Python of the conda-forge environment, which has the client of MCP.</summary>
     public const string ForgePython = "conda-forge/bin/python3";
+
+    /// <summary>The same Python, once the tools of the slow tests are installed, such as the API of Pegasus.</summary>
+    public const string PegasusPython = "conda-forge/bin/pegasus-python";
 
     /// <summary>The C library of RHEL 8, from conda-forge. Its loader and other parts are beside it.</summary>
     public const string OldGlibc = "conda-forge/old-glibc/libc-2.28.so";
@@ -57,8 +60,8 @@ public sealed class RequiresToolAttribute : FactAttribute
     // available; otherwise they are optional.
     private static readonly string[] s_condaForgeTools =
     [
-        ForgePython, LlamaServer, OldGlibc, "apptainer", "conda", "grpcurl", "micromamba", "parsl-perf", "prov-convert",
-        "weed",
+        ForgePython, PegasusPython, LlamaServer, OldGlibc, "apptainer", "conda", "grpcurl", "micromamba",
+        "parsl-perf", "prov-convert", "weed",
     ];
 
     private static readonly string s_tools = Path.GetFullPath("../../../tools", AppContext.BaseDirectory);

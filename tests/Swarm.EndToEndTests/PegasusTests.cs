@@ -14,7 +14,7 @@ public sealed class PegasusTests(TestPrograms programs, SoloSwarm solo, ITestOut
 
     public void Dispose() => solo.WriteLogs(output);
 
-    [RequiresTool("nats-server", RequiresToolAttribute.ForgePython)]
+    [RequiresTool("nats-server", RequiresToolAttribute.PegasusPython)]
     [Trait("Tier", "Full")]
     public async Task Workflows_from_the_python_api_give_the_results_of_their_commands()
     {
@@ -34,7 +34,7 @@ public sealed class PegasusTests(TestPrograms programs, SoloSwarm solo, ITestOut
         Assert.Equal(FilesIn(swarm.Home.File("split"), "out"), FilesIn(swarm.Home.Folder, "later"));
     }
 
-    [RequiresTool("nats-server", RequiresToolAttribute.ForgePython)]
+    [RequiresTool("nats-server", RequiresToolAttribute.PegasusPython)]
     [Trait("Tier", "Full")]
     public async Task A_workflow_on_three_agents_survives_the_loss_of_one()
     {
@@ -163,7 +163,7 @@ public sealed class PegasusTests(TestPrograms programs, SoloSwarm solo, ITestOut
     {
         string folder = Directory.CreateDirectory(swarm.Home.File(shape[0])).FullName;
         string script = Path.Combine(SwarmBinary.Repository, "tests", "Swarm.EndToEndTests", "pegasus_workflows.py");
-        string python = RequiresToolAttribute.Find(RequiresToolAttribute.ForgePython)!;
+        string python = RequiresToolAttribute.Find(RequiresToolAttribute.PegasusPython)!;
         string[][] commands = [[python, script, .. shape], ["/bin/sh", "by-hand.sh"]];
         foreach (string[] command in commands)
         {
