@@ -18,6 +18,7 @@ home=${DEMO_HOME:-$PWD/.swarm/demo}
 configuration=${DEMO_CONFIGURATION:-Release}
 built=artifacts/demo/${configuration,,}    # the command, the campaign's tool, and the stamp of the last successful build
 swarm=$PWD/$built/swarm/swarm
+prebuilt=${SWARM_PUBLISHED:-}    # see scripts/publish.sh
 began=$SECONDS
 child=""    # the process that this script is waiting for
 dashboard=""    # the pid of the dashboard
@@ -107,15 +108,15 @@ fi
 sources=(src compat packaging proto campaigns/microscopy/tool campaigns/Directory.Build.props Directory.*.props global.json nuget.config)
 if [ ! -e "$built/stamp" ] || [ ! -x "$swarm" ] || [ ! -x "$built/microscopy" ] \
     || [ -n "$(find "${sources[@]}" ! -name '*.md' -newer "$built/stamp" -print -quit)" ]; then
-  step "Building (once)"
+  step "Building (once); this takes a few minutes"
   mkdir -p "$built"; touch "$built/began"
   log=$built/build.log; : >"$log"
-  for order in "publish src/Swarm.Cli -c $configuration -o $built/swarm" "publish campaigns/microscopy/tool -c $configuration -o $built"; do
-    read -ra words <<<"$order"
-    echo "dotnet $order"
-    attend dotnet "${words[@]}" -p:RunAnalyzers=false -nodeReuse:false -nologo -v quiet -clp:NoSummary >>"$log" 2>&1 || {
-      tail -n 20 "$log" >&2; die 1 "the build failed, see $log"; }
-  done
+  options=()
+  [ "$configuration" = Release ] || options=(-c "$configuration")
+  attend env SWARM_PUBLISHED="$prebuilt" scripts/publish.sh "$built/swarm" "${options[@]}" >>"$log" 2>&1 &&
+    attend dotnet publish campaigns/microscopy/tool -c "$configuration" -o "$built" \
+      -p:RunAnalyzers=false -nodeReuse:false -nologo -v quiet -clp:NoSummary >>"$log" 2>&1 || {
+    tail -n 20 "$log" >&2; die 1 "the build failed, see $log"; }
   mv "$built/began" "$built/stamp"
 fi
 if $build_only; then exit 0; fi

@@ -79,7 +79,7 @@ echo "Building Swarm; this takes a few minutes." >&2
 # MSBuild gives ',' and ';' in a path a meaning, so it publishes below the clone.
 published=artifacts/install
 rm -rf "$published"
-dotnet publish src/Swarm.Cli -c Release -o "$published" -p:RunAnalyzers=false -nodeReuse:false -v quiet >"$log" 2>&1 9<&- \
+scripts/publish.sh "$published" >"$log" 2>&1 9<&- \
   || { tail -n 20 "$log" >&2; die 1 "the build failed; an earlier installation is unchanged"; }
 cp -R "$published/." LICENSE "$build"
 

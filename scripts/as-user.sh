@@ -26,7 +26,8 @@ trap 'exit 130' INT TERM
 # The sources keep their exact times, by which demo.sh knows that its build is current.
 tar -c --format=pax --exclude=./artifacts --exclude=./.git --exclude=.swarm . | tar -x -C "$copy"
 mkdir -p "$copy/artifacts/test-results"
-for built in artifacts/bin/Swarm.{BrowserTests,Cli,EndToEndTests,Simulation,TestCampaign}/{debug,release} artifacts/demo; do
+for built in artifacts/bin/Swarm.{BrowserTests,Cli,EndToEndTests,Simulation,TestCampaign}/{debug,release} \
+  artifacts/{demo,test-packages}; do
   [ ! -d "$built" ] || cp -a --reflink=auto --parents "$built" "$copy"
 done
 if [ -n "${SWARM_PUBLISHED:-}" ]; then

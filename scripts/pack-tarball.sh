@@ -61,8 +61,7 @@ fi
 # Without -r, the build of install.sh is reused.
 target=()
 [ "$runtime" = "$native" ] || target=(-r "$runtime")
-dotnet publish src/Swarm.Cli -c Release "${target[@]}" -o "$lib" \
-  -p:RunAnalyzers=false -nodeReuse:false -v quiet >"$stage/build.log" 2>&1 \
+scripts/publish.sh "$lib" "${target[@]}" >"$stage/build.log" 2>&1 \
   || { tail -n 20 "$stage/build.log" >&2; die 1 "the build failed"; }
 
 if [ "$runtime" != "$native" ] || ! scripts/build-worker.sh "$lib"; then

@@ -23,8 +23,8 @@ done
 scripts/install.sh test || exit 2
 quiet=(-p:RunAnalyzers=false -nologo -v quiet -clp:NoSummary)
 if [ -z "${SWARM_PUBLISHED:-}" ]; then
+  scripts/publish.sh artifacts/swarm >&2 || exit 1
   export SWARM_PUBLISHED=$PWD/artifacts/swarm
-  dotnet publish src/Swarm.Cli -o "$SWARM_PUBLISHED" "${quiet[@]}" >&2 || exit 1
 fi
 dotnet build tests/Swarm.EndToEndTests -c Release "${quiet[@]}" >&2 || exit 1
 

@@ -1,12 +1,10 @@
 using System.Globalization;
 using System.Text.Json;
-using Swarm.EndToEndTests.Support;
 using Xunit;
 
 namespace Swarm.EndToEndTests;
 
 /// <summary>The facility and federated campaigns, through the scripts that their READMEs name.</summary>
-[Collection(CheckoutBuildCollection.Name)]
 [Trait("Tier", "Full")]
 public sealed class BeamlineTests
 {

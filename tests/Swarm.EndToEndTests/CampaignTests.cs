@@ -5,29 +5,21 @@ using Xunit.Abstractions;
 namespace Swarm.EndToEndTests;
 
 /// <summary>The campaigns of this repository at sites of several kinds, with the same results everywhere.</summary>
-[Collection(CheckoutBuildCollection.Name)]
+[Trait("Needs", "Demo")]
 [Trait("Tier", "Full")]
-public sealed class CampaignTests(TestPrograms programs, SlurmFixture slurm, ITestOutputHelper output)
-    : IClassFixture<TestPrograms>, IClassFixture<SlurmFixture>
+public sealed class CampaignTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(4);
 
     [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch", "dask")]
     public async Task The_microscopy_scores_are_the_same_with_every_engine()
     {
-        SlurmCluster cluster = slurm.Cluster;
+        SlurmCluster cluster = await SharedSlurm.GetAsync();
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
         await swarm.AddAsync("instrument");
         await swarm.AddAsync("hpc", Place(cluster, "cores=4"));
         await swarm.AddAsync("repository");
-        await using ChildProgram publish = ChildProgram.Start(
-            [
-                "dotnet", "publish", "campaigns/microscopy/tool", "-c", "Release", "-o",
-                Path.Combine(swarm["instrument"].StateFolder, "data", "bin"),
-            ],
-            [.. AmbientEnvironment.Variables, .. TestPrograms.BuildVariables],
-            SwarmBinary.Repository);
-        (await publish.WaitAsync(s_limit)).AssertSuccess();
+        await CheckoutBuild.InstallMicroscopyAsync(swarm["instrument"]);
 
         foreach (string engine in new[] { "map", "slurm", "dask" })
         {
@@ -44,7 +36,7 @@ public sealed class CampaignTests(TestPrograms programs, SlurmFixture slurm, ITe
         "/usr/share/doc/bowtie2/examples/reads/longreads.fq.gz")]
     public async Task The_variants_match_the_reference_script_across_different_sites()
     {
-        SlurmCluster cluster = slurm.Cluster;
+        SlurmCluster cluster = await SharedSlurm.GetAsync();
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
         await using SshServer archive = await SshServer.StartAsync(swarm.Home);
         await using ChildProgram byHand = ChildProgram.Start(

@@ -7,7 +7,7 @@ using Xunit.Abstractions;
 namespace Swarm.EndToEndTests;
 
 /// <summary>Runs demo.sh in a temporary folder with the binaries under test.</summary>
-[Collection(CheckoutBuildCollection.Name)]
+[Trait("Needs", "Demo")]
 [Trait("Tier", "Full")]
 public sealed partial class DemoTests(ITestOutputHelper output) : IAsyncLifetime, IAsyncDisposable
 {
@@ -20,7 +20,7 @@ public sealed partial class DemoTests(ITestOutputHelper output) : IAsyncLifetime
     public Task InitializeAsync()
     {
         Directory.CreateDirectory(TemporaryFolder);
-        return Task.CompletedTask;
+        return CheckoutBuild.BuildDemoAsync();
     }
 
     public ValueTask DisposeAsync() => _home.DisposeAsync();
@@ -95,8 +95,7 @@ public sealed partial class DemoTests(ITestOutputHelper output) : IAsyncLifetime
         [
             .. _home.Variables,
             new("DEMO_HOME", _home.File("demo")),
-            new("DEMO_CONFIGURATION", SwarmBinary.Configuration == "release" ? "Release" : "Debug"),
-            new("RunAnalyzers", "false"),
+            CheckoutBuild.DemoConfiguration,
             new("BROWSER", "true"),
             new("TMPDIR", TemporaryFolder),
         ],

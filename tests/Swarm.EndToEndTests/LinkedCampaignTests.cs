@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 namespace Swarm.EndToEndTests;
 
 /// <summary>The microscopy campaign on three linked sites, each with one agent and its own authority.</summary>
-[Collection(CheckoutBuildCollection.Name)]
+[Trait("Needs", "Demo")]
 [Trait("Tier", "Full")]
 public sealed class LinkedCampaignTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
@@ -24,7 +24,8 @@ public sealed class LinkedCampaignTests(TestPrograms programs, ITestOutputHelper
             centre.FoundSiteAsync("hpc"), archive.FoundSiteAsync("repository"));
         await lab.LinkAsync(centre, "centre");
         await lab.LinkAsync(archive, "archive");
-        await InstallToolAsync(one, lab);
+        await CheckoutBuild.InstallMicroscopyAsync(one.Founder);
+        await CheckoutBuild.InstallMicroscopyAsync(lab.Founder);
 
         await RunAsync(one);
 
@@ -57,17 +58,6 @@ public sealed class LinkedCampaignTests(TestPrograms programs, ITestOutputHelper
 
     private static async Task<string> OutputAsync(TestSwarm site, params string[] arguments) =>
         (await site.RunAsync(arguments)).AssertSuccess().Output;
-
-    private static async Task InstallToolAsync(TestSwarm first, TestSwarm second)
-    {
-        await using ChildProgram publish = ChildProgram.Start(
-            ["dotnet", "publish", "campaigns/microscopy/tool", "-c", "Release", "-o", DataOf(first, "bin")],
-            [.. AmbientEnvironment.Variables, .. TestPrograms.BuildVariables],
-            SwarmBinary.Repository);
-        (await publish.WaitAsync(s_limit)).AssertSuccess();
-        Directory.CreateDirectory(DataOf(second, "bin"));
-        File.Copy(DataOf(first, "bin/microscopy"), DataOf(second, "bin/microscopy"));
-    }
 
     private static async Task RunAsync(TestSwarm site, params string[] arguments)
     {

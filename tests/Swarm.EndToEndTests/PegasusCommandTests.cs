@@ -1,3 +1,4 @@
+using Swarm.EndToEndTests.Support;
 using Xunit;
 
 namespace Swarm.EndToEndTests;
@@ -5,7 +6,7 @@ namespace Swarm.EndToEndTests;
 /// <summary>Scripts and a notebook for Pegasus run unchanged with the commands of <c>swarm pegasus setup</c>.</summary>
 public sealed class PegasusCommandTests : IAsyncLifetime
 {
-    private const string Python = RequiresToolAttribute.ForgePython;
+    private const string Python = RequiresToolAttribute.PegasusPython;
 
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(4);
     private static readonly string s_sources = Path.Combine(SwarmBinary.Repository, "tests", "Swarm.EndToEndTests");
@@ -109,8 +110,7 @@ public sealed class PegasusCommandTests : IAsyncLifetime
     [Trait("Tier", "Full")]
     public async Task The_jobs_of_a_Slurm_site_run_on_the_cluster()
     {
-        await using SlurmCluster cluster = await SlurmCluster.StartAsync(nodes: 1);
-        _variables["SLURM_CONF"] = cluster.Configuration;
+        _variables["SLURM_CONF"] = (await SharedSlurm.GetAsync()).Configuration;
         _variables["SWARM_PLUGINS"] += ",slurm";
 
         Assert.Matches("Tasks +3 +0 +0 +3 ", (await RunScriptAsync("slurm")).Error);

@@ -1,11 +1,9 @@
 using System.Text.Json;
-using Swarm.EndToEndTests.Support;
 using Xunit;
 
 namespace Swarm.EndToEndTests;
 
 /// <summary>A user runs pipelines in project folders, such as tumour/normal with one broken sample.</summary>
-[Collection(CheckoutBuildCollection.Name)]
 [Trait("Tier", "Full")]
 public sealed class PipelineTests(TestPrograms programs) : IClassFixture<TestPrograms>
 {

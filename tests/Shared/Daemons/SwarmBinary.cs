@@ -10,12 +10,11 @@ internal static class SwarmBinary
     /// <summary>The root of the repository.</summary>
     internal static string Repository { get; } = FindRepository();
 
-    /// <summary>
-    /// The folder of <c>swarm</c>: <c>SWARM_PUBLISHED</c>, which the scripts set to test the published build, or else
-    /// the build output.
-    /// </summary>
-    internal static string Folder { get; } =
-        Environment.GetEnvironmentVariable("SWARM_PUBLISHED") ?? Built("Swarm.Cli");
+    /// <summary>The folder of the published build, which the scripts name in <c>SWARM_PUBLISHED</c>.</summary>
+    internal static string? Published { get; } = Environment.GetEnvironmentVariable("SWARM_PUBLISHED");
+
+    /// <summary>The folder of <c>swarm</c>: the published build, or else the build output.</summary>
+    internal static string Folder { get; } = Published ?? Built("Swarm.Cli");
 
     /// <summary>The command line that runs <c>swarm</c>.</summary>
     internal static IReadOnlyList<string> Command { get; } = Find(Folder, "swarm");

@@ -23,7 +23,8 @@ public sealed class BrokerInstallTests : IAsyncLifetime
         Script("bin/apt-get", "");
         Script("bin/dotnet", "mkdir -p artifacts/install && cp /bin/true artifacts/install/swarm");
         Script("scripts/install.sh", "");
-        foreach (string file in new[] { "install.sh", "scripts/install-nats.sh", "scripts/pack-tarball.sh", "LICENSE" })
+        foreach (string file in (string[])
+            ["install.sh", "scripts/install-nats.sh", "scripts/pack-tarball.sh", "scripts/publish.sh", "LICENSE"])
         {
             File.Copy(Path.Combine(SwarmBinary.Repository, file), Home.File(file));
         }

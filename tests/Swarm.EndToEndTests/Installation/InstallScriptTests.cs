@@ -11,13 +11,15 @@ public sealed class InstallScriptTests(SourceBuild build)
     private static string Script => Path.Combine(SwarmBinary.Repository, "install.sh");
 
     [RequiresTool(
-        "nats-server", "bowtie2", "samtools", "bcftools", "/usr/share/doc/bowtie2/examples/reads/longreads.fq.gz")]
+        "nats-server", "bowtie2", "samtools", "bcftools", "bwrap",
+        "/usr/share/doc/bowtie2/examples/reads/longreads.fq.gz")]
     public async Task It_runs_variant_calling_from_another_folder_and_matches_the_reference_script()
     {
         await using TestHome user = new();
         string folder = Path.Combine(build.Campaigns, "variant-calling");
 
-        (await build.RunAsync(user, [build.Command, "campaign", "run", $"{folder}/campaign.cs", "--local"]))
+        (await build.RunAsync(
+            user, SourceBuild.WithoutSources(build.Command, "campaign", "run", $"{folder}/campaign.cs", "--local")))
             .AssertSuccess();
         (await build.RunAsync(
             user, [build.Command, "data", "get", "repository://published/lambda.vcf", "--local"])).AssertSuccess();

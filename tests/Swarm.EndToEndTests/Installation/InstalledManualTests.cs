@@ -5,15 +5,16 @@ namespace Swarm.EndToEndTests.Installation;
 
 /// <summary>The files from which <c>swarm mcp</c> serves the manual and the SDK reference.</summary>
 [Collection(InstallationCollection.Name)]
+[Trait("Needs", "Packages")]
 [Trait("Tier", "Full")]
-public sealed class InstalledManualTests(SourceBuild build)
+public sealed class InstalledManualTests(SourceBuild build, Packages packed) : IClassFixture<Packages>
 {
     [Fact]
     public async Task Every_kind_of_installation_has_them()
     {
         await using TestHome user = new();
-        await using ZipArchive tool = await ZipFile.OpenReadAsync($"{build.Feed}/Swarm.Cli.{build.Version}.nupkg");
-        (await build.RunAsync(user, ["tar", "-xzf", build.Tarball, "--strip-components=1"])).AssertSuccess();
+        await using ZipArchive tool = await ZipFile.OpenReadAsync($"{packed.Feed}/Swarm.Cli.{packed.Version}.nupkg");
+        (await build.RunAsync(user, ["tar", "-xzf", packed.Tarball, "--strip-components=1"])).AssertSuccess();
 
         foreach (string file in new[] { "manual/authors/writing.md", "Swarm.Sdk.xml", "Swarm.Model.xml" })
         {

@@ -5,8 +5,9 @@ namespace Swarm.EndToEndTests.Installation;
 
 /// <summary>Authors of campaigns and plugins who use the packages from a folder, without the network.</summary>
 [Collection(InstallationCollection.Name)]
+[Trait("Needs", "Packages")]
 [Trait("Tier", "Full")]
-public sealed class LibraryPackageTests(SourceBuild build)
+public sealed class LibraryPackageTests(SourceBuild build, Packages packed) : IClassFixture<Packages>
 {
     private const string Plugin = """
         using Swarm.Model;
@@ -38,7 +39,7 @@ public sealed class LibraryPackageTests(SourceBuild build)
     [Fact]
     public void The_script_packs_the_sdk_with_the_assemblies_of_its_first_release()
     {
-        using ZipArchive package = ZipFile.OpenRead(build.SdkPackage);
+        using ZipArchive package = ZipFile.OpenRead(packed.SdkPackage);
 
         Assert.Equal(
             ["Swarm.Grpc.dll", "Swarm.Model.dll", "Swarm.Protocol.dll", "Swarm.Sdk.dll"],
@@ -53,7 +54,7 @@ public sealed class LibraryPackageTests(SourceBuild build)
         user.File("nuget.config", $"""
             <configuration>
               <packageSources>
-                <clear /><add key="feed" value="{build.Feed}" /><add key="cache" value="{Cache}" />
+                <clear /><add key="feed" value="{packed.Feed}" /><add key="cache" value="{Cache}" />
               </packageSources>
               <packageSourceMapping>
                 <clear />
@@ -73,7 +74,7 @@ public sealed class LibraryPackageTests(SourceBuild build)
                 <EnableDynamicLoading>true</EnableDynamicLoading>
               </PropertyGroup>
               <ItemGroup>
-                <PackageReference Include="Swarm.Plugins" Version="{build.Version}" ExcludeAssets="runtime" />
+                <PackageReference Include="Swarm.Plugins" Version="{packed.Version}" ExcludeAssets="runtime" />
               </ItemGroup>
             </Project>
             """);
@@ -82,8 +83,8 @@ public sealed class LibraryPackageTests(SourceBuild build)
         Directory.CreateDirectory(user.File("config/swarm"));
         user.File("config/swarm/local.yaml", $"plugins: [{user.File("built/Copy.dll")}]");
         user.File("campaign.cs", $$"""
-            #:package Swarm.Sdk@{{build.Version}}
-            #:package Swarm.Plugins@{{build.Version}}
+            #:package Swarm.Sdk@{{packed.Version}}
+            #:package Swarm.Plugins@{{packed.Version}}
             #:property PublishAot=false
             using Swarm.Grpc;
             using Swarm.Protocol;
@@ -108,6 +109,6 @@ public sealed class LibraryPackageTests(SourceBuild build)
         (await build.RunAsync(user, [build.Command, "data", "get", "last/copy", "copy.txt", "--local"]))
             .AssertSuccess();
         Assert.Equal("from localhost Canceled", File.ReadAllText(user.File("copy.txt")));
-        Assert.True(Directory.Exists(user.File($"packages/swarm.sdk/{build.Version}")));
+        Assert.True(Directory.Exists(user.File($"packages/swarm.sdk/{packed.Version}")));
     }
 }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Xunit;
 
 namespace Swarm.EndToEndTests.Installation;
@@ -11,8 +12,8 @@ public sealed class InstallationCollection : ICollectionFixture<SourceBuild>
 }
 
 /// <summary>
-/// Everything that can be installed, built once from a clone of the working tree outside the checkout. The clone is
-/// removed before any test runs.
+/// What <c>install.sh</c> installs from a clone of the working tree, which is removed before any test runs. It copies
+/// the published command, if the run has one.
 /// </summary>
 public sealed class SourceBuild : IAsyncLifetime
 {
@@ -36,18 +37,6 @@ public sealed class SourceBuild : IAsyncLifetime
 
     /// <summary>What the first run of <c>install.sh</c> printed.</summary>
     internal string InstallOutput { get; private set; } = "";
-
-    /// <summary>The output of <c>dotnet pack</c>.</summary>
-    internal string Feed => Home.File("feed");
-
-    /// <summary>The package that <c>scripts/pack-sdk.sh</c> made.</summary>
-    internal string SdkPackage { get; private set; } = "";
-
-    /// <summary>The version of the packages.</summary>
-    internal string Version => Path.GetFileNameWithoutExtension(SdkPackage)["Swarm.Sdk.".Length..];
-
-    /// <summary>The self-contained tarball.</summary>
-    internal string Tarball { get; private set; } = "";
 
     /// <summary>The clone's example campaigns, without the files that tie them to the sources.</summary>
     internal string Campaigns => Home.File("campaigns");
@@ -80,9 +69,6 @@ public sealed class SourceBuild : IAsyncLifetime
         InstallOutput = await RunAsync(Home.Folder, $"{clone}/install.sh", "--prefix", Path.GetFileName(Prefix));
         FirstBuild = Directory.ResolveLinkTarget($"{Prefix}/lib/swarm/current", returnFinalTarget: true)!.FullName;
         await RunAsync(clone, "./install.sh", $"--prefix={Prefix}");
-        Tarball = await RunAsync(Home.Folder, $"{clone}/scripts/pack-tarball.sh", "tarball");
-        await RunAsync(clone, "dotnet", "pack", "-o", Feed, "-v", "quiet");
-        SdkPackage = await RunAsync(clone, "scripts/pack-sdk.sh", Home.File("sdk-feed"));
 
         Directory.Move($"{clone}/campaigns", Campaigns);
         Array.ForEach(Directory.GetFiles(Campaigns, "Directory.Build.*"), File.Delete);
@@ -91,6 +77,11 @@ public sealed class SourceBuild : IAsyncLifetime
     }
 
     public async Task DisposeAsync() => await Home.DisposeAsync();
+
+    /// <summary>A command that cannot see the checkout in which Swarm was built.</summary>
+    internal static string[] WithoutSources(params string[] command) => Directory.Exists(GetCheckout())
+        ? ["bwrap", "--dev-bind", "/", "/", "--tmpfs", GetCheckout(), .. command]
+        : command;
 
     /// <summary>Runs a program as the user of a test's own home, and waits for its end.</summary>
     internal async Task<CommandResult> RunAsync(
@@ -101,6 +92,9 @@ public sealed class SourceBuild : IAsyncLifetime
             user.Folder);
         return await program.WaitAsync(Limit);
     }
+
+    // Not SwarmBinary.Repository, which may be the copy of scripts/as-user.sh.
+    private static string GetCheckout([CallerFilePath] string source = "") => Path.GetFullPath("../../../..", source);
 
     private async Task<string> RunAsync(string folder, params string[] command)
     {
@@ -113,9 +107,7 @@ public sealed class SourceBuild : IAsyncLifetime
                 .. AmbientEnvironment.Variables, .. Compiler, .. inherited, new("GIT_CONFIG_GLOBAL", "/dev/null"),
                 new("GIT_CONFIG_NOSYSTEM", "1"), new("XDG_STATE_HOME", Home.File("state")),
                 new("NATS_ARCHIVE", Home.File("no-download")),
-
-                // The image takes minutes. Without it, the tarball reuses the build of install.sh.
-                new("COMPOSITE_IMAGE", "false"),
+                new("SWARM_PUBLISHED", SwarmBinary.Published),
             ],
             folder);
         return (await program.WaitAsync(s_buildLimit)).AssertSuccess().Output.Trim();

@@ -6,14 +6,15 @@ namespace Swarm.EndToEndTests.Installation;
 
 /// <summary>The self-contained tarball on a host without .NET.</summary>
 [Collection(InstallationCollection.Name)]
+[Trait("Needs", "Packages")]
 [Trait("Tier", "Full")]
-public sealed class TarballTests(SourceBuild build)
+public sealed class TarballTests(SourceBuild build, Packages packed) : IClassFixture<Packages>
 {
     [RequiresTool("nats-server")]
     public async Task Its_agent_runs_campaigns_with_its_own_runtime_and_says_what_needs_dotnet()
     {
         await using TestHome host = new();
-        (await build.RunAsync(host, ["tar", "-xzf", build.Tarball, "--strip-components=1"])).AssertSuccess();
+        (await build.RunAsync(host, ["tar", "-xzf", packed.Tarball, "--strip-components=1"])).AssertSuccess();
         (await build.RunAsync(host, [host.File("share/swarm/install-nats.sh")])).AssertRefused(2, "--static FOLDER");
         Assert.Contains(
             "Apache", File.ReadAllText(host.File("lib/swarm/nats-server.LICENSE")), StringComparison.Ordinal);
@@ -52,22 +53,24 @@ public sealed class TarballTests(SourceBuild build)
         (await SwarmAsync("agent", "stop", "bare")).AssertSuccess();
     }
 
-    [RequiresTool("nats-server", "gcc", "objdump", RequiresToolAttribute.OldGlibc)]
+    [RequiresTool("nats-server", "bwrap", "gcc", "objdump", RequiresToolAttribute.OldGlibc)]
     public async Task Its_worker_is_native_and_needs_no_glibc_after_2_28()
     {
         const string Script = """
-            tar -xzf "$1" --strip-components=1
+            tar -xzf swarm.tgz --strip-components=1
             objdump -T lib/swarm/swarm-worker | grep -o 'GLIBC_2[0-9.]*' | cut -d. -f2 | sort -n | tail -1 > glibc
             bin/swarm agent start --detach --name bare --port 0 --accept-data-loss --set workers.only=true
             bin/swarm worker token --to token
             bin/swarm worker start --token-file token --copy --scratch . &
             trap "kill $!; wait; bin/swarm agent stop bare" EXIT
-            bin/swarm campaign run "$2/hello/campaign.cs" --results out
+            bin/swarm campaign run "$1/hello/campaign.cs" --results out
             readlink /proc/$!/exe > program
             """;
         await using TestHome host = new();
+        File.Copy(packed.Tarball, host.File("swarm.tgz"));
 
-        (await build.RunAsync(host, ["sh", "-ec", Script, "sh", build.Tarball, build.Campaigns])).AssertSuccess();
+        (await build.RunAsync(host, SourceBuild.WithoutSources("sh", "-ec", Script, "sh", build.Campaigns)))
+            .AssertSuccess();
 
         Assert.InRange(int.Parse(File.ReadAllText(host.File("glibc"))), 2, 28);
         Assert.Equal(host.File("lib/swarm/swarm-worker") + "\n", File.ReadAllText(host.File("program")));

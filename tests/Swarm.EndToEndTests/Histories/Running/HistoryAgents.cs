@@ -36,7 +36,7 @@ internal sealed class HistoryAgents(TestSwarm swarm, TestSwarm site) : IAsyncDis
         bool isLinked = rounds[0].AllSteps.Any(step => step.Tag == Step.Site);
         if (rounds[0].AllSteps.Any(step => step.IsBatchJob))
         {
-            _cluster = await SlurmCluster.StartAsync(nodes: 1);
+            _cluster = await SharedSlurm.GetAsync();
         }
 
         if (rounds[0].HasWorkers || rounds[0].HarmsDuring.ContainsValue(Harm.KillWorker))
@@ -69,11 +69,8 @@ internal sealed class HistoryAgents(TestSwarm swarm, TestSwarm site) : IAsyncDis
         }
     }
 
-    public async ValueTask DisposeAsync()
-    {
+    public async ValueTask DisposeAsync() =>
         await Task.WhenAll(_workers.Values.Select(worker => worker.DisposeAsync().AsTask()));
-        await (_cluster?.DisposeAsync() ?? default);
-    }
 
     /// <summary>Harms the victim, waits until the swarm is whole again, and returns the victim's name.</summary>
     internal async Task<string> HarmAsync(Harm harm)

@@ -1,0 +1,13 @@
+#!/usr/bin/env bash
+# Builds what the installation tests install into artifacts/test-packages: the tarball, the NuGet packages, and the feed
+# of scripts/pack-sdk.sh. All of them reuse the checkout's build.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+packages=$PWD/artifacts/test-packages
+rm -rf "$packages"
+export RunAnalyzers=false
+
+# The composite image takes minutes. Without the release's archive, the tarball gets Debian's nats-server.
+COMPOSITE_IMAGE=${COMPOSITE_IMAGE:-false} NATS_ARCHIVE=$packages/no-download scripts/pack-tarball.sh "$packages/tarball"
+dotnet pack -o "$packages/feed" -v quiet
+scripts/pack-sdk.sh "$packages/sdk-feed"
