@@ -1,206 +1,156 @@
 #!/usr/bin/env bash
 # Installs what the tests need, builds once in Release, and runs the linters and the tests.
 #
-#   ./test.sh            all but the slow tests, which have the trait Tier=Full; it says what it left out
-#   ./test.sh --all      everything, and builds the benchmarks and the fault suite too
-#   ./test.sh --fast     the unit tests alone: no analyzers, no external tools, nothing installed
+#   ./test.sh [PART...]         all but the slow tests, which have the trait Tier=Full; it says what it left out
+#   ./test.sh --ci [PART...]    also all linters and analyzers, and the slow tests with the trait Run=CI
+#   ./test.sh --all [PART...]   everything
+#   ./test.sh --failed          what failed or did not finish in the latest run of each part
+#   ./test.sh --fast            the unit tests alone: no analyzers, no external tools, nothing installed
 #
+# The parts are lint, core, unit, integration and end-to-end; --ci adds analyzers and browser; --all adds root.
 # The last line is the sum: "N passed, N failed", and ", N skipped" when some were. The exit code is 0 only if something
 # ran and nothing failed. With SWARM_REQUIRE_TOOLS=1 a missing tool is a failure instead of a skipped test.
 set -uo pipefail
 cd "$(dirname "$0")" || exit
+source scripts/test-jobs.sh
 
-case ${1:-} in
-  "") tier=default ;;
-  --all) tier=all ;;
-  --fast) tier=fast ;;
-  *) sed -n '2,9s/^# \{0,1\}//p' "$0" >&2; exit 2 ;;
+die() { echo "test.sh: $*" >&2; exit 2; }
+
+# 1. What runs
+
+declare -A tests_of=(
+  [core]='FullyQualifiedName~UnitTests.Core.' [unit]='FullyQualifiedName!~UnitTests.Core.'
+  [integration]='FullyQualifiedName~Swarm.' [browser]='FullyQualifiedName~Swarm.'
+  [end-to-end]='User!=Root' [root]='User=Root'
+)
+parts=(lint core unit integration end-to-end)
+tier=--default
+[[ ${1:-} != -* ]] || { tier=$1; shift; }
+case $tier in
+  --default) tools=test-default selection='&Tier!=Full' ;;
+  --ci) tools=test selection='&(Tier!=Full|Run=CI)' parts+=(analyzers browser) ;;
+  --all) tools=test selection='' parts+=(analyzers browser root) ;;
+  --fast) tools='' selection='&Tier!=Full' parts=(core unit) ;;
+  --failed)
+    tools=''
+    mapfile -t parts < <(find "$results" -maxdepth 1 -name '*.todo' -printf '%f\n' 2>/dev/null | sed 's/\.todo$//')
+    [ ${#parts[@]} -gt 0 ] || die "no run has left a failure to repeat" ;;
+  *) sed -n '2,12s/^# \{0,1\}//p' test.sh >&2; exit 2 ;;
 esac
 
-command -v dotnet >/dev/null || { echo "test.sh: the .NET SDK is missing; global.json names the version" >&2; exit 2; }
-[ $tier = fast ] || scripts/install.sh test || exit $?
+# has PART...: whether one of these runs.
+has() { local part; for part; do [[ " ${parts[*]} " != *" $part "* ]] || return 0; done; return 1; }
+
+for part; do
+  has "$part" || die "'$part' is not a part of this run, which has: ${parts[*]}"
+done
+[ $# = 0 ] || mapfile -t parts < <(printf '%s\n' "$@" | sort -u)
+
+command -v dotnet >/dev/null || die "the .NET SDK is missing; global.json names the version"
+[ -z "$tools" ] || scripts/install.sh $tools || exit $?
 SECONDS=0
+
+mkdir -p "$results"
+if [ "$tier" != --failed ]; then
+  for part in "${parts[@]}"; do echo "${tests_of[$part]:+${tests_of[$part]}$selection}" >"$results/$part.todo"; done
+fi
 
 # Both make a build two to four times slower.
 unset MSBUILDDISABLENODEREUSE UseSharedCompilation
+unset SWARM_PUBLISHED SWARM_PREBUILT
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 # Hundreds of short-lived processes start faster without profiling and without remapping each page of compiled code.
 export DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0
 export VSTEST_CONNECTION_TIMEOUT=900   # a test host of the lowest priority is slow to start
-simulator_gen0=0x4000000   # what a simulation allocates dies young
-lanes=$(nproc)             # test classes that run at a time
-results=$PWD/artifacts/test-results
-rm -rf "$results"; mkdir -p "$results"
-declare -A running=()   # name -> process id, which is also the id of its process group
-declare -A shown=()     # name -> how many of its failed tests were printed
-as=""
-hang_limit=10m          # a test host in which no test starts or ends for this long is killed, and names its tests
-broken=0                # failures that no failed test accounts for
 
-# A job writes its exit code to a file. Its id alone says nothing once it has ended, because a long run reuses ids.
-is_running() { [ ! -e "$results/$1.code" ] && kill -0 "${running[$1]}" 2>/dev/null; }
-
-cleanup() {
-  local name
-  for name in "${!running[@]}"; do
-    if is_running "$name"; then kill -TERM -- "-${running[$name]}"; fi
-  done
-  dotnet build-server shutdown
-}
-trap 'cleanup >/dev/null 2>&1' EXIT
+trap '{ stop_jobs; dotnet build-server shutdown; } >/dev/null 2>&1' EXIT
 trap 'exit 130' INT TERM
 
-say() { printf '%2d:%02d  %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$*"; }
+library() { echo "artifacts/bin/Swarm.$1/release/Swarm.$1.dll"; }
 
-# start NAME NICENESS COMMAND...: in the background, with Ctrl-C enabled for the programs that tests interrupt.
-start() {
-  set -m
-  (
-    nice -n "$2" env --default-signal=INT "${@:3}"
-    code=$?
-    times >"$results/$1.times"
-    echo $code >"$results/$1.part" && mv "$results/$1.part" "$results/$1.code"
-  ) >"$results/$1.log" 2>&1 </dev/null &
-  running[$1]=$!
-  set +m
-}
-
-# start_tests NAME NICENESS PROJECT PARALLEL_CLASSES [FILTER]: $as names the scripts that wrap it, if any.
+# start_tests PART NICENESS PROJECT MOST_CLASSES_AT_ONCE [VARIABLE=VALUE]... [WRAPPER]...
+# A test host in which no test starts or ends for $hang_limit is killed, and names its tests.
 start_tests() {
-  local filter=${5:-}
-  [ $tier = all ] || filter+="${filter:+&}Tier!=Full"
-  start "$1" "$2" ${as:-} dotnet test "artifacts/bin/Swarm.$3/release/Swarm.$3.dll" ${filter:+--filter "$filter"} \
+  has "$1" || return 0
+  start "$1" "$2" "${@:5}" dotnet test "$(library "$3")" --filter "$(cat "$results/$1.todo")" \
     --results-directory artifacts/test-results --logger "trx;LogFileName=$1.trx" --logger "console;verbosity=normal" \
-    "--blame:CollectHangDump;HangDumpType=None;TestTimeout=$hang_limit" \
-    -- "xUnit.MaxParallelThreads=$4"
+    "--blame:CollectHangDump;HangDumpType=None;TestTimeout=${hang_limit:-10m}" \
+    -- "xUnit.MaxParallelThreads=$4" RunConfiguration.TreatNoTestsAsError=true
 }
 
-# Prints new failures at once, because a run that is stopped from outside never reaches its summary.
-show_failures() {
-  local failed
-  failed=$(grep -c '^  Failed ' "$results/$1.log")
-  awk -v skip="${shown[$1]:-0}" '/^  (Passed|Skipped) / { left = 0 } /^  Failed / && ++seen > skip { left = 25 } left-- > 0' \
-    "$results/$1.log" | cut -c1-400
-  shown[$1]=$failed
-}
-
-progress() {
-  local name line="" passed failed
-  for name in "${!running[@]}"; do
-    show_failures "$name"
-    is_running "$name" || continue
-    passed=$(grep -c '^  Passed ' "$results/$name.log")
-    failed=$(grep -c '^  Failed ' "$results/$name.log")
-    line+="$name"
-    [ "$passed" = 0 ] || line+=" $passed passed"
-    [ "$failed" = 0 ] || line+=" $failed FAILED"
-    line+=", "
-  done
-  say "running: ${line%, }"
-}
-
-# finish NAME...: waits for these, and reports on everything that runs twice a minute.
-finish() {
-  local name code cpu reported=$SECONDS
-  for name in "$@"; do
-    while is_running "$name"; do
-      sleep 1
-      if ((SECONDS - reported >= 30)); then progress; reported=$SECONDS; fi
-    done
-    code=$(cat "$results/$name.code" 2>/dev/null || echo 137)   # without the file, it was killed
-    unset "running[$name]"
-    show_failures "$name"
-    cpu=$(awk -F '[ms ]' 'NR == 2 { printf ", %d s of CPU time", ($1 + $4) * 60 + $2 + $5 }' "$results/$name.times" 2>/dev/null)
-    say "$name: $([ "$code" -eq 0 ] && echo passed || echo FAILED)$cpu"
-    if [ "$code" -ne 0 ] &&
-      { ! grep -qs 'outcome="Failed" testListId' "$results/$name.trx" || grep -q '^Test Run Aborted' "$results/$name.log"; }; then
-      tail -n 30 "$results/$name.log"
-      echo "$name ended with code $code: see artifacts/test-results/$name.log"
-      broken=$((broken + 1))
-    fi
-  done
-}
-
-quiet=(-nologo -v quiet -clp:NoSummary)
-
+# build NAME COMMAND...: a step without which the tests cannot go on.
 build() {
-  case $tier in
-    fast) dotnet build tests/Swarm.UnitTests -c Release -p:RunAnalyzers=false "${quiet[@]}" ;;
-    default) dotnet build tests/default.slnf -c Release -p:AnalyzeOnlyReleased=true "${quiet[@]}" ;;
-    all) dotnet build Swarm.sln -c Release "${quiet[@]}" ;;
-  esac
+  start "$1" 5 "${@:2}"
+  finish "$1"
+  grep -qsx 0 "$results/$1.code" || { echo "the build failed"; echo "0 passed, 1 failed"; exit 1; }
 }
 
-# The end-to-end tests drive the precompiled command that users get.
-publish() {
-  export SWARM_PUBLISHED=$PWD/artifacts/swarm
-  dotnet publish src/Swarm.Cli -o "$SWARM_PUBLISHED" -p:RunAnalyzers=false "${quiet[@]}" &&
-    { [ $tier != all ] || ./demo.sh --build-only >/dev/null; }
+# needs BUILD: whether one of the selected end-to-end tests has the trait Needs=BUILD.
+needs() {
+  dotnet test "$(library EndToEndTests)" --list-tests --filter "($(cat "$results/end-to-end.todo"))&Needs=$1" |
+    grep '^ *Swarm\.' >/dev/null
 }
 
-give_up() { echo "the build failed, nothing was tested"; echo "0 passed, 1 failed"; exit 1; }
-
-start_listing() {
-  local project libraries=()
-  for project in UnitTests IntegrationTests EndToEndTests BrowserTests; do
-    libraries+=("artifacts/bin/Swarm.$project/release/Swarm.$project.dll")
-  done
-  start left-out 19 dotnet test "${libraries[@]}" --list-tests --filter Tier=Full
-}
-
-say_left_out() {
-  echo "Left out, and run by ./test.sh --all:"
-  sed -n 's/^ *Swarm\.\([A-Za-z]*Tests\)\..*/\1/p' "$results/left-out.log" | sort | uniq -c |
-    awk '{ printf "  %d slow tests of Swarm.%s\n", $1, $2 }'
-  echo "  dotnet format, and the analyzers except those of the released libraries"
-  echo "  the build of the benchmarks and the fault suite"
-  echo "artifacts/test-results/left-out.log names these tests."
-}
+# 2. The builds, beside the parts that start no agents
 
 say building
-build || give_up
-
-if [ $tier = fast ]; then
-  DOTNET_GCgen0size=$simulator_gen0 start_tests UnitTests 0 UnitTests "$lanes"
-  finish UnitTests
-  echo "Left out: the linters, the slow unit tests, and all tests with real tools; see ./test.sh --help."
+if has analyzers; then
+  projects=(Swarm.sln)
+elif has browser; then
+  projects=(Swarm.sln -p:AnalyzeOnlyReleased=true)
+elif has lint integration end-to-end root; then
+  projects=(tests/default.slnf -p:AnalyzeOnlyReleased=true)
 else
-  # An agent takes two seconds of CPU to start, and the agents' timeouts are real. So the end-to-end tests share the
-  # machine with work of lower priority, which fills the time in which they wait: the simulations, the linters and
-  # the builds of the installation tests. None of these has a deadline.
-  hang_limit=30m DOTNET_GCgen0size=$simulator_gen0 start_tests CoreTests 19 UnitTests 1 'FullyQualifiedName~UnitTests.Core.'
-  if [ $tier = all ]; then
-    start lint 19 scripts/lint.sh
-  else
-    start lint 19 scripts/lint.sh --quick
-    start_listing
-  fi
-  publish || give_up
-  say built
-
-  as="scripts/as-user.sh scripts/with-compiler.sh" start_tests EndToEndTests 0 EndToEndTests "$lanes" \
-    'FullyQualifiedName!~EndToEndTests.Installation.&User!=Root'
-  if [ $tier = all ]; then
-    # Its builds precede its first test. They go before the simulations, or its tests would run alone at the end.
-    hang_limit=65m as="scripts/as-user.sh scripts/with-compiler.sh" start_tests InstallationTests 5 EndToEndTests 1 \
-      'FullyQualifiedName~EndToEndTests.Installation.'
-  fi
-  finish EndToEndTests
-
-  # These test hosts spend a sixth of their CPU time on spinning, and on optimising code that seldom runs again.
-  export DOTNET_TC_CallCountThreshold=0x1000 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
-  # Many integration tests wait for Slurm or a server, so more of them run at a time, with one more suite beside them.
-  start_tests IntegrationTests 0 IntegrationTests $((lanes + 1))
-  if [ $tier = all ]; then
-    start_tests RootTests 0 EndToEndTests 1 'User=Root'
-    finish RootTests
-    as=scripts/as-user.sh start_tests BrowserTests 0 BrowserTests 1
-    finish BrowserTests
-  fi
-  start_tests UnitTests 0 UnitTests 1 'FullyQualifiedName!~UnitTests.Core.'
-  finish IntegrationTests UnitTests
-  finish "${!running[@]}"
-  [ $tier = all ] || say_left_out
+  projects=(tests/Swarm.UnitTests -p:RunAnalyzers=false)
 fi
+build build dotnet build "${projects[@]}" -c Release -nologo -v quiet -clp:NoSummary
 
-scripts/sum-trx.sh "$results" "$broken"
+cores=$(nproc)
+# These test hosts would spend a sixth of their CPU time on spinning, and on optimising code that seldom runs again.
+frugal=(DOTNET_TC_CallCountThreshold=0x1000 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0)
+
+# The simulations and linters have no deadlines, so they fill the time in which the other parts wait.
+# What a simulation allocates dies young.
+hang_limit=45m start_tests core 19 UnitTests "$cores" DOTNET_GCgen0size=0x4000000
+! has lint || start lint 19 scripts/lint.sh --quick
+! has analyzers || start analyzers 19 scripts/lint.sh --format
+start_tests unit 0 UnitTests "$cores" "${frugal[@]}"
+
+if has end-to-end root browser; then
+  # The tests drive the precompiled command that users get. The demo and the packages copy it.
+  build publish scripts/publish.sh artifacts/swarm
+  export SWARM_PUBLISHED=$PWD/artifacts/swarm SWARM_PREBUILT=1
+fi
+if has end-to-end && [ "$tier" != --default ]; then
+  ! needs Demo || build demo ./demo.sh --build-only
+  ! needs Packages || build packages tests/build-packages.sh
+fi
+finish unit
+
+# 3. The parts with real timeouts. The first two start more classes only while a core is free (tests/Scheduling).
+
+start_tests end-to-end 0 EndToEndTests $((cores + 2)) scripts/as-user.sh scripts/with-compiler.sh
+start_tests integration 0 IntegrationTests $((cores + 2)) "${frugal[@]}"
+finish integration
+start_tests root 0 EndToEndTests 1 "${frugal[@]}"
+finish root
+start_tests browser 0 BrowserTests 1 "${frugal[@]}" scripts/as-user.sh
+finish "${parts[@]}"
+
+# 4. The sum
+
+case $tier in
+  --fast) echo "Left out: the linters, the slow unit tests, and all tests with real tools; see ./test.sh --help." ;;
+  --default) echo "Left out: the slow tests, the browser tests, dotnet format, and the analyzers except those of the"
+    echo "released libraries. ./test.sh --all runs them." ;;
+  --ci) echo "Left out: the slow tests without the trait Run=CI. ./test.sh --all runs them." ;;
+esac
+! compgen -G "$results/*.todo" >/dev/null || echo "./test.sh --failed repeats what has not passed."
+
+reports=() checks=0
+for part in "${parts[@]}"; do
+  if [ -e "$results/$part.trx" ]; then reports+=("$results/$part.trx")
+  elif [ ! -e "$results/$part.todo" ]; then checks=$((checks + 1))
+  fi
+done
+scripts/sum-trx.sh "$results/classes.txt" "$checks" "$broken" "${reports[@]}"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the linters that the build does not: dotnet format, shellcheck, ruff and mypy, and a strict build of the manual.
-# --quick leaves out dotnet format, which takes longer than the others together.
+# --quick leaves out dotnet format, which takes longer than the others together, and --format runs only that.
 # A missing linter is skipped, unless SWARM_REQUIRE_TOOLS=1 and scripts/install.sh could have installed it.
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit
@@ -24,12 +24,14 @@ lint() {
   fi
 }
 
-mapfile -t shell < <(scripts '*.sh')
-mapfile -t python < <(scripts '*.py')
-lint shellcheck "${shell[@]}"
-lint ruff check --no-cache --line-length 120 "${python[@]}"
-lint mypy --strict --ignore-missing-imports --cache-dir artifacts/mypy "${python[@]}"
-lint mkdocs build --strict --quiet
+if [ "${1:-}" != --format ]; then
+  mapfile -t shell < <(scripts '*.sh')
+  mapfile -t python < <(scripts '*.py')
+  lint shellcheck "${shell[@]}"
+  lint ruff check --no-cache --line-length 120 "${python[@]}"
+  lint mypy --strict --ignore-missing-imports --cache-dir artifacts/mypy "${python[@]}"
+  lint mkdocs build --strict --quiet
+fi
 
 # The build has already run the analyzers and the code style rules, with warnings as errors, and an architecture test
 # checks the order of imports. That leaves whitespace, for which no project has to be loaded.

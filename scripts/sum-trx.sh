@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Adds up the results in a folder of .trx files: prints the twenty slowest classes, each failed test with its message,
-# and one line with the sum.
-# BROKEN counts what failed without being a test. Exit code 0 only if at least one test passed and nothing failed.
+# Adds up the results in .trx files: prints the twenty slowest classes, each failed test with its message, and one line
+# with the sum. The file TIMES gets the times of all classes.
+# PASSED and BROKEN count the checks that are not tests. Exit code 0 only if something passed and nothing failed.
 set -euo pipefail
-shopt -s nullglob
-files=("${1:?usage: sum-trx.sh FOLDER [BROKEN]}"/*.trx)
+: "${3:?usage: sum-trx.sh TIMES PASSED BROKEN [FILE...]}"
+files=("${@:4}")
 
 # A class's time is the sum of its tests' times, without that of its fixtures.
 awk '
@@ -15,9 +15,9 @@ awk '
     seconds[class] += time[1] * 3600 + time[2] * 60 + time[3]; tests[class]++
   }
   END { for (class in seconds) printf "%7.1f s %4d tests  %s\n", seconds[class], tests[class], class }
-' "${files[@]:-/dev/null}" | LC_ALL=C sort -rn | awk 'NR == 1 { print "The slowest classes:" } NR <= 20'
+' "${files[@]:-/dev/null}" | LC_ALL=C sort -rn | tee "$1" | awk 'NR == 1 { print "The slowest classes:" } NR <= 20'
 
-awk -v broken="${2:-0}" '
+awk -v checks="$2" -v broken="$3" '
   function attribute(line, name,   found) {
     return match(line, "[ ]" name "=\"[^\"]*\"") ? substr(line, RSTART + length(name) + 3, RLENGTH - length(name) - 4) : ""
   }
@@ -37,7 +37,7 @@ awk -v broken="${2:-0}" '
   }
   /<\/UnitTestResult>/ { inside = 0 }
   END {
-    passed = count["Passed"] + 0; skipped = count["NotExecuted"] + 0
+    passed = count["Passed"] + checks; skipped = count["NotExecuted"] + 0
     for (outcome in count) if (outcome != "Passed" && outcome != "NotExecuted") failed += count[outcome]
     if (passed + failed == 0) print "no test ran"
     printf "%d passed, %d failed%s\n", passed, failed + broken, (skipped ? ", " skipped " skipped" : "")

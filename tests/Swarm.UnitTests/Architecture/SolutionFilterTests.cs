@@ -8,7 +8,7 @@ namespace Swarm.UnitTests.Architecture;
 public sealed class SolutionFilterTests
 {
     [Fact]
-    public void The_default_run_builds_every_project_but_those_of_the_benchmarks()
+    public void The_default_run_builds_every_project_but_those_of_the_benchmarks_and_the_browser()
     {
         using JsonDocument filter = JsonDocument.Parse(SourceTree.Repository.Find("tests/default.slnf")!.Text);
         IEnumerable<string> built = filter.RootElement.GetProperty("solution").GetProperty("projects").EnumerateArray()
@@ -17,6 +17,7 @@ public sealed class SolutionFilterTests
             .Select(match => match.Groups[1].Value);
 
         Assert.Equal(
-            ["Swarm.Benchmarks", "Swarm.Faults", "Swarm.Optimum"], all.Except(built).Order(StringComparer.Ordinal));
+            ["Swarm.Benchmarks", "Swarm.BrowserTests", "Swarm.Faults", "Swarm.Optimum"],
+            all.Except(built).Order(StringComparer.Ordinal));
     }
 }
