@@ -2,9 +2,12 @@ using System.Text.RegularExpressions;
 
 namespace Swarm.UnitTests.Architecture.Rules;
 
-/// <summary>Rules that READMEs exist and that documentation links resolve.</summary>
+/// <summary>Rules that READMEs exist, documentation links resolve and the changelog summarizes releases.</summary>
 internal static class DocumentationRules
 {
+    private const string Changelog = "CHANGELOG.md";
+    private const int MaxHighlights = 10;
+
     private static readonly (string Path, string Text)[] s_composed =
         [("src/Swarm.Agent/Loop/AgentLoop.cs", ""), ("src/Swarm.Cli/Program.cs", "run();")];
 
@@ -37,7 +40,43 @@ internal static class DocumentationRules
                 SourceTree.Of(("a.md", "```\n[b](b.md)\n```\nand `[b](b.md)`")),
             ],
         },
+        new("A release starts with at most ten highlights and what an upgrade requires", tree => tree.Files
+            .Where(file => file.Path == Changelog).SelectMany(BadReleases))
+        {
+            Bad = ArchitectureRule.Samples(
+                Changelog,
+                SampleRelease(0),
+                SampleRelease(MaxHighlights + 1),
+                SampleRelease(1) + "## 0.1.0\nThe first release.\n",
+                "## 1.0.0\n### Highlights\n- a\n### Added\n- b\n",
+                "## 1.0.0\n### Highlights\n- a\n### Upgrading\n\n### Added\n- b\n",
+                "## 1.0.0\n### Added\n- a\n### Highlights\n- b\n### Upgrading\nNothing.\n"),
+            Good = ArchitectureRule.Samples(Changelog, SampleRelease(MaxHighlights) + SampleRelease(1)),
+        },
     ];
+
+    private static string SampleRelease(int highlights) =>
+        "## 1.0.0\n\n### Highlights\n\n" + string.Concat(Enumerable.Repeat("- a\n  b\n", highlights))
+        + "\n### Upgrading\n\n- c\n\n### Added\n\n- d\n";
+
+    private static IEnumerable<string> BadReleases(SourceFile page)
+    {
+        foreach (Match release in Regex.Matches(
+            page.Text, @"^## .*?(?=^## |\z)", RegexOptions.Multiline | RegexOptions.Singleline))
+        {
+            string[] sections = release.Value.Split("\n### ", StringSplitOptions.TrimEntries);
+            if (sections.Length < 3
+                || !sections[1].StartsWith("Highlights\n", StringComparison.Ordinal)
+                || !sections[2].StartsWith("Upgrading\n", StringComparison.Ordinal))
+            {
+                yield return page.At(release.Index, "start with the sections Highlights and Upgrading, and fill both");
+            }
+            else if (Regex.Count(sections[1], "^- ", RegexOptions.Multiline) is 0 or > MaxHighlights)
+            {
+                yield return page.At(release.Index, "list one to ten highlights");
+            }
+        }
+    }
 
     private static IEnumerable<string> BrokenLinks(SourceTree tree, SourceFile page)
     {
