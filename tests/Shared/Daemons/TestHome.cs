@@ -49,6 +49,15 @@ internal sealed class TestHome : IAsyncDisposable
         return path;
     }
 
+    /// <summary>Writes an executable shell script, and creates its folder.</summary>
+    internal void Script(string name, string text)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(File(name))!);
+        System.IO.File.SetUnixFileMode(
+            File(name, $"#!/bin/sh\n{text}\n"),
+            UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+    }
+
     /// <summary>The variable that gives a program another user's data folder.</summary>
     internal KeyValuePair<string, string?> DataOf(string user) => new("XDG_DATA_HOME", File($"of-{user}"));
 

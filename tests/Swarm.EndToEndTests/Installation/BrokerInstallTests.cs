@@ -19,10 +19,10 @@ public sealed class BrokerInstallTests : IAsyncLifetime
 
     public Task InitializeAsync()
     {
-        Script("bin/nats-server", "exit 1");
-        Script("bin/apt-get", "");
-        Script("bin/dotnet", "mkdir -p artifacts/install && cp /bin/true artifacts/install/swarm");
-        Script("scripts/install.sh", "");
+        Home.Script("bin/nats-server", "exit 1");
+        Home.Script("bin/apt-get", "");
+        Home.Script("bin/dotnet", "mkdir -p artifacts/install && cp /bin/true artifacts/install/swarm");
+        Home.Script("scripts/install.sh", "");
         foreach (string file in (string[])
             ["install.sh", "scripts/install-nats.sh", "scripts/pack-tarball.sh", "scripts/publish.sh", "LICENSE"])
         {
@@ -37,7 +37,7 @@ public sealed class BrokerInstallTests : IAsyncLifetime
     [RequiresTool("curl", RequiresToolAttribute.ReplicatingNats)]
     public async Task An_agent_runs_the_downloaded_release()
     {
-        Script("bin/dotnet", $"""
+        Home.Script("bin/dotnet", $"""
             [ $1 = publish ] || exec '{RequiresToolAttribute.Find("dotnet")}' "$@"
             mkdir artifacts && ln -s '{SwarmBinary.Folder}' artifacts/install
             """);
@@ -73,7 +73,7 @@ public sealed class BrokerInstallTests : IAsyncLifetime
         string old = Path.GetDirectoryName(RequiresToolAttribute.Find(RequiresToolAttribute.OldGlibc))!;
         string debian = $"exec '{old}/ld-2.28.so' --library-path '{old}' "
             + $"'{RequiresToolAttribute.Find(RequiresToolAttribute.ReplicatingNats)}' \"$@\"";
-        Script("artifacts/tools/nats/nats-server", debian);
+        Home.Script("artifacts/tools/nats/nats-server", debian);
         await ReleaseAsync(debian);
 
         Assert.Matches("does not run here.*GLIBC_2.3", (await InstallAsync()).AssertSuccess().Error);
@@ -86,7 +86,7 @@ public sealed class BrokerInstallTests : IAsyncLifetime
         await ReleaseAsync("echo nats-server: v2.12.6");
         (await InstallAsync()).AssertSuccess();
 
-        Script("bin/nats-server", "echo nats-server: v2.10.27");
+        Home.Script("bin/nats-server", "echo nats-server: v2.10.27");
         await ReleaseAsync("echo nats-server: v2.10.29");
         (await InstallAsync()).AssertSuccess();
         File.Delete(_archive!);
@@ -101,7 +101,7 @@ public sealed class BrokerInstallTests : IAsyncLifetime
     [InlineData("2.10.23", false)]
     public async Task A_usable_server_of_the_host_stays_the_broker(string version, bool replicasNeedAnother)
     {
-        Script("bin/nats-server", $"echo nats-server: v{version}");
+        Home.Script("bin/nats-server", $"echo nats-server: v{version}");
         await ReleaseAsync("echo nats-server: v2.10.29");
 
         (await InstallAsync()).AssertSuccess();
@@ -116,9 +116,9 @@ public sealed class BrokerInstallTests : IAsyncLifetime
     public async Task The_tarball_has_the_release_and_its_licence_unless_they_are_declined(string runtime)
     {
         string[] pack = ["scripts/pack-tarball.sh", "--runtime", runtime];
-        Script("agents/none", "");
-        Script("docs/swarm-agent.service", "");
-        Script("release/LICENSE", "# the licence");
+        Home.Script("agents/none", "");
+        Home.Script("docs/swarm-agent.service", "");
+        Home.Script("release/LICENSE", "# the licence");
         await ReleaseAsync("echo nats-server: v2.10.29");
 
         string tarball = (await RunAsync(pack)).AssertSuccess().Output.Trim();
@@ -135,17 +135,9 @@ public sealed class BrokerInstallTests : IAsyncLifetime
     private void AssertNoneInstalled() =>
         Assert.Empty(Directory.GetFileSystemEntries(Home.File("prefix/lib/swarm/current"), "*nats*"));
 
-    private void Script(string name, string text)
-    {
-        Directory.CreateDirectory(Path.GetDirectoryName(Home.File(name))!);
-        File.SetUnixFileMode(
-            Home.File(name, $"#!/bin/sh\n{text}\n"),
-            UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-    }
-
     private async Task ReleaseAsync(string server)
     {
-        Script("release/nats-server", server);
+        Home.Script("release/nats-server", server);
         _archive = Home.File("release.tar.gz");
         (await RunAsync("tar", "-czf", _archive, "release")).AssertSuccess();
         _sum = Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(_archive)));
