@@ -4,7 +4,7 @@ using System.Diagnostics;
 namespace Swarm.Agent.Platform;
 
 /// <summary>
-/// Starts a tool of the host. <see cref="Process.Start()"/> looks for a bare name in the current folder before
+/// Starts a tool of the host. <c>Process.Start</c> looks for a bare name in the current folder before
 /// <c>PATH</c>, and would run whatever file of that name a data set or another user has left there.
 /// </summary>
 public static class HostProgram
@@ -17,7 +17,19 @@ public static class HostProgram
     public static Process Start(ProcessStartInfo start)
     {
         start.FileName = Locate(start.FileName);
+#pragma warning disable RS0030 // The name is a path now.
         return Process.Start(start)!;
+#pragma warning restore RS0030
+    }
+
+    /// <summary>Starts such a program in a process object that the caller has prepared.</summary>
+    /// <exception cref="Win32Exception">There is no such program, or it cannot be run.</exception>
+    public static void Start(Process process)
+    {
+        process.StartInfo.FileName = Locate(process.StartInfo.FileName);
+#pragma warning disable RS0030 // The name is a path now.
+        process.Start();
+#pragma warning restore RS0030
     }
 
     /// <summary>The path of such a program.</summary>

@@ -21,7 +21,7 @@ internal sealed class DetachedAgent(ResolvedAgentConfig config, CommandContext c
     {
         long logBegins = File.Exists(config.LogFile) ? new FileInfo(config.LogFile).Length : 0;
         using Process process = new() { StartInfo = StartOf(arguments) };
-        process.Start();
+        HostProgram.Start(process);
         long began = context.Time.GetTimestamp();
         try
         {

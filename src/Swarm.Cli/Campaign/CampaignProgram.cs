@@ -82,8 +82,7 @@ internal sealed class CampaignProgram : IDisposable
 
         try
         {
-            program._process.StartInfo.FileName = HostProgram.Locate(program._process.StartInfo.FileName);
-            program._process.Start();
+            HostProgram.Start(program._process);
             return program;
         }
         catch (System.ComponentModel.Win32Exception missing)

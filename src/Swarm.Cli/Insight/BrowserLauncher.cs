@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using Swarm.Agent.Platform;
 
 namespace Swarm.Cli.Insight;
 
@@ -29,8 +30,8 @@ internal sealed class BrowserLauncher : IDisposable
                 page, $"<!DOCTYPE html><meta http-equiv=\"refresh\" content=\"0; url={url.AbsoluteUri}\">");
 
             // In its own session and without our streams, the browser outlives Ctrl-C and does not write to the result.
-            using Process? started = Process.Start(
-                "/bin/sh", ["-c", "exec setsid -f \"$0\" \"$1\" </dev/null >/dev/null 2>&1", program, page]);
+            using Process started = HostProgram.Start(new ProcessStartInfo(
+                "/bin/sh", ["-c", "exec setsid -f \"$0\" \"$1\" </dev/null >/dev/null 2>&1", program, page]));
         }
         catch (Exception failure) when (failure is IOException or Win32Exception)
         {

@@ -149,8 +149,7 @@ internal sealed class PolicyCompiler(CommandContext context)
         using Process process = new() { StartInfo = start };
         try
         {
-            start.FileName = HostProgram.Locate(start.FileName);
-            process.Start();
+            HostProgram.Start(process);
         }
         catch (Win32Exception missing)
         {

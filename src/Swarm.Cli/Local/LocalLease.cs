@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Swarm.Agent.EventLog.Broker;
+using Swarm.Agent.Platform;
 using Swarm.Analysis.Statistics;
 using Swarm.Cli.Agent;
 using Swarm.Model;
@@ -266,7 +267,7 @@ internal sealed class LocalLease : IAsyncDisposable
         IReadOnlyList<string> self = SelfExecutable.CommandPrefix();
         ProcessStartInfo start = new(self[0], [.. self.Skip(1), "agent", ServeCommand.Name]);
         Daemonizer.Request(start.Environment, folder.LogFile);
-        return Process.Start(start)!;
+        return HostProgram.Start(start);
     }
 
     private static HostConfigurationException StartFailure(LocalFolder folder, long logStart, int exitCode)

@@ -30,12 +30,14 @@ internal sealed class NodeProcess : IAsyncDisposable
 
         // In a session of its own, Ctrl-C does not reach it, so the runner can wait until it has cleaned up.
         string[] words = SystemTool.Find("setsid") is { } setsid ? [setsid, "-w", .. command] : [.. command];
+#pragma warning disable RS0030 // This project cannot reference HostProgram; SystemTool has searched PATH.
         _process = Process.Start(new ProcessStartInfo(words[0], words[1..])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         })!;
+#pragma warning restore RS0030
         _errors = _process.StandardError.ReadToEndAsync();
         Node = DispatchProxy.Create<INode, NodeProxy>();
         ((NodeProxy)Node).Call = CallAsync;

@@ -48,7 +48,9 @@ internal sealed class ChildProgram : IAsyncDisposable
         ChildProgram program = new(process);
         process.OutputDataReceived += (_, line) => Keep(program._output, line.Data);
         process.ErrorDataReceived += (_, line) => Keep(program._error, line.Data);
+#pragma warning disable RS0030 // This project cannot reference HostProgram; SystemTool has searched PATH.
         process.Start();
+#pragma warning restore RS0030
         process.StandardInput.Write(input);
         process.StandardInput.Close();
         process.BeginOutputReadLine();

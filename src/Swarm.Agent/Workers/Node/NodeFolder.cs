@@ -55,7 +55,7 @@ internal sealed class NodeFolder : IDisposable
 
         Folders = new AgentFolders(FileCalls.RealPath(path)!);
         string[] words = ["-c", Guard, "swarm-worker-guard", worker, path, Folders.RunRecords, prefix];
-        _guard = Process.Start(new ProcessStartInfo("/bin/sh", words) { RedirectStandardInput = true })!;
+        _guard = HostProgram.Start(new ProcessStartInfo("/bin/sh", words) { RedirectStandardInput = true });
     }
 
     internal AgentFolders Folders { get; }

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
 using Swarm.Agent.Execution.Processes;
+using Swarm.Agent.Platform;
 using Swarm.Agent.Programs;
 
 namespace Swarm.Agent.Workers.Node;
@@ -57,7 +58,7 @@ internal sealed class NodeProbe(Func<string, string?> variable, TimeProvider tim
         query.StartInfo = new("squeue", ["-h", "-j", job, "-o", "%L"]) { RedirectStandardOutput = true };
         try
         {
-            query.Start();
+            HostProgram.Start(query);
             return await query.StandardOutput.ReadToEndAsync().WaitAsync(s_queryLimit, time);
         }
         catch (TimeoutException)

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using Swarm.Agent.Platform;
 using Swarm.Cli.Agent;
 using Swarm.Model;
 
@@ -87,7 +88,7 @@ internal sealed class CommandRunner(Lazy<string[]> agentFlags, TimeProvider time
         CommandSession.Request(start.Environment);
         try
         {
-            return Process.Start(start)!;
+            return HostProgram.Start(start);
         }
         catch (Win32Exception refused)
         {

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using Swarm.Agent.Platform;
 using Swarm.Formats.Pegasus.Definitions;
 using Swarm.Formats.Pegasus.Planning;
 using Swarm.Formats.Yaml;
@@ -64,7 +65,7 @@ internal static class GraphvizTool
         {
             RedirectStandardInput = true,
         };
-        using Process drawing = Process.Start(start)!;
+        using Process drawing = HostProgram.Start(start);
         using CancellationTokenRegistration stop = cancellationToken.Register(drawing.Kill);
         await drawing.StandardInput.WriteAsync(dot);
         drawing.StandardInput.Close();

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Swarm.Agent.Platform;
 using Swarm.Cli.Agent;
 using Swarm.Cli.Local;
 using Swarm.Model;
@@ -149,7 +150,7 @@ internal sealed class RunControl(SubmitFolder folder, CommandContext context)
             WorkingDirectory = "/",
         };
         Daemonizer.Request(start.Environment, folder.MonitorLog);
-        using Process monitor = Process.Start(start)!;
+        using Process monitor = HostProgram.Start(start);
         long began = context.Time.GetTimestamp();
         while (!monitor.HasExited && folder.ReadState() is { Phase: RunPhase.Running, Monitor: 0 }
             && context.Time.GetElapsedTime(began) < LocalLease.StartTimeout)
