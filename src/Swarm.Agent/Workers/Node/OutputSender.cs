@@ -1,4 +1,5 @@
 using Swarm.Agent.Platform;
+using Swarm.Agent.Programs;
 using Swarm.Agent.Staging.Outputs;
 using Swarm.Agent.Storage.Workspaces;
 using Swarm.Agent.Workers.Transport;
@@ -113,7 +114,7 @@ internal sealed class OutputSender(
     private Func<string, bool> Wanted(Collect order, (string Path, FileStat Facts)[] found)
     {
         // The next attempt of a map continues with all that the finished elements have left.
-        if (order is { IsLast: true, HasSucceeded: false } && Spec.Plugin == "map")
+        if (order is { IsLast: true, HasSucceeded: false } && PluginTraits.ResumesElements(Spec))
         {
             return _ => true;
         }

@@ -1,5 +1,6 @@
 using Swarm.Agent.Execution.Attempts;
 using Swarm.Agent.Platform;
+using Swarm.Agent.Programs;
 using Swarm.Agent.Staging;
 using Swarm.Agent.Storage.Workspaces;
 using Swarm.Agent.Workers.Transport;
@@ -83,9 +84,9 @@ internal sealed class InputSender(RemoteSetup setup, AttemptCall call, DataFabri
 
     private IEnumerable<(Entry Entry, string Source)> List()
     {
-        // The map plugin keeps its journal here.
-        string? journal =
-            _workspace.Order.Spec.Plugin == "map" ? _workspace.PathOf(ActivityContext.ElementsFile) : null;
+        // The plugin runs at the agent, so its journal stays here.
+        string? journal = PluginTraits.ResumesElements(_workspace.Order.Spec)
+            ? _workspace.PathOf(ActivityContext.ElementsFile) : null;
         foreach (InputMount part in _workspace.Mounts.Where(mount => mount.Source != mount.Target)
             .Prepend(new InputMount(_workspace.Root, _workspace.Root)))
         {

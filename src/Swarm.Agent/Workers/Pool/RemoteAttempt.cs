@@ -41,7 +41,7 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerSession session, RunO
     private Workspace Workspace => _setup.Workspace;
 
     private string? UncollectedMark =>
-        order.Spec.Plugin == "map" ? Path.Combine(Workspace.Root, ActivityContext.UncollectedMark) : null;
+        PluginTraits.ResumesElements(order.Spec) ? Path.Combine(Workspace.Root, ActivityContext.UncollectedMark) : null;
 
     public async Task<string> FingerprintAsync(Workspace workspace, CancellationToken cancellationToken)
     {
@@ -101,8 +101,7 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerSession session, RunO
     {
         lock (_gate)
         {
-            // These plugins add files before their first program.
-            _lateInputs ??= order.Spec.Plugin is "function" or "map" ? _inputs?.SendAsync(cancellationToken) : null;
+            _lateInputs ??= PluginTraits.AddsFiles(order.Spec) ? _inputs?.SendAsync(cancellationToken) : null;
         }
 
         process = _setup.Secrets.AddTo(process with { Environment = ForWorker(process.Environment) });

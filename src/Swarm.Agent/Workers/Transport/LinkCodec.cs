@@ -18,7 +18,7 @@ internal static class LinkCodec
 
     // A worker learns nothing about the rest of the campaign.
     private static readonly Lazy<CampaignGraph> s_noGraph = new(() => CampaignGraph.Create(
-        CampaignId.Parse("none"), "none", [new ActivitySpec { Name = "none", Plugin = "noop" }], []));
+        CampaignId.Parse("none"), "none", [new ActivitySpec { Name = "none", Plugin = "none" }], []));
 
     internal static Raw.Execution Write(ExecutionOptions options) => new()
     {

@@ -1,0 +1,14 @@
+namespace Swarm.Agent.Programs;
+
+/// <summary>
+/// How the built-in plugins use a workspace, for code that copies one. A worker loads no plugin, and may be of another
+/// release than its agent, so both derive this from the activity.
+/// </summary>
+internal static class PluginTraits
+{
+    /// <summary>Whether the plugin adds files after staging, before its first program.</summary>
+    internal static bool AddsFiles(ActivitySpec spec) => spec.Plugin is "function" or "map";
+
+    /// <summary>Whether it keeps a journal of finished elements, whose files the next attempt takes over.</summary>
+    internal static bool ResumesElements(ActivitySpec spec) => spec.Plugin == "map";
+}
