@@ -106,6 +106,7 @@ nav:
       - published-experiments.md
   - Design:
       - design/architecture.md
+      - design/attempts.md
       - design/protocol.md
       - design/membership.md
       - design/replication.md

@@ -154,6 +154,7 @@ internal static class AgentComponents
             return new ManifestFormat(() => protocols.Active);
         })
         .AddSingleton<DataFabric>()
+        .AddSingleton<StagingServices>()
         .AddSingleton<CopyFinder>()
         .AddSingleton<LostInputFinder>()
         .AddSingleton<DestinationGuard>()
@@ -326,7 +327,7 @@ internal static class AgentComponents
             options.Id,
             provider.Get<PluginCatalog>(),
             provider.Get<ProcessRunner>(),
-            provider.Get<DataFabric>(),
+            provider.Get<StagingServices>(),
             provider.Get<AgentMailbox>(),
             provider.Time(),
             provider.Logger<ActivityRunner>())

@@ -1,5 +1,6 @@
 using Swarm.Agent.Control.Campaigns;
 using Swarm.Agent.Execution.Attempts;
+using Swarm.Agent.Execution.Context;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Storage.Workspaces;

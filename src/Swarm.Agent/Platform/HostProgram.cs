@@ -34,7 +34,7 @@ public static class HostProgram
 
     /// <summary>The path of such a program.</summary>
     /// <exception cref="Win32Exception">There is no such program.</exception>
-    public static string Locate(string program)
+    private static string Locate(string program)
     {
         if (program.Contains('/'))
         {

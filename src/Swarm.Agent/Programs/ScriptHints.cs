@@ -29,7 +29,8 @@ internal static partial class ScriptHints
         $"'{Printable.Of(name)}' is in the working directory, which is not on PATH; write './{Printable.Of(name)}'";
 
     /// <summary>The outcome, with a line that names such a cause if there is one.</summary>
-    internal static PluginOutcome Add(PluginOutcome outcome, Workspace workspace)
+    /// <param name="isSharedInput">Whether an absolute path is a mounted or linked input.</param>
+    internal static PluginOutcome Add(PluginOutcome outcome, Workspace workspace, Func<string, bool> isSharedInput)
     {
         if (outcome.Code != ErrorCode.ExitCode || FileCalls.RealPath(workspace.WorkingDir) is not { } folder)
         {
@@ -42,13 +43,13 @@ internal static partial class ScriptHints
             .Concat(spec.Inputs.Where(input => input.Executable).Select(input => input.Name))
             .Distinct().Take(MaxNames)
             .Select(name => HintFor(name, folder, outcome.Message)).FirstOrDefault(found => found is not null)
-            ?? SharedInputHint(workspace, outcome.Message);
+            ?? SharedInputHint(workspace, isSharedInput, outcome.Message);
         return hint is null || outcome.Message.Contains(hint, StringComparison.Ordinal)
             ? outcome : outcome with { Message = $"{outcome.Message}\nhint: {hint}" };
     }
 
     // A copy that the program made of an input is read-only too, so the file need not be an input itself.
-    private static string? SharedInputHint(Workspace workspace, string message)
+    private static string? SharedInputHint(Workspace workspace, Func<string, bool> isSharedInput, string message)
     {
         if (workspace.Order.Spec.Inputs.All(input => input.IsWritable))
         {
@@ -71,9 +72,7 @@ internal static partial class ScriptHints
         {
             string path = Path.GetFullPath(name, workspace.WorkingDir);
             return RefPath.IsWithin(path, workspace.AgentDir)
-                && (workspace.Mounts.Any(mount => RefPath.IsWithin(path, mount.Target))
-                    || workspace.SharedInputs.Any(input => workspace.PathOf(input.Name) == path)
-                    || FileCalls.Stat(path, follow: true) is { IsFile: true, IsWritable: false });
+                && (isSharedInput(path) || FileCalls.Stat(path, follow: true) is { IsFile: true, IsWritable: false });
         }
     }
 

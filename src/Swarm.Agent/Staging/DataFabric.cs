@@ -9,7 +9,6 @@ using Swarm.Agent.Staging.Reuse;
 using Swarm.Agent.Staging.Transfers;
 using Swarm.Agent.Storage;
 using Swarm.Agent.Storage.Content;
-using Swarm.Agent.Storage.Workspaces;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
@@ -19,8 +18,8 @@ using Swarm.Plugins;
 namespace Swarm.Agent.Staging;
 
 /// <summary>
-/// The data plane: stages inputs, stores outputs and serves content to peers. Data moves lazily, only when an attempt
-/// assigned to this agent needs it.
+/// The data plane: finds content, fetches it into the store and serves it to peers. Data moves lazily, only when an
+/// attempt or a client of this agent needs it.
 /// </summary>
 internal sealed class DataFabric : IAsyncDisposable
 {
@@ -50,13 +49,9 @@ internal sealed class DataFabric : IAsyncDisposable
     private readonly ServedCheck _check;
     private readonly ContentFetcher _fetcher;
     private readonly SmallBlobFetcher _small;
-    private readonly OutputCollector _collector;
-    private readonly OutputPublisher _publisher;
     private readonly RemoteFetcher _remote;
     private readonly FtpReferences _ftp;
-    private readonly RemoteSender _sender;
     private readonly ManifestCache _manifests;
-    private readonly ResultCache _resultCache;
     private readonly IntermediateCollector _intermediates;
     private readonly FileDigestCache _outside = new();
     private readonly TaskSet _background = new();
@@ -91,8 +86,6 @@ internal sealed class DataFabric : IAsyncDisposable
         Traffic = new TransferLimiter(options, time);
         _locator = new ContentLocator(options, mailbox, time, logger);
         _published = new PublishedFiles(reader, store, _outside, time);
-        CopyOnWrite guard = new(store, digest => _published.PathsOfAsync(digest, _stopping.Token), time, logger);
-        SharedInputs = new SharedInputs(store, guard, time);
         _check = new ServedCheck(time, digest =>
         {
             store.Verify(digest);
@@ -102,13 +95,9 @@ internal sealed class DataFabric : IAsyncDisposable
         _fetcher = new ContentFetcher(
             store, eventLog, peers, mailbox, time, logger, _locator, Traffic, _published, _search, _stopping.Token);
         _small = new SmallBlobFetcher(store, peers, logger, _locator, Traffic);
-        _collector = new OutputCollector(store, format, _guard, time);
-        _publisher = new OutputPublisher(store);
         _remote = new RemoteFetcher(store, movers, logger, Traffic, _stopping.Token);
         _ftp = new FtpReferences(reader);
-        _sender = new RemoteSender(movers, logger, Traffic);
         _manifests = new ManifestCache(time);
-        _resultCache = new ResultCache(store, _outside, time);
         _intermediates = new IntermediateCollector(store, time, logger, _background, _stopping.Token);
         // A previous process may have left spent intermediates.
         _intermediates.Start();
@@ -120,7 +109,8 @@ internal sealed class DataFabric : IAsyncDisposable
     /// <summary>Transfer limits and statistics.</summary>
     internal TransferLimiter Traffic { get; }
 
-    internal SharedInputs SharedInputs { get; }
+    /// <summary>Decides which paths of this host an owner may use.</summary>
+    internal RealPathGuard Guard => _guard;
 
     /// <summary>The movers for external locations.</summary>
     internal IReadOnlyList<IDataMover> Movers => _movers.Movers;
@@ -141,30 +131,22 @@ internal sealed class DataFabric : IAsyncDisposable
     internal FileDigestCache Outside => _outside;
 
     /// <summary>Creates the planner that resolves and fetches the inputs of an attempt.</summary>
-    internal InputPlanner PlannerFor(Workspace workspace, TransferTracker transfers) => new(
-        workspace.Order, _self, _local, _store, _fetcher, _small, RemoteInputsFor(workspace, transfers), _ftp, Sites,
-        _mailbox, transfers, workspace.Pins, _outside, _manifests);
+    internal InputPlanner PlannerFor(RunOrder order, ContentPins.Scope pins, TransferTracker transfers) => new(
+        order, _self, _local, _store, _fetcher, _small, RemoteInputsFor(order, pins, transfers), _ftp, Sites, _mailbox,
+        transfers, pins, _outside, _manifests);
 
     /// <summary>Creates what fetches external content for the owner of an attempt.</summary>
-    internal RemoteInputs RemoteInputsFor(Workspace workspace, TransferTracker transfers) => new(
-        _self, _store, _fetcher, _remote, _movers, transfers, workspace.Pins, workspace.Order.Activity.Campaign.Text,
-        MoverCatalog.OwnerOf(workspace.Order))
+    internal RemoteInputs RemoteInputsFor(RunOrder order, ContentPins.Scope pins, TransferTracker transfers) => new(
+        _self, _store, _fetcher, _remote, _movers, transfers, pins, order.Activity.Campaign.Text,
+        MoverCatalog.OwnerOf(order))
     {
-        MayFindByDigest = workspace.Order.Owner.Site is null,
+        MayFindByDigest = order.Owner.Site is null,
     };
 
-    /// <summary>Creates the fetcher of a manifest and its files for an attempt.</summary>
-    internal ManifestFetcher ManifestFetcherFor(Workspace workspace, TransferTracker transfers, ActivityId? producer) =>
-        new(_store, _fetcher, _small, transfers, workspace.Pins, workspace.Order.Activity.Campaign, producer);
-
-    /// <summary>Creates the fetcher of a manifest and its files outside an attempt.</summary>
-    internal ManifestFetcher ManifestFetcherFor(CampaignId campaign, ContentPins.Scope pins) =>
-        new(_store, _fetcher, _small, new TransferTracker(() => ValueTask.CompletedTask), pins, campaign, null);
-
-    /// <summary>Creates the reader and writer of an attempt's checkpoint files.</summary>
-    internal CheckpointFiles CheckpointFilesFor(
-        Workspace workspace, IReadOnlyList<string> paths, TransferTracker transfers) =>
-        new(workspace, paths, _store, ManifestFetcherFor(workspace, transfers, null), _time);
+    /// <summary>Creates the fetcher of a manifest and its files.</summary>
+    internal ManifestFetcher ManifestFetcherFor(
+        CampaignId campaign, ContentPins.Scope pins, TransferTracker? transfers = null, ActivityId? producer = null) =>
+        new(_store, _fetcher, _small, transfers ?? TransferTracker.Silent(), pins, campaign, producer);
 
     /// <summary>Creates the replicator that copies checkpoints to one of the listed peers.</summary>
     internal CheckpointReplicator ReplicatorFor(Func<RunOrder, CancellationToken, Task<Member[]>> listPeers) =>
@@ -173,135 +155,16 @@ internal sealed class DataFabric : IAsyncDisposable
     /// <summary>The content store.</summary>
     internal DiskContentStore Store => _store;
 
-    /// <summary>Makes stored files the outputs of an attempt that did not run.</summary>
-    internal ValueTask<OutputManifest> AdoptAsync(
-        IReadOnlyList<OutputFile> files, Workspace workspace, CancellationToken cancellationToken) =>
-        _collector.RecordAsync(files, workspace, cancellationToken);
-
-    /// <summary>Uploads the outputs that belong outside the swarm.</summary>
-    internal ValueTask SendOutputsAsync(Workspace workspace, CancellationToken cancellationToken) =>
-        _sender.SendAsync(workspace, cancellationToken);
-
     /// <summary>Starts removing superseded checkpoints and spent intermediate outputs.</summary>
     internal void CollectGarbage() => _intermediates.Start();
 
-    /// <summary>Stages an attempt's inputs in its workspace.</summary>
-    /// <param name="workspace">The workspace, which must exist on disk.</param>
-    /// <param name="announce">Called once if a transfer is needed.</param>
-    /// <param name="cancellationToken">Cancels staging; shared transfers continue.</param>
-    /// <exception cref="SwarmException">The disk is full, or a reference is not allowed here.</exception>
-    internal async ValueTask<StagingResult> MaterialiseAsync(
-        Workspace workspace, Func<ValueTask> announce, CancellationToken cancellationToken)
-    {
-        _guard.RequireWritable(workspace.Order.Owner, workspace.Outputs.Select(place => place.PublishedPath));
-        if (workspace.Order.Spec.IsIntermediate)
-        {
-            await _intermediates.ThrottleAsync(cancellationToken);
-        }
+    /// <inheritdoc cref="IntermediateCollector.ThrottleAsync"/>
+    internal Task ThrottleProducerAsync(CancellationToken cancellationToken) =>
+        _intermediates.ThrottleAsync(cancellationToken);
 
-        IReadOnlyList<ActivityInput> inputs = workspace.Order.Spec.Inputs;
-        workspace.BeganNanos = workspace.Order.Inputs.Count > 0 ? WriteWindow.Now(_time) : 0;
-        if (inputs.Count == 0)
-        {
-            workspace.ReuseKey = await _resultCache.KeyOfAsync(workspace.Order, [], cancellationToken);
-            return StagingResult.Empty;
-        }
-
-        CampaignGraph graph = workspace.Order.Graph;
-        if (workspace.Order.Inputs.Keys.Any(producer => graph.Activities[producer].IsIntermediate))
-        {
-            _intermediates.Start();
-        }
-
-        TransferTracker transfers = new(announce);
-        InputPlanner planner = PlannerFor(workspace, transfers);
-        try
-        {
-            IReadOnlyList<PlannedFile>[] plans = await planner.PlanAllAsync(inputs, cancellationToken);
-            workspace.ReuseKey = await _resultCache.KeyOfAsync(workspace.Order, plans, cancellationToken);
-            IReadOnlyList<StagedInput> staged =
-                await new InputPlacer(workspace, _store, plans, SharedInputs, _time).PlaceAsync(cancellationToken);
-            if (graph.Settings.KeptAtSite.Count > 0 && await Sites.IsAnyLinkedAsync(cancellationToken))
-            {
-                KeptInputs.Note(workspace, plans, _guard);
-            }
-
-            return new StagingResult(staged, transfers.Bytes, null)
-            {
-                Key = StagingResult.KeyOf(plans.SelectMany(files => files)),
-                Plans = plans,
-            };
-        }
-        catch (StagingEndedException ended)
-        {
-            return new StagingResult([], transfers.Bytes, ended.Outcome) { FinalCode = ended.FinalCode };
-        }
-    }
-
-    /// <summary>Imports an attempt's outputs into the store and uploads those with external destinations.</summary>
-    /// <param name="workspace">The attempt's workspace.</param>
-    /// <param name="claim">Checks that the destinations are free, before anything is uploaded.</param>
-    /// <param name="cancellationToken">Cancels both.</param>
-    /// <exception cref="SwarmException">
-    /// An output is missing or of an unsupported type, an upload failed, or the disk is full.
-    /// </exception>
-    internal async ValueTask<OutputManifest> CollectOutputsAsync(
-        Workspace workspace, Func<OutputManifest, Task> claim, CancellationToken cancellationToken)
-    {
-        await SharedInputCheck.RequireUnchangedAsync(workspace, _store);
-        IReadOnlyList<OutputFile> outputs = await _collector.CollectAsync(workspace, cancellationToken);
-        outputs = await RemadeOutputs.AsBeforeAsync(
-            outputs, workspace.Order.EarlierOutputs, list => ReadListAsync(list, cancellationToken));
-        OutputManifest manifest = await _collector.RecordAsync(outputs, workspace, cancellationToken);
-        await claim(manifest);
-        await _sender.SendAsync(workspace, cancellationToken);
-        if (workspace.ReuseKey is { } key)
-        {
-            _resultCache.Add(key, outputs);
-        }
-
-        if (workspace.Order.Spec.IsIntermediate)
-        {
-            _intermediates.Start();
-        }
-
-        return manifest;
-    }
-
-    /// <summary>Reuses the cached outputs of an identical activity; null if it must run.</summary>
-    /// <exception cref="SwarmException">The disk is full.</exception>
-    internal async ValueTask<OutputManifest?> TryReuseAsync(Workspace workspace, CancellationToken cancellationToken)
-    {
-        if (workspace.Order.Spec.IsForced || workspace.ReuseKey is not { } key
-            || _resultCache.Find(key, workspace.Pins) is not { } outputs)
-        {
-            return null;
-        }
-
-        Log.Reused(_logger, workspace.Order.Spec.Name, workspace.Order.Activity.Campaign.Text);
-        return await _collector.RecordAsync(outputs, workspace, cancellationToken);
-    }
-
-    /// <inheritdoc cref="OutputPublisher.CheckDestinations"/>
-    internal void CheckDestinations(Workspace workspace) => _publisher.CheckDestinations(workspace);
-
-    /// <summary>Publishes an attempt's stored outputs at their paths below the agent's root.</summary>
-    /// <returns>What has changed there; null if it has nothing to publish.</returns>
-    /// <exception cref="SwarmException">A destination is unusable or taken, or the disk is full.</exception>
-    internal async ValueTask<Publication?> PublishAsync(Workspace workspace, CancellationToken cancellationToken) =>
-        workspace.Published.Count == 0
-            ? null
-            : await _publisher.PublishAsync(workspace.Published, workspace.Root, workspace.Order, cancellationToken);
-
-    /// <summary>Publishes an accepted result that a release up to 0.2.0 left in a workspace.</summary>
-    /// <exception cref="SwarmException">A destination is unusable or taken, or the disk is full.</exception>
-    internal async ValueTask PublishLeftoverAsync(string runFolder, CancellationToken cancellationToken)
-    {
-        if (PublishItem.Read(runFolder) is [{ PrecedesResult: false }, ..] items)
-        {
-            (await _publisher.PublishAsync(items, runFolder, null, cancellationToken)).Confirm();
-        }
-    }
+    /// <summary>The paths at which some content was published here.</summary>
+    internal IAsyncEnumerable<string> PublishedPathsOf(Digest digest) =>
+        _published.PathsOfAsync(digest, _stopping.Token);
 
     /// <summary>Receives the core's offers for a request, best first; possibly none.</summary>
     internal void OnFetch(Effect.Fetch fetch) => _locator.OnOffers(fetch);

@@ -9,10 +9,6 @@ internal static partial class Log
     [LoggerMessage(1602, LogLevel.Information, "A peer asks for {Reference}, which is not offered: {Reason}")]
     internal static partial void NotOffered(ILogger logger, string reference, string reason);
 
-    [LoggerMessage(1606, LogLevel.Information,
-        "'{Activity}' of campaign {Campaign} already ran here: reusing its outputs")]
-    internal static partial void Reused(ILogger logger, string activity, string campaign);
-
     [LoggerMessage(1609, LogLevel.Debug, "{Asker} asks for {What}")]
     internal static partial void Asked(ILogger logger, AgentId asker, DataRequest what);
 }

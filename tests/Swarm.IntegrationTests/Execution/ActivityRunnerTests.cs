@@ -96,7 +96,7 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
             _site.Agent,
             new PluginCatalog([]),
             null!,
-            _site.Fabric,
+            _site.Staging,
             _site.Mailbox,
             TimeProvider.System,
             Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance)

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Swarm.Agent.Configuration;
-using Swarm.Agent.Execution.Attempts;
+using Swarm.Agent.Execution.Context;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Staging.Inputs;
 using Swarm.Agent.Storage.Workspaces;
@@ -353,10 +353,10 @@ public sealed class DetachedJobsTests : IAsyncLifetime, IDisposable
     {
         string input = Path.Combine(SaveHandle(first), "view/job/an input");
         await File.WriteAllTextAsync(input, found);
-        Workspace old = new(new AgentFolders(_folder.Below("root")), first, null!);
-        old.SharedInputs.Add(new(
-            "an input", Digest.Of("right"u8), FileCalls.Stat(input, follow: false)!.Value.Inode, FileStat.ReadOnly));
-        SharedInputs.Save(old);
+        Workspace old = new(new AgentFolders(_folder.Below("root")), first);
+        SharedInput linked = new(
+            "an input", Digest.Of("right"u8), FileCalls.Stat(input, follow: false)!.Value.Inode, FileStat.ReadOnly);
+        InputWatch.Save(old.Root, [linked]);
         return input;
     }
 

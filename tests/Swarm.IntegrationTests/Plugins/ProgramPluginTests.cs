@@ -1,5 +1,5 @@
 using Swarm.Agent.Configuration;
-using Swarm.Agent.Execution.Attempts;
+using Swarm.Agent.Execution.Context;
 using Swarm.Agent.Platform;
 using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Execution;

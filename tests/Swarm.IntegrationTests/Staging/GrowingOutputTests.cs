@@ -22,14 +22,14 @@ public sealed class GrowingOutputTests : IAsyncLifetime
     {
         _site = _net.Add("alpha");
         ActivitySpec spec = Sh("make", "true", "d") with { OutputPatterns = [new OutputPattern("*.bam")] };
-        _workspace = new Workspace(_site.Folders, Orders.Single(spec), _site.Fabric.BeginPinScope());
+        _workspace = new Workspace(_site.Folders, Orders.Single(spec));
         _workspace.Create();
         Directory.CreateDirectory(_workspace.PathOf("d"));
         File.WriteAllText(_workspace.PathOf("empty.bam"), "");
         _growing = new GrowingOutputs(_workspace);
     }
 
-    private long HashedBytes => _workspace.HashedPrefixes.Values.Sum(prefix => prefix.SizeBytes);
+    private long HashedBytes => _growing.HashedPrefixes.Values.Sum(prefix => prefix.SizeBytes);
 
     public Task InitializeAsync() => Task.CompletedTask;
 
@@ -57,10 +57,11 @@ public sealed class GrowingOutputTests : IAsyncLifetime
 
         File.WriteAllBytes(_workspace.PathOf("d/f"), content);
 
-        OutputManifest made = await _site.Fabric.CollectOutputsAsync(_workspace, _ => Task.CompletedTask, default);
+        StoredOutputs made = await _site.Staging.Collector.CollectAsync(
+            new InputLayout(_workspace, []), 0, _growing, _site.Fabric.BeginPinScope(), default);
 
-        Assert.Equal((Digest.Of(content), (long)length), (made.Files![0].Digest, made.Files[0].SizeBytes));
-        Assert.Empty(_workspace.HashedPrefixes);
+        Assert.Equal((Digest.Of(content), (long)length), (made.Files[0].Digest, made.Files[0].SizeBytes));
+        Assert.Empty(_growing.HashedPrefixes);
     }
 
     [Theory]
@@ -79,13 +80,13 @@ public sealed class GrowingOutputTests : IAsyncLifetime
     {
         await GrowAsync("a.bam", 4 * MiB, MiB);
         byte[] second = File.ReadAllBytes(_workspace.PathOf("a.bam"))[MiB..(2 * MiB)];
-        PrefixHash prefix = _workspace.HashedPrefixes.Values.Single();
+        PrefixHash prefix = _growing.HashedPrefixes.Values.Single();
         Assert.Equal((false, true), (prefix.Matches(0, second), prefix.Matches(MiB, second)));
 
         File.Delete(_workspace.PathOf("a.bam"));
         await _growing.AdvanceAsync(default);
 
-        Assert.Empty(_workspace.HashedPrefixes);
+        Assert.Empty(_growing.HashedPrefixes);
     }
 
     [Fact]

@@ -56,6 +56,9 @@ internal sealed class TestSite : IAsyncDisposable
         MoverTools movers =
             new(_processes, fabric.StallTimeout, TimeProvider.System) { TemporaryFolder = Folders.Scratch };
         Capabilities capabilities = new(["shell", "noop", "transfer"], ["viz"], [name[..1]], new Resources(4000), 1000);
+        MoverCatalog catalog =
+            new([.. net.Movers is { } options ? BuiltInMovers.All(options, movers) : [], .. net.ExtraMovers]);
+        ManifestFormat format = new(() => net.Protocol);
         Fabric = new DataFabric(
             fabric,
             new LocalAgentInfo(Agent, "127.0.0.1:1", capabilities with { Allow = net.Allow }),
@@ -65,11 +68,11 @@ internal sealed class TestSite : IAsyncDisposable
             NoSites.Instance,
             Mailbox,
             new NoCore(),
-            new MoverCatalog(
-                [.. net.Movers is { } options ? BuiltInMovers.All(options, movers) : [], .. net.ExtraMovers]),
-            new ManifestFormat(() => net.Protocol),
+            catalog,
+            format,
             TimeProvider.System,
             NullLogger<DataFabric>.Instance);
+        Staging = new StagingServices(Fabric, catalog, format, TimeProvider.System, NullLogger<DataFabric>.Instance);
         Directory.CreateDirectory(Folders.Plugins);
         _plugins = new([.. BuiltInPlugins.All(), .. net.Plugins]);
         _plugins.Begin(new PluginSite
@@ -83,7 +86,7 @@ internal sealed class TestSite : IAsyncDisposable
             Time = TimeProvider.System,
         });
         Runner = new ActivityRunner(
-            execution, Agent, _plugins, _processes, Fabric, Mailbox, net.RunTime, NullLogger.Instance)
+            execution, Agent, _plugins, _processes, Staging, Mailbox, net.RunTime, NullLogger.Instance)
         {
             CheckpointPeers = (_, _) => Task.FromResult<Member[]>([]),
             CheckGenerated = (_, _, _) => Task.FromResult<CampaignProblem[]>([]),
@@ -113,6 +116,8 @@ internal sealed class TestSite : IAsyncDisposable
     internal SteppedTime Time { get; } = new();
 
     internal DataFabric Fabric { get; }
+
+    internal StagingServices Staging { get; }
 
     internal ActivityRunner Runner { get; }
 

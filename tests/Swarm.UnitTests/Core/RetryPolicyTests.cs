@@ -1,4 +1,4 @@
-using Swarm.Agent.Execution.Attempts;
+using Swarm.Agent.Execution.Executors;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;

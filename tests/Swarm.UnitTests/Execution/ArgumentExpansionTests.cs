@@ -1,7 +1,6 @@
 using FsCheck;
 using FsCheck.Fluent;
 using Swarm.Agent.Platform;
-using Swarm.Agent.Storage;
 using Swarm.Agent.Storage.Workspaces;
 using Swarm.Core.Messages;
 using Swarm.Model;
@@ -146,6 +145,6 @@ public sealed class ArgumentExpansionTests
         ];
         CampaignGraph graph = CampaignGraph.Create(CampaignId.Parse("c"), "c", [make, spec], files);
         RunOrder order = new(new ActivityId(graph.Id, 1), Attempt.First, graph, new Dictionary<int, ProducedOutput>());
-        return new Workspace(new AgentFolders("/agent"), order, new ContentPins().Begin());
+        return new Workspace(new AgentFolders("/agent"), order);
     }
 }

@@ -2,7 +2,6 @@ using Swarm.Agent.Configuration;
 using Swarm.Agent.Execution.Isolation;
 using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Platform;
-using Swarm.Agent.Storage;
 using Swarm.Agent.Storage.Workspaces;
 using Swarm.Core.Messages;
 using Swarm.Model;
@@ -65,8 +64,9 @@ public sealed class ContainerTests : IDisposable
         CampaignGraph graph = CampaignGraph.Create(CampaignId.Parse("c"), "c", [spec], []);
         RunOrder order =
             new(new ActivityId(graph.Id, 0), Attempt.First, graph, new Dictionary<int, ProducedOutput>());
-        Workspace workspace = new(new AgentFolders(_root), order, new ContentPins().Begin());
+        Workspace workspace = new(new AgentFolders(_root), order);
         workspace.Create();
-        return new Podman(_runner, ["podman"], workspace, new StagedInput(DataRef.Parse("image.tar"), []));
+        return new Podman(
+            _runner, ["podman"], new InputLayout(workspace, []), new StagedInput(DataRef.Parse("image.tar"), []));
     }
 }

@@ -1,7 +1,6 @@
 using FsCheck;
 using FsCheck.Fluent;
 using Swarm.Agent.Platform;
-using Swarm.Agent.Storage;
 using Swarm.Agent.Storage.Workspaces;
 using Swarm.Core.Messages;
 using Swarm.Model;
@@ -97,7 +96,7 @@ public sealed class WorkspaceTests
             CampaignGraph graph = CampaignGraph.Create(CampaignId.Parse("c"), "c", [spec], []);
             RunOrder order = new(new ActivityId(graph.Id, 0), Attempt.First, graph, new Dictionary<int,
                 ProducedOutput>());
-            return new Workspace(new AgentFolders("/agent"), order, new ContentPins().Begin());
+            return new Workspace(new AgentFolders("/agent"), order);
         }
         catch (Exception refused) when (refused is FormatException or CampaignInvalidException)
         {

@@ -1,11 +1,10 @@
-using Swarm.Agent.Execution.Attempts;
+using Swarm.Agent.Execution.Stages;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Staging;
 using Swarm.Agent.Staging.Inputs;
 using Swarm.Agent.Staging.Reuse;
 using Swarm.Agent.Staging.Transfers;
 using Swarm.Agent.Storage;
-using Swarm.Agent.Storage.Workspaces;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
 using Swarm.Core.Queries;
@@ -87,8 +86,7 @@ internal sealed class ResumePlanner(LocalAgentInfo facts, ICoreReader reader, Da
             {
                 Owner = owner,
             };
-            InputPlanner planner = fabric.PlannerFor(
-                new Workspace(fabric.Folders, order, pins), new TransferTracker(() => ValueTask.CompletedTask));
+            InputPlanner planner = fabric.PlannerFor(order, pins, TransferTracker.Silent());
             planner.IsForecast = true;
             try
             {

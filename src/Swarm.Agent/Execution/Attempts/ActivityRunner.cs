@@ -1,10 +1,13 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Configuration;
+using Swarm.Agent.Execution.Context;
 using Swarm.Agent.Execution.Environments;
+using Swarm.Agent.Execution.Executors;
 using Swarm.Agent.Execution.Isolation;
 using Swarm.Agent.Execution.PluginCalls;
 using Swarm.Agent.Execution.Processes;
+using Swarm.Agent.Execution.Stages;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Programs;
 using Swarm.Agent.Runtime;
@@ -29,7 +32,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
 
     private static readonly TimeSpan s_signalSkew = TimeSpan.FromSeconds(1);
 
-    private readonly DataFabric _fabric;
+    private readonly StagingServices _staging;
     private readonly AgentId _agent;
     private readonly PluginCatalog _plugins;
     private readonly ProcessRunner _processes;
@@ -42,7 +45,8 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
     private readonly WorkspaceRetention _kept;
     private readonly DetachedJobs _detached;
     private readonly InputPrefetcher _prefetcher;
-    private readonly ResumeServices _resume;
+    private readonly InputDigests _digests;
+    private readonly ReuseChecker _checker;
     private readonly ConcurrentDictionary<(ActivityId, Attempt), RunState> _runs = new();
     private readonly TaskSet _tasks = new();
     private readonly CancellationTokenSource _stopping = new();
@@ -54,11 +58,12 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         AgentId agent,
         PluginCatalog plugins,
         ProcessRunner processes,
-        DataFabric fabric,
+        StagingServices staging,
         AgentMailbox mailbox,
         TimeProvider time,
         ILogger logger)
     {
+        DataFabric fabric = staging.Fabric;
         _stopToken = _stopping.Token;
         _agent = agent;
         _plugins = plugins;
@@ -66,17 +71,14 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         _mounts = new ReadOnlyMounts(processes);
         _time = time;
         _logger = logger;
-        _fabric = fabric;
+        _staging = staging;
         _mailbox = mailbox;
         _environment = new RunEnvironment(options, agent);
         _software = new EnvironmentResolver(processes, fabric);
         _kept = new WorkspaceRetention(options, fabric.Folders, time);
-        InputDigests digests = new(fabric.Outside);
-        _resume = new ResumeServices(
-            digests,
-            new ReuseChecker(
-                fabric, digests, _software, agent, (campaign, token) => GetOwnerError!(campaign, token), time),
-            (order, token) => CheckpointPeers!(order, token));
+        _digests = new InputDigests(fabric.Outside);
+        _checker = new ReuseChecker(
+            fabric, _digests, _software, agent, (campaign, token) => GetOwnerError!(campaign, token), time);
         _prefetcher = new InputPrefetcher(fabric, _tasks, _stopToken);
         _detached = new DetachedJobs(fabric.Folders);
         _detached.Stale.ForEach(Abandon);
@@ -124,7 +126,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
     /// <summary>Takes hold of an attempt's worker, and returns null if that has left.</summary>
     internal Func<RunOrder, IWorkerLease?>? LeaseWorker { get; init; }
 
-    /// <inheritdoc cref="AttemptRun.Destinations"/>
+    /// <summary>Compares destinations with those of other agents' activities; null if there are none.</summary>
     internal DestinationGuard? Destinations { get; init; }
 
     /// <summary>The agent's socket and the folders of the agent and its user, which sandboxes hide.</summary>
@@ -136,23 +138,23 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
     /// <summary>Completes with the first unexpected exception, which is a bug and ends the process.</summary>
     internal Task<Exception> Failed => _tasks.Failed;
 
+    // Created at the first use, because it takes the properties above.
+    private AttemptServices Services => field ??= new(
+        _agent, _mailbox, _plugins, _processes, _mounts, _environment, _software, _staging, _digests,
+        _staging.Fabric.ReplicatorFor(CheckpointPeers), Destinations, [.. HiddenPaths, _staging.Fabric.Folders.Root],
+        HasUntriedAgent, CheckGenerated, _time, _logger);
+
     /// <summary>Starts an attempt. Its outcome is posted as <see cref="AgentInput.RunEnded"/>.</summary>
     internal void Start(RunOrder order)
     {
-        AttemptRun run = new(
-            order, _fabric, _agent, _plugins, _processes, _mounts, HiddenPaths, _time, _logger, _environment, _resume)
+        RunState state = new(order, Services, _stopToken)
         {
-            CheckGenerated = (activities, token) => CheckGenerated(order.Owner, activities, token),
-            HasUntriedAgent = token => HasUntriedAgent(order.Activity, token),
-            Destinations = Destinations,
-            Software = _software,
-            Worker = order.Worker is null ? null : LeaseWorker?.Invoke(order),
-            Prefetched = _prefetcher.Take(order.Activity, order.Attempt),
+            Lease = order.Worker is null ? null : LeaseWorker?.Invoke(order),
         };
-        RunState state = new(run, _stopToken);
+        AttemptRun run = new(state.Scope, _checker, state.Lease, _prefetcher.Take(order.Activity, order.Attempt));
         if (_runs.TryAdd((order.Activity, order.Attempt), state))
         {
-            _tasks.Start(() => RunAsync(order, state));
+            _tasks.Start(() => RunAsync(order, state, run));
         }
     }
 
@@ -174,12 +176,13 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
             return;
         }
 
-        if (leavesJobs && (state.Run.DetachedJob is not null || SavedJobHandle.IsIn(state.Run.Workspace.Root)))
+        JobHandover handover = state.Scope.Handover;
+        if (leavesJobs && (handover.Inherited is not null || SavedJobHandle.IsIn(state.Scope.Workspace.Root)))
         {
-            state.Run.MayDetach = true;
+            handover.MayDetach = true;
         }
 
-        if (state.Run.MayDetach || state.Run.Workspace.IsCreated)
+        if (handover.MayDetach || state.Scope.Workspace.IsCreated)
         {
             // The next attempt may run here and take over the job, or the output of map elements that are still
             // running.
@@ -246,7 +249,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
     internal void Publish(ActivityId activity, Attempt attempt)
     {
         bool isOwn = _runs.TryRemove((activity, attempt), out RunState? state);
-        if (isOwn ? state!.Run.Workspace.IsCreated : PublishItem.IsIn(_fabric.Folders.Run(activity, attempt)))
+        if (isOwn ? state!.Scope.Workspace.IsCreated : PublishItem.IsIn(_staging.Fabric.Folders.Run(activity, attempt)))
         {
             _tasks.Start(() => PublishAsync(activity, attempt, state));
         }
@@ -264,13 +267,13 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
             return;
         }
 
-        string folder = _fabric.Folders.Run(activity, attempt);
+        string folder = _staging.Fabric.Folders.Run(activity, attempt);
         bool isOwn = _runs.TryRemove((activity, attempt), out RunState? state);
-        if (isOwn ? state!.Run.Workspace.IsCreated : PublishItem.IsIn(folder) && !_detached.Has(activity, attempt))
+        if (isOwn ? state!.Scope.Workspace.IsCreated : PublishItem.IsIn(folder) && !_detached.Has(activity, attempt))
         {
             _tasks.Start(() =>
             {
-                state?.Run.Publication?.Withdraw();
+                state?.Result?.Publication?.Withdraw();
                 return RemoveAsync(folder, state);
             });
         }
@@ -288,17 +291,17 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
 
         await _stopping.CancelAsync();
         await _tasks.WhenAllAsync();
-        _resume.Checker.Dispose();
+        _checker.Dispose();
         _software.Dispose();
         _stopping.Dispose();
     }
 
-    private async Task RunAsync(RunOrder order, RunState state)
+    private async Task RunAsync(RunOrder order, RunState state, AttemptRun run)
     {
         ActivityOutcome outcome;
         try
         {
-            outcome = await RunToEndAsync(order, state);
+            outcome = await RunToEndAsync(order, state, run);
             await (outcome is ActivityOutcome.Failed ? ThrowIfJobEndsAsync() : Task.CompletedTask);
         }
         catch (OperationCanceledException)
@@ -309,13 +312,13 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         }
         finally
         {
-            state.Run.Worker?.Dispose();
+            state.Lease?.Dispose();
         }
 
         if (!state.IsCanceled)
         {
-            outcome = await state.Run.SaveCheckpointAsync(outcome, _stopToken.IsCancellationRequested);
-            state.Run.Worker?.CountLoss(state.Run.SavedAt);
+            outcome = await run.SaveCheckpointAsync(outcome, _stopToken.IsCancellationRequested);
+            state.Lease?.CountLoss(state.Scope.Checkpointer?.SavedAt);
             outcome = await CopyResult(order, outcome, state.Token);
         }
 
@@ -328,18 +331,19 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         bool isWanted = state.TryEnd();
         if (!isWanted || outcome is not ActivityOutcome.Succeeded)
         {
-            state.Run.Publication?.Withdraw();
+            state.Result?.Publication?.Withdraw();
         }
 
-        SettleDetached(state.Run, isWanted);
-        Workspace workspace = state.Run.Workspace;
-        bool jobMayBeRunning = (state.Run.HasDetached || outcome is ActivityOutcome.Released
-            || (outcome is ActivityOutcome.Failed && !state.Run.IsDone)) && SavedJobHandle.IsIn(workspace.Root);
+        JobHandover handover = state.Scope.Handover;
+        SettleDetached(handover, isWanted);
+        Workspace workspace = state.Scope.Workspace;
+        bool jobMayBeRunning = (handover.HasDetached || outcome is ActivityOutcome.Released
+            || (outcome is ActivityOutcome.Failed && !handover.IsDone)) && SavedJobHandle.IsIn(workspace.Root);
         if (!jobMayBeRunning && (outcome is not ActivityOutcome.Succeeded || !isWanted))
         {
             _runs.TryRemove((order.Activity, order.Attempt), out _);
             outcome = _kept.WithLocation(workspace, outcome, _agent);
-            _kept.Settle(workspace, outcome);
+            _kept.Settle(state.Scope, outcome);
         }
 
         if (jobMayBeRunning && outcome is ActivityOutcome.Failed)
@@ -352,9 +356,9 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         {
             await ReportAsync(new RunResult(order.Activity, order.Attempt, outcome)
             {
-                Provenance = outcome is ActivityOutcome.Succeeded ? state.Run.Provenance : null,
-                Checkpoint = outcome is ActivityOutcome.Succeeded ? null : state.Run.Checkpoint,
-                Expansion = state.Run.Generated,
+                Provenance = outcome is ActivityOutcome.Succeeded ? state.Result?.Provenance : null,
+                Checkpoint = outcome is ActivityOutcome.Succeeded ? null : state.Scope.Checkpointer?.Latest,
+                Expansion = state.Result?.Generated,
                 Lost = state.Lost,
             });
         }
@@ -362,7 +366,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         // After reporting, because a plugin can take long to find that its batch system is unreachable.
         if (jobMayBeRunning)
         {
-            await SettleExternalJobAsync(state.Run, outcome);
+            await SettleExternalJobAsync(state.Scope, outcome);
         }
 
         state.Settled.SetResult();
@@ -378,7 +382,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         }
     }
 
-    private async ValueTask<ActivityOutcome> RunToEndAsync(RunOrder order, RunState state)
+    private async ValueTask<ActivityOutcome> RunToEndAsync(RunOrder order, RunState state, AttemptRun run)
     {
         if (GetRevocationReason(order.Activity.Campaign) is { } refusal)
         {
@@ -387,8 +391,8 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
 
         await _detached.WhenSettled(order.Activity);
         state.Token.ThrowIfCancellationRequested();
-        state.Run.DetachedJob = order.Reuse is null ? _detached.Take(order.Activity) : null;
-        if (state.Run.DetachedJob is null && order.HasInputAtRisk())
+        state.Scope.Handover.Inherited = order.Reuse is null ? _detached.Take(order.Activity) : null;
+        if (state.Scope.Handover.Inherited is null && order.HasInputAtRisk())
         {
             state.Lost = await FindLostInputs(order, -1, state.Interruption);
             if (state.Lost is { } lost)
@@ -397,15 +401,13 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
             }
         }
 
-        ActivityOutcome outcome = await state.Run.RunAsync(
-            (stage, note) => _mailbox.PostAsync(
-                new AgentInput.RunAdvanced(new RunReport(order.Activity, order.Attempt, stage, note)
-                {
-                    Checkpoint = state.Run.Checkpoint,
-                }),
-                state.Token),
-            state.Interruption,
-            state.Token);
+        if (order is { Reuse: null, Worker: { } worker } && state.Lease is null)
+        {
+            return new ActivityOutcome.Released(ErrorCode.JobLost, $"worker {worker}: it has left");
+        }
+
+        state.Result = await run.RunAsync(state.Interruption, state.Token);
+        ActivityOutcome outcome = state.Result.Outcome;
         if (outcome is ActivityOutcome.Released { Code: ErrorCode.InputMissing, MissingProducer: >= 0 and var missed }
             && order.Inputs.GetValueOrDefault(missed) is { Holder.IsSite: false })
         {
@@ -420,19 +422,19 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         };
     }
 
-    private void SettleDetached(AttemptRun run, bool isWanted)
+    private void SettleDetached(JobHandover handover, bool isWanted)
     {
-        if (run.EndedElements is { } folder)
+        if (handover.EndedElements is { } folder)
         {
             _kept.Keep(folder);
         }
 
-        if (run is not { IsDetachedJobRunning: true, DetachedJob: { } left })
+        if (handover is not { IsInheritedRunning: true, Inherited: { } left })
         {
             return;
         }
 
-        if (isWanted || run.HasDetached)
+        if (isWanted || handover.HasDetached)
         {
             _detached.Return(left);
         }
@@ -442,18 +444,18 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         }
     }
 
-    private async Task SettleExternalJobAsync(AttemptRun run, ActivityOutcome outcome)
+    private async Task SettleExternalJobAsync(AttemptScope attempt, ActivityOutcome outcome)
     {
-        Workspace workspace = run.Workspace;
-        if (run.HasDetached && SavedJobHandle.Read(workspace.Root) is { } job)
+        Workspace workspace = attempt.Workspace;
+        if (attempt.Handover.HasDetached && SavedJobHandle.Read(workspace.Root) is { } job)
         {
             RunOrder order = workspace.Order;
             _detached.Return(new DetachedJobs.Job(order.Activity, order.Attempt, workspace.Root, job));
-            workspace.Pins.Dispose();
+            attempt.Pins.Dispose();
         }
         else if (await TryAbandonJobAsync(workspace))
         {
-            _kept.Settle(workspace, outcome);
+            _kept.Settle(attempt, outcome);
         }
         else
         {
@@ -463,7 +465,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
                 _detached.Return(new DetachedJobs.Job(order.Activity, order.Attempt, workspace.Root, failed));
             }
 
-            workspace.Pins.Dispose();
+            attempt.Pins.Dispose();
         }
     }
 
@@ -520,13 +522,13 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
 
     private async Task PublishAsync(ActivityId activity, Attempt attempt, RunState? state)
     {
-        string folder = _fabric.Folders.Run(activity, attempt);
+        string folder = _staging.Fabric.Folders.Run(activity, attempt);
         try
         {
-            state?.Run.Publication?.Confirm();
+            state?.Result?.Publication?.Confirm();
             if (state is null)
             {
-                await _fabric.PublishLeftoverAsync(folder, CancellationToken.None);
+                await _staging.Publisher.PublishLeftoverAsync(folder, CancellationToken.None);
             }
 
             await RemoveAsync(folder, state);
@@ -545,7 +547,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         }
         else
         {
-            _kept.Settle(state.Run.Workspace, s_done);
+            _kept.Settle(state.Scope, s_done);
         }
 
         return Task.CompletedTask;

@@ -5,7 +5,6 @@ using Swarm.Agent.Staging;
 using Swarm.Agent.Staging.Inputs;
 using Swarm.Agent.Staging.Transfers;
 using Swarm.Agent.Storage;
-using Swarm.Agent.Storage.Workspaces;
 using Swarm.Core.Messages;
 
 namespace Swarm.Agent.Execution.Attempts;
@@ -34,8 +33,8 @@ internal sealed class InputPrefetcher(DataFabric fabric, TaskSet tasks, Cancella
     private async Task<long> FetchAsync(RunOrder order)
     {
         using ContentPins.Scope pins = fabric.BeginPinScope();
-        TransferTracker transfers = new(() => ValueTask.CompletedTask);
-        InputPlanner planner = fabric.PlannerFor(new Workspace(fabric.Folders, order, pins), transfers);
+        TransferTracker transfers = TransferTracker.Silent();
+        InputPlanner planner = fabric.PlannerFor(order, pins, transfers);
         try
         {
             await planner.PlanAllAsync(

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Swarm.Agent.Execution.Context;
 using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Programs;

@@ -19,16 +19,4 @@ internal static partial class Log
         LogLevel.Information,
         "Canceling the obsolete external job of {Activity}.{Attempt}: {Outcome}")]
     internal static partial void JobAbandoned(ILogger logger, ActivityId activity, Attempt attempt, string outcome);
-
-    [LoggerMessage(1520, LogLevel.Warning, "{Activity}.{Attempt} starts without its checkpoint: {Problem}")]
-    internal static partial void CheckpointNotRestored(
-        ILogger logger, ActivityId activity, Attempt attempt, string problem);
-
-    [LoggerMessage(1521, LogLevel.Warning, "The checkpoint of {Activity}.{Attempt} was not saved: {Problem}")]
-    internal static partial void CheckpointNotSaved(
-        ILogger logger, ActivityId activity, Attempt attempt, string problem);
-
-    [LoggerMessage(1522, LogLevel.Warning, "The checkpoint of {Activity}.{Attempt} has no second copy: {Problem}")]
-    internal static partial void CheckpointNotReplicated(
-        ILogger logger, ActivityId activity, Attempt attempt, string problem);
 }

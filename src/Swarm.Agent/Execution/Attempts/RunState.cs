@@ -1,3 +1,6 @@
+using Swarm.Agent.Execution.Context;
+using Swarm.Agent.Execution.Executors;
+using Swarm.Agent.Execution.Stages;
 using Swarm.Core.Messages;
 
 namespace Swarm.Agent.Execution.Attempts;
@@ -11,17 +14,23 @@ internal sealed class RunState : IDisposable
     private bool _canceled;
     private bool _ended;
 
-    internal RunState(AttemptRun run, CancellationToken stopping)
+    internal RunState(RunOrder order, AttemptServices services, CancellationToken stopping)
     {
-        Run = run;
         _source = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         Token = _source.Token;
-        _preemption = run.Workspace.Order.Spec.Checkpoint is null
+        _preemption = order.Spec.Checkpoint is null
             ? null : CancellationTokenSource.CreateLinkedTokenSource(Token);
         Interruption = _preemption?.Token ?? Token;
+        Scope = new AttemptScope(order, services, Token);
     }
 
-    internal AttemptRun Run { get; }
+    internal AttemptScope Scope { get; }
+
+    /// <summary>Its hold on a worker; null if it has none, or if that has left.</summary>
+    internal IWorkerLease? Lease { get; init; }
+
+    /// <summary>What its pipeline has returned; null until then.</summary>
+    internal AttemptResult? Result { get; set; }
 
     /// <summary>The results that were found to be lost with its inputs, or null.</summary>
     internal IReadOnlyList<LostOutput>? Lost { get; set; }

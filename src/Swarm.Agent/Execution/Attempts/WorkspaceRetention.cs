@@ -1,4 +1,5 @@
 using Swarm.Agent.Configuration;
+using Swarm.Agent.Execution.Context;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Storage.Workspaces;
 
@@ -54,9 +55,10 @@ internal sealed class WorkspaceRetention
             : outcome;
 
     /// <summary>Finalizes an attempt: releases its pins, and keeps or deletes its workspace.</summary>
-    internal void Settle(Workspace workspace, ActivityOutcome outcome)
+    internal void Settle(AttemptScope attempt, ActivityOutcome outcome)
     {
-        workspace.Pins.Dispose();
+        attempt.Pins.Dispose();
+        Workspace workspace = attempt.Workspace;
         bool full = outcome is ActivityOutcome.Failed { Code: ErrorCode.DiskFull };
         if (!workspace.IsCreated)
         {

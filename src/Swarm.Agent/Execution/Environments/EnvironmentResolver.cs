@@ -3,7 +3,8 @@ using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Staging;
 using Swarm.Agent.Staging.Inputs;
 using Swarm.Agent.Staging.Transfers;
-using Swarm.Agent.Storage.Workspaces;
+using Swarm.Agent.Storage;
+using Swarm.Core.Messages;
 using Swarm.Plugins;
 
 namespace Swarm.Agent.Execution.Environments;
@@ -24,14 +25,13 @@ internal sealed class EnvironmentResolver(ProcessRunner runner, DataFabric fabri
     }
 
     /// <summary>Resolves an attempt's software. It builds a conda environment, but pulls no image.</summary>
-    /// <param name="workspace">The attempt's workspace, which need not exist on disk.</param>
     /// <param name="announce">Receives what the attempt waits for.</param>
     /// <param name="cancellationToken">Ends the tools.</param>
     /// <exception cref="SwarmException">This agent cannot provide it.</exception>
     internal async ValueTask<ResolvedEnvironment> ResolveAsync(
-        Workspace workspace, Func<string, ValueTask> announce, CancellationToken cancellationToken)
+        RunOrder order, ContentPins.Scope pins, Func<string, ValueTask> announce, CancellationToken cancellationToken)
     {
-        ActivitySpec spec = workspace.Order.Spec;
+        ActivitySpec spec = order.Spec;
         if (EnvironmentRules.ProblemsOf(spec, null).FirstOrDefault() is { } problem)
         {
             throw new SwarmException(ErrorCode.PluginRefused, problem);
@@ -46,12 +46,12 @@ internal sealed class EnvironmentResolver(ProcessRunner runner, DataFabric fabri
         if (spec.Options.TryGetValue(EnvironmentOptions.Image, out string? reference))
         {
             (ImageName name, ImageManifest manifest) =
-                await _images.ResolveAsync(ImageName.Parse(reference)!, workspace, transfers, cancellationToken);
+                await _images.ResolveAsync(ImageName.Parse(reference)!, order, pins, transfers, cancellationToken);
             return new ResolvedEnvironment($"image: {name}", manifest.Digest) { Image = (name, manifest) };
         }
 
         CondaPrefix? conda = !EnvironmentOptions.HasConda(spec) ? null : await _conda.GetAsync(
-            await CondaRequestOfAsync(workspace, transfers, cancellationToken),
+            await CondaRequestOfAsync(order, pins, transfers, cancellationToken),
             () => announce("building its conda environment"),
             cancellationToken);
         string[] modules = EnvironmentOptions.WordsOf(spec, EnvironmentOptions.Modules);
@@ -65,13 +65,15 @@ internal sealed class EnvironmentResolver(ProcessRunner runner, DataFabric fabri
     /// <exception cref="SwarmException">The image is not available, or the disk is full.</exception>
     internal async Task<(StagedInput Archive, long Bytes)> StageImageAsync(
         (ImageName Name, ImageManifest Manifest) image,
-        Workspace workspace,
+        RunOrder order,
+        ContentPins.Scope pins,
         string path,
         Func<string, ValueTask> announce,
         CancellationToken cancellationToken)
     {
         TransferTracker transfers = new(() => announce("fetching its image"));
-        Digest archive = await _images.FetchAsync(image.Name, image.Manifest, workspace, transfers, cancellationToken);
+        Digest archive =
+            await _images.FetchAsync(image.Name, image.Manifest, order, pins, transfers, cancellationToken);
         await fabric.Store.ShareIntoAsync(archive, path, executable: false, cancellationToken);
         return (new StagedInput(new DataRef.Relative("image"), [path]) { Digest = archive }, transfers.Bytes);
     }
@@ -103,9 +105,9 @@ internal sealed class EnvironmentResolver(ProcessRunner runner, DataFabric fabri
     }
 
     private async Task<CondaRequest> CondaRequestOfAsync(
-        Workspace workspace, TransferTracker transfers, CancellationToken cancellationToken)
+        RunOrder order, ContentPins.Scope pins, TransferTracker transfers, CancellationToken cancellationToken)
     {
-        ActivitySpec spec = workspace.Order.Spec;
+        ActivitySpec spec = order.Spec;
         if (EnvironmentOptions.CondaFileOf(spec) is not { } input)
         {
             return CondaRequest.Of(
@@ -115,7 +117,7 @@ internal sealed class EnvironmentResolver(ProcessRunner runner, DataFabric fabri
         IReadOnlyList<PlannedFile> files;
         try
         {
-            files = await fabric.PlannerFor(workspace, transfers).PlanAsync(input, cancellationToken);
+            files = await fabric.PlannerFor(order, pins, transfers).PlanAsync(input, cancellationToken);
         }
         catch (StagingEndedException)
         {

@@ -4,7 +4,8 @@ using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Staging;
 using Swarm.Agent.Staging.Inputs;
 using Swarm.Agent.Staging.Transfers;
-using Swarm.Agent.Storage.Workspaces;
+using Swarm.Agent.Storage;
+using Swarm.Core.Messages;
 
 namespace Swarm.Agent.Execution.Environments;
 
@@ -30,11 +31,15 @@ internal sealed class RegistryImages(ProcessRunner runner, DataFabric fabric) : 
     /// <summary>The name with its digest, and the manifest. A tag is resolved once for each campaign.</summary>
     /// <exception cref="SwarmException">The image is not allowed or not available.</exception>
     internal Task<(ImageName Name, ImageManifest Manifest)> ResolveAsync(
-        ImageName image, Workspace workspace, TransferTracker transfers, CancellationToken cancellationToken)
+        ImageName image,
+        RunOrder order,
+        ContentPins.Scope pins,
+        TransferTracker transfers,
+        CancellationToken cancellationToken)
     {
-        RegistryClient registry = new(runner, image, MoverCatalog.OwnerOf(workspace.Order));
-        RemoteInputs stored = fabric.RemoteInputsFor(workspace, transfers);
-        return _resolved.GetAsync((workspace.Order.Activity.Campaign, image), _ => true, ReadAsync, cancellationToken);
+        RegistryClient registry = new(runner, image, MoverCatalog.OwnerOf(order));
+        RemoteInputs stored = fabric.RemoteInputsFor(order, pins, transfers);
+        return _resolved.GetAsync((order.Activity.Campaign, image), _ => true, ReadAsync, cancellationToken);
 
         async Task<(ImageName, ImageManifest)> ReadAsync()
         {
@@ -50,21 +55,22 @@ internal sealed class RegistryImages(ProcessRunner runner, DataFabric fabric) : 
     internal Task<Digest> FetchAsync(
         ImageName image,
         ImageManifest manifest,
-        Workspace workspace,
+        RunOrder order,
+        ContentPins.Scope pins,
         TransferTracker transfers,
         CancellationToken cancellationToken)
     {
-        RegistryClient registry = new(runner, image, MoverCatalog.OwnerOf(workspace.Order));
-        RemoteInputs stored = fabric.RemoteInputsFor(workspace, transfers);
+        RegistryClient registry = new(runner, image, MoverCatalog.OwnerOf(order));
+        RemoteInputs stored = fabric.RemoteInputsFor(order, pins, transfers);
         return _archives.GetAsync(
-            (workspace.Order.Owner.Name, manifest.Digest),
+            (order.Owner.Name, manifest.Digest),
             IsStored,
             () => fabric.Folders.InScratchAsync(MakeAsync),
             cancellationToken);
 
         bool IsStored(Digest archive)
         {
-            workspace.Pins.Pin(archive);
+            pins.Pin(archive);
             return fabric.Store.SizeOf(archive) is not null;
         }
 

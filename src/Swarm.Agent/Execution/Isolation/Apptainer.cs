@@ -11,8 +11,8 @@ namespace Swarm.Agent.Execution.Isolation;
 /// cluster nodes can see.
 /// </summary>
 internal sealed class Apptainer(
-    ProcessRunner runner, IReadOnlyList<string> command, Workspace workspace, StagedInput image)
-    : Container(runner, command, workspace, image)
+    ProcessRunner runner, IReadOnlyList<string> command, InputLayout inputs, StagedInput image)
+    : Container(runner, command, inputs, image)
 {
     // Apptainer strips this prefix and passes the variable in. Unlike arguments, variables are hidden from other users.
     private const string VariablePrefix = "APPTAINERENV_";

@@ -14,10 +14,10 @@ namespace Swarm.Agent.Execution.Isolation;
 /// </summary>
 /// <param name="runner">Runs the container runtime.</param>
 /// <param name="command">The runtime's command with its global options.</param>
-/// <param name="workspace">The attempt's workspace.</param>
+/// <param name="inputs">The attempt's workspace and mounts.</param>
 /// <param name="image">The input that is the image.</param>
 internal abstract class Container(
-    ProcessRunner runner, IReadOnlyList<string> command, Workspace workspace, StagedInput image)
+    ProcessRunner runner, IReadOnlyList<string> command, InputLayout inputs, StagedInput image)
 {
     /// <summary>The shell that runs the scripts.</summary>
     protected const string Shell = "/bin/sh";
@@ -39,15 +39,15 @@ internal abstract class Container(
     protected IReadOnlyList<string> JobVariables =>
     [
         "SWARM_ELEMENT", RunEnvironment.JobVariable, "SLURM_*", "LSB_*", "PBS_*", "FLUX_*", "_CONDOR_*",
-        .. MpiRanks.VariablesOf(workspace.Order.Spec),
-        .. EnvironmentOptions.SecretsOf(workspace.Order.Spec).Select(secret => secret.Variable),
+        .. MpiRanks.VariablesOf(Workspace.Order.Spec),
+        .. EnvironmentOptions.SecretsOf(Workspace.Order.Spec).Select(secret => secret.Variable),
         .. GpuPool.Variables.Concat(s_jobGpuVariables)
-            .Where(name => !workspace.Order.Spec.Environment.ContainsKey(name)),
+            .Where(name => !Workspace.Order.Spec.Environment.ContainsKey(name)),
     ];
 
     /// <summary>The mounts of the host's folders and of read-only inputs, as both runtimes describe them.</summary>
-    protected IEnumerable<string> Mounts => HostMounts.Of(workspace.Order.Spec)
-        .Concat(workspace.Mounts.Select(mount => $"{mount.Source}:{mount.Target}:ro"));
+    protected IEnumerable<string> Mounts => HostMounts.Of(Workspace.Order.Spec)
+        .Concat(inputs.Mounts.Select(mount => $"{mount.Source}:{mount.Target}:ro"));
 
     /// <summary>
     /// Whether the container runs outside the starter's process tree, so that the starter cannot limit it.
@@ -60,7 +60,7 @@ internal abstract class Container(
     /// <summary>The runtime's command with its global options.</summary>
     protected IReadOnlyList<string> Command => command;
 
-    protected Workspace Workspace => workspace;
+    protected Workspace Workspace => inputs.Workspace;
 
     protected TimeProvider Time => runner.Time;
 
@@ -78,7 +78,7 @@ internal abstract class Container(
     protected IReadOnlyDictionary<string, string> RuntimeEnvironment { get; } =
         new Dictionary<string, string>(RunEnvironment.Read(runner.Options, []))
         {
-            [RunEnvironment.WorkingDirVariable] = workspace.WorkingDir,
+            [RunEnvironment.WorkingDirVariable] = inputs.Workspace.WorkingDir,
         };
 
     /// <summary>Why no agent could give an activity its container; null if one could, or it asks for none.</summary>
@@ -101,13 +101,13 @@ internal abstract class Container(
 
     /// <summary>Creates a container with the configured runtime, or else the one that this host has.</summary>
     internal static async ValueTask<Container> ChooseAsync(
-        ProcessRunner runner, Workspace workspace, StagedInput image, CancellationToken cancellationToken)
+        ProcessRunner runner, InputLayout inputs, StagedInput image, CancellationToken cancellationToken)
     {
         IReadOnlyList<string> command = runner.Options.Containers is { Count: > 0 } named ? named
             : [await ContainerChoice.OfAsync(runner, RunEnvironment.Read(runner.Options, []), cancellationToken)];
         return Path.GetFileName(command[0]) is ContainerChoice.Apptainer or ContainerChoice.Singularity
-            ? new Apptainer(runner, command, workspace, image)
-            : new Podman(runner, command, workspace, image);
+            ? new Apptainer(runner, command, inputs, image)
+            : new Podman(runner, command, inputs, image);
     }
 
     /// <summary>Loads the image if it is not loaded yet.</summary>
@@ -138,7 +138,7 @@ internal abstract class Container(
         {
             FileName = EnclosedWriters.Probe[0],
             Arguments = [.. EnclosedWriters.Probe.Skip(1)],
-            WorkingDirectory = workspace.WorkingDir,
+            WorkingDirectory = Workspace.WorkingDir,
             Environment = RuntimeEnvironment,
             TimeLimit = s_loadTimeout,
         };
@@ -156,7 +156,7 @@ internal abstract class Container(
     /// <returns>The reason why it is unusable; null on success.</returns>
     internal async ValueTask<string?> CheckAsync(CancellationToken cancellationToken)
     {
-        ActivitySpec spec = workspace.Order.Spec;
+        ActivitySpec spec = Workspace.Order.Spec;
         if ((CheckVariables(spec) ?? HostMounts.GetRefusalReason(spec, Options)) is { } problem)
         {
             return problem;
@@ -202,7 +202,7 @@ internal abstract class Container(
             {
                 FileName = program,
                 Arguments = arguments,
-                WorkingDirectory = workspace.WorkingDir,
+                WorkingDirectory = Workspace.WorkingDir,
                 Environment = RuntimeEnvironment,
                 TimeLimit = limit,
             },

@@ -12,8 +12,8 @@ namespace Swarm.Agent.Execution.Isolation;
 
 /// <summary>Runs containers with podman, which manages their images, memory limits and lifetime.</summary>
 internal sealed class Podman(
-    ProcessRunner runner, IReadOnlyList<string> command, Workspace workspace, StagedInput image)
-    : Container(runner, command, workspace, image)
+    ProcessRunner runner, IReadOnlyList<string> command, InputLayout inputs, StagedInput image)
+    : Container(runner, command, inputs, image)
 {
     private const int Killed = 128 + Libc.SignalKill;
 

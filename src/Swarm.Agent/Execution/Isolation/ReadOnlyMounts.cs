@@ -20,42 +20,26 @@ internal sealed class ReadOnlyMounts(ProcessRunner runner)
 
     private string Program => ProgramFinder.FindOwn(Sandbox.Program, runner.Options);
 
-    /// <summary>The arguments of bubblewrap for a workspace's mounts.</summary>
-    internal static IEnumerable<string> ArgumentsOf(Workspace workspace) =>
-        workspace.Mounts.SelectMany(mount => new[] { "--ro-bind", mount.Source, mount.Target });
+    /// <summary>The arguments of bubblewrap for some mounts.</summary>
+    internal static IEnumerable<string> ArgumentsOf(IEnumerable<InputMount> mounts) =>
+        mounts.SelectMany(mount => new[] { "--ro-bind", mount.Source, mount.Target });
 
-    /// <summary>How the read-only inputs of an activity may be shared on this host.</summary>
-    /// <param name="isWorkerShared">Whether its worker sees the agent's root; null without a worker.</param>
-    internal async ValueTask<InputSharing> SharingOfAsync(
-        IActivityPlugin plugin, ActivitySpec spec, bool? isWorkerShared, CancellationToken cancellationToken)
-    {
-        if (!spec.Inputs.Any(input => input.IsReadOnly) || !plugin.SharesInputs(spec))
-        {
-            return default;
-        }
+    /// <summary>Whether the programs of an activity run in a sandbox or container, and so see only its files.</summary>
+    internal bool IsEnclosed(ActivitySpec spec) => runner.Options.Sandbox == SandboxUse.Always
+        || EnvironmentOptions.HasContainer(spec) || spec.Options.ContainsKey(CommonOptions.Sandbox);
 
-        if (isWorkerShared == false)
-        {
-            // Nothing is mounted. The worker gets the files from the mount's source, which saves a copy here.
-            return new InputSharing(MayLink: false, MayMount: true);
-        }
+    /// <summary>Whether the programs of an activity can get mounts on this host.</summary>
+    internal async ValueTask<bool> MayMountAsync(ActivitySpec spec, CancellationToken cancellationToken) =>
+        IsEnclosed(spec) || (runner.Options.Sandbox != SandboxUse.Never && await WorksAsync(cancellationToken));
 
-        SandboxUse sandbox = runner.Options.Sandbox;
-        bool isEnclosed = sandbox == SandboxUse.Always
-            || EnvironmentOptions.HasContainer(spec) || spec.Options.ContainsKey(CommonOptions.Sandbox);
-        bool mayMount = !plugin.WaitsElsewhere && isWorkerShared is null
-            && (isEnclosed || (sandbox != SandboxUse.Never && await WorksAsync(cancellationToken)));
-        return new InputSharing(MayLink: !isEnclosed, mayMount);
-    }
-
-    /// <summary>The same program with a workspace's mounts.</summary>
-    internal ProcessSpec Wrap(ProcessSpec process, Workspace workspace) => workspace.Mounts.Count == 0 ? process
+    /// <summary>The same program with some mounts.</summary>
+    internal ProcessSpec Wrap(ProcessSpec process, IReadOnlyList<InputMount> mounts) => mounts.Count == 0 ? process
         : process with
         {
             FileName = Program,
             Arguments =
             [
-                .. s_host, .. ArgumentsOf(workspace), "--chdir", process.WorkingDirectory, "--",
+                .. s_host, .. ArgumentsOf(mounts), "--chdir", process.WorkingDirectory, "--",
                 process.FileName, .. process.Arguments,
             ],
         };

@@ -38,12 +38,14 @@ internal static class Sandbox
     /// <param name="process">The program.</param>
     /// <param name="hidden">The folders, files and sockets to hide.</param>
     /// <param name="workspace">The attempt's workspace.</param>
+    /// <param name="mounts">Its read-only mounts.</param>
     /// <param name="options">Further folders to show or hide.</param>
     /// <param name="network">The network shared with the attempt's other programs; null for none.</param>
     internal static ProcessSpec Wrap(
         ProcessSpec process,
         IEnumerable<string> hidden,
         Workspace workspace,
+        IEnumerable<InputMount> mounts,
         ExecutionOptions options,
         SandboxNetwork? network)
     {
@@ -68,7 +70,7 @@ internal static class Sandbox
         }
 
         (IEnumerable<string> shown, Dictionary<string, string> environment) =
-            TrailingArguments(process.Environment, process.WorkingDirectory, workspace, options);
+            TrailingArguments(process.Environment, process.WorkingDirectory, workspace, mounts, options);
 
         // The workspace root holds the agent's recovery records, which a program must not forge.
         arguments.AddRange(["--ro-bind", workspace.Root, workspace.Root]);
@@ -94,11 +96,12 @@ internal static class Sandbox
         IReadOnlyDictionary<string, string> variables,
         IEnumerable<string> hidden,
         Workspace workspace,
+        IEnumerable<InputMount> mounts,
         ExecutionOptions options)
     {
         string program = JobEnclosure.Quote(ProgramFinder.FindOwn(Program, options));
         (IEnumerable<string> shown, Dictionary<string, string> environment) =
-            TrailingArguments(variables, workspace.WorkingDir, workspace, options);
+            TrailingArguments(variables, workspace.WorkingDir, workspace, mounts, options);
 
         // Only the target machine knows which paths exist. Arguments are prepended, hence the reverse order. Bubblewrap
         // must ignore the job's SIGTERM, or it would exit at once with the program in it.
@@ -127,6 +130,7 @@ internal static class Sandbox
         IReadOnlyDictionary<string, string> variables,
         string workingDirectory,
         Workspace workspace,
+        IEnumerable<InputMount> mounts,
         ExecutionOptions options)
     {
         List<string> arguments = [.. options.SandboxShows.SelectMany(shown => new[] { "--ro-bind", shown, shown })];
@@ -138,7 +142,7 @@ internal static class Sandbox
         }
 
         arguments.AddRange(workspace.WorkFolders.SelectMany(folder => new[] { "--bind", folder, folder }));
-        arguments.AddRange(ReadOnlyMounts.ArgumentsOf(workspace));
+        arguments.AddRange(ReadOnlyMounts.ArgumentsOf(mounts));
         arguments.AddRange(GpuDevices.ForSandbox(workspace.Order.Spec.Resources));
         arguments.AddRange(["--chdir", workingDirectory, "--"]);
         return (arguments, environment);

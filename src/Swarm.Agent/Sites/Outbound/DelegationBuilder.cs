@@ -128,7 +128,7 @@ internal sealed class DelegationBuilder(SiteContext context, SiteLink link, Dele
         }
         catch (SwarmException lost) when (lost.Code == ErrorCode.InputMissing)
         {
-            Execution.Attempts.Log.CheckpointNotRestored(context.Logger, _order.Activity, _order.Attempt, lost.Message);
+            Execution.Context.Log.CheckpointNotRestored(context.Logger, _order.Activity, _order.Attempt, lost.Message);
             return null;
         }
     }

@@ -34,7 +34,7 @@ internal sealed class CopyOnWrite(
                 return;
             }
 
-            // If a writer still gets through, SharedInputCheck fails the file's readers and quarantines it.
+            // If a writer still gets through, InputWatch fails the file's readers and quarantines it.
             await LeaseBreakers.RefuseAsync(lease, linked, mayWait: isLate, time);
         }
 

@@ -11,10 +11,12 @@ internal sealed class InputPlacer(
     Workspace workspace,
     DiskContentStore store,
     IReadOnlyList<IReadOnlyList<PlannedFile>> plans,
-    SharedInputs shared,
+    InputSharing sharing,
+    InputWatch watch,
     TimeProvider time)
 {
-    private readonly ReadOnlyInputs _readOnly = new(workspace, plans, store.CopiesInputs);
+    private readonly ReadOnlyInputs _readOnly = new(workspace, plans, sharing, store.CopiesInputs);
+    private readonly List<InputMount> _mounts = [];
     private readonly bool _unlocks = UnlockingCommand.Is(workspace.Order.Spec);
     private readonly PreparedFolders _folders = new(workspace.WorkingDir);
 
@@ -25,7 +27,7 @@ internal sealed class InputPlacer(
     /// A path leaves the working directory, two inputs collide, or the disk is full.
     /// </exception>
     /// <exception cref="StagingEndedException">An input has another digest than its reference names.</exception>
-    internal async ValueTask<IReadOnlyList<StagedInput>> PlaceAsync(CancellationToken cancellationToken)
+    internal async ValueTask<StagedInputs> PlaceAsync(CancellationToken cancellationToken)
     {
         // Local files keep their own times, and what activities wrote comes after them.
         WriteWindow window = WriteWindow.Since(
@@ -53,12 +55,12 @@ internal sealed class InputPlacer(
                 Ordered(file => workspace.PathOf(file.Target)), window, cancellationToken);
         }
 
-        workspace.NoteInputs(plans.SelectMany(files => files).Select(file => file.Target));
-        shared.Begin(
-            workspace,
+        IEnumerable<PlannedFile> all = plans.SelectMany(files => files);
+        InputLayout layout = InputLayout.Record(workspace, _mounts, all.Select(file => file.Target));
+        watch.Begin(
             plans.SelectMany((files, i) => files.Where(
                 file => file is { Digest: not null, IsDirectory: false } && !IsCopied(file, Inputs[i]))));
-        return staged;
+        return new StagedInputs(layout, watch) { Locations = staged, Plans = plans, Key = StagedInputs.KeyOf(all) };
     }
 
     // Its owner can unlock a hard link, and small files can be too many for a lease each.
@@ -92,7 +94,7 @@ internal sealed class InputPlacer(
         ActivityInput input, IReadOnlyList<PlannedFile> files, CancellationToken cancellationToken)
     {
         string[] tops = TopsOf(input, files);
-        ReadOnlyInputs.Method method = _readOnly.Choose(input, files, tops);
+        ReadOnlyInputs.Method method = _readOnly.Choose(input, files, tops, _mounts.Count);
         if (method == ReadOnlyInputs.Method.MountOriginal)
         {
             MountOriginal(input, files.First(file => !file.IsDirectory).MountSource!);
@@ -106,7 +108,7 @@ internal sealed class InputPlacer(
 
         if (method == ReadOnlyInputs.Method.MountStored)
         {
-            workspace.Mounts.AddRange(tops.Select(top => new InputMount(top, top)));
+            _mounts.AddRange(tops.Select(top => new InputMount(top, top)));
         }
 
         if (files.Count == 0 && input is { Ref: DataRef.Output { Path.Length: 0 }, Name.Length: > 0 })
@@ -141,14 +143,14 @@ internal sealed class InputPlacer(
 
         if (method == ReadOnlyInputs.Method.Link)
         {
-            workspace.FiredOriginals.Add((input.Ref, IsUnchanged));
+            watch.AddOriginal(input.Ref, IsUnchanged);
         }
         else if (method == ReadOnlyInputs.Method.MountOriginal)
         {
             // A mount also shows files that are added later.
             PlannedFile[] planned = [.. files.Where(file => !file.IsDirectory)];
-            workspace.FiredOriginals.Add(
-                (input.Ref, () => IsUnchanged() && LocalFiles.Walk(planned[0].MountSource!).Count() == planned.Length));
+            watch.AddOriginal(
+                input.Ref, () => IsUnchanged() && LocalFiles.Walk(planned[0].MountSource!).Count() == planned.Length);
         }
     }
 
@@ -164,7 +166,7 @@ internal sealed class InputPlacer(
             File.WriteAllBytes(placeholder, []);
         }
 
-        workspace.Mounts.Add(new InputMount(source, workspace.PathOf(input.Name)));
+        _mounts.Add(new InputMount(source, workspace.PathOf(input.Name)));
     }
 
     // For a file that is read in place, hash the copy, because its owner may modify the original at any time.
@@ -178,8 +180,8 @@ internal sealed class InputPlacer(
                 $"'{Printable.Of(input.Ref.Redacted, 200)}' is a folder and has no digest; remove '#sha256=…'");
         }
 
-        Digest found = file.Digest
-            ?? (await FileHasher.HashAsync(workspace.SourceOf(file.Target), cancellationToken)).Digest;
+        string source = new InputLayout(workspace, _mounts).SourceOf(file.Target);
+        Digest found = file.Digest ?? (await FileHasher.HashAsync(source, cancellationToken)).Digest;
         if (input.Ref.WhyNot(found) is { } why)
         {
             // Another agent may have the right file at this place.

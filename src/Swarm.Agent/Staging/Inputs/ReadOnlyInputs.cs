@@ -5,7 +5,7 @@ namespace Swarm.Agent.Staging.Inputs;
 
 /// <summary>Decides how the read-only inputs of one attempt are shared. Sharing must protect the original.</summary>
 internal sealed class ReadOnlyInputs(
-    Workspace workspace, IReadOnlyList<IReadOnlyList<PlannedFile>> plans, bool copiesInputs)
+    Workspace workspace, IReadOnlyList<IReadOnlyList<PlannedFile>> plans, InputSharing sharing, bool copiesInputs)
 {
     // Every mount slows the start of each program.
     private const int MaxMounts = 256;
@@ -30,9 +30,10 @@ internal sealed class ReadOnlyInputs(
     /// <param name="input">The input.</param>
     /// <param name="files">Its files.</param>
     /// <param name="tops">The absolute paths of its top files and folders.</param>
-    internal Method Choose(ActivityInput input, IReadOnlyList<PlannedFile> files, IReadOnlyList<string> tops)
+    /// <param name="mounts">How many mounts the earlier inputs have.</param>
+    internal Method Choose(
+        ActivityInput input, IReadOnlyList<PlannedFile> files, IReadOnlyList<string> tops, int mounts)
     {
-        InputSharing sharing = workspace.Sharing;
         if (!input.IsReadOnly || input.IsWritable || sharing == default
             || files.FirstOrDefault(file => !file.IsDirectory) is not { } first
             || IsImage(input) || tops.Any(IsWrittenTo))
@@ -44,7 +45,7 @@ internal sealed class ReadOnlyInputs(
         {
             // Without a sandbox or container, the mode of a link keeps all but root from writing.
             bool needsMount = copiesInputs || !sharing.MayLink;
-            return needsMount && MayMount(files, tops) ? Method.MountStored : Method.Usual;
+            return needsMount && MayMount(files, tops, mounts) ? Method.MountStored : Method.Usual;
         }
 
         // The mode of an original is never changed.
@@ -56,8 +57,8 @@ internal sealed class ReadOnlyInputs(
 
         return sharing.MayLink && files.All(file => file.IsDirectory || !FileCalls.MayWrite(file.LocalPath!))
             ? Method.Link
-            : first.MountSource is { } source && IsNameable(source) && MayMount(files, tops) ? Method.MountOriginal
-            : Method.Usual;
+            : first.MountSource is { } source && IsNameable(source) && MayMount(files, tops, mounts)
+                ? Method.MountOriginal : Method.Usual;
     }
 
     private bool IsImage(ActivityInput input) => CommonOptions.ImageOf(workspace.Order.Spec) == input.Ref;
@@ -68,8 +69,8 @@ internal sealed class ReadOnlyInputs(
             .Any(path => RefPath.IsWithin(path, top) || RefPath.IsWithin(top, path));
 
     // A mount would hide another input that lies below it.
-    private bool MayMount(IReadOnlyList<PlannedFile> files, IReadOnlyList<string> tops) =>
-        workspace.Sharing.MayMount && workspace.Mounts.Count + tops.Count <= MaxMounts && tops.All(IsNameable)
+    private bool MayMount(IReadOnlyList<PlannedFile> files, IReadOnlyList<string> tops, int mounts) =>
+        sharing.MayMount && mounts + tops.Count <= MaxMounts && tops.All(IsNameable)
         && !tops.Select(top => Path.GetRelativePath(workspace.WorkingDir, top)).Any(top => plans.Any(other =>
             !ReferenceEquals(other, files) && other.Any(file => RefPath.IsWithin(file.Target, top))));
 

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Collections.Concurrent;
 using Microsoft.Win32.SafeHandles;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Security.Signing;
@@ -27,9 +28,26 @@ internal sealed class GrowingOutputs(Workspace workspace)
 
     private readonly HashSet<ulong> _abandoned = [];
     private Dictionary<ulong, long> _sizes = [];
+    private ConcurrentDictionary<ulong, PrefixHash>? _prefixes;
     private bool _isBehind;
 
-    /// <summary>Fills <see cref="Workspace.HashedPrefixes"/> until it is canceled.</summary>
+    /// <summary>What has been hashed of each output, by inode.</summary>
+    internal ConcurrentDictionary<ulong, PrefixHash> HashedPrefixes => _prefixes ??= [];
+
+    /// <summary>Removes a file's hashed prefix, which the caller disposes of; null if it has none.</summary>
+    internal PrefixHash? TakePrefix(ulong inode) =>
+        _prefixes is not null && _prefixes.TryRemove(inode, out PrefixHash? prefix) ? prefix : null;
+
+    /// <summary>Disposes of the prefixes that were not taken.</summary>
+    internal void DropPrefixes()
+    {
+        foreach (ulong inode in _prefixes?.Keys ?? [])
+        {
+            TakePrefix(inode)?.Dispose();
+        }
+    }
+
+    /// <summary>Fills <see cref="HashedPrefixes"/> until it is canceled.</summary>
     internal async Task FollowAsync(TimeProvider time, CancellationToken cancellationToken)
     {
         TimeSpan pause = s_minPause;
@@ -61,13 +79,13 @@ internal sealed class GrowingOutputs(Workspace workspace)
             foreach (ulong gone in before.Keys.Where(inode => _sizes.GetValueOrDefault(inode) < before[inode]))
             {
                 _abandoned.Remove(gone);
-                workspace.TakePrefix(gone)?.Dispose();
+                TakePrefix(gone)?.Dispose();
             }
 
             // A file that has never grown is an input, or was allocated in advance and is still being filled.
             foreach ((string path, FileStat stat) in large.Where(file => !_abandoned.Contains(file.Stat.Inode)
                 && (file.Stat.SizeBytes > before.GetValueOrDefault(file.Stat.Inode, long.MaxValue)
-                    || workspace.HashedPrefixes.ContainsKey(file.Stat.Inode))))
+                    || HashedPrefixes.ContainsKey(file.Stat.Inode))))
             {
                 await HashAsync(path, stat, cancellationToken);
             }
@@ -84,7 +102,7 @@ internal sealed class GrowingOutputs(Workspace workspace)
     private async Task HashAsync(string path, FileStat stat, CancellationToken cancellationToken)
     {
         const int ChunkBytes = PrefixHash.ChunkSizeBytes;
-        PrefixHash prefix = workspace.HashedPrefixes.GetOrAdd(stat.Inode, _ => new PrefixHash(new ChunkGmac()));
+        PrefixHash prefix = HashedPrefixes.GetOrAdd(stat.Inode, _ => new PrefixHash(new ChunkGmac()));
         long chunks = (stat.SizeBytes - prefix.SizeBytes) / ChunkBytes;
         if (chunks <= 0 || FileCalls.RealPath(workspace.Root) is not { } root)
         {

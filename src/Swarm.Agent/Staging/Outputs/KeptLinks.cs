@@ -21,17 +21,17 @@ internal static class KeptLinks
 
     /// <summary>Refuses an output that would take a recorded file to another site.</summary>
     /// <exception cref="SwarmException">There is one.</exception>
-    internal static void RequireNone(Workspace workspace, IEnumerable<(FoundFile File, string Path)> outputs)
+    internal static void RequireNone(InputLayout layout, IEnumerable<(FoundFile File, string Path)> outputs)
     {
-        RunOrder order = workspace.Order;
-        string note = Path.Combine(workspace.Root, FileName);
+        RunOrder order = layout.Workspace.Order;
+        string note = Path.Combine(layout.Workspace.Root, FileName);
         if (order.Graph.Settings.KeptAtSite.Count == 0 || !File.Exists(note))
         {
             return;
         }
 
         ILookup<(ulong?, long?), string> inputs =
-            File.ReadLines(note).ToLookup(name => IdentityOf(FileCalls.Stat(workspace.SourceOf(name), follow: true)));
+            File.ReadLines(note).ToLookup(name => IdentityOf(FileCalls.Stat(layout.SourceOf(name), follow: true)));
         (FoundFile file, string path) = outputs.FirstOrDefault(one => inputs.Contains(IdentityOf(one.File.Stat)));
         if (path is not null && KeptData.MayLeave(order.Graph, order.Spec))
         {

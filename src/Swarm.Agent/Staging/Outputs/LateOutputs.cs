@@ -9,7 +9,7 @@ namespace Swarm.Agent.Staging.Outputs;
 /// Makes the files that another host wrote in a workspace visible on this one. A network file system caches sizes, and
 /// that a name does not exist, for up to a minute.
 /// </summary>
-internal sealed class LateOutputs(Workspace workspace, TimeProvider time)
+internal sealed class LateOutputs(Workspace workspace, InputLayout inputs, TimeSpan limit, TimeProvider time)
 {
     // The longest that NFS caches attributes by default.
     private static readonly TimeSpan s_defaultWait = TimeSpan.FromSeconds(60);
@@ -18,6 +18,12 @@ internal sealed class LateOutputs(Workspace workspace, TimeProvider time)
     /// <summary>How long an agent waits for a file.</summary>
     internal static TimeSpan LimitFor(ExecutionOptions options, AgentFolders folders) =>
         options.OutputWait ?? (folders.FileSystem.MayBeShared ? s_defaultWait : TimeSpan.Zero);
+
+    /// <summary>Those of a workspace; null if this host sees every file at once.</summary>
+    internal static LateOutputs? Of(
+        InputLayout inputs, ExecutionOptions options, AgentFolders folders, TimeProvider time) =>
+        LimitFor(options, folders) is var wait && (wait > TimeSpan.Zero || folders.FileSystem.MayBeShared)
+            ? new LateOutputs(inputs.Workspace, inputs, wait, time) : null;
 
     /// <summary>Revalidates the logs and the workspace; returns a name that is listed but not visible yet.</summary>
     internal string? Refresh()
@@ -43,15 +49,13 @@ internal sealed class LateOutputs(Workspace workspace, TimeProvider time)
     }
 
     /// <summary>Waits until every file is visible, or the limit has passed.</summary>
-    /// <param name="limit">The longest wait.</param>
     /// <param name="hasSucceeded">Whether to wait for the required outputs too.</param>
     /// <param name="waiting">Receives the name of a file that is still missing.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    internal async Task WaitAsync(
-        TimeSpan limit, bool hasSucceeded, Action<string> waiting, CancellationToken cancellationToken)
+    internal async Task WaitAsync(bool hasSucceeded, Action<string> waiting, CancellationToken cancellationToken)
     {
         long began = time.GetTimestamp();
-        while ((Refresh() ?? (hasSucceeded ? new OutputFinder(workspace).FirstMissing() : null)) is { } name
+        while ((Refresh() ?? (hasSucceeded ? new OutputFinder(workspace, inputs).FirstMissing() : null)) is { } name
             && time.GetElapsedTime(began) < limit)
         {
             waiting(name);

@@ -19,19 +19,25 @@ internal sealed class OutputCollector(
     /// <exception cref="SwarmException">
     /// An output is missing or has an unsupported file type, or the disk is full.
     /// </exception>
-    internal async ValueTask<IReadOnlyList<OutputFile>> CollectAsync(
-        Workspace workspace, CancellationToken cancellationToken)
+    internal async ValueTask<StoredOutputs> CollectAsync(
+        InputLayout inputs,
+        long beganNanos,
+        GrowingOutputs? hashed,
+        ContentPins.Scope pins,
+        CancellationToken cancellationToken)
     {
-        if (workspace.Outputs.Count + workspace.Order.Spec.OutputPatterns.Count == 0)
+        Workspace workspace = inputs.Workspace;
+        if (!workspace.HasOutputs)
         {
-            return [];
+            return StoredOutputs.None;
         }
 
-        (FoundFile File, string Path)[] found = Find(workspace);
-        KeptLinks.RequireNone(workspace, found);
+        (FoundFile File, string Path)[] found = Find(inputs);
+        KeptLinks.RequireNone(inputs, found);
+        Dictionary<string, ushort> modes = new(StringComparer.Ordinal);
         foreach ((FoundFile file, string path) in found)
         {
-            workspace.OutputModes[path] = file.Stat.Mode;
+            modes[path] = file.Stat.Mode;
             RefuseUnusable(path, path);
             (string place, string below) = PublishItem.Locate(workspace, path);
             RefuseUnusable(RefPath.Join(place, below), path);
@@ -44,7 +50,7 @@ internal sealed class OutputCollector(
         ConcurrentDictionary<string, OutputFile> stored = new(StringComparer.Ordinal);
         await FileBatch.ForAsync(
             distinct.Length,
-            async (i, token) => stored[distinct[i].File.Path] = await CollectAsync(distinct[i], workspace, token),
+            async (i, token) => stored[distinct[i].File.Path] = await CollectAsync(distinct[i], hashed, pins, token),
             cancellationToken);
         IReadOnlyList<OutputFile> ranked = WriteOrder.Ranked(
             [.. found.Select(one => (stored[one.File.Path] with { Path = one.Path }, one.File.Stat.WrittenNanos))]);
@@ -52,41 +58,47 @@ internal sealed class OutputCollector(
         // Sealing changed the times. While only this workspace links to the files, they can be put in order again.
         store.WriteOrder.Prepare(
             ranked.Zip(found, (file, one) => new OrderedFile(one.File.Path, file.Digest, 1, 0, file.WriteOrder)),
-            WriteWindow.Since(workspace.BeganNanos, time),
+            WriteWindow.Since(beganNanos, time),
             isInStore: false);
-        return format.ForActiveProtocol(ranked);
+        return new StoredOutputs(format.ForActiveProtocol(ranked), beganNanos) { Modes = modes };
     }
 
     /// <summary>Records where the outputs will be published, and builds their manifest.</summary>
     /// <exception cref="SwarmException">The disk is full, or the owner may not write there.</exception>
-    internal async ValueTask<OutputManifest> RecordAsync(
-        IReadOnlyList<OutputFile> outputs, Workspace workspace, CancellationToken cancellationToken)
+    internal async ValueTask<RecordedOutputs> RecordAsync(
+        StoredOutputs stored, Workspace workspace, ContentPins.Scope pins, CancellationToken cancellationToken)
     {
-        outputs = format.ForActiveProtocol(outputs);
+        IReadOnlyList<OutputFile> outputs = format.ForActiveProtocol(stored.Files);
         if (outputs.Count == 0)
         {
-            return OutputManifest.Empty;
+            return RecordedOutputs.None;
         }
 
         ActivitySpec spec = workspace.Order.Spec;
+        PublishItem[] items = [];
         if (!spec.IsIntermediate || spec.Outputs.Any(output => output is DataRef.Uri))
         {
-            WriteWindow window = WriteWindow.Since(workspace.BeganNanos, time);
-            PublishItem[] items = [.. outputs.Select(file => PublishItem.Of(workspace, file, window))];
+            WriteWindow window = WriteWindow.Since(stored.BeganNanos, time);
+            items = [.. outputs.Select(file => PublishItem.Of(workspace, file, window, stored.ModeOf(file)))];
             guard.RequireWritable(workspace.Order.Owner, items.Select(item => item.Target));
             PublishItem.Write(workspace.Root, items);
-            workspace.Published = items;
         }
 
-        await store.EnsureEmptyBlobAsync(outputs, workspace.Pins, cancellationToken);
-        return await BuildManifestAsync(outputs, workspace, cancellationToken);
+        await store.EnsureEmptyBlobAsync(outputs, pins, cancellationToken);
+        OutputManifest manifest = await BuildManifestAsync(outputs, pins, cancellationToken);
+        if (manifest.Files is null && items.Length > 0)
+        {
+            PublishedLists.Keep(store, workspace.Order.Activity.Campaign, manifest.Digest);
+        }
+
+        return new RecordedOutputs(manifest, items);
     }
 
-    private static (FoundFile File, string Path)[] Find(Workspace workspace)
+    private static (FoundFile File, string Path)[] Find(InputLayout inputs)
     {
         try
         {
-            return [.. new OutputFinder(workspace).Find().Select(one => (one.Value, one.Key))];
+            return [.. new OutputFinder(inputs.Workspace, inputs).Find().Select(one => (one.Value, one.Key))];
         }
         catch (UnauthorizedAccessException refused)
         {
@@ -114,7 +126,10 @@ internal sealed class OutputCollector(
     }
 
     private async ValueTask<OutputFile> CollectAsync(
-        (FoundFile File, string Path) found, Workspace workspace, CancellationToken cancellationToken)
+        (FoundFile File, string Path) found,
+        GrowingOutputs? hashed,
+        ContentPins.Scope pins,
+        CancellationToken cancellationToken)
     {
         if (found.File.Stat.IsFolder)
         {
@@ -123,8 +138,8 @@ internal sealed class OutputCollector(
 
         try
         {
-            using PrefixHash? prefix = workspace.TakePrefix(found.File.Stat.Inode);
-            return await store.ImportOutputAsync(found.File.Path, prefix, workspace.Pins, cancellationToken);
+            using PrefixHash? prefix = hashed?.TakePrefix(found.File.Stat.Inode);
+            return await store.ImportOutputAsync(found.File.Path, prefix, pins, cancellationToken);
         }
         catch (UnauthorizedAccessException refused)
         {
@@ -137,18 +152,14 @@ internal sealed class OutputCollector(
 
     // A manifest that is too large for the log is stored as a blob, which consumers fetch by digest.
     private async ValueTask<OutputManifest> BuildManifestAsync(
-        IReadOnlyList<OutputFile> outputs, Workspace workspace, CancellationToken cancellationToken)
+        IReadOnlyList<OutputFile> outputs, ContentPins.Scope pins, CancellationToken cancellationToken)
     {
         OutputFile[] files = [.. outputs.OrderBy(file => file.Path, StringComparer.Ordinal)];
         OutputManifest manifest = OutputManifest.Of(files);
         if (manifest.Files is null)
         {
-            workspace.Pins.Pin(manifest.Digest);
+            pins.Pin(manifest.Digest);
             await store.ImportAsync(OutputManifest.Encode(files), cancellationToken);
-            if (workspace.Published.Count > 0)
-            {
-                PublishedLists.Keep(store, workspace.Order.Activity.Campaign, manifest.Digest);
-            }
         }
 
         return manifest;

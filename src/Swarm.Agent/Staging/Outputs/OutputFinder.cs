@@ -6,7 +6,7 @@ using Swarm.Plugins;
 namespace Swarm.Agent.Staging.Outputs;
 
 /// <summary>Finds an attempt's outputs in its workspace: the declared ones and those that patterns match.</summary>
-internal sealed class OutputFinder(Workspace workspace)
+internal sealed class OutputFinder(Workspace workspace, InputLayout inputs)
 {
     private const int MaxNamed = 10;
     private const int MaxScanned = 100_000;
@@ -28,7 +28,7 @@ internal sealed class OutputFinder(Workspace workspace)
     internal Dictionary<string, FoundFile> Find()
     {
         // An output that links to the empty placeholder of a mount must not pass for the input.
-        foreach (InputMount mount in workspace.Mounts.Where(mount => mount.Source != mount.Target))
+        foreach (InputMount mount in inputs.Mounts.Where(mount => mount.Source != mount.Target))
         {
             if (SafePath.Find(workspace.Root, Path.GetRelativePath(workspace.Root, mount.Target)) is not null
                 && !FileCalls.TryRemoveEmpty(mount.Target))
@@ -39,7 +39,7 @@ internal sealed class OutputFinder(Workspace workspace)
 
         ILookup<bool, OutputPlace> exist =
             workspace.Outputs.Select(Locate).ToLookup(place => FileCalls.Stat(place.WorkPath, follow: true) is not null);
-        if (workspace.Mounts.Any(mount => mount.Source != mount.Target) && exist[false]
+        if (inputs.Mounts.Any(mount => mount.Source != mount.Target) && exist[false]
             .FirstOrDefault(place => FileCalls.Stat(place.WorkPath, follow: false) is { IsLink: true }) is { } link)
         {
             throw new SwarmException(
@@ -81,7 +81,7 @@ internal sealed class OutputFinder(Workspace workspace)
     private OutputPlace Locate(OutputPlace place) =>
         place.Ref is DataRef.At { BaseName: { Length: > 0 } name } && !Path.Exists(place.WorkPath)
         && Path.Combine(workspace.OutputDir, name) is var beside && Path.Exists(beside) && IsOwn(beside)
-        && !(Directory.Exists(beside) && Directory.EnumerateFiles(beside, "*", s_allBelow).Any(workspace.IsInput))
+        && !(Directory.Exists(beside) && Directory.EnumerateFiles(beside, "*", s_allBelow).Any(inputs.IsInput))
             ? place with { WorkPath = beside } : place;
 
     private IEnumerable<(string Path, FoundFile File)> Walk(string start, string name, Predicate<string> skips) =>
@@ -107,7 +107,7 @@ internal sealed class OutputFinder(Workspace workspace)
     }
 
     // Whether the activity's program created it.
-    private bool IsOwn(string path) => !workspace.IsInput(path)
+    private bool IsOwn(string path) => !inputs.IsInput(path)
         && !(path == workspace.PathOf(ActivityContext.ElementsFile) && s_mapOptions.Any(_spec.Options.ContainsKey));
 
     private void RefuseClash(string top, OutputPattern pattern)

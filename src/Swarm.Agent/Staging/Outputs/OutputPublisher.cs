@@ -50,6 +50,16 @@ internal sealed class OutputPublisher(DiskContentStore store)
         }
     }
 
+    /// <summary>Publishes an accepted result that a release up to 0.2.0 left in a workspace.</summary>
+    /// <exception cref="SwarmException">A destination is unusable or taken, or the disk is full.</exception>
+    internal async ValueTask PublishLeftoverAsync(string runFolder, CancellationToken cancellationToken)
+    {
+        if (PublishItem.Read(runFolder) is [{ PrecedesResult: false }, ..] items)
+        {
+            (await PublishAsync(items, runFolder, null, cancellationToken)).Confirm();
+        }
+    }
+
     /// <summary>Publishes the outputs of an attempt. After a failure, the destinations are as they were.</summary>
     /// <param name="items">The outputs.</param>
     /// <param name="runFolder">The attempt's workspace.</param>

@@ -12,6 +12,7 @@ namespace Swarm.Agent.Staging.Reuse;
 internal sealed class CheckpointFiles(
     Workspace workspace,
     IReadOnlyList<string> paths,
+    InputWatch inputs,
     DiskContentStore store,
     ManifestFetcher manifests,
     TimeProvider time)
@@ -83,7 +84,7 @@ internal sealed class CheckpointFiles(
             return null;
         }
 
-        if (await SharedInputCheck.CheckAsync(workspace, store, cancellationToken) is { } input)
+        if (await inputs.CheckAsync(cancellationToken) is { } input)
         {
             throw new SwarmException(
                 ErrorCode.OutputRejected, $"the shared input '{Printable.Of(input.Name)}' was changed in place");

@@ -1,4 +1,5 @@
 using System.Text;
+using Microsoft.Extensions.Logging;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Staging.Inputs;
 using Swarm.Agent.Storage;
@@ -17,11 +18,13 @@ internal sealed class ResultCache
 
     private readonly DiskContentStore _store;
     private readonly FileDigestCache _outside;
+    private readonly ILogger _logger;
 
-    internal ResultCache(DiskContentStore store, FileDigestCache outside, TimeProvider time)
+    internal ResultCache(DiskContentStore store, FileDigestCache outside, TimeProvider time, ILogger logger)
     {
         _store = store;
         _outside = outside;
+        _logger = logger;
         RemoveOld(store.Folders, time);
     }
 
@@ -77,8 +80,20 @@ internal sealed class ResultCache
         return Digest.Of(Encoding.UTF8.GetBytes(all.ToString()));
     }
 
+    /// <summary>The outputs that an attempt takes instead of running, pinned; null if it must run.</summary>
+    internal IReadOnlyList<OutputFile>? FindFor(RunOrder order, Digest key, ContentPins.Scope pins)
+    {
+        if (order.Spec.IsForced || Find(key, pins) is not { } outputs)
+        {
+            return null;
+        }
+
+        Log.Reused(_logger, order.Spec.Name, order.Activity.Campaign.Text);
+        return outputs;
+    }
+
     /// <summary>The cached outputs, pinned; null on a miss or if a blob was evicted.</summary>
-    internal IReadOnlyList<OutputFile>? Find(Digest key, ContentPins.Scope pins)
+    private IReadOnlyList<OutputFile>? Find(Digest key, ContentPins.Scope pins)
     {
         string path = PathOf(key);
         if (!File.Exists(path))

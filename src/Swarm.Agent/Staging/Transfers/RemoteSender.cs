@@ -11,8 +11,12 @@ namespace Swarm.Agent.Staging.Transfers;
 internal sealed class RemoteSender(MoverCatalog movers, ILogger logger, TransferLimiter traffic)
 {
     /// <summary>Uploads all external outputs of an attempt.</summary>
+    /// <param name="superseded">The files to leave out, because a later activity has replaced them.</param>
     /// <exception cref="SwarmException">An upload failed.</exception>
-    internal async ValueTask SendAsync(Workspace workspace, CancellationToken cancellationToken)
+    internal async ValueTask SendAsync(
+        Workspace workspace,
+        IReadOnlySet<(DataRef Output, string Below)>? superseded,
+        CancellationToken cancellationToken)
     {
         string campaign = workspace.Order.Activity.Campaign.Text;
         ILookup<string, PublishItem>? kept = null;
@@ -23,10 +27,7 @@ internal sealed class RemoteSender(MoverCatalog movers, ILogger logger, Transfer
                 kept ??= PublishItem.Read(workspace.Root).ToLookup(item => item.Place);
                 PublishItem[] items = [.. kept[place.PublishedPath]];
                 PublishItem[] files =
-                [
-                    .. items.Where(
-                        item => !item.IsDirectory && workspace.Superseded?.Contains((remote, item.Below)) != true),
-                ];
+                    [.. items.Where(item => !item.IsDirectory && superseded?.Contains((remote, item.Below)) != true)];
                 if ((items.Length == 0 && workspace.Order.Spec.OptionalOutputs.Contains(remote))
                     || (files.Length == 0 && items.Any(item => !item.IsDirectory)))
                 {

@@ -9,6 +9,9 @@ internal sealed class TransferTracker(Func<ValueTask> announce)
     /// <summary>The bytes received.</summary>
     internal long Bytes => Interlocked.Read(ref _bytes);
 
+    /// <summary>Creates one that announces nothing.</summary>
+    internal static TransferTracker Silent() => new(() => ValueTask.CompletedTask);
+
     /// <summary>Signals that a transfer is needed.</summary>
     internal ValueTask BeginAsync() =>
         Interlocked.Exchange(ref _announced, 1) == 0 ? announce() : ValueTask.CompletedTask;

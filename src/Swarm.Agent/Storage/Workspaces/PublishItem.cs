@@ -45,7 +45,7 @@ internal sealed record PublishItem(string Place, string Below, string Content, b
     internal static bool IsIn(string runFolder) => File.Exists(Path.Combine(runFolder, FileName));
 
     /// <summary>Creates the item for an output file.</summary>
-    internal static PublishItem Of(Workspace workspace, OutputFile file, WriteWindow window)
+    internal static PublishItem Of(Workspace workspace, OutputFile file, WriteWindow window, int? mode)
     {
         (string place, string below) = Locate(workspace, file.Path);
         return new PublishItem(place, below, file.Digest.ToString(), file.Executable)
@@ -53,7 +53,7 @@ internal sealed record PublishItem(string Place, string Below, string Content, b
             IsDirectory = file.IsDirectory,
             WriteOrder = file.WriteOrder,
             Window = window,
-            Mode = workspace.OutputModes.TryGetValue(file.Path, out ushort mode) ? mode : null,
+            Mode = mode,
             PrecedesResult = true,
         };
     }

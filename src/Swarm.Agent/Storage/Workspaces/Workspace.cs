@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-using System.Text.Json;
 using Swarm.Agent.Platform;
 using Swarm.Core.Messages;
 using Swarm.Plugins;
@@ -7,8 +5,8 @@ using Swarm.Plugins;
 namespace Swarm.Agent.Storage.Workspaces;
 
 /// <summary>
-/// An attempt's private folder, which contains its <c>@agentdir</c>, <c>@workingdir</c> and <c>@outputdir</c>. Its
-/// outputs become visible only when it has succeeded.
+/// The paths of an attempt's private folder, which contains its <c>@agentdir</c>, <c>@workingdir</c> and
+/// <c>@outputdir</c>. Its outputs become visible only when it has succeeded.
 /// </summary>
 /// <remarks>
 /// It exists on disk only after <see cref="Create"/>, so an activity that needs no folder pays nothing.
@@ -21,19 +19,14 @@ internal sealed class Workspace
     /// <summary>The subfolder for outputs that are published at the agent's root.</summary>
     private const string Out = "out";
 
-    private const string InputsFile = "inputs.json";
-
     private readonly AgentFolders _folders;
-    private HashSet<string>? _inputs;
-    private ConcurrentDictionary<ulong, PrefixHash>? _prefixes;
     private ILookup<string, OutputPlace>? _outputsByName;
 
-    internal Workspace(AgentFolders folders, RunOrder order, ContentPins.Scope pins)
+    internal Workspace(AgentFolders folders, RunOrder order)
     {
         ActivitySpec spec = order.Spec;
         _folders = folders;
         Order = order;
-        Pins = pins;
         Root = folders.Run(order.Activity, order.Attempt);
         AgentDir = Path.Combine(Root, View);
         WorkingDir = Below(AgentDir, spec.WorkingDirectory is DataRef.Folder work ? work.Path : Slug.Of(spec.Name));
@@ -47,9 +40,6 @@ internal sealed class Workspace
     }
 
     internal RunOrder Order { get; }
-
-    /// <summary>Pins the attempt's inputs and outputs until its result is accepted or rejected.</summary>
-    internal ContentPins.Scope Pins { get; }
 
     /// <summary>The folder that contains all files of the attempt.</summary>
     internal string Root { get; }
@@ -72,44 +62,8 @@ internal sealed class Workspace
     /// <summary>The working and published paths of its outputs, in declaration order.</summary>
     internal IReadOnlyList<OutputPlace> Outputs { get; }
 
-    /// <summary>The modes that its program gave the output files, by their paths in the manifest.</summary>
-    internal Dictionary<string, ushort> OutputModes => field ??= new(StringComparer.Ordinal);
-
-    /// <summary>What was hashed of its outputs while they were written, by inode.</summary>
-    internal ConcurrentDictionary<ulong, PrefixHash> HashedPrefixes => _prefixes ??= [];
-
-    /// <summary>The inputs that are links to stored content.</summary>
-    internal List<SharedInput> SharedInputs { get; } = [];
-
-    /// <summary>One of those that was found changed, or null.</summary>
-    internal SharedInput? ChangedInput { get; set; }
-
-    /// <summary>Whether those have had their last check.</summary>
-    internal bool AreInputsChecked { get; set; }
-
-    /// <summary>When those were in place, in nanoseconds of the file system's clock.</summary>
-    internal long SharedNanos { get; set; }
-
-    /// <summary>The files and folders of a trigger that the program reads in place.</summary>
-    internal List<(DataRef Ref, Func<bool> IsUnchanged)> FiredOriginals { get; } = [];
-
-    /// <summary>The stored outputs that it publishes; empty until they have been collected.</summary>
-    internal IReadOnlyList<PublishItem> Published { get; set; } = [];
-
-    /// <summary>The files that it does not upload, because a later activity has replaced them; null for none.</summary>
-    internal IReadOnlySet<(DataRef Output, string Below)>? Superseded { get; set; }
-
-    /// <summary>The result cache key; null if the outputs are not reusable.</summary>
-    internal Digest? ReuseKey { get; set; }
-
-    /// <summary>How its read-only inputs may be shared.</summary>
-    internal InputSharing Sharing { get; set; }
-
-    /// <summary>The read-only mounts that its programs need.</summary>
-    internal List<InputMount> Mounts { get; } = [];
-
-    /// <summary>When it began, in nanoseconds since 1970, if it waited for other activities; otherwise 0.</summary>
-    internal long BeganNanos { get; set; }
+    /// <summary>Whether the activity declares an output or a pattern of outputs.</summary>
+    internal bool HasOutputs => Outputs.Count + Order.Spec.OutputPatterns.Count > 0;
 
     /// <summary>Where the agent keeps the images of containers.</summary>
     internal string Images => _folders.Images;
@@ -184,44 +138,12 @@ internal sealed class Workspace
         _ => (WorkingDir, path),
     };
 
-    /// <summary>Where the agent itself finds a file that programs see below the working directory.</summary>
-    internal string SourceOf(string path) => PathOf(path) is var full
-        && Mounts.Find(mount => RefPath.IsWithin(full, mount.Target)) is { } mounted
-            ? mounted.Source + full[mounted.Target.Length..] : full;
-
     /// <summary>The declared output with a base name; null if there is none.</summary>
     internal OutputPlace? OutputNamed(string name) =>
         (_outputsByName ??= Outputs.ToLookup(place => place.Ref.BaseName))[name].FirstOrDefault();
 
     /// <summary>The place of a file or folder of the output directory that a pattern matched.</summary>
     internal OutputPlace PlaceOf(string name) => Place(new DataRef.Relative(name));
-
-    /// <summary>Records the paths of its input files, from the working directory.</summary>
-    internal void NoteInputs(IEnumerable<string> paths)
-    {
-        _inputs = new HashSet<string>(paths, StringComparer.Ordinal);
-        if (Order.Spec.OutputPatterns.Count > 0)
-        {
-            // Patterns leave inputs out, also when a restarted agent collects the outputs of a batch job.
-            File.WriteAllBytes(Path.Combine(Root, InputsFile), JsonSerializer.SerializeToUtf8Bytes(_inputs));
-        }
-    }
-
-    /// <summary>Whether an absolute path is that of an input file.</summary>
-    internal bool IsInput(string path) => (_inputs ??= ReadInputs()).Contains(Path.GetRelativePath(WorkingDir, path));
-
-    /// <summary>Removes a file's hashed prefix, which the caller disposes of; null if it has none.</summary>
-    internal PrefixHash? TakePrefix(ulong inode) =>
-        _prefixes is not null && _prefixes.TryRemove(inode, out PrefixHash? prefix) ? prefix : null;
-
-    /// <summary>Disposes of the prefixes that were not taken.</summary>
-    internal void DropPrefixes()
-    {
-        foreach (ulong inode in _prefixes?.Keys ?? [])
-        {
-            TakePrefix(inode)?.Dispose();
-        }
-    }
 
     /// <summary>Keeps later attempts from reusing its map elements.</summary>
     internal void DiscardElements()
@@ -239,8 +161,6 @@ internal sealed class Workspace
     /// <summary>Takes over an earlier attempt's folders and their contents.</summary>
     internal void TakeOver(Workspace earlier)
     {
-        SharedInputs.AddRange(earlier.SharedInputs);
-        ChangedInput = earlier.ChangedInput;
         if (Directory.Exists(earlier.Root))
         {
             FolderRemoval.Remove(Root);
@@ -282,19 +202,6 @@ internal sealed class Workspace
         else
         {
             Directory.CreateDirectory(folder);
-        }
-    }
-
-    private HashSet<string> ReadInputs()
-    {
-        string path = Path.Combine(Root, InputsFile);
-        try
-        {
-            return File.Exists(path) ? JsonSerializer.Deserialize<HashSet<string>>(File.ReadAllBytes(path)) ?? [] : [];
-        }
-        catch (JsonException damaged)
-        {
-            throw new IOException($"'{path}' is damaged", damaged);
         }
     }
 

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Staging.Reuse;
-using Swarm.Agent.Storage;
 using Swarm.Agent.Storage.Workspaces;
 using Swarm.Agent.Workers.Transport;
 using Swarm.Plugins.Batch;
@@ -133,7 +132,7 @@ internal sealed class NodeAttempt : IAsyncDisposable
 
     private void Begin(Begin order)
     {
-        _workspace = new Workspace(_node.Own ?? _node.Agent, LinkCodec.Read(order), new ContentPins().Begin());
+        _workspace = new Workspace(_node.Own ?? _node.Agent, LinkCodec.Read(order));
         _programs = new NodePrograms(_node, _workspace, _pipe.SendAsync);
         if (_node.Own is null)
         {

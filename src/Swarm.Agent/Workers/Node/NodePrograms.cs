@@ -1,4 +1,4 @@
-using Swarm.Agent.Execution.Attempts;
+using Swarm.Agent.Execution.Executors;
 using Swarm.Agent.Execution.Isolation;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Programs;
@@ -15,7 +15,7 @@ internal sealed class NodePrograms(NodeContext node, Workspace workspace, Func<R
 {
     private static readonly TimeSpan s_logInterval = TimeSpan.FromSeconds(1);
 
-    private AttemptPrograms? _programs;
+    private LocalPrograms? _programs;
 
     /// <summary>The agent's path of the workspace.</summary>
     internal string AgentRoot { get; } = node.Agent.Run(workspace.Order.Activity, workspace.Order.Attempt);
@@ -26,15 +26,16 @@ internal sealed class NodePrograms(NodeContext node, Workspace workspace, Func<R
 
     internal async Task<Report> EncloseAsync(Enclose order, CancellationToken cancellationToken)
     {
-        StagedInput image = new(new DataRef.Relative(AttemptPrograms.ImageFile), [.. order.ImagePaths.Select(Localize)])
+        StagedInput image = new(new DataRef.Relative(ProgramSetup.ImageFile), [.. order.ImagePaths.Select(Localize)])
         {
             Digest = order.ImageDigest is null ? null : ModelCodec.Decode(order.ImageDigest),
         };
-        _programs = new(node.Runner, new ReadOnlyMounts(node.Runner), workspace, [.. node.Hidden, .. order.Hidden])
+        ProgramSetup setup = new(new InputLayout(workspace, []), [.. node.Hidden, .. order.Hidden])
         {
             PulledImage = image,
             CondaFolder = order.CondaFolder.Length > 0 ? order.CondaFolder : null,
         };
+        _programs = new LocalPrograms(node.Runner, new ReadOnlyMounts(node.Runner), setup);
         PluginOutcome? refusal = await _programs.EncloseAsync([image], cancellationToken);
         return node.Leaving.IsCancellationRequested ? throw new SwarmException(ErrorCode.JobLost, node.WhyLeaving())
             : refusal is not null ? throw new SwarmException(refusal.Code, refusal.Message) : new Report();

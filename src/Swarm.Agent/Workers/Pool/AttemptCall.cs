@@ -24,9 +24,10 @@ internal sealed class AttemptCall : IAsyncDisposable
     private SwarmException? _failure;
     private int _lastId;
 
-    internal AttemptCall(WorkerSession session, Workspace workspace, ExecutionOptions options)
+    internal AttemptCall(WorkerSession session, InputLayout inputs, ExecutionOptions options)
     {
-        (Session, _workspace, _outputs) = (session, workspace, new OutputReceiver(workspace, options));
+        (Session, _workspace) = (session, inputs.Workspace);
+        _outputs = new OutputReceiver(_workspace, inputs, options);
         _closing = CancellationTokenSource.CreateLinkedTokenSource(session.Closed);
         _closed = _closing.Token;
     }

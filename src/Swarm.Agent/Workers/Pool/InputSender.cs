@@ -1,4 +1,4 @@
-using Swarm.Agent.Execution.Attempts;
+using Swarm.Agent.Execution.Executors;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Programs;
 using Swarm.Agent.Staging;
@@ -11,7 +11,7 @@ using Swarm.Protocol.WorkerLink;
 namespace Swarm.Agent.Workers.Pool;
 
 /// <summary>Copies a workspace to a worker, which can ask only for the entries that it has been told of.</summary>
-internal sealed class InputSender(RemoteSetup setup, AttemptCall call, DataFabric fabric)
+internal sealed class InputSender(ProgramSetup setup, AttemptCall call, DataFabric fabric)
 {
     private const int MaxEntries = 1000;
     private const int WriteBits = 0x92;
@@ -24,7 +24,7 @@ internal sealed class InputSender(RemoteSetup setup, AttemptCall call, DataFabri
     internal async Task SendAsync(CancellationToken cancellationToken)
     {
         // A restored checkpoint may have replaced an input.
-        Dictionary<string, Digest?> known = setup.Inputs.Where(file => !file.IsDirectory && !IsRestored(file.Target))
+        Dictionary<string, Digest?> known = setup.Files.Where(file => !file.IsDirectory && !IsRestored(file.Target))
             .ToDictionary(file => _workspace.PathOf(file.Target), file => file.Digest);
         if (setup.PulledImage is { Paths: [var archive] } image)
         {
@@ -80,14 +80,14 @@ internal sealed class InputSender(RemoteSetup setup, AttemptCall call, DataFabri
             .Any(at => RefPath.IsWithin(_workspace.PathOf(input), Path.Combine(at.Folder, at.Below)));
 
     private bool IsMounted(string path) =>
-        _workspace.Mounts.Any(mount => mount.Source != mount.Target && RefPath.IsWithin(path, mount.Target));
+        setup.Layout.Mounts.Any(mount => mount.Source != mount.Target && RefPath.IsWithin(path, mount.Target));
 
     private IEnumerable<(Entry Entry, string Source)> List()
     {
         // The plugin runs at the agent, so its journal stays here.
         string? journal = PluginTraits.ResumesElements(_workspace.Order.Spec)
             ? _workspace.PathOf(ActivityContext.ElementsFile) : null;
-        foreach (InputMount part in _workspace.Mounts.Where(mount => mount.Source != mount.Target)
+        foreach (InputMount part in setup.Layout.Mounts.Where(mount => mount.Source != mount.Target)
             .Prepend(new InputMount(_workspace.Root, _workspace.Root)))
         {
             string top = FileCalls.RealPath(part.Source) ?? throw new IOException($"'{part.Source}' has gone");

@@ -8,7 +8,7 @@ using Swarm.Protocol.WorkerLink;
 namespace Swarm.Agent.Workers.Pool;
 
 /// <summary>Writes a worker's files and logs. It can change what a sandboxed program could, and no more.</summary>
-internal sealed class OutputReceiver(Workspace workspace, ExecutionOptions options) : IDisposable
+internal sealed class OutputReceiver(Workspace workspace, InputLayout inputs, ExecutionOptions options) : IDisposable
 {
     // A log that was cut ends with a line that says so.
     private const int LogNoteBytes = 256;
@@ -73,7 +73,7 @@ internal sealed class OutputReceiver(Workspace workspace, ExecutionOptions optio
         }
 
         // The agent has only a placeholder for a read-only input.
-        _isSkipping = workspace.Mounts.Any(mount => RefPath.IsWithin($"{workspace.Root}/{entry.Path}", mount.Target));
+        _isSkipping = inputs.IsMounted($"{workspace.Root}/{entry.Path}");
         if (!_isSkipping)
         {
             string path = (_tree ??= new TreeWriter(FileCalls.RealPath(workspace.Root)!)).Prepare(entry);

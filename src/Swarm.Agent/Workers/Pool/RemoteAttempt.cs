@@ -1,4 +1,4 @@
-using Swarm.Agent.Execution.Attempts;
+using Swarm.Agent.Execution.Executors;
 using Swarm.Agent.Programs;
 using Swarm.Agent.Staging.Reuse;
 using Swarm.Agent.Storage.Workspaces;
@@ -18,7 +18,7 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerSession session, RunO
 
     private readonly Lock _gate = new();
     private readonly long _began = pool.Time.GetTimestamp();
-    private RemoteSetup _setup = null!;
+    private ProgramSetup _setup = null!;
     private AttemptCall _call = null!;
     private InputSender? _inputs;
     private Task? _lateInputs;
@@ -43,9 +43,9 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerSession session, RunO
     private string? UncollectedMark =>
         PluginTraits.ResumesElements(order.Spec) ? Path.Combine(Workspace.Root, ActivityContext.UncollectedMark) : null;
 
-    public async Task<string> FingerprintAsync(Workspace workspace, CancellationToken cancellationToken)
+    public async Task<string> FingerprintAsync(InputLayout inputs, CancellationToken cancellationToken)
     {
-        await using AttemptCall call = new(session, workspace, pool.Options.Execution);
+        await using AttemptCall call = new(session, inputs, pool.Options.Execution);
         Order question = new() { Fingerprint = LinkCodec.Write(HostFingerprint.BasisOf(order.Spec)) };
         pool.Calls[call.Ticket] = call;
         try
@@ -66,9 +66,9 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerSession session, RunO
         }
     }
 
-    public IAttemptPrograms Open(RemoteSetup setup)
+    public IAttemptPrograms Open(ProgramSetup setup)
     {
-        (_setup, _call) = (setup, new AttemptCall(session, setup.Workspace, pool.Options.Execution));
+        (_setup, _call) = (setup, new AttemptCall(session, setup.Layout, pool.Options.Execution));
         _inputs = IsShared ? null : new InputSender(setup, _call, pool.Fabric);
         pool.Calls[_call.Ticket] = _call;
         return this;
@@ -77,8 +77,7 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerSession session, RunO
     public async ValueTask<PluginOutcome?> EncloseAsync(
         IReadOnlyList<StagedInput> inputs, CancellationToken cancellationToken)
     {
-        DataRef? named = CommonOptions.ImageOf(order.Spec);
-        StagedInput? image = _setup.PulledImage ?? inputs.FirstOrDefault(input => input.Ref == named);
+        StagedInput? image = _setup.ImageAmong(inputs);
         Enclose enclose = new()
         {
             Hidden = { _setup.Hidden },
@@ -147,7 +146,7 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerSession session, RunO
 
     public PluginOutcome Explain(PluginOutcome outcome) =>
         _end is { HasUnfinishedOutput: true } && outcome.Code == ErrorCode.ExitCode
-            ? outcome with { Code = ErrorCode.OutputRejected } : ScriptHints.Add(outcome, Workspace);
+            ? outcome with { Code = ErrorCode.OutputRejected } : outcome;
 
     public string TakeWarning() => Printable.Of(_end?.Warning, MaxNoteLength);
 

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Configuration;
-using Swarm.Agent.Execution.Attempts;
+using Swarm.Agent.Execution.Executors;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Programs;
 using Swarm.Agent.Runtime;

@@ -1,6 +1,6 @@
 using Swarm.Agent.Storage.Workspaces;
 
-namespace Swarm.Agent.Execution.Attempts;
+namespace Swarm.Agent.Execution.Executors;
 
 /// <summary>One attempt's hold on the worker that the core has placed it on.</summary>
 internal interface IWorkerLease : IDisposable
@@ -19,9 +19,9 @@ internal interface IWorkerLease : IDisposable
 
     /// <summary>Text that is equal for the workers that may reuse each other's results of this activity.</summary>
     /// <exception cref="SwarmException">The <see cref="Fault"/>.</exception>
-    Task<string> FingerprintAsync(Workspace workspace, CancellationToken cancellationToken);
+    Task<string> FingerprintAsync(InputLayout inputs, CancellationToken cancellationToken);
 
-    IAttemptPrograms Open(RemoteSetup setup);
+    IAttemptPrograms Open(ProgramSetup setup);
 
     /// <summary>Brings the checkpoint's files into the workspace.</summary>
     /// <returns>False if the program was writing them.</returns>

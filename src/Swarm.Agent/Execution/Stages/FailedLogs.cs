@@ -1,9 +1,10 @@
 using System.Text;
 using Microsoft.Win32.SafeHandles;
 using Swarm.Agent.Execution.Environments;
+using Swarm.Agent.Execution.Executors;
 using Swarm.Agent.Storage.Workspaces;
 
-namespace Swarm.Agent.Execution.Attempts;
+namespace Swarm.Agent.Execution.Stages;
 
 /// <summary>Keeps the <see cref="StepLogs"/> of a failed attempt with its standard error.</summary>
 internal static class FailedLogs

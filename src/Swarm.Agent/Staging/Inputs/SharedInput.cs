@@ -1,6 +1,6 @@
 using Swarm.Agent.Platform;
 
-namespace Swarm.Agent.Storage.Workspaces;
+namespace Swarm.Agent.Staging.Inputs;
 
 /// <summary>An input that is a hard link to stored content.</summary>
 /// <param name="Name">Its path from the working directory.</param>

@@ -1,32 +1,73 @@
 using System.Text;
-using Swarm.Agent.Staging;
+using Swarm.Agent.Execution.Context;
 using Swarm.Agent.Staging.Inputs;
 using Swarm.Agent.Staging.Outputs;
 using Swarm.Agent.Staging.Transfers;
-using Swarm.Agent.Storage.Workspaces;
 using Swarm.Agent.Wire;
 using Swarm.Core.Messages;
+using Swarm.Plugins;
 
-namespace Swarm.Agent.Execution.Attempts;
+namespace Swarm.Agent.Execution.Stages;
 
 /// <summary>Runs the attempt of a generator or of a join. Both work on stored content and start no program.</summary>
-internal sealed class ExpansionRun(Workspace workspace, DataFabric fabric, TransferTracker transfers)
+internal sealed class ExpansionRun(AttemptScope attempt, TransferTracker transfers)
 {
     private const int MinDigits = 5;
 
-    private readonly RunOrder _order = workspace.Order;
-    private readonly InputPlanner _planner = fabric.PlannerFor(workspace, transfers);
+    private readonly RunOrder _order = attempt.Order;
+    private readonly InputPlanner _planner = attempt.Services.Fabric.PlannerFor(attempt.Order, attempt.Pins, transfers);
 
-    /// <summary>A digest of what a generator has found in its input; null until it has read that.</summary>
-    internal Digest? Found { get; private set; }
+    // A digest of what a generator has found in its input; null until it has read that.
+    private Digest? _found;
+
+    /// <summary>Whether an activity is a generator or a join.</summary>
+    internal static bool Handles(ActivitySpec spec) => spec is { Expansion: not null }
+        or { Plugin: Expansion.Plugin, Arguments: [Expansion.Gather] or [Expansion.Gather, Expansion.InOrder] };
+
+    /// <exception cref="SwarmException">An input is unusable, or an activity is refused.</exception>
+    /// <exception cref="StagingEndedException">An input is unavailable.</exception>
+    internal async Task<AttemptResult> RunAsync(IActivityPlugin plugin, CancellationToken cancellationToken)
+    {
+        if (plugin.Check(_order.Spec) is [var problem, ..])
+        {
+            throw new SwarmException(ErrorCode.PluginRefused, problem);
+        }
+
+        long start = attempt.Meter.Start();
+        RecordedOutputs outputs = RecordedOutputs.None;
+        ExpansionResult? generated = null;
+        if (_order.Spec.Expansion is null)
+        {
+            outputs = await GatherAsync(cancellationToken);
+        }
+        else if (_order.Spec.Expansion.IsDone)
+        {
+            await ConfirmAsync(cancellationToken);
+        }
+        else
+        {
+            generated = await GenerateAsync(cancellationToken);
+        }
+
+        if (_found is not null)
+        {
+            // Nothing will be published, which is where the pins of an attempt are otherwise released.
+            attempt.Pins.Dispose();
+        }
+
+        RunFigures figures = new(transfers.Bytes, attempt.Meter.MicrosSince(start));
+        return new AttemptResult(new ActivityOutcome.Succeeded(outputs.Manifest, figures))
+        {
+            Items = outputs.Items,
+            Provenance = _found is { } found ? new Provenance([found], null) : null,
+            Generated = generated,
+        };
+    }
 
     /// <summary>Reads a generator's input, and checks the activities that every agent will derive from it.</summary>
-    /// <param name="check">Finds the new activities that no agent may run.</param>
-    /// <param name="cancellationToken">Cancels the attempt.</param>
     /// <exception cref="SwarmException">The input is unusable, or the activities are refused.</exception>
     /// <exception cref="StagingEndedException">The input is unavailable.</exception>
-    internal async Task<ExpansionResult> GenerateAsync(
-        Func<IEnumerable<ActivitySpec>, Task<CampaignProblem[]>> check, CancellationToken cancellationToken)
+    private async Task<ExpansionResult> GenerateAsync(CancellationToken cancellationToken)
     {
         ExpansionResult result =
             GeneratorInput.AsLogged(await ReadAsync(_order.Spec.Expansion!, cancellationToken))
@@ -41,7 +82,7 @@ internal sealed class ExpansionRun(Workspace workspace, DataFabric fabric, Trans
         [
             .. MetadataLimits.Check(CampaignSettings.Default, added).Kept,
             .. WebhookAddress.ProblemsIn(added.SelectMany(activity => activity.WithBodies())),
-            .. await check(added),
+            .. await attempt.Services.CheckGenerated(_order.Owner, added, cancellationToken),
         ];
         return problems.Length == 0 ? result : throw Expander.Refusal(new CampaignInvalidException(problems));
     }
@@ -49,10 +90,10 @@ internal sealed class ExpansionRun(Workspace workspace, DataFabric fabric, Trans
     /// <summary>Checks that an input which was made again gives the activities that exist already.</summary>
     /// <exception cref="SwarmException">It does not, or is unusable.</exception>
     /// <exception cref="StagingEndedException">The input is unavailable.</exception>
-    internal async Task ConfirmAsync(CancellationToken cancellationToken)
+    private async Task ConfirmAsync(CancellationToken cancellationToken)
     {
         await ReadAsync(_order.Spec.Expansion!, cancellationToken);
-        if (_order.EarlierProvenance.Inputs is not [Digest before] || before != Found)
+        if (_order.EarlierProvenance.Inputs is not [Digest before] || before != _found)
         {
             throw new SwarmException(
                 ErrorCode.CampaignInvalid,
@@ -64,7 +105,7 @@ internal sealed class ExpansionRun(Workspace workspace, DataFabric fabric, Trans
     /// <summary>Makes the inputs of a join its outputs. They are fetched, so that its agent can serve them.</summary>
     /// <exception cref="SwarmException">Two inputs have the same path, or the disk is full.</exception>
     /// <exception cref="StagingEndedException">An input is unavailable.</exception>
-    internal async Task<OutputManifest> GatherAsync(CancellationToken cancellationToken)
+    private async Task<RecordedOutputs> GatherAsync(CancellationToken cancellationToken)
     {
         IReadOnlyList<PlannedFile>[] plans = await _planner.PlanAllAsync(
             IsInOrder(_order.Spec) ? [.. Numbered()] : _order.Spec.Inputs, cancellationToken);
@@ -86,9 +127,9 @@ internal sealed class ExpansionRun(Workspace workspace, DataFabric fabric, Trans
                 $"'{Printable.Of(clash.Path)}' is among the results twice, or is too long; give each its own name");
         }
 
-        workspace.Create();
-        fabric.CollectGarbage();
-        return await fabric.AdoptAsync(files, workspace, cancellationToken);
+        attempt.Workspace.Create();
+        attempt.Services.Fabric.CollectGarbage();
+        return await attempt.RecordAsync(new StoredOutputs(files), cancellationToken);
     }
 
     private static bool IsInOrder(ActivitySpec join) => join.Arguments is [_, Expansion.InOrder];
@@ -118,7 +159,7 @@ internal sealed class ExpansionRun(Workspace workspace, DataFabric fabric, Trans
     private async Task<ExpansionResult> ReadAsync(Expansion expansion, CancellationToken cancellationToken)
     {
         ExpansionResult result = await ParseAsync(expansion, cancellationToken);
-        Found ??= Digest.Of(Encoding.UTF8.GetBytes(string.Concat(result.Items.Select(item => $"{item}\0"))));
+        _found ??= Digest.Of(Encoding.UTF8.GetBytes(string.Concat(result.Items.Select(item => $"{item}\0"))));
         return result;
     }
 
@@ -140,7 +181,7 @@ internal sealed class ExpansionRun(Workspace workspace, DataFabric fabric, Trans
         }
 
         string? text = await ReadTextAsync(source, cancellationToken);
-        Found = expansion.Kind == ExpansionKind.SubCampaign ? Digest.Of(Encoding.UTF8.GetBytes(text ?? "")) : null;
+        _found = expansion.Kind == ExpansionKind.SubCampaign ? Digest.Of(Encoding.UTF8.GetBytes(text ?? "")) : null;
         return expansion.Kind switch
         {
             ExpansionKind.EachLine =>
@@ -173,7 +214,7 @@ internal sealed class ExpansionRun(Workspace workspace, DataFabric fabric, Trans
         }
 
         await _planner.PlanAsync(_order.Spec.Inputs[0], cancellationToken);
-        await using Stream content = fabric.Store.TryOpen(digest)
+        await using Stream content = attempt.Services.Fabric.Store.TryOpen(digest)
             ?? throw new SwarmException(ErrorCode.InputMissing, $"content {digest.Short} is no longer in the store");
         try
         {

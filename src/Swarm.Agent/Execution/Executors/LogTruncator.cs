@@ -1,4 +1,4 @@
-namespace Swarm.Agent.Execution.Attempts;
+namespace Swarm.Agent.Execution.Executors;
 
 /// <summary>
 /// Enforces the size limit on the logs of external jobs. Their programs append to the files directly, so the files can

@@ -1,7 +1,7 @@
 using Swarm.Agent.Platform;
 using Swarm.Core.Messages;
 
-namespace Swarm.Agent.Execution.Attempts;
+namespace Swarm.Agent.Execution.Context;
 
 /// <summary>
 /// External jobs that may still be running for an earlier attempt, started by a previous process or before this one was

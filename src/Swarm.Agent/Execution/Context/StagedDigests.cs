@@ -3,7 +3,7 @@ using Swarm.Agent.Staging.Inputs;
 using Swarm.Agent.Staging.Reuse;
 using Swarm.Core.Messages;
 
-namespace Swarm.Agent.Execution.Attempts;
+namespace Swarm.Agent.Execution.Context;
 
 /// <summary>The digests of what an attempt was given, for its result and its checkpoints.</summary>
 /// <param name="Provenance">The outside inputs and the host; null if the result depends on neither.</param>
@@ -58,6 +58,10 @@ internal sealed record StagedDigests(Provenance? Provenance, Digest? AllInputs)
             return None;
         }
     }
+
+    /// <summary>The same without the host, so that no reuse check takes the result for a repeatable one.</summary>
+    internal StagedDigests WithoutHost() =>
+        Provenance is null ? this : this with { Provenance = Provenance with { Host = null } };
 
     /// <summary>
     /// Writes them into the folder of an attempt, for a process that attaches to its job after a restart.

@@ -2,7 +2,7 @@ using System.Text.Json;
 using Swarm.Agent.Platform;
 using Swarm.Core.Messages;
 
-namespace Swarm.Agent.Execution.Attempts;
+namespace Swarm.Agent.Execution.Context;
 
 /// <summary>
 /// The saved handle by which a restarted agent finds an attempt's external job. It is stored in the workspace and

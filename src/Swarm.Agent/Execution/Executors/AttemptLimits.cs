@@ -2,7 +2,7 @@ using System.Globalization;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 
-namespace Swarm.Agent.Execution.Attempts;
+namespace Swarm.Agent.Execution.Executors;
 
 /// <summary>Presents the limits of an attempt, which a retry may have raised, to plugins and in messages.</summary>
 internal static class AttemptLimits

@@ -3,7 +3,7 @@ using Swarm.Agent.Configuration;
 using Swarm.Agent.Staging.Reuse;
 using Swarm.Core.Messages;
 
-namespace Swarm.Agent.Execution.Attempts;
+namespace Swarm.Agent.Execution.Context;
 
 /// <summary>
 /// Restores the checkpoint of one attempt, and saves new ones periodically and when it is interrupted.
@@ -24,9 +24,6 @@ internal sealed class Checkpointer(
     private static readonly TimeSpan s_replicationTimeoutAtStop = TimeSpan.FromSeconds(10);
 
     private Digest? _replicated;
-
-    /// <summary>The worker that has the files; null if the program runs here.</summary>
-    internal IWorkerLease? Worker { get; init; }
 
     /// <summary>The checkpoint that this attempt saved last, or null.</summary>
     internal SavedCheckpoint? Latest { get; private set; }
@@ -67,13 +64,18 @@ internal sealed class Checkpointer(
     }
 
     /// <summary>Saves at the policy's interval until it is canceled, and reports each new checkpoint.</summary>
-    internal async Task SavePeriodicallyAsync(CheckpointFiles files, Action report, CancellationToken cancellationToken)
+    /// <param name="fetch">Brings the files into the workspace, or returns false; null if they are there.</param>
+    internal async Task SavePeriodicallyAsync(
+        CheckpointFiles files,
+        Func<CancellationToken, Task<bool>>? fetch,
+        Action report,
+        CancellationToken cancellationToken)
     {
         while (true)
         {
             await Task.Delay(order.Spec.Checkpoint!.Interval ?? s_defaultInterval, time, cancellationToken);
             SavedCheckpoint? before = Latest;
-            await SaveAsync(files, isLast: false, s_replicationTimeout, cancellationToken);
+            await SaveAsync(files, fetch, isLast: false, s_replicationTimeout, cancellationToken);
             if (!ReferenceEquals(before, Latest))
             {
                 report();
@@ -84,10 +86,18 @@ internal sealed class Checkpointer(
     /// <summary>Saves the files that the ended program left.</summary>
     /// <returns>Why they were not saved; null if they were.</returns>
     internal Task<string?> SaveLastAsync(CheckpointFiles files, bool isStopping) => SaveAsync(
-        files, isLast: true, isStopping ? s_replicationTimeoutAtStop : s_replicationTimeout, CancellationToken.None);
+        files,
+        fetch: null,
+        isLast: true,
+        isStopping ? s_replicationTimeoutAtStop : s_replicationTimeout,
+        CancellationToken.None);
 
     private async Task<string?> SaveAsync(
-        CheckpointFiles files, bool isLast, TimeSpan replicationTimeout, CancellationToken cancellationToken)
+        CheckpointFiles files,
+        Func<CancellationToken, Task<bool>>? fetch,
+        bool isLast,
+        TimeSpan replicationTimeout,
+        CancellationToken cancellationToken)
     {
         string problem = "";
         for (int i = 0; i < (isLast ? 1 : MaxTries); i++)
@@ -95,7 +105,7 @@ internal sealed class Checkpointer(
             await (i > 0 ? Task.Delay(s_pause, time, cancellationToken) : Task.CompletedTask);
             try
             {
-                if ((!isLast && Worker is not null && !await Worker.FetchCheckpointAsync(cancellationToken))
+                if ((fetch is not null && !await fetch(cancellationToken))
                     || await files.SnapshotAsync(isLast, cancellationToken) is not { } saved)
                 {
                     problem = "the program was writing the files";

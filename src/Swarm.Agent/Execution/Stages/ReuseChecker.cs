@@ -1,14 +1,16 @@
+using Swarm.Agent.Execution.Context;
 using Swarm.Agent.Execution.Environments;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Staging;
 using Swarm.Agent.Staging.Inputs;
+using Swarm.Agent.Staging.Outputs;
 using Swarm.Agent.Staging.Reuse;
 using Swarm.Agent.Staging.Transfers;
 using Swarm.Agent.Storage.Content;
 using Swarm.Agent.Storage.Workspaces;
 using Swarm.Core.Messages;
 
-namespace Swarm.Agent.Execution.Attempts;
+namespace Swarm.Agent.Execution.Stages;
 
 /// <summary>
 /// Checks what the log cannot know about an earlier result: that the outside inputs are unchanged and that the outputs
@@ -30,20 +32,22 @@ internal sealed class ReuseChecker(
     public void Dispose() => _slots.Dispose();
 
     /// <summary>Succeeds with the earlier outputs, or releases the attempt with the reason why it has to run.</summary>
-    internal async Task<ActivityOutcome> CheckAsync(
-        Workspace workspace, ReuseCandidate candidate, Func<ValueTask> announce, CancellationToken cancellationToken)
+    internal async Task<AttemptResult> CheckAsync(
+        AttemptScope attempt, ReuseCandidate candidate, CancellationToken cancellationToken)
     {
         await _slots.WaitAsync(cancellationToken);
         long start = time.GetTimestamp();
-        TransferTracker transfers = new(announce);
+        TransferTracker transfers = attempt.TrackTransfers();
         ResolvedEnvironment environment = ResolvedEnvironment.None;
+        RecordedOutputs? adopted = null;
         string? reason;
         try
         {
-            environment = await environments.ResolveAsync(workspace, _ => announce(), cancellationToken);
-            reason = await CheckOwnerAndHostAsync(workspace.Order.Spec, candidate, environment, cancellationToken)
-                ?? await FindChangedInputAsync(workspace, candidate, transfers, cancellationToken)
-                ?? await AdoptAsync(workspace, candidate, transfers, cancellationToken);
+            environment = await environments.ResolveAsync(
+                attempt.Order, attempt.Pins, _ => attempt.ReportStagingAsync(""), cancellationToken);
+            reason = await CheckOwnerAndHostAsync(attempt.Spec, candidate, environment, cancellationToken)
+                ?? await FindChangedInputAsync(attempt, candidate, transfers, cancellationToken);
+            adopted = reason is null ? await AdoptAsync(attempt, candidate, transfers, cancellationToken) : null;
         }
         catch (Exception failure) when (failure is SwarmException or IOException or UnauthorizedAccessException)
         {
@@ -54,18 +58,21 @@ internal sealed class ReuseChecker(
             _slots.Release();
         }
 
-        if (!workspace.IsCreated)
+        if (!attempt.Workspace.IsCreated)
         {
             // Nothing will be published, which is where the pins of an attempt are otherwise released.
-            workspace.Pins.Dispose();
+            attempt.Pins.Dispose();
+        }
+
+        if (adopted is null)
+        {
+            string why = Printable.Of(reason ?? "no agent holds its outputs any more", 500);
+            return new AttemptResult(new ActivityOutcome.Released(ErrorCode.InputMissing, why));
         }
 
         long micros = (long)time.GetElapsedTime(start).TotalMicroseconds;
-        return reason is null
-            ? new ActivityOutcome.Succeeded(
-                candidate.Outputs,
-                new RunFigures(transfers.Bytes, micros) { IsReused = true, Environment = environment.Description })
-            : new ActivityOutcome.Released(ErrorCode.InputMissing, Printable.Of(reason, 500));
+        RunFigures figures = new(transfers.Bytes, micros) { IsReused = true, Environment = environment.Description };
+        return new AttemptResult(new ActivityOutcome.Succeeded(candidate.Outputs, figures)) { Items = adopted.Items };
     }
 
     private async Task<string?> CheckOwnerAndHostAsync(
@@ -99,10 +106,10 @@ internal sealed class ReuseChecker(
     }
 
     private Task<string?> FindChangedInputAsync(
-        Workspace workspace, ReuseCandidate candidate, TransferTracker transfers, CancellationToken cancellationToken)
+        AttemptScope attempt, ReuseCandidate candidate, TransferTracker transfers, CancellationToken cancellationToken)
     {
-        InputPlanner planner = fabric.PlannerFor(workspace, transfers);
-        return FindChangedInputAsync(workspace.Order.Spec, candidate, planner, digests, agent, cancellationToken);
+        InputPlanner planner = fabric.PlannerFor(attempt.Order, attempt.Pins, transfers);
+        return FindChangedInputAsync(attempt.Spec, candidate, planner, digests, agent, cancellationToken);
     }
 
     /// <summary>Says which outside input differs from what an earlier run read; null if none does.</summary>
@@ -143,13 +150,16 @@ internal sealed class ReuseChecker(
         return null;
     }
 
-    private async Task<string?> AdoptAsync(
-        Workspace workspace, ReuseCandidate candidate, TransferTracker transfers, CancellationToken cancellationToken)
+    // Returns null if no agent holds the outputs.
+    private async Task<RecordedOutputs?> AdoptAsync(
+        AttemptScope attempt, ReuseCandidate candidate, TransferTracker transfers, CancellationToken cancellationToken)
     {
-        RunOrder order = workspace.Order;
+        RunOrder order = attempt.Order;
+        RecordedOutputs adopted = RecordedOutputs.None;
         if (candidate.NeedsOutputs && candidate.Outputs.Count > 0)
         {
-            ManifestFetcher fetcher = fabric.ManifestFetcherFor(workspace, transfers, candidate.Activity);
+            ManifestFetcher fetcher =
+                fabric.ManifestFetcherFor(order.Activity.Campaign, attempt.Pins, transfers, candidate.Activity);
             IReadOnlyList<OutputFile> files;
             try
             {
@@ -157,30 +167,30 @@ internal sealed class ReuseChecker(
             }
             catch (SwarmException missing) when (missing.Code == ErrorCode.InputMissing)
             {
-                return "no agent holds its outputs any more";
+                return null;
             }
 
-            workspace.Create();
-            await fabric.AdoptAsync(files, workspace, cancellationToken);
-            await UploadAsync(workspace, files, fabric.Store, cancellationToken);
+            attempt.Workspace.Create();
+            adopted = await attempt.RecordAsync(new StoredOutputs(files), cancellationToken);
+            await UploadAsync(attempt, files, fabric.Store, cancellationToken);
         }
 
         // The logs of the run that made the outputs, if it ran here.
         AgentFolders folders = fabric.Folders;
         folders.Working.Prepare(order.Activity.Campaign);
-        FileCalls.TryLink(folders.OutputLog(candidate.Activity, candidate.Attempt), workspace.OutputLog);
-        FileCalls.TryLink(folders.ErrorLog(candidate.Activity, candidate.Attempt), workspace.ErrorLog);
-        return null;
+        FileCalls.TryLink(folders.OutputLog(candidate.Activity, candidate.Attempt), attempt.Workspace.OutputLog);
+        FileCalls.TryLink(folders.ErrorLog(candidate.Activity, candidate.Attempt), attempt.Workspace.ErrorLog);
+        return adopted;
     }
 
     // The copy outside the swarm may have been removed or overwritten since.
-    private async Task UploadAsync(
-        Workspace workspace,
+    private static async Task UploadAsync(
+        AttemptScope attempt,
         IReadOnlyList<OutputFile> files,
         DiskContentStore store,
         CancellationToken cancellationToken)
     {
-        foreach (OutputPlace place in workspace.Outputs.Where(place => place.Ref is DataRef.Uri))
+        foreach (OutputPlace place in attempt.Workspace.Outputs.Where(place => place.Ref is DataRef.Uri))
         {
             foreach (OutputFile file in files.Where(file => RefPath.IsWithin(file.Path, place.Ref.BaseName)))
             {
@@ -196,6 +206,6 @@ internal sealed class ReuseChecker(
             }
         }
 
-        await fabric.SendOutputsAsync(workspace, cancellationToken);
+        await attempt.Services.Staging.Sender.SendAsync(attempt.Workspace, superseded: null, cancellationToken);
     }
 }

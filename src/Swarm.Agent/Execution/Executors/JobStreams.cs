@@ -8,7 +8,7 @@ using Swarm.Core.Primitives;
 using Swarm.Plugins;
 using Swarm.Plugins.Batch;
 
-namespace Swarm.Agent.Execution.Attempts;
+namespace Swarm.Agent.Execution.Executors;
 
 /// <summary>Checks the streams of a program that ran elsewhere, such as in a batch job, after it has ended.</summary>
 internal static class JobStreams

@@ -1,0 +1,89 @@
+using Swarm.Agent.Staging.Inputs;
+using Swarm.Agent.Staging.Outputs;
+using Swarm.Agent.Staging.Reuse;
+using Swarm.Agent.Staging.Transfers;
+using Swarm.Agent.Storage;
+using Swarm.Agent.Storage.Workspaces;
+using Swarm.Core.Messages;
+
+namespace Swarm.Agent.Execution.Context;
+
+/// <summary>
+/// What one attempt holds and must release or report however it ends, also when a stage throws. What a stage passes to
+/// the next one is its return value, and does not belong here.
+/// </summary>
+internal sealed class AttemptScope
+{
+    private readonly CancellationToken _canceled;
+
+    internal AttemptScope(RunOrder order, AttemptServices services, CancellationToken canceled)
+    {
+        _canceled = canceled;
+        Services = services;
+        Workspace = new Workspace(services.Fabric.Folders, order);
+        Pins = services.Fabric.BeginPinScope();
+        Watch = services.Staging.WatchFor(Workspace);
+        Meter = new RunMeter(services.Time);
+    }
+
+    internal RunOrder Order => Workspace.Order;
+
+    internal ActivitySpec Spec => Order.Spec;
+
+    internal AttemptServices Services { get; }
+
+    /// <summary>Its workspace, which is created on disk only if needed.</summary>
+    internal Workspace Workspace { get; }
+
+    /// <summary>Pins its inputs and outputs until its result is accepted or rejected.</summary>
+    internal ContentPins.Scope Pins { get; }
+
+    internal InputWatch Watch { get; }
+
+    internal RunMeter Meter { get; }
+
+    internal JobHandover Handover { get; } = new();
+
+    /// <summary>Null without a checkpoint policy, and until the digests of its inputs are known.</summary>
+    internal Checkpointer? Checkpointer { get; private set; }
+
+    /// <summary>Reports its state and progress to the core, with its latest checkpoint.</summary>
+    internal ValueTask ReportAsync(ActivityState state, string note) => Services.Mailbox.PostAsync(
+        new AgentInput.RunAdvanced(
+            new RunReport(Order.Activity, Order.Attempt, state, note) { Checkpoint = Checkpointer?.Latest }),
+        _canceled);
+
+    /// <summary>Reports that it waits for data or software.</summary>
+    internal ValueTask ReportStagingAsync(string note) => ReportAsync(ActivityState.StagingIn, note);
+
+    /// <summary>Creates a tracker that reports the first transfer.</summary>
+    internal TransferTracker TrackTransfers() => new(() => ReportStagingAsync(""));
+
+    /// <summary>Creates its <see cref="Checkpointer"/>, if the activity has a checkpoint policy.</summary>
+    internal void BeginCheckpoints(StagedDigests digests)
+    {
+        if (Spec.Checkpoint is not null && digests.AllInputs is { } inputs)
+        {
+            Checkpointer = new Checkpointer(Order, inputs, Services.Replicator, Services.Time, Services.Logger);
+            Services.Fabric.CollectGarbage();
+        }
+    }
+
+    /// <summary>Creates the reader and writer of the checkpoint files in its own or an earlier workspace.</summary>
+    internal CheckpointFiles CheckpointFilesIn(
+        Workspace workspace, InputWatch watch, TransferTracker? transfers = null) => new(
+            workspace,
+            Spec.Checkpoint!.Paths,
+            watch,
+            Services.Fabric.Store,
+            Services.Fabric.ManifestFetcherFor(Order.Activity.Campaign, Pins, transfers),
+            Services.Staging.Time);
+
+    /// <summary>Makes stored files its outputs.</summary>
+    /// <exception cref="SwarmException">The disk is full, or the owner may not write at a destination.</exception>
+    internal ValueTask<RecordedOutputs> RecordAsync(StoredOutputs outputs, CancellationToken cancellationToken) =>
+        Services.Staging.Collector.RecordAsync(outputs, Workspace, Pins, cancellationToken);
+
+    /// <summary>A failure, with what has been measured so far.</summary>
+    internal ActivityOutcome.Failed Failed(ErrorCode code, string message) => new(code, message, Meter.Figures);
+}

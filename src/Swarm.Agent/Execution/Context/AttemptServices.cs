@@ -1,0 +1,42 @@
+using Microsoft.Extensions.Logging;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Execution.Environments;
+using Swarm.Agent.Execution.Isolation;
+using Swarm.Agent.Execution.PluginCalls;
+using Swarm.Agent.Execution.Processes;
+using Swarm.Agent.Programs;
+using Swarm.Agent.Runtime;
+using Swarm.Agent.Staging;
+using Swarm.Agent.Staging.Reuse;
+using Swarm.Core.Authorisation;
+
+namespace Swarm.Agent.Execution.Context;
+
+/// <summary>What all attempts of an agent share.</summary>
+/// <param name="Software">Provides modules, conda environments and registry images.</param>
+/// <param name="Destinations">Compares destinations with those of other agents; null if there are none.</param>
+/// <param name="HiddenPaths">The paths that a sandbox hides.</param>
+/// <param name="HasUntriedAgent">Whether another agent could run an activity and has not failed at it yet.</param>
+/// <param name="CheckGenerated">Finds the generated activities of an owner that no agent may run.</param>
+internal sealed record AttemptServices(
+    AgentId Agent,
+    AgentMailbox Mailbox,
+    PluginCatalog Plugins,
+    ProcessRunner Processes,
+    ReadOnlyMounts Mounts,
+    RunEnvironment Variables,
+    EnvironmentResolver Software,
+    StagingServices Staging,
+    InputDigests Digests,
+    CheckpointReplicator Replicator,
+    DestinationGuard? Destinations,
+    IReadOnlyList<string> HiddenPaths,
+    Func<ActivityId, CancellationToken, Task<bool>> HasUntriedAgent,
+    Func<CampaignOwner, IEnumerable<ActivitySpec>, CancellationToken, Task<CampaignProblem[]>> CheckGenerated,
+    TimeProvider Time,
+    ILogger Logger)
+{
+    internal DataFabric Fabric => Staging.Fabric;
+
+    internal ExecutionOptions Options => Processes.Options;
+}

@@ -1,0 +1,24 @@
+using System.Text;
+using Swarm.Agent.Execution.Environments;
+using Swarm.Agent.Staging.Inputs;
+using Swarm.Agent.Storage.Workspaces;
+
+namespace Swarm.Agent.Execution.Context;
+
+/// <summary>The result of staging: all that the programs of an attempt need in order to start.</summary>
+internal sealed record StagedAttempt(
+    StagedInputs Inputs, AttemptSecrets Secrets, ResolvedEnvironment Software, StagedDigests Digests)
+{
+    /// <summary>Where the programs run. For a reattached job, that is the workspace of an earlier attempt.</summary>
+    internal Workspace Workspace => Inputs.Layout.Workspace;
+
+    /// <summary>The result cache key; null if the outputs are not reusable.</summary>
+    internal Digest? ReuseKey { get; init; }
+
+    /// <summary>Says whether it continues from a checkpoint; empty if there was none.</summary>
+    internal string StartNote { get; init; } = "";
+
+    /// <summary>The same, reusable only by attempts whose keys were narrowed by the same text.</summary>
+    internal StagedAttempt NarrowReuse(string condition) => ReuseKey is not { } key ? this
+        : this with { ReuseKey = Digest.Of(Encoding.UTF8.GetBytes($"{key} {condition}")) };
+}

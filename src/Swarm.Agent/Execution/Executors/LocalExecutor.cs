@@ -1,0 +1,48 @@
+using Swarm.Agent.Execution.Context;
+using Swarm.Agent.Execution.Environments;
+using Swarm.Agent.Storage.Workspaces;
+using Swarm.Plugins;
+
+namespace Swarm.Agent.Execution.Executors;
+
+/// <summary>Runs the programs of an attempt on the agent's own host.</summary>
+internal sealed class LocalExecutor(AttemptScope attempt, PluginSession session) : IExecutor
+{
+    private AttemptServices Services => attempt.Services;
+
+    public async ValueTask<InputSharing> GetSharingAsync(CancellationToken cancellationToken) => new(
+        MayLink: !Services.Mounts.IsEnclosed(attempt.Spec),
+        MayMount: await Services.Mounts.MayMountAsync(attempt.Spec, cancellationToken));
+
+    public async ValueTask<ProgramResult> RunAsync(
+        StagedAttempt staged, ProgramSetup setup, CancellationToken cancellationToken)
+    {
+        await using LocalPrograms programs = ProgramsOf(setup);
+        PluginRequest request = await session.PrepareAsync(staged, programs, ActivityState.Running, cancellationToken);
+
+        // On a shared file system, a reader makes the writer flush its cache.
+        bool hashesEarly = staged.Workspace.HasOutputs && !Services.Fabric.Folders.FileSystem.MayBeShared;
+        PluginOutcome? outcome = await session.CallAsync(request with { HashesEarly = hashesEarly }, cancellationToken);
+        return programs.Interruption is { } why
+            ? new(staged, new ActivityOutcome.Released(ErrorCode.JobLost, $"agent '{Services.Agent}': {why}"))
+            : session.Evaluate(outcome!, staged, programs);
+    }
+
+    /// <summary>Local programs end with the agent, but a plugin's new program can find what one had begun.</summary>
+    public async ValueTask<ProgramResult?> ReattachAsync(EarlierRun earlier, CancellationToken cancellationToken)
+    {
+        AttemptSecrets secrets = AttemptSecrets.Of(attempt.Order, Services.Options);
+        await using LocalPrograms programs = ProgramsOf(earlier.Setup with { Secrets = secrets });
+        if (earlier.IsResumable && await programs.EncloseAsync([], cancellationToken) is null
+            && await earlier.FollowAsync(secrets, programs, session.CallAsync, cancellationToken) is { } result)
+        {
+            return result;
+        }
+
+        await earlier.CancelAsync();
+        return null;
+    }
+
+    private LocalPrograms ProgramsOf(ProgramSetup setup) =>
+        new(Services.Processes, Services.Mounts, setup) { NeedsNetwork = session.Isolation.ProgramsTalk };
+}

@@ -1,0 +1,123 @@
+using Swarm.Agent.Execution.Context;
+using Swarm.Agent.Execution.Environments;
+using Swarm.Agent.Execution.PluginCalls;
+using Swarm.Agent.Staging.Outputs;
+using Swarm.Plugins;
+
+namespace Swarm.Agent.Execution.Executors;
+
+/// <summary>The calls of one attempt to its plugin, which are the same at every place.</summary>
+internal sealed class PluginSession
+{
+    private readonly AttemptScope _attempt;
+    private readonly RunProgress _progress;
+    private GrowingOutputs? _growing;
+
+    internal PluginSession(AttemptScope attempt, IActivityPlugin plugin, CancellationToken canceled)
+    {
+        _attempt = attempt;
+        Plugin = plugin;
+        _progress = new RunProgress(
+            (state, note) => attempt.ReportAsync(state, Secrets.Mask(note)),
+            plugin.WaitsElsewhere,
+            attempt.Services.Time,
+            canceled);
+    }
+
+    internal IActivityPlugin Plugin { get; }
+
+    /// <summary>How the plugin isolates its programs. Both are read, so that a fault in either is reported.</summary>
+    internal (bool EnclosesElsewhere, bool ProgramsTalk) Isolation => (Plugin.EnclosesElsewhere, Plugin.ProgramsTalk);
+
+    /// <summary>The secrets of the latest request, which must not appear in messages.</summary>
+    internal AttemptSecrets Secrets { get; private set; } = AttemptSecrets.None;
+
+    /// <summary>Whether a run has started, and may have left logs and a checkpoint.</summary>
+    internal bool HasStarted { get; private set; }
+
+    internal PluginRequest RequestFor(StagedAttempt staged, IAttemptPrograms programs)
+    {
+        Secrets = staged.Secrets;
+        return new PluginRequest(staged, PluginContext.Of(_attempt, Plugin, staged, programs, _progress));
+    }
+
+    /// <summary>Prepares the programs and the plugin for a new run, and reports the state in which it starts.</summary>
+    /// <exception cref="SwarmException">One of them refuses.</exception>
+    internal async ValueTask<PluginRequest> PrepareAsync(
+        StagedAttempt staged, IAttemptPrograms programs, ActivityState state, CancellationToken cancellationToken)
+    {
+        Secrets = staged.Secrets;
+        if (await programs.EncloseAsync(staged.Inputs.Locations, cancellationToken) is { } refusal)
+        {
+            throw new SwarmException(refusal.Code, refusal.Message);
+        }
+
+        PluginRequest request = RequestFor(staged, programs);
+        if (await PluginCall.PrepareAsync(Plugin, request.Context, cancellationToken) is { IsDone: false } refused)
+        {
+            throw new SwarmException(refused.Code, Secrets.Mask(refused.Message));
+        }
+
+        await _attempt.ReportAsync(state, staged.StartNote);
+        _progress.Restart();
+        return request;
+    }
+
+    /// <summary>Calls the plugin, and meanwhile saves checkpoints and hashes outputs.</summary>
+    /// <returns>The outcome; null if there is nothing to reattach to.</returns>
+    internal ValueTask<PluginOutcome?> CallAsync(PluginRequest request, CancellationToken cancellationToken)
+    {
+        HasStarted = true;
+        return _attempt.Checkpointer is null && !request.HashesEarly
+            ? RunInTimeAsync(request, cancellationToken) : RunAndFollowAsync(request, cancellationToken);
+    }
+
+    /// <summary>Waits for the files that another host has written, and reports which one is missing.</summary>
+    internal Task WaitForAsync(LateOutputs? late, PluginOutcome? outcome, CancellationToken cancellationToken) =>
+        late?.WaitAsync(
+            outcome is { IsDone: true },
+            name => _progress.Report(new ActivityProgress($"its job has ended; waiting for '{name}' to appear")),
+            cancellationToken) ?? Task.CompletedTask;
+
+    /// <summary>Makes the result of the run from the plugin's outcome.</summary>
+    internal ProgramResult Evaluate(PluginOutcome outcome, StagedAttempt staged, IAttemptPrograms programs) =>
+        RunEvaluation.Of(_attempt, staged, programs, outcome, _progress.Since) with { Hashed = _growing };
+
+    /// <summary>Notes that the run to reattach to is gone, and has left nothing for this attempt.</summary>
+    internal void ForgetRun() => HasStarted = false;
+
+    /// <summary>Drops the hashes that were not used, and stops reporting progress.</summary>
+    internal ValueTask EndAsync()
+    {
+        _growing?.DropPrefixes();
+        return _progress.EndAsync();
+    }
+
+    private ValueTask<PluginOutcome?> RunInTimeAsync(PluginRequest request, CancellationToken cancellationToken) =>
+        PluginCall.RunInTimeAsync(Plugin, request.Context, _progress, request.Handle, cancellationToken);
+
+    private async ValueTask<PluginOutcome?> RunAndFollowAsync(
+        PluginRequest request, CancellationToken cancellationToken)
+    {
+        StagedAttempt staged = request.Staged;
+        _growing = request.HashesEarly ? new GrowingOutputs(staged.Workspace) : null;
+        using CancellationTokenSource running = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        Task? saving = _attempt.Checkpointer?.SavePeriodicallyAsync(
+            _attempt.CheckpointFilesIn(staged.Workspace, staged.Inputs.Watch),
+            request.FetchCheckpoint,
+            _progress.Repeat,
+            running.Token);
+        Task? hashing = _growing?.FollowAsync(_attempt.Services.Time, running.Token);
+        Task following = Task.WhenAll(saving ?? Task.CompletedTask, hashing ?? Task.CompletedTask);
+        try
+        {
+            return await RunInTimeAsync(request, cancellationToken);
+        }
+        finally
+        {
+            await running.CancelAsync();
+            await following.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await (following.IsFaulted ? following : Task.CompletedTask);
+        }
+    }
+}

@@ -1,0 +1,96 @@
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Execution.Environments;
+using Swarm.Agent.Execution.Isolation;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Staging.Inputs;
+using Swarm.Agent.Storage.Workspaces;
+using Swarm.Plugins;
+
+namespace Swarm.Agent.Execution.Executors;
+
+/// <summary>What the programs of an attempt are given, at any place.</summary>
+/// <param name="Hidden">The paths that a sandbox hides.</param>
+internal sealed record ProgramSetup(InputLayout Layout, IReadOnlyList<string> Hidden)
+{
+    /// <summary>The name of an image beside the work folders, where programs cannot replace it.</summary>
+    internal const string ImageFile = "image";
+
+    private const string InputFile = "stdin";
+
+    internal Workspace Workspace => Layout.Workspace;
+
+    /// <summary>The staged files.</summary>
+    internal IEnumerable<PlannedFile> Files { get; init; } = [];
+
+    /// <summary>The secrets that they get.</summary>
+    internal AttemptSecrets Secrets { get; init; } = AttemptSecrets.None;
+
+    /// <summary>The archive of their registry image; null for none.</summary>
+    internal StagedInput? PulledImage { get; init; }
+
+    /// <summary>The folder of their conda environment, which a sandbox has to show; null for none.</summary>
+    internal string? CondaFolder { get; init; }
+
+    /// <summary>The read-only mounts of their sandbox.</summary>
+    internal IEnumerable<InputMount> SandboxMounts =>
+        CondaFolder is null ? Layout.Mounts : Layout.Mounts.Append(new InputMount(CondaFolder, CondaFolder));
+
+    /// <summary>The image of their container; null if it is missing.</summary>
+    internal StagedInput? ImageAmong(IReadOnlyList<StagedInput> inputs)
+    {
+        DataRef? named = CommonOptions.ImageOf(Workspace.Order.Spec);
+        return PulledImage ?? inputs.FirstOrDefault(input => input.Ref == named);
+    }
+
+    /// <summary>
+    /// Gives the file for standard input a name that no program can replace by a symbolic link, because it is opened
+    /// outside the sandbox.
+    /// </summary>
+    /// <returns>Its path; null if the programs read none.</returns>
+    /// <exception cref="SwarmException">It is not a file.</exception>
+    internal string? SetStandardInputAside(IReadOnlyList<StagedInput> inputs)
+    {
+        if (inputs.Count == 0 || Workspace.Order.Spec.StandardInput is not { } name)
+        {
+            return null;
+        }
+
+        string source = Layout.SourceOf(name);
+        if (!File.Exists(source))
+        {
+            throw new SwarmException(
+                ErrorCode.BadReference,
+                $"its standard input '{Printable.Of(name)}' is a folder or was not written; name one file");
+        }
+
+        string aside = Path.Combine(Workspace.Root, InputFile);
+        bool isInWorkspace = source == Workspace.PathOf(name);
+        if (isInWorkspace && !FileCalls.TryLink(source, aside))
+        {
+            File.Copy(source, aside);
+        }
+
+        return isInWorkspace ? aside : source;
+    }
+
+    /// <summary>Why they cannot get the container or sandbox that they ask for; null if they can.</summary>
+    internal PluginOutcome? CheckIsolation(IReadOnlyList<StagedInput> inputs, ExecutionOptions options)
+    {
+        ActivitySpec spec = Workspace.Order.Spec;
+        if (EnvironmentOptions.HasContainer(spec))
+        {
+            string image = spec.Options.GetValueOrDefault(CommonOptions.Container, "");
+            return ImageAmong(inputs) is null
+                ? new PluginOutcome(ErrorCode.PluginRefused, Container.DescribeMissing(image)) : null;
+        }
+
+        return options.Sandbox == SandboxUse.Never && NeedsSandbox(options)
+            ? new PluginOutcome(
+                ErrorCode.CannotStart, "it asks for a sandbox, and this agent has execution.sandbox: never")
+            : null;
+    }
+
+    /// <summary>Whether they get a sandbox unless they have a container.</summary>
+    internal bool NeedsSandbox(ExecutionOptions options) =>
+        options.Sandbox == SandboxUse.Always || Workspace.Order.Spec.Options.ContainsKey(CommonOptions.Sandbox);
+}

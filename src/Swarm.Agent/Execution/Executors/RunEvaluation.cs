@@ -1,0 +1,69 @@
+using Swarm.Agent.Execution.Context;
+using Swarm.Agent.Execution.Environments;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Programs;
+using Swarm.Agent.Storage.Workspaces;
+using Swarm.Plugins;
+using Swarm.Plugins.Batch;
+
+namespace Swarm.Agent.Execution.Executors;
+
+/// <summary>Turns a plugin's outcome into the result of a run: explains it, masks secrets and measures it.</summary>
+internal static class RunEvaluation
+{
+    private const int MaxWarningLength = 400;
+
+    /// <param name="started">The timestamp at which the programs began to run.</param>
+    internal static ProgramResult Of(
+        AttemptScope attempt, StagedAttempt staged, IAttemptPrograms programs, PluginOutcome outcome, long started)
+    {
+        Workspace workspace = attempt.Workspace;
+        outcome = ScriptHints.Add(programs.Explain(outcome), workspace, staged.Inputs.IsShared);
+        outcome = staged.Secrets.IsEmpty ? outcome : Mask(outcome, staged.Secrets, workspace);
+        attempt.Meter.SetRun(
+            outcome.Ran is var (start, end)
+                ? Math.Max(1, (long)(end - start).TotalMicroseconds) : attempt.Meter.MicrosSince(started),
+            programs.Usage.Plus(outcome.Usage),
+            outcome.Ran is { } ran ? (long)SharedFiles.AgeOf(ran.End, workspace.Root).TotalMicroseconds : 0);
+        attempt.Handover.IsDone = outcome.IsDone;
+        if (!outcome.IsDone)
+        {
+            return new ProgramResult(staged, FailureOf(attempt, outcome));
+        }
+
+        return new ProgramResult(staged, null)
+        {
+            PluginWarning = Printable.Of(outcome.Warning, MaxWarningLength),
+            ProcessWarning = programs.TakeWarning(),
+        };
+    }
+
+    private static PluginOutcome Mask(PluginOutcome outcome, AttemptSecrets secrets, Workspace workspace)
+    {
+        try
+        {
+            secrets.MaskLogs(workspace);
+        }
+        catch (Exception failure) when (!outcome.IsDone && failure is IOException or UnauthorizedAccessException)
+        {
+            // The program's own failure is the one to report, and only the agent's user can open its workspace.
+        }
+
+        return outcome with { Message = secrets.Mask(outcome.Message), Warning = secrets.Mask(outcome.Warning) };
+    }
+
+    private static ActivityOutcome.Failed FailureOf(AttemptScope attempt, PluginOutcome outcome)
+    {
+        string message = AttemptLimits.Explain(
+            AttemptLimits.ForJob(attempt.Order), outcome.Code, outcome.Message, attempt.Meter.Figures.Usage);
+        return IsDiskFull(outcome, attempt.Workspace)
+            ? attempt.Failed(ErrorCode.DiskFull, $"the disk is full, or the program said so: {message}")
+            : attempt.Failed(outcome.Code, message);
+    }
+
+    // A full disk is not the program's fault, and may not recur on another agent. If space has been freed since, only
+    // the program's error output shows it.
+    private static bool IsDiskFull(PluginOutcome outcome, Workspace workspace) =>
+        outcome.Code is ErrorCode.ExitCode or ErrorCode.Signal && workspace.IsCreated
+        && (DiskFailure.IsNearlyFull(workspace.Root) || DiskFailure.IsMentionedIn(outcome.Message));
+}

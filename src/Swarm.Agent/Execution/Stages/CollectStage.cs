@@ -1,0 +1,95 @@
+using Swarm.Agent.Execution.Context;
+using Swarm.Agent.Execution.Executors;
+using Swarm.Agent.Staging.Inputs;
+using Swarm.Agent.Staging.Outputs;
+using Swarm.Agent.Staging.Transfers;
+using Swarm.Core.Messages;
+
+namespace Swarm.Agent.Execution.Stages;
+
+/// <summary>The third stage: checks that the inputs were not changed, and takes the outputs into the store.</summary>
+internal sealed class CollectStage(AttemptScope attempt)
+{
+    private const int MaxPathLength = 300;
+
+    private AttemptServices Services => attempt.Services;
+
+    /// <summary>Takes the cached outputs of an identical activity; null if it must run.</summary>
+    /// <exception cref="SwarmException">The disk is full.</exception>
+    internal async ValueTask<AttemptResult?> TryReuseAsync(StagedAttempt staged, CancellationToken cancellationToken)
+    {
+        if (staged.ReuseKey is not { } key
+            || Services.Staging.Cache.FindFor(attempt.Order, key, attempt.Pins) is not { } files)
+        {
+            return null;
+        }
+
+        RecordedOutputs outputs =
+            await attempt.RecordAsync(new StoredOutputs(files, staged.Inputs.BeganNanos), cancellationToken);
+        RunFigures figures = attempt.Meter.Figures with { IsReused = true };
+        return new AttemptResult(new ActivityOutcome.Succeeded(outputs.Manifest, figures))
+        {
+            Items = outputs.Items,
+            Provenance = staged.Digests.Provenance,
+        };
+    }
+
+    /// <summary>The path of a read-only input that changed during the run; null if there is none.</summary>
+    /// <exception cref="StagingEndedException">A user's file has changed since the campaign first read it.</exception>
+    internal async ValueTask<string?> FindChangedInputAsync(ProgramResult ran, CancellationToken cancellationToken)
+    {
+        if (!attempt.Spec.Inputs.Any(input => input.IsReadOnly))
+        {
+            return null;
+        }
+
+        InputPlanner planner = Services.Fabric.PlannerFor(attempt.Order, attempt.Pins, TransferTracker.Silent());
+        return await InputVersions.FindChangedAsync(attempt.Spec, ran.Staged.Inputs.Plans, planner, cancellationToken);
+    }
+
+    /// <param name="changedInput">The result of <see cref="FindChangedInputAsync"/>.</param>
+    /// <exception cref="SwarmException">
+    /// A shared input was changed, an output is missing or of an unsupported type, or the disk is full.
+    /// </exception>
+    internal async ValueTask<CollectedOutputs> CollectAsync(
+        ProgramResult ran, string? changedInput, CancellationToken cancellationToken)
+    {
+        long start = attempt.Meter.Start();
+        await ran.Staged.Inputs.Watch.RequireUnchangedAsync();
+        StoredOutputs stored = await StoreAsync(ran, cancellationToken);
+        IReadOnlyList<OutputFile> files = await RemadeOutputs.AsBeforeAsync(
+            stored.Files, attempt.Order.EarlierOutputs, list => Services.Fabric.ReadListAsync(list, cancellationToken));
+        RecordedOutputs recorded = await attempt.RecordAsync(stored with { Files = files }, cancellationToken);
+
+        // Without digests, no later run reuses the result.
+        (Digest? reuseKey, Provenance? provenance) = changedInput is null ? ReuseOf(ran) : default;
+        string inputWarning = changedInput is null ? ""
+            : $"its input '{Printable.Of(changedInput, MaxPathLength)}' changed while it ran, so it may have read two "
+                + "versions; --resume runs it again";
+        return new CollectedOutputs(
+            files, recorded, reuseKey, provenance, [ran.PluginWarning, ran.ProcessWarning, inputWarning], start);
+    }
+
+    private async ValueTask<StoredOutputs> StoreAsync(ProgramResult ran, CancellationToken cancellationToken)
+    {
+        StagedInputs inputs = ran.Staged.Inputs;
+        try
+        {
+            return await Services.Staging.Collector.CollectAsync(
+                inputs.Layout, inputs.BeganNanos, ran.Hashed, attempt.Pins, cancellationToken);
+        }
+        catch (SwarmException missing) when (missing.Code == ErrorCode.OutputMissing && ran.ProcessWarning.Length > 0)
+        {
+            throw new SwarmException(missing.Code, $"{missing.Message}\n{ran.ProcessWarning}", missing);
+        }
+    }
+
+    // After a warning files may be missing or doubled, and a run that reused them as repeatable would not be warned.
+    private (Digest? Key, Provenance? Provenance) ReuseOf(ProgramResult ran)
+    {
+        StagedDigests digests = ran.Staged.Digests;
+        return ran is { PluginWarning: "", ProcessWarning: "" }
+            ? (ran.Staged.ReuseKey, digests.Provenance)
+            : (null, (attempt.Spec.IsRepeatable ? digests.WithoutHost() : digests).Provenance);
+    }
+}

@@ -1,0 +1,17 @@
+using Swarm.Agent.Staging.Outputs;
+using Swarm.Core.Messages;
+
+namespace Swarm.Agent.Execution.Stages;
+
+/// <summary>The outputs of a successful run, in the content store and not yet visible anywhere else.</summary>
+/// <param name="ReuseKey">Their key in the result cache; null if they are not reusable.</param>
+/// <param name="Provenance">What they depend on outside the campaign, or null.</param>
+/// <param name="Warnings">The warnings of the result; an empty one is ignored.</param>
+/// <param name="Started">The timestamp at which their collection began.</param>
+internal sealed record CollectedOutputs(
+    IReadOnlyList<OutputFile> Files,
+    RecordedOutputs Recorded,
+    Digest? ReuseKey,
+    Provenance? Provenance,
+    IReadOnlyList<string> Warnings,
+    long Started);

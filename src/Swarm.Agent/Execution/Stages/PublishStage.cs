@@ -1,0 +1,100 @@
+using Swarm.Agent.Execution.Context;
+using Swarm.Agent.Staging.Outputs;
+
+namespace Swarm.Agent.Execution.Stages;
+
+/// <summary>
+/// The last stage: makes outputs visible. New ones are first exported, which cannot be undone. Then those of any
+/// success get their paths below the agent's root, from where they are withdrawn if the log rejects the result.
+/// </summary>
+internal sealed class PublishStage(AttemptScope attempt)
+{
+    private AttemptServices Services => attempt.Services;
+
+    /// <summary>Claims the destinations, uploads to the external ones, and adds the outputs to the cache.</summary>
+    /// <exception cref="SwarmException">A destination is taken, an upload failed, or they are too large.</exception>
+    internal async ValueTask<AttemptResult> ExportAsync(CollectedOutputs outputs, CancellationToken cancellationToken)
+    {
+        OutputManifest manifest = outputs.Recorded.Manifest;
+        await UploadAsync(manifest, cancellationToken);
+        if (outputs.ReuseKey is { } key)
+        {
+            Services.Staging.Cache.Add(key, outputs.Files);
+        }
+
+        if (attempt.Spec.IsIntermediate)
+        {
+            Services.Fabric.CollectGarbage();
+        }
+
+        attempt.Meter.AddKeeping(outputs.Started);
+        if (Services.Processes.Limits.CheckOutputSize(manifest.TotalBytes) is { } tooMuch)
+        {
+            throw new SwarmException(ErrorCode.OutputRejected, tooMuch);
+        }
+
+        ActivityOutcome.Succeeded succeeded = outputs.Warnings.Aggregate(
+            new ActivityOutcome.Succeeded(manifest, attempt.Meter.Figures), (all, one) => all.WithWarning(one));
+        return new AttemptResult(succeeded) { Items = outputs.Recorded.Items, Provenance = outputs.Provenance };
+    }
+
+    /// <summary>Publishes the outputs of a success. If that fails, the destinations are as they were.</summary>
+    internal async ValueTask<AttemptResult> PublishAsync(AttemptResult result, CancellationToken cancellationToken)
+    {
+        if (result is not { Outcome: ActivityOutcome.Succeeded succeeded, Items.Count: > 0 })
+        {
+            return result;
+        }
+
+        Publication? publication = null;
+        try
+        {
+            if (succeeded.Figures.IsReused)
+            {
+                await ClaimAsync(succeeded.Outputs, ActivityState.StagingIn, cancellationToken);
+            }
+
+            publication = await Services.Staging.Publisher.PublishAsync(
+                result.Items, attempt.Workspace.Root, attempt.Order, cancellationToken);
+            if (Services.Destinations is { } guard)
+            {
+                await guard.CheckReplacedAsync(attempt.Order, succeeded.Outputs, publication, cancellationToken);
+            }
+
+            return result with { Publication = publication };
+        }
+        catch (OperationCanceledException)
+        {
+            publication?.Withdraw();
+            throw;
+        }
+        catch (SwarmException failure)
+        {
+            publication?.Withdraw();
+
+            // A reuse check that fails makes the activity run, which reports the failure if it persists.
+            return new AttemptResult(new ActivityOutcome.Failed(failure.Code, failure.Message, succeeded.Figures));
+        }
+    }
+
+    private async ValueTask UploadAsync(OutputManifest manifest, CancellationToken cancellationToken)
+    {
+        try
+        {
+            IReadOnlySet<(DataRef Output, string Below)>? superseded =
+                await ClaimAsync(manifest, ActivityState.Running, cancellationToken);
+            await Services.Staging.Sender.SendAsync(attempt.Workspace, superseded, cancellationToken);
+        }
+        catch (SwarmException refused) when (refused.Code == ErrorCode.PeerRefused)
+        {
+            // Another agent may have a key that the destination accepts.
+            bool mayRetry = await Services.HasUntriedAgent(attempt.Order.Activity, cancellationToken);
+            throw new SwarmException(mayRetry ? refused.Code : ErrorCode.NotAllowed, refused.Message, refused);
+        }
+    }
+
+    private async ValueTask<IReadOnlySet<(DataRef Output, string Below)>?> ClaimAsync(
+        OutputManifest manifest, ActivityState state, CancellationToken cancellationToken) =>
+        Services.Destinations is { } guard
+            ? await guard.ClaimAsync(attempt.Order, manifest, state, cancellationToken) : null;
+}

@@ -1,0 +1,86 @@
+using Swarm.Agent.Execution.Context;
+using Swarm.Agent.Execution.Environments;
+using Swarm.Agent.Execution.Executors;
+using Swarm.Agent.Staging.Reuse;
+using Swarm.Core.Primitives;
+using Swarm.Plugins;
+
+namespace Swarm.Agent.Execution.Stages;
+
+/// <summary>The second stage: has the executor run the programs, and saves what an unsuccessful run leaves.</summary>
+internal sealed class RunStage(AttemptScope attempt, PluginSession session, IExecutor executor)
+{
+    /// <summary>Follows the run that the attempt has inherited; null if a new one has to start.</summary>
+    /// <exception cref="SwarmException">That run can be neither followed nor canceled.</exception>
+    internal ValueTask<ProgramResult?> ReattachAsync(CancellationToken cancellationToken) =>
+        attempt.Handover.Inherited is { } job
+            ? executor.ReattachAsync(new EarlierRun(attempt, session, job), cancellationToken) : default;
+
+    /// <inheritdoc cref="IExecutor.RunAsync"/>
+    internal async ValueTask<ProgramResult> RunAsync(StagedAttempt staged, CancellationToken cancellationToken)
+    {
+        ProgramSetup setup = new(staged.Inputs.Layout, attempt.Services.HiddenPaths)
+        {
+            Files = staged.Inputs.Plans.SelectMany(files => files),
+            Secrets = staged.Secrets,
+            PulledImage = await PullImageAsync(staged.Software, cancellationToken),
+            CondaFolder = staged.Software.CondaFolder,
+        };
+        return await executor.RunAsync(staged, setup, cancellationToken);
+    }
+
+    /// <summary>Replaces a failure by the fault of the place, or else adds the programs' logs to it.</summary>
+    internal ActivityOutcome Explain(ActivityOutcome.Failed failed)
+    {
+        if (executor.Fault is { } fault)
+        {
+            string message = session.Secrets.Mask(fault.Message);
+            return fault.Code == ErrorCode.JobLost
+                ? new ActivityOutcome.Released(fault.Code, message) : attempt.Failed(fault.Code, message);
+        }
+
+        return !session.HasStarted ? failed
+            : FailedLogs.Keep(failed, attempt.Workspace, session.Secrets, attempt.Services.Options.MaxLogBytes);
+    }
+
+    /// <summary>Saves the checkpoint of an attempt that was interrupted.</summary>
+    /// <param name="outcome">How the attempt ended.</param>
+    /// <param name="isStopping">Whether the agent's process is ending.</param>
+    /// <returns>The outcome, with whether a checkpoint was saved in its message.</returns>
+    internal async ValueTask<ActivityOutcome> SaveCheckpointAsync(ActivityOutcome outcome, bool isStopping)
+    {
+        if (attempt.Checkpointer is null || !session.HasStarted || !executor.HasFinalFiles || outcome is not
+            (ActivityOutcome.Released { Code: ErrorCode.Draining or ErrorCode.JobLost }
+                or ActivityOutcome.Failed { Code: ErrorCode.TimedOut or ErrorCode.JobLost }))
+        {
+            return outcome;
+        }
+
+        CheckpointFiles files = attempt.CheckpointFilesIn(attempt.Workspace, attempt.Watch);
+        string note = await attempt.Checkpointer.SaveLastAsync(files, isStopping) is { } problem
+            ? $"; no checkpoint was saved at its end: {problem}" : "; its checkpoint was saved";
+        return outcome switch
+        {
+            ActivityOutcome.Failed failed => failed with { Message = FailureMessage.AfterCause(failed.Message, note) },
+            ActivityOutcome.Released released => released with { Message = released.Message + note },
+            _ => outcome,
+        };
+    }
+
+    // Not part of staging, because a cached result needs no image.
+    private async ValueTask<StagedInput?> PullImageAsync(
+        ResolvedEnvironment software, CancellationToken cancellationToken)
+    {
+        if (software.Image is not { } image)
+        {
+            return null;
+        }
+
+        long start = attempt.Meter.Start();
+        string path = Path.Combine(attempt.Workspace.Root, ProgramSetup.ImageFile);
+        (StagedInput archive, long bytes) = await attempt.Services.Software.StageImageAsync(
+            image, attempt.Order, attempt.Pins, path, attempt.ReportStagingAsync, cancellationToken);
+        attempt.Meter.AddStaging(start, bytes);
+        return archive;
+    }
+}

@@ -1,0 +1,212 @@
+using System.Globalization;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Storage;
+using Swarm.Agent.Storage.Content;
+using Swarm.Agent.Storage.Workspaces;
+
+namespace Swarm.Agent.Staging.Inputs;
+
+/// <summary>
+/// Watches the inputs that one attempt shares with others, and finds one that was changed. They are hard links to
+/// stored content, and so to the published file and the inputs of other attempts, or a trigger's original files.
+/// </summary>
+internal sealed class InputWatch(
+    Workspace workspace, DiskContentStore store, SharedModes modes, CopyOnWrite guard, TimeProvider time)
+{
+    private const string ListFile = "shared-inputs";
+
+    private readonly List<SharedInput> _linked = [];
+    private readonly List<(DataRef Ref, Func<bool> IsUnchanged)> _originals = [];
+    private SharedInput? _changed;
+    private bool _isChecked;
+
+    // When the links were in place, by the file system's clock.
+    private long _linkedNanos;
+
+    /// <summary>The inputs that are links to stored content.</summary>
+    internal IReadOnlyList<SharedInput> Linked => _linked;
+
+    /// <summary>Lists linked inputs for a later attempt that reattaches to this one's job.</summary>
+    internal static void Save(string runFolder, IReadOnlyList<SharedInput> linked)
+    {
+        if (linked.Count > 0)
+        {
+            File.WriteAllLines(
+                Path.Combine(runFolder, ListFile),
+                linked.Select(one => $"{Uri.EscapeDataString(one.Name)} {one.Inode} {one.Mode} {one.Digest}"));
+        }
+    }
+
+    /// <summary>Adds a file or folder of a trigger that the program reads in place.</summary>
+    internal void AddOriginal(DataRef data, Func<bool> isUnchanged) => _originals.Add((data, isUnchanged));
+
+    /// <summary>Begins with inputs that have been placed. <see cref="EndAsync"/> has to follow.</summary>
+    internal void Begin(IEnumerable<PlannedFile> files)
+    {
+        foreach (PlannedFile file in files)
+        {
+            if (FileCalls.Stat(workspace.PathOf(file.Target), follow: false) is { Links: > 1 } facts)
+            {
+                Add(file.Target, file.Digest!.Value, facts);
+            }
+        }
+
+        if (_linked.Count > 0 && FileCalls.TrySetWriteTime(workspace.Root, WriteWindow.Now(time)))
+        {
+            _linkedNanos = FileCalls.Stat(workspace.Root, follow: false)?.ChangedNanos ?? 0;
+        }
+    }
+
+    /// <summary>Begins with the inputs that were saved. <see cref="EndAsync"/> has to follow.</summary>
+    internal void Resume()
+    {
+        string list = Path.Combine(workspace.Root, ListFile);
+        foreach (string line in File.Exists(list) ? File.ReadAllLines(list) : [])
+        {
+            if (line.Split(' ') is [var escaped, var inode, var permissions, var content]
+                && Uri.UnescapeDataString(escaped) is var name && Digest.TryParse(content, out Digest digest)
+                && ushort.TryParse(permissions, CultureInfo.InvariantCulture, out ushort mode)
+                && FileCalls.Stat(workspace.PathOf(name), follow: false) is { IsFile: true } facts
+                && inode == $"{facts.Inode}")
+            {
+                Add(name, digest, facts with { Mode = mode });
+            }
+        }
+    }
+
+    /// <summary>Continues the watch of an earlier attempt, whose workspace this one takes over.</summary>
+    internal void TakeOver(InputWatch earlier)
+    {
+        _linked.AddRange(earlier._linked);
+        _changed = earlier._changed;
+    }
+
+    /// <summary>Checks the inputs of a program that has succeeded.</summary>
+    /// <exception cref="SwarmException">One was changed.</exception>
+    internal async Task RequireUnchangedAsync()
+    {
+        if (_originals.Find(original => !original.IsUnchanged()).Ref is { } changed)
+        {
+            throw FiredVersions.Changed(changed);
+        }
+
+        await FinishAsync();
+        if (_changed is { } input)
+        {
+            throw new SwarmException(
+                ErrorCode.OutputRejected,
+                $"the shared input '{Printable.Of(input.Name)}' was changed in place"
+                + (store.SizeOf(input.Digest) is null ? ", and with it the file that its producer published here" : "")
+                + "; ask for a private copy with .Writable() wherever it is changed");
+        }
+    }
+
+    /// <summary>Finds the changed inputs, and quarantines stored content that has changed with them.</summary>
+    /// <returns>One that has been found so far; null if there is none.</returns>
+    internal async ValueTask<SharedInput?> CheckAsync(CancellationToken cancellationToken)
+    {
+        await FileBatch.ForAsync(_linked.Count, CheckOneAsync, cancellationToken);
+        if (_changed is not null)
+        {
+            workspace.DiscardElements();
+        }
+
+        return _changed;
+
+        async ValueTask CheckOneAsync(int index, CancellationToken token)
+        {
+            SharedInput input = _linked[index];
+            if (input.WasModified || (PathOf(input) is { } path
+                && FileCalls.Stat(path, follow: true) is { } facts && FileCalls.TryMakeReadable(path, facts)
+                && LooksWritten(input, facts) && !await HasDigestAsync(path, input.Digest, token)))
+            {
+                _changed = input;
+                store.Verify(input.Digest);
+            }
+        }
+
+        // Each new link moves a file's change time too, so that alone would have large files hashed for most readers.
+        bool LooksWritten(SharedInput input, FileStat facts) => input.WasOpened || !store.IsIntact(facts, input.Digest)
+            || (input.Watch?.WasWritten ?? (facts.ChangedNanos > _linkedNanos
+                && (input.Lease is null || VerifiedFiles.Covers(facts))));
+    }
+
+    /// <summary>Restores their modes, so it follows the collection of outputs, which may be renamed inputs.</summary>
+    /// <param name="isJobRunning">Whether its job goes on, and may rely on the modes that it has set.</param>
+    internal async ValueTask EndAsync(bool isJobRunning)
+    {
+        try
+        {
+            await FinishAsync();
+        }
+        finally
+        {
+            foreach (SharedInput input in _linked)
+            {
+                string? path = isJobRunning ? null : PathOf(input);
+                modes.RemoveReader(input.Inode, path);
+                input.Lease?.Dispose();
+                input.Watch?.Dispose();
+            }
+
+            _linked.Clear();
+        }
+    }
+
+    private void Add(string name, Digest digest, FileStat facts)
+    {
+        string path = workspace.PathOf(name);
+        SharedInput input = new(name, digest, facts.Inode, modes.AddReader(facts.Inode, facts.Permissions))
+        {
+            Lease = FileLease.TryTake(path),
+        };
+        _linked.Add(input);
+        if (input.Lease is { } lease)
+        {
+            input.Guard = guard.GuardAsync(lease, facts with { Mode = input.Mode }, digest, beforeRelease: () =>
+            {
+                input.BeginWatch(lease.Path);
+                input.WasOpened = true;
+
+                // The agent may be killed before it checks the input.
+                workspace.DiscardElements();
+            });
+        }
+        else if (facts.SizeBytes > SmallFile.MaxBytes)
+        {
+            input.BeginWatch(path);
+        }
+    }
+
+    /// <summary>Ends the leases and makes the last check, once.</summary>
+    private async ValueTask FinishAsync()
+    {
+        if (_linked.Count == 0 || _isChecked)
+        {
+            return;
+        }
+
+        _isChecked = true;
+        _linked.ForEach(input => input.Lease?.StopWaiting());
+        await Task.WhenAll(_linked.Select(input => input.Guard));
+        await CheckAsync(CancellationToken.None);
+        _linked.ForEach(input => input.Lease?.Release());
+    }
+
+    /// <summary>A path to an input's file, which the program may have renamed; null if none is known.</summary>
+    private string? PathOf(SharedInput input) =>
+        input.Lease?.Path ?? store.PlacesOf(input.Digest).Prepend(workspace.PathOf(input.Name)).FirstOrDefault(
+            path => FileCalls.Stat(path, follow: false) is { IsFile: true } facts && facts.Inode == input.Inode);
+
+    private static async Task<bool> HasDigestAsync(string path, Digest digest, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await FileHasher.HashAsync(path, cancellationToken)).Digest == digest;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,33 @@
+using Microsoft.Extensions.Logging;
+using Swarm.Agent.Staging.Inputs;
+using Swarm.Agent.Staging.Outputs;
+using Swarm.Agent.Staging.Reuse;
+using Swarm.Agent.Staging.Transfers;
+using Swarm.Agent.Storage.Content;
+using Swarm.Agent.Storage.Workspaces;
+
+namespace Swarm.Agent.Staging;
+
+/// <summary>The components that take content from the store into workspaces, and from there to destinations.</summary>
+internal sealed class StagingServices(
+    DataFabric fabric, MoverCatalog movers, ManifestFormat format, TimeProvider time, ILogger<DataFabric> logger)
+{
+    private readonly SharedModes _modes = new();
+    private readonly CopyOnWrite _copyOnWrite = new(fabric.Store, fabric.PublishedPathsOf, time, logger);
+
+    internal DataFabric Fabric => fabric;
+
+    /// <summary>The clock for the modification times of files.</summary>
+    internal TimeProvider Time => time;
+
+    internal ResultCache Cache { get; } = new(fabric.Store, fabric.Outside, time, logger);
+
+    internal OutputCollector Collector { get; } = new(fabric.Store, format, fabric.Guard, time);
+
+    internal RemoteSender Sender { get; } = new(movers, logger, fabric.Traffic);
+
+    internal OutputPublisher Publisher { get; } = new(fabric.Store);
+
+    /// <summary>Creates the watch over the shared inputs of a workspace.</summary>
+    internal InputWatch WatchFor(Workspace workspace) => new(workspace, fabric.Store, _modes, _copyOnWrite, time);
+}
