@@ -1,0 +1,37 @@
+using Swarm.Agent.Storage.Workspaces;
+
+namespace Swarm.Agent.Execution.Executors;
+
+/// <summary>One attempt's hold on the worker that the core has placed it on.</summary>
+internal interface IWorkerLease : IDisposable
+{
+    /// <summary>Whether the worker uses the agent's own workspace, and not a copy.</summary>
+    bool IsShared { get; }
+
+    /// <summary>Whether <see cref="FingerprintAsync"/> found other programs or variables than the agent's.</summary>
+    bool DiffersFromAgent { get; }
+
+    /// <summary>What went wrong on the worker or its connection. It overrides what the plugin makes of that.</summary>
+    SwarmException? Fault { get; }
+
+    /// <summary>Whether <see cref="FinishAsync"/> has succeeded, so that the workspace holds no half file.</summary>
+    bool IsFinished { get; }
+
+    /// <summary>Text that is equal for the workers that may reuse each other's results of this activity.</summary>
+    /// <exception cref="SwarmException">The <see cref="Fault"/>.</exception>
+    Task<string> FingerprintAsync(InputLayout inputs, CancellationToken cancellationToken);
+
+    IAttemptPrograms Open(ProgramSetup setup);
+
+    /// <summary>Brings the checkpoint's files into the workspace.</summary>
+    /// <returns>False if the program was writing them.</returns>
+    Task<bool> FetchCheckpointAsync(CancellationToken cancellationToken);
+
+    /// <summary>Kills what is left of the programs, and brings their files into the workspace.</summary>
+    /// <exception cref="SwarmException">The <see cref="Fault"/>.</exception>
+    Task FinishAsync(bool hasSucceeded, CancellationToken cancellationToken);
+
+    /// <summary>After disposal, counts the work that was lost with the worker, if any.</summary>
+    /// <param name="savedAt">The timestamp of the attempt's last checkpoint, or null.</param>
+    void CountLoss(long? savedAt);
+}
