@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.ComponentModel;
 using System.Diagnostics;
 
 namespace Swarm.Testbed;
@@ -31,7 +32,8 @@ internal sealed class ChildProgram : IAsyncDisposable
         string? input = null)
     {
         // For a bare name the runtime would prefer a file in the current folder.
-        string file = command[0].Contains('/') ? command[0] : SystemTool.Find(command[0]) ?? command[0];
+        string file = command[0].Contains('/') ? command[0] : SystemTool.Find(command[0])
+            ?? throw new Win32Exception($"'{command[0]}' is not on PATH; install it");
         ProcessStartInfo start = new(file, command.Skip(1))
         {
             RedirectStandardOutput = true,
