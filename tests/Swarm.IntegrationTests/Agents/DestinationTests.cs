@@ -65,6 +65,30 @@ public sealed class DestinationTests
         Assert.Equal("the final\n", await File.ReadAllTextAsync(Path.Combine(host.Data, "shelf/a")));
     }
 
+    [RequiresTool("nats-server", "rsync")]
+    public async Task A_reused_result_leaves_the_upload_of_an_unordered_activity()
+    {
+        await using RsyncHost host = await RsyncHost.StartAsync();
+        await using LiveSwarm swarm = await StartAsync(host);
+        string uploaded = Path.Combine(host.Data, "shelf/a");
+        ActivitySpec one = Uploading("one", "echo 1 > a", host).Reads("activity://wait").On("alpha");
+        CampaignQueries first =
+            await swarm["alpha"].RunAsync(Orders.Graph([], one, Orders.Sh("wait", "echo > out", "out")));
+        ActivitySpec[] steps =
+        [
+            one,
+            Orders.Sh("wait", $"until grep -q 22 '{uploaded}'; do sleep 0.05; done; echo > out", "out").On("alpha"),
+            Uploading("two", "echo 22 > a", host).On("beta"),
+        ];
+
+        CampaignQueries resumed = await swarm["alpha"].RunAsync(CampaignGraph.Create(
+            CampaignId.New(), first.Graph.Name, steps, [], new CampaignSettings { ResumeFrom = first.Graph.Id }));
+
+        Assert.Contains(Conflict, resumed.Activity(0).RerunReason);
+        Assert.Contains(Conflict, resumed.RootCauseMessage);
+        Assert.Equal("22\n", await File.ReadAllTextAsync(uploaded));
+    }
+
     [RequiresTool("nats-server")]
     public async Task One_path_at_two_agents_is_two_files_also_if_each_held_the_other_s_before()
     {

@@ -45,6 +45,17 @@ public sealed class ReuseTests : IAsyncLifetime
         Assert.Equal(4, Runs);
     }
 
+    [Fact]
+    public async Task A_result_that_was_refused_for_its_size_is_not_reused()
+    {
+        TestSite strict = _net.Add("beta", new() { MaxOutputBytes = 1 << 20 });
+        ActivitySpec spec =
+            Orders.Sh("make", "mkdir d; head -c 600K /dev/zero | tee d/a > d/b", "d") with { IsRepeatable = true };
+
+        Assert.Equal(ErrorCode.OutputRejected, (await strict.Fail(Orders.Single(spec))).Code);
+        Assert.Equal(ErrorCode.OutputRejected, (await strict.Fail(Orders.Single(spec))).Code);
+    }
+
     [RequiresTool("/usr/bin/python3")]
     public async Task A_new_package_in_the_python_environment_causes_a_rerun()
     {

@@ -16,7 +16,12 @@ internal sealed class PublishStage(AttemptScope attempt)
     internal async ValueTask<AttemptResult> ExportAsync(CollectedOutputs outputs, CancellationToken cancellationToken)
     {
         OutputManifest manifest = outputs.Recorded.Manifest;
-        await UploadAsync(manifest, cancellationToken);
+        if (Services.Processes.Limits.CheckOutputSize(manifest.TotalBytes) is { } tooMuch)
+        {
+            throw new SwarmException(ErrorCode.OutputRejected, tooMuch);
+        }
+
+        await UploadAsync(manifest, ActivityState.Running, cancellationToken);
         if (outputs.ReuseKey is { } key)
         {
             Services.Staging.Cache.Add(key, outputs.Files);
@@ -28,11 +33,6 @@ internal sealed class PublishStage(AttemptScope attempt)
         }
 
         attempt.Meter.AddKeeping(outputs.Started);
-        if (Services.Processes.Limits.CheckOutputSize(manifest.TotalBytes) is { } tooMuch)
-        {
-            throw new SwarmException(ErrorCode.OutputRejected, tooMuch);
-        }
-
         ActivityOutcome.Succeeded succeeded = outputs.Warnings.Aggregate(
             new ActivityOutcome.Succeeded(manifest, attempt.Meter.Figures), (all, one) => all.WithWarning(one));
         return new AttemptResult(succeeded) { Items = outputs.Recorded.Items, Provenance = outputs.Provenance };
@@ -49,7 +49,8 @@ internal sealed class PublishStage(AttemptScope attempt)
         Publication? publication = null;
         try
         {
-            if (succeeded.Figures.IsReused)
+            // A hit in the cache uploads nothing, so it has claimed nothing yet.
+            if (succeeded.Figures.IsReused && attempt.Order.Reuse is null)
             {
                 await ClaimAsync(succeeded.Outputs, ActivityState.StagingIn, cancellationToken);
             }
@@ -77,12 +78,15 @@ internal sealed class PublishStage(AttemptScope attempt)
         }
     }
 
-    private async ValueTask UploadAsync(OutputManifest manifest, CancellationToken cancellationToken)
+    /// <summary>Claims the destinations of outputs, and only then uploads to the external ones.</summary>
+    /// <exception cref="SwarmException">A destination is taken, or an upload failed.</exception>
+    internal async ValueTask UploadAsync(
+        OutputManifest manifest, ActivityState state, CancellationToken cancellationToken)
     {
         try
         {
             IReadOnlySet<(DataRef Output, string Below)>? superseded =
-                await ClaimAsync(manifest, ActivityState.Running, cancellationToken);
+                await ClaimAsync(manifest, state, cancellationToken);
             await Services.Staging.Sender.SendAsync(attempt.Workspace, superseded, cancellationToken);
         }
         catch (SwarmException refused) when (refused.Code == ErrorCode.PeerRefused)

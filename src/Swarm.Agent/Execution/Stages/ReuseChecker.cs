@@ -172,7 +172,8 @@ internal sealed class ReuseChecker(
 
             attempt.Workspace.Create();
             adopted = await attempt.RecordAsync(new StoredOutputs(files), cancellationToken);
-            await UploadAsync(attempt, files, fabric.Store, cancellationToken);
+            await PlaceUploadsAsync(attempt, files, fabric.Store, cancellationToken);
+            await new PublishStage(attempt).UploadAsync(candidate.Outputs, ActivityState.StagingIn, cancellationToken);
         }
 
         // The logs of the run that made the outputs, if it ran here.
@@ -184,7 +185,7 @@ internal sealed class ReuseChecker(
     }
 
     // The copy outside the swarm may have been removed or overwritten since.
-    private static async Task UploadAsync(
+    private static async Task PlaceUploadsAsync(
         AttemptScope attempt,
         IReadOnlyList<OutputFile> files,
         DiskContentStore store,
@@ -205,7 +206,5 @@ internal sealed class ReuseChecker(
                 }
             }
         }
-
-        await attempt.Services.Staging.Sender.SendAsync(attempt.Workspace, superseded: null, cancellationToken);
     }
 }
