@@ -80,6 +80,12 @@ public sealed record SimOptions
     /// <summary>The protocol version that all agents start with.</summary>
     public int Protocol { get; init; } = Core.Primitives.ProtocolVersion.Latest;
 
+    /// <summary>
+    /// Whether the swarm's id is derived as a real one, and so changes with each protocol version. A log that is to be
+    /// encoded needs this.
+    /// </summary>
+    public bool HasRealId { get; init; }
+
     /// <summary>Whether an operator changes the policy while work runs, and agents advise at random.</summary>
     public bool IsChangingPolicy { get; init; }
 

@@ -62,6 +62,12 @@ public abstract partial record LogEntry
         /// The protocol version that the swarm starts with, and the highest that its founder supports.
         /// </summary>
         public int Protocol { get; init; } = ProtocolVersion.Latest;
+
+        /// <summary>
+        /// Replaces <see cref="Protocol"/> in the id of a simulated swarm. It has no wire format, so it is null in
+        /// every real swarm.
+        /// </summary>
+        internal int? ProtocolInId { get; init; }
     }
 
     /// <summary>

@@ -36,6 +36,7 @@ internal sealed class SimWorld
     private readonly long? _deadAfterMicros;
     private readonly int _maxBatch;
     private readonly int _ringSteps;
+    private readonly bool _hasRealId;
     private readonly PolicyKind _policy;
     private readonly SimPolicyAnswers? _answers;
     private readonly SimPolicies? _policies;
@@ -75,6 +76,7 @@ internal sealed class SimWorld
         _busyTickMicros = options.BusyTickMicros ?? drawn;
         _maxBatch = options.Bag?.MaxBatch ?? Batch.MaxItems;
         _ringSteps = options.RingSteps;
+        _hasRealId = options.HasRealId;
         _policy = options.Policy;
         _answers = options.CustomPolicy is null ? null : new SimPolicyAnswers(options, Clock);
         _byName = Agents.ToDictionary(agent => agent.Id);
@@ -470,7 +472,7 @@ internal sealed class SimWorld
         {
             EventLog.Append(
                 process.Agent,
-                append.Event,
+                _hasRealId ? append.Event : StableSwarmId.Apply(append.Event),
                 outcome => process.Post(new AgentInput.AppendCompleted(append.Number, outcome)));
         }
     }

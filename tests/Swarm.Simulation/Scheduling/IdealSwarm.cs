@@ -2,6 +2,7 @@ using Swarm.Core;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.Settings;
+using Swarm.Simulation.World;
 
 namespace Swarm.Simulation.Scheduling;
 
@@ -87,7 +88,7 @@ internal sealed class IdealSwarm
 
     internal ulong Append(AgentId author, LogEntry entry)
     {
-        AgentInput.LogEntryRead stored = new((ulong)++Entries, author, Epoch + Now, entry);
+        AgentInput.LogEntryRead stored = new((ulong)++Entries, author, Epoch + Now, StableSwarmId.Apply(entry));
         foreach (Node node in Nodes)
         {
             At(DeliveryMicros, () => Step(node, stored));

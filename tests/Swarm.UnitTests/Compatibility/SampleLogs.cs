@@ -28,7 +28,7 @@ internal static class SampleLogs
 
     private static AgentInput.LogEntryRead[] Simulate(SimOptions options)
     {
-        Simulator simulator = new(Seed, options);
+        Simulator simulator = new(Seed, options with { HasRealId = true });
         simulator.Run();
         SharedVerifier verifier = new(simulator.World.Signer);
         return

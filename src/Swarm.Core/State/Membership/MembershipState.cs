@@ -123,7 +123,8 @@ internal sealed partial class MembershipState
         {
             Rules = founded.Rules;
             ReplayLimits limits = Rules.Limits;
-            bytes.Add(Protocol).Add(limits.LossWaitMicros).Add(limits.StartWaitMicros).Add(limits.ProgressWaitMicros)
+            bytes.Add(founded.ProtocolInId ?? Protocol)
+                .Add(limits.LossWaitMicros).Add(limits.StartWaitMicros).Add(limits.ProgressWaitMicros)
                 .Add(limits.LimitGraceMicros).Add(limits.MaxSilenceMicros).Add(limits.MaxReleases)
                 .Add(limits.MaxLostAgents);
         }

@@ -49,6 +49,7 @@ internal sealed class SimRun
             Policy = setup.Agreement.PolicyKind,
             CustomPolicy = _advice.CustomPolicy,
             IsUserSteady = true,
+            HasRealId = true,
             BusyTickMicros = 10_000,
         });
         _workload = SimWorkload.Load(plan, World);
