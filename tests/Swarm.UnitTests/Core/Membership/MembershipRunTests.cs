@@ -26,17 +26,16 @@ public sealed class MembershipRunTests
     public void One_view_removes_the_faulty_members_and_no_healthy_one(
         MembershipFault fault, int faulty, long soonMicros)
     {
-        // Random losses make the time vary by seed: 10.4 to 18.0 s in the seeds tried of PartialReceiveLoss.
+        // Random losses make the time vary. The bound is for these seeds; PartialReceiveLoss can take 18 s in others.
         MembershipFigures[] runs =
         [
             .. Enumerable.Range(1, fault == MembershipFault.PartialReceiveLoss ? 3 : 1)
                 .Select(seed => new MembershipRun((ulong)seed, Agents) { Fault = fault, FaultyCount = faulty }.Run()),
         ];
 
-        Assert.InRange(runs.Select(figures => figures.OutMicros).Order().ElementAt(runs.Length / 2), 1, soonMicros);
         Assert.All(runs, figures =>
         {
-            Assert.InRange(figures.OutMicros, 1, soonMicros * 4 / 3);
+            Assert.InRange(figures.OutMicros, 1, soonMicros);
             Assert.InRange(figures.Sizes, 2, 8);
             Assert.Equal(1, figures.Views);
             Assert.Equal(0, figures.Healthy);

@@ -1,6 +1,5 @@
 using Swarm.Core.Messages;
 using Swarm.Core.Policies;
-using Swarm.Core.Primitives;
 using Swarm.Model;
 using Swarm.Simulation.Scheduling;
 using Xunit;
@@ -74,8 +73,7 @@ public sealed class BanditPolicyTests
     private static BatchCluster Run(
         string policy, int jobs, Func<int, string> name, Func<BatchJob, int, double, bool> fails)
     {
-        // The protocol is part of the swarm's id, which orders the proposers, so a new one would give another run.
-        BatchCluster cluster = new(4, 1, 1, ProtocolVersion.CampaignEnds) { Fails = fails };
+        BatchCluster cluster = new(4, 1, 1) { Fails = fails };
         cluster.Append(new LogEntry.PolicyChanged(new PolicySettings(policy)));
         cluster.Submit(Enumerable.Range(0, jobs).Select(i => new BatchJob(name(i), "ann", i, 5, 1)));
         cluster.Run();
