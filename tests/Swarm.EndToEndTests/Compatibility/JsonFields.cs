@@ -36,7 +36,7 @@ internal sealed class JsonFields(TestHome home)
         while (reader.Read())
         {
             document = JsonElement.ParseValue(ref reader);
-            Add($"{arguments[0]} {arguments[1]} $", document);
+            Add($"{string.Join(' ', arguments.Take(2))} $", document);
         }
 
         return document;

@@ -89,6 +89,7 @@ public sealed class ReleasedClientTests(TestPrograms programs, ITestOutputHelper
         await json.RunAsync("ca", "list");
         await json.RunAsync("agent", "doctor", "--name", "a", "--port", "0");
         await json.RunAsync("agent", "start", "--detach", "--name", "a", "--port", "0", "--set", "plugins=noop");
+        await json.RunAsync("ca", "readmit", "a");
         await json.RunAsync("agent", "stop", "a");
         await json.RunAsync("ca", "rotate");
 

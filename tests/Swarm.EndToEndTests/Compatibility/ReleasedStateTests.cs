@@ -56,12 +56,16 @@ public sealed class ReleasedStateTests(TestPrograms programs, ITestOutputHelper 
         JsonFields json = new(swarm.Home);
         CommandResult replicated = await swarm.PoolAsync("alpha", "replicate", "alpha", "b", "c");
         json.Add(["pool", "replicate"], replicated.AssertSuccess());
-        ReleasedFixture.AssertStillOffers("json-replicas.txt", json.Lines);
 
         await alpha.KillHostAsync();
         Directory.Delete(Path.Combine(state, "broker", "js"), recursive: true);
         await alpha.StartAsync("--state", state);
         await AssertAsReleasedAsync(swarm);
+
+        await swarm.WaitForCopiesAsync("b", "alpha", "b", "c");
+        await Task.WhenAll(swarm.Agents.Select(agent => agent.KillHostAsync()));
+        await json.RunAsync(["pool", "recover", "--name", "b", "--force", .. Replicas.Launch.Flags]);
+        ReleasedFixture.AssertStillOffers("json-replicas.txt", json.Lines);
     }
 
     [RequiresTool("nats-server")]

@@ -32,6 +32,7 @@ public sealed class ReleasedFormatTests : IDisposable
     [InlineData(
         "v1", "found the swarm", "campaign completed of 3", "campaign half-done of 3", "half-done/0#1 succeeded")]
     [InlineData("v2", "campaign review of 3", "campaign growing of 6", "tail/1#1 succeeded")]
+    [InlineData("v3", "campaign pipeline of 5", "pipeline/1#1 succeeded", "tail/1#1 succeeded")]
     public void A_released_recording_is_decoded_and_printed_to_its_end(string release, params string[] expected)
     {
         ReleasedFixture.ExtractTo(release, _folder);
@@ -54,7 +55,7 @@ public sealed class ReleasedFormatTests : IDisposable
 
         Assert.DoesNotContain(
             Directory.EnumerateFiles(_folder, "*", SearchOption.AllDirectories),
-            file => Path.GetExtension(file) is ".key" or ".secret"
+            file => Path.GetExtension(file) is ".key" or ".secret" or ".token"
                 || File.ReadAllText(file).Contains("PRIVATE KEY", StringComparison.Ordinal));
     }
 }

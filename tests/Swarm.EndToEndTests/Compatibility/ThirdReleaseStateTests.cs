@@ -1,0 +1,192 @@
+using System.Text.Json;
+using Xunit;
+using Xunit.Abstractions;
+using static Swarm.EndToEndTests.Compatibility.CommonFixtureChecks;
+using static Swarm.EndToEndTests.Compatibility.ReleasedState;
+
+namespace Swarm.EndToEndTests.Compatibility;
+
+/// <summary>
+/// Today's agent continues the swarm that the agent of 0.3.0 left when it was killed. The JSON fields of pipelines,
+/// data sets, the retention and workers are listed here too.
+/// </summary>
+[Trait("Tier", "Full")]
+public sealed class ThirdReleaseStateTests(TestPrograms programs, ITestOutputHelper output)
+    : IClassFixture<TestPrograms>
+{
+    [RequiresTool("nats-server")]
+    public async Task The_swarm_is_found_as_it_was_and_continues_and_its_backup_restores()
+    {
+        await using TestSwarm swarm = TestSwarm.Empty(programs, output);
+        ReleasedFixture.ExtractTo("v3", swarm.Home.Folder);
+        string state = swarm.Home.File("alpha");
+        await IssueNewCertificateAsync(state, swarm.Home.File("issuer"), swarm.Home.StateOf("beta"));
+        string hours = File.ReadAllText(Path.Combine(state, "workers", "core-hours.json"));
+        await swarm.AddWithFlagsAsync("alpha", ["--state", state], WriteConfiguration(swarm.Home));
+        JsonFields json = new(swarm.Home) { Agent = "alpha" };
+
+        await AssertGrowsToItsEndAsync(swarm);
+        await AssertAsReleasedAsync(swarm, "*");
+        await AssertTrimmedAsync(swarm);
+        string allocation = await AssertWorkerRecordsAsync(swarm, JsonElement.Parse(hours));
+
+        await ContinueAsync(swarm, json, state);
+        await ContinueDataSetsAsync(swarm, json, state);
+        await using (await ReplaceAllocationAsync(swarm, json, allocation))
+        {
+            await ContinuePipelineAsync(swarm, json);
+            await ResumePipelineAsync(swarm, json);
+            await ListCommandsAsync(swarm, json);
+        }
+
+        await ContinueRetentionAsync(swarm, json);
+        await AssertBackupRestoresAsync(swarm, json, state);
+
+        await swarm.AddAsync("beta");
+        await swarm.WaitForCommonViewAsync("alpha", "beta");
+        await json.RunAsync("agent", "retire", "beta");
+        ReleasedFixture.AssertStillOffers("json-pipelines.txt", json.Lines);
+    }
+
+    // With this timeout the released allocation stays until the test ends it.
+    private static string WriteConfiguration(TestHome home) => home.File(
+        "alpha.yaml",
+        $"""
+        name: alpha
+        cores: 4
+        workers:
+          timeout: 30m
+          groups:
+            - name: large
+              cores: 8
+              start: [/bin/sh, -c, 'ln -f $SWARM_TOKEN_FILE {home.File("large.token")}; echo new-node']
+              stop: [/bin/sh, -c, 'echo $SWARM_HANDLE >> {home.File("stopped")}']
+            - name: spare
+        """);
+
+    // Returns the name of the released allocation.
+    private static async Task<string> AssertWorkerRecordsAsync(TestSwarm swarm, JsonElement hours)
+    {
+        JsonElement released = JsonElement.Parse(File.ReadAllText(swarm.Home.File("workers.json")));
+        JsonElement today = await swarm.JsonAsync("worker", "list");
+
+        double used = hours.GetProperty("large")[0].GetDouble();
+        Assert.True(used > 0.001, "the released worker has worked");
+        Assert.Equal(used, today.GetProperty("groups")[0].GetProperty("usedCoreHours").GetDouble(), 0.0001);
+
+        // No token is valid for more than ten years.
+        JsonElement tokens = released.GetProperty("tokens");
+        long expiresMicros = tokens[0].GetProperty("expiresMicros").GetInt64();
+        if (TimeProvider.System.GetUtcNow() < DateTimeOffset.UnixEpoch.AddMicroseconds(expiresMicros))
+        {
+            AssertContains(tokens.GetRawText(), today.GetProperty("tokens"), "tokens");
+        }
+
+        string name = released.GetProperty("allocations")[0].GetProperty("name").GetString()!;
+        AssertContains($$"""{"allocations": [{"name": "{{name}}", "job": "released-node"}]}""", today, "worker list");
+        return name;
+    }
+
+    // The group stops the released allocation by its handle, and starts another for the work that waits.
+    private static async Task<ChildProgram> ReplaceAllocationAsync(TestSwarm swarm, JsonFields json, string allocation)
+    {
+        await json.RunAsync("worker", "revoke", allocation);
+        await Until.HoldsAsync(
+            () => File.Exists(swarm.Home.File("large.token")), TestHome.CommandTimeout, "a new allocation");
+        Assert.Equal("released-node\n", File.ReadAllText(swarm.Home.File("stopped")));
+        return swarm.Home.Start(
+            ["worker", "start", "--token-file", "large.token", "--cores", "8", "--scratch", "scratch"]);
+    }
+
+    private static async Task ContinuePipelineAsync(TestSwarm swarm, JsonFields json)
+    {
+        string[] saved = ["liver/clean.txt GGCA\n", "liver/gc.txt liver 3\n", "lung/clean.txt ATGC\n"];
+        Assert.Equal(saved, ResultsIn(swarm.Home));
+
+        CampaignJson ended = await swarm.WaitForEndAsync("pipeline", "alpha");
+        await json.RunAsync("data", "get", "pipeline", "results");
+
+        Assert.Equal("Completed", ended.State);
+        Assert.Equal(["count-lung"], ended.Activities.Where(name => ended.AttemptsOf(name) > 1));
+        Assert.Equal([.. saved, "lung/gc.txt lung 2\n", "report.txt GC\nliver 3\nlung 2\n"], ResultsIn(swarm.Home));
+    }
+
+    // A file that was not recognised as the released run's would be moved to .swarm-old.
+    private static async Task ResumePipelineAsync(TestSwarm swarm, JsonFields json)
+    {
+        swarm.Home.File("samples/lung.txt", "GGCC\n");
+        string[] resume = ["campaign", "run", "pipeline.cs", "--input", "samples/sheet.csv", "--resume", "pipeline"];
+
+        await json.RunAsync([.. resume, "--dry-run"]);
+        await json.RunAsync([.. resume, "--id", "resumed", "--results", "results"]);
+
+        Assert.Equal(
+            [
+                "liver/clean.txt GGCA\n", "liver/gc.txt liver 3\n", "lung/clean.txt GGCC\n", "lung/gc.txt lung 4\n",
+                "report.txt GC\nliver 3\nlung 4\n",
+            ],
+            ResultsIn(swarm.Home));
+
+        // The samples are in another folder now, so 'clean' runs again, and gives the same bytes for the liver.
+        JsonElement unchanged = await json.RunAsync("activity", "show", "resumed/count-liver");
+        Assert.True(unchanged.GetProperty("reused").GetBoolean());
+    }
+
+    private static IEnumerable<string> ResultsIn(TestHome home) =>
+        Directory.GetFiles(home.File("results"), "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal)
+            .Select(file => $"{Path.GetRelativePath(home.File("results"), file)} {File.ReadAllText(file)}");
+
+    // The second campaign is for the second set only if the first set did not fire again.
+    private static async Task ContinueDataSetsAsync(TestSwarm swarm, JsonFields json, string state)
+    {
+        File.WriteAllText(Path.Combine(state, "data", "sets", "run-2", "b.txt"), "the rest\n");
+        File.WriteAllText(Path.Combine(state, "data", "sets", "run-2", "done.flag"), "");
+        await swarm.Founder.WaitForLogAsync("trigger runs started campaign runs-2-");
+
+        JsonElement trigger = (await json.RunAsync("trigger", "list"))[1];
+        string fired = trigger.GetProperty("lastCampaign").GetString()!;
+        await swarm.WaitForEndAsync(fired, "alpha");
+        Assert.Equal(2, trigger.GetProperty("started").GetInt64());
+        Assert.Equal("16\n", await FetchAsync(swarm, $"{fired}/size/size.txt"));
+    }
+
+    private static async Task ContinueRetentionAsync(TestSwarm swarm, JsonFields json)
+    {
+        Assert.Equal(4, (await swarm.RunAsync("campaign", "show", "expired")).ExitCode);
+        Assert.Equal("pinned".PadLeft(150_000), await FetchAsync(swarm, "pinned/fill/blanks"));
+
+        // The agent applies the retention after any deletion, and otherwise only once a minute.
+        await json.RunAsync("campaign", "unpin", "pinned");
+        await json.RunAsync("campaign", "delete", "resumed");
+
+        await Until.HoldsAsync(
+            async () => (await swarm.RunAsync("campaign", "show", "pinned")).ExitCode == 4,
+            TimeSpan.FromMinutes(2),
+            "the retention deletes the unpinned campaign");
+        (await swarm.RunAsync("campaign", "show", "completed")).AssertSuccess();
+    }
+
+    private static async Task ListCommandsAsync(TestSwarm swarm, JsonFields json)
+    {
+        swarm.Home.File(
+            "template.cs",
+            """
+            var campaign = new Swarm.Sdk.Campaign("list");
+            campaign.Bash("list", "ls input").Reads(Swarm.Sdk.Trigger.File);
+            await campaign.DispatchAsync();
+            """);
+        string[] commands =
+        [
+            "worker token spare --owner bo", "worker list", "status", "campaign show pipeline",
+            "campaign source pipeline", "campaign stats pipeline", "campaign pin pipeline", "campaign list",
+            "campaign retention --max-age 90d --max-size 1GiB --dry-run",
+            "campaign delete --state completed --dry-run", "activity show pipeline/count-liver", "data ls pipeline",
+            "data copies", "trigger add more template.cs --watch alpha://sets --marker other.flag",
+            "trigger update more template.cs", "pegasus setup pegasus",
+        ];
+        foreach (string command in commands)
+        {
+            await json.RunAsync(command.Split(' '));
+        }
+    }
+}
