@@ -8,6 +8,7 @@ namespace Swarm.BrowserTests;
 /// <summary>The token, the checks of Host and Origin, and how files are served.</summary>
 [Collection(DashboardCollection.Name)]
 [Trait("Tier", "Full")]
+[Trait("Run", "CI")]
 public sealed class AccessTests(DashboardFixture fixture) : IDisposable
 {
     private readonly HttpClient _http = new(new HttpClientHandler { AllowAutoRedirect = false, UseProxy = false });

@@ -28,6 +28,7 @@ public sealed partial class DemoTests(ITestOutputHelper output) : IAsyncLifetime
     async Task IAsyncLifetime.DisposeAsync() => await DisposeAsync();
 
     [RequiresTool("nats-server", "rsync", "ssh", "chattr", "bowtie2", "samtools", "bcftools", "convert")]
+    [Trait("Run", "CI")]
     public async Task It_shows_what_was_published_and_leaves_nothing_behind()
     {
         await using ChildProgram demo = Start();

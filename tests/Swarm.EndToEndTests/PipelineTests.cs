@@ -26,6 +26,7 @@ public sealed class PipelineTests(TestPrograms programs) : IClassFixture<TestPro
 
     [RequiresTool(
         "nats-server", "bowtie2", "samtools", "bcftools", "/usr/share/doc/bowtie2/examples/reads/longreads.fq.gz")]
+    [Trait("Run", "CI")]
     public async Task The_others_get_their_results_and_a_resume_fills_the_gaps()
     {
         await using TestHome home = new();

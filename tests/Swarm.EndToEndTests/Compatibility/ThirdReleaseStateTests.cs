@@ -11,6 +11,7 @@ namespace Swarm.EndToEndTests.Compatibility;
 /// data sets, the retention and workers are listed here too.
 /// </summary>
 [Trait("Tier", "Full")]
+[Trait("Run", "CI")]
 public sealed class ThirdReleaseStateTests(TestPrograms programs, ITestOutputHelper output)
     : IClassFixture<TestPrograms>
 {

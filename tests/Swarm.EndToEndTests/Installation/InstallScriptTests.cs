@@ -6,6 +6,7 @@ namespace Swarm.EndToEndTests.Installation;
 /// <summary>The command that <c>install.sh</c> installed from a clone, after the clone was removed.</summary>
 [Collection(InstallationCollection.Name)]
 [Trait("Tier", "Full")]
+[Trait("Run", "CI")]
 public sealed class InstallScriptTests(SourceBuild build)
 {
     private static string Script => Path.Combine(SwarmBinary.Repository, "install.sh");

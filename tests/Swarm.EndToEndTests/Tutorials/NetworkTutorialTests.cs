@@ -7,6 +7,7 @@ public sealed class NetworkTutorialTests
 {
     [RequiresTool(RequiresToolAttribute.ReplicatingNats)]
     [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public Task Three_hosts() => Tutorial.FollowAsync(
         "three-hosts",
         new KeyValuePair<string, string?>(

@@ -12,6 +12,7 @@ namespace Swarm.IntegrationTests.Agents;
 
 /// <summary>Unordered activities may not publish different files at one place, wherever they run.</summary>
 [Trait("Tier", "Full")]
+[Trait("Run", "CI")]
 public sealed class DestinationTests
 {
     private const string Conflict = "has published a different file at";

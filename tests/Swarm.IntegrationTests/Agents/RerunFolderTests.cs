@@ -10,6 +10,7 @@ namespace Swarm.IntegrationTests.Agents;
 
 /// <summary>Several runs into one results folder lose no file, and leave no outdated one in its place.</summary>
 [Trait("Tier", "Full")]
+[Trait("Run", "CI")]
 public sealed class RerunFolderTests : IDisposable
 {
     private readonly TempFolder _folder = new();

@@ -13,6 +13,7 @@ namespace Swarm.IntegrationTests.Agents;
 
 /// <summary>A pipeline's results reach their places in the tree, and a rerun leaves no stale one unnoticed.</summary>
 [Trait("Tier", "Full")]
+[Trait("Run", "CI")]
 public sealed class ResultsTreeTests
 {
     [RequiresTool("nats-server")]

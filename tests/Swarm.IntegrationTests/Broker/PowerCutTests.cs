@@ -17,6 +17,7 @@ namespace Swarm.IntegrationTests.Broker;
 /// Cuts the power of the broker's disk during writes, and checks for acknowledged entries that are lost.
 /// </summary>
 [Trait("Tier", "Full")]
+[Trait("Run", "CI")]
 public sealed class PowerCutTests
 {
     private const int Cuts = 3;

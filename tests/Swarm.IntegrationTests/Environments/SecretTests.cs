@@ -9,6 +9,7 @@ namespace Swarm.IntegrationTests.Environments;
 
 /// <summary>Secrets reach the programs of their owners, and nothing that is stored or shown.</summary>
 [Trait("Tier", "Full")]
+[Trait("Run", "CI")]
 public sealed class SecretTests : EnvironmentTestBase
 {
     private const string Value = "plum 'and' $quince-4711";

@@ -7,6 +7,7 @@ using Xunit;
 namespace Swarm.UnitTests.Core;
 
 /// <summary>Runs the production core in simulated swarms with random faults, and checks determinism.</summary>
+[Trait("Run", "CI")]
 public sealed class SimulationTests
 {
     private static readonly SimOptions s_healthy = new() { Plan = FaultPlan.None, IsUserSteady = true };
