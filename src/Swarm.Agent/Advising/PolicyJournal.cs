@@ -17,7 +17,7 @@ internal sealed class PolicyJournal(AgentOptions options, ILogger<PolicyJournal>
 
         try
         {
-            File.AppendAllText(path, JsonSerializer.Serialize(calls) + "\n");
+            File.AppendAllText(path, JsonSerializer.Serialize(calls, PolicyJson.Default.PolicyCalls) + "\n");
         }
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
         {

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Swarm.Agent.Platform;
 using Swarm.Core.Messages;
 using Swarm.Model.Scheduling;
@@ -106,12 +107,12 @@ internal sealed class PolicyProcess : IDisposable
         {
             if (request is not null)
             {
-                _process.StandardInput.BaseStream.Write([.. JsonSerializer.SerializeToUtf8Bytes(request), (byte)'\n']);
+                _process.StandardInput.BaseStream.Write(
+                    [.. JsonSerializer.SerializeToUtf8Bytes(request, PolicyJson.Default.PolicyRequest), (byte)'\n']);
             }
 
             string line = _process.StandardOutput.ReadLine() ?? throw new EndOfStreamException();
-            return JsonSerializer.Deserialize<PolicyReply>(line, JsonSerializerOptions.Strict)
-                ?? throw new JsonException();
+            return JsonSerializer.Deserialize(line, PolicyJson.Default.PolicyReply) ?? throw new JsonException();
         }
         catch (Exception broken) when (broken is IOException or JsonException)
         {
@@ -162,3 +163,9 @@ internal sealed class PolicyProcess : IDisposable
         }
     }
 }
+
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Strict)]
+[JsonSerializable(typeof(PolicyRequest))]
+[JsonSerializable(typeof(PolicyReply))]
+[JsonSerializable(typeof(PolicyCalls))]
+internal sealed partial class PolicyJson : JsonSerializerContext;

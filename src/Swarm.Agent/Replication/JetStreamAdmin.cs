@@ -1,4 +1,4 @@
-using System.Text.Json;
+using System.Text;
 using System.Text.Json.Nodes;
 using NATS.Client.Core;
 using NATS.Client.JetStream;
@@ -147,7 +147,7 @@ internal sealed class JetStreamAdmin(BrokerConnection connection)
     private Task<JsonNode> PurgeAsync(string stream, JsonObject request, CancellationToken cancellationToken) =>
         RequestAsync($"{Api}STREAM.PURGE.{stream}", request, BrokerConnection.ApiTimeout, cancellationToken);
 
-    private static byte[] Encode(JsonNode? body) => body is null ? [] : JsonSerializer.SerializeToUtf8Bytes(body);
+    private static byte[] Encode(JsonNode? body) => body is null ? [] : Encoding.UTF8.GetBytes(body.ToJsonString());
 
     // Not below the client's wildcard inbox: a snapshot waits two seconds unless its subject has a literal
     // subscription.

@@ -1,4 +1,5 @@
 using System.Formats.Tar;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using NATS.Client.Core;
@@ -57,7 +58,7 @@ internal sealed class LogBackup
                 await AddAsync(tar, stream, part, cancellationToken);
             }
 
-            using MemoryStream text = new(JsonSerializer.SerializeToUtf8Bytes(manifest));
+            using MemoryStream text = new(Encoding.UTF8.GetBytes(manifest.ToJsonString()));
             await AddAsync(tar, ManifestName, text, cancellationToken);
         });
         return new LogBackup(path, JsonNode.Parse(manifest.ToJsonString())!);

@@ -71,7 +71,7 @@ internal sealed class ProgramMover(string path, MoverTools tools) : IDataMover
         DataRef.Uri remote, CancellationToken cancellationToken)
     {
         IReadOnlyList<ProgramResponse> answers = await InvokeAsync(
-            "list", new { contract = ProgramRequest.Contract, place = remote.ToString() }, null, cancellationToken);
+            "list", ProgramRequest.List(remote), null, cancellationToken);
         return
         [
             .. answers.Where(output => output.File is not null).Select(output => new RemoteFile(
@@ -94,14 +94,7 @@ internal sealed class ProgramMover(string path, MoverTools tools) : IDataMover
 
     private async ValueTask MoveAsync(string verb, MoveRequest move, CancellationToken cancellationToken)
     {
-        var request = new
-        {
-            contract = ProgramRequest.Contract,
-            place = move.Remote.ToString(),
-            here = move.LocalPath,
-            files = move.Files.Select(file => new { file = file.Path, path = move.PathOf(file) }),
-            maxBytesPerSecond = move.MaxBytesPerSecond,
-        };
+        string request = ProgramRequest.Move(move);
         IReadOnlyList<ProgramResponse> answers = await InvokeAsync(verb, request, move, cancellationToken);
         if (!answers.Any(output => output.MovedBytes is not null))
         {
@@ -119,13 +112,13 @@ internal sealed class ProgramMover(string path, MoverTools tools) : IDataMover
     };
 
     private async ValueTask<IReadOnlyList<ProgramResponse>> InvokeAsync(
-        string verb, object request, MoveRequest? move, CancellationToken cancellationToken)
+        string verb, string request, MoveRequest? move, CancellationToken cancellationToken)
     {
         string file = tools.NewTemporaryPath(Name);
         string output = $"{file}.out";
         try
         {
-            await File.WriteAllTextAsync(file, ProgramRequest.Line(request), cancellationToken);
+            await File.WriteAllTextAsync(file, request, cancellationToken);
             List<ProgramResponse> answers = [];
             ProcessResult result = await FollowAsync(
                 ProcessFor(verb, file) with { OutputPath = output }, answers, move, cancellationToken);

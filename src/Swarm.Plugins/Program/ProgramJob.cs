@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace Swarm.Plugins.Program;
 
@@ -17,7 +18,7 @@ internal sealed record ProgramJob(string Campaign, string Activity, int Attempt,
     {
         try
         {
-            return JsonSerializer.Deserialize<ProgramJob>(text);
+            return JsonSerializer.Deserialize(text, ProgramJobJson.Default.ProgramJob);
         }
         catch (JsonException)
         {
@@ -26,5 +27,8 @@ internal sealed record ProgramJob(string Campaign, string Activity, int Attempt,
     }
 
     /// <summary>Serializes the handle for the agent to store.</summary>
-    internal string Write() => JsonSerializer.Serialize(this);
+    internal string Write() => JsonSerializer.Serialize(this, ProgramJobJson.Default.ProgramJob);
 }
+
+[JsonSerializable(typeof(ProgramJob))]
+internal sealed partial class ProgramJobJson : JsonSerializerContext;

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Swarm.Model;
 
 namespace Swarm.Plugins.Program;
@@ -9,8 +10,6 @@ namespace Swarm.Plugins.Program;
 internal sealed record ProgramResponse
 {
     private const int MaxReasonLength = 500;
-
-    private static readonly JsonSerializerOptions s_lines = new(JsonSerializerDefaults.Web);
 
     /// <summary>The plugin's one-line description.</summary>
     public string? Description { get; init; }
@@ -115,7 +114,7 @@ internal sealed record ProgramResponse
 
         try
         {
-            return JsonSerializer.Deserialize<ProgramResponse>(line, s_lines);
+            return JsonSerializer.Deserialize(line, ProgramResponseJson.Default.ProgramResponse);
         }
         catch (JsonException)
         {
@@ -123,3 +122,7 @@ internal sealed record ProgramResponse
         }
     }
 }
+
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
+[JsonSerializable(typeof(ProgramResponse))]
+internal sealed partial class ProgramResponseJson : JsonSerializerContext;

@@ -1,10 +1,11 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Swarm.Plugins.Map;
 
 namespace Swarm.Plugins.Python;
 
 /// <summary>The file that tells a Python engine which elements of a map to run.</summary>
-internal static class MapJob
+internal sealed record MapJob(string Folder, int Tries, string Journal, Dictionary<int, IReadOnlyList<string>> Elements)
 {
     /// <summary>Writes the elements that have not succeeded yet, and returns the path.</summary>
     internal static string Write(ActivityContext context, ElementJournal journal, string path)
@@ -14,13 +15,17 @@ internal static class MapJob
         // What an earlier attempt left under this name may be a link.
         File.Delete(path);
         using FileStream file = new(path, FileMode.CreateNew);
-        JsonSerializer.Serialize(file, new
-        {
-            folder = context.WorkingDirectory,
-            tries = MapPlugin.NumberOf(context.Spec, "tries", 1),
-            journal = journal.FilePath,
-            elements = journal.Open.ToDictionary(index => index, index => table.Fill(context.Arguments, index)),
-        });
+        MapJob job = new(
+            context.WorkingDirectory,
+            MapPlugin.NumberOf(context.Spec, "tries", 1),
+            journal.FilePath,
+            journal.Open.ToDictionary(
+                index => index, IReadOnlyList<string> (index) => table.Fill(context.Arguments, index)));
+        JsonSerializer.Serialize(file, job, MapJobJson.Default.MapJob);
         return path;
     }
 }
+
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
+[JsonSerializable(typeof(MapJob))]
+internal sealed partial class MapJobJson : JsonSerializerContext;

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Swarm.Sdk.Authoring;
 
 namespace Swarm.Sdk.Wire;
@@ -13,22 +14,22 @@ internal sealed record DispatchRecord
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
     /// <summary>See <see cref="InputPaths"/>.</summary>
-    public IReadOnlyCollection<string> Inputs { get; init; } = [];
+    public IReadOnlyCollection<string> Inputs { get; set; } = [];
 
     /// <summary>See <see cref="FrozenCampaign.IsPipeline"/>.</summary>
-    public bool IsPipeline { get; init; }
+    public bool IsPipeline { get; set; }
 
     /// <summary>The activities that <c>--until</c> left out.</summary>
-    public IReadOnlyCollection<string> LeftOut { get; init; } = [];
+    public IReadOnlyCollection<string> LeftOut { get; set; } = [];
 
     /// <summary>See <see cref="FrozenCampaign.PendingPlaces"/>.</summary>
-    public IReadOnlyCollection<string> PendingPlaces { get; init; } = [];
+    public IReadOnlyCollection<string> PendingPlaces { get; set; } = [];
 
     /// <summary>The current folder of the dispatch.</summary>
-    public string StartedIn { get; init; } = "";
+    public string StartedIn { get; set; } = "";
 
     /// <summary>The results that were saved before it completed. After a retry the swarm forgets them.</summary>
-    public IReadOnlyCollection<SavedFile> Saved { get; init; } = [];
+    public IReadOnlyCollection<SavedFile> Saved { get; set; } = [];
 
     /// <summary>Those results, by their paths in the tree.</summary>
     internal IEnumerable<OutputFile> SavedFiles => Saved.SelectMany<SavedFile, OutputFile>(
@@ -42,7 +43,8 @@ internal sealed record DispatchRecord
     {
         try
         {
-            return JsonSerializer.Deserialize<DispatchRecord>(File.ReadAllBytes(FileOf(campaign))) ?? new();
+            return JsonSerializer.Deserialize(File.ReadAllBytes(FileOf(campaign)), DispatchJson.Default.DispatchRecord)
+                ?? new();
         }
         catch (Exception none) when (none is IOException or UnauthorizedAccessException or JsonException)
         {
@@ -91,7 +93,7 @@ internal sealed record DispatchRecord
 
             // Another download may read the record meanwhile, and must find the inputs in it.
             string part = Path.Combine(Folder, Path.GetRandomFileName());
-            File.WriteAllBytes(part, JsonSerializer.SerializeToUtf8Bytes(make()));
+            File.WriteAllBytes(part, JsonSerializer.SerializeToUtf8Bytes(make(), DispatchJson.Default.DispatchRecord));
             File.Move(part, FileOf(campaign), overwrite: true);
 
             // Sorting reads the time of each file, so it is done seldom.
@@ -114,3 +116,6 @@ internal sealed record DispatchRecord
     /// <summary>A saved result.</summary>
     internal sealed record SavedFile(string Path, long SizeBytes, string Sha256);
 }
+
+[JsonSerializable(typeof(DispatchRecord))]
+internal sealed partial class DispatchJson : JsonSerializerContext;

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Security.Certificates;
 using Swarm.Agent.Security.Trust;
@@ -12,7 +13,6 @@ namespace Swarm.Agent.EventLog.Broker;
 internal sealed class BrokerUsers(string path, TrustStore trust)
 {
     private const int Capacity = 10_000;
-    private static readonly JsonSerializerOptions s_json = new(JsonSerializerDefaults.Web);
 
     private readonly Lock _gate = new();
     private readonly Dictionary<string, BrokerUser> _users = [];
@@ -38,7 +38,7 @@ internal sealed class BrokerUsers(string path, TrustStore trust)
         {
             foreach (string line in File.Exists(path) ? File.ReadAllLines(path) : [])
             {
-                BrokerUser user = JsonSerializer.Deserialize<BrokerUser>(line, s_json)!;
+                BrokerUser user = JsonSerializer.Deserialize(line, BrokerUserJson.Default.BrokerUser)!;
                 _users[user.Key] = user;
             }
         }
@@ -82,8 +82,14 @@ internal sealed class BrokerUsers(string path, TrustStore trust)
         }
 
         BrokerUser[] next = [.. _users.Values.Where(one => one.Key != user.Key), user];
-        DurableFile.Replace(path, string.Concat(next.Select(one => JsonSerializer.Serialize(one, s_json) + "\n")));
+        DurableFile.Replace(
+            path,
+            string.Concat(next.Select(one => JsonSerializer.Serialize(one, BrokerUserJson.Default.BrokerUser) + "\n")));
         _users[user.Key] = user;
         return !isKnown;
     }
 }
+
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
+[JsonSerializable(typeof(BrokerUser))]
+internal sealed partial class BrokerUserJson : JsonSerializerContext;

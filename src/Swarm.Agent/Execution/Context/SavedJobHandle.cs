@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Swarm.Agent.Platform;
 using Swarm.Core.Messages;
 
@@ -63,7 +64,8 @@ internal sealed record SavedJobHandle(string Plugin, string Handle, string Input
     {
         try
         {
-            return JsonSerializer.Deserialize<SavedJobHandle>(File.ReadAllBytes(Path.Combine(runFolder, FileName)));
+            return JsonSerializer.Deserialize(
+                File.ReadAllBytes(Path.Combine(runFolder, FileName)), RunFolderJson.Default.SavedJobHandle);
         }
         catch (Exception unusable) when (unusable is IOException or JsonException)
         {
@@ -75,10 +77,15 @@ internal sealed record SavedJobHandle(string Plugin, string Handle, string Input
     internal bool Matches(RunOrder order) => Plugin == order.Spec.Plugin && Inputs == InputsOf(order);
 
     private void Write(string runFolder) =>
-        DurableFile.Replace(Path.Combine(runFolder, FileName), JsonSerializer.Serialize(this));
+        DurableFile.Replace(
+            Path.Combine(runFolder, FileName), JsonSerializer.Serialize(this, RunFolderJson.Default.SavedJobHandle));
 
     // Other inputs are not compared; the workspace still holds them as they were staged.
     private static string InputsOf(RunOrder order) => Digest.Of(System.Text.Encoding.UTF8.GetBytes(string.Join(
         ';', order.Inputs.OrderBy(input => input.Key).Select(input => $"{input.Key}={input.Value.Manifest.Digest}"))))
         .ToString();
 }
+
+[JsonSerializable(typeof(SavedJobHandle))]
+[JsonSerializable(typeof(string[]))]
+internal sealed partial class RunFolderJson : JsonSerializerContext;

@@ -47,7 +47,8 @@ internal sealed record StagedDigests(Provenance? Provenance, Digest? AllInputs)
         {
             Digest?[] all =
             [
-                .. (JsonSerializer.Deserialize<string?[]>(File.ReadAllBytes(Path.Combine(runFolder, FileName))) ?? [])
+                .. (JsonSerializer.Deserialize(
+                        File.ReadAllBytes(Path.Combine(runFolder, FileName)), RunFolderJson.Default.StringArray) ?? [])
                     .Select(text => Digest.TryParse(text ?? "", out Digest digest) ? digest : (Digest?)null),
             ];
             return all is [var inputs, var host, .. var outside]
@@ -71,6 +72,7 @@ internal sealed record StagedDigests(Provenance? Provenance, Digest? AllInputs)
         Digest?[] all = [AllInputs, Provenance?.Host, .. Provenance?.Inputs ?? []];
         File.WriteAllBytes(
             Path.Combine(runFolder, FileName),
-            JsonSerializer.SerializeToUtf8Bytes(all.Select(digest => digest?.ToString())));
+            JsonSerializer.SerializeToUtf8Bytes(
+                [.. all.Select(digest => digest?.ToString()!)], RunFolderJson.Default.StringArray));
     }
 }

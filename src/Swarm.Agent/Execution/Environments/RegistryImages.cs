@@ -1,5 +1,6 @@
 using System.Formats.Tar;
-using System.Text.Json;
+using System.Text;
+using System.Text.Json.Nodes;
 using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Staging;
 using Swarm.Agent.Staging.Inputs;
@@ -139,8 +140,8 @@ internal sealed class RegistryImages(ProcessRunner runner, DataFabric fabric) : 
         string[] names = [.. manifest.Blobs.Select((blob, i) => $"{blob.Digest}{(i == 0 ? ".json" : ".tar")}")];
         await using FileStream file = File.Create(path);
         await using TarWriter tar = new(file, TarEntryFormat.Gnu);
-        await using MemoryStream list = new(
-            JsonSerializer.SerializeToUtf8Bytes(new[] { new { Config = names[0], Layers = names[1..] } }));
+        JsonObject image = new() { ["Config"] = names[0], ["Layers"] = new JsonArray([.. names[1..]]) };
+        await using MemoryStream list = new(Encoding.UTF8.GetBytes(new JsonArray(image).ToJsonString()));
         await AddAsync("manifest.json", list);
         foreach ((string name, (Digest digest, _)) in names.Zip(manifest.Blobs).DistinctBy(one => one.First))
         {

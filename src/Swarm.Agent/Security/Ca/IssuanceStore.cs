@@ -1,4 +1,6 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 using Swarm.Agent.Platform;
 
 namespace Swarm.Agent.Security.Ca;
@@ -16,7 +18,6 @@ internal sealed class IssuanceStore(string folder, TimeProvider time)
     private static readonly SemaphoreSlim s_processLock = new(1);
     private static readonly TimeSpan s_lockTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(20);
-    private static readonly JsonSerializerOptions s_json = new(JsonSerializerDefaults.Web);
 
     private string Tokens => Path.Combine(folder, "tokens.jsonl");
 
@@ -129,7 +130,7 @@ internal sealed class IssuanceStore(string folder, TimeProvider time)
         try
         {
             return File.Exists(path)
-                ? [.. File.ReadAllLines(path).Select(line => JsonSerializer.Deserialize<T>(line, s_json)!)]
+                ? [.. File.ReadAllLines(path).Select(line => JsonSerializer.Deserialize(line, JsonOf<T>())!)]
                 : [];
         }
         catch (Exception e) when (e is JsonException or IOException or UnauthorizedAccessException)
@@ -139,6 +140,13 @@ internal sealed class IssuanceStore(string folder, TimeProvider time)
         }
     }
 
-    private static void Write<T>(string path, IReadOnlyList<T> lines) =>
-        DurableFile.Replace(path, string.Concat(lines.Select(line => JsonSerializer.Serialize(line, s_json) + "\n")));
+    private static void Write<T>(string path, IReadOnlyList<T> lines) => DurableFile.Replace(
+        path, string.Concat(lines.Select(line => JsonSerializer.Serialize(line, JsonOf<T>()) + "\n")));
+
+    private static JsonTypeInfo<T> JsonOf<T>() => (JsonTypeInfo<T>)IssuanceJson.Default.GetTypeInfo(typeof(T))!;
 }
+
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
+[JsonSerializable(typeof(IssuedToken))]
+[JsonSerializable(typeof(IssuedCertificate))]
+internal sealed partial class IssuanceJson : JsonSerializerContext;

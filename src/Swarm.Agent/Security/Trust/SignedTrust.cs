@@ -18,7 +18,6 @@ internal sealed class SignedTrust
     private const int MaxSignatures = 4;
 
     private static readonly byte[] s_purpose = Encoding.UTF8.GetBytes("swarm trust\0");
-    private static readonly JsonSerializerOptions s_json = new(JsonSerializerDefaults.Web);
 
     private readonly byte[] _document;
     private readonly IReadOnlyList<byte[]> _signatures;
@@ -34,7 +33,8 @@ internal sealed class SignedTrust
 
     /// <summary>The serialized form.</summary>
     internal string Text => JsonSerializer.Serialize(
-        new Envelope(Convert.ToBase64String(_document), [.. _signatures.Select(Convert.ToBase64String)]), s_json);
+        new Envelope(Convert.ToBase64String(_document), [.. _signatures.Select(Convert.ToBase64String)]),
+        TrustJson.Default.Envelope);
 
     /// <summary>Signs a trust list with every key that an agent may still trust.</summary>
     internal static SignedTrust Sign(TrustBundle bundle, IEnumerable<ECDsa> keys)
@@ -51,7 +51,8 @@ internal sealed class SignedTrust
     {
         try
         {
-            Envelope? read = text.Length <= MaxLength ? JsonSerializer.Deserialize<Envelope>(text, s_json) : null;
+            Envelope? read =
+                text.Length <= MaxLength ? JsonSerializer.Deserialize(text, TrustJson.Default.Envelope) : null;
             if (read is not { Document: not null, Signatures: { Length: <= MaxSignatures } signed }
                 || signed.Contains(null))
             {
@@ -79,5 +80,5 @@ internal sealed class SignedTrust
             && _signatures.Any(signature => key.VerifyData(statement, signature, HashAlgorithmName.SHA256));
     }
 
-    private sealed record Envelope(string? Document, string?[]? Signatures);
+    internal sealed record Envelope(string? Document, string?[]? Signatures);
 }

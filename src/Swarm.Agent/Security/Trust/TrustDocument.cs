@@ -10,8 +10,6 @@ namespace Swarm.Agent.Security.Trust;
 /// <summary>The signed encoding of a trust list: JSON with the certificates in PEM.</summary>
 internal static class TrustDocument
 {
-    private static readonly JsonSerializerOptions s_json = new(JsonSerializerDefaults.Web);
-
     internal static byte[] Write(TrustBundle bundle) => JsonSerializer.SerializeToUtf8Bytes(
         new Document(
             bundle.Swarm,
@@ -21,7 +19,7 @@ internal static class TrustDocument
             [.. bundle.Roots.Select(root => root.ExportCertificatePem())],
             [.. bundle.Revocations.Select(Write)],
             bundle.Retired.Count == 0 ? null : [.. bundle.Retired.Select(one => new Former(one.List.Text, one.At))]),
-        s_json);
+        TrustJson.Default.Document);
 
     /// <summary>Parses a trust list.</summary>
     /// <exception cref="FormatException">It is malformed.</exception>
@@ -29,7 +27,7 @@ internal static class TrustDocument
     {
         try
         {
-            Document read = JsonSerializer.Deserialize<Document>(bytes, s_json)
+            Document read = JsonSerializer.Deserialize(bytes, TrustJson.Default.Document)
                 ?? throw new FormatException("it is empty");
             return read.Roots.Length > 0 && read.Revocations.Length <= TrustBundle.MaxRevocations
                 ? new TrustBundle
@@ -63,7 +61,7 @@ internal static class TrustDocument
 
     private static RetiredTrust Read(Former former) => new(SignedTrust.Parse(former.List), former.At);
 
-    private sealed record Document(
+    internal sealed record Document(
         string Swarm,
         string Title,
         long Version,
@@ -72,7 +70,12 @@ internal static class TrustDocument
         Line[] Revocations,
         [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] Former[]? Retired);
 
-    private sealed record Former(string List, DateTimeOffset At);
+    internal sealed record Former(string List, DateTimeOffset At);
 
-    private sealed record Line(string Kind, string Name, string? Serial, string At, string Why);
+    internal sealed record Line(string Kind, string Name, string? Serial, string At, string Why);
 }
+
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
+[JsonSerializable(typeof(TrustDocument.Document))]
+[JsonSerializable(typeof(SignedTrust.Envelope))]
+internal sealed partial class TrustJson : JsonSerializerContext;

@@ -21,7 +21,9 @@ internal sealed class InputLayout(Workspace workspace, IReadOnlyList<InputMount>
         if (workspace.Order.Spec.OutputPatterns.Count > 0)
         {
             // Patterns leave inputs out, also when a restarted agent collects the outputs of a batch job.
-            File.WriteAllBytes(Path.Combine(workspace.Root, InputsFile), JsonSerializer.SerializeToUtf8Bytes(inputs));
+            File.WriteAllBytes(
+                Path.Combine(workspace.Root, InputsFile),
+                JsonSerializer.SerializeToUtf8Bytes(inputs, WorkspaceJson.Default.HashSetString));
         }
 
         return new InputLayout(workspace, mounts) { _inputs = inputs };
@@ -44,7 +46,8 @@ internal sealed class InputLayout(Workspace workspace, IReadOnlyList<InputMount>
         string path = Path.Combine(workspace.Root, InputsFile);
         try
         {
-            return File.Exists(path) ? JsonSerializer.Deserialize<HashSet<string>>(File.ReadAllBytes(path)) ?? [] : [];
+            return File.Exists(path)
+                ? JsonSerializer.Deserialize(File.ReadAllBytes(path), WorkspaceJson.Default.HashSetString) ?? [] : [];
         }
         catch (JsonException damaged)
         {

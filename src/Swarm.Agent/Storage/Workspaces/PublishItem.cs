@@ -72,7 +72,8 @@ internal sealed record PublishItem(string Place, string Below, string Content, b
         string path = Path.Combine(runFolder, FileName);
         try
         {
-            File.WriteAllBytes(path, JsonSerializer.SerializeToUtf8Bytes(items));
+            File.WriteAllBytes(
+                path, JsonSerializer.SerializeToUtf8Bytes(items, WorkspaceJson.Default.IReadOnlyListPublishItem));
         }
         catch (IOException failure)
         {
@@ -92,7 +93,7 @@ internal sealed record PublishItem(string Place, string Below, string Content, b
         try
         {
             byte[] list = File.ReadAllBytes(Path.Combine(runFolder, FileName));
-            return JsonSerializer.Deserialize<List<PublishItem>>(list) ?? [];
+            return JsonSerializer.Deserialize(list, WorkspaceJson.Default.IReadOnlyListPublishItem) ?? [];
         }
         catch (Exception unusable) when (unusable is IOException or JsonException)
         {
@@ -100,3 +101,7 @@ internal sealed record PublishItem(string Place, string Below, string Content, b
         }
     }
 }
+
+[JsonSerializable(typeof(IReadOnlyList<PublishItem>))]
+[JsonSerializable(typeof(HashSet<string>))]
+internal sealed partial class WorkspaceJson : JsonSerializerContext;

@@ -68,7 +68,7 @@ internal sealed class CoreHourMeter(string path, TimeProvider time)
 
         try
         {
-            DurableFile.Replace(path, JsonSerializer.Serialize(hours));
+            DurableFile.Replace(path, JsonSerializer.Serialize(hours, WorkerPoolJson.Default.CoreHours));
         }
         catch (Exception full) when (full is IOException or UnauthorizedAccessException)
         {
@@ -81,7 +81,7 @@ internal sealed class CoreHourMeter(string path, TimeProvider time)
         try
         {
             return !File.Exists(path) ? []
-                : (JsonSerializer.Deserialize<Dictionary<string, double[]>>(File.ReadAllBytes(path)) ?? [])
+                : (JsonSerializer.Deserialize(File.ReadAllBytes(path), WorkerPoolJson.Default.CoreHours) ?? [])
                     .Where(one => one.Value is { Length: >= 3 }).ToDictionary(one => one.Key, one => (Sums(one), 0L));
         }
         catch (JsonException)

@@ -10,7 +10,7 @@ internal sealed record WorkerGrant(string Key, string Group, string Owner, DateT
     public bool IsPermanent { get; init; }
 
     /// <summary>Its allocation's id at the batch system, or the start command's last line.</summary>
-    public string Job { get; init; } = "";
+    public string Job { get; set; } = "";
 
     /// <summary>When its allocation's first worker connected.</summary>
     public DateTimeOffset? Began { get; init; }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Runtime;
@@ -74,7 +75,7 @@ internal sealed class WorkerGrants
     {
         try
         {
-            return JsonSerializer.Deserialize<WorkerGrant>(File.ReadAllBytes(path)) is
+            return JsonSerializer.Deserialize(File.ReadAllBytes(path), WorkerPoolJson.Default.WorkerGrant) is
             { Key.Length: 2 * Digest.SizeBytes, Group: not null, Owner: not null } grant
                 ? grant : throw new JsonException();
         }
@@ -89,7 +90,11 @@ internal sealed class WorkerGrants
 
     private WorkerGrant Save(WorkerGrant grant)
     {
-        DurableFile.Replace(PathOf(grant.Id), JsonSerializer.Serialize(grant));
+        DurableFile.Replace(PathOf(grant.Id), JsonSerializer.Serialize(grant, WorkerPoolJson.Default.WorkerGrant));
         return _grants[grant.Id] = grant;
     }
 }
+
+[JsonSerializable(typeof(WorkerGrant))]
+[JsonSerializable(typeof(Dictionary<string, double[]>), TypeInfoPropertyName = "CoreHours")]
+internal sealed partial class WorkerPoolJson : JsonSerializerContext;
