@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
@@ -39,6 +40,8 @@ internal sealed class WireShape
     /// <remarks>
     /// The contract's own classes are read directly: building its descriptors took 30 % of the time of a short command.
     /// </remarks>
+    [UnconditionalSuppressMessage("Trimming", "IL2067", Justification = "Reflected.xml keeps the messages.")]
+    [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "Reflected.xml keeps the messages.")]
     internal static WireShape Of(Type message)
     {
         if (message.Assembly != typeof(WireShape).Assembly)

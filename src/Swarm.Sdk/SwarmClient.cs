@@ -53,7 +53,7 @@ public sealed class SwarmClient : IDisposable
     internal RetentionClient Retention => new(_link);
 
     /// <summary>The calls about triggers.</summary>
-    internal TriggerClient Triggers => new(_link, new FileUploader(_link).PutFilesAsync);
+    internal TriggerClient Triggers => new(_link);
 
     /// <summary>Creates a client without connecting yet.</summary>
     /// <param name="agents">

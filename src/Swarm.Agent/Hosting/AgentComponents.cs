@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -428,7 +429,9 @@ internal static class AgentComponents
         services.AddSingleton<TService>(provider => provider.Get<TImplementation>());
 
     // For an implementation that itself needs the component that uses it.
-    private static IServiceCollection AddLazy<TService, TImplementation>(this IServiceCollection services)
+    private static IServiceCollection AddLazy<
+        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicParameterlessConstructor)] TService,
+        TImplementation>(this IServiceCollection services)
         where TImplementation : class, TService => services.AddSingleton(provider =>
             new Lazy<TService>(() => provider.Get<TImplementation>(), LazyThreadSafetyMode.PublicationOnly));
 

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
@@ -129,7 +130,9 @@ public static class AgentServices
     internal static InvalidOperationException NotStarted(IHostedService service) =>
         new($"{service.GetType().Name} has not started; check the order of the hosted services.");
 
-    private static void AddDeferred<TService>(this IServiceCollection services)
+    private static void AddDeferred<
+        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TService>(
+        this IServiceCollection services)
         where TService : class, IHostedService =>
         services.AddSingleton<TService>().AddHostedService<DeferredService<TService>>();
 

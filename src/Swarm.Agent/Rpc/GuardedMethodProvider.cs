@@ -1,7 +1,9 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using Grpc.AspNetCore.Server.Model;
 using Grpc.Core;
 using Swarm.Protocol.Rpc;
+using static System.Diagnostics.CodeAnalysis.DynamicallyAccessedMemberTypes;
 
 namespace Swarm.Agent.Rpc;
 
@@ -10,7 +12,9 @@ namespace Swarm.Agent.Rpc;
 /// <see cref="GuardedMethod"/>. It is the only provider registered, so no mapped method can miss the guard.
 /// </summary>
 /// <typeparam name="TService">A class derived from a generated service base class.</typeparam>
-internal sealed class GuardedMethodProvider<TService> : IServiceMethodProvider<TService>
+internal sealed class GuardedMethodProvider<
+    [DynamicallyAccessedMembers(PublicConstructors | PublicMethods | NonPublicMethods)] TService>
+    : IServiceMethodProvider<TService>
     where TService : class
 {
     /// <inheritdoc/>
@@ -55,11 +59,6 @@ internal sealed class GuardedMethodProvider<TService> : IServiceMethodProvider<T
 
         // An open delegate: its first parameter is the service instance.
         private static TDelegate Handler<TDelegate>(IMethod method)
-            where TDelegate : Delegate
-        {
-            Type[] parameters =
-                [.. typeof(TDelegate).GetMethod("Invoke")!.GetParameters().Skip(1).Select(one => one.ParameterType)];
-            return typeof(TService).GetMethod(method.Name, parameters)!.CreateDelegate<TDelegate>();
-        }
+            where TDelegate : Delegate => typeof(TService).GetMethod(method.Name)!.CreateDelegate<TDelegate>();
     }
 }

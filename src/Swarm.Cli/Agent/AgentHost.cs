@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.AspNetCore.Builder;
@@ -74,6 +75,8 @@ internal static class AgentHost
 
     /// <summary>Binds the configuration.</summary>
     /// <exception cref="HostConfigurationException">A setting has an invalid value.</exception>
+    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "Reflected.xml keeps the options.")]
+    [UnconditionalSuppressMessage("AOT", "IL3050", Justification = "Their lists hold only reference types.")]
     internal static AgentOptions OptionsOf(IConfiguration configuration)
     {
         try

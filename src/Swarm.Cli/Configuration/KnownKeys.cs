@@ -1,5 +1,6 @@
 using System.Collections;
 using System.ComponentModel;
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Reflection;
 using Swarm.Model;
@@ -91,6 +92,8 @@ internal sealed class KnownKeys
             : value;
     }
 
+    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "Primitives have built-in converters.")]
+    [UnconditionalSuppressMessage("Trimming", "IL2067", Justification = "Primitives have built-in converters.")]
     private static bool IsValid(Type type, string value) => type.IsEnum
         ? Array.Exists(Enum.GetNames(type), name => IsSame(name, value))
         : type == typeof(TimeSpan) ? DurationParser.Read(value) is not null
@@ -112,6 +115,7 @@ internal sealed class KnownKeys
     private static string Normalize(string key) =>
         new([.. key.Where(c => c is not ('-' or '_')).Select(char.ToLowerInvariant)]);
 
+    [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "Reflected.xml keeps the options.")]
     private void Collect(string key, Type type)
     {
         if (ElementOf(type) is { } element)

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Diagnostics.CodeAnalysis;
 using Google.Protobuf;
 using Grpc.Core;
 
@@ -55,6 +56,7 @@ internal static class GuardedMethod
         }
     }
 
+    [UnconditionalSuppressMessage("Trimming", "IL2091", Justification = "Reflected.xml keeps the messages.")]
     private static T Parse<T>(ReadOnlySpan<byte> bytes)
     {
         try

@@ -7,9 +7,7 @@ using V1 = Swarm.Protocol.V1;
 namespace Swarm.Sdk.Wire;
 
 /// <summary>The calls behind <c>swarm trigger</c>.</summary>
-/// <param name="connection">The connection.</param>
-/// <param name="upload">Uploads the files of a campaign.</param>
-internal sealed class TriggerClient(FailoverConnection connection, Func<FrozenCampaign, CancellationToken, Task> upload)
+internal sealed class TriggerClient(FailoverConnection connection)
 {
     /// <summary>Uploads the template's files, signs it with the settings, and adds or updates the trigger.</summary>
     internal async Task<(TriggerStatus Trigger, IReadOnlyList<string> Warnings)> AddAsync(
@@ -34,7 +32,7 @@ internal sealed class TriggerClient(FailoverConnection connection, Func<FrozenCa
         ];
         await connection.SelectReachableAsync(cancellationToken).ConfigureAwait(false);
         await connection.RequireAsync(needed, cancellationToken).ConfigureAwait(false);
-        await upload(template, cancellationToken).ConfigureAwait(false);
+        await new FileUploader(connection).PutFilesAsync(template, cancellationToken).ConfigureAwait(false);
         request.Proof = connection.Prove(digest);
         request.Order = connection.ProveRequest($"{(isUpdate ? "update" : "add")}-trigger {digest}");
         V1.AddTriggerReply reply = await connection
