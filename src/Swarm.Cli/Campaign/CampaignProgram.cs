@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using Swarm.Agent.Platform;
-using Swarm.Cli.Agent;
 using Swarm.Cli.Compilation;
 using Swarm.Cli.Output;
 using Swarm.Model;

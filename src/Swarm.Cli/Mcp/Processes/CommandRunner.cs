@@ -3,6 +3,7 @@ using System.Diagnostics;
 using Swarm.Agent.Platform;
 using Swarm.Cli.Agent;
 using Swarm.Model;
+using Swarm.Sdk;
 
 namespace Swarm.Cli.Mcp.Processes;
 

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Swarm.Cli.Agent;
 using Swarm.Cli.Output;
 using Swarm.Sdk;
 
@@ -74,6 +73,6 @@ internal static class SetupCommand
     // A link on the PATH outlasts an upgrade, which the folder of this version may not.
     private static IReadOnlyList<string> Self(CommandContext context) =>
         FindOnPath("swarm", context) is { } link
-        && File.ResolveLinkTarget(link, true)?.FullName == Environment.ProcessPath
+        && File.ResolveLinkTarget(link, true)?.FullName == SelfExecutable.CommandPrefix()[0]
             ? [link] : SelfExecutable.CommandPrefix();
 }

@@ -1,0 +1,16 @@
+namespace Swarm.Sdk;
+
+/// <summary>Finds the command that starts the running <c>swarm</c> again.</summary>
+internal static class SelfExecutable
+{
+    /// <summary>The name of the program on .NET, where <c>swarm</c> itself is native.</summary>
+    internal const string ManagedName = "swarm-managed";
+
+    /// <summary>The executable and the arguments that precede a subcommand.</summary>
+    internal static IReadOnlyList<string> CommandPrefix() => Path.GetFileName(Environment.ProcessPath) switch
+    {
+        "dotnet" => [Environment.ProcessPath!, "exec", Path.Combine(AppContext.BaseDirectory, "swarm.dll")],
+        ManagedName or null => [Path.Combine(AppContext.BaseDirectory, "swarm")],
+        _ => [Environment.ProcessPath!],
+    };
+}
