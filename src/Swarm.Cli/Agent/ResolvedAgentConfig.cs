@@ -46,7 +46,7 @@ internal sealed record ResolvedAgentConfig(string Name, string StateFolder, stri
         {
             throw new HostConfigurationException(
                 $"'{Printable.Of(name)}' is not a valid agent name: use 1 to {AgentId.MaxLength} of a-z, 0-9, '-' and "
-                + "'_' with --name.");
+                + "'_' with --name, and no scheme such as 'file' or 's3'.");
         }
 
         string state = Path.GetFullPath(read.Get(StateKey) ?? context.Locator.StateFolderOf(name));
