@@ -2,6 +2,7 @@ using System.CommandLine;
 using Swarm.Cli.Campaign;
 using Swarm.Cli.Local;
 using Swarm.Cli.Output;
+using Swarm.Plugins;
 using Swarm.Sdk;
 
 namespace Swarm.Cli;
@@ -62,13 +63,13 @@ internal sealed class CommandBinder(Terminal terminal, Func<string, string?> var
             try
             {
                 TOptions options = read(parsed);
-                return await context.Compiler.CompileDuringAsync(
-                    campaignFile?.Invoke(options),
-                    () => _local.TryGetValue(command, out var local) && parsed.GetValue(local.Flag)
-                        ? LocalOption.RunAsync(
-                            local.Use, context, (inner, token) => run(options, inner, token), cancellationToken)
-                        : run(options, context, cancellationToken),
-                    cancellationToken);
+                return await (ManagedRuntime.IsPresent && campaignFile?.Invoke(options) is { } file
+                    ? context.Compiler.CompileDuringAsync(file, WorkAsync, cancellationToken) : WorkAsync());
+
+                Task<int> WorkAsync() => _local.TryGetValue(command, out var local) && parsed.GetValue(local.Flag)
+                    ? LocalOption.RunAsync(
+                        local.Use, context, (inner, token) => run(options, inner, token), cancellationToken)
+                    : run(options, context, cancellationToken);
             }
             catch (Exception failure) when (variable("SWARM_DEBUG") != "1")
             {

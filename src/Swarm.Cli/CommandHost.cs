@@ -35,6 +35,18 @@ internal sealed class CommandHost : IDisposable
     /// <summary>Whether <c>SWARM_DEBUG</c> asks for stack traces.</summary>
     internal bool WantsTraces => _variable("SWARM_DEBUG") == "1";
 
+    /// <summary>Whether a line is a valid call of a command in this program's tree, and not of its help.</summary>
+    internal static bool HasCommandFor(string[] args)
+    {
+        Terminal unused = new(TextWriter.Null, TextWriter.Null, isInteractive: false, hasColors: false);
+        CommandBinder binder = new(unused, Environment.GetEnvironmentVariable, TimeProvider.System)
+        {
+            Pipeline = new Campaign.PipelineFlags(args),
+        };
+        return Completion.Completer.LineOf(args) is null && Parse(binder) is { Errors: [] } parsed
+            && parsed.Action == parsed.CommandResult.Command.Action;
+    }
+
     /// <summary>Runs a command line of this process.</summary>
     internal Task<int> RunAsync(string[] args) => RunAsync(args, TimeProvider.System, _interrupted.Token);
 
@@ -48,9 +60,7 @@ internal sealed class CommandHost : IDisposable
                 .RunAsync(line, cancellationToken);
         }
 
-        args = binder.Pipeline.ForParser;
-        ParseResult parsed = Pegasus.PegasusFlags.LeaveToProgram(SwarmCommands.Create(binder), args).Parse(
-            args.Length == 0 ? ["--help"] : Campaign.ResumeOption.Disambiguate(args), s_noResponseFiles);
+        ParseResult parsed = Parse(binder);
         if (parsed.Errors.Count > 0)
         {
             return ReportUsageError(parsed);
@@ -75,6 +85,13 @@ internal sealed class CommandHost : IDisposable
         }
 
         _interrupted.Dispose();
+    }
+
+    private static ParseResult Parse(CommandBinder binder)
+    {
+        string[] args = binder.Pipeline.ForParser;
+        return Pegasus.PegasusFlags.LeaveToProgram(SwarmCommands.Create(binder), args).Parse(
+            args.Length == 0 ? ["--help"] : Campaign.ResumeOption.Disambiguate(args), s_noResponseFiles);
     }
 
     private int ReportUsageError(ParseResult parsed)

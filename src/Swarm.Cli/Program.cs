@@ -3,6 +3,7 @@ using Swarm.Cli.Agent;
 using Swarm.Cli.Compilation;
 using Swarm.Cli.Mcp.Processes;
 using Swarm.Cli.Output;
+using Swarm.Plugins;
 
 namespace Swarm.Cli;
 
@@ -11,20 +12,22 @@ internal static class Program
 {
     // It is not asynchronous, because a task would catch a campaign's unhandled exception.
     [StackTraceHidden]
-    private static int Main(string[] args) => args is [ProgramHost.Verb, var assembly, var source, .. var arguments]
+    private static int Main(string[] args) =>
+        ManagedRuntime.IsPresent && args is [ProgramHost.Verb, var assembly, var source, .. var arguments]
         ? ProgramHost.Run(assembly, source, arguments)
 #pragma warning disable VSTHRD002 // The main thread has nothing else to do.
         : RunCommandAsync(args).GetAwaiter().GetResult();
 #pragma warning restore VSTHRD002
 
-    private static async Task<int> RunCommandAsync(string[] args)
+    /// <summary>Runs the command line of this process.</summary>
+    internal static async Task<int> RunCommandAsync(string[] args)
     {
         // This must precede any console I/O, which makes .NET capture the terminal and the signal handlers.
         ChildSignal.Restore();
         Worker.NativeWorker.ReplaceThisProcess(args);
         Daemonizer.DetachIfRequested();
         CommandSession.StartIfRequested();
-        using StartupProfile? profile = StartupProfile.Start(args);
+        using StartupProfile? profile = ManagedRuntime.IsPresent ? StartupProfile.Start(args) : null;
         using CommandHost host = new(
             Terminal.OfProcess(Environment.GetEnvironmentVariable), Environment.GetEnvironmentVariable);
         try

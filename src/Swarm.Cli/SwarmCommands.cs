@@ -2,10 +2,14 @@ using System.CommandLine;
 using Swarm.Cli.Help;
 using Swarm.Cli.Insight;
 using Swarm.Cli.Local;
+using Swarm.Plugins;
 
 namespace Swarm.Cli;
 
-/// <summary>The command tree: command groups and their subcommands.</summary>
+/// <summary>
+/// The command tree: command groups and their subcommands. The native program's tree lacks those that compile or load
+/// code, or use a large library.
+/// </summary>
 internal static class SwarmCommands
 {
     internal static RootCommand Create(CommandBinder binder)
@@ -17,6 +21,9 @@ internal static class SwarmCommands
         {
             binder.Output,
             binder.Agent,
+        };
+        AddAll(
+            root,
             binder.WithLocal(StatusCommand.Create(binder)),
             Group(
                 "agent", "Start, stop and inspect agents",
@@ -29,15 +36,15 @@ internal static class SwarmCommands
                 binder.WithLocal(Agent.LogsCommand.Create(binder), LocalUse.Manage),
                 Agent.EvictCommand.Create(binder),
                 Agent.PardonCommand.Create(binder),
-                Agent.DoctorCommand.Create(binder),
-                Agent.SchemaCommand.Create(binder),
+                ManagedRuntime.IsPresent ? Agent.DoctorCommand.Create(binder) : null,
+                ManagedRuntime.IsPresent ? Agent.SchemaCommand.Create(binder) : null,
                 ServeCommand.Create(binder)),
             Group(
                 "campaign", "Create, run and monitor campaigns",
-                Campaign.NewCommand.Create(binder),
-                Pegasus.ConvertCommand.Create(binder),
-                binder.WithLocal(Campaign.RunCommand.Create(binder), LocalUse.Write),
-                binder.WithLocal(Campaign.PlanCommand.Create(binder)),
+                ManagedRuntime.IsPresent ? Campaign.NewCommand.Create(binder) : null,
+                ManagedRuntime.IsPresent ? Pegasus.ConvertCommand.Create(binder) : null,
+                ManagedRuntime.IsPresent ? binder.WithLocal(Campaign.RunCommand.Create(binder), LocalUse.Write) : null,
+                ManagedRuntime.IsPresent ? binder.WithLocal(Campaign.PlanCommand.Create(binder)) : null,
                 binder.WithLocal(Campaign.ListCommand.Create(binder)),
                 binder.WithLocal(Campaign.ShowCommand.Create(binder)),
                 binder.WithLocal(Campaign.SourceCommand.Create(binder)),
@@ -49,7 +56,7 @@ internal static class SwarmCommands
                 binder.WithLocal(Campaign.PinCommand.Create(binder, pins: false)),
                 binder.WithLocal(Campaign.RetentionCommand.Create(binder), LocalUse.Write),
                 binder.WithLocal(Campaign.RetryCommand.Create(binder), LocalUse.Write),
-                binder.WithLocal(Campaign.ExportCommand.Create(binder))),
+                ManagedRuntime.IsPresent ? binder.WithLocal(Campaign.ExportCommand.Create(binder)) : null),
             Group(
                 "activity", "List, inspect, approve and cancel the activities of a campaign",
                 binder.WithLocal(Activity.ListCommand.Create(binder)),
@@ -74,7 +81,8 @@ internal static class SwarmCommands
                 Worker.ListCommand.Create(binder), Worker.TokenCommand.CreateRevoke(binder)),
             Group(
                 "trigger", "Start campaigns for new files or on a schedule",
-                Trigger.AddCommand.Create(binder), Trigger.AddCommand.CreateUpdate(binder),
+                ManagedRuntime.IsPresent ? Trigger.AddCommand.Create(binder) : null,
+                ManagedRuntime.IsPresent ? Trigger.AddCommand.CreateUpdate(binder) : null,
                 Trigger.ListCommand.Create(binder),
                 Trigger.OrderCommand.CreatePause(binder), Trigger.OrderCommand.CreateResume(binder),
                 Trigger.OrderCommand.CreateRemove(binder)),
@@ -94,8 +102,9 @@ internal static class SwarmCommands
                 binder.WithLocal(Policy.SetCommand.Create(binder), LocalUse.Write)),
             Group(
                 "overlay", "Inspect and benchmark the ring overlay",
-                Overlay.ShowCommand.Create(binder), Overlay.BenchCommand.Create(binder)),
-            Group(
+                Overlay.ShowCommand.Create(binder),
+                ManagedRuntime.IsPresent ? Overlay.BenchCommand.Create(binder) : null),
+            !ManagedRuntime.IsPresent ? null : Group(
                 "lab", "Run failure-injection experiments, or a test swarm with simulated network latency",
                 Lab.RunCommand.Create(binder), Lab.CompareCommand.Create(binder), Lab.NodeCommand.Create(binder),
                 Lab.ServePolicyCommand.Create(binder),
@@ -109,14 +118,14 @@ internal static class SwarmCommands
                 Ca.InitCommand.Create(binder), Ca.UserCommand.Create(binder), Ca.TokenCommand.Create(binder),
                 Ca.JoinCommand.Create(binder), Ca.DelegateCommand.Create(binder), Ca.ReadmitCommand.Create(binder),
                 Ca.ListCommand.Create(binder), Ca.RevokeCommand.Create(binder), Ca.RotateCommand.Create(binder)),
-            Group(
+            !ManagedRuntime.IsPresent ? null : Group(
                 "pegasus", "Provide the commands of Pegasus, for its scripts and notebooks",
                 Pegasus.Commands.SetupCommand.Create(binder), Pegasus.Commands.ExecCommand.Create(binder)),
-            Completion.CompletionCommand.Create(binder),
-            Mcp.McpCommand.Create(binder),
-        };
-        foreach ((string group, Command command) in DashboardCommands.Create(binder)
-            .Concat(AnalysisCommands.Create(binder)).Concat(ProvenanceCommands.Create(binder)))
+            ManagedRuntime.IsPresent ? Completion.CompletionCommand.Create(binder) : null,
+            ManagedRuntime.IsPresent ? Mcp.McpCommand.Create(binder) : null);
+        IEnumerable<(string, Command)> insight =
+            ManagedRuntime.IsPresent ? DashboardCommands.Create(binder).Concat(AnalysisCommands.Create(binder)) : [];
+        foreach ((string group, Command command) in insight.Concat(ProvenanceCommands.Create(binder)))
         {
             (group.Length == 0 ? root : root.Subcommands.Single(noun => noun.Name == group)).Add(command);
         }
@@ -124,10 +133,12 @@ internal static class SwarmCommands
         return HelpWithExamples.AddTo(root);
     }
 
-    private static Command Group(string name, string description, params Command[] subcommands)
+    private static Command Group(string name, string description, params Command?[] subcommands) =>
+        AddAll(new Command(name, description), subcommands);
+
+    private static Command AddAll(Command group, params Command?[] subcommands)
     {
-        Command group = new(name, description);
-        foreach (Command subcommand in subcommands)
+        foreach (Command subcommand in subcommands.OfType<Command>())
         {
             group.Add(subcommand);
         }

@@ -42,7 +42,7 @@ public static class PluginFile
         string file = Existing(path);
         try
         {
-            return Make<T>(file);
+            return ManagedRuntime.IsPresent ? Make<T>(file) : throw ManagedRuntime.Missing("the assembly loader");
         }
         catch (Exception failure) when (failure is not SwarmException)
         {

@@ -2,6 +2,7 @@ using Swarm.Agent.Configuration;
 using Swarm.Core.Messages;
 using Swarm.Core.Queries;
 using Swarm.Core.State.Policy;
+using Swarm.Plugins;
 
 namespace Swarm.Agent.Advising;
 
@@ -44,7 +45,9 @@ internal sealed class QueueAdviser(AdviserOptions options, TimeProvider time)
         bool isCutOff = false;
         try
         {
-            ChatModel model = new(new Uri(options.Endpoint!), options.Model!, options.ReadKey(), options.Timeout, time);
+            ChatModel model = ManagedRuntime.IsPresent
+                ? new(new Uri(options.Endpoint!), options.Model!, options.ReadKey(), options.Timeout, time)
+                : throw ManagedRuntime.Missing("the client of language models");
             ChatAnswer answer = await model.AskAsync(
                 AdvicePrompt.InstructionsFor(queue), AdvicePrompt.StateOf(queue), AdvicePrompt.SchemaFor(queue),
                 _limits, cancellationToken);

@@ -45,6 +45,12 @@ internal static class StartCommand
         Options options, CommandContext context, CancellationToken cancellationToken)
     {
         ResolvedAgentConfig config = ResolvedAgentConfig.Resolve(options.CommandLine, context);
+        AgentOptions settings = AgentHost.OptionsOf(config.Settings.Configuration);
+        if (!options.Detach)
+        {
+            Handover.IfNeededBy(settings, cancellationToken);
+        }
+
         if (!options.Detach && config.Settings.Configuration[nameof(AgentOptions.LogFormat)] == nameof(LogFormat.Json))
         {
             JsonMessageWriter messages = new(context.Terminal.Error, context.Time);
@@ -57,7 +63,6 @@ internal static class StartCommand
         }
 
         StateFolder.Prepare(config.StateFolder);
-        AgentOptions settings = AgentHost.OptionsOf(config.Settings.Configuration);
         if (options.Detach)
         {
             config.AcquireLock().Dispose();

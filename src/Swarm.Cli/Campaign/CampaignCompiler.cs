@@ -19,9 +19,9 @@ internal sealed class CampaignCompiler(Func<string> dataFolder, Func<string, str
     /// <exception cref="FormatException">An include is missing.</exception>
     /// <exception cref="HostConfigurationException">There is no folder for the cache.</exception>
     internal async Task<int> CompileDuringAsync(
-        FileInfo? file, Func<Task<int>> work, CancellationToken cancellationToken)
+        FileInfo file, Func<Task<int>> work, CancellationToken cancellationToken)
     {
-        if (file is null || WorkflowFileImporter.IsDocument(file))
+        if (WorkflowFileImporter.IsDocument(file))
         {
             return await work();
         }

@@ -3,6 +3,7 @@ using Swarm.Agent.EventLog.Broker;
 using Swarm.Cli.Agent;
 using Swarm.Cli.Configuration;
 using Swarm.Model;
+using Swarm.Plugins;
 using Swarm.Sdk;
 
 namespace Swarm.Cli.Local;
@@ -31,6 +32,15 @@ internal static class ServeCommand
     private static async Task<int> RunAsync(CommandContext context, CancellationToken cancellationToken)
     {
         LocalFolder folder = LocalFolder.Of(context.Locator, Environment.MachineName);
+        AgentSettings SettingsWith(string socket) =>
+            LocalSettings.Read(folder, socket, LocalSettings.FileOf(context.Variable), ResolvedAgentConfig.Variables());
+
+        // A handover would release the lock, so it comes first.
+        if (!ManagedRuntime.IsPresent)
+        {
+            Handover.IfNeededBy(AgentHost.OptionsOf(SettingsWith("").Configuration), cancellationToken);
+        }
+
         folder.Prepare();
         using FileLock? own = FileLock.TryExclusive(Path.Combine(folder.Path, "agent.lock"));
         if (own is null)
@@ -45,8 +55,7 @@ internal static class ServeCommand
         {
             await OrphanedBroker.EndAsync(folder.Path, context.Time, stop.Token);
             folder.ForgetBrokerPort();
-            AgentSettings settings = LocalSettings.Read(
-                folder, folder.ChooseSocket(), LocalSettings.FileOf(context.Variable), ResolvedAgentConfig.Variables());
+            AgentSettings settings = SettingsWith(folder.ChooseSocket());
             using AgentLeases leases =
                 await AgentLeases.AcquireAsync(AgentHost.OptionsOf(settings.Configuration), context, stop.Token);
             await AgentHost.RunAsync(settings.Configuration, context.Terminal, stop.Token);

@@ -8,8 +8,9 @@ internal sealed class Terminal
     private const int PipeWidth = 10_000;
 
     private readonly bool _hasColors;
+    private readonly Lazy<IAnsiConsole> _console;
 
-    /// <summary>Creates a terminal over two writers.</summary>
+    /// <summary>Creates a terminal over two writers. It does not touch the console of this process yet.</summary>
     /// <param name="output">Standard output.</param>
     /// <param name="error">Standard error.</param>
     /// <param name="isInteractive">Whether standard output is a terminal.</param>
@@ -20,17 +21,7 @@ internal sealed class Terminal
         Error = error;
         IsInteractive = isInteractive;
         _hasColors = isInteractive && hasColors;
-        Console = AnsiConsole.Create(new AnsiConsoleSettings
-        {
-            Ansi = isInteractive ? AnsiSupport.Yes : AnsiSupport.No,
-            ColorSystem = _hasColors ? ColorSystemSupport.Detect : ColorSystemSupport.NoColors,
-            Interactive = isInteractive ? InteractionSupport.Yes : InteractionSupport.No,
-            Out = new AnsiConsoleOutput(output),
-        });
-        if (!isInteractive)
-        {
-            Console.Profile.Width = PipeWidth;
-        }
+        _console = new Lazy<IAnsiConsole>(CreateConsole);
     }
 
     /// <summary>Standard output, for data.</summary>
@@ -40,10 +31,10 @@ internal sealed class Terminal
     internal TextWriter Error { get; }
 
     /// <summary>Standard input, for secrets that must not appear on a command line.</summary>
-    internal TextReader Input { get; init; } = System.Console.In;
+    internal TextReader Input { get => field ?? System.Console.In; init; }
 
     /// <summary>Draws on standard output.</summary>
-    internal IAnsiConsole Console { get; }
+    internal IAnsiConsole Console => _console.Value;
 
     /// <summary>Whether standard output is a terminal.</summary>
     internal bool IsInteractive { get; }
@@ -130,6 +121,23 @@ internal sealed class Terminal
         !IsInteractive || text.Contains("swarm ", StringComparison.Ordinal) ? text
             : string.Join("\n".PadRight(indent + 1), TextWidth.Wrap(text, Console.Profile.Width - indent)),
         tone);
+
+    private IAnsiConsole CreateConsole()
+    {
+        IAnsiConsole console = AnsiConsole.Create(new AnsiConsoleSettings
+        {
+            Ansi = IsInteractive ? AnsiSupport.Yes : AnsiSupport.No,
+            ColorSystem = _hasColors ? ColorSystemSupport.Detect : ColorSystemSupport.NoColors,
+            Interactive = IsInteractive ? InteractionSupport.Yes : InteractionSupport.No,
+            Out = new AnsiConsoleOutput(Output),
+        });
+        if (!IsInteractive)
+        {
+            console.Profile.Width = PipeWidth;
+        }
+
+        return console;
+    }
 
     private static int CodeOf(Tone tone) => tone switch
     {

@@ -49,7 +49,8 @@ internal sealed class FunctionPlugin : IActivityPlugin
     public async ValueTask<PluginOutcome> ExecuteAsync(ActivityContext context, CancellationToken cancellationToken)
     {
         // The agent's installation folder is not visible in a sandbox or container.
-        string agentAssembly = typeof(StartupHook).Assembly.Location;
+        string agentAssembly = ManagedRuntime.IsPresent
+            ? typeof(StartupHook).Assembly.Location : Path.Combine(AppContext.BaseDirectory, "Swarm.Plugins.dll");
         string hook = Path.Combine(context.Folder, Path.GetFileName(agentAssembly));
 
         // A published assembly loads only beside the image that has its code, so there is an ordinary copy in sdk/.

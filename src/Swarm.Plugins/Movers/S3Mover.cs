@@ -146,6 +146,11 @@ internal sealed class S3Mover(
             (store, secret) = PegasusCredentials.Read(store, identity.Value);
         }
 
+        if (!ManagedRuntime.IsPresent)
+        {
+            throw ManagedRuntime.Missing("the AWS SDK");
+        }
+
         (string bucket, string key) = (match.Groups["bucket"].Value, match.Groups["key"].Value);
         return IsEndpoint(store.Endpoint)
             ? new S3Session(store, secret, bucket, key, transport.Proxy(), tools)

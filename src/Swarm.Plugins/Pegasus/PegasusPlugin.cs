@@ -16,7 +16,7 @@ internal sealed class PegasusPlugin : IActivityPlugin
     public string Description => "imports a Pegasus sub-workflow that a job has written";
 
     // The self-contained command, or the assembly that dotnet runs.
-    private static string[] Command => Path.GetFileName(Environment.ProcessPath) == "swarm"
+    private static string[] Command => Path.GetFileName(Environment.ProcessPath) is "swarm" or "swarm-managed"
         ? [Environment.ProcessPath!]
         : [Environment.ProcessPath ?? "dotnet", "exec", Path.Combine(AppContext.BaseDirectory, "swarm.dll")];
 

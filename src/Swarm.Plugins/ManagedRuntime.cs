@@ -1,0 +1,17 @@
+using System.Diagnostics.CodeAnalysis;
+
+namespace Swarm.Plugins;
+
+/// <summary>Guards the code that the native program leaves to .NET, so that its compiler omits that code.</summary>
+internal static class ManagedRuntime
+{
+    private const string Switch = "Swarm.ManagedRuntime";
+
+    /// <summary>Whether this process can load assemblies. In the native program it is the constant false.</summary>
+    [FeatureSwitchDefinition(Switch)]
+    internal static bool IsPresent => !AppContext.TryGetSwitch(Switch, out bool isPresent) || isPresent;
+
+    /// <summary>The failure for guarded code, which the native program should have handed over at its start.</summary>
+    internal static PlatformNotSupportedException Missing(string feature) =>
+        new($"{feature} is not in the native program; start the agent with swarm-managed, which is beside it");
+}
