@@ -115,6 +115,7 @@ public sealed class PegasusMeaningTests : IAsyncLifetime
     }
 
     [RequiresTool("nats-server", "condor_master", "condor_submit")]
+    [Trait("User", "Root")]
     [Trait("Tier", "Full")]
     public async Task The_jobs_of_a_pool_go_to_HTCondor_with_their_project()
     {
