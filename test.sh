@@ -3,7 +3,7 @@
 #
 #   ./test.sh [PART...]         all but the slow tests, which have the trait Tier=Full; it says what it left out
 #   ./test.sh --ci [PART...]    also all linters and analyzers, and the slow tests with the trait Run=CI
-#   ./test.sh --all [PART...]   everything
+#   ./test.sh --all [PART...]   everything, with the native agent unless NATIVE_AGENT=false
 #   ./test.sh --failed          what failed or did not finish in the latest run of each part
 #   ./test.sh --fast            the unit tests alone: no analyzers, no external tools, nothing installed
 #
@@ -53,6 +53,10 @@ SECONDS=0
 mkdir -p "$results"
 if [ "$tier" != --failed ]; then
   for part in "${parts[@]}"; do echo "${tests_of[$part]:+${tests_of[$part]}$selection}" >"$results/$part.todo"; done
+  if has end-to-end root browser; then
+    rm -f "$results/native"   # tells --failed which program to test
+    [[ $tier != --all || ${NATIVE_AGENT:-true} = false ]] || touch "$results/native"
+  fi
 fi
 
 # Both make a build two to four times slower.
@@ -117,8 +121,14 @@ hang_limit=45m start_tests core 19 UnitTests "$cores" DOTNET_GCgen0size=0x400000
 start_tests unit 0 UnitTests "$cores" "${frugal[@]}"
 
 if has end-to-end root browser; then
-  # The tests drive the precompiled command that users get. The demo and the packages copy it.
-  build publish scripts/publish.sh artifacts/swarm
+  # The tests drive the published command. The demo and the packages copy it.
+  if [ -e "$results/native" ]; then
+    # Without micromamba there is no old glibc to link against.
+    command -v micromamba >/dev/null || export WORKER_SYSROOT=${WORKER_SYSROOT:-/}
+    build publish scripts/publish.sh artifacts/swarm --native
+  else
+    build publish scripts/publish.sh artifacts/swarm
+  fi
   export SWARM_PUBLISHED=$PWD/artifacts/swarm SWARM_PREBUILT=1
 fi
 if has end-to-end && [ "$tier" != --default ]; then
@@ -129,7 +139,7 @@ finish unit
 
 # 3. The parts with real timeouts. The first two start more classes only while a core is free (tests/Scheduling).
 
-start_tests end-to-end 0 EndToEndTests $((cores + 2)) scripts/as-user.sh scripts/with-compiler.sh
+start_tests end-to-end 0 EndToEndTests $((cores + 4)) scripts/as-user.sh scripts/with-compiler.sh
 start_tests integration 0 IntegrationTests $((cores + 2)) "${frugal[@]}"
 finish integration
 start_tests root 0 EndToEndTests 1 "${frugal[@]}"

@@ -41,7 +41,8 @@ public sealed class McpTests(SoloSwarm solo) : IClassFixture<SoloSwarm>
 
         string mapped = await File.ReadAllTextAsync($"/proc/{status.Json.GetProperty("processId")}/maps");
 
-        Assert.Contains("System.CommandLine.dll", mapped, StringComparison.Ordinal);
+        string parser = SwarmBinary.IsNative ? SwarmBinary.Command[0] : "System.CommandLine.dll";
+        Assert.Contains(parser, mapped, StringComparison.Ordinal);
         Assert.DoesNotContain("ModelContextProtocol", mapped, StringComparison.Ordinal);
     }
 

@@ -80,24 +80,28 @@ public sealed class TelemetryTests
         await using OtlpReceiver collector = await OtlpReceiver.StartAsync(grpc: true);
 
         string mapped = await RunCampaignAsync(
-            $"OTEL_EXPORTER_OTLP_ENDPOINT={collector.Url}", "OTEL_SDK_DISABLED=true");
+            SwarmBinary.Managed, $"OTEL_EXPORTER_OTLP_ENDPOINT={collector.Url}", "OTEL_SDK_DISABLED=true");
 
         Assert.Contains("Swarm.Agent.dll", mapped, StringComparison.Ordinal);
         Assert.DoesNotContain("OpenTelemetry", mapped, StringComparison.Ordinal);
         Assert.Empty(collector.Exports);
     }
 
+    private static Task<string> RunCampaignAsync(params string[] variables) =>
+        RunCampaignAsync(SwarmBinary.Command, variables);
+
     // Runs a campaign on an agent, which then stops and flushes. Returns the files that the agent had mapped.
-    private static async Task<string> RunCampaignAsync(params string[] variables)
+    private static async Task<string> RunCampaignAsync(IReadOnlyList<string> swarm, params string[] variables)
     {
         await using TestHome home = new();
         IEnumerable<KeyValuePair<string, string?>> inherited = Environment.GetEnvironmentVariables().Keys.Cast<string>()
             .Where(name => name.StartsWith("OTEL_", StringComparison.Ordinal))
             .Select(name => KeyValuePair.Create(name, (string?)null));
-        await using ChildProgram agent = home.Start(
-            ["agent", "start", "--name", "observed1", "--port", "0", "--accept-data-loss", "--set", "plugins=noop"],
-            [.. inherited, .. variables.Select(text => text.Split('=', 2)).Select(
-                pair => KeyValuePair.Create(pair[0], (string?)pair[1]))]);
+        await using ChildProgram agent = ChildProgram.Start(
+            [.. swarm, .. "agent start --name observed1 --port 0 --accept-data-loss --set plugins=noop".Split(' ')],
+            [.. home.Variables, .. inherited, .. variables.Select(text => text.Split('=', 2)).Select(
+                pair => KeyValuePair.Create(pair[0], (string?)pair[1]))],
+            home.Folder);
         await Until.HoldsAsync(
             () => agent.HasExited || agent.Error.Any(line => line.Contains(" is ready at ", StringComparison.Ordinal)),
             s_limit,

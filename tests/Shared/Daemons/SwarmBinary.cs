@@ -19,6 +19,12 @@ internal static class SwarmBinary
     /// <summary>The command line that runs <c>swarm</c>.</summary>
     internal static IReadOnlyList<string> Command { get; } = Find(Folder, "swarm");
 
+    /// <summary>Whether <see cref="Command"/> is the native program.</summary>
+    internal static bool IsNative => File.Exists(Path.Combine(Folder, "swarm-managed"));
+
+    /// <summary>The command line that runs <c>swarm</c> on .NET, for tests of what that loads.</summary>
+    internal static IReadOnlyList<string> Managed => IsNative ? Find(Folder, "swarm-managed") : Command;
+
     /// <summary>The command line that runs the simulator.</summary>
     internal static IReadOnlyList<string> Simulator => Find(Built("Swarm.Simulation"), "Swarm.Simulation");
 

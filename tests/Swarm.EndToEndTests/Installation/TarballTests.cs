@@ -34,7 +34,8 @@ public sealed class TarballTests(SourceBuild build, Packages packed) : IClassFix
         JsonElement started = (await SwarmAsync([.. start, "-o", "json"])).AssertSuccess().Json;
 
         string mapped = await File.ReadAllTextAsync($"/proc/{started.GetProperty("processId")}/maps");
-        Assert.Contains(host.File("lib/swarm/libcoreclr.so"), mapped, StringComparison.Ordinal);
+        string runtime = SwarmBinary.IsNative ? "swarm" : "libcoreclr.so";
+        Assert.Contains(host.File($"lib/swarm/{runtime}"), mapped, StringComparison.Ordinal);
         Assert.DoesNotContain("/shared/Microsoft.", mapped, StringComparison.Ordinal);
         (await SwarmAsync("campaign", "run", host.File("one.json", WorkflowText.Waiting("one", 0)))).AssertSuccess();
         string hello = Path.Combine(build.Campaigns, "hello", "campaign.cs");
