@@ -33,6 +33,7 @@ using Swarm.Simulation.Sites;
 //   sites [--from N] [--count M] [--stranded]                                  linked sites, and cuts between them
 //   losses [--only NAME] [--seeds N] [--protocol P]                            recomputing the outputs of a lost agent
 //   approvals                                                                  after a resume, and after a loss
+//   moves                                                                      a resume in a moved project
 //   healing [--seeds N]                                                        the end of a total partition
 //   takeover [--seeds N]                                                       joiners without any live member
 //   membership [--agents N] [--seed S] [--only FAULT] [--trace]                joins and removals
@@ -52,6 +53,7 @@ try
         ["sites", .. string[] rest] => FederationCommand.Run(rest, Console.WriteLine),
         ["losses", .. string[] rest] => LossCommand.Run(rest, Console.WriteLine),
         ["approvals"] => ApprovalCommand.Run(Console.WriteLine),
+        ["moves"] => MoveCommand.Run(Console.WriteLine),
         ["healing", .. string[] rest] => HealingCommand.Run(rest, Console.WriteLine),
         ["takeover", .. string[] rest] => TakeoverCommand.Run(rest, Console.WriteLine),
         ["membership", .. string[] rest] => MembershipCommand.Run(rest, Console.WriteLine),

@@ -107,6 +107,9 @@ public static class ProtocolVersion
     /// <summary>An agent offers its workers' resources, and a lost worker is no failure of the agent.</summary>
     public const int Workers = 18;
 
+    /// <summary>A resume compares the user's files by staged name and content, wherever they are.</summary>
+    public const int MovedFiles = 19;
+
     /// <summary>The highest version that this build supports.</summary>
-    public const int Latest = 18;
+    public const int Latest = 19;
 }

@@ -11,7 +11,7 @@ internal static class CampaignResume
 
     /// <summary>
     /// Selects the caller's last campaign that has the name of the new one. One pipeline serves many projects, so its
-    /// runs from the current folder come first.
+    /// runs from the current folder come first, and then those from before it was moved.
     /// </summary>
     internal const string Last = "last";
 
@@ -33,7 +33,9 @@ internal static class CampaignResume
         // A repeated dispatch with a fixed id must produce the bytes of the first one.
         CampaignSummary? same = own.FirstOrDefault(campaign => campaign.Id == graph.Id.Text);
         CampaignSummary? here = selector == Last && same is null
-            ? own.FirstOrDefault(campaign => DispatchRecord.IsOfThisFolder(campaign.Id)) : null;
+            ? own.FirstOrDefault(campaign => DispatchRecord.IsOfThisFolder(campaign.Id))
+                ?? own.FirstOrDefault(campaign => HasMovedTo(".", DispatchRecord.Read(campaign.Id)))
+            : null;
         CampaignSummary? earlier = same ?? here ?? (own.Count > 0 ? own[0]
             : selector == Last ? null
             : await client.SummaryOfAsync(selector, cancellationToken).ConfigureAwait(false));
@@ -66,4 +68,10 @@ internal static class CampaignResume
             Warnings = [.. frozen.Warnings, .. unfinished],
         };
     }
+
+    /// <summary>Whether the folder of a run is gone, and another one has the inputs that were in it.</summary>
+    internal static bool HasMovedTo(string folder, DispatchRecord run) =>
+        run.StartedIn.Length > 0 && !Directory.Exists(run.StartedIn)
+        && run.Inputs.Where(input => RefPath.IsWithin(input, run.StartedIn))
+            .All(input => Path.Exists(folder + input[run.StartedIn.Length..]));
 }

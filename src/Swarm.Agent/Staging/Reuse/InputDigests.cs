@@ -1,4 +1,5 @@
 using System.Text;
+using Swarm.Agent.Platform;
 using Swarm.Agent.Staging.Inputs;
 using Swarm.Agent.Storage;
 using Swarm.Core.Messages;
@@ -57,7 +58,7 @@ internal sealed class InputDigests(FileDigestCache shared)
             {
                 string content = file.Digest?.ToString() ?? (byContent
                     ? await HashAsync(spec.IsRepeatable ? shared : _private, file, cancellationToken)
-                    : $"{file.SizeBytes} {file.WrittenNanos}");
+                    : $"{file.SizeBytes} {file.WrittenNanos}{IdentityOf(file, spec)}");
                 digest.Append(Describe(file, content));
             }
 
@@ -78,6 +79,11 @@ internal sealed class InputDigests(FileDigestCache shared)
 
         return digest.Finish();
     }
+
+    // A resume ignores the paths of the user's files, and those of two samples can have one size and time.
+    private static string IdentityOf(PlannedFile file, ActivitySpec spec) =>
+        spec.Environment.ContainsKey(UserPaths.InPlaceVariable)
+            ? $" {FileCalls.Stat(file.LocalPath!, follow: true)?.Inode}" : "";
 
     private static byte[] Describe(PlannedFile file, string content) =>
         Encoding.UTF8.GetBytes($"{file.Target}\0{content}\0{(file.IsDirectory ? "d" : file.Executable ? "x" : "")}\0");

@@ -15,10 +15,20 @@ internal sealed class Fingerprint
     private readonly List<(string Name, Digest Digest)> _parts = [];
     private readonly HashSet<string> _unknown = new(StringComparer.Ordinal);
 
+    // The staged names of the user's files whose paths do not count, by their references.
+    private readonly Dictionary<string, string> _stagedNames = new(StringComparer.Ordinal);
+
+    // What messages call the parts of bundled files.
+    private readonly Dictionary<string, string> _labels = new(StringComparer.Ordinal);
+
     /// <summary>The fingerprint of an activity with the inputs that it read, or would read now.</summary>
-    internal Fingerprint(CampaignRecord campaign, int index)
+    /// <param name="campaign">Its campaign.</param>
+    /// <param name="index">Its index.</param>
+    /// <param name="ignoresUserPaths">Whether it stays the same if the user's files move.</param>
+    internal Fingerprint(CampaignRecord campaign, int index, bool ignoresUserPaths = false)
     {
         ActivitySpec spec = campaign.Graph.Activities[index];
+        spec = ignoresUserPaths ? WithoutUserPaths(spec) : spec;
         Add("the command", [spec.Plugin, .. spec.Arguments]);
         AddEach("the option", spec.Options);
         AddEach("the variable", spec.Environment);
@@ -34,7 +44,7 @@ internal sealed class Fingerprint
             ]);
         Add(
             "the list of inputs",
-            [.. spec.Inputs.SelectMany(input => new[] { $"{input.Ref}", input.Name, input.Executable ? "x" : "" })]);
+            [.. spec.Inputs.SelectMany(input => new[] { SourceOf(input), input.Name, input.Executable ? "x" : "" })]);
         foreach (ActivityInput input in spec.Inputs)
         {
             AddContent(campaign, index, input);
@@ -76,8 +86,37 @@ internal sealed class Fingerprint
         ];
         return string.Join(
             ", and ",
-            names.GroupBy(name => HowChanged(name, earlier)).Select(group => Describe([.. group], group.Key)));
+            names.GroupBy(name => HowChanged(name, earlier), LabelOf)
+                .Select(group => Describe([.. group.Distinct()], group.Key)));
+
+        string LabelOf(string name) => _labels.GetValueOrDefault(name) ?? earlier._labels.GetValueOrDefault(name, name);
     }
+
+    // The reuse check compares the content of a file that is read in place.
+    private static bool IsUserFile(ActivityInput input, ActivitySpec spec) => input.Ref is DataRef.Relative bundled
+        ? RefPath.IsWithin(bundled.Path, UserPaths.Folder)
+        : input.Ref is DataRef.Uri { Scheme: "file", Digest: null }
+            && spec.Environment.ContainsKey(UserPaths.InPlaceVariable);
+
+    // A program, an image or a conda file is named by its reference in the arguments or options too.
+    private ActivitySpec WithoutUserPaths(ActivitySpec spec)
+    {
+        foreach (ActivityInput input in spec.Inputs.Where(input => IsUserFile(input, spec)))
+        {
+            _stagedNames.TryAdd($"{input.Ref}", input.Name);
+        }
+
+        return _stagedNames.Count == 0 ? spec : spec with
+        {
+            Arguments = [.. spec.Arguments.Select(Replace)],
+            Options = spec.Options.ToDictionary(pair => pair.Key, pair => Replace(pair.Value), StringComparer.Ordinal),
+        };
+
+        string Replace(string word) => word.IndexOf(UserPaths.Folder, StringComparison.Ordinal) is >= 0 and int at
+            && _stagedNames.TryGetValue(word[at..], out string? name) ? $"{word[..at]}\0{name}" : word;
+    }
+
+    private string SourceOf(ActivityInput input) => _stagedNames.ContainsKey($"{input.Ref}") ? "" : $"{input.Ref}";
 
     private static string Describe(string[] names, string how)
     {
@@ -125,7 +164,11 @@ internal sealed class Fingerprint
     {
         if (input.Ref is DataRef.Relative bundled)
         {
-            _parts.Add(($"the file '{Printable.Of(bundled.Path)}'", BundledDigest(campaign, bundled.Path)));
+            bool ignoresPath = _stagedNames.ContainsKey($"{bundled}");
+            string label = $"the file '{Printable.Of(bundled.Path)}'";
+            string part = ignoresPath ? $"the input '{input.Name}'" : label;
+            _labels[part] = label;
+            _parts.Add((part, BundledDigest(campaign, bundled.Path, ignoresPath)));
         }
         else if (input.Ref is DataRef.Output output && campaign.Graph.TryFind(output.Activity, out int producer))
         {
@@ -146,9 +189,10 @@ internal sealed class Fingerprint
         }
     }
 
-    private static Digest BundledDigest(CampaignRecord campaign, string path)
+    private static Digest BundledDigest(CampaignRecord campaign, string path, bool ignoresPath)
     {
-        if (campaign.Reuse.BundledDigests.TryGetValue(path, out Digest digest))
+        string key = ignoresPath ? $"/{path}" : path;
+        if (campaign.Reuse.BundledDigests.TryGetValue(key, out Digest digest))
         {
             return digest;
         }
@@ -160,10 +204,11 @@ internal sealed class Fingerprint
         int first = isFolder ? FirstFrom(files, path + "/") : exact;
         for (int i = first; i < files.Count && RefPath.IsWithin(files[i].Path, path); i++)
         {
-            bytes.Add(files[i].Path).Add(files[i].Digest).Add(files[i].Executable ? 1 : 0);
+            bytes.Add(ignoresPath ? files[i].Path[path.Length..] : files[i].Path)
+                .Add(files[i].Digest).Add(files[i].Executable ? 1 : 0);
         }
 
-        return campaign.Reuse.BundledDigests[path] = bytes.Digest();
+        return campaign.Reuse.BundledDigests[key] = bytes.Digest();
     }
 
     private static int FirstFrom(IReadOnlyList<CarriedFile> files, string path)

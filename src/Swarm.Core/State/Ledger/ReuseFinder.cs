@@ -75,10 +75,9 @@ internal sealed class ReuseFinder(
             return null;
         }
 
-        Fingerprint fingerprint = new(campaign, index);
         string? reason = null;
-        ReuseCheck? check = FindResumed(campaign, index, fingerprint, ref reason)
-            ?? (isRepeatable ? FindRepeatable(campaign, index, fingerprint, view) : null);
+        ReuseCheck? check = FindResumed(campaign, index, ref reason)
+            ?? (isRepeatable ? FindRepeatable(campaign, index, new Fingerprint(campaign, index), view) : null);
         if (check is null && ResumedBy(campaign).FirstOrDefault() is { } resumed)
         {
             string name = campaign.Graph.Activities[index].Name;
@@ -135,8 +134,10 @@ internal sealed class ReuseFinder(
     }
 
     // The whole chain counts: a resumed campaign may have been canceled before it reached this activity.
-    private ReuseCheck? FindResumed(CampaignRecord campaign, int index, Fingerprint fingerprint, ref string? reason)
+    private ReuseCheck? FindResumed(CampaignRecord campaign, int index, ref string? reason)
     {
+        bool ignoresUserPaths = protocol() >= ProtocolVersion.MovedFiles;
+        Fingerprint? fingerprint = null;
         ActivitySpec spec = campaign.Graph.Activities[index];
         foreach (CampaignRecord earlier in ResumedBy(campaign))
         {
@@ -152,7 +153,8 @@ internal sealed class ReuseFinder(
                 continue;
             }
 
-            Fingerprint before = new(earlier, old);
+            fingerprint ??= new(campaign, index, ignoresUserPaths);
+            Fingerprint before = new(earlier, old, ignoresUserPaths);
             string? refusal = fingerprint.Matches(before)
                 ? CheckOrderingDependencies(campaign, spec, earlier) : fingerprint.ChangesSince(before);
             if (state == ActivityState.Completed)
