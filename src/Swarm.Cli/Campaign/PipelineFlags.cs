@@ -111,17 +111,17 @@ internal sealed class PipelineFlags
                 $"{flag.Name} has no value",
                 $"write {flag.Name} {s_all.First(one => one.Name == flag.Name).Value}")),
         ];
-        Dictionary<string, string[]> values = [];
+        Dictionary<string, (string Name, string[] Texts)> values = [];
         foreach ((string name, string[] texts) in ReadAll("--params", path => ParameterFile.Read(path, environment)))
         {
-            values[ParameterDraft.KeyOf(name)] = texts;
+            values[ParameterDraft.KeyOf(name)] = (name, texts);
         }
 
         return new PipelineOptions
         {
             Given = [.. _flags.Select(flag => flag.Name).Distinct()],
             AreBeforeFile = AreBeforeFile,
-            Values = values,
+            Values = values.Values.ToDictionary(),
             Profile = ReadAll("--profile", path => ProfileFile.Read(path, environment)),
             Until = ValuesOf("--until"),
             Rerun = ValuesOf("--rerun"),

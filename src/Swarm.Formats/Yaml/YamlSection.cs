@@ -18,6 +18,8 @@ internal sealed class YamlSection
 
     internal Position At => File.At(_line);
 
+    internal IReadOnlyList<YamlEntry> Entries => _entries;
+
     /// <summary>All entries but vendor extensions.</summary>
     internal IEnumerable<YamlEntry> All => _entries.Where(entry => !IsExtension(entry.Key));
 

@@ -12,8 +12,10 @@ internal sealed class ParameterArguments(IReadOnlyList<string> arguments)
     internal IEnumerable<string> Unused => arguments.Where((_, i) => !_used[i]);
 
     /// <summary>The option's name in an argument such as <c>--name=value</c>; null if it is no option.</summary>
+    /// <remarks>A word such as <c>--fast -k 2</c> is a value: the options for another program.</remarks>
     internal static string? NameIn(string argument) =>
-        argument.StartsWith("--", StringComparison.Ordinal) ? argument[2..].Split('=', 2)[0] : null;
+        argument.StartsWith("--", StringComparison.Ordinal) && argument[2..].Split('=', 2)[0] is var name
+        && !name.Contains(' ') ? name : null;
 
     /// <summary>The texts given for a parameter, in order. Null stands for an option without its value.</summary>
     internal List<string?> Take(ParameterDraft parameter)

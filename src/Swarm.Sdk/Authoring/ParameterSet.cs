@@ -115,9 +115,10 @@ internal sealed class ParameterSet
                 "use string, bool, int, long, double, an enum, TimeSpan or UserFile, or an array of one of them");
         }
 
-        if (!Names.IsToken(parameter.Name.ToLowerInvariant(), MaxNameLength) || parameter.Name == "help")
+        if (!parameter.Name.ToLowerInvariant().Split('.').All(part => Names.IsToken(part, MaxNameLength))
+            || parameter.Name == "help")
         {
-            throw Mistake("has no valid name", "use letters, digits, '-' and '_', and not 'help'");
+            throw Mistake("has no valid name", "use letters, digits, '-', '_', a '.' after a section, and not 'help'");
         }
 
         return _declared.ContainsKey(ParameterDraft.KeyOf(parameter.Name))
@@ -160,7 +161,8 @@ internal sealed class ParameterSet
         {
             string shown = text is null ? "has no value"
                 : $"is '{Printable.Of(ExportRedactor.Metadata(parameter.Name, text), 100)}'";
-            Refuse(parameter, shown, $"give it {kind.Expected}");
+            string how = text is null ? $", as --{parameter.Name}=VALUE if it starts with '-'" : "";
+            Refuse(parameter, shown, $"give it {kind.Expected}{how}");
         }
         else if (value is UserFile { Exists: false } file)
         {
@@ -195,7 +197,8 @@ internal sealed class ParameterSet
         string[] known = [.. _declared.Values.Select(one => one.Draft.Name)];
         string[] unused = [.. _arguments.Unused];
         string[] names = [.. unused.Select(ParameterArguments.NameIn).OfType<string>()];
-        foreach (string name in names.Concat(_launch.Pipeline.Values.Keys).Distinct()
+        IEnumerable<string> inFile = _launch.Pipeline.Values.Keys.Where(key => !ParameterDraft.IsExtension(key));
+        foreach (string name in names.Concat(inFile).Distinct()
             .Where(name => !_declared.ContainsKey(ParameterDraft.KeyOf(name))))
         {
             string? meant = EditDistance.Nearest(name, known);

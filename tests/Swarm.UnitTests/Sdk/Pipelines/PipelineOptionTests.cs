@@ -58,6 +58,33 @@ public sealed class PipelineOptionTests : IDisposable
         Assert.Equal(["a", "b c"], campaign.Parameter<string[]>("names", ""));
     }
 
+    [Theory]
+    [InlineData("x-base: &b {build: v7}\nx-min: 3\ngenome:\n  <<: *b\n  db:\n    password: s3cret\n    k-mers: [1, 2]")]
+    [InlineData("""{"x-min": 3, "genome.build": "v7", "genome": {"db": {"password": "s3cret", "k_mers": [1, 2]}}}""")]
+    public async Task A_dot_in_a_name_reaches_into_a_section(string text)
+    {
+        Campaign campaign = Start("x.cs", "--params", _folder.Write("p.yaml", text));
+        campaign.Noop("n");
+
+        Assert.Equal("v7", campaign.Parameter("genome.build", "", "none"));
+        Assert.Equal([1, 2], campaign.Parameter<int[]>("genome.db.k_mers", ""));
+        Assert.Equal("s3cret", campaign.Parameter<string>("genome.db.password", ""));
+        Assert.Equal(3, campaign.Parameter("x_min", "", 0));
+        Assert.Equal("***", (await campaign.FreezeAsync(default)).Launch!.Parameters["genome.db.password"]);
+    }
+
+    [Theory]
+    [InlineData("genome:\n  biuld: v7", "no parameter 'genome.biuld'; did you mean 'genome.build'?")]
+    [InlineData("genome.build: a\ngenome:\n  build: b", "p.yaml:3: 'genome.build' is given twice")]
+    [InlineData("genome:\n  build: [{a: b}]", "p.yaml:2: 'genome.build' has a value that is a mapping")]
+    public async Task A_wrong_key_in_a_section_is_refused(string text, string expected)
+    {
+        Campaign campaign = Start("x.cs", "--params", _folder.Write("p.yaml", text));
+        campaign.Parameter("genome.build", "", "none");
+
+        Assert.Contains(expected, await RefusalOf(campaign));
+    }
+
     [Fact]
     public async Task A_profile_sets_each_step_and_its_own_entry_wins()
     {
