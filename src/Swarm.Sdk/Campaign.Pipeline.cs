@@ -32,13 +32,14 @@ public sealed partial class Campaign
     /// <summary>The full paths of its sheets.</summary>
     internal List<string> Sheets { get; } = [];
 
-    private Campaign Root => Parent?.Root ?? this;
+    /// <summary>The campaign itself, or the one that this body belongs to.</summary>
+    internal Campaign Root => Parent?.Root ?? this;
 
     /// <summary>Declares a parameter that the user must give, as <c>--NAME VALUE</c> or with <c>--params</c>.</summary>
     /// <typeparam name="T">
     /// A string, Boolean, number, enumeration, <see cref="TimeSpan"/> or <see cref="UserFile"/>, or an array of those.
     /// </typeparam>
-    /// <param name="name">Its name: letters, digits, '-' and '_'.</param>
+    /// <param name="name">Its name: letters, digits, '-' and '_', with a '.' after each section.</param>
     /// <param name="description">What <c>--help</c> says about it.</param>
     /// <returns>Its value. If that is missing or wrong, a stand-in; dispatch then reports all such problems.</returns>
     public T Parameter<T>(string name, string description) =>
@@ -46,20 +47,26 @@ public sealed partial class Campaign
 
     /// <summary>Declares a parameter with a default.</summary>
     /// <typeparam name="T">As for a parameter without one.</typeparam>
-    /// <param name="name">Its name: letters, digits, '-' and '_'.</param>
+    /// <param name="name">Its name: letters, digits, '-' and '_', with a '.' after each section.</param>
     /// <param name="description">What <c>--help</c> says about it.</param>
     /// <param name="defaultValue">Its value unless the user gives another; it may be null.</param>
     public T Parameter<T>(string name, string description, T defaultValue) =>
         (T)Declared().Add(new ParameterDraft(name, description, typeof(T), IsRequired: false, defaultValue))!;
 
-    /// <summary>Reads a sample sheet: a CSV or TSV file whose first row names the columns.</summary>
+    /// <summary>Reads a sample sheet: a CSV or TSV file whose first row names the columns, or Illumina's.</summary>
     /// <param name="path">Its path; a relative one starts at the folder of the campaign file.</param>
     /// <exception cref="SwarmException">It cannot be read or is malformed; the message names the line.</exception>
-    public SampleSheet ReadSheet(string path)
+    public SampleSheet ReadSheet(string path) => ReadSheet(path, null);
+
+    /// <summary>Reads one section of an Illumina sample sheet.</summary>
+    /// <param name="path">Its path; a relative one starts at the folder of the campaign file.</param>
+    /// <param name="section">A name such as <c>Cloud_Data</c>; null for the section of the samples.</param>
+    /// <exception cref="SwarmException">It cannot be read, is malformed or lacks the section.</exception>
+    public SampleSheet ReadSheet(string path, string? section)
     {
         Root.Parameters?.RequireValid(unless: path.Length > 0);
         string full = CampaignFolder.Of(File).Resolve(path);
-        SampleSheet sheet = SheetReader.Read(full, path);
+        SampleSheet sheet = SheetReader.Read(full, path, section);
         Root.Sheets.Add(full);
         Root.Warnings.AddRange(SheetChecks.WarningsFor(sheet).Concat(SheetChecks.WarningsForPlace(path, full)));
         return sheet;
@@ -67,12 +74,16 @@ public sealed partial class Campaign
 
     /// <summary>Reads the user's sample sheet, which is usually the value of a parameter.</summary>
     /// <exception cref="SwarmException">It cannot be read or is malformed; the message names the line.</exception>
-    public SampleSheet ReadSheet(UserFile file) => file.IsReference
+    public SampleSheet ReadSheet(UserFile file) => ReadSheet(file, null);
+
+    /// <summary>Reads one section of the user's Illumina sample sheet, such as <c>Cloud_Data</c>.</summary>
+    /// <exception cref="SwarmException">It cannot be read, is malformed or lacks the section.</exception>
+    public SampleSheet ReadSheet(UserFile file, string? section) => file.IsReference
         ? throw new SwarmException(
             ErrorCode.CampaignInvalid,
             $"The sample sheet '{Printable.Of(DataRef.Redact(file.Path))}' is not a file of this machine. Fetch it, "
             + "and give its path.")
-        : ReadSheet(file.Path);
+        : ReadSheet(file.Path, section);
 
     /// <summary>Begins an activity of a step, as in <c>campaign.Step("align", sample).Bash($"…")</c>.</summary>
     /// <param name="step">The step's name.</param>

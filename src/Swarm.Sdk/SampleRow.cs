@@ -16,6 +16,9 @@ public sealed class SampleRow
     /// <summary>The line of the file on which it begins, from 1.</summary>
     public int Line { get; }
 
+    /// <summary>All cells, also those of columns without a name.</summary>
+    internal IReadOnlyList<string> Cells => _cells;
+
     /// <summary>
     /// The text of a cell, without surrounding spaces. Case is ignored unless it tells columns apart.
     /// </summary>

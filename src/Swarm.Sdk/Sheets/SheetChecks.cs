@@ -6,19 +6,35 @@ namespace Swarm.Sdk.Sheets;
 /// <summary>Finds signs that a sheet is not the intended one, or has a row that is no sample.</summary>
 internal static partial class SheetChecks
 {
-    /// <summary>Warnings about a first row of units and last rows of totals. They still count as samples.</summary>
+    private const int MaxNamedLines = 5;
+
+    /// <summary>Warnings about rows that look like comments, dashes, units or totals. They still count.</summary>
     internal static IEnumerable<string> WarningsFor(SampleSheet sheet)
     {
+        if (sheet.Where(row => row.Cells[0].StartsWith('#')).ToArray() is [_, ..] comments)
+        {
+            yield return WarningFor(sheet, "starts with '#'", comments);
+        }
+
+        if (sheet.Where(row => IsDashes(row.Cells)).ToArray() is [_, ..] dashes)
+        {
+            yield return WarningFor(sheet, "holds only blanks and dashes", dashes);
+        }
+
         if (sheet.Count > 1 && IsUnits(sheet))
         {
-            yield return WarningFor(sheet, sheet[0], "units");
+            yield return WarningFor(sheet, "looks like a row of units", sheet[0]);
         }
 
         foreach (SampleRow row in sheet.Skip(1).TakeLast(3).Where(row => IsTotals(sheet, row)))
         {
-            yield return WarningFor(sheet, row, "totals");
+            yield return WarningFor(sheet, "looks like a row of totals", row);
         }
     }
+
+    /// <summary>Whether a row has only blanks and dashes of any kind.</summary>
+    internal static bool IsDashes(IEnumerable<string> cells) => cells.All(cell => cell.All(
+        c => char.IsWhiteSpace(c) || c == '\u2212' || char.GetUnicodeCategory(c) == UnicodeCategory.DashPunctuation));
 
     /// <summary>A warning if the current folder has another file at the relative path of a sheet.</summary>
     /// <param name="path">The path as it was given.</param>
@@ -47,9 +63,13 @@ internal static partial class SheetChecks
         }
     }
 
-    private static string WarningFor(SampleSheet sheet, SampleRow row, string kind) =>
-        $"line {row.Line} of the sheet '{Printable.Of(sheet.FileName)}' looks like a row of {kind}, and counts as a "
-        + "sample; remove it, or begin it with '# '";
+    private static string WarningFor(SampleSheet sheet, string what, params SampleRow[] rows)
+    {
+        string others = string.Join(", ", rows.Take(1..MaxNamedLines).Select(row => row.Line))
+            + (rows.Length > MaxNamedLines ? $" and {rows.Length - MaxNamedLines} more" : "");
+        return $"line {rows[0].Line} of the sheet '{Printable.Of(sheet.FileName)}' {what}, and counts as a sample"
+            + (rows.Length > 1 ? $" (also line {others})" : "") + "; to leave it out, begin it with '#' and a space";
+    }
 
     // A unit stands above a column of numbers, and the row has no number itself.
     private static bool IsUnits(SampleSheet sheet) =>

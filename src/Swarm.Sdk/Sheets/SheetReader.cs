@@ -23,11 +23,12 @@ internal sealed partial class SheetReader(string name)
     /// <summary>Reads a file.</summary>
     /// <param name="path">The full path.</param>
     /// <param name="name">The path as the user wrote it, for error messages.</param>
+    /// <param name="section">The section of an Illumina sheet; null for that of its samples.</param>
     /// <exception cref="SwarmException">The file cannot be read, or is malformed.</exception>
-    internal static SampleSheet Read(string path, string name)
+    internal static SampleSheet Read(string path, string name, string? section = null)
     {
         SheetReader reader = new(name);
-        return reader.Parse(reader.TextOf(path), Path.GetDirectoryName(Path.GetFullPath(path)) ?? "/");
+        return reader.Parse(reader.TextOf(path), section, Path.GetDirectoryName(Path.GetFullPath(path)) ?? "/");
     }
 
     private string TextOf(string path)
@@ -52,14 +53,18 @@ internal sealed partial class SheetReader(string name)
         }
     }
 
-    private SampleSheet Parse(string text, string folder)
+    private SampleSheet Parse(string text, string? section, string folder)
     {
+        Range table = SheetSections.TableIn(text, section, Refusal);
+        int linesAbove = text.AsSpan(0, table.Start.Value).Count('\n');
+        text = text[table];
         (int start, int skippedLines, char delimiter) = FindHeader(text);
-        List<(int Line, string[] Cells)> rows = Records(text[start..], skippedLines, delimiter);
+        List<(int Line, string[] Cells)> rows = Records(text[start..], linesAbove + skippedLines, delimiter);
         if (rows.Count < 2)
         {
             throw Refusal(
-                rows.Count == 0 ? "is empty" : "has no row below its header",
+                rows.Count > 0 ? "has no row below its header"
+                    : table.Equals(Range.All) ? "is empty" : $"has an empty section in line {linesAbove + 1}",
                 "Write the names of the columns in the first row, and one sample in each further row");
         }
 
@@ -83,7 +88,8 @@ internal sealed partial class SheetReader(string name)
             {
                 throw Refusal(
                     $"has {cells.Length} value(s) in line {line}, but {header.Length} column(s) in line {headerLine}",
-                    cells.Length < header.Length
+                    SheetChecks.IsDashes(cells) ? "Remove this line of dashes"
+                    : cells.Length < header.Length
                         ? $"Add the value for '{Printable.Of(header[cells.Length], 60)}', or a {Describe(delimiter)} "
                             + "for each empty one"
                         : "Name every column, and put double quotes around a value that contains a "

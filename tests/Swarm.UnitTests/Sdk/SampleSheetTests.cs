@@ -33,6 +33,36 @@ public sealed class SampleSheetTests : IDisposable
     public void Layouts_read_like_the_clean_file(string text) => AssertClean(Read(text));
 
     [Theory]
+    [InlineData("[Header]\nIEMFileVersion,4\nName,\"5 disk\n\n[Reads]\n76\n\n[Data]\n" + Clean, 10)]
+    [InlineData("[Header],\n[Cloud_Data],\na,b\n1,2\n[BCLConvert_Data],\n" + Clean + ",\n[Cloud_Settings],\na,b", 7)]
+    [InlineData("[Header];;\r\n;;\r\n\"[data]\";;\r\nsample;site;\r\ns1;Zürich;\r\ns2;Lima, Peru;\r\n", 5)]
+    [InlineData("[Header]\n[TSO500S_Data]\n" + Clean + "[Cloud_Data]\na\n1\n", 4)]
+    [InlineData("[Data]\n" + Clean, 3)]
+    [InlineData("[March],\n" + Clean, 3)]
+    public void An_Illumina_sheet_gives_its_samples_with_their_lines(string text, int firstLine)
+    {
+        SampleSheet sheet = Read(text);
+
+        AssertClean(sheet);
+        Assert.Equal(firstLine, sheet[0].Line);
+    }
+
+    [Fact]
+    public void Another_section_is_read_by_its_name()
+    {
+        Assert.Equal("1", Read("[BCLConvert_Data]\na\n1\n[Cloud_Data]\n" + Clean).Single()["a"]);
+        AssertClean(Campaign.ReadSheet("samples.csv", "Cloud_Data"));
+    }
+
+    [Theory]
+    [InlineData("a,b\n1,2\n#S2,3\n", "line 3 of the sheet 'samples.csv' starts with '#', and counts as a sample;")]
+    [InlineData("#SampleID\tb\n#q2:types\tnumeric\n1\t2\n", "line 2 of the sheet 'samples.csv' starts with '#'")]
+    [InlineData("a,b\n---,- -\n-1,-\n, \u2013\n", "only blanks and dashes, and counts as a sample (also line 4);")]
+    [InlineData("a,b\n#1,\n#2,\n#3,\n#4,\n#5,\n#6,\n#7,\n", "(also line 3, 4, 5, 6 and 2 more)")]
+    public void Rows_with_a_hash_or_of_dashes_get_one_warning(string text, string expected) =>
+        Assert.Contains(expected, Assert.Single(SheetChecks.WarningsFor(Read(text))), StringComparison.Ordinal);
+
+    [Theory]
     [InlineData(65001, true)]
     [InlineData(1200, true)]
     [InlineData(1200, false)]
@@ -62,6 +92,10 @@ public sealed class SampleSheetTests : IDisposable
     [InlineData("a,b\n1,2\n\n3\n", "1 value(s) in line 4, but 2 column(s) in line 1. Add the value for 'b'")]
     [InlineData("a,b\n1,2,3\n", "3 value(s) in line 2")]
     [InlineData("a\n1,5\n", "2 value(s) in line 2")]
+    [InlineData("a,b\n-----\n1,2\n", "in line 2, but 2 column(s) in line 1. Remove this line of dashes")]
+    [InlineData("[Header]\n[A_Data]\na\n1\n[B_Data]\nb\n2\n", "ReadSheet(file, section): Header, A_Data, B_Data")]
+    [InlineData("[Data]\na\n1\n[Data]\na\n2\n", "has the section [Data] 2 times")]
+    [InlineData("[Header]\n[Data]", "has an empty section in line 2")]
     [InlineData("a,a\n1,2\n", "the column 'a' twice")]
     [InlineData("a,b\n1,\"x\n2,y\n", "double quote in line 2")]
     [InlineData("PK\u0003\u0004rest", "is a workbook or an archive, not text. Save it as CSV")]

@@ -1,0 +1,56 @@
+using System.Text.RegularExpressions;
+
+namespace Swarm.Sdk.Sheets;
+
+/// <summary>Finds the table in an Illumina sample sheet, whose sections begin with lines like <c>[Data]</c>.</summary>
+internal static partial class SheetSections
+{
+    private const StringComparison AnyCase = StringComparison.OrdinalIgnoreCase;
+    private const int MaxSections = 1000;
+
+    /// <summary>The part of a text that holds the table: all of it, unless it has sections.</summary>
+    /// <param name="text">The text, with '\n' between its lines.</param>
+    /// <param name="section">The section to read; null for that of the samples.</param>
+    /// <param name="refusal">Makes the error from a problem and its remedy.</param>
+    internal static Range TableIn(string text, string? section, Func<string, string, SwarmException> refusal)
+    {
+        Match[] headings = [.. Heading().Matches(text).Take(MaxSections)];
+        string[] names = [.. headings.Select(heading => heading.Groups[1].Value)];
+
+        // A plain sheet may have a title, a unit or a value in brackets.
+        bool hasSections = names.Length > 0
+            && (text.AsSpan(0, headings[0].Index).IsWhiteSpace() || names[0].Equals("Header", AnyCase))
+            && names.Any(name => IsTable(name) || name.Equals("Header", AnyCase));
+        if (section is null && !hasSections)
+        {
+            return Range.All;
+        }
+
+        string wanted = section?.Trim('[', ']') ?? SamplesAmong(names);
+        int[] found = [.. Enumerable.Range(0, names.Length).Where(i => names[i].Equals(wanted, AnyCase))];
+        string shown = $"[{Printable.Of(wanted, 60)}]";
+        return found switch
+        {
+            [int i] => new Range(
+                headings[i].Index + headings[i].Length, i + 1 < headings.Length ? headings[i + 1].Index : text.Length),
+            [] => throw refusal(
+                $"has no section {shown}",
+                names.Length == 0 ? "Read it without a section"
+                    : "Add it, or choose one of these with ReadSheet(file, section): "
+                        + Printable.Of(string.Join(", ", names), 400)),
+            _ => throw refusal($"has the section {shown} {found.Length} times", "Put its rows into one section"),
+        };
+    }
+
+    // Version 2 has a table for each application. That of BCL Convert lists all samples; the cloud's only annotates.
+    private static string SamplesAmong(string[] names) =>
+        Array.Find(names, name => name.Equals("Data", AnyCase) || name.Equals("BCLConvert_Data", AnyCase))
+        ?? (Array.FindAll(names, name => IsTable(name) && !name.Equals("Cloud_Data", AnyCase)) is [var only]
+            ? only : "Data");
+
+    private static bool IsTable(string name) => $"_{name}".EndsWith("_Data", AnyCase);
+
+    // A spreadsheet pads the line to the width of the table.
+    [GeneratedRegex("""^[\p{Zs}\t"]*\[ *(\w[\w .-]{0,80}?) *\][\p{Zs}\t",;]*$""", RegexOptions.Multiline)]
+    private static partial Regex Heading();
+}
