@@ -29,6 +29,9 @@ public readonly record struct Input(string Reference, string? Name = null)
     /// </summary>
     public Input IfCompleted() => this with { IsIfCompleted = true };
 
+    /// <summary>See <see cref="UserFile.WithCompanions"/>; null for none.</summary>
+    internal IReadOnlyList<string>? CompanionSuffixes { get; init; }
+
     /// <summary>Stages the input under another name.</summary>
     /// <param name="name">A path below the working directory of the activity that reads it.</param>
     public Input As(string name) => this with { Name = name };

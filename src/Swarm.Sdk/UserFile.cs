@@ -3,8 +3,8 @@ using Swarm.Sdk.Authoring;
 namespace Swarm.Sdk;
 
 /// <summary>
-/// A file or folder of the machine that submits the campaign. With <c>--local</c> activities read it in place, and
-/// cannot change it. Otherwise it is sent to the swarm. It converts to an <see cref="Input"/>.
+/// A file or folder of the machine that submits the campaign. With <c>--local</c> the agent reads it where it
+/// is. Otherwise it is sent to the swarm. It converts to an <see cref="Input"/>.
 /// </summary>
 public sealed class UserFile
 {
@@ -47,6 +47,22 @@ public sealed class UserFile
     /// <summary>The parameters, if this stands in for one of them that is missing or wrong.</summary>
     internal ParameterSet? Parameter { get; init; }
 
+    private string[]? Suffixes { get; init; }
+
+    /// <summary>The same file with companions, such as an index, which every reader finds beside it.</summary>
+    /// <param name="suffixes">
+    /// What follows its name: <c>.bai</c> for <c>x.bam.bai</c>. Each leading <c>^</c> removes one extension first, so
+    /// <c>^.bai</c> means <c>x.bai</c>.
+    /// </param>
+    /// <exception cref="SwarmException">A suffix has a '/', or this is a URL with a query or a digest.</exception>
+    public UserFile WithCompanions(params string[] suffixes) =>
+        suffixes.Any(suffix => suffix.Contains('/')) || (IsReference && _path.AsSpan().ContainsAny('?', '#'))
+            ? throw new SwarmException(
+                ErrorCode.CampaignInvalid,
+                $"The companions of '{Printable.Of(Name)}' cannot be named by these suffixes. Use suffixes without '/' "
+                + "and a reference without '?' or '#', or place each file with .As(name).")
+            : new UserFile(_path, "") { Parameter = Parameter, Suffixes = [.. Suffixes ?? [], .. suffixes] };
+
     /// <summary>Stages the file under another name.</summary>
     /// <param name="name">A path below the working directory of the activity that reads it.</param>
     public Input As(string name) => ToInput().As(name);
@@ -55,7 +71,11 @@ public sealed class UserFile
     public Input Writable() => ToInput().Writable();
 
     /// <summary>The file as an input, staged under its name.</summary>
-    public Input ToInput() => IsReference ? new Input(_path) : new Input(UserFiles.ReferenceTo(_path), Name);
+    public Input ToInput() =>
+        new(IsReference ? _path : UserFiles.ReferenceTo(_path), IsReference ? null : Name)
+        {
+            CompanionSuffixes = Suffixes,
+        };
 
     /// <summary>The file as an input, staged under its name.</summary>
     public static implicit operator Input(UserFile file) => file.ToInput();

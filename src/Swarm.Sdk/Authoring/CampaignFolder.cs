@@ -25,8 +25,8 @@ internal sealed class CampaignFolder(string root)
     }
 
     /// <summary>The full path of a file that is named relative to the campaign file, or of a user's file.</summary>
-    internal string Resolve(string path) =>
-        EmptyFolders.FolderOf(path) is null ? UserFiles.PathOf(path) ?? Path.Combine(root, path) : NoContent;
+    internal string Resolve(string path) => EmptyFolders.FolderOf(path) is null
+        ? UserFiles.PathOf(path) ?? ListFiles.PathOf(path) ?? Path.Combine(root, path) : NoContent;
 
     /// <summary>The files of this machine that a campaign bundles.</summary>
     internal LocalFile[] FilesOf(CampaignGraph graph) =>
@@ -43,7 +43,8 @@ internal sealed class CampaignFolder(string root)
         }
         else if (Directory.Exists(full))
         {
-            foreach (string file in Directory.EnumerateFiles(full, "*", SearchOption.AllDirectories))
+            foreach (string file in Directory.EnumerateFiles(full, "*", SearchOption.AllDirectories)
+                .Where(file => Path.GetFileName(file) != Wire.ResultRecord.FileName))
             {
                 string path = RefPath.Join(reference.Path, Path.GetRelativePath(full, file));
                 _files[RefPath.Normalize(path, path)] = file;

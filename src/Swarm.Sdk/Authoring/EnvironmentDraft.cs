@@ -87,10 +87,10 @@ internal static partial class EnvironmentDraft
         return options;
     }
 
-    /// <summary>The draft's inputs, with its conda file and its image file.</summary>
+    /// <summary>The draft's inputs, with their companions, its conda file and its image file.</summary>
     internal static IEnumerable<InputDraft> InputsOf(ActivityDraft draft)
     {
-        List<InputDraft> inputs = [.. draft.Inputs];
+        List<InputDraft> inputs = Companions.InputsOf(draft);
         if (OptionsOf(draft).TryGetValue(EnvironmentOptions.CondaFile, out string? file))
         {
             Add(new Input(file, EnvironmentOptions.CondaFilePrefix + Path.GetFileName(file)));

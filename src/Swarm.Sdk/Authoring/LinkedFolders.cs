@@ -18,6 +18,7 @@ internal sealed class LinkedFolders
     private static IEnumerable<string> Split(string real, string[] above) =>
         !Directory.Exists(real) || above.Contains(real) || !LeadsOut(real) ? [""] :
             from entry in Directory.GetFileSystemEntries(real).Order(StringComparer.Ordinal)
+            where Path.GetFileName(entry) != Wire.ResultRecord.FileName
             from part in Split(RealPaths.Of(entry), [.. above, real])
             select RefPath.Join(Path.GetFileName(entry), part);
 

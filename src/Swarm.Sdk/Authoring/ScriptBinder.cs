@@ -1,6 +1,4 @@
 using System.Collections;
-using System.Globalization;
-using System.Text;
 
 namespace Swarm.Sdk.Authoring;
 
@@ -9,31 +7,30 @@ internal sealed class ScriptBinder(Campaign campaign)
 {
     private const int ShownCode = 30;
 
-    private readonly ScriptInputs _inputs = new(campaign);
     private readonly List<StepFile> _outputs = [];
-    private readonly Dictionary<string, string> _variables = new(StringComparer.Ordinal);
     private readonly List<(string What, string Remedy)> _problems = [];
-    private readonly StringBuilder _prelude = new();
-    private int _lists;
-    private string _before = "";
 
     internal Activity Add(string name, StepScript script)
     {
-        // The quoting at a value depends only on the code around it.
+        // A sequence is enumerated once, because that may add activities.
         string?[] code = [.. script.Parts.Select(CodeOf)];
-        ShellQuoting quoting = new(string.Concat(code.Select(part => part ?? "x")));
-        StringBuilder text = new();
-        int position = 0;
-        for (int i = 0; i < code.Length; i++)
+        object?[][] items = [.. script.Parts.Select((part, i) => code[i] is null ? ItemsOf(part.Value).ToArray() : [])];
+        ScriptInputs inputs = new(campaign, items.SelectMany(part => part).OfType<Input>());
+        ScriptWord[][] values =
+        [
+            .. items.Select((part, i) => Array.ConvertAll(
+                part, item => WordOf(item, script.Parts[i].Format, inputs, code.ElementAtOrDefault(i - 1) ?? ""))),
+        ];
+        ScriptText text = ScriptText.Of(code, values);
+        Check(name, text, values);
+
+        Activity activity = campaign.Bash(name, text.Text).Reads(inputs.All);
+        if (text.ListFile is { } lists)
         {
-            (object? value, string? format) = script.Parts[i];
-            text.Append(code[i] ?? Embed([.. WordsOf(value, format)], quoting, position));
-            position += code[i]?.Length ?? 1;
-            _before = code[i] is { } last ? last[Math.Max(0, last.Length - ShownCode)..] : "";
+            activity.Reads(lists);
         }
 
-        Activity activity = campaign.Bash(name, $"{_prelude}{text}").Reads(_inputs.All);
-        foreach ((string value, string variable) in _variables)
+        foreach ((string value, string variable) in text.Variables)
         {
             activity.Env(variable, value);
         }
@@ -50,7 +47,7 @@ internal sealed class ScriptBinder(Campaign campaign)
             activity.Env(StepLogs.Variable, string.Join(StepLogs.Separator, activity.Draft.Logs));
         }
 
-        activity.Draft.Problems = [.. _problems.Concat(_inputs.Problems).Distinct()];
+        activity.Draft.Problems = [.. _problems.Concat(inputs.Problems).Distinct()];
         return activity;
     }
 
@@ -58,26 +55,28 @@ internal sealed class ScriptBinder(Campaign campaign)
         part.Format == StepScript.Raw && part.Value is string or null
             ? ((string?)part.Value ?? "").Replace("\r\n", "\n", StringComparison.Ordinal) : null;
 
-    private IEnumerable<Word> WordsOf(object? value, string? format) => value switch
+    private static IEnumerable<object?> ItemsOf(object? value) => value switch
     {
-        null => [Refuse(
-            $"its script has a value that is null, after '{Printable.Of(_before.Trim())}'",
-            "write {IfGiven(value)} or {IfGiven(\"--option\", value)}, which is nothing without a value")],
-        string text => [new Word(text)],
-        bool flag => [new Word(flag ? "true" : "false")],
-        StepFile file => [new Word(Declare(file))],
-        Activity activity => [Read(activity.Output)],
-        Output output => [Read(output)],
-        FileItem item => [Read(item.Content)],
-        UserFile file => [Read(file.ToInput() with { Name = null })],
-        Input input => [Read(input)],
-        IFormattable number =>
-            [new Word(number.ToString(format == StepScript.Raw ? null : format, CultureInfo.InvariantCulture))],
-        IEnumerable items => items.Cast<object?>().SelectMany(item => WordsOf(item, format)),
-        _ => [new Word(value.ToString() ?? "")],
+        Activity activity => [Input.FromOutput(activity.Output)],
+        Output output => [Input.FromOutput(output)],
+        FileItem item => ItemsOf(item.Content),
+        UserFile file => [file.ToInput() with { Name = null }],
+        IEnumerable items and not (string or IFormattable) => items.Cast<object?>().SelectMany(ItemsOf),
+        _ => [value],
     };
 
-    private Word Read(Input input) => new(_inputs.Add(input), input.IsIfCompleted);
+    private ScriptWord WordOf(object? item, string? format, ScriptInputs inputs, string before) => item switch
+    {
+        null => Refuse(
+            "its script has a value that is null, after "
+                + $"'{Printable.Of(before[Math.Max(0, before.Length - ShownCode)..].Trim())}'",
+            "write {IfGiven(value)} or {IfGiven(\"--option\", value)}, which is nothing without a value"),
+        bool flag => new(flag ? "true" : "false"),
+        StepFile file => new(Declare(file)),
+        Input input => new(inputs.Add(input), input.IsIfCompleted),
+        IFormattable value => new(ScriptValues.TextOf(value, format == StepScript.Raw ? null : format)),
+        _ => new(item.ToString() ?? ""),
+    };
 
     private string Declare(StepFile file)
     {
@@ -99,50 +98,24 @@ internal sealed class ScriptBinder(Campaign campaign)
         return file.Name.StartsWith('-') ? $"./{file.Name}" : file.Name;
     }
 
-    private string Embed(Word[] words, ShellQuoting quoting, int position)
+    private void Check(string name, ScriptText text, ScriptWord[][] values)
     {
-        bool isUnquoted = quoting.IsUnquoted(position);
-        if (!words.Any(word => word.MayBeMissing))
+        if (text.HasUnwritableValue)
         {
-            return string.Join(' ', words.Select(word => Embed(word.Text, quoting, position)));
+            Refuse("a value in its quoted here-document cannot be passed as text", "unquote the delimiter");
         }
 
-        // The list is made on the first line, so that the script's lines keep their numbers.
-        string list = $"swarm_files_{++_lists}";
-        _prelude.Append(CultureInfo.InvariantCulture, $"{list}=(); for swarm_file in ")
-            .AppendJoin(' ', words.Select(word => ShellWords.Quote(word.Text)))
-            .Append("; do [ ! -e \"$swarm_file\" ] || ").Append(list).Append("+=(\"$swarm_file\"); done; ");
-        return isUnquoted ? $"${{{list}[@]+\"${{{list}[@]}}\"}}" : Expand($"${{{list}[*]-}}", quoting, position);
+        if (values.Any(words => ScriptText.BytesOf(words) > ScriptText.MaxCommandBytes))
+        {
+            campaign.Root.Warnings.Add(
+                $"'{Printable.Of(name, 60)}' has a list of more than {ScriptText.MaxCommandBytes >> 20} MiB, which "
+                + "Linux passes to no program; use it only in a loop, or in printf '%s\\0' {list} | xargs -0 PROGRAM");
+        }
     }
 
-    private string Embed(string text, ShellQuoting quoting, int position)
-    {
-        string quoted = ShellWords.Quote(text);
-        bool isOneLine = !text.Any(char.IsControl);
-        if (quoting.IsUnquoted(position) && isOneLine)
-        {
-            return quoted;
-        }
-
-        if (quoted == text || text.Length == 0 || (isOneLine && quoting.Embed("", position) is null))
-        {
-            return text;
-        }
-
-        _variables.TryAdd(text, $"SWARM_TEXT_{_variables.Count + 1}");
-        return Expand($"${{{_variables[text]}}}", quoting, position);
-    }
-
-    private string Expand(string expansion, ShellQuoting quoting, int position) =>
-        quoting.Embed(expansion, position)
-        ?? Refuse("a value in its quoted here-document cannot be passed as text", "unquote the delimiter").Text;
-
-    private Word Refuse(string what, string remedy)
+    private ScriptWord Refuse(string what, string remedy)
     {
         _problems.Add((what, remedy));
-        return new Word("");
+        return new ScriptWord("");
     }
-
-    /// <summary>One word of the script, and whether it is an input that is left out if its producer fails.</summary>
-    private readonly record struct Word(string Text, bool MayBeMissing = false);
 }

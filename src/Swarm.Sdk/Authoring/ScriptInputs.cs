@@ -1,7 +1,9 @@
 namespace Swarm.Sdk.Authoring;
 
 /// <summary>The inputs that a step's script names. Each gets a path below one folder, so none hides another.</summary>
-internal sealed class ScriptInputs(Campaign campaign)
+/// <param name="campaign">The step's campaign or body.</param>
+/// <param name="all">All inputs of the script, because a file's folder depends on the files after it too.</param>
+internal sealed class ScriptInputs(Campaign campaign, IEnumerable<Input> all)
 {
     /// <summary>That folder, in the working directory.</summary>
     internal const string Folder = "in";
@@ -9,6 +11,8 @@ internal sealed class ScriptInputs(Campaign campaign)
     private readonly OrderedDictionary<string, Input> _staged = new(StringComparer.Ordinal);
     private readonly Dictionary<(string Reference, bool IsWritable), string> _paths = [];
     private readonly HashSet<string> _taken = new(StringComparer.Ordinal);
+    private readonly FileGroups _groups =
+        new(all.Where(input => input.Name is null && Campaign.Read(input) is not DataRef.Output));
 
     /// <summary>What was wrong with them, each with its remedy.</summary>
     internal List<(string What, string Remedy)> Problems { get; } = [];
@@ -21,17 +25,10 @@ internal sealed class ScriptInputs(Campaign campaign)
     {
         if (input.Name is { } name && !SurvivorExtensions.HasDefaultName(input))
         {
-            if (!_staged.TryAdd(name, input) && _staged[name].Reference != input.Reference)
-            {
-                Problems.Add(($"two inputs are named '{Printable.Of(name)}'", "give one another name"));
-            }
-
-            return name;
+            return Stage(input, name);
         }
 
-        DataRef? reference = Campaign.Read(input);
-        return reference is DataRef.Output output
-            ? AddOutput(input, output) : AddFile(input, reference?.BaseName ?? "input");
+        return Campaign.Read(input) is DataRef.Output output ? AddOutput(input, output) : AddFile(input);
     }
 
     // Companions and logs do not count, so that a step with an index still has one file.
@@ -46,17 +43,26 @@ internal sealed class ScriptInputs(Campaign campaign)
 
     private static string[] NamesOf(ActivityDraft producer) =>
     [
-        .. producer.Outputs.Concat(producer.OptionalOutputs).Append(producer.StandardOutput)
+        .. OutputFolder.OutputsOf(producer).Append(producer.StandardOutput)
             .Append(producer.StandardError).Concat(producer.Saved.Select(saved => saved.Output)).OfType<string>()
             .Select(output => Campaign.Read(output)?.BaseName ?? "").Distinct(),
     ];
 
-    private string AddFile(Input input, string name)
+    private string AddFile(Input input)
     {
-        if (!_paths.TryGetValue((input.Reference, input.IsWritable), out string? path))
+        FileGroups.Group group = _groups.Of(input);
+        group.Folder ??= Claim(group.Claims);
+        return _paths[(input.Reference, input.IsWritable)] = Stage(input, $"{group.Folder}/{FileGroups.NameOf(input)}");
+    }
+
+    private string Stage(Input input, string path)
+    {
+        foreach (Input file in Companions.With(input.As(path)))
         {
-            path = _paths[(input.Reference, input.IsWritable)] = Claim(name);
-            _staged[path] = input.As(path);
+            if (!_staged.TryAdd(file.Name!, file) && _staged[file.Name!].Reference != file.Reference)
+            {
+                Problems.Add(($"two inputs are named '{Printable.Of(file.Name!)}'", "give one another name"));
+            }
         }
 
         return path;
@@ -68,7 +74,8 @@ internal sealed class ScriptInputs(Campaign campaign)
         (string, bool) key = ($"activity://{output.Activity}", input.IsWritable);
         if (!_paths.TryGetValue(key, out string? folder))
         {
-            folder = _paths[key] = Claim(isPrevious ? "previous" : output.Activity);
+            string own = isPrevious ? "previous" : output.Activity;
+            folder = _paths[key] = $"{Claim([own])}/{own}";
         }
 
         ActivityDraft? producer = campaign.Find(output.Activity)?.Draft;
@@ -95,12 +102,13 @@ internal sealed class ScriptInputs(Campaign campaign)
         return RefPath.Join(folder, path);
     }
 
-    // A second input of one name goes into a numbered folder, so that programs still see its name.
-    private string Claim(string name)
+    // Names that are taken go into a numbered folder together, so that programs still see these names.
+    private string Claim(HashSet<string> names)
     {
-        if (_taken.Add(name))
+        if (!_taken.Overlaps(names))
         {
-            return $"{Folder}/{name}";
+            _taken.UnionWith(names);
+            return Folder;
         }
 
         int number = _paths.Count + 1;
@@ -109,7 +117,7 @@ internal sealed class ScriptInputs(Campaign campaign)
             number++;
         }
 
-        return $"{Folder}/{number}/{name}";
+        return $"{Folder}/{number}";
     }
 
     private bool IsInFolder(Input input) => RefPath.WithFolders(input.Name!).Skip(1).Any(

@@ -14,10 +14,15 @@ internal sealed partial class ShellQuoting
     private int _at;
 
     internal ShellQuoting(string script)
+        : this(script, Context.Unquoted)
+    {
+    }
+
+    private ShellQuoting(string script, Context outermost)
     {
         _script = script;
         _contexts = new Context[script.Length];
-        _open.Push((Context.Unquoted, '\0'));
+        _open.Push((outermost, '\0'));
         while (_at < script.Length)
         {
             Step();
@@ -124,11 +129,18 @@ internal sealed partial class ShellQuoting
     {
         Context context = document.Groups["quote"].Success ? Context.QuotedHereDocument : Context.DoubleQuotes;
         string? line = null;
+        int start = _at;
         while (_at < _script.Length && line != document.Groups["end"].Value)
         {
             line = RestOfLine();
             Take(line.Length + 1, context);
             line = document.Groups["tabs"].Success ? line.TrimStart('\t') : line;
+        }
+
+        // A command substitution in it splits words again.
+        if (context == Context.DoubleQuotes)
+        {
+            new ShellQuoting(_script[start.._at], context)._contexts.CopyTo(_contexts, start);
         }
     }
 
