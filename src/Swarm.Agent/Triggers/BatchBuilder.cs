@@ -19,8 +19,9 @@ internal sealed class BatchBuilder(
 
     private static readonly TimeSpan s_retryAfter = TimeSpan.FromMinutes(1);
 
-    private readonly Lazy<HashSet<string>> _open =
-        new(() => [.. OpenWriters.Below(folder).SelectMany(RefPath.WithFolders)]);
+    private readonly Lazy<ILookup<string, string>> _open = new(() => OpenWriters.Below(folder)
+        .SelectMany(RefPath.WithFolders, (file, within) => (File: file, Within: within))
+        .ToLookup(one => one.Within, one => one.File, StringComparer.Ordinal));
 
     /// <summary>The files to fire now, oldest first; empty if there are none or their batch is not full yet.</summary>
     internal async Task<TriggerFile[]> BuildAsync(CampaignGraph template, CancellationToken cancellationToken)
@@ -61,7 +62,8 @@ internal sealed class BatchBuilder(
 
         foreach (PendingSet one in settled.OrderBy(one => one.Set, DataSet.ByAge))
         {
-            if (IsOpen(one.Set) || !pending.IsCurrent(one))
+            one.OpenFile = FindOpenFile(one.Set);
+            if (one.OpenFile is not null || !pending.IsCurrent(one))
             {
                 continue;
             }
@@ -89,9 +91,8 @@ internal sealed class BatchBuilder(
     private bool MayTry(PendingSet one) => one.Set.IsUsable && (one.Refusal is not { } refusal
         || refusal.Definition != trigger.Digest || time.GetElapsedTime(refusal.At) >= s_retryAfter);
 
-    // A marker declares its folder complete, whatever else is still open there.
-    private bool IsOpen(DataSet set) => set.Files.Any(file =>
-        _open.Value.Contains(RefPath.Join(RefPath.Join(folder, file.Path), trigger.Terms.Sets?.Marker ?? "")));
+    private string? FindOpenFile(DataSet set) =>
+        set.Files.SelectMany(file => _open.Value[RefPath.Join(folder, file.Path)]).FirstOrDefault();
 
     private void SetRefusal(PendingSet one, string? why) =>
         one.Refusal = why is null ? null : (why, time.GetTimestamp(), trigger.Digest);

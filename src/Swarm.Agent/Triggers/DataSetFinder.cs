@@ -1,5 +1,6 @@
 using System.IO.Enumeration;
 using System.Text;
+using System.Text.RegularExpressions;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Staging.Inputs;
 using Swarm.Agent.Staging.Outputs;
@@ -11,10 +12,12 @@ namespace Swarm.Agent.Triggers;
 /// <summary>Groups what is in a watched folder into data sets, whether or not they have fired.</summary>
 /// <param name="terms">The trigger's terms.</param>
 /// <param name="folder">The folder's real path.</param>
-internal sealed class DataSetFinder(TriggerTerms terms, string folder)
+internal sealed partial class DataSetFinder(TriggerTerms terms, string folder)
 {
     /// <summary>The fault of a file or folder that the agent may not read.</summary>
     internal const string Unreadable = "it cannot be read; make it readable for the agent's user";
+
+    private const int GroupAndOthers = 0x3f;
 
     private static readonly string[] s_partial = [".part", ".partial", ".filepart", ".crdownload", ".tmp"];
     private static readonly EnumerationOptions s_all = new() { AttributesToSkip = 0, IgnoreInaccessible = false };
@@ -29,6 +32,10 @@ internal sealed class DataSetFinder(TriggerTerms terms, string folder)
 
     /// <summary>Whether changes in subfolders matter.</summary>
     internal bool IsRecursive => _takesFolders || terms.Pattern == "**" || terms.Pattern.Contains('/');
+
+    // A word or a number, as in ".env.sample", is unlikely to be random.
+    [GeneratedRegex(@"^\..+\.(?![a-z]{6}|[0-9]{6})[A-Za-z0-9]{6}$")]
+    private static partial Regex RsyncName { get; }
 
     /// <summary>The key of the set that a path would belong to; null for none.</summary>
     internal string? KeyOf(string path)
@@ -102,6 +109,11 @@ internal sealed class DataSetFinder(TriggerTerms terms, string folder)
     }
 
     private static bool Ends(string text, string end) => text.EndsWith(end, StringComparison.Ordinal);
+
+    // rsync writes to a private ".NAME.XXXXXX", and with --delay-updates collects the files in ".~tmp~".
+    private static bool IsTemporary(FoundFile file) => s_partial.Any(end => Ends(file.RelativePath, end))
+        || file.RelativePath.Contains(".~tmp~/", StringComparison.Ordinal)
+        || ((file.Stat.Mode & GroupAndOthers) == 0 && RsyncName.IsMatch(RefPath.BaseName(file.RelativePath)));
 
     private static ulong Hash(string text) => Digest.Of(Encoding.UTF8.GetBytes(text)).Prefix;
 
@@ -207,15 +219,15 @@ internal sealed class DataSetFinder(TriggerTerms terms, string folder)
             }
 
             mark = unchecked(mark + file.Mark);
-            if (s_partial.Any(end => Ends(file.Path, end)))
+            if (IsTemporary(found))
             {
                 missing ??= $"'{found.RelativePath}' has a temporary name";
             }
         }
 
-        if (_marker.Length > 0)
+        if (_marker.Length > 0 && marker is null)
         {
-            missing = marker is null ? $"'{_marker}' is missing" : null;
+            missing = $"'{_marker}' is missing";
         }
 
         TriggerFile whole =

@@ -83,20 +83,20 @@ internal sealed class FolderWatcher(
         IEnumerable<PendingSet> all = _pending?.All ?? [];
         PendingSet[] held =
         [
-            .. all.Where(one => one.Fault is not null || (one.Set.Missing is not null
-                && time.GetElapsedTime(one.Since).TotalMicroseconds >= terms.Sets!.IncompleteMicros)),
+            .. all.Where(one => one.Fault is not null || (one.Missing is not null
+                && time.GetElapsedTime(one.Since).TotalMicroseconds >= terms.Sets?.IncompleteMicros)),
         ];
         Backlog = new Backlog(
             all.Count(one => one.IsUsable) + (_pending?.Overflow ?? 0),
             [.. held.Where(one => one.Fault is not null).Select(one => one.Set with { Fault = one.Fault })],
-            [.. held.Where(one => one.Fault is null).Select(one => one.Set)]);
+            [.. held.Where(one => one.Fault is null).Select(one => one.Set with { Missing = one.Missing })]);
 
         // A set that is still being written would be logged for each of its versions.
         foreach (PendingSet one in held.Where(
             one => !one.IsLogged && time.GetElapsedTime(one.Since).TotalMicroseconds >= terms.SettleMicros))
         {
             one.IsLogged = true;
-            onHeld(one.Set.Key, one.Fault ?? one.Set.Missing!);
+            onHeld(one.Set.Key, one.Fault ?? one.Missing!);
         }
     }
 

@@ -21,6 +21,13 @@ internal sealed class PendingSet(DataSet set, long since)
     /// <summary>Why it is skipped; null if it is not.</summary>
     internal string? Fault => set.Fault ?? Refusal?.Why;
 
+    /// <summary>A file that was open for writing when the set was last due; null if none was.</summary>
+    internal string? OpenFile { get; set; }
+
+    /// <summary>Why it is incomplete; null if it is complete.</summary>
+    internal string? Missing =>
+        set.Missing ?? (OpenFile is null ? null : $"'{RefPath.BaseName(OpenFile)}' is open for writing");
+
     internal bool IsUsable => set.IsUsable && Refusal is null;
 
     internal bool IsLogged { get; set; }

@@ -231,6 +231,29 @@ public sealed class FolderWatcherTests : IDisposable
         Assert.Empty(_watcher.Backlog.Skipped);
     }
 
+    [Theory]
+    [InlineData("sub/frame.part")]
+    [InlineData(".frame.Ab3dE9")]
+    [InlineData(".~tmp~/frame")]
+    public void A_folder_with_a_marker_waits_for_temporary_and_open_files_and_says_so(string temporary)
+    {
+        Begin(TriggerSamples.Folder with { Sets = new("done", "", 0) });
+        Write("run/done", "run/.env.sample", $"run/{temporary}");
+        Bash("chmod -R go= run");
+        Assert.Empty(Fire());
+        Assert.Equal($"'{temporary}' has a temporary name", Assert.Single(_watcher.Backlog!.Incomplete).Missing);
+
+        File.Move($"{Folder}/run/{temporary}", $"{Folder}/run/frame");
+        using (File.Open($"{Folder}/run/frame", FileMode.Append))
+        {
+            Assert.Empty(Fire().Concat(Fire()));
+            Assert.Equal("'frame' is open for writing", Assert.Single(_watcher.Backlog.Incomplete).Missing);
+        }
+
+        Assert.Equal(["run"], Fire().Concat(Fire()));
+        Assert.Empty(_watcher.Backlog.Incomplete);
+    }
+
     [Fact]
     public void A_folder_without_a_marker_fires_when_all_its_files_have_settled()
     {
