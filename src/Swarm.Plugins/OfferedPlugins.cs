@@ -5,12 +5,17 @@ namespace Swarm.Plugins;
 /// <summary>Builds the plugins that an agent's configuration lists.</summary>
 public static class OfferedPlugins
 {
-    /// <summary>The named built-in plugins (all of them if the list is empty) and those in the listed files.</summary>
+    private const string BuiltIn = "built-in";
+
+    /// <summary>
+    /// The named built-in plugins, and those in the listed files. An empty list, or the entry <c>built-in</c>, names
+    /// all built-in ones.
+    /// </summary>
     /// <exception cref="SwarmException">A name is unknown, or a file is not a plugin.</exception>
     public static IReadOnlyList<IActivityPlugin> Of(IReadOnlyList<string> wanted)
     {
         IReadOnlyList<IActivityPlugin> all = BuiltInPlugins.All();
-        string[] names = [.. wanted.Where(word => !PluginFile.IsFile(word))];
+        string[] names = [.. wanted.Where(word => word != BuiltIn && !PluginFile.IsFile(word))];
         if (names.FirstOrDefault(name => all.All(plugin => plugin.Name != name)) is { } unknown)
         {
             throw new SwarmException(
@@ -21,7 +26,7 @@ public static class OfferedPlugins
 
         return
         [
-            .. all.Where(plugin => wanted.Count == 0 || names.Contains(plugin.Name)),
+            .. all.Where(plugin => wanted.Count == 0 || wanted.Contains(BuiltIn) || names.Contains(plugin.Name)),
             .. wanted.Where(PluginFile.IsFile).SelectMany(PluginFile.Load),
         ];
     }

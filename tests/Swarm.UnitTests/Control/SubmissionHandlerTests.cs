@@ -11,6 +11,7 @@ public sealed class SubmissionHandlerTests
 {
     [Theory]
     [InlineData("solo://file", null)]
+    [InlineData("SOLO://file", "no agent in the swarm matches 'SOLO'; names are case-sensitive: did you mean 'solo'?")]
     [InlineData("sloo://file", "no agent in the swarm matches 'sloo'; did you mean 'solo'?")]
     [InlineData("elsewhere://file", "no agent in the swarm matches 'elsewhere'")]
     public void An_input_on_an_unknown_agent_is_refused_with_a_suggestion(

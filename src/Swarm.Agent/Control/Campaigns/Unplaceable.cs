@@ -66,7 +66,15 @@ internal static class Unplaceable
             "; ",
             reasons.Concat(
                 sites.Links.Select(link => $"site {link.Site}: {sites.GetRefusalReason(link, graph, owner, spec)}"))
-                .Take(MaxProblems));
+                .Take(MaxProblems)) + RemedyFor(spec, members);
+    }
+
+    private static string RemedyFor(ActivitySpec spec, IReadOnlyList<Member> members)
+    {
+        Member[] placed = [.. members.Where(one => one.Capabilities.MatchesPlacement(one.Agent, spec.Placement))];
+        return placed.Length == 0 ? Hint(spec.Placement, members)
+            : spec.Plugin is "shell" or "transfer" && !placed.Any(one => one.Capabilities.Plugins.Contains(spec.Plugin))
+                ? $"; an agent with a 'plugins' list has only those, so add '{spec.Plugin}' or 'built-in' to it" : "";
     }
 
     // Detects an input at an agent, tag or site that does not exist, which could never be staged.
@@ -89,16 +97,23 @@ internal static class Unplaceable
         }
 
         string reads = $"it reads '{Printable.Of(lost.ToString(), 100)}', but ";
-        IEnumerable<string> names = members.SelectMany(member => lost.Place.Tag is null
-            ? member.Capabilities.Aliases.Prepend(member.Agent.Text) : member.Capabilities.Tags);
         return lost.Place.Site is { } site ? reads + DescribeUnknown(site, queries.Sites)
-            : $"{reads}no agent in the swarm matches '{lost.Place}'{Hint(lost.Place.Agent ?? lost.Place.Tag, names)}";
+            : $"{reads}no agent in the swarm matches '{lost.Place}'{Hint(lost.Place, members)}";
     }
 
     private static string DescribeUnknown(string site, SiteQueries sites) =>
         $"no site '{site}' is linked ('swarm site list' shows the links)"
-        + Hint(site, sites.Links.Select(link => link.Site));
+        + Hint(site, [.. sites.Links.Select(link => link.Site)]);
 
-    private static string Hint(string? name, IEnumerable<string> known) =>
-        EditDistance.Nearest(name ?? "", known) is { } meant ? $"; did you mean '{meant}'?" : "";
+    private static string Hint(Placement place, IReadOnlyList<Member> members) => Hint(
+        place.Agent ?? place.Tag,
+        [
+            .. members.SelectMany(member => place.Tag is null
+                ? member.Capabilities.Aliases.Prepend(member.Agent.Text) : member.Capabilities.Tags),
+        ]);
+
+    private static string Hint(string? name, string[] known) =>
+        known.FirstOrDefault(one => one.Equals(name, StringComparison.OrdinalIgnoreCase)) is { } same
+            ? $"; names are case-sensitive: did you mean '{same}'?"
+        : EditDistance.Nearest(name ?? "", known) is { } meant ? $"; did you mean '{meant}'?" : "";
 }
