@@ -135,6 +135,39 @@ public sealed class TriggerTests(TestPrograms programs, ITestOutputHelper output
         await WaitForCountsAsync(swarm, 0, "failed");
     }
 
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    public async Task An_archive_keeps_the_path_of_each_set_and_an_overwritten_file_is_reported()
+    {
+        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "scope");
+        string root = Path.Combine(swarm.Founder.StateFolder, "data");
+        Directory.CreateDirectory($"{root}/in");
+        string template = swarm.Home.File("archive.cs", """
+            using Swarm.Sdk;
+            Campaign campaign = new("archive");
+            campaign.Transfer("all", from: Trigger.Files.As("sets"), to: "scope://all");
+            campaign.Transfer("last", from: Trigger.File, to: "scope://last");
+            await campaign.DispatchAsync();
+            """);
+        (await swarm.RunAsync(
+            "trigger", "add", "runs", template, "--watch", "scope://in", "--pattern", "*/r*", "--marker", "done"))
+            .AssertSuccess();
+
+        const string Report = "replaced a different file at .*scope://last/frame";
+        foreach ((int number, string content) in new[] { (1, "same"), (2, "same"), (3, "other") })
+        {
+            Assert.DoesNotMatch(Report, (await swarm.RunAsync("status", "--output", "json")).Output);
+            Directory.CreateDirectory($"{root}/in/day/r{number}");
+            File.WriteAllText($"{root}/in/day/r{number}/frame", content);
+            WriteSet($"{root}/in/day", $"r{number}", "done");
+            await WaitForCampaignAsync(swarm, "runs", number);
+            Assert.Equal(content, File.ReadAllText($"{root}/all/day/r{number}/frame"));
+        }
+
+        Assert.Matches(Report, (await swarm.RunAsync("status", "--output", "json")).Output);
+        Assert.Matches(Report, (await swarm.RunAsync("campaign", "show", "last", "--output", "json")).Output);
+    }
+
     private static void WriteSet(string folder, string name, params string[] files)
     {
         string set = Directory.CreateDirectory(Path.Combine(folder, name)).FullName;

@@ -159,10 +159,12 @@ internal static class AgentComponents
         .AddSingleton<CopyFinder>()
         .AddSingleton<LostInputFinder>()
         .AddSingleton<DestinationGuard>()
+        .AddSingleton<TriggerOverwrites>()
         .AddSingleton<CopyKeeper>()
         .AddSingleton<CopySetBuilder>()
         .AddSingleton<CopyPlacer>()
         .AddSingleton<ResultCopier>()
+        .AddSingleton(_ => new CampaignPaths(options.State))
         .AddSingleton(provider => CreateRunner(provider, options))
         .AddAlias<IAgentEventListener, ActivityRunner>();
 
@@ -233,6 +235,7 @@ internal static class AgentComponents
         .AddSingleton<OutputPageReader>()
         .AddSingleton<UploadReplicator>()
         .AddSingleton<SettingCheck>()
+        .AddSingleton<CallerShell>()
         .AddSingleton<SubmissionHandler>()
         .AddSingleton<ResumePlanner>()
         .AddSingleton<CampaignRequestHandler>()
@@ -335,6 +338,7 @@ internal static class AgentComponents
         {
             GetRevocationReason = provider.Get<UserAuthenticator>().GetRevocationReason,
             Destinations = provider.Get<DestinationGuard>(),
+            Paths = provider.Get<CampaignPaths>(),
             LeaseWorker = provider.Get<WorkerPool>().Lease,
             FindLostInputs = provider.Get<LostInputFinder>().FindAsync,
             CopyResult = provider.Get<ResultCopier>().CopyAsync,

@@ -17,11 +17,19 @@ namespace Swarm.Agent.Staging;
 /// announcements that it finds there. Of two attempts that end together, at least the later one sees the other.
 /// </remarks>
 internal sealed class DestinationGuard(
-    LocalAgentInfo self, ICoreReader reader, LogWriter writer, AgentMailbox mailbox, DataFabric fabric)
+    LocalAgentInfo self,
+    ICoreReader reader,
+    LogWriter writer,
+    AgentMailbox mailbox,
+    DataFabric fabric,
+    TriggerOverwrites overwrites)
 {
     private const string NotePrefix = "publishing ";
 
     private static readonly TimeSpan s_writeLimit = TimeSpan.FromMinutes(1);
+
+    /// <summary>Compares destinations across the campaigns of a trigger.</summary>
+    internal TriggerOverwrites Overwrites => overwrites;
 
     /// <summary>Announces and checks the outputs of an attempt of this agent.</summary>
     /// <returns>The files that a later activity has replaced, as when a lost result is computed again.</returns>

@@ -11,4 +11,7 @@ internal static partial class Log
 
     [LoggerMessage(1609, LogLevel.Debug, "{Asker} asks for {What}")]
     internal static partial void Asked(ILogger logger, AgentId asker, DataRequest what);
+
+    [LoggerMessage(1630, LogLevel.Warning, "trigger {Trigger}: campaign {Campaign} {What}")]
+    internal static partial void Overwrote(ILogger logger, string trigger, CampaignId campaign, string what);
 }

@@ -8,6 +8,9 @@ namespace Swarm.Plugins.Transfer;
 /// </summary>
 internal sealed class TransferPlugin : IActivityPlugin
 {
+    // Trigger.Files is one folder, but a firing has an input for each file or data set in it.
+    private const string Incoming = "incoming/";
+
     /// <inheritdoc/>
     public string Name => "transfer";
 
@@ -40,12 +43,13 @@ internal sealed class TransferPlugin : IActivityPlugin
     {
         string target = Path.Combine(context.Folder, "gathered");
         Directory.CreateDirectory(target);
-        foreach (string source in context.Inputs.SelectMany(input => input.Paths))
+        foreach ((string source, string below) in SourcesOf(context))
         {
             cancellationToken.ThrowIfCancellationRequested();
+            string place = Path.Combine(target, below);
             string? taken = Directory.Exists(source)
-                ? MoveContents(source, target)
-                : MoveFile(source, Path.Combine(target, Path.GetFileName(source)));
+                ? MakeFolder(place) ?? MoveContents(source, place)
+                : MakeFolder(Path.GetDirectoryName(place)!) ?? MoveFile(source, place);
             if (taken is not null)
             {
                 string name = Path.GetRelativePath(target, taken);
@@ -66,17 +70,41 @@ internal sealed class TransferPlugin : IActivityPlugin
         return ValueTask.FromResult(PluginOutcome.Done);
     }
 
+    private static IEnumerable<(string Source, string Below)> SourcesOf(ActivityContext context) =>
+        context.Spec.Inputs.Zip(context.Inputs).SelectMany(
+            input => input.Second.Paths,
+            (input, source) => (source, PlaceOf(input.First, source)));
+
+    private static string PlaceOf(ActivityInput input, string source) =>
+        input.Ref is not DataRef.Relative && input.Name.StartsWith(Incoming, StringComparison.Ordinal)
+            ? input.Name[Incoming.Length..]
+            : Directory.Exists(source) ? "" : Path.GetFileName(source);
+
+    // This and the methods below return the path that is taken, or null.
+    private static string? MakeFolder(string path)
+    {
+        if (Directory.Exists(path))
+        {
+            return null;
+        }
+
+        string? taken = File.Exists(path) ? path : MakeFolder(Path.GetDirectoryName(path)!);
+        if (taken is null)
+        {
+            Directory.CreateDirectory(path);
+        }
+
+        return taken;
+    }
+
     private static string? MoveContents(string source, string target)
     {
         foreach (string folder in Directory.EnumerateDirectories(source, "*", SearchOption.AllDirectories))
         {
-            string place = Path.Combine(target, Path.GetRelativePath(source, folder));
-            if (File.Exists(place))
+            if (MakeFolder(Path.Combine(target, Path.GetRelativePath(source, folder))) is { } taken)
             {
-                return place;
+                return taken;
             }
-
-            Directory.CreateDirectory(place);
         }
 
         foreach (string file in Directory.EnumerateFiles(source, "*", SearchOption.AllDirectories).ToArray())

@@ -31,6 +31,14 @@ internal static class TriggerMentions
             };
         }
 
-        return spec;
+        // A transfer takes a folder by its contents, and recognizes the files of this one by its default name.
+        return spec.Plugin != "transfer" ? spec : spec with
+        {
+            Inputs =
+            [
+                .. spec.Inputs.Select(
+                    input => input.Ref == TriggerInputs.All ? input with { Name = input.Ref.BaseName } : input),
+            ],
+        };
     }
 }

@@ -174,6 +174,29 @@ public sealed class DestinationTests
             $"{Conflict} 'site:hpc/node://shelf/a'", (await lab.Agent.RunAsync(Graph("echo 2 > a"))).RootCauseMessage);
     }
 
+    [RequiresTool("nats-server", "rsync")]
+    public async Task A_firing_that_replaces_the_different_upload_of_another_is_reported()
+    {
+        await using RsyncHost host = await RsyncHost.StartAsync();
+        await using LiveSwarm swarm = await StartAsync(host);
+        CampaignSettings fired = new() { Metadata = new Dictionary<string, string> { ["trigger"] = "runs" } };
+        async Task<string> WarningOf(string agent, string line)
+        {
+            CampaignGraph graph =
+                CampaignGraph.Create(CampaignId.New(), "test", [Uploading("up", line, host).On(agent)], [], fired);
+            Assert.Empty((await swarm[agent].RunAsync(graph)).RootCauseMessage);
+            OutputManifest made =
+                await swarm[agent].QueryAsync(core => core.Queries.Find(graph.Id)!.Activity(0).Outputs!);
+            return await swarm[agent].Get<TriggerOverwrites>()
+                .ReportAsync(Orders.Of(graph, "up"), made, new(new(), ""), default);
+        }
+
+        Assert.Empty(await WarningOf("alpha", "echo 1 > a"));
+        Assert.Empty(await WarningOf("beta", "echo 1 | tee a b"));
+        Assert.Matches("replaced a different file at 'rsync://.*/shelf/b'", await WarningOf("alpha", "echo 2 > b"));
+        Assert.Empty(await WarningOf("beta", "echo 2 > b"));
+    }
+
     private static async Task<LiveSwarm> StartAsync(RsyncHost host)
     {
         LiveSwarm swarm = await LiveSwarm.StartAsync();

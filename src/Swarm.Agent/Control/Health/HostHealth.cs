@@ -7,6 +7,7 @@ using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Replication;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Security.Administration;
+using Swarm.Agent.Staging;
 using Swarm.Agent.Triggers;
 using Swarm.Core.State.Triggers;
 using static Swarm.Protocol.HealthFindings;
@@ -27,6 +28,7 @@ internal sealed class HostHealth(
     ResultCopier copier,
     TriggerRunner triggers,
     TriggerBacklogs backlogs,
+    TriggerOverwrites overwrites,
     OrphanedCampaigns orphans,
     WorkerRequestHandler workers,
     TimeProvider time)
@@ -39,8 +41,9 @@ internal sealed class HostHealth(
             (core, now) => core.Queries.Triggers.All
                 .Where(one => core.Queries.Triggers.GetRefusalReason(one, now) is null).ToArray(),
             cancellationToken);
-        Dictionary<string, TriggerBacklog> watched = backlogs.ReadOwn(
-            await reader.QueryAsync((core, _) => core.Queries.Triggers.All.ToArray(), cancellationToken));
+        TriggerRecord[] all =
+            await reader.QueryAsync((core, _) => core.Queries.Triggers.All.ToArray(), cancellationToken);
+        Dictionary<string, TriggerBacklog> watched = backlogs.ReadOwn(all);
         bool renewsAsReplica = replicas.Current.Replicas.Any(replica => replica.Agent == _name
             && IssuerGrantRequests.IsCurrent(identity.Credentials, replica.DelegationRequest.Span));
         string[] replicaNames = renewsAsReplica ? [.. replicas.Current.Replicas.Select(replica => replica.Agent)] : [];
@@ -54,11 +57,20 @@ internal sealed class HostHealth(
                 CheckServices(active),
                 workers.Check(await reader.QueryAsync((core, _) => core.Queries.Protocol, cancellationToken)),
                 watched.SelectMany(one => TriggerBacklogs.Check(one.Key, one.Value)),
+                CheckOverwrites(all),
             },
             Backlogs = { watched },
             Workers = { workers.Groups },
         };
     }
+
+    // Only a note, because a trigger may be meant to keep one file up to date.
+    private IEnumerable<HealthFinding> CheckOverwrites(TriggerRecord[] all) =>
+        from trigger in all
+        let name = trigger.Terms.Name
+        let what = overwrites.LatestOf(trigger)
+        where what is not null
+        select Problem(Trigger, name, $"trigger '{name}': {what}", TriggerOverwrites.Remedy).AsNote();
 
     private IEnumerable<HealthFinding> CheckServices(TriggerRecord[] active)
     {

@@ -33,7 +33,7 @@ internal sealed class PublishStage(AttemptScope attempt)
         }
 
         attempt.Meter.AddKeeping(outputs.Started);
-        ActivityOutcome.Succeeded succeeded = outputs.Warnings.Aggregate(
+        ActivityOutcome.Succeeded succeeded = outputs.Warnings.Append(CheckOutputFolder(outputs.Files)).Aggregate(
             new ActivityOutcome.Succeeded(manifest, attempt.Meter.Figures), (all, one) => all.WithWarning(one));
         return new AttemptResult(succeeded) { Items = outputs.Recorded.Items, Provenance = outputs.Provenance };
     }
@@ -60,9 +60,11 @@ internal sealed class PublishStage(AttemptScope attempt)
             if (Services.Destinations is { } guard)
             {
                 await guard.CheckReplacedAsync(attempt.Order, succeeded.Outputs, publication, cancellationToken);
+                succeeded = succeeded.WithWarning(await guard.Overwrites.ReportAsync(
+                    attempt.Order, succeeded.Outputs, publication, cancellationToken));
             }
 
-            return result with { Publication = publication };
+            return result with { Outcome = succeeded, Publication = publication };
         }
         catch (OperationCanceledException)
         {
@@ -96,6 +98,16 @@ internal sealed class PublishStage(AttemptScope attempt)
             throw new SwarmException(mayRetry ? refused.Code : ErrorCode.NotAllowed, refused.Message, refused);
         }
     }
+
+    // The agent creates that folder, so it is never a missing output.
+    private string CheckOutputFolder(IReadOnlyList<OutputFile> files) =>
+        attempt.Spec.OutputDirectory is { } folder
+        && attempt.Workspace.OutputNamed(folder.BaseName) is { } place && place.WorkPath == attempt.Workspace.OutputDir
+        && !attempt.Spec.OptionalOutputs.Contains(place.Ref)
+        && !files.Any(file => !file.IsDirectory && RefPath.IsWithin(file.Path, folder.BaseName))
+            ? $"it left no file in its output folder '{Printable.Of(folder.ToString())}'; write to $SWARM_OUTPUTDIR, "
+                + "or declare .MayWrite(\"@outputdir\")"
+            : "";
 
     private async ValueTask<IReadOnlySet<(DataRef Output, string Below)>?> ClaimAsync(
         OutputManifest manifest, ActivityState state, CancellationToken cancellationToken) =>

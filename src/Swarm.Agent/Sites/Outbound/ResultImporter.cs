@@ -109,6 +109,9 @@ internal sealed class ResultImporter(
 
         IReadOnlyList<OutputFile> all = await ListAsync(outputs, pins);
         await context.Destinations.ClaimAsync(_order, outputs, reader.Link.Site, closed);
+        succeeded = succeeded.WithWarning(
+            await context.Destinations.Overwrites.ReportAsync(_order, outputs, null, closed));
+        result = result with { Outcome = succeeded };
         if (await context.Log.QueryAsync(core => core.Queries.Sites.Outbound.ResultsOf(delegation), closed)
             is not { } choose)
         {
