@@ -39,7 +39,7 @@ public sealed partial class Activity
 
     /// <summary>Declares outputs. The attempt fails if one is missing when the program exits.</summary>
     /// <param name="outputs">
-    /// Files or folders: a path in the output directory, <c>@agentdir/…</c>, or <c>AGENT://…</c>.
+    /// Files or folders: a path in the output directory, <c>@outputdir</c>, <c>@agentdir/…</c>, or <c>AGENT://…</c>.
     /// </param>
     public Activity Writes(params string[] outputs)
     {
@@ -142,7 +142,10 @@ public sealed partial class Activity
         return this;
     }
 
-    /// <summary>Sets the base directory of relative outputs, by default the working directory.</summary>
+    /// <summary>
+    /// Sets the output directory, by default the working directory. Relative outputs start there. If the activity
+    /// declares no outputs, the whole folder is its output.
+    /// </summary>
     public Activity LeavesIn(string folder)
     {
         _draft.OutputDirectory = folder;

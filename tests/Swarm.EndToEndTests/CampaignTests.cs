@@ -75,6 +75,29 @@ public sealed class CampaignTests(TestPrograms programs, ITestOutputHelper outpu
                 .Count(name => name.StartsWith("fit.pair.", StringComparison.Ordinal)));
     }
 
+    [RequiresTool("nats-server", "dask")]
+    public async Task The_zambeze_example_passes_its_folders_between_three_agents()
+    {
+        // The plugins make each reader run on another agent than its writer.
+        await using TestSwarm swarm = TestSwarm.Empty(programs, output);
+        await swarm.AddAsync("instrument", Place(null, "aliases.0=A", "plugins.0=shell", "plugins.1=python"));
+        await swarm.AddAsync("hpc", Place(null, "aliases.0=B", "plugins.0=dask"));
+        await swarm.AddAsync("repository", Place(null, "aliases.0=C", "plugins.0=transfer"));
+        string At(string agent, string path) => Path.Combine(swarm[agent].StateFolder, "data", path);
+        foreach ((string agent, string alias) in new[] { ("instrument", "A"), ("hpc", "B") })
+        {
+            Array.ForEach(
+                Directory.GetFiles(Path.Combine(SwarmBinary.Repository, "campaigns", "zambeze", alias)),
+                file => File.Copy(file, At(agent, Path.GetFileName(file))));
+        }
+
+        await RunAsync(swarm, "zambeze");
+
+        Assert.Equal(
+            """{"threshold": 50, "errors": 0, "pixels": 400}""",
+            File.ReadAllText(At("repository", "user/repository/best.json")));
+    }
+
     private static async Task RunAsync(TestSwarm swarm, string campaign, params string[] arguments)
     {
         string program = Path.Combine(SwarmBinary.Repository, "campaigns", campaign, "campaign.cs");

@@ -65,7 +65,7 @@ internal sealed class TreeWalk(string boundary, ErrorCode refusal)
             foreach (string entry in Directory.EnumerateFileSystemEntries(real))
             {
                 string below = RefPath.Join(next.Below, NameOf(entry));
-                if (IsLeftOut(real, entry))
+                if (IsLeftOut(real, entry) || (!SkipsInternal && FolderLinks.IsLink(entry)))
                 {
                     IsRelocatable = false;
                     continue;

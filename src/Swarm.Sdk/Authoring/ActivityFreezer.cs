@@ -24,7 +24,8 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
             AddProblem("it has no elements", "give .ForEach(count) a count of at least 1");
         }
 
-        DataRef[] optional = [.. _draft.OptionalOutputs.Select(Reference).OfType<DataRef>()];
+        DataRef[] optional =
+            [.. OutputFolder.Resolve(_draft.OptionalOutputs, _draft).Select(Reference).OfType<DataRef>()];
         ActivitySpec written = new()
         {
             Name = _draft.Name,
@@ -53,7 +54,7 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
                 ? saved with { Paths = [.. saved.Paths.Select(NormalizePath).Distinct()] } : null,
             OptionalOutputs = optional,
             OutputPatterns =
-                [.. _draft.OutputPatterns.Select(pattern => pattern with { Glob = NormalizePath(pattern.Glob) })],
+                [.. OutputFolder.PatternsOf(_draft).Select(one => one with { Glob = NormalizePath(one.Glob) })],
             StandardInput = StandardInput(),
             StandardOutput = _draft.StandardOutput is { } output ? NormalizePath(output) : null,
             StandardError = _draft.StandardError is { } error ? NormalizePath(error) : null,
@@ -90,7 +91,7 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
 
     private List<DataRef> Outputs(DataRef[] optional)
     {
-        List<DataRef> outputs = [.. _draft.Outputs.Select(Reference).OfType<DataRef>(), .. optional];
+        List<DataRef> outputs = [.. OutputFolder.RequiredOf(_draft).Select(Reference).OfType<DataRef>(), .. optional];
         foreach (string? stream in (ReadOnlySpan<string?>)[_draft.StandardOutput, _draft.StandardError])
         {
             if (stream is not null && NormalizePath(stream) is var path && RefPath.IsPlain(path))

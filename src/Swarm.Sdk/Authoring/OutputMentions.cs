@@ -144,7 +144,7 @@ internal static partial class OutputMentions
 
         string[] names =
         [
-            .. producer.Outputs.Concat(producer.OptionalOutputs).Append(producer.StandardOutput)
+            .. OutputFolder.OutputsOf(producer).Append(producer.StandardOutput)
                 .Append(producer.StandardError).OfType<string>()
                 .Select(output => Campaign.Read(output)?.BaseName ?? "").Distinct(),
         ];

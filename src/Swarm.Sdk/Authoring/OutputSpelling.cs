@@ -43,6 +43,9 @@ internal static class OutputSpelling
         }
     }
 
+    /// <summary>Whether a name has a known file type, and so is not that of a folder.</summary>
+    internal static bool IsFile(string name) => s_fileTypes.Contains(Path.GetExtension(name));
+
     private static string? RemedyFor(string path, string[] declared)
     {
         string first = path.Split('/')[0];
@@ -52,7 +55,7 @@ internal static class OutputSpelling
         }
 
         string? near = declared.FirstOrDefault(name => IsNearMiss(first, name));
-        if (near is null && !declared.All(name => s_fileTypes.Contains(Path.GetExtension(name))))
+        if (near is null && !declared.All(IsFile))
         {
             return null;
         }

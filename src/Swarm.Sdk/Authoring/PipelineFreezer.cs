@@ -23,7 +23,7 @@ internal sealed class PipelineFreezer(Campaign campaign, List<CampaignProblem> p
         campaign.Parameters?.RequireComplete();
         PipelineOptions options = OptionsFor();
         problems.AddRange(options.Problems);
-        if (campaign.Parameters is null && options.Values.Count > 0)
+        if (campaign.Parameters is null && !options.Values.Keys.All(ParameterDraft.IsExtension))
         {
             problems.Add(new CampaignProblem(
                 null, "the campaign declares no parameters", "leave out --params, or add campaign.Parameter(...)"));
@@ -35,7 +35,7 @@ internal sealed class PipelineFreezer(Campaign campaign, List<CampaignProblem> p
         }
 
         ImpliesResume = options.Rerun.Count > 0;
-        ActivitySpec[] all = BlockFreezer.FreezeAll(campaign, problems);
+        ActivitySpec[] all = new PathInputs(Warnings).Resolve(BlockFreezer.FreezeAll(campaign, problems));
         ActivitySpec[] activities = new StepSelection(problems, Warnings).Apply(all, options.Until, options.Rerun);
         LeftOut = options.Until.Count == 0 ? []
             : [.. all.Select(one => one.Name).Except(activities.Select(one => one.Name))];

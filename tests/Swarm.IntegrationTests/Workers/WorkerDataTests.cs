@@ -120,6 +120,7 @@ public sealed class WorkerDataTests
             }, "x", "genome\n"),
             (Sh("gpu", "echo $CUDA_VISIBLE_DEVICES ${SWARM_WORKER:+w} > x", "x") with { Resources = new(1000, 0, 2) },
                 "x", "0,1 w\n"),
+            (Sh("folder", "echo linked > @outputdir/x", "x"), "x", "linked\n"),
             (Sh("late", "(sleep 0.3; echo late) > x &", "x"), "x", "late\n"),
             (Sh("place", "echo there > placed; echo $(dirname $PWD | grep -c scratch) > x", "x", "a://placed"),
                 "x", copies ? "1\n" : "0\n"),

@@ -19,6 +19,7 @@ internal sealed class RunStage(AttemptScope attempt, PluginSession session, IExe
     /// <inheritdoc cref="IExecutor.RunAsync"/>
     internal async ValueTask<ProgramResult> RunAsync(StagedAttempt staged, CancellationToken cancellationToken)
     {
+        new ScriptFolders(staged.Inputs).Provide(cancellationToken);
         ProgramSetup setup = new(staged.Inputs.Layout, attempt.Services.HiddenPaths)
         {
             Files = staged.Inputs.Plans.SelectMany(files => files),

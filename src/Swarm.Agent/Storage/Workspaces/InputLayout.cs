@@ -18,7 +18,7 @@ internal sealed class InputLayout(Workspace workspace, IReadOnlyList<InputMount>
     internal static InputLayout Record(Workspace workspace, IReadOnlyList<InputMount> mounts, IEnumerable<string> paths)
     {
         HashSet<string> inputs = new(paths, StringComparer.Ordinal);
-        if (workspace.Order.Spec.OutputPatterns.Count > 0)
+        if (workspace.Order.Spec is { OutputPatterns.Count: > 0 } or { OutputDirectory: not null })
         {
             // Patterns leave inputs out, also when a restarted agent collects the outputs of a batch job.
             File.WriteAllBytes(

@@ -29,13 +29,8 @@ internal sealed class Workspace
         Order = order;
         Root = folders.Run(order.Activity, order.Attempt);
         AgentDir = Path.Combine(Root, View);
-        WorkingDir = Below(AgentDir, spec.WorkingDirectory is DataRef.Folder work ? work.Path : Slug.Of(spec.Name));
-        OutputDir = spec.OutputDirectory switch
-        {
-            null => WorkingDir,
-            DataRef.Relative below => Below(WorkingDir, below.Path),
-            DataRef other => PathOf(other),
-        };
+        WorkingDir = Below(AgentDir, ActivityFolders.WorkingDirOf(spec));
+        OutputDir = spec.OutputDirectory is null ? WorkingDir : Below(AgentDir, ActivityFolders.OutputDirOf(spec));
         Outputs = [.. spec.Outputs.Select(Place)];
     }
 

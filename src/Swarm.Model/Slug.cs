@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Swarm.Agent.Platform;
+namespace Swarm.Model;
 
 /// <summary>
 /// An activity's folder name: its name if that is safe, otherwise a sanitized form plus eight digest digits to avoid

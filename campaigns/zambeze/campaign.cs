@@ -1,0 +1,22 @@
+#!/usr/bin/env -S swarm campaign run
+
+using Swarm.Sdk;
+
+var campaign = new Campaign("zambeze");
+
+campaign.Shell("simulate", "./simulate.sh", script: "B://simulate.sh")
+    .LeavesIn("@agentdir/images");
+
+campaign.Workflow("train", "dask", "A://train.py")
+    .Reads("@agentdir/images", "B://thresholds.txt")
+    .WorksIn("@agentdir/tmp")
+    .LeavesIn("@workingdir/models");
+
+Activity best = campaign.Python("choose", "A://choose.py", "--metric", "errors")
+    .Reads("@workingdir/models")
+    .LeavesIn("@agentdir/models");
+
+campaign.Transfer("publish", from: best.Output, to: "C://user/repository");
+
+CampaignRun run = await campaign.DispatchAsync();
+return (await run.Completion).Succeeded ? 0 : 1;
