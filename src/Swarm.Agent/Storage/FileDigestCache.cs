@@ -99,6 +99,7 @@ internal sealed class FileDigestCache(int maxFiles = 262_144)
     private async Task<Entry> HashAsync(string path)
     {
         FileStat before = FileCalls.Stat(path, follow: false) ?? throw new FileNotFoundException(path);
+        await FileClock.WaitUntilPastAsync(before.ChangedNanos, CancellationToken.None);
         (Digest digest, _) = await FileHasher.HashAsync(path, CancellationToken.None);
 
         // Its callers may have stopped waiting.

@@ -25,14 +25,16 @@ internal sealed partial class LoopDisk : IAsyncDisposable
     public string Path => System.IO.Path.Combine(_folder, "m");
 
     /// <summary>Creates and mounts a disk below an existing folder or a new temporary one.</summary>
-    public static async Task<LoopDisk> CreateAsync(int sizeMiB, string? under = null, string kind = "ext4")
+    public static async Task<LoopDisk> CreateAsync(
+        int sizeMiB, string? under = null, string kind = "ext4", string[]? options = null)
     {
         LoopDisk disk = new(under is null
             ? Directory.CreateTempSubdirectory("swarm-disk-").FullName
             : Directory.CreateDirectory(System.IO.Path.Combine(under, "disk")).FullName);
         Directory.CreateDirectory(disk.Path);
         await SystemTool.RunAsync("truncate", "-s", $"{sizeMiB}M", disk.Image());
-        await SystemTool.RunAsync($"mkfs.{kind}", "-q", kind == "ext4" ? "-F" : "-f", disk.Image());
+        await SystemTool.RunAsync(
+            $"mkfs.{kind}", ["-q", kind == "ext4" ? "-F" : "-f", .. options ?? [], disk.Image()]);
         await disk.MountAsync();
         return disk;
     }

@@ -44,6 +44,11 @@ internal sealed class InputPlanner(
     {
         IReadOnlyList<PlannedFile> files = await (input.Mirrors.Count == 0
             ? PlanSourceAsync(input, cancellationToken) : PlanMirroredAsync(input, cancellationToken));
+        foreach (PlannedFile file in files.Where(file => file.LocalPath is not null))
+        {
+            await FileClock.WaitUntilPastAsync(file.WrittenNanos, cancellationToken);
+        }
+
         if (FiredVersions.Covers(_graph, input.Ref))
         {
             await FiredVersions.RequireAsync(input, files, digests, cancellationToken);

@@ -227,8 +227,7 @@ internal sealed class PublishedFiles(
             return false;
         }
 
-        if (facts.SizeBytes > AlwaysHashedBytes && !facts.IsWritable && ContentSeal.IsIntact(facts, file.Digest)
-            && !IsSuspect(file.Digest))
+        if (facts.SizeBytes > AlwaysHashedBytes && store.IsIntact(facts, file.Digest) && !IsSuspect(file.Digest))
         {
             inPlace.Offer(path, file.Digest, facts);
             return true;

@@ -32,6 +32,7 @@ internal sealed class BlobDirectory
         _logger = logger;
         Directory.CreateDirectory(folders.Content);
         Directory.CreateDirectory(folders.Quarantine);
+        Verified = VerifiedFiles.Of(folders, time);
         foreach (FileInfo file in new DirectoryInfo(folders.Content).EnumerateFiles("*", SearchOption.AllDirectories))
         {
             if (TryRead(file, out StoredBlob blob))
@@ -49,8 +50,8 @@ internal sealed class BlobDirectory
     /// <summary>The number and total size of the stored files.</summary>
     internal ContentUsage Usage => new(Interlocked.Read(ref _files), Interlocked.Read(ref _bytes));
 
-    /// <summary>The small blobs that are known to be intact.</summary>
-    internal VerifiedFiles Verified { get; } = new();
+    /// <summary>The files that are known to be intact.</summary>
+    internal VerifiedFiles Verified { get; }
 
     /// <summary>The file of a blob, after an integrity check; null if it is not stored.</summary>
     /// <param name="digest">The blob.</param>
@@ -193,7 +194,7 @@ internal sealed class BlobDirectory
         }
         else
         {
-            ContentSeal.Apply(source, digest);
+            Verified.Seal(source, digest);
         }
 
         int mode = old.SizeBytes > 0 ? old.Mode & facts.Mode : old.Mode;
@@ -271,7 +272,7 @@ internal sealed class BlobDirectory
 
         if (!VerifiedFiles.Covers(facts))
         {
-            ContentSeal.Apply(path, digest);
+            Verified.Seal(path, digest);
             FileCalls.TryMakeReadOnly(path, facts);
         }
         else if (facts.WrittenNanos < now - TimeResolutionNanos)

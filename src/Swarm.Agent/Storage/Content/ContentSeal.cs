@@ -10,7 +10,7 @@ namespace Swarm.Agent.Storage.Content;
 /// <remarks>
 /// The length is included because a power cut can leave a truncated file with the right name and time. A false match
 /// has a probability of one in ten million. It does not stop deliberate tampering by the agent's own user. On a file
-/// system with whole-second times every seal is broken and each use rehashes the blob, which is slow but correct.
+/// system with whole-second times, <see cref="VerifiedFiles"/> keeps a record instead.
 /// </remarks>
 internal static class ContentSeal
 {

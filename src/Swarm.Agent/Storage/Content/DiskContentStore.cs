@@ -376,6 +376,12 @@ internal sealed class DiskContentStore : IContentStore
             FileStat? facts = FileCalls.Stat(path, follow: false);
             bool executable = facts is { IsExecutable: true };
             (Digest Digest, FileStat Facts)? small = TryHashOwnSmall(path, facts);
+            if (_blobs.Verified.IsCoarse && OwnLarge(path, facts) is { } large)
+            {
+                // Otherwise a write during the hashing could leave its time as it is.
+                FileCalls.TrySetWriteTime(path, Math.Min(large.WrittenNanos, _blobs.Verified.LatestSafeNanos));
+            }
+
             (Digest digest, long sizeBytes) = small is { } known
                 ? (known.Digest, known.Facts.SizeBytes)
                 : await FileHasher.HashSettledAsync(path, prefix, cancellationToken);
@@ -425,7 +431,7 @@ internal sealed class DiskContentStore : IContentStore
         }
 
         // The kernel's file clock ticks in milliseconds. Moving the time back first makes every later write show.
-        facts = facts with { WrittenNanos = facts.WrittenNanos - TimeSpan.NanosecondsPerTick };
+        facts = facts with { WrittenNanos = facts.WrittenNanos - _blobs.Verified.ResolutionNanos };
         using SmallFile? file =
             FileCalls.TrySetWriteTime(path, facts.WrittenNanos) ? SmallFile.TryRead(path, facts.SizeBytes) : null;
         return file is null ? null : (Digest.Of(file.Content), facts);
@@ -450,9 +456,9 @@ internal sealed class DiskContentStore : IContentStore
         return path;
     }
 
-    private static void Seal(string path, Digest digest, ushort mode)
+    private void Seal(string path, Digest digest, ushort mode)
     {
-        ContentSeal.Apply(path, digest);
+        _blobs.Verified.Seal(path, digest);
         FileCalls.SetMode(path, mode);
     }
 

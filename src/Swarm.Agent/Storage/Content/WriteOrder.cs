@@ -99,6 +99,13 @@ internal sealed class WriteOrder(FileSharing sharing, VerifiedFiles verified)
     private List<(Entry Entry, long Nanos)> Order(
         IEnumerable<OrderedFile> files, WriteWindow window, bool isInStore, bool mayCopy)
     {
+        if (verified.IsCoarse)
+        {
+            window = new WriteWindow(
+                FileClock.Truncate(window.NotBefore),
+                Math.Min(FileClock.Truncate(window.NotAfter), verified.LatestSafeNanos));
+        }
+
         lock (_gate)
         {
             Step[][][] levels =
@@ -225,8 +232,7 @@ internal sealed class WriteOrder(FileSharing sharing, VerifiedFiles verified)
             long time = first.Facts.WrittenNanos;
             if (first.Ownership == Ownership.Exclusive && !first.IsTiny && (time > ceiling || time < wanted))
             {
-                long sealedTime = ContentSeal.LatestTime(ceiling, first.File.Digest, first.Facts.SizeBytes);
-                time = FileCalls.TrySetWriteTime(first.File.Path, sealedTime) ? sealedTime : time;
+                time = verified.SealBy(ceiling, first.File.Path, first.Facts, first.File.Digest);
             }
 
             bool isCheap = first.Ownership == Ownership.Private || first.Facts.SizeBytes <= MaxWindowCopyBytes;
@@ -240,7 +246,8 @@ internal sealed class WriteOrder(FileSharing sharing, VerifiedFiles verified)
                 TryMove(other, time);
             }
 
-            return Math.Min(Math.Min(time, ceiling), Math.Max(time - StepNanos, wanted));
+            // With whole seconds, files may share a time, as they do when a program writes them.
+            return Math.Min(Math.Min(time, ceiling), Math.Max(time - (verified.IsCoarse ? 0 : StepNanos), wanted));
         }
 
         private bool TryMove(Entry entry, long nanos)
@@ -253,7 +260,11 @@ internal sealed class WriteOrder(FileSharing sharing, VerifiedFiles verified)
             if (entry is { Ownership: Ownership.Exclusive, IsTiny: true }
                 && FileCalls.TrySetWriteTime(entry.File.Path, nanos))
             {
-                verified.Add(entry.Facts with { WrittenNanos = nanos }, entry.File.Digest);
+                if (nanos <= verified.LatestSafeNanos)
+                {
+                    verified.Add(entry.Facts with { WrittenNanos = nanos }, entry.File.Digest);
+                }
+
                 return true;
             }
 
