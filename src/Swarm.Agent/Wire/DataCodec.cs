@@ -15,6 +15,7 @@ internal static class DataCodec
         At = need.At?.ToString() ?? "",
         SizeBytes = need.SizeBytes,
         IsSizeOnly = need.IsSizeOnly,
+        WaitId = need.WaitId,
         Reader = need.Reader?.Name ?? "",
         ReaderGroups = { need.Reader?.Groups ?? [] },
         KeptPaths = { need.KeptPaths ?? [] },
@@ -33,6 +34,7 @@ internal static class DataCodec
                 WireCheck.NonNegative(wire.SizeBytes, "a content's length"))
             {
                 IsSizeOnly = wire.IsSizeOnly,
+                WaitId = wire.WaitId,
                 Reader = wire.Reader.Length == 0 ? null : new CampaignOwner(wire.Reader, [.. wire.ReaderGroups]),
                 KeptPaths = wire.KeptPaths.Count == 0 ? null : [.. wire.KeptPaths],
             };
@@ -47,6 +49,7 @@ internal static class DataCodec
         ActiveTransfers = offer.ActiveTransfers,
         Executable = offer.Executable,
         ModeMask = offer.ModeMask,
+        IsPending = offer.IsPending,
     };
 
     internal static DataOffer Read(Raw.Offer wire) => new(
@@ -58,6 +61,7 @@ internal static class DataCodec
     {
         Executable = wire.Executable,
         ModeMask = wire.ModeMask,
+        IsPending = wire.IsPending,
     };
 
     private static DataRef.At ReadAt(string text) => DataRef.Parse(text) as DataRef.At

@@ -13,4 +13,7 @@ public sealed record DataOffer(AgentId Holder, string Endpoint, long SizeBytes, 
 
     /// <summary>The read permissions that the holder's file denies its group and others, as in a umask.</summary>
     public int ModeMask { get; init; }
+
+    /// <summary>Whether the holder is still hashing, so that the requester has to ask again.</summary>
+    public bool IsPending { get; init; }
 }

@@ -28,4 +28,7 @@ public sealed record DataRequest(long Number, Digest? Digest, DataRef.At? At, lo
 
     /// <summary>The paths to which <see cref="At"/> must not lead, because it is read for another site.</summary>
     public IReadOnlyList<string>? KeptPaths { get; init; }
+
+    /// <summary>The same in all requests of one wait for a pending offer; 0 if no such offer is wanted.</summary>
+    public long WaitId { get; init; }
 }

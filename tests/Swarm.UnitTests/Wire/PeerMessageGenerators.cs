@@ -102,6 +102,7 @@ internal static class PeerMessageGenerators
             number, (named & 1) != 0 ? digest : null, (named & 2) != 0 ? (DataRef.At)DataRef.Parse(at) : null, size)
         {
             IsSizeOnly = size % 2 == 0,
+            WaitId = size % 3,
         }
         select (PeerMessage)new PeerMessage.DataQuery(need);
 

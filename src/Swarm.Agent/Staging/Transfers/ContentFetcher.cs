@@ -25,7 +25,11 @@ internal sealed class ContentFetcher(
     PublishedSearch search,
     CancellationToken stopping)
 {
+    private const double MinHashedBytesPerSecond = 5e6;
+    private const double MaxPauseSeconds = 5;
+
     private readonly SingleFlight<string, FetchOutcome> _inFlight = new();
+    private long _waits;
 
     /// <summary>Fetches content.</summary>
     /// <param name="need">The request; its number is assigned here.</param>
@@ -136,8 +140,38 @@ internal sealed class ContentFetcher(
 
     private async Task<FetchOutcome> TransferFromPeersAsync(DataRequest need, string campaign)
     {
-        using IDisposable slot = await locator.EnterAsync(stopping);
-        Effect.Fetch answer = await locator.LocateAsync(need, stopping);
+        // Any member can claim to be hashing a digest, so that wait has a limit. Only its own agent answers for a path.
+        double limitSeconds = need.Digest is null ? double.MaxValue : need.SizeBytes / MinHashedBytesPerSecond;
+        need = need with { WaitId = limitSeconds < 1 ? 0 : Interlocked.Increment(ref _waits) };
+        for (long? since = null; ;)
+        {
+            AgentId holder;
+            using (await locator.EnterAsync(stopping))
+            {
+                Effect.Fetch answer = await locator.LocateAsync(need, stopping);
+                DataOffer[] ready = [.. answer.Offers.Where(offer => !offer.IsPending)];
+                if (ready.Length > 0 || answer.Offers.Count == 0 || need.WaitId == 0)
+                {
+                    return await TransferFromAsync(answer with { Offers = ready }, campaign);
+                }
+
+                holder = answer.Offers[0].Holder;
+            }
+
+            if (since is null)
+            {
+                string what = need.At?.ToString() ?? $"{need.Digest}";
+                Log.StillHashing(logger, holder, what);
+            }
+
+            double waited = time.GetElapsedTime(since ??= time.GetTimestamp()).TotalSeconds;
+            need = waited > limitSeconds ? need with { WaitId = 0 } : need;
+            await Task.Delay(TimeSpan.FromSeconds(Math.Min(waited / 10, MaxPauseSeconds)), time, stopping);
+        }
+    }
+
+    private async Task<FetchOutcome> TransferFromAsync(Effect.Fetch answer, string campaign)
+    {
         if (answer.Offers.Count == 0)
         {
             return new FetchOutcome(ErrorCode.InputMissing, default, 0, "no reachable agent offers it")

@@ -17,4 +17,7 @@ internal static partial class Log
 
     [LoggerMessage(1608, LogLevel.Debug, "This agent asks the swarm for {What}")]
     internal static partial void Asking(ILogger logger, DataRequest what);
+
+    [LoggerMessage(1620, LogLevel.Information, "Waiting for {Holder}, which is still hashing {What}")]
+    internal static partial void StillHashing(ILogger logger, AgentId holder, string what);
 }

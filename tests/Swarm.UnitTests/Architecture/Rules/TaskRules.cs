@@ -11,6 +11,8 @@ internal static class TaskRules
         ["src/Swarm.Agent/Loop/AgentLoop.cs"] = "the one deciding thread; the host awaits it",
         ["src/Swarm.Agent/Snapshots/SnapshotSaver.cs"] =
             "encodes a snapshot off the event loop; a task that DisposeAsync waits for awaits it",
+        ["src/Swarm.Agent/Staging/Transfers/SlowLookups.cs"] =
+            "hashes a file for a peer; awaited by the request, and then by a task of the fabric",
         ["src/Swarm.Agent/Triggers/TriggerDriver.cs"] =
             "lists a folder; awaited, except that a stopping agent does not wait for a file system that hangs",
         ["src/Swarm.Agent/Execution/Spawning/ChildWatcher.cs"] =
