@@ -52,6 +52,7 @@ internal sealed class DataFabric : IAsyncDisposable
     private readonly RemoteFetcher _remote;
     private readonly FtpReferences _ftp;
     private readonly ManifestCache _manifests;
+    private readonly SlowLookups _slowLookups;
     private readonly IntermediateCollector _intermediates;
     private readonly FileDigestCache _outside = new();
     private readonly TaskSet _background = new();
@@ -98,6 +99,7 @@ internal sealed class DataFabric : IAsyncDisposable
         _remote = new RemoteFetcher(store, movers, logger, Traffic, _stopping.Token);
         _ftp = new FtpReferences(reader);
         _manifests = new ManifestCache(time);
+        _slowLookups = new SlowLookups(_background, time, _stopping.Token);
         _intermediates = new IntermediateCollector(store, time, logger, _background, _stopping.Token);
         // A previous process may have left spent intermediates.
         _intermediates.Start();
@@ -161,10 +163,6 @@ internal sealed class DataFabric : IAsyncDisposable
     /// <inheritdoc cref="IntermediateCollector.ThrottleAsync"/>
     internal Task ThrottleProducerAsync(CancellationToken cancellationToken) =>
         _intermediates.ThrottleAsync(cancellationToken);
-
-    /// <summary>The paths at which some content was published here.</summary>
-    internal IAsyncEnumerable<string> PublishedPathsOf(Digest digest) =>
-        _published.PathsOfAsync(digest, _stopping.Token);
 
     /// <summary>Receives the core's offers for a request, best first; possibly none.</summary>
     internal void OnFetch(Effect.Fetch fetch) => _locator.OnOffers(fetch);
@@ -391,6 +389,7 @@ internal sealed class DataFabric : IAsyncDisposable
         await _remote.WhenAllAsync();
         _locator.Dispose();
         await _background.WhenAllAsync();
+        Store.Shared.RemoveUnused(TimeSpan.Zero);
         _published.Dispose();
         _manifests.Dispose();
         _stopping.Dispose();
@@ -401,7 +400,8 @@ internal sealed class DataFabric : IAsyncDisposable
         DataOffer? offer;
         try
         {
-            offer = await OfferAsync(need);
+            offer = need.WaitId == 0 ? await OfferAsync(need) : await _slowLookups.AnswerAsync(
+                requester, need.WaitId, () => OfferAsync(need).AsTask(), Offer(default, 0) with { IsPending = true });
         }
         catch (Exception failure) when (failure is SwarmException or IOException or UnauthorizedAccessException)
         {

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Runtime;
@@ -30,7 +29,7 @@ internal sealed class PublishedFiles(
     {
         try
         {
-            await (reader.IsRunning ? _index.UpdateAsync(isExact: false, cancellationToken) : Task.CompletedTask);
+            await (reader.IsRunning ? _index.UpdateAsync(cancellationToken) : Task.CompletedTask);
         }
         catch (ChannelClosedException)
         {
@@ -60,24 +59,6 @@ internal sealed class PublishedFiles(
         }
 
         return false;
-    }
-
-    /// <summary>Where the results in the log have published some content, whatever is there now.</summary>
-    internal async IAsyncEnumerable<string> PathsOfAsync(
-        Digest digest, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        await (reader.IsRunning ? _index.UpdateAsync(isExact: true, cancellationToken) : Task.CompletedTask);
-        foreach (ActivityId candidate in _index.Find(digest))
-        {
-            PublishedResult? result = await ReadAsync(candidate, cancellationToken);
-            foreach (OutputFile file in (result is null ? null : FilesOf(result))?[digest] ?? [])
-            {
-                if (SafePath.Find(store.Folders.Root, result!.PathOf(file.Path)) is { } path)
-                {
-                    yield return path;
-                }
-            }
-        }
     }
 
     /// <summary>Makes all that is left of a result available again, however long the hashing takes.</summary>

@@ -38,8 +38,7 @@ internal sealed class PublishedIndex(ICoreReader reader, DiskContentStore store,
     }
 
     /// <summary>Reads the campaigns that have changed, newest first. A canceled update keeps its progress.</summary>
-    /// <param name="isExact">Whether to read a running campaign even if it has just been read.</param>
-    internal async Task UpdateAsync(bool isExact, CancellationToken cancellationToken)
+    internal async Task UpdateAsync(CancellationToken cancellationToken)
     {
         await _turn.WaitAsync(cancellationToken);
         try
@@ -69,7 +68,7 @@ internal sealed class PublishedIndex(ICoreReader reader, DiskContentStore store,
             bool isComplete = true;
             foreach (Stamp stamp in stamps.Values.Where(IsOutdated).OrderByDescending(stamp => stamp.Accepted))
             {
-                isComplete &= (isExact || !IsRecent(stamp)) && await ReadAsync(stamp, cancellationToken);
+                isComplete &= !IsRecent(stamp) && await ReadAsync(stamp, cancellationToken);
             }
 
             _indexed = isComplete ? own : _indexed;

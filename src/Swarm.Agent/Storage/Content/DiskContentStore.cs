@@ -11,9 +11,8 @@ namespace Swarm.Agent.Storage.Content;
 /// </summary>
 /// <remarks>
 /// File systems with reflinks (btrfs, XFS) need no hard links. Elsewhere an output is stored and published by hard
-/// link, so nothing is stored twice. The file mode stops writes except by root, whose edits are detected. Inputs are
-/// hard links too, but tasks that run as root get copies. A blob that reaches the link limit (65,000 on ext4) is
-/// copied.
+/// link, so nothing is stored twice. The file mode stops writes except by root, whose edits are detected. Readers link
+/// to <see cref="SharedCopies"/> instead. A blob that reaches the link limit (65,000 on ext4) is copied.
 /// </remarks>
 internal sealed class DiskContentStore : IContentStore
 {
@@ -39,11 +38,17 @@ internal sealed class DiskContentStore : IContentStore
         _own = FileCalls.RealPath(Folders.Own) ?? Folders.Own;
         _receiver = new BlobReceiver(Folders.Partial, options.StallTimeout, time);
         WriteOrder = new WriteOrder(_sharing, _blobs.Verified);
+        Shared = new SharedCopies(Folders, _blobs, _budget, _sharing, time);
         CopiesInputs = FileSharing.IgnoresModes || options.CopyInputs;
     }
 
-    /// <summary>Whether programs get a hard link to a blob only below a read-only mount.</summary>
-    internal bool CopiesInputs { get; }
+    /// <summary>Whether programs share a file only below a read-only mount.</summary>
+    internal bool CopiesInputs { get; init; }
+
+    /// <summary>How much of an attempt's inputs is cheap enough to copy for it alone.</summary>
+    internal long CheapCopyBytes { get; init; } = 64L << 20;
+
+    internal SharedCopies Shared { get; }
 
     /// <summary>The directory layout.</summary>
     internal AgentFolders Folders { get; }
@@ -165,7 +170,7 @@ internal sealed class DiskContentStore : IContentStore
     /// <summary>The same for an output, whose start may have been hashed while it was written.</summary>
     /// <remarks>
     /// It replaces an equal blob that is not in use. That one may be silently corrupt, and is a hard link to an earlier
-    /// result, which the readers of this output could damage.
+    /// result, which its user may change.
     /// </remarks>
     internal ValueTask<OutputFile> ImportOutputAsync(
         string path, PrefixHash? prefix, ContentPins.Scope pins, CancellationToken cancellationToken) =>
@@ -217,19 +222,17 @@ internal sealed class DiskContentStore : IContentStore
     public ValueTask LinkIntoAsync(Digest digest, string path, bool executable, CancellationToken cancellationToken) =>
         PlaceAsync(digest, path, executable, mayLink: !CopiesInputs, cancellationToken);
 
-    /// <summary>
-    /// Links a blob even for tasks that run as root; the caller must protect it with a read-only mount.
-    /// </summary>
+    /// <summary>Links a blob. No program may get a writable path to the link.</summary>
     internal ValueTask ShareIntoAsync(
         Digest digest, string path, bool executable, CancellationToken cancellationToken) =>
         PlaceAsync(digest, path, executable, mayLink: true, cancellationToken);
 
-    /// <summary>Makes a read-only copy of a blob.</summary>
+    /// <summary>Makes a private copy of a blob.</summary>
     internal async ValueTask CopyIntoAsync(
-        Digest digest, string path, bool executable, CancellationToken cancellationToken)
+        Digest digest, string path, bool executable, bool isWritable, CancellationToken cancellationToken)
     {
-        (string source, FileStat stored) = await WithMode(digest, executable, cancellationToken);
-        ushort mode = ContentModes.Of(executable, stored.Mode);
+        (string source, FileStat stored) = Require(digest, executable);
+        ushort mode = (ushort)(ContentModes.Of(executable, stored.Mode) | (isWritable ? FileStat.OwnerWrites : 0));
 
         // This takes few system calls, but the umask could clear an execute permission.
         using SmallFile? small = executable ? null : SmallFile.TryRead(source, stored.SizeBytes);
@@ -284,6 +287,11 @@ internal sealed class DiskContentStore : IContentStore
     /// <summary>The path of a blob; null if it is not stored.</summary>
     internal string? PathOf(Digest digest, bool executable) => Find(digest, executable)?.Path;
 
+    /// <summary>The file of a blob, which may have the other execute permission.</summary>
+    /// <exception cref="SwarmException">It is not stored.</exception>
+    internal (string Path, FileStat Facts) Require(Digest digest, bool executable) =>
+        Find(digest, executable) ?? throw Gone(digest);
+
     /// <inheritdoc cref="BlobDirectory.PlacesOf"/>
     internal IEnumerable<string> PlacesOf(Digest digest) => _blobs.PlacesOf(digest);
 
@@ -308,6 +316,10 @@ internal sealed class DiskContentStore : IContentStore
     internal ValueTask CopyAsync(string source, string target, CancellationToken cancellationToken) =>
         _sharing.CopyAsync(source, target, cancellationToken);
 
+    /// <inheritdoc cref="FileSharing.LinkAsync"/>
+    internal ValueTask<bool> LinkAsync(SharedCopies.Copy copy, string target, CancellationToken cancellationToken) =>
+        _sharing.LinkAsync(copy.Path, target, cancellationToken);
+
     /// <summary>Creates a read-only file with a blob's content: a link if the blob has the right mode.</summary>
     /// <param name="digest">The blob.</param>
     /// <param name="path">The new file.</param>
@@ -321,6 +333,11 @@ internal sealed class DiskContentStore : IContentStore
         ushort mode = ContentModes.Of(executable, ownMode ?? stored.Mode);
         bool hasMode = (stored.Mode & FileStat.Runnable) == mode;
         await PlaceAsync(source, stored, path, mode, mayLink: hasMode, cancellationToken);
+        if (Shared.IsLent(stored.Inode))
+        {
+            File.Delete(path);
+            await PlaceAsync(source, stored, path, mode, mayLink: false, cancellationToken);
+        }
     }
 
     /// <summary>
@@ -483,7 +500,7 @@ internal sealed class DiskContentStore : IContentStore
     private async ValueTask<(string Path, FileStat Facts)> WithMode(
         Digest digest, bool executable, CancellationToken cancellationToken)
     {
-        (string source, FileStat facts) = Find(digest, executable) ?? throw Gone();
+        (string source, FileStat facts) = Require(digest, executable);
         if (source.EndsWith(RunnableSuffix, StringComparison.Ordinal) == executable)
         {
             return (source, facts);
@@ -495,8 +512,9 @@ internal sealed class DiskContentStore : IContentStore
             await _sharing.CopyAsync(source, place, cancellationToken);
             Seal(place, digest, ContentModes.Like(source, executable));
         });
-        return (copy, FileCalls.Stat(copy, follow: false) ?? throw Gone());
-
-        SwarmException Gone() => new(ErrorCode.InputMissing, $"content {digest.Short} is no longer in the store");
+        return (copy, FileCalls.Stat(copy, follow: false) ?? throw Gone(digest));
     }
+
+    private static SwarmException Gone(Digest digest) =>
+        new(ErrorCode.InputMissing, $"content {digest.Short} is no longer in the store");
 }

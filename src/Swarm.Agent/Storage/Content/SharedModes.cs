@@ -2,7 +2,7 @@ using Swarm.Agent.Platform;
 
 namespace Swarm.Agent.Storage.Content;
 
-/// <summary>Undoes what readers do to the mode of a stored file, which its published link shares.</summary>
+/// <summary>Undoes what readers do to the mode of a file that they share.</summary>
 internal sealed class SharedModes
 {
     private readonly Dictionary<ulong, (ushort Mode, int Readers)> _files = [];

@@ -1,0 +1,213 @@
+using System.Text;
+using Swarm.Agent.Platform;
+
+namespace Swarm.Agent.Storage.Content;
+
+/// <summary>
+/// The files that readers share by hard links. None is a result or a user's file, so a reader that unlocks one harms
+/// only its fellow readers. A copy goes a minute after its last reader, or with the agent's scratch folder.
+/// </summary>
+internal sealed class SharedCopies(
+    AgentFolders folders, BlobDirectory blobs, ContentBudget budget, FileSharing sharing, TimeProvider time)
+{
+    // With less free space than this many times a new copy, the unused ones go at once.
+    private const int SpareFactor = 4;
+
+    private static readonly TimeSpan s_idleLimit = TimeSpan.FromMinutes(1);
+
+    private readonly DigestLocks _making = new();
+    private readonly Lock _gate = new();
+    private readonly Dictionary<Digest, Copy> _current = [];
+    private readonly HashSet<ulong> _lent = [];
+    private ITimer? _sweep;
+
+    /// <summary>The shared copy of a blob, until <see cref="Release"/>.</summary>
+    /// <exception cref="SwarmException">The disk is full.</exception>
+    internal ValueTask<Copy> OfBlobAsync(string blob, Digest digest, ushort mode, CancellationToken token) =>
+        AcquireAsync(KeyOf($"{digest} {mode}"), blob, digest, mode, token);
+
+    /// <summary>The shared copy of a user's file as it is now, with its time, until <see cref="Release"/>.</summary>
+    /// <exception cref="SwarmException">The disk is full.</exception>
+    internal ValueTask<Copy> OfFileAsync(string path, ushort mode, CancellationToken token) =>
+        AcquireAsync(KeyOf($"{path} {StatusOf(path)} {mode}"), path, null, mode, token);
+
+    /// <summary>Lends a blob itself as its shared copy; null if it has another link, which may be a result.</summary>
+    internal Copy? TryLend(string blob, Digest digest)
+    {
+        // A publisher links first and asks IsLent afterwards, so one of the two sees the other.
+        lock (_gate)
+        {
+            FileStat facts = StatusOf(blob);
+            Digest key = KeyOf($"{blob} {facts.Inode}");
+            return TryUse(key) ?? (facts.Links == 1 && _lent.Add(facts.Inode)
+                ? _current[key] = new Copy(key, blob, digest, facts.Inode) { IsLent = true } : null);
+        }
+    }
+
+    /// <summary>Whether readers may have links to a blob.</summary>
+    internal bool IsLent(ulong inode)
+    {
+        lock (_gate)
+        {
+            return _lent.Contains(inode);
+        }
+    }
+
+    /// <summary>Keeps a changed copy, which the caller has not released yet, from later readers.</summary>
+    internal void Withdraw(Copy copy)
+    {
+        lock (_gate)
+        {
+            if (_current.GetValueOrDefault(copy.Key) == copy)
+            {
+                _current.Remove(copy.Key);
+            }
+        }
+    }
+
+    internal void Release(Copy copy)
+    {
+        lock (_gate)
+        {
+            copy.ReleasedAt = time.GetTimestamp();
+            ScheduleSweep();
+            if (--copy.Readers > 0 || _current.GetValueOrDefault(copy.Key) == copy)
+            {
+                return;
+            }
+        }
+
+        Delete(copy);
+    }
+
+    /// <summary>Deletes the copies that have had no reader for some time.</summary>
+    internal void RemoveUnused(TimeSpan idle)
+    {
+        Copy[] unused;
+        lock (_gate)
+        {
+            unused = [.. _current.Values.Where(one => one.Readers == 0 && time.GetElapsedTime(one.ReleasedAt) >= idle)];
+            Array.ForEach(unused, Withdraw);
+            _sweep?.Dispose();
+            _sweep = null;
+            if (_current.Values.Any(one => one.Readers == 0))
+            {
+                ScheduleSweep();
+            }
+        }
+
+        Array.ForEach(unused, Delete);
+    }
+
+    private static Digest KeyOf(string text) => Digest.Of(Encoding.UTF8.GetBytes(text));
+
+    private static FileStat StatusOf(string path) =>
+        FileCalls.Stat(path, follow: false) ?? throw new FileNotFoundException(null, path);
+
+    private void ScheduleSweep() =>
+        _sweep ??= time.CreateTimer(_ => RemoveUnused(s_idleLimit), null, s_idleLimit / 2, Timeout.InfiniteTimeSpan);
+
+    private async ValueTask<Copy> AcquireAsync(
+        Digest key, string source, Digest? digest, ushort mode, CancellationToken cancellationToken)
+    {
+        using IDisposable turn = await _making.EnterAsync(key, cancellationToken);
+        if (TryUse(key) is { } known)
+        {
+            return known;
+        }
+
+        Copy made = await MakeAsync(key, source, digest, mode, cancellationToken);
+        lock (_gate)
+        {
+            return _current[key] = made;
+        }
+    }
+
+    private Copy? TryUse(Digest key)
+    {
+        Copy? copy;
+        lock (_gate)
+        {
+            if (!_current.TryGetValue(key, out copy))
+            {
+                return null;
+            }
+
+            copy.Readers++;
+        }
+
+        if (FileCalls.Stat(copy.Path, follow: false) is { } facts && blobs.IsIntact(facts, copy.Digest)
+            && (facts.Mode & FileStat.OwnerReads) != 0)
+        {
+            return copy;
+        }
+
+        Withdraw(copy);
+        Release(copy);
+        return null;
+    }
+
+    private async Task<Copy> MakeAsync(
+        Digest key, string source, Digest? known, ushort mode, CancellationToken cancellationToken)
+    {
+        FileStat original = StatusOf(source);
+        if (DiskFailure.FreeBytes(folders.Root) / SpareFactor < original.SizeBytes)
+        {
+            RemoveUnused(TimeSpan.Zero);
+        }
+
+        // It evicts content from a full disk, but does not count towards the store's own limit.
+        using IDisposable? room =
+            await budget.ReserveAsync(budget.IsLimited ? 0 : original.SizeBytes, cancellationToken);
+        DurableFile.CreateFolder(folders.Scratch);
+        string path = Path.Combine(folders.Scratch, $"input-{Guid.NewGuid():N}");
+        try
+        {
+            await sharing.CopyAsync(source, path, cancellationToken);
+            FileCalls.SetMode(path, mode);
+            FileCalls.TrySetWriteTime(path, original.WrittenNanos);
+            Digest digest = known ?? (await FileHasher.HashAsync(path, cancellationToken)).Digest;
+            FileStat facts = StatusOf(path);
+            blobs.Verified.Add(facts, digest);
+            return new Copy(key, path, digest, facts.Inode);
+        }
+        catch
+        {
+            FileCalls.TryDelete(path);
+            throw;
+        }
+    }
+
+    private void Delete(Copy copy)
+    {
+        if (!copy.IsLent)
+        {
+            FileCalls.TryDelete(copy.Path);
+            return;
+        }
+
+        lock (_gate)
+        {
+            _lent.Remove(copy.Inode);
+        }
+    }
+
+    /// <summary>A file to link to.</summary>
+    internal sealed class Copy(Digest key, string path, Digest digest, ulong inode)
+    {
+        internal Digest Key => key;
+
+        internal string Path => path;
+
+        internal Digest Digest => digest;
+
+        internal ulong Inode => inode;
+
+        /// <summary>Whether it is the stored blob itself.</summary>
+        internal bool IsLent { get; init; }
+
+        internal int Readers { get; set; } = 1;
+
+        internal long ReleasedAt { get; set; }
+    }
+}
