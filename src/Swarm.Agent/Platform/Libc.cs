@@ -221,9 +221,6 @@ internal static class Libc
     [DllImport("libc", EntryPoint = "fcntl", SetLastError = true)]
     internal static extern int Fcntl(int descriptor, int command, int argument);
 
-    [DllImport("libc", EntryPoint = "getdtablesize")]
-    internal static extern int MaxDescriptors();
-
     [DllImport("libc", EntryPoint = "pipe2", SetLastError = true)]
     private static extern int Pipe2(int[] ends, int flags);
 

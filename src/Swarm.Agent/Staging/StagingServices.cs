@@ -13,7 +13,6 @@ internal sealed class StagingServices(
     DataFabric fabric, MoverCatalog movers, ManifestFormat format, TimeProvider time, ILogger<DataFabric> logger)
 {
     private readonly SharedModes _modes = new();
-    private readonly CopyOnWrite _copyOnWrite = new(fabric.Store, fabric.PublishedPathsOf, time, logger);
 
     internal DataFabric Fabric => fabric;
 
@@ -29,5 +28,5 @@ internal sealed class StagingServices(
     internal OutputPublisher Publisher { get; } = new(fabric.Store);
 
     /// <summary>Creates the watch over the shared inputs of a workspace.</summary>
-    internal InputWatch WatchFor(Workspace workspace) => new(workspace, fabric.Store, _modes, _copyOnWrite, time);
+    internal InputWatch WatchFor(Workspace workspace) => new(workspace, fabric.Store, _modes, time);
 }
