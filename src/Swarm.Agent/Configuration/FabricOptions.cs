@@ -49,8 +49,8 @@ public sealed record FabricOptions
     public VerifyContent Verify { get; init; } = VerifyContent.Changed;
 
     /// <summary>
-    /// Whether activities get copies of large stored inputs instead of hard links. Default false. Copies take time and
-    /// space, but protect results even from a job on another host that makes its input writable and changes it.
+    /// Whether each attempt gets its own copy of a large input instead of a shared one. Default false. Copies take time
+    /// and space, but a program that unlocks and changes its input then fails no other reader.
     /// </summary>
     public bool CopyInputs { get; init; }
 

@@ -9,6 +9,9 @@ internal static class PluginTraits
     /// <summary>Whether the plugin adds files after staging, before its first program.</summary>
     internal static bool AddsFiles(ActivitySpec spec) => spec.Plugin is "function" or "map";
 
+    /// <summary>Whether it starts no program, and at most renames its inputs.</summary>
+    internal static bool StartsNoProgram(ActivitySpec spec) => spec.Plugin is "transfer" or "noop";
+
     /// <summary>Whether it keeps a journal of finished elements, whose files the next attempt takes over.</summary>
     internal static bool ResumesElements(ActivitySpec spec) => spec.Plugin == "map";
 }

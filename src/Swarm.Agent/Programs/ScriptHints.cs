@@ -128,7 +128,7 @@ internal static partial class ScriptHints
     private static partial Regex Denied();
 
     [GeneratedRegex(
-        "permission denied|read-?only|other link|not permitted|resource (busy|temporarily)|levels of symbolic links",
+        "permission denied|read-?only|other link|not permitted|resource busy|levels of symbolic links",
         RegexOptions.IgnoreCase)]
     private static partial Regex NotWritable();
 

@@ -1,6 +1,5 @@
 using Swarm.Agent.Execution.Context;
 using Swarm.Agent.Execution.Environments;
-using Swarm.Agent.Staging.Inputs;
 using Swarm.Agent.Staging.Outputs;
 using Swarm.Agent.Storage.Workspaces;
 using Swarm.Plugins;
@@ -22,7 +21,6 @@ internal sealed class BatchExecutor(AttemptScope attempt, PluginSession session)
         await using LogTruncator truncator = TruncateLogsOf(staged.Workspace);
         PluginRequest request =
             await session.PrepareAsync(staged, programs, ActivityState.StagingIn, cancellationToken);
-        InputWatch.Save(staged.Workspace.Root, staged.Inputs.Watch.Linked);
         staged.Secrets.BeginJob(staged.Workspace);
         return session.Evaluate((await CallAsync(request, cancellationToken))!, staged, programs);
     }

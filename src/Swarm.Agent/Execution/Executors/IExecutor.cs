@@ -15,6 +15,9 @@ internal interface IExecutor
     /// <summary>What went wrong with the place itself, or null. It overrides what the plugin made of that.</summary>
     SwarmException? Fault => null;
 
+    /// <summary>Whether its programs get a copy of the workspace.</summary>
+    bool CopiesWorkspace => false;
+
     /// <summary>How programs at this place can read an input without a copy.</summary>
     ValueTask<InputSharing> GetSharingAsync(CancellationToken cancellationToken);
 

@@ -17,6 +17,8 @@ internal sealed class WorkerExecutor(AttemptScope attempt, PluginSession session
 
     private AttemptServices Services => attempt.Services;
 
+    public bool CopiesWorkspace => !worker.IsShared;
+
     private string Name => attempt.Order.Worker!;
 
     // Nothing is mounted for a copy. The worker gets the files from the mount's source, which saves a copy here.

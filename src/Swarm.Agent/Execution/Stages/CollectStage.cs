@@ -66,8 +66,8 @@ internal sealed class CollectStage(AttemptScope attempt)
         string inputWarning = changedInput is null ? ""
             : $"its input '{Printable.Of(changedInput, MaxPathLength)}' changed while it ran, so it may have read two "
                 + "versions; --resume runs it again";
-        return new CollectedOutputs(
-            files, recorded, reuseKey, provenance, [ran.PluginWarning, ran.ProcessWarning, inputWarning], start);
+        string[] warnings = [ran.PluginWarning, ran.ProcessWarning, inputWarning, ran.Staged.Inputs.Warning];
+        return new CollectedOutputs(files, recorded, reuseKey, provenance, warnings, start);
     }
 
     private async ValueTask<StoredOutputs> StoreAsync(ProgramResult ran, CancellationToken cancellationToken)

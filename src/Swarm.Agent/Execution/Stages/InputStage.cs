@@ -1,6 +1,7 @@
 using Swarm.Agent.Execution.Context;
 using Swarm.Agent.Execution.Environments;
 using Swarm.Agent.Execution.Executors;
+using Swarm.Agent.Programs;
 using Swarm.Agent.Staging;
 using Swarm.Agent.Staging.Inputs;
 using Swarm.Agent.Staging.Transfers;
@@ -52,6 +53,7 @@ internal sealed class InputStage(
         Services.Staging.Publisher.CheckDestinations(attempt.Workspace);
         InputSharing sharing = Spec.Inputs.Any(input => input.IsReadOnly) && plugin.SharesInputs(Spec)
             ? await executor.GetSharingAsync(cancellationToken) : default;
+        sharing = sharing with { HasNoPrograms = executor.CopiesWorkspace || PluginTraits.StartsNoProgram(Spec) };
         long start = attempt.Meter.Start();
         await (prefetched is { IsCompleted: false } ? attempt.ReportStagingAsync("") : default);
         long prefetchedBytes = prefetched is null ? 0 : await prefetched.WaitAsync(cancellationToken);
@@ -105,6 +107,7 @@ internal sealed class InputStage(
     private async ValueTask<StagedInputs> PlaceAsync(
         IReadOnlyList<PlannedFile>[] plans, InputSharing sharing, CancellationToken cancellationToken)
     {
+        await CheckEarlierElementsAsync();
         DataFabric fabric = Services.Fabric;
         InputPlacer placer = new(attempt.Workspace, fabric.Store, plans, sharing, attempt.Watch, Services.Staging.Time);
         StagedInputs inputs = await placer.PlaceAsync(cancellationToken);
@@ -114,6 +117,21 @@ internal sealed class InputStage(
         }
 
         return inputs;
+    }
+
+    // The agent may have been killed before it checked the shared inputs from which those were made.
+    private async ValueTask CheckEarlierElementsAsync()
+    {
+        for (int number = 1; number < attempt.Order.Attempt.Number; number++)
+        {
+            Workspace earlier = new(Services.Fabric.Store.Folders, attempt.Order with { Attempt = new(number) });
+            if (earlier.HasElements)
+            {
+                InputWatch watch = Services.Staging.WatchFor(earlier);
+                watch.Resume();
+                await watch.EndAsync(isJobRunning: false);
+            }
+        }
     }
 
     private async ValueTask<StagedAttempt> AddSoftwareAsync(StagedAttempt staged, CancellationToken cancellationToken)

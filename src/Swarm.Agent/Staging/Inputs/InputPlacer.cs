@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Storage;
 using Swarm.Agent.Storage.Content;
@@ -15,9 +16,10 @@ internal sealed class InputPlacer(
     InputWatch watch,
     TimeProvider time)
 {
-    private readonly ReadOnlyInputs _readOnly = new(workspace, plans, sharing, store.CopiesInputs);
+    private readonly PlacementRules _rules = new(workspace, plans, sharing, store);
     private readonly List<InputMount> _mounts = [];
-    private readonly bool _unlocks = UnlockingCommand.Is(workspace.Order.Spec);
+    private readonly ConcurrentDictionary<string, SharedCopies.Copy> _shared = [];
+    private readonly Lazy<HashSet<Digest>> _keptCopies = new(() => [.. store.Copies.Digests(store.TryOpen)]);
     private readonly PreparedFolders _folders = new(workspace.WorkingDir);
 
     private IReadOnlyList<ActivityInput> Inputs => workspace.Order.Spec.Inputs;
@@ -29,16 +31,21 @@ internal sealed class InputPlacer(
     /// <exception cref="StagingEndedException">An input has another digest than its reference names.</exception>
     internal async ValueTask<StagedInputs> PlaceAsync(CancellationToken cancellationToken)
     {
+        InputForm[][] ways = [.. plans.Select((files, i) => _rules.Choose(Inputs[i], files, TopsOf(Inputs[i], files)))];
+        Item[] items = [.. plans.SelectMany((files, i) => files.Zip(ways[i], (f, way) => new Item(Inputs[i], f, way)))];
+        Item[] shared = [.. items.Where(item => item.Way == InputForm.SharedCopy)];
+        await FileBatch.ForAsync(shared.Length, (i, token) => AcquireAsync(shared[i], token), cancellationToken);
+
         // Local files keep their own times, and what activities wrote comes after them.
         WriteWindow window = WriteWindow.Since(
             plans.SelectMany(files => files).Select(file => file.WrittenNanos).DefaultIfEmpty().Max(), time);
-        bool hasOrder = plans.Sum(files => files.Count) > 1;
+        bool hasOrder = items.Length > 1;
         if (hasOrder)
         {
             // Before any link exists: attempts that waited for the same transfer link at the same moment.
             store.WriteOrder.Prepare(
-                Ordered(file => WriteOrder.IsLarge(file.SizeBytes)
-                    ? store.PathOf(file.Digest!.Value, file.Executable) : null),
+                Ordered(file => !WriteOrder.IsLarge(file.SizeBytes) ? null
+                    : SharedCopyOf(file)?.Path ?? store.PathOf(file.Digest!.Value, file.Executable)),
                 window,
                 isInStore: true);
         }
@@ -46,7 +53,7 @@ internal sealed class InputPlacer(
         List<StagedInput> staged = [];
         for (int i = 0; i < plans.Count; i++)
         {
-            staged.Add(await PlaceAsync(Inputs[i], plans[i], cancellationToken));
+            staged.Add(await PlaceAsync(Inputs[i], plans[i], ways[i], cancellationToken));
         }
 
         if (hasOrder)
@@ -57,15 +64,42 @@ internal sealed class InputPlacer(
 
         IEnumerable<PlannedFile> all = plans.SelectMany(files => files);
         InputLayout layout = InputLayout.Record(workspace, _mounts, all.Select(file => file.Target));
-        watch.Begin(
-            plans.SelectMany((files, i) => files.Where(
-                file => file is { Digest: not null, IsDirectory: false } && !IsCopied(file, Inputs[i]))));
-        return new StagedInputs(layout, watch) { Locations = staged, Plans = plans, Key = StagedInputs.KeyOf(all) };
+        watch.Begin(items
+            .Where(item => item.Way is not (InputForm.WritableCopy or InputForm.ReadOnlyCopy))
+            .Select(item => (item.File, SharedCopyOf(item.File))));
+        return new StagedInputs(layout, watch)
+        {
+            Locations = staged,
+            Plans = plans,
+            Key = StagedInputs.KeyOf(all),
+            Warning = WarningOf(items),
+        };
     }
 
-    // Its owner can unlock a hard link, and small files can be too many for a lease each.
-    private bool IsCopied(PlannedFile file, ActivityInput input) =>
-        input.IsWritable || (!input.IsReadOnly && (_unlocks || file.SizeBytes <= SmallFile.MaxBytes));
+    private string WarningOf(Item[] items) =>
+        Array.Find(items, item => item.Way == InputForm.SymbolicLink && !_rules.IsMarked(item.Input)) is { } linked
+            ? $"its input '{Printable.Of(linked.Input.Name)}' was too large to copy and could not be mounted, so it "
+                + "got symbolic links, which 'tar' and 'find -type f' do not follow; .Writable() gives a copy"
+            : "";
+
+    private SharedCopies.Copy? SharedCopyOf(PlannedFile file) => _shared.GetValueOrDefault(file.Target);
+
+    private async ValueTask AcquireAsync(Item item, CancellationToken cancellationToken)
+    {
+        PlannedFile file = item.File;
+        string source = file.LocalPath ?? store.Require(file.Digest!.Value, file.Executable).Path;
+        ushort mode = ContentModes.Like(source, file.Executable);
+        SharedCopies.Copy copy = file.Digest is { } digest
+            ? TryLend(digest) ?? await store.Shared.OfBlobAsync(source, digest, mode, cancellationToken)
+            : await store.Shared.OfFileAsync(source, mode, cancellationToken);
+        watch.Hold(copy);
+        _shared.TryAdd(file.Target, copy);
+
+        // What was only fetched for its readers needs no second copy, if they promise to leave it alone.
+        SharedCopies.Copy? TryLend(Digest content) => item.Input.IsReadOnly && !_keptCopies.Value.Contains(content)
+            && FileCalls.Stat(source, follow: false)?.Permissions == mode
+                ? store.Shared.TryLend(source, content) : null;
+    }
 
     // Files without a known order form one group of one rank, so none looks older than another.
     private List<OrderedFile> Ordered(Func<PlannedFile, string?> pathOf)
@@ -91,24 +125,23 @@ internal sealed class InputPlacer(
     }
 
     private async ValueTask<StagedInput> PlaceAsync(
-        ActivityInput input, IReadOnlyList<PlannedFile> files, CancellationToken cancellationToken)
+        ActivityInput input, IReadOnlyList<PlannedFile> files, InputForm[] ways, CancellationToken cancellationToken)
     {
         string[] tops = TopsOf(input, files);
-        ReadOnlyInputs.Method method = _readOnly.Choose(input, files, tops, _mounts.Count);
-        if (method == ReadOnlyInputs.Method.MountOriginal)
+        bool isWhole = ways is [InputForm.WholeMount, ..];
+        if (isWhole && files.First(file => !file.IsDirectory).MountSource is { } source)
         {
-            MountOriginal(input, files.First(file => !file.IsDirectory).MountSource!);
+            SafePath.Prepare(workspace.WorkingDir, input.Name);
+            _mounts.Add(InputMount.OverPlaceholder(source, workspace.PathOf(input.Name)));
         }
         else
         {
             string[] targets = [.. files.Select(file => _folders.Prepare(file.Target))];
             await FileBatch.ForAsync(
-                files.Count, (i, token) => PutAsync(targets[i], files[i], input, method, token), cancellationToken);
-        }
-
-        if (method == ReadOnlyInputs.Method.MountStored)
-        {
-            _mounts.AddRange(tops.Select(top => new InputMount(top, top)));
+                files.Count, (i, token) => PutAsync(targets[i], files[i], ways[i], token), cancellationToken);
+            _mounts.AddRange(isWhole
+                ? tops.Select(top => new InputMount(top, top))
+                : files.Where((_, i) => ways[i] == InputForm.Mount).Select(MountOf));
         }
 
         if (files.Count == 0 && input is { Ref: DataRef.Output { Path.Length: 0 }, Name.Length: > 0 })
@@ -119,7 +152,7 @@ internal sealed class InputPlacer(
 
         if (FiredVersions.Covers(workspace.Order.Graph, input.Ref))
         {
-            CheckOriginals(input, files, method);
+            CheckOriginals(input, files, ways);
         }
         else if (input.Ref.Digest is not null)
         {
@@ -133,7 +166,7 @@ internal sealed class InputPlacer(
     }
 
     // The planner has checked the version, but an original can change while it is copied or read in place.
-    private void CheckOriginals(ActivityInput input, IReadOnlyList<PlannedFile> files, ReadOnlyInputs.Method method)
+    private void CheckOriginals(ActivityInput input, IReadOnlyList<PlannedFile> files, InputForm[] ways)
     {
         bool IsUnchanged() => files.All(file => file.LocalPath is null || file.IsSourceUnchanged());
         if (!IsUnchanged())
@@ -141,11 +174,11 @@ internal sealed class InputPlacer(
             throw FiredVersions.Changed(input.Ref);
         }
 
-        if (method == ReadOnlyInputs.Method.Link)
+        if (ways.Any(way => way is InputForm.SymbolicLink or InputForm.Mount))
         {
             watch.AddOriginal(input.Ref, IsUnchanged);
         }
-        else if (method == ReadOnlyInputs.Method.MountOriginal)
+        else if (ways is [InputForm.WholeMount, ..] && files.Any(file => file.LocalPath is not null))
         {
             // A mount also shows files that are added later.
             PlannedFile[] planned = [.. files.Where(file => !file.IsDirectory)];
@@ -154,20 +187,8 @@ internal sealed class InputPlacer(
         }
     }
 
-    private void MountOriginal(ActivityInput input, string source)
-    {
-        string placeholder = SafePath.Prepare(workspace.WorkingDir, input.Name);
-        if (Directory.Exists(source))
-        {
-            Directory.CreateDirectory(placeholder);
-        }
-        else
-        {
-            File.WriteAllBytes(placeholder, []);
-        }
-
-        _mounts.Add(new InputMount(source, workspace.PathOf(input.Name)));
-    }
+    private InputMount MountOf(PlannedFile file) => workspace.PathOf(file.Target) is var path && file.LocalPath is null
+        ? new InputMount(path, path) : InputMount.OverPlaceholder(file.LocalPath!, path);
 
     // For a file that is read in place, hash the copy, because its owner may modify the original at any time.
     private async ValueTask CheckDigestAsync(
@@ -192,11 +213,7 @@ internal sealed class InputPlacer(
     }
 
     private async ValueTask PutAsync(
-        string target,
-        PlannedFile file,
-        ActivityInput input,
-        ReadOnlyInputs.Method method,
-        CancellationToken cancellationToken)
+        string target, PlannedFile file, InputForm way, CancellationToken cancellationToken)
     {
         if (FileCalls.Stat(target, follow: false) is { } there && !(there.IsFolder && file.IsDirectory))
         {
@@ -209,56 +226,42 @@ internal sealed class InputPlacer(
         {
             FileCalls.TryMakeFolder(target);
         }
-        else if (input.IsWritable)
+        else if (way is InputForm.WritableCopy or InputForm.ReadOnlyCopy)
         {
-            await CopyWritableAsync(file, target, cancellationToken);
+            await CopyAsync(file, target, way == InputForm.WritableCopy, cancellationToken);
+        }
+        else if (way == InputForm.SharedCopy)
+        {
+            if (!await store.LinkAsync(_shared[file.Target], target, cancellationToken) && file.LocalPath is not null)
+            {
+                FileCalls.TrySetWriteTime(target, file.WrittenNanos);
+            }
         }
         else if (file.Digest is { } digest)
         {
-            await (method == ReadOnlyInputs.Method.MountStored
-                ? store.ShareIntoAsync(digest, target, file.Executable, cancellationToken)
-                : IsCopied(file, input) ? store.CopyIntoAsync(digest, target, file.Executable, cancellationToken)
-                : store.LinkIntoAsync(digest, target, file.Executable, cancellationToken));
+            await store.ShareIntoAsync(digest, target, file.Executable, cancellationToken);
         }
-        else if (method == ReadOnlyInputs.Method.Link)
+        else if (way == InputForm.SymbolicLink)
         {
             File.CreateSymbolicLink(target, file.LocalPath!);
         }
-        else
-        {
-            await CopyAsync(file, target, input.IsReadOnly, cancellationToken);
-        }
     }
 
-    private async ValueTask CopyWritableAsync(PlannedFile file, string target, CancellationToken cancellationToken)
-    {
-        string source = file.LocalPath ?? store.PathOf(file.Digest!.Value, file.Executable)
-            ?? throw new SwarmException(
-                ErrorCode.InputMissing, $"'{Printable.Of(file.Target)}' is no longer in the store");
-        await store.CopyAsync(source, target, cancellationToken);
-        FileCalls.SetMode(target, (ushort)(ContentModes.Like(source, file.Executable) | FileStat.OwnerWrites));
-        if (file.LocalPath is not null)
-        {
-            FileCalls.TrySetWriteTime(target, file.WrittenNanos);
-        }
-    }
-
-    // A program that writes to its copy leaves the original intact.
     private async ValueTask CopyAsync(
-        PlannedFile file, string target, bool isReadOnly, CancellationToken cancellationToken)
+        PlannedFile file, string target, bool isWritable, CancellationToken cancellationToken)
     {
-        await store.CopyAsync(file.LocalPath!, target, cancellationToken);
+        if (file.LocalPath is not { } source)
+        {
+            await store.CopyIntoAsync(file.Digest!.Value, target, file.Executable, isWritable, cancellationToken);
+            return;
+        }
+
+        await store.CopyAsync(source, target, cancellationToken);
+        FileCalls.SetMode(
+            target, (ushort)(ContentModes.Like(source, file.Executable) | (isWritable ? FileStat.OwnerWrites : 0)));
 
         // A reflink does not keep the time.
         FileCalls.TrySetWriteTime(target, file.WrittenNanos);
-        if (isReadOnly)
-        {
-            FileCalls.SetMode(target, ContentModes.Like(file.LocalPath!, file.Executable));
-        }
-        else if (file.Executable && FileCalls.Stat(target, follow: false) is { } facts)
-        {
-            FileCalls.SetMode(target, facts.ExecutableMode);
-        }
     }
 
     private string[] TopsOf(ActivityInput input, IReadOnlyList<PlannedFile> files)
@@ -269,4 +272,6 @@ internal sealed class InputPlacer(
             : files.Select(file => file.Target.Split('/')[0]).Distinct(StringComparer.Ordinal);
         return [.. tops.Select(top => Path.Combine(workspace.WorkingDir, top))];
     }
+
+    private sealed record Item(ActivityInput Input, PlannedFile File, InputForm Way);
 }

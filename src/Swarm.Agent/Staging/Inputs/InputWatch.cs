@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Storage;
@@ -7,15 +8,15 @@ using Swarm.Agent.Storage.Workspaces;
 namespace Swarm.Agent.Staging.Inputs;
 
 /// <summary>
-/// Watches the inputs that one attempt shares with others, and finds one that was changed. They are hard links to
-/// stored content, and so to the published file and the inputs of other attempts, or a trigger's original files.
+/// Watches the inputs that one attempt shares with others, and finds one that was changed. They are hard links, or
+/// a trigger's original files.
 /// </summary>
-internal sealed class InputWatch(
-    Workspace workspace, DiskContentStore store, SharedModes modes, CopyOnWrite guard, TimeProvider time)
+internal sealed class InputWatch(Workspace workspace, DiskContentStore store, SharedModes modes, TimeProvider time)
 {
     private const string ListFile = "shared-inputs";
 
     private readonly List<SharedInput> _linked = [];
+    private readonly ConcurrentQueue<SharedCopies.Copy> _held = [];
     private readonly List<(DataRef Ref, Func<bool> IsUnchanged)> _originals = [];
     private SharedInput? _changed;
     private bool _isChecked;
@@ -23,10 +24,10 @@ internal sealed class InputWatch(
     // When the links were in place, by the file system's clock.
     private long _linkedNanos;
 
-    /// <summary>The inputs that are links to stored content.</summary>
+    /// <summary>The inputs that are hard links.</summary>
     internal IReadOnlyList<SharedInput> Linked => _linked;
 
-    /// <summary>Lists linked inputs for a later attempt that reattaches to this one's job.</summary>
+    /// <summary>Lists linked inputs for a later attempt that takes over this one's job or map elements.</summary>
     internal static void Save(string runFolder, IReadOnlyList<SharedInput> linked)
     {
         if (linked.Count > 0)
@@ -40,17 +41,22 @@ internal sealed class InputWatch(
     /// <summary>Adds a file or folder of a trigger that the program reads in place.</summary>
     internal void AddOriginal(DataRef data, Func<bool> isUnchanged) => _originals.Add((data, isUnchanged));
 
+    /// <summary>Keeps a shared copy until <see cref="EndAsync"/>.</summary>
+    internal void Hold(SharedCopies.Copy copy) => _held.Enqueue(copy);
+
     /// <summary>Begins with inputs that have been placed. <see cref="EndAsync"/> has to follow.</summary>
-    internal void Begin(IEnumerable<PlannedFile> files)
+    internal void Begin(IEnumerable<(PlannedFile File, SharedCopies.Copy? Copy)> files)
     {
-        foreach (PlannedFile file in files)
+        foreach ((PlannedFile file, SharedCopies.Copy? copy) in files)
         {
-            if (FileCalls.Stat(workspace.PathOf(file.Target), follow: false) is { Links: > 1 } facts)
+            if ((copy?.Digest ?? file.Digest) is { } digest
+                && FileCalls.Stat(workspace.PathOf(file.Target), follow: false) is { IsFile: true, Links: > 1 } facts)
             {
-                Add(file.Target, file.Digest!.Value, facts);
+                Add(file.Target, digest, facts, copy);
             }
         }
 
+        Save(workspace.Root, _linked);
         if (_linked.Count > 0 && FileCalls.TrySetWriteTime(workspace.Root, WriteWindow.Now(time)))
         {
             _linkedNanos = FileCalls.Stat(workspace.Root, follow: false)?.ChangedNanos ?? 0;
@@ -69,7 +75,7 @@ internal sealed class InputWatch(
                 && FileCalls.Stat(workspace.PathOf(name), follow: false) is { IsFile: true } facts
                 && inode == $"{facts.Inode}")
             {
-                Add(name, digest, facts with { Mode = mode });
+                Add(name, digest, facts with { Mode = mode }, null);
             }
         }
     }
@@ -95,13 +101,12 @@ internal sealed class InputWatch(
         {
             throw new SwarmException(
                 ErrorCode.OutputRejected,
-                $"the shared input '{Printable.Of(input.Name)}' was changed in place"
-                + (store.SizeOf(input.Digest) is null ? ", and with it the file that its producer published here" : "")
-                + "; ask for a private copy with .Writable() wherever it is changed");
+                $"the shared input '{Printable.Of(input.Name)}' was changed in place; ask for a private copy with "
+                + ".Writable() wherever it is changed");
         }
     }
 
-    /// <summary>Finds the changed inputs, and quarantines stored content that has changed with them.</summary>
+    /// <summary>Finds the changed inputs, and keeps them from later readers.</summary>
     /// <returns>One that has been found so far; null if there is none.</returns>
     internal async ValueTask<SharedInput?> CheckAsync(CancellationToken cancellationToken)
     {
@@ -121,14 +126,13 @@ internal sealed class InputWatch(
                 && LooksWritten(input, facts) && !await HasDigestAsync(path, input.Digest, token)))
             {
                 _changed = input;
-                store.Verify(input.Digest);
+                Withdraw(input);
             }
         }
 
         // Each new link moves a file's change time too, so that alone would have large files hashed for most readers.
-        bool LooksWritten(SharedInput input, FileStat facts) => input.WasOpened || !store.IsIntact(facts, input.Digest)
-            || (input.Watch?.WasWritten ?? (facts.ChangedNanos > _linkedNanos
-                && (input.Lease is null || VerifiedFiles.Covers(facts))));
+        bool LooksWritten(SharedInput input, FileStat facts) => !store.IsIntact(facts, input.Digest)
+            || (input.Watch?.WasWritten ?? facts.ChangedNanos > _linkedNanos);
     }
 
     /// <summary>Restores their modes, so it follows the collection of outputs, which may be renamed inputs.</summary>
@@ -145,40 +149,40 @@ internal sealed class InputWatch(
             {
                 string? path = isJobRunning ? null : PathOf(input);
                 modes.RemoveReader(input.Inode, path);
-                input.Lease?.Dispose();
                 input.Watch?.Dispose();
             }
 
             _linked.Clear();
-        }
-    }
-
-    private void Add(string name, Digest digest, FileStat facts)
-    {
-        string path = workspace.PathOf(name);
-        SharedInput input = new(name, digest, facts.Inode, modes.AddReader(facts.Inode, facts.Permissions))
-        {
-            Lease = FileLease.TryTake(path),
-        };
-        _linked.Add(input);
-        if (input.Lease is { } lease)
-        {
-            input.Guard = guard.GuardAsync(lease, facts with { Mode = input.Mode }, digest, beforeRelease: () =>
+            while (_held.TryDequeue(out SharedCopies.Copy? copy))
             {
-                input.BeginWatch(lease.Path);
-                input.WasOpened = true;
-
-                // The agent may be killed before it checks the input.
-                workspace.DiscardElements();
-            });
-        }
-        else if (facts.SizeBytes > SmallFile.MaxBytes)
-        {
-            input.BeginWatch(path);
+                store.Shared.Release(copy);
+            }
         }
     }
 
-    /// <summary>Ends the leases and makes the last check, once.</summary>
+    private void Add(string name, Digest digest, FileStat facts, SharedCopies.Copy? copy)
+    {
+        _linked.Add(new(name, digest, facts.Inode, modes.AddReader(facts.Inode, facts.Permissions)) { Copy = copy });
+        if (facts.SizeBytes > SmallFile.MaxBytes)
+        {
+            _linked[^1].BeginWatch(workspace.PathOf(name));
+        }
+    }
+
+    private void Withdraw(SharedInput input)
+    {
+        if (input.Copy is { } copy)
+        {
+            store.Shared.Withdraw(copy);
+        }
+
+        if (input.Copy is not { IsLent: false })
+        {
+            store.Verify(input.Digest);
+        }
+    }
+
+    /// <summary>Makes the last check, once.</summary>
     private async ValueTask FinishAsync()
     {
         if (_linked.Count == 0 || _isChecked)
@@ -187,15 +191,13 @@ internal sealed class InputWatch(
         }
 
         _isChecked = true;
-        _linked.ForEach(input => input.Lease?.StopWaiting());
-        await Task.WhenAll(_linked.Select(input => input.Guard));
         await CheckAsync(CancellationToken.None);
-        _linked.ForEach(input => input.Lease?.Release());
     }
 
     /// <summary>A path to an input's file, which the program may have renamed; null if none is known.</summary>
     private string? PathOf(SharedInput input) =>
-        input.Lease?.Path ?? store.PlacesOf(input.Digest).Prepend(workspace.PathOf(input.Name)).FirstOrDefault(
+        (input.Copy is { } copy ? [copy.Path] : store.PlacesOf(input.Digest)).Prepend(workspace.PathOf(input.Name))
+        .FirstOrDefault(
             path => FileCalls.Stat(path, follow: false) is { IsFile: true } facts && facts.Inode == input.Inode);
 
     private static async Task<bool> HasDigestAsync(string path, Digest digest, CancellationToken cancellationToken)

@@ -3,7 +3,8 @@ using System.Text.RegularExpressions;
 namespace Swarm.Agent.Staging.Inputs;
 
 /// <summary>
-/// Recognizes a command that makes its inputs writable. It gets copies, because a lease does not reach other hosts.
+/// Recognizes a command that makes its inputs writable, which asks for private copies as <c>.Writable()</c> does. It
+/// keeps released campaigns working; the safety of results does not depend on it.
 /// </summary>
 internal static partial class UnlockingCommand
 {

@@ -32,8 +32,10 @@ internal sealed class OutputCollector(
             return StoredOutputs.None;
         }
 
-        (FoundFile File, string Path)[] found = Find(inputs);
+        MountedOutputs mounted = new(inputs, store);
+        (FoundFile File, string Path)[] found = [.. Find(inputs).SelectMany(mounted.Resolve)];
         KeptLinks.RequireNone(inputs, found);
+        await mounted.CopyAsync(found, cancellationToken);
         Dictionary<string, ushort> modes = new(StringComparer.Ordinal);
         foreach ((FoundFile file, string path) in found)
         {

@@ -27,16 +27,6 @@ internal sealed class OutputFinder(Workspace workspace, InputLayout inputs)
     /// <exception cref="SwarmException">A required output is missing, or one has an unsupported file type.</exception>
     internal Dictionary<string, FoundFile> Find()
     {
-        // An output that links to the empty placeholder of a mount must not pass for the input.
-        foreach (InputMount mount in inputs.Mounts.Where(mount => mount.Source != mount.Target))
-        {
-            if (SafePath.Find(workspace.Root, Path.GetRelativePath(workspace.Root, mount.Target)) is not null
-                && !FileCalls.TryRemoveEmpty(mount.Target))
-            {
-                File.Delete(mount.Target);
-            }
-        }
-
         ILookup<bool, OutputPlace> exist =
             workspace.Outputs.Select(Locate).ToLookup(place => FileCalls.Stat(place.WorkPath, follow: true) is not null);
         if (inputs.Mounts.Any(mount => mount.Source != mount.Target) && exist[false]
@@ -44,8 +34,8 @@ internal sealed class OutputFinder(Workspace workspace, InputLayout inputs)
         {
             throw new SwarmException(
                 ErrorCode.OutputMissing,
-                $"the command did not create '{Printable.Of(link.Ref.ToString())}', but only a link to a read-only "
-                + "input or to nothing; copy the file instead");
+                $"the command did not create '{Printable.Of(link.Ref.ToString())}', but only a link into a read-only "
+                + "folder or to nothing; copy the file instead");
         }
 
         (OutputPattern Pattern, (string Path, FoundFile File)[] Files)[] matched =
@@ -57,7 +47,7 @@ internal sealed class OutputFinder(Workspace workspace, InputLayout inputs)
 
         Dictionary<string, FoundFile> found = new(StringComparer.Ordinal);
         foreach ((string path, FoundFile file) in exist[true]
-            .SelectMany(place => Walk(place.WorkPath, place.Ref.BaseName, _ => false))
+            .SelectMany(place => Walk(place.WorkPath, place.Ref.BaseName, below => IsStagedIn(place, below)))
             .Concat(matched.SelectMany(one => one.Files)))
         {
             found.TryAdd(path, file);
@@ -106,8 +96,14 @@ internal sealed class OutputFinder(Workspace workspace, InputLayout inputs)
         }
     }
 
+    // An output directory can contain the working directory, as when it has the name of its activity.
+    private bool IsStagedIn(OutputPlace place, string below) => _spec.OutputDirectory is not null
+        && place.WorkPath == workspace.OutputDir && RefPath.IsWithin(workspace.WorkingDir, place.WorkPath)
+        && _spec.Plugin != "transfer" && !IsOwn(RefPath.Join(place.WorkPath, below));
+
     // Whether the activity's program created it.
-    private bool IsOwn(string path) => !inputs.IsInput(path)
+    private bool IsOwn(string path) => !inputs.IsInput(path) && !FolderLinks.IsLink(path)
+        && !inputs.Mounts.Any(mount => mount.Target == path)
         && !(path == workspace.PathOf(ActivityContext.ElementsFile) && s_mapOptions.Any(_spec.Options.ContainsKey));
 
     private void RefuseClash(string top, OutputPattern pattern)
