@@ -15,7 +15,7 @@ public sealed class CopiedInputTests(TestPrograms programs, ITestOutputHelper ou
 
         string id = await swarm.DispatchAsync(
             "a", "c",
-            "--bash", "make", "seq 40000 > f", "--writes", "f",
+            "--bash", "make", "truncate -s 65M f", "--writes", "f",
             "--bash", "read", $"stat -c %h f > {links}", "--reads", "make");
 
         Assert.Equal("Completed", (await swarm.WaitForEndAsync(id, "a")).StateOf("read"));

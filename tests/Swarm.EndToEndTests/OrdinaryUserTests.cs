@@ -10,6 +10,9 @@ namespace Swarm.EndToEndTests;
 /// </summary>
 public sealed class OrdinaryUserTests(SoloSwarm solo, ITestOutputHelper output) : IClassFixture<SoloSwarm>, IDisposable
 {
+    // More than is copied for one attempt.
+    private const string Enlarge = "truncate -s 65M";
+
     public void Dispose() => solo.WriteLogs(output);
 
     // Otherwise test.sh would run it as the ordinary user, who skips it, or leave it out without counting it.
@@ -31,8 +34,8 @@ public sealed class OrdinaryUserTests(SoloSwarm solo, ITestOutputHelper output) 
 
         string id = await swarm.DispatchAsync(
             "solo", "unlocked",
-            "--bash", "one", "seq 20000 > f", "--writes", "f",
-            "--bash", "two", "seq 30000 > f", "--writes", "f",
+            "--bash", "one", $"echo 1 > f; {Enlarge} f", "--writes", "f",
+            "--bash", "two", $"echo 2 > f; {Enlarge} f", "--writes", "f",
             "--bash", "change", "chmod 644 f; echo changed >> f", "--reads", "one",
             "--bash", "touch", "touch f", "--reads", "two");
 
@@ -48,7 +51,7 @@ public sealed class OrdinaryUserTests(SoloSwarm solo, ITestOutputHelper output) 
 
         string id = await swarm.DispatchAsync(
             "solo", "unlocks",
-            "--bash", "make", "seq 41000 > f", "--writes", "f",
+            "--bash", "make", $"seq 40999 > f; {Enlarge} f", "--writes", "f",
             "--bash", "change", "test $(stat -c %h f) = 1 && chmod u+w f && : > f", "--reads", "make");
 
         Assert.Equal("Completed", (await swarm.WaitForEndAsync(id, "solo")).StateOf("change"));
@@ -62,7 +65,8 @@ public sealed class OrdinaryUserTests(SoloSwarm solo, ITestOutputHelper output) 
         TestSwarm swarm = await solo.UseAsync();
         string root = swarm.Home.File("root.txt");
         const string Make =
-            "mkdir d; seq 40000 > d/large; seq 50000 > d/moved; for i in {1..70}; do seq $i > d/$i; done";
+            "mkdir d; seq 39999 > d/large; seq 49999 > d/moved; for i in {1..70}; do seq $i > d/$i; done; "
+            + $"{Enlarge} d/large d/moved";
 
         string id = await swarm.DispatchAsync(
             "solo", "kept",
@@ -83,14 +87,14 @@ public sealed class OrdinaryUserTests(SoloSwarm solo, ITestOutputHelper output) 
 
         string id = await swarm.DispatchAsync(
             "solo", "shared",
-            "--bash", "make", "id -u > uid.txt; echo made > made.txt", "--writes", "uid.txt", "--writes", "made.txt",
+            "--bash", "make", $"id -u > uid.txt; {Enlarge} made.txt", "--writes", "uid.txt", "--writes", "made.txt",
             "--bash", "change", "echo changed >> made.txt", "--reads", "make");
 
         CampaignJson facts = await swarm.WaitForEndAsync(id, "solo");
         Assert.Equal("Failed", facts.StateOf("change"));
         Assert.Contains("Permission denied", facts.RootCause, StringComparison.Ordinal);
         (await swarm.RunAsync("data", "get", $"{id}/make", "made")).AssertSuccess();
-        Assert.Equal("made\n", File.ReadAllText(swarm.Home.File("made/made.txt")));
+        Assert.Equal(65 << 20, new FileInfo(swarm.Home.File("made/made.txt")).Length);
         Assert.NotEqual("0\n", File.ReadAllText(swarm.Home.File("made/uid.txt")));
     }
 

@@ -1,4 +1,3 @@
-using Swarm.Agent.Platform;
 using Swarm.Core.Messages;
 using Swarm.Model;
 using Xunit;
@@ -6,56 +5,67 @@ using static Swarm.IntegrationTests.Staging.Orders;
 
 namespace Swarm.IntegrationTests.Staging;
 
-/// <summary>An input is changed through another link, $L. It is read-only, so that root gets a link too.</summary>
+/// <summary>A reader unlocks and changes the copy that it shares with others.</summary>
 public sealed class ChangedInputTests : IAsyncLifetime
 {
-    private const string Change = "chmod 644 $L; echo BAD >> $L";
+    private const string Change = "chmod 644 d; echo BAD >> d";
 
     private readonly TestNet _net = TestNet.Create();
     private readonly TestSite _site;
 
-    public ChangedInputTests() => _site = _net.Add("alpha");
+    public ChangedInputTests()
+    {
+        _net.SharesLargeInputs = true;
+        _site = _net.Add("alpha");
+    }
 
     public Task InitializeAsync() => Task.CompletedTask;
 
     public async Task DisposeAsync() => await _net.DisposeAsync();
 
-    [RequiresTool("bwrap")]
+    [Fact]
     public async Task A_change_that_is_undone_still_fails_the_reader()
     {
-        RunOrder order = await OrderAsync(Sh("read", $"cp -p d old; {Change}; tail -1 d > x; cp -p old $L", "x"));
+        RunOrder order = await OrderAsync(Sh("read", $"cp -p d old; {Change}; tail -1 d > x; cp -p old d", "x"));
 
         Assert.Equal(ErrorCode.OutputRejected, (await _site.Fail(order)).Code);
     }
 
-    [RequiresTool("bwrap")]
+    [Fact]
     public async Task Opening_it_for_writing_and_touching_it_is_no_change()
     {
-        RunOrder order = await OrderAsync(Sh("read", "chmod 644 $L; : >> $L; touch $L; tail -1 d > x", "alpha://x"));
+        RunOrder order = await OrderAsync(Sh("read", "chmod 644 d; : >> d; touch d; tail -1 d > x", "alpha://x"));
 
         await _site.Succeed(order);
 
         Assert.Equal("40000\n", _site.Read("x"));
     }
 
-    [RequiresTool("bwrap")]
-    public async Task A_map_does_not_keep_its_elements()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_map_does_not_keep_its_elements(bool wasUnchecked)
     {
         const string Element =
             $"case $SWARM_ATTEMPT$SWARM_ELEMENT in 10) {Change};; 11) exit 1;; esac; tail -1 d >> x";
         RunOrder order = await OrderAsync(Spec("map", ["sh", "-c", Element], "x", ("count", "2")));
         Assert.Equal(ErrorCode.ExitCode, (await _site.Fail(order)).Code);
+        if (wasUnchecked)
+        {
+            // As after a kill of the agent.
+            File.Delete(Directory.GetFiles(_site.Folders.Run(order.Activity, order.Attempt), "uncollected").Single());
+        }
 
         await _site.Succeed(order with { Attempt = new Attempt(2) });
 
         Assert.Equal("40000\n40000\n", _site.Read($"campaigns/{order.Graph.Id}/read/x"));
     }
 
-    [RequiresTool("bwrap")]
+    [Fact]
     public async Task No_checkpoint_is_saved()
     {
-        RunOrder order = await OrderAsync(
-            Sh("read", $"{Change}; tail -1 d > s; touch $L.ready; sleep 600") with { Checkpoint = new(["s"]) });
+        string script = $"{Change}; tail -1 d > s; touch {_site.Root}/d.ready; sleep 600";
+        RunOrder order = await OrderAsync(Sh("read", script) with { Checkpoint = new(["s"]) });
         Task<ActivityOutcome> end = _site.Start(order);
         await Execution.TempFolder.WaitForFileAsync($"{_site.Root}/d.ready");
 
@@ -65,28 +75,25 @@ public sealed class ChangedInputTests : IAsyncLifetime
         Assert.Null(_site.Seen.OfType<AgentInput.RunEnded>().Last().Result.Checkpoint);
     }
 
-    [RequiresTool("bwrap")]
-    public async Task A_private_result_gets_its_mode_back()
+    [Fact]
+    public async Task The_mode_that_a_reader_sets_reaches_neither_the_result_nor_the_next_reader()
     {
-        foreach (string mode in new[] { "000", "644", "777" })
+        foreach (string mode in new[] { "000", "644", "777", "400" })
         {
-            await _site.Succeed(await OrderAsync(Sh("read", $"test d -ef $L && chmod {mode} $L")));
+            await _site.Succeed(await OrderAsync(Sh(
+                "read", $"stat -c %a d > x; chmod {mode} d; stat -c %a {_site.Root}/d >> x", "alpha://x")));
 
-            Assert.Equal(FileStat.OwnerReads, FileCalls.Stat($"{_site.Root}/d", follow: false)?.Permissions);
+            Assert.Equal("400\n400\n", _site.Read("x"));
         }
     }
 
     private async Task<RunOrder> OrderAsync(ActivitySpec reader)
     {
-        CampaignGraph graph = Graph([], Sh("make", "umask 077; seq 40000 > d", "d"), reader with
-        {
-            Name = "read",
-            Inputs = [ActivityInput.Of(DataRef.Parse("activity://make")) with { IsReadOnly = true }],
-            Environment = new Dictionary<string, string> { ["L"] = $"{_site.Root}/d" },
-        });
+        CampaignGraph graph = Graph(
+            [],
+            Sh("make", "umask 077; seq 40000 > d", "alpha://d"),
+            reader.Reads("activity://make") with { Name = "read" });
         OutputManifest made = await _site.Succeed(Of(graph, "make"));
-        File.Delete($"{_site.Root}/d");
-        Assert.True(FileCalls.TryLink(_site.Store.PathOf(made.Files![0].Digest, false)!, $"{_site.Root}/d"));
         return Of(graph, "read", 1, ("make", _site.Agent, made));
     }
 }

@@ -47,6 +47,7 @@ public sealed class ChangedLinkTests
     public async Task A_reader_that_also_restores_the_mode_has_a_copy_or_is_found_out(int lines, int files, int exit)
     {
         await using TestNet net = TestNet.Create();
+        net.SharesLargeInputs = true;
         TestSite site = net.Add("alpha");
         const string Change = "sleep 0.05; touch -r d/1 t; chmod 644 d/1; printf X 1<> d/1; touch -r t d/1";
         CampaignGraph graph = Graph(
@@ -57,15 +58,13 @@ public sealed class ChangedLinkTests
 
         ActivityOutcome outcome = await site.Start(Of(graph, "change", 1, ("make", site.Agent, made)));
 
-        bool hadCopy = FileSharing.IgnoresModes || lines == 1;
+        bool hadCopy = lines == 1;
         Assert.Equal(
             exit > 0 ? ErrorCode.ExitCode : hadCopy ? null : ErrorCode.OutputRejected,
             (outcome as ActivityOutcome.Failed)?.Code);
         Assert.Empty(site.Store.Quarantined);
         Assert.All(made.Files ?? [], file => Assert.Equal(file.SizeBytes, site.Store.SizeOf(file.Digest)));
-
-        // Without a log, this site cannot find the published link; OrdinaryUserTests covers that.
-        Assert.Equal(hadCopy, site.Read($"campaigns/{graph.Id}/make/d/1")[0] == '1');
+        Assert.Equal('1', site.Read($"campaigns/{graph.Id}/make/d/1")[0]);
     }
 
     [Theory]

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Swarm.Agent.Platform;
 using Swarm.Model;
 using Xunit;
 using static Swarm.IntegrationTests.Staging.Orders;
@@ -12,31 +11,27 @@ public sealed class ReadOnceTests
 {
     private const double OutputBytes = 24 << 20;
 
-    [Theory]
+    [SkippableTheory]
     [InlineData("truncate -s 24M d/f")]
     [InlineData("truncate -s 24M d/f; ln -s f d/alias")]
     [InlineData("for i in f $(seq 383); do echo $i > d/$i; done; truncate -s 64K d/*; touch -d tomorrow d/marker")]
     public async Task An_output_is_read_once_on_its_way_to_a_reader(string write)
     {
+        Skip.If(RequiresToolAttribute.Find("bwrap") is null, "mounts need bubblewrap");
         await using TestNet net = TestNet.Create();
         TestSite site = net.Add("alpha");
 
         // The empty marker's content is older than the files that precede it.
         await site.Succeed(Orders.Single(Sh("old", "touch -d 2020-01-01 marker", "marker")));
 
-        // Small inputs are linked only if they are marked.
+        // Only a marked input is mounted instead of copied.
         ActivitySpec read = Sh("read", "test -s d/f").Reads("activity://make");
-        read = read with { Inputs = [read.Inputs[0] with { IsReadOnly = write.Contains("64K") }] };
+        read = read with { Inputs = [read.Inputs[0] with { IsReadOnly = true }] };
         CampaignGraph graph = Graph([], Sh("make", $"mkdir d; {write}", "d"), read);
         long before = ReadBytes();
 
         OutputManifest made = await site.Succeed(Of(graph, "make"));
-
-        // A reader that runs as root gets copies.
-        if (!FileSharing.IgnoresModes)
-        {
-            await site.Succeed(Of(graph, "read", 1, ("make", site.Agent, made)));
-        }
+        await site.Succeed(Of(graph, "read", 1, ("make", site.Agent, made)));
 
         Assert.InRange((ReadBytes() - before) / OutputBytes, 1, 1.3);
     }
@@ -55,6 +50,6 @@ public sealed class ReadOnceTests
         Assert.Equal("new\n", site.Read("f"));
     }
 
-    private static long ReadBytes() =>
+    internal static long ReadBytes() =>
         long.Parse(File.ReadLines("/proc/self/io").First()["rchar: ".Length..], CultureInfo.InvariantCulture);
 }

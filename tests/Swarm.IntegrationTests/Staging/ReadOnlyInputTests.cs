@@ -98,11 +98,33 @@ public sealed class ReadOnlyInputTests : IAsyncLifetime
             Orders.Single(Reader("true") with { Outputs = [DataRef.Parse("m.txt")] }));
         OutputManifest matched = await alpha.Succeed(
             Orders.Single(Reader("touch new") with { Outputs = [], OutputPatterns = [new OutputPattern("*")] }));
-        ActivityOutcome.Failed linked = await alpha.Fail(Orders.Single(Reader("ln -s m.txt seen; touch inode")));
+        OutputManifest linked = await alpha.Succeed(Orders.Single(Reader("ln -s m.txt seen; touch inode")));
 
         Assert.Equal(Digest.Of("original\n"u8), Assert.Single(passed.Files!).Digest);
         Assert.Equal("new", Assert.Single(matched.Files!).Path);
-        Assert.Equal(ErrorCode.OutputMissing, linked.Code);
+        Assert.Equal(Digest.Of("original\n"u8), linked.Files!.Single(file => file.Path == "seen").Digest);
+    }
+
+    [RequiresTool("bwrap")]
+    public async Task A_renamed_folder_takes_the_content_of_its_mounts_along_and_leaves_the_originals_alone()
+    {
+        TestSite alpha = WithData(_net.Add("alpha"));
+        FileStat? before = FileCalls.Stat($"{alpha.Root}/raw/ref/genome.fa", follow: false);
+
+        // The second folder has too many files for a mount each.
+        Array.ForEach([.. Enumerable.Range(0, 70)], i => alpha.Write($"many/{i}", "many"));
+        await alpha.Succeed(Orders.Single(Sh("use", "echo 1 > in/ref/index && mv in out", "alpha://out") with
+        {
+            Inputs =
+            [
+                new(DataRef.Parse("alpha://raw/ref"), "in/ref") { IsReadOnly = true },
+                new(DataRef.Parse("alpha://many"), "in/many") { IsReadOnly = true },
+            ],
+        }));
+
+        Assert.Equal(("ACGT\n", "many"), (alpha.Read("out/ref/genome.fa"), alpha.Read("out/many/69")));
+        Assert.Equal(before, FileCalls.Stat($"{alpha.Root}/raw/ref/genome.fa", follow: false));
+        Assert.False(alpha.Has("raw/ref/index"));
     }
 
     [RequiresTool("bwrap")]

@@ -33,6 +33,9 @@ internal sealed class TestNet : IBlobSource, IAsyncDisposable
     /// <summary>The clock for program time limits.</summary>
     internal TimeProvider ProgramTime { get; set; } = TimeProvider.System;
 
+    /// <summary>Whether inputs above 64 KiB are too large to copy, and root shares them as any user does.</summary>
+    internal bool SharesLargeInputs { get; set; }
+
     internal SignalSkew? Skew { get; set; }
 
     /// <summary>The clock of attempts and their plugins.</summary>

@@ -48,7 +48,9 @@ internal sealed class TestSite : IAsyncDisposable
         Folders = new AgentFolders(Root);
         Directory.CreateDirectory(Root);
         fabric = (fabric ?? new FabricOptions { Root = Root }) with { Root = Root };
-        Store = new DiskContentStore(fabric, Needs, Time, NullLogger.Instance);
+        Store = net.SharesLargeInputs
+            ? new(fabric, Needs, Time, NullLogger.Instance) { CopiesInputs = false, CheapCopyBytes = 0 }
+            : new(fabric, Needs, Time, NullLogger.Instance);
         _records = new PidRegistry(Folders);
         _records.Clear();
         execution ??= new ExecutionOptions { KillGrace = TimeSpan.FromMilliseconds(300) };

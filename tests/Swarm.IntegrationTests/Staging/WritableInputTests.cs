@@ -10,7 +10,11 @@ public sealed class WritableInputTests : IAsyncLifetime
     private readonly TestNet _net = TestNet.Create();
     private readonly TestSite _site;
 
-    public WritableInputTests() => _site = _net.Add("alpha");
+    public WritableInputTests()
+    {
+        _net.SharesLargeInputs = true;
+        _site = _net.Add("alpha");
+    }
 
     public Task InitializeAsync() => Task.CompletedTask;
 
@@ -27,7 +31,7 @@ public sealed class WritableInputTests : IAsyncLifetime
             Inputs = [new ActivityInput(DataRef.Parse(reference), "x") { IsWritable = true }],
         };
 
-        RunOrder order = await AfterMakeAsync(change);
+        RunOrder order = await AfterMakeAsync(change, lines: 1);
         await _site.Succeed(order);
 
         Assert.Equal("1 -rw\n1\n2\n", _site.Read($"campaigns/{order.Activity.Campaign}/change/y"));
@@ -40,7 +44,7 @@ public sealed class WritableInputTests : IAsyncLifetime
     [InlineData("gzip: x has 1 other link -- file ignored", true)]
     [InlineData("bash: line 1: copy: Permission denied", true)]
     [InlineData("PermissionError: [Errno 13] Permission denied: 'x'", true)]
-    [InlineData("truncate: cannot open 'x' for writing: Resource temporarily unavailable", true)]
+    [InlineData("rm: cannot remove 'x': Device or resource busy", true)]
     [InlineData("bash: line 1: /etc/x: Permission denied", false)]
     [InlineData("x: malformed header", false)]
     public async Task A_failure_on_a_shared_input_names_the_remedy(string error, bool isNamed)
@@ -70,9 +74,9 @@ public sealed class WritableInputTests : IAsyncLifetime
         Assert.Contains("as in {file.Writable()}", (await _site.Fail(order)).Message, StringComparison.Ordinal);
     }
 
-    private async Task<RunOrder> AfterMakeAsync(ActivitySpec reader)
+    private async Task<RunOrder> AfterMakeAsync(ActivitySpec reader, int lines = 40_000)
     {
-        CampaignGraph graph = Orders.Graph([], Orders.Sh("make", "echo 1 > x", "x"), reader);
+        CampaignGraph graph = Orders.Graph([], Orders.Sh("make", $"seq {lines} > x", "x"), reader);
         return Orders.Of(graph, reader.Name, 1, ("make", _site.Agent, await _site.Succeed(Orders.Of(graph, "make"))));
     }
 }

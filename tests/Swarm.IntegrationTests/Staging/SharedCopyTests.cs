@@ -1,0 +1,78 @@
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Platform;
+using Swarm.Core.Messages;
+using Swarm.Model;
+using Xunit;
+using static Swarm.IntegrationTests.Staging.Orders;
+
+namespace Swarm.IntegrationTests.Staging;
+
+/// <summary>Without mounts, the readers of a large file share one copy, which is not the file that is kept.</summary>
+public sealed class SharedCopyTests : IAsyncLifetime
+{
+    private const string Make = "seq 40000 > d";
+    private const string Spoil = "chmod 644 d; echo BAD >> d";
+
+    private readonly TestNet _net = TestNet.Create();
+    private readonly TestSite _site;
+
+    public SharedCopyTests()
+    {
+        _net.SharesLargeInputs = true;
+        _site = Add("alpha");
+    }
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await _net.DisposeAsync();
+
+    [Theory]
+    [InlineData("activity://make/d", false)]
+    [InlineData("activity://make/d", true)]
+    [InlineData("alpha://d", true)]
+    public async Task Readers_share_a_copy_until_one_changes_it(string reference, bool isMarked)
+    {
+        string script = $"if [ $SWARM_ATTEMPT = 9 ]; then {Spoil}; fi; echo $(ls -i d; tail -1 d) >> {_site.Root}/seen";
+        RunOrder order = await ReaderAsync(script, reference, isMarked);
+        if (reference == "alpha://d")
+        {
+            File.SetUnixFileMode($"{_site.Root}/d", UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        }
+
+        await Task.WhenAll(Enumerable.Range(1, 4).Select(n => _site.Succeed(order with { Attempt = new(n) })));
+        await _site.Succeed(order with { Attempt = new(5) });
+        Assert.Single(File.ReadLines($"{_site.Root}/seen").Distinct());
+
+        Assert.Equal(ErrorCode.OutputRejected, (await _site.Fail(order with { Attempt = new(9) })).Code);
+        await _site.Succeed(order with { Attempt = new(10) });
+        Assert.All(["seen", "d"], file => Assert.EndsWith("40000\n", _site.Read(file), StringComparison.Ordinal));
+        Assert.Single(Directory.GetFiles(_site.Folders.Scratch));
+
+        await _site.Fabric.DisposeAsync();
+        Assert.Empty(Directory.GetFiles(_site.Folders.Scratch));
+    }
+
+    [Fact]
+    public async Task A_fetched_file_that_is_marked_is_not_copied_again_until_it_becomes_a_result()
+    {
+        TestSite beta = Add("beta");
+        await beta.Succeed(await ReaderAsync($"ln d {beta.Root}/held", "activity://make/d", isMarked: true));
+        string stored = beta.Store.PathOf(Digest.Of(File.ReadAllBytes($"{_site.Root}/d")), executable: false)!;
+        Assert.Equal(InodeOf(stored), InodeOf($"{beta.Root}/held"));
+
+        await beta.Store.PublishAsync(Digest.Of(File.ReadAllBytes(stored)), $"{beta.Root}/d", false, null, default);
+
+        Assert.NotEqual(InodeOf(stored), InodeOf($"{beta.Root}/d"));
+    }
+
+    private static ulong InodeOf(string path) => FileCalls.Stat(path, follow: false)!.Value.Inode;
+
+    private TestSite Add(string name) => _net.Add(name, new ExecutionOptions { Sandbox = SandboxUse.Never });
+
+    private async Task<RunOrder> ReaderAsync(string script, string reference, bool isMarked)
+    {
+        ActivityInput input = new(DataRef.Parse(reference), "d") { IsReadOnly = isMarked };
+        CampaignGraph graph = Graph([], Sh("make", Make, "alpha://d"), Sh("read", script) with { Inputs = [input] });
+        return Of(graph, "read", 1, ("make", _site.Agent, await _site.Succeed(Of(graph, "make"))));
+    }
+}
