@@ -23,7 +23,7 @@ declare -A PROOF=(
   [lua-posix]=/usr/share/doc/lua-posix [lua-term]=/usr/share/doc/lua-term
   [slurmctld]=slurmctld [slurmd]=slurmd [slurm-client]=sbatch [munge]=munged
   [slurm-wlm-basic-plugins]=/usr/share/doc/slurm-wlm-basic-plugins
-  [bindfs]=bindfs [mpich]=mpicc.mpich [libmpich-dev]=/usr/share/doc/libmpich-dev
+  [sqlite3]=sqlite3 [bindfs]=bindfs [mpich]=mpicc.mpich [libmpich-dev]=/usr/share/doc/libmpich-dev
   [openmpi-bin]=mpirun.openmpi [libopenmpi-dev]=/usr/share/doc/libopenmpi-dev
   [socat]=socat [tmux]=tmux [chromium]=chromium [prometheus]=promtool [slurmdbd]=slurmdbd [mariadb-server-core]=mariadbd
 )
@@ -37,7 +37,7 @@ LMOD="lua5.3 lua-filesystem lua-json lua-posix lua-term"
 DEFAULT="$RUN $SLURM openssh-server podman runc bubblewrap environment-modules iptables iproute2 xfsprogs curl python3"
 DEFAULT="$DEFAULT shellcheck prometheus tmux"
 TEST="$DEFAULT $CAMPAIGNS $ACCOUNTS $FLOWS $LMOD skopeo strace gcc time python3-grpcio python3-grpc-tools git debootstrap"
-TEST="$TEST python3-pip chromium socat mpich libmpich-dev openmpi-bin libopenmpi-dev bindfs"
+TEST="$TEST python3-pip chromium socat mpich libmpich-dev openmpi-bin libopenmpi-dev bindfs sqlite3"
 FAULTS="$RUN strace iptables iproute2 faketime socat"
 BENCH="$RUN $SLURM bubblewrap time iproute2 openssh-server gcc parallel snakemake python3-distributed etcd-server"
 
