@@ -1,3 +1,4 @@
+using Swarm.Model;
 using Swarm.TestCampaign;
 
 namespace Swarm.EndToEndTests.Histories;
@@ -14,7 +15,8 @@ internal static class HistoryText
             string[] lines =
             [
                 .. round.Steps.SelectMany(step => Of(step, "")),
-                .. round.Files.Select(file => $"{file.Key}: {file.Value.ReplaceLineEndings(" ")}").Order(),
+                .. round.Files.Select(file => $"{file.Key}: {Printable.Of(file.Value.ReplaceLineEndings(" "), 200)}")
+                    .Order(),
                 .. round.HarmsDuring.Select(harm => $"{harm.Value} agent {Round.Victim} when {harm.Key} first runs"),
                 $"tool version {round.ToolVersion}, {(round.IsBroken ? "not repaired" : "repaired")}",
             ];

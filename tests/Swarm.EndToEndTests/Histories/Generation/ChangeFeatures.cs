@@ -13,6 +13,13 @@ internal static class ChangeFeatures
                 : step.Command.Replace("\nsalt=", $"\nsalt={part.Name}-", StringComparison.Ordinal),
         })),
         new("edit-file", (draft, part) => EditFile(draft, part, "data", lines => [.. lines, part.Name])),
+        new("edit-byte", (draft, part) =>
+            EditFile(draft, part, "data", lines => [$"{part.Seed % 10}{lines[0][1..]}", .. lines[1..]])),
+        new("edit-result", (draft, _) =>
+        {
+            draft.Next = draft.Next with { EditsResult = draft.Next.SharesFolders };
+            return draft.Next.SharesFolders;
+        }),
         new("add-item", (draft, part) => EditFile(draft, part, Round.ListFolder, lines =>
         {
             int at = part.Roll("position", lines.Length + 1);

@@ -97,6 +97,6 @@ internal sealed class HistoryDraft(string tool)
     internal void EndRound(Verb verb)
     {
         _rounds.Add(Next with { Verb = verb });
-        Next = Next with { HarmsBefore = [] };
+        Next = Next with { HarmsBefore = [], EditsResult = false };
     }
 }

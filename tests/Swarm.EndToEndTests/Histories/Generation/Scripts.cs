@@ -8,8 +8,8 @@ internal static class Scripts
     /// <summary>Sets <c>seen</c> to a checksum of the item and the inputs, and adds a witness line.</summary>
     internal const string Prelude = """
         mkdir -p in
-        seen=$({ echo "${ITEM-}"; find -L in -mindepth 2 -type d -empty
-          find -L in -type f -perm -u+x; find -L in -type f -exec cksum {} +; } | LC_ALL=C sort | cksum)
+        seen=$({ echo "${ITEM-}"; find in -mindepth 2 -type d -empty
+          find in -type f -perm -u+x; find in -type f -exec cksum {} +; } | LC_ALL=C sort | cksum)
         seen=${seen%% *}
         witness() { echo "$SWARM_ACTIVITY$1 $seen $SWARM_AGENT" >> "$OUTSIDE/witness"; }
         witness ''

@@ -51,6 +51,7 @@ internal static class SettingFeatures
         new("block-hook", (draft, part) =>
             Hooks(draft, part, draft.Producers.Where(step => step.Body.Count > 0), s_events[..3])),
         Feature.Always("same-folder", (draft, _) => draft.Next = draft.Next with { SharesFolders = true }),
+        Feature.Always("whole-seconds", (draft, _) => draft.Next = draft.Next with { HasWholeSeconds = true }),
         Feature.Always("compiled", (draft, _) => draft.Next = draft.Next with { IsCompiled = true }) with
         {
             IsCostly = true,

@@ -17,6 +17,23 @@ internal static class ShapeFeatures
         Feature.Always("file", (draft, part) => draft.Add(
             Scripts.Work(part.Name, [draft.Bundle($"data/{part.Name} (1).txt", "a\n"), .. draft.PickInputs(part)]))),
         Script("folder", "mkdir -p out/sub out/empty; echo $salt > out/sub/$seen; echo : > out/x; chmod +x out/x"),
+        Feature.Always("large", (draft, part) =>
+        {
+            string fill = $"truncate -s {BytesOf(part)} out; seq $seen $((seen + 9999)) >> out";
+            draft.Add(
+                Scripts.Work($"{part.Name}-a", draft.PickInputs(part), $"echo $salt > out; {fill}"),
+                Scripts.Work(part.Name, [new($"{part.Name}-a", "out")], "{ cat in/0; echo $salt; } > out"));
+        }),
+        Feature.Always("protected-folder", (draft, part) =>
+        {
+            string folder = $"{Round.ProtectedFolder}/{part.Name}";
+            draft.Bundle($"{folder}/small", $"{part.Name}\n");
+            draft.Bundle($"{folder}/sub/large", $"{new string('x', BytesOf(part))}\n");
+            draft.Add(Scripts.Work(
+                part.Name,
+                [new(StepInput.Bundle, folder), .. draft.PickInputs(part)],
+                "mkdir -p out/sub; echo $salt $seen > out/sub/x; chmod -R a-w out"));
+        }),
         Script("link", "mkdir out; echo $salt $seen > out/target; ln -s target out/link"),
         Script("odd-names", OddNames),
         Script("background-writer", "echo $salt $seen > out; { sleep 0.3; echo end; } >> out &"),
@@ -131,6 +148,9 @@ internal static class ShapeFeatures
         new("transfer", (draft, part) => Transfer(draft, part, "published")),
         new("blocked-transfer", (draft, part) => Transfer(draft, part, Round.BlockedFolder)),
     ];
+
+    // From 640 bytes to 20 MiB.
+    private static int BytesOf(Part part) => 640 << part.Size;
 
     private static Feature Script(string name, string script) =>
         Feature.Always(name, (draft, part) => draft.Add(Scripts.Work(part.Name, draft.PickInputs(part), script)));

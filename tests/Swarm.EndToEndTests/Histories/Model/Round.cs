@@ -15,6 +15,9 @@ internal sealed record Round
     /// <summary>The folder beside the campaign file with the items of the fan-outs.</summary>
     internal const string ListFolder = "lists";
 
+    /// <summary>The user's files that are write-protected, and are read at the founder instead of bundled.</summary>
+    internal const string ProtectedFolder = "data/protected";
+
     /// <summary>The destination of transfers that has a file in its way while the round is broken.</summary>
     internal const string BlockedFolder = "blocked";
 
@@ -42,6 +45,12 @@ internal sealed record Round
 
     /// <summary>Whether all rounds save and publish to the same folders.</summary>
     internal bool SharesFolders { get; init; }
+
+    /// <summary>Whether all versions of the user's files have one modification time, a whole second.</summary>
+    internal bool HasWholeSeconds { get; init; }
+
+    /// <summary>Whether the user first edits a file in the results folder.</summary>
+    internal bool EditsResult { get; init; }
 
     /// <summary>Whether the campaign file is really compiled.</summary>
     internal bool IsCompiled { get; init; }

@@ -1,3 +1,4 @@
+using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.TestCampaign;
 
@@ -7,6 +8,8 @@ namespace Swarm.EndToEndTests.Histories;
 internal sealed class CampaignFiles(TestHome home, TestPrograms programs)
 {
     private readonly Dictionary<string, DateTime> _firstWritten = [];
+    private readonly DateTime _second =
+        DateTime.UnixEpoch.AddSeconds(TimeProvider.System.GetUtcNow().ToUnixTimeSeconds());
 
     internal string Campaign => home.File("campaign/campaign.cs");
 
@@ -20,9 +23,9 @@ internal sealed class CampaignFiles(TestHome home, TestPrograms programs)
     internal KeyValuePair<string, string?>[] Write(Round round, string destination)
     {
         Directory.CreateDirectory(home.File("campaign"));
-        new FileTree(round.Files).Write(home.File("campaign"));
+        WriteData(round, home.File("campaign"), path => !IsProtected(path));
         WriteProgram(Tool, Scripts.Tool(round.ToolVersion));
-        IEnumerable<Step> steps = round.Steps.Select(
+        IEnumerable<Step> steps = round.Steps.Select(ReadingAtFounder).Select(
             step => step.Kind == StepKind.Transfer ? step with { Writes = [$"{destination}/{step.Writes[0]}"] } : step);
         string json = new CampaignDescription([.. steps], Outside).ToJson();
         string described = home.File("described.json");
@@ -42,6 +45,41 @@ internal sealed class CampaignFiles(TestHome home, TestPrograms programs)
         string command = ShellWords.Join([.. programs.Shape, "--described", described]);
         WriteProgram(home.File("host"), $"#!/bin/sh\nexec {command}\n");
         return [new("DOTNET_HOST_PATH", home.File("host"))];
+    }
+
+    /// <summary>Writes the files that are read in the founder's root.</summary>
+    internal async Task WriteProtectedAsync(Round round, string root)
+    {
+        await SetModesAsync("u+w", Path.Combine(root, Round.ProtectedFolder));
+        WriteData(round, root, IsProtected);
+        await SetModesAsync("a-w", Path.Combine(root, Round.ProtectedFolder));
+    }
+
+    internal static async Task SetModesAsync(string modes, string folder)
+    {
+        await using ChildProgram chmod = ChildProgram.Start(["chmod", "-fR", modes, folder], []);
+        await chmod.WaitAsync(TestHome.CommandTimeout);
+    }
+
+    private static bool IsProtected(string path) => RefPath.IsWithin(path, Round.ProtectedFolder);
+
+    private static Step ReadingAtFounder(Step step) => step with
+    {
+        Reads =
+        [
+            .. step.Reads.Select(
+                input => IsProtected(input.Path) ? input with { Path = $"{Round.Founder}://{input.Path}" } : input),
+        ],
+    };
+
+    private void WriteData(Round round, string folder, Func<string, bool> belongs)
+    {
+        FileTree files = new(round.Files.Where(file => belongs(file.Key)));
+        files.Write(folder);
+        foreach (string path in round.HasWholeSeconds ? files.Files : [])
+        {
+            File.SetLastWriteTimeUtc(Path.Combine(folder, path), _second);
+        }
     }
 
     private static void WriteProgram(string path, string text)

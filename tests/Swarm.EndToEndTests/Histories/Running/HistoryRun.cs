@@ -21,6 +21,7 @@ internal sealed class HistoryRun
     private readonly List<Witness> _earlierRuns = [];
     private readonly List<Witness> _approvals = [];
     private readonly List<string> _messages = [];
+    private readonly List<string> _edits = [];
     private readonly HashSet<string> _interrupted = [];
 
     // The round that submitted the current campaign, and its number.
@@ -50,6 +51,8 @@ internal sealed class HistoryRun
         await using TestSwarm site = await TestSwarm.StartAsync(programs, null);
         await using HistoryAgents agents = new(swarm, site);
         IReadOnlyList<Mismatch> mismatches = await new HistoryRun(swarm, agents, programs).PlayAsync(parts);
+        await CampaignFiles.SetModesAsync("u+w", swarm.Home.Folder);
+        await CampaignFiles.SetModesAsync("u+w", site.Home.Folder);
         if (mismatches.Count > 0 && logs is not null)
         {
             swarm.WriteLogs(logs);
@@ -105,6 +108,12 @@ internal sealed class HistoryRun
         _approvals.Clear();
         _interrupted.Clear();
         string results = _swarm.Home.File($"results/{round.FolderOf(number)}");
+        if (round.EditsResult && FileTree.Read(results).Files.FirstOrDefault() is { } edited)
+        {
+            _edits.Add($"edited before round {number}");
+            File.AppendAllText(Path.Combine(results, edited), _edits[^1]);
+        }
+
         CommandResult command = await RunCommandAsync(round, number, results);
         if (await ShowAsync() is not { } report)
         {
@@ -136,8 +145,13 @@ internal sealed class HistoryRun
         ];
         Round effective = round with { Steps = _submitted.Steps, Files = _submitted.Files };
         ReferenceRound reference = new(effective, _rules, _plain, harmed) { RemakesResults = _hasRemade };
-        return new RoundChecks(await reference.RunAsync(), actual).All();
+        return new RoundChecks(await reference.RunAsync(), actual).All().Concat(LostEdits(results));
     }
+
+    private IEnumerable<Mismatch> LostEdits(string results) => _edits
+        .Where(edit => !Directory.EnumerateFiles(results, "*", SearchOption.AllDirectories)
+            .Any(file => File.ReadAllText(file).Contains(edit, StringComparison.Ordinal)))
+        .Select(edit => new Mismatch("edit", $"the result that was {edit} is gone"));
 
     // In a block, the name of the step is one part of the activity's name.
     private bool IsRepeatable(string activity) =>
@@ -186,6 +200,7 @@ internal sealed class HistoryRun
         if (round.Verb != Verb.Retry)
         {
             (_submitted, _submission) = (round, number);
+            await _files.WriteProtectedAsync(round, _agents.Root);
         }
 
         KeyValuePair<string, string?>[] variables = _files.Write(round, $"{Founder}://{round.FolderOf(number)}");

@@ -13,7 +13,8 @@ internal sealed class RoundChecks(Expectation expected, Observation actual)
     internal IEnumerable<Mismatch> All() =>
         [.. States(), .. Exit(), .. Runs(), .. Places(), .. Results(), .. Transfers(), .. Analysis()];
 
-    private static string Quote(string? content) => content is null ? "nothing" : JsonSerializer.Serialize(content);
+    private static string Quote(string? content) => content is null ? "nothing"
+        : JsonSerializer.Serialize(content.Length > 200 ? $"{content[..200]} ({content.Length} bytes)" : content);
 
     private IEnumerable<Mismatch> States()
     {
