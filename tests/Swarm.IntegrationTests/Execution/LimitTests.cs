@@ -41,6 +41,32 @@ public sealed class LimitTests : IAsyncLifetime
         Assert.Contains("raise it with .Needs(memory:", failed.Message, StringComparison.Ordinal);
     }
 
+    [RequiresTool("python3")]
+    [Trait("Tier", "Full")]
+    public async Task Polling_counts_shared_memory_but_not_a_mapped_file()
+    {
+        TestSite site = _net.Add("alpha", new ExecutionOptions { MemoryLimits = MemoryLimits.Watch });
+
+        // /tmp may be a tmpfs, whose files are shared memory.
+        await site.Succeed(Mapping("f.fileno()", 1));
+        Assert.Equal(ErrorCode.OutOfMemory, (await site.Fail(Mapping("-1", 300))).Code);
+
+        static RunOrder Mapping(string descriptor, int seconds) => Orders.Single(Orders.Sh("map", $"""
+            python3 -c 'import mmap, tempfile, time
+            f = tempfile.TemporaryFile(dir="/var/tmp"); f.truncate(150 << 20)
+            m = mmap.mmap({descriptor}, 150 << 20); m[::4096]; time.sleep({seconds})'
+            """) with { Resources = new Resources(1000, 60 * MebiByte) });
+    }
+
+    [Theory]
+    [InlineData("\nPss: 90 kB\nPss_Anon: 7 kB\nPss_Shmem: 2 kB\nLazyFree: 3 kB", "", 6)]
+    [InlineData("\nPss: 90 kB", "\nVmRSS:\t 99 kB\nRssAnon:\t 8 kB\nRssShmem:\t 2 kB", 10)]
+    [InlineData("\nPss: 5 kB", "\nVmRSS:\t 99 kB\nRssAnon:\t 8 kB\nRssShmem:\t 2 kB", 5)]
+    [InlineData("", "\nVmRSS:\t 99 kB", 99)]
+    [InlineData("", "", 0)]
+    public void Memory_is_counted_from_the_fields_that_the_kernel_has(string rollup, string status, long kibibytes) =>
+        Assert.Equal(kibibytes << 10, UnreclaimableMemory.In(rollup, status));
+
     [Fact]
     public async Task Memory_shared_after_a_fork_counts_once()
     {

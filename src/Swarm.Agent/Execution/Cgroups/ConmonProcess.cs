@@ -51,8 +51,7 @@ internal sealed class ConmonProcess : IDisposable
         {
             long held = one.Pid == 0 ? 0 : MemoryMonitor.HeldBy(one.Pid);
             one._peakBytes = Math.Max(one._peakBytes, held);
-            if (one._limitBytes > 0 && held > one._limitBytes
-                && MemoryMonitor.ProportionalHeldBy(one.Pid) > one._limitBytes)
+            if (one._limitBytes > 0 && held > one._limitBytes && MemoryMonitor.Exceeds(one._limitBytes, one.Pid))
             {
                 one.KillContainer();
             }

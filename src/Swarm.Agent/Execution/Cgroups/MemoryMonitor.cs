@@ -16,7 +16,6 @@ namespace Swarm.Agent.Execution.Cgroups;
 internal sealed class MemoryMonitor : IDisposable
 {
     private const int MaxDepth = 32;
-    private const string PssKey = "Pss:";
 
     private static readonly TimeSpan s_sampleInterval = TimeSpan.FromMilliseconds(250);
 
@@ -64,8 +63,10 @@ internal sealed class MemoryMonitor : IDisposable
     /// <summary>The resident memory of a process tree.</summary>
     internal static long HeldBy(int pid) => HeldBy(pid, MaxDepth, ResidentOf);
 
-    /// <summary>The same with shared pages counted once, which takes longer.</summary>
-    internal static long ProportionalHeldBy(int pid) => HeldBy(pid, MaxDepth, PssOf);
+    /// <summary>Whether a cgroup with this limit would kill one of these process trees.</summary>
+    internal static bool Exceeds(long limitBytes, params int[] pids) =>
+        pids.Sum(pid => HeldBy(pid, MaxDepth, UnreclaimableMemory.BoundOf)) > limitBytes
+        && pids.Sum(pid => HeldBy(pid, MaxDepth, UnreclaimableMemory.Of)) > limitBytes;
 
     // Ticking without a program would be most of an idle worker's CPU time.
     private void AdjustTimer()
@@ -118,12 +119,10 @@ internal sealed class MemoryMonitor : IDisposable
             return;
         }
 
-        // RSS counts shared pages once per process. Confirm with PSS, which costs more to read.
-        programs =
-            [.. programs.Select(one => (one.Watched, HeldBy(one.Watched.Program.Pid, MaxDepth, PssOf)))];
-        if (programs.Sum(one => one.Bytes) > confinement.MemoryBytes)
+        if (Exceeds(confinement.MemoryBytes, [.. programs.Select(one => one.Watched.Program.Pid)]))
         {
-            Watched largest = programs.MaxBy(one => one.Bytes).Watched;
+            Watched largest =
+                programs.MaxBy(one => HeldBy(one.Watched.Program.Pid, MaxDepth, UnreclaimableMemory.Of)).Watched;
             largest.WasKilled = true;
             largest.Program.Signal(Libc.SignalKill);
         }
@@ -135,23 +134,6 @@ internal sealed class MemoryMonitor : IDisposable
     // The second field is the number of resident pages.
     private static long ResidentOf(int pid) => ProcFile.Read($"/proc/{pid}/statm")?.Split(' ') is [_, var pages, ..]
         ? long.Parse(pages, CultureInfo.InvariantCulture) * Environment.SystemPageSize : 0;
-
-    // The proportional set size, which the file gives in KiB.
-    private static long PssOf(int pid)
-    {
-        try
-        {
-            string line = File.ReadLines($"/proc/{pid}/smaps_rollup").First(
-                line => line.StartsWith(PssKey, StringComparison.Ordinal));
-            return long.Parse(line[PssKey.Length..^2], CultureInfo.InvariantCulture) << 10;
-        }
-        catch (Exception closed) when (
-            closed is IOException or UnauthorizedAccessException or InvalidOperationException)
-        {
-            // An old kernel, or a process that may not be inspected.
-            return ResidentOf(pid);
-        }
-    }
 
     /// <summary>The state of one monitored program.</summary>
     private sealed class Watched(ChildProcess program, Confinement confinement)
