@@ -66,7 +66,7 @@ public sealed record BrokerOptions
     /// <summary>Searches the host's folders, separated by colons, and the folder of swarm itself.</summary>
     internal static string? Search(string hostFolders, string ownFolder)
     {
-        string[] host = hostFolders.Split(':', StringSplitOptions.RemoveEmptyEntries);
+        string[] host = Platform.HostProgram.FoldersOf(hostFolders);
         bool prefersOwn = File.Exists(Path.Combine(ownFolder, "nats-server.preferred"));
         return (prefersOwn ? host.Prepend(ownFolder) : host.Append(ownFolder))
             .Select(folder => Path.Combine(folder, "nats-server"))

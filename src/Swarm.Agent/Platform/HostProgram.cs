@@ -32,6 +32,9 @@ public static class HostProgram
 #pragma warning restore RS0030
     }
 
+    /// <summary>The folders of a <c>PATH</c>, without the empty and relative ones.</summary>
+    internal static string[] FoldersOf(string path) => [.. path.Split(':').Where(Path.IsPathRooted)];
+
     /// <summary>The path of such a program.</summary>
     /// <exception cref="Win32Exception">There is no such program.</exception>
     private static string Locate(string program)
@@ -42,8 +45,7 @@ public static class HostProgram
         }
 
         string path = Environment.GetEnvironmentVariable("PATH") ?? DefaultPath;
-        return $"{Path.GetDirectoryName(Environment.ProcessPath)}:{path}"
-            .Split(':', StringSplitOptions.RemoveEmptyEntries)
+        return FoldersOf($"{Path.GetDirectoryName(Environment.ProcessPath)}:{path}")
             .Select(folder => Path.GetFullPath(Path.Combine(folder, program)))
             .FirstOrDefault(file => File.Exists(file) && Libc.Access(file, Libc.ExecuteAccess) == 0)
             ?? throw new Win32Exception(NoSuchFile);

@@ -27,6 +27,11 @@ internal sealed class NodeProcess : IAsyncDisposable
     private NodeProcess(string host, IReadOnlyList<string> command)
     {
         _host = host;
+        string program = command[0].Contains('/') ? command[0] : SystemTool.Find(command[0])
+            ?? throw new SwarmException(
+                ErrorCode.PeerUnreachable,
+                $"The lab's process on {host} did not start: '{command[0]}' is not on PATH. Install it.");
+        command = [program, .. command.Skip(1)];
 
         // In a session of its own, Ctrl-C does not reach it, so the runner can wait until it has cleaned up.
         string[] words = SystemTool.Find("setsid") is { } setsid ? [setsid, "-w", .. command] : [.. command];

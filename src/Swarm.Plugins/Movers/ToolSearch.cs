@@ -25,7 +25,7 @@ internal static class ToolSearch
 
     /// <summary>The path of a program, or null.</summary>
     internal static string? Find(string program) =>
-        (System.Environment.GetEnvironmentVariable("PATH") ?? "").Split(':', StringSplitOptions.RemoveEmptyEntries)
+        (System.Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Where(Path.IsPathRooted)
             .Select(folder => Path.Combine(folder, program))
             .FirstOrDefault(File.Exists);
 }

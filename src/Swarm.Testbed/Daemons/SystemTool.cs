@@ -8,7 +8,7 @@ internal static class SystemTool
     /// <summary>The path of a program, or null. Also searches the folders that only root has on its PATH.</summary>
     internal static string? Find(string tool) =>
         $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin:/sbin:/usr/local/sbin".Split(':')
-            .Where(folder => folder.Length > 0)
+            .Where(Path.IsPathRooted)
             .Select(folder => Path.Combine(folder, tool))
             .FirstOrDefault(File.Exists);
 
