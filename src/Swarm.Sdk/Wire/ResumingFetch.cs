@@ -16,6 +16,9 @@ internal sealed class ResumingFetch(FailoverConnection link, string reference, S
     /// <summary>Receives, before any content, the read permissions that the file denies its group and others.</summary>
     internal Action<int>? OnModeMask { get; init; }
 
+    /// <summary>Whether the destination is a new file, in which zeros need not be written.</summary>
+    internal bool LeavesHoles { get; init; }
+
     /// <summary>Writes all bytes to the destination.</summary>
     /// <param name="expected">The expected digest; null to use the one in the first response.</param>
     /// <param name="cancellationToken">Cancels the download.</param>
@@ -25,6 +28,7 @@ internal sealed class ResumingFetch(FailoverConnection link, string reference, S
     internal async Task RunAsync(Digest? expected, CancellationToken cancellationToken)
     {
         using DigestBuilder digest = new();
+        SparseWriter? sparse = LeavesHoles ? new(destination) : null;
         try
         {
             while (await Reconnect.RunAsync(NextAsync, IsTransient, link.Time, cancellationToken).ConfigureAwait(false)
@@ -36,7 +40,8 @@ internal sealed class ResumingFetch(FailoverConnection link, string reference, S
                     OnModeMask?.Invoke(chunk.ModeMask);
                 }
 
-                await destination.WriteAsync(chunk.Content.Memory, cancellationToken).ConfigureAwait(false);
+                await (sparse?.WriteAsync(chunk.Content.Memory, cancellationToken)
+                    ?? destination.WriteAsync(chunk.Content.Memory, cancellationToken)).ConfigureAwait(false);
                 digest.Append(chunk.Content.Span);
                 _offset += chunk.Content.Length;
             }
@@ -50,6 +55,7 @@ internal sealed class ResumingFetch(FailoverConnection link, string reference, S
             await CloseAsync().ConfigureAwait(false);
         }
 
+        sparse?.Finish();
         Digest actual = digest.Finish();
         if (expected is { } wanted && wanted != actual)
         {
