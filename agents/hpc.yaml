@@ -32,7 +32,7 @@ speed: 1.0
 grace: 00:00:30
 
 execution:
-  # Variables of this agent that programs get, in addition to PATH, HOME, USER, LANG, LC_*, TZ and TMPDIR.
+  # Variables of this agent that programs get, in addition to PATH, HOME, USER, TZ and TMPDIR.
   passEnvironment: [OMP_NUM_THREADS]
   killGrace: 00:00:02           # from SIGTERM to SIGKILL
   maxLogBytes: 67108864         # for each of stdout and stderr

@@ -193,9 +193,9 @@ public sealed class SwarmClient : IDisposable
 
     /// <summary>
     /// Downloads the results of a campaign: the saved ones to their places in the folder, and the others as
-    /// <c>FOLDER/ACTIVITY/path</c>. Activities that have not completed are skipped. Existing files of the same name are
-    /// replaced, unless they are inputs of the campaign. Outdated results of other runs are moved to
-    /// <c>FOLDER/.swarm-old</c>; their other files stay, and are named on standard error.
+    /// <c>FOLDER/ACTIVITY/path</c>. Activities that have not completed are skipped. Unchanged results of other runs are
+    /// replaced, unless they are inputs of the campaign. Other files in the way and outdated results are moved to
+    /// <c>FOLDER/.swarm-old</c>. The remaining files of other runs stay, and are named on standard error.
     /// </summary>
     /// <param name="campaign">An id, an id prefix, a name, or <c>last</c>.</param>
     /// <param name="folder">The folder to write to; it is created if necessary.</param>
@@ -548,6 +548,11 @@ public sealed class SwarmClient : IDisposable
 
         await new FileUploader(_link).PutFilesAsync(frozen, cancellationToken).ConfigureAwait(false);
         SubmitRequest request = await RequestOfAsync(frozen.Bytes, cancellationToken).ConfigureAwait(false);
+        request.ShellVariables.Add(
+            from name in ThreadVariables.All.Concat(_link.IsOnThisHost ? ["PATH"] : [])
+            let value = Environment.GetEnvironmentVariable(name)
+            where value is not null
+            select $"{name}={value}");
         try
         {
             SubmitReply reply = await _link.CallAsync(
@@ -579,8 +584,8 @@ public sealed class SwarmClient : IDisposable
 
     /// <summary>Writes the bytes of a digest or an output file to a stream, verified.</summary>
     internal Task FetchAsync(
-        Model.Digest digest, Stream destination, Action<int> onModeMask, CancellationToken cancellationToken) =>
-        new ResumingFetch(_link, digest.ToString(), destination) { OnModeMask = onModeMask }
+        Model.Digest digest, Stream newFile, Action<int> onModeMask, CancellationToken cancellationToken) =>
+        new ResumingFetch(_link, digest.ToString(), newFile) { OnModeMask = onModeMask, LeavesHoles = true }
             .RunAsync(digest, cancellationToken);
 
     internal Task FetchAsync(

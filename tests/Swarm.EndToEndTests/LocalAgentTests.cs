@@ -226,10 +226,64 @@ public sealed class LocalAgentTests : IAsyncLifetime
             ["campaign", "run", hello, "--local", "--results", "out"],
             [new("DOTNET_HOST_PATH", null), new("LangVersion", "14"), .. TestPrograms.BuildVariables]);
         (await run.WaitAsync(TimeSpan.FromMinutes(2))).AssertSuccess();
+        _variables.Add(new("PATH", $":.:state/..:{Environment.GetEnvironmentVariable("PATH")}"));
+        await using ChildProgram dotted =
+            Home.Start(["campaign", "run", Campaign("dotted", 0), "--local"], [.. _variables]);
+        (await dotted.WaitAsync(s_limit)).AssertSuccess();
         await Home.RunAsync("agent", "doctor", "--port", "0");
 
         Assert.Equal("HELLO, SWARM\n", File.ReadAllText(Home.File("out/shout/loud.txt")));
         Assert.False(File.Exists(Home.File("ran")));
+    }
+
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    public async Task Each_run_and_retry_has_its_own_path_and_all_have_one_locale()
+    {
+        string file = Home.File("p.cs", """
+            var campaign = new Swarm.Sdk.Campaign("paths");
+            var step = campaign.Bash("v", "tool > v; echo $LANG ${LC_NUMERIC-} >> v").Writes("v").Repeatable();
+            if (args.Length > 0) step.After(campaign.Approval("hold"));
+            await campaign.DispatchAsync();
+            """);
+        Home.Script("old/tool", "echo old");
+        Home.Script("new/tool", "echo new");
+        _variables.AddRange([new("SWARM_PLUGINS", null), new("LANG", "POSIX"), new("LC_NUMERIC", "POSIX")]);
+        Use("old");
+        (await RunAsync("campaign", "run", file, "--local", "--detach", "--id", "held", "--", "hold")).AssertSuccess();
+
+        Use("new");
+        _variables.AddRange([new("OMP_NUM_THREADS", "3"), new("TZ", "XYZ5")]);
+        CommandResult second = (await RunAsync("campaign", "run", file, "--local")).AssertSuccess();
+        Assert.Equal("new\nC.UTF-8\n", await ResultOfAsync("last"));
+        Assert.Contains("do not inherit OMP_NUM_THREADS", second.Error, StringComparison.Ordinal);
+        Assert.Contains("get TZ from the shell that started", second.Error, StringComparison.Ordinal);
+
+        Use("none");
+        Assert.Equal(1, (await RunAsync("campaign", "run", file, "--local")).ExitCode);
+        Use("new");
+        (await RunAsync("campaign", "retry", "last", "--local")).AssertSuccess();
+        Assert.Equal("new\nC.UTF-8\n", await ResultOfAsync("last"));
+
+        (await RunAsync("agent", "stop", "--local", "--now")).AssertSuccess();
+        (await RunAsync("activity", "approve", "held/hold", "--local")).AssertSuccess();
+        Assert.Equal("old\nC.UTF-8\n", await ResultOfAsync("held"));
+        Assert.Empty(Directory.GetFiles($"{State}/paths"));
+
+        // A locale that the operator passes on prevents the reuse of these results.
+        _variables.Add(new("SWARM_EXECUTION__PASSENVIRONMENT", "LANG"));
+        (await RunAsync("campaign", "run", file, "--local", "--results", "out")).AssertSuccess();
+        Assert.Equal("new\nPOSIX\n", File.ReadAllText(Home.File("out/v/v")));
+
+        void Use(string tools) =>
+            _variables.Add(new("PATH", $"{Home.File(tools)}:{Environment.GetEnvironmentVariable("PATH")}"));
+
+        async Task<string> ResultOfAsync(string campaign)
+        {
+            (await RunAsync("campaign", "watch", campaign, "--local")).AssertSuccess();
+            (await RunAsync("data", "get", $"{campaign}/v/v", Home.File("v"), "--local")).AssertSuccess();
+            return File.ReadAllText(Home.File("v"));
+        }
     }
 
     [Fact]

@@ -4,7 +4,7 @@ namespace Swarm.Agent.Configuration;
 public sealed record ExecutionOptions
 {
     /// <summary>
-    /// Variables of the agent's environment that are passed to programs, in addition to PATH, HOME, USER, LANG, LC_*,
+    /// Variables of the agent's environment that are passed to programs, in addition to PATH, HOME, USER,
     /// TZ and TMPDIR. Default: none. Site tools may need more, but each can make results differ between agents.
     /// </summary>
     public IReadOnlyList<string> PassEnvironment { get; init; } = [];

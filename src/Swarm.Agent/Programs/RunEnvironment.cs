@@ -2,7 +2,9 @@ using System.Collections;
 using System.Collections.ObjectModel;
 using System.Globalization;
 using Swarm.Agent.Configuration;
+using Swarm.Agent.Platform;
 using Swarm.Agent.Storage.Workspaces;
+using Swarm.Core.Messages;
 using Swarm.Plugins.Python;
 
 namespace Swarm.Agent.Programs;
@@ -21,6 +23,12 @@ internal sealed class RunEnvironment
     /// <summary>The folder for temporary files, which is valid only on its own host.</summary>
     internal const string TemporaryVariable = "TMPDIR";
 
+    /// <summary>The <c>LANG</c> of programs. A host's own would change how they sort and read numbers.</summary>
+    internal const string Locale = "C.UTF-8";
+
+    /// <summary>Keeps conda's Python from preferring the packages in <c>~/.local</c> to its own.</summary>
+    internal const string NoUserSiteVariable = "PYTHONNOUSERSITE";
+
     /// <summary>Where to find modules. The agent's own modules are not passed on.</summary>
     internal static readonly string[] ModuleSettings =
         ["MODULEPATH", "MODULEPATH_ROOT", "MODULERCFILE", "LMOD_RC", "LMOD_MODULERCFILE", "LMOD_PACKAGE_PATH"];
@@ -33,13 +41,7 @@ internal sealed class RunEnvironment
     private static readonly string[] s_condaSettings =
         ["CONDA_EXE", "MAMBA_EXE", "CONDA_ENVS_PATH", "CONDA_ENVS_DIRS", "MAMBA_ROOT_PREFIX", "CONDARC", "MAMBARC"];
 
-    private static readonly string[] s_allowed = ["PATH", "HOME", "USER", "LANG", "TZ", TemporaryVariable];
-
-    private static readonly string[] s_threads =
-    [
-        "OMP_NUM_THREADS", "OPENBLAS_NUM_THREADS", "MKL_NUM_THREADS", "BLIS_NUM_THREADS", "NUMEXPR_NUM_THREADS",
-        "NUMBA_NUM_THREADS", "RAYON_NUM_THREADS", "JULIA_NUM_THREADS", "POLARS_MAX_THREADS",
-    ];
+    private static readonly string[] s_allowed = ["PATH", "HOME", "USER", "TZ", TemporaryVariable];
 
     // These tell batch commands the cluster, and the site's default account and queue. Variables that change what a
     // command prints or waits for, such as SBATCH_WAIT and SQUEUE_STATES, are left out on purpose.
@@ -55,6 +57,7 @@ internal sealed class RunEnvironment
     private readonly Dictionary<string, string> _passed;
     private readonly Dictionary<string, string> _forTools;
     private readonly Dictionary<string, string> _forConda;
+    private readonly KeyValuePair<string, string>[] _passedLocale;
     private readonly AgentId _agent;
 
     /// <summary>Captures the agent's environment once.</summary>
@@ -62,8 +65,14 @@ internal sealed class RunEnvironment
     {
         _agent = agent;
         _passed = Read(options, []);
+        _passedLocale =
+        [
+            .. _passed.Where(one =>
+                one is { Key: "LANG", Value: not Locale } || one.Key.StartsWith("LC_", StringComparison.Ordinal)),
+        ];
         _forTools = SelectForTools(Environment.GetEnvironmentVariables(), options);
         _forConda = Read(options, s_condaSettings);
+        _forConda.TryAdd(NoUserSiteVariable, "1");
         if (options.Conda.Program is { Length: > 0 } conda)
         {
             _forConda[PythonEnvironment.CondaVariable] = conda;
@@ -76,17 +85,31 @@ internal sealed class RunEnvironment
 
     /// <summary>Which of an agent's variables the commands of batch systems and other tools get.</summary>
     internal static Dictionary<string, string> SelectForTools(IDictionary variables, ExecutionOptions options) =>
-        Select(variables, options, [.. s_clusters, .. s_siteFolders, .. ModuleSettings]);
+        WithAbsolutePath(Select(variables, options, [.. s_clusters, .. s_siteFolders, .. ModuleSettings]));
+
+    /// <summary>The variables of a helper program, which must not find its tools in its working directory.</summary>
+    internal static Dictionary<string, string> ForHelpers(ExecutionOptions options, IEnumerable<string> more) =>
+        WithAbsolutePath(Read(options, more));
+
+    private static Dictionary<string, string> WithAbsolutePath(Dictionary<string, string> variables)
+    {
+        if (variables.Remove("PATH", out string? path) && HostProgram.FoldersOf(path) is [_, ..] folders)
+        {
+            variables["PATH"] = string.Join(':', folders);
+        }
+
+        return variables;
+    }
 
     private static Dictionary<string, string> Select(
         IDictionary variables, ExecutionOptions options, IEnumerable<string> more)
     {
-        Dictionary<string, string> passed = new(StringComparer.Ordinal);
+        Dictionary<string, string> passed = new(StringComparer.Ordinal) { ["LANG"] = Locale };
         HashSet<string> allowed = new(s_allowed.Concat(options.PassEnvironment).Concat(more), StringComparer.Ordinal);
         foreach (DictionaryEntry entry in variables)
         {
             string name = (string)entry.Key;
-            if (allowed.Contains(name) || name.StartsWith("LC_", StringComparison.Ordinal))
+            if (allowed.Contains(name))
             {
                 passed[name] = (string?)entry.Value ?? "";
             }
@@ -97,6 +120,18 @@ internal sealed class RunEnvironment
 
     /// <summary>The environment of programs that plugins start outside attempts.</summary>
     internal IReadOnlyDictionary<string, string> ForTools => _forTools;
+
+    /// <summary>Makes a locale that the operator passes the activity's own, so that it counts for reuse.</summary>
+    internal RunOrder WithPassedLocale(RunOrder order)
+    {
+        if (_passedLocale.Length == 0 || order.Spec.Plugin == Expansion.Plugin)
+        {
+            return order;
+        }
+
+        Dictionary<string, string> variables = new(order.Spec.Environment.UnionBy(_passedLocale, one => one.Key));
+        return order with { Adjusted = order.Spec with { Environment = variables } };
+    }
 
     /// <summary>The variables of one attempt.</summary>
     /// <param name="workspace">The attempt's workspace.</param>
@@ -134,10 +169,13 @@ internal sealed class RunEnvironment
         }
 
         // The libraries' own variables override OMP_NUM_THREADS, so an explicit OMP_NUM_THREADS replaces them all.
-        if (spec.Resources != Resources.OneCore && !variables.ContainsKey(s_threads[0]))
+        if (spec.Resources != Resources.OneCore && !variables.ContainsKey(ThreadVariables.OpenMp))
         {
             string threads = threadCount.ToString(CultureInfo.InvariantCulture);
-            Array.ForEach(s_threads, name => variables.TryAdd(name, threads));
+            foreach (string name in ThreadVariables.All)
+            {
+                variables.TryAdd(name, threads);
+            }
         }
 
         // One of these restricts the other, so an explicit one replaces both.
@@ -156,6 +194,11 @@ internal sealed class RunEnvironment
             {
                 // What Swarm sets for the attempt's resources stays.
                 variables[name] = _passed.ContainsKey(name) ? value : variables.GetValueOrDefault(name, value);
+            }
+            else if (name == "PATH" && CampaignPaths.Of(workspace.Order) is not null)
+            {
+                // The activation began with that PATH.
+                variables[name] = value;
             }
             else if (name.EndsWith("PATH", StringComparison.Ordinal))
             {

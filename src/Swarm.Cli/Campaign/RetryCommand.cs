@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Swarm.Agent.Programs;
 using Swarm.Cli.Output;
 using Swarm.Sdk;
 using Swarm.Sdk.Authoring;
@@ -34,6 +35,12 @@ internal static class RetryCommand
     {
         using SwarmClient client = context.Connect();
         string id = await client.IdToChangeAsync(options.Campaign, cancellationToken);
+        if (context.Local is { } local)
+        {
+            // A missing tool is a common cause of failure, and the user may have put it on PATH since.
+            new CampaignPaths(local.Path).Set(Model.CampaignId.Parse(id), context.Variable("PATH"));
+        }
+
         (int reopened, int lost, string warning) =
             await client.RetryWithLossesAsync(id, options.Activities, cancellationToken);
         context.Terminal.Warn(warning.Length == 0 ? [] : [warning]);

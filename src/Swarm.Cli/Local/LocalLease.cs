@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Swarm.Agent.EventLog.Broker;
 using Swarm.Agent.Platform;
+using Swarm.Agent.Programs;
 using Swarm.Analysis.Statistics;
 using Swarm.Cli.Agent;
 using Swarm.Model;
@@ -180,6 +181,7 @@ internal sealed class LocalLease : IAsyncDisposable
         {
             if (unfinished is not null && _folder.Address is { } address)
             {
+                new CampaignPaths(_folder.Path).Clear();
                 using SwarmClient client = SwarmClient.Connect([address]);
                 await client.StopAsync(s_grace, withBroker: true, cancellationToken);
             }

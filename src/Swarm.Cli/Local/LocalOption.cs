@@ -41,6 +41,7 @@ internal static partial class LocalOption
                 + "progress. To avoid that, set XDG_STATE_HOME to a folder on a local ext4 disk.");
         }
 
+        context.Terminal.Warn(use == LocalUse.Write ? LocalVariables.WarningsFor(folder, context.Variable) : []);
         try
         {
             Task<int> WorkAsync(CancellationToken token) => work(context with { Local = folder }, token);

@@ -1,5 +1,7 @@
 using System.CommandLine;
+using Swarm.Agent.Configuration;
 using Swarm.Agent.EventLog.Broker;
+using Swarm.Agent.Programs;
 using Swarm.Cli.Agent;
 using Swarm.Cli.Configuration;
 using Swarm.Model;
@@ -56,8 +58,10 @@ internal static class ServeCommand
             await OrphanedBroker.EndAsync(folder.Path, context.Time, stop.Token);
             folder.ForgetBrokerPort();
             AgentSettings settings = SettingsWith(folder.ChooseSocket());
-            using AgentLeases leases =
-                await AgentLeases.AcquireAsync(AgentHost.OptionsOf(settings.Configuration), context, stop.Token);
+            AgentOptions options = AgentHost.OptionsOf(settings.Configuration);
+            using AgentLeases leases = await AgentLeases.AcquireAsync(options, context, stop.Token);
+            CampaignPaths.Enable(folder.Path);
+            LocalVariables.Write(folder, options.Execution.PassEnvironment, context.Variable);
             await AgentHost.RunAsync(settings.Configuration, context.Terminal, stop.Token);
         }
         catch (SwarmException refused) when (refused.Code is ErrorCode.BrokerUnavailable)
@@ -102,6 +106,7 @@ internal static class ServeCommand
                     lastReady = context.Time.GetTimestamp();
                     if (unfinished.Count == 0)
                     {
+                        new CampaignPaths(folder.Path).Clear();
                         context.Terminal.WriteMessage(
                             "No command uses the local agent and every campaign has ended; stopping.");
                         break;

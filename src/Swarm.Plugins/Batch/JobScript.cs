@@ -180,6 +180,10 @@ internal sealed class JobScript(string folder)
         script.Append("echo 'this job began before, or is no longer wanted' >&2; ");
         script.Append(CultureInfo.InvariantCulture, $"exit {SkippedExitCode}; }}\n");
         script.Append(Prologue);
+
+        // The node's profile may have set these, which override the activity's LANG.
+        script.Append("unset LANGUAGE LC_ALL LC_COLLATE LC_CTYPE LC_MESSAGES LC_MONETARY LC_NUMERIC LC_TIME ");
+        script.Append("LC_ADDRESS LC_IDENTIFICATION LC_MEASUREMENT LC_NAME LC_PAPER LC_TELEPHONE\n");
         foreach ((string name, string value) in context.Environment.Where(variable => IsName(variable.Key)))
         {
             script.Append(CultureInfo.InvariantCulture, $"export {name}={Quote(value)}\n");

@@ -52,6 +52,9 @@ internal sealed class FailoverConnection : IDisposable
     /// <summary>The address of the agent in use, as the user wrote it.</summary>
     internal string Name => _addresses[Volatile.Read(ref _current)].ToString();
 
+    /// <summary>Whether all agents are reached through sockets of this machine.</summary>
+    internal bool IsOnThisHost => _addresses.All(address => address.Socket is not null);
+
     /// <summary>The folder of the user's certificate, or null.</summary>
     internal string? UserFolder => _addresses[Volatile.Read(ref _current)].UserFolder;
 

@@ -67,6 +67,17 @@ public sealed class CondaTests : EnvironmentTestBase
         Assert.Empty(Directory.GetFileSystemEntries(site.Folders.Scratch));
     }
 
+    [RequiresTool("micromamba", "bzip2", "/usr/bin/python3")]
+    public async Task Neither_a_build_nor_a_step_sees_the_packages_in_the_home_folder()
+    {
+        const string Ask = "/usr/bin/python3 -c 'import site; print(site.ENABLE_USER_SITE)'";
+        TestSite site = SiteWith("micromamba", $"{Ask} > {Folder.Below("build")}");
+
+        Assert.Equal("False", await RunAsync(site, Line("shell", $"{Ask} > x", (Packages, "beam"))));
+        Assert.Equal("False\n", File.ReadAllText(Folder.Below("build")));
+        Assert.Equal("True", await RunAsync(site, Line("shell", $"{Ask} > x")));
+    }
+
     [RequiresTool("micromamba", "bzip2")]
     public async Task An_interrupted_build_is_not_used()
     {

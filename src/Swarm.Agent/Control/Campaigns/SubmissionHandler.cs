@@ -28,7 +28,8 @@ internal sealed class SubmissionHandler(
     RequestAuthenticator logTrust,
     TimeProvider time,
     UploadReplicator replicator,
-    SettingCheck settings)
+    SettingCheck settings,
+    CallerShell shell)
 {
     private const int MaxProblems = 20;
 
@@ -83,6 +84,7 @@ internal sealed class SubmissionHandler(
                 .. settings.WarningsFor(document.Graph),
                 .. await RequireReadyAsync(document, request.AllowUnplaceable, cancellationToken),
                 .. await replicator.EnsureAsync(document.Graph, cancellationToken),
+                .. shell.Accept(document.Graph, request.ShellVariables),
             ];
             string? reason = IgnoreReasonOf(
                 await log.WriteAsync(document, s_timeout - time.GetElapsedTime(began), cancellationToken),

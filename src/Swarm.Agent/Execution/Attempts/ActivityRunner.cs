@@ -129,6 +129,9 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
     /// <summary>Compares destinations with those of other agents' activities; null if there are none.</summary>
     internal DestinationGuard? Destinations { get; init; }
 
+    /// <summary>The campaigns' own values of <c>PATH</c>; null if all use the agent's.</summary>
+    internal CampaignPaths? Paths { get; init; }
+
     /// <summary>The agent's socket and the folders of the agent and its user, which sandboxes hide.</summary>
     internal IReadOnlyList<string> HiddenPaths { get; init; } = [];
 
@@ -147,6 +150,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
     /// <summary>Starts an attempt. Its outcome is posted as <see cref="AgentInput.RunEnded"/>.</summary>
     internal void Start(RunOrder order)
     {
+        order = _environment.WithPassedLocale(Paths?.Apply(order) ?? order);
         RunState state = new(order, Services, _stopToken)
         {
             Lease = order.Worker is null ? null : LeaseWorker?.Invoke(order),

@@ -12,7 +12,13 @@ internal static class Activation
 {
     /// <summary>Lines that read <c>$swarm_setup</c>, keep <c>$swarm_path</c> and add <c>$swarm_folders</c>.</summary>
     internal const string ModuleSetup = """
+          swarm_locale=("LANG=$LANG")
+          for swarm_part in "${!LC_@}"; do swarm_locale+=("$swarm_part=${!swarm_part}"); done
           . "$swarm_setup" >/dev/null 2>&1
+
+          # A system profile sets the host's locale.
+          unset "${!LC_@}"
+          export "${swarm_locale[@]}"
 
           # A system profile replaces PATH. Its own is needed only for the modules that it has loaded.
           # A folder that is there twice would survive the unloading of its module.
@@ -55,11 +61,13 @@ internal static class Activation
     /// <param name="runner">Runs the shell.</param>
     /// <param name="modules">The modules, which are loaded first.</param>
     /// <param name="conda">The conda environment; null for none.</param>
+    /// <param name="path">The <c>PATH</c> to begin with; null for that of the agent.</param>
     /// <param name="scratch">An empty folder.</param>
     /// <param name="cancellationToken">Ends the shell.</param>
     /// <exception cref="SwarmException">A module cannot be loaded.</exception>
     internal static async Task<Dictionary<string, string>> RunAsync(
-        ProcessRunner runner, string[] modules, CondaPrefix? conda, string scratch, CancellationToken cancellationToken)
+        ProcessRunner runner, string[] modules, CondaPrefix? conda, string? path, string scratch,
+        CancellationToken cancellationToken)
     {
         if (modules.Length > 0 && EnvironmentTools.GetModulesProblem(runner.Options) is { } problem)
         {
@@ -68,6 +76,18 @@ internal static class Activation
 
         Dictionary<string, string> variables =
             RunEnvironment.Read(runner.Options, modules.Length > 0 ? RunEnvironment.ModuleSettings : []);
+        if (path is not null)
+        {
+            variables["PATH"] = path;
+        }
+
+        if (conda is not null)
+        {
+            // Python and R would prefer the packages in the user's home folder to those of the environment.
+            variables.TryAdd(RunEnvironment.NoUserSiteVariable, "1");
+            variables.TryAdd("R_LIBS_USER", Path.Combine(conda.Folder, "lib", "R", "library"));
+        }
+
         foreach ((string name, string value) in conda?.Variables ?? new Dictionary<string, string>())
         {
             variables[name] = value;
@@ -93,6 +113,11 @@ internal static class Activation
             modules.Length > 0 ? DescribeFailure(modules, result.ErrorTail)
                 : "its conda environment cannot be activated; check the activation scripts of its packages");
         Dictionary<string, string> before = RunEnvironment.Read(runner.Options, []);
+        if (path is not null)
+        {
+            before["PATH"] = path;
+        }
+
         Dictionary<string, string> changed = new(StringComparer.Ordinal);
         foreach (string entry in (await File.ReadAllTextAsync(Path.Combine(scratch, OutputFile), cancellationToken))
             .Split('\0'))

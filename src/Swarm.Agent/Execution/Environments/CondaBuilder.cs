@@ -138,6 +138,7 @@ internal sealed class CondaBuilder(ProcessRunner runner, AgentFolders folders) :
         Dictionary<string, string> variables = EnvironmentTools.NetworkVariables(runner.Options);
         variables["MAMBA_ROOT_PREFIX"] = Path.Combine(folders.Environments, "cache");
         variables["CONDA_PKGS_DIRS"] = Path.Combine(folders.Environments, "cache", "pkgs");
+        variables[RunEnvironment.NoUserSiteVariable] = "1";
         variables["CONDA_REGISTER_ENVS"] = "false";
         variables["CONDA_NOTIFY_OUTDATED_CONDA"] = "false";
         variables["CONDA_NUMBER_CHANNEL_NOTICES"] = "0";

@@ -1,5 +1,6 @@
 using System.Text;
 using Swarm.Agent.Execution.Processes;
+using Swarm.Agent.Programs;
 using Swarm.Agent.Staging;
 using Swarm.Agent.Staging.Inputs;
 using Swarm.Agent.Staging.Transfers;
@@ -55,8 +56,8 @@ internal sealed class EnvironmentResolver(ProcessRunner runner, DataFabric fabri
             () => announce("building its conda environment"),
             cancellationToken);
         string[] modules = EnvironmentOptions.WordsOf(spec, EnvironmentOptions.Modules);
-        Dictionary<string, string> variables = await fabric.Folders.InScratchAsync(
-            scratch => Activation.RunAsync(runner, modules, conda, scratch, cancellationToken));
+        Dictionary<string, string> variables = await fabric.Folders.InScratchAsync(scratch =>
+            Activation.RunAsync(runner, modules, conda, CampaignPaths.Of(order), scratch, cancellationToken));
         return Describe(modules.Length > 0, conda, variables);
     }
 

@@ -25,7 +25,7 @@ internal static partial class EnvironmentTools
 
     /// <summary>The variables of a tool that downloads.</summary>
     internal static Dictionary<string, string> NetworkVariables(ExecutionOptions options) =>
-        RunEnvironment.Read(options, s_network);
+        RunEnvironment.ForHelpers(options, s_network);
 
     /// <summary>The path of micromamba, mamba or conda; null if there is none.</summary>
     /// <remarks>In an interactive shell they are functions, and only the variables name the programs.</remarks>

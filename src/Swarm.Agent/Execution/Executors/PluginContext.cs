@@ -1,6 +1,7 @@
 using System.Text;
 using Swarm.Agent.Execution.Context;
 using Swarm.Agent.Execution.PluginCalls;
+using Swarm.Agent.Programs;
 using Swarm.Agent.Storage.Workspaces;
 using Swarm.Core.Messages;
 using Swarm.Plugins;
@@ -40,7 +41,7 @@ internal static class PluginContext
             OutputLogPath = outputLog,
             ErrorLogPath = errorLog,
             MaxLogBytes = attempt.Services.Options.MaxLogBytes,
-            HasOwnPath = staged.Software.Variables.Count > 0,
+            HasOwnPath = staged.Software.Variables.Count > 0 || CampaignPaths.Of(order) is not null,
             DelegatedKey = order is { Spec.Delegated.Activity: var origin, Owner.Site: not null }
                 ? $"@{Digest.Of(Encoding.UTF8.GetBytes($"{order.Owner.Name} {origin}")).ToString()[^32..]}" : null,
             Processes = programs,

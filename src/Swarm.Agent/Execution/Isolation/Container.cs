@@ -76,7 +76,7 @@ internal abstract class Container(
     /// leftover sweep attribute it.
     /// </summary>
     protected IReadOnlyDictionary<string, string> RuntimeEnvironment { get; } =
-        new Dictionary<string, string>(RunEnvironment.Read(runner.Options, []))
+        new Dictionary<string, string>(RunEnvironment.ForHelpers(runner.Options, []))
         {
             [RunEnvironment.WorkingDirVariable] = inputs.Workspace.WorkingDir,
         };

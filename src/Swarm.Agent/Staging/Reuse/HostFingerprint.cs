@@ -105,7 +105,12 @@ internal static class HostFingerprint
     }
 
     private static string Variable(ActivitySpec spec, string name) =>
-        spec.Environment.GetValueOrDefault(name) ?? Environment.GetEnvironmentVariable(name) ?? "";
+        spec.Environment.GetValueOrDefault(name) ?? name switch
+        {
+            "LANG" => RunEnvironment.Locale,
+            "LC_ALL" => "",
+            _ => Environment.GetEnvironmentVariable(name) ?? "",
+        };
 
     // A program with a relative path is an input, which is already identified by its content.
     private static string? Find(string program, Dictionary<string, string> variables) =>

@@ -46,9 +46,10 @@ internal sealed class WorkerPool(
 
     internal CoreHourMeter Meter { get; } = new(Path.Combine(options.State, "workers", "core-hours.json"), time);
 
-    /// <summary>The agent's own variables, which no worker gets.</summary>
+    /// <summary>The agent's own variables, which no worker gets. An older worker needs to be told the locale.</summary>
     internal IReadOnlyDictionary<string, string> InheritedVariables =>
-        field ??= RunEnvironment.Read(options.Execution, []);
+        field ??= RunEnvironment.Read(options.Execution, [])
+            .Where(one => one is not { Key: "LANG", Value: RunEnvironment.Locale }).ToDictionary();
 
     /// <returns>Null if the worker has left.</returns>
     internal IWorkerLease? Lease(RunOrder order)

@@ -1,0 +1,32 @@
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Programs;
+
+namespace Swarm.Agent.Control.Campaigns;
+
+/// <summary>Handles the variables of the shell from which a campaign is submitted.</summary>
+internal sealed class CallerShell(AgentOptions options, CampaignPaths paths)
+{
+    /// <summary>Keeps the caller's <c>PATH</c> if this is the local agent.</summary>
+    /// <param name="graph">A new campaign, before it enters the log.</param>
+    /// <param name="variables">The caller's variables, each as <c>NAME=VALUE</c>.</param>
+    /// <returns>The warning about exported thread variables that the activities will not get.</returns>
+    internal IEnumerable<string> Accept(CampaignGraph graph, IReadOnlyList<string> variables)
+    {
+        string? ValueOf(string name) =>
+            variables.FirstOrDefault(one => one.StartsWith($"{name}=", StringComparison.Ordinal))?[(name.Length + 1)..];
+
+        paths.Set(graph.Id, ValueOf("PATH"));
+        IEnumerable<ActivitySpec> activities = graph.Activities.SelectMany(activity => activity.WithBodies());
+        string[] dropped =
+        [
+            .. ThreadVariables.All.Where(name => ValueOf(name) is { Length: > 0 } value
+                && RunEnvironment.Read(options.Execution, []).GetValueOrDefault(name) != value
+                && !activities.Any(activity => activity.Environment.ContainsKey(name))),
+        ];
+        return dropped.Length == 0 ? [] :
+        [
+            $"activities do not inherit {string.Join(", ", dropped)} from this shell; set their threads with "
+                + $".Needs(cores: N) or .Env(\"{dropped[0]}\", ...)",
+        ];
+    }
+}
