@@ -69,7 +69,8 @@ public sealed class EverydayTests(TestPrograms programs, ITestOutputHelper outpu
         JsonElement listed = Assert.Single((await swarm.JsonAsync("data", "ls")).EnumerateArray());
         Assert.EndsWith("/table/gc-content.tsv", listed.GetProperty("reference").GetString(), StringComparison.Ordinal);
         (await swarm.RunAsync("data", "get", "last", "all", "--all")).AssertSuccess();
-        Assert.Equal(4, Directory.GetFiles(swarm.Home.File("all"), "*", SearchOption.AllDirectories).Length);
+        Assert.Equal(4, Directory.GetFiles(swarm.Home.File("all"), "*", SearchOption.AllDirectories)
+            .Count(file => Path.GetFileName(file) != ".swarm-results"));
         await AssertProvenanceAsync(swarm, first);
 
         string second = await swarm.DispatchAsync(

@@ -191,6 +191,7 @@ public sealed class PegasusTests(TestPrograms programs, SoloSwarm solo, ITestOut
         return
         [
             .. Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal)
+                .Where(file => Path.GetFileName(file) != ".swarm-results")
                 .Select(file => $"{Path.GetRelativePath(folder, file)} {File.ReadAllText(file)}"),
         ];
     }

@@ -20,7 +20,11 @@ internal sealed class StageOut : IAsyncDisposable
         IEnumerable<string> PlacesOf(string activity, string name) => maySave?.Invoke() == false
             ? throw new IOException("The submit directory is gone, so no outputs are saved.")
             : plan!.PlacesOf(activity, name);
-        _download = new FlatDownload(client, id, folder) { PlacesOf = plan is null ? null : PlacesOf };
+        _download = new FlatDownload(client, id, folder)
+        {
+            PlacesOf = plan is null ? null : PlacesOf,
+            IsOutputSite = maySave is not null,
+        };
         Folder = plan?.Describe() ?? Path.GetFullPath(folder);
         _stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         _following = _download.FollowAsync(graph, _stop.Token);

@@ -28,7 +28,7 @@ internal sealed record DispatchRecord
     /// <summary>The current folder of the dispatch.</summary>
     public string StartedIn { get; set; } = "";
 
-    /// <summary>The results that were saved before it completed. After a retry the swarm forgets them.</summary>
+    /// <summary>The results that release 0.3.0 saved before the campaign completed.</summary>
     public IReadOnlyCollection<SavedFile> Saved { get; set; } = [];
 
     /// <summary>Those results, by their paths in the tree.</summary>
@@ -75,14 +75,6 @@ internal sealed record DispatchRecord
         PendingPlaces = frozen.PendingPlaces,
         StartedIn = frozen.IsPipeline ? Environment.CurrentDirectory : "",
     });
-
-    /// <summary>Adds results to <see cref="Saved"/>.</summary>
-    internal static void AddSaved(string campaign, IEnumerable<OutputFile> files)
-    {
-        DispatchRecord record = Read(campaign);
-        IEnumerable<SavedFile> added = files.Select(file => new SavedFile(file.Path, file.SizeBytes, $"{file.Digest}"));
-        Write(campaign, () => record with { Saved = [.. record.Saved.Union(added)] });
-    }
 
     private static void Write(string campaign, Func<DispatchRecord> make)
     {

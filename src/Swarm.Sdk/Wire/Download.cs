@@ -19,6 +19,9 @@ internal sealed class Download(SwarmClient client, string reference)
     /// <summary>The contents that need not be fetched; null for none.</summary>
     internal IReadOnlyDictionary<Digest, byte[]>? Contents { get; init; }
 
+    /// <summary>Is called with downloaded files before they replace anything; null for no call.</summary>
+    internal Func<IEnumerable<OutputFile>, Task>? Admit { get; init; }
+
     /// <summary>See <see cref="DataHandle.SaveAsAsync"/>.</summary>
     internal async Task<IReadOnlyList<string>> SaveAsync(string path, CancellationToken cancellationToken)
     {
@@ -143,7 +146,9 @@ internal sealed class Download(SwarmClient client, string reference)
                 sync?.Flush();
             }
 
-            foreach (Part part in batch.Where(part => part.IsComplete))
+            Part[] complete = [.. batch.Where(part => part.IsComplete)];
+            await (Admit?.Invoke(complete.Select(part => part.File)) ?? Task.CompletedTask).ConfigureAwait(false);
+            foreach (Part part in complete)
             {
                 File.Move(part.Temporary!, part.Target, overwrite: true);
                 part.Temporary = null;

@@ -35,6 +35,21 @@ internal static class EarlierRuns
         }
     }
 
+    /// <summary>The run that saved a file; null if this swarm does not have it.</summary>
+    internal static async Task<CampaignSummary?> FindAsync(
+        SwarmClient client, SavedResult file, CancellationToken cancellationToken)
+    {
+        try
+        {
+            CampaignSummary run = await client.SummaryOfAsync(file.Run, cancellationToken).ConfigureAwait(false);
+            return file.IsOf(run) ? run : null;
+        }
+        catch (SwarmException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>
     /// A warning that names the files that the runs since the last completed one published at an agent or in external
     /// storage, and a completed campaign did not; otherwise none. They are not removed, because such a folder may be

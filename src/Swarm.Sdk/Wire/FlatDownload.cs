@@ -22,12 +22,17 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
     private readonly Dictionary<string, List<(string Name, string Path)>> _saved = [];
     private readonly SortedDictionary<string, string> _missing = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _moved = new(StringComparer.Ordinal);
+    private readonly ResultFolder _files = new(folder, campaign);
     private IEnumerable<string> _stale = [];
+    private FolderUpdate? _update;
 
     /// <summary>
     /// Gives the full paths for an activity's file, by the names of both; null to save all files in the folder.
     /// </summary>
     internal Func<string, string, IEnumerable<string>>? PlacesOf { get; init; }
+
+    /// <summary>Whether the folder is the output site of <c>pegasus-plan</c>, which gets no record.</summary>
+    internal bool IsOutputSite { get; init; }
 
     /// <summary>The files that were saved, once no download is running.</summary>
     internal IEnumerable<(string Activity, string Name, string Path)> Saved =>
@@ -76,16 +81,9 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
                 .Where(activity => !IsSaved(activity.Name)).Select(activity => (activity.Name, $"@{activity.Index}")),
             cancellationToken).ConfigureAwait(false);
         string[] saved = [.. Saved.Select(file => file.Path).Distinct().Order(StringComparer.Ordinal)];
-        CampaignSummary summary = await client.SummaryOfAsync(campaign, cancellationToken).ConfigureAwait(false);
-        CampaignSummary[] runs =
-            [.. await EarlierRuns.OfAsync(client, summary, cancellationToken).ConfigureAwait(false)];
-        ResultFolder files = new(folder, campaign);
-        HashSet<string> own = [.. saved];
-        IEnumerable<string> others = runs.Length == 0 || PlacesOf is not null ? [] : files.FilesAt("")
-            .Where(path => !own.Contains(files.PathOf(path)) && !GuardOf(folder).IsInput(files.PathOf(path)));
         _stale =
         [
-            .. StaleResults.WarningFor(files, [.. others.Order(StringComparer.Ordinal)]),
+            .. await NameOthersAsync([.. saved], cancellationToken).ConfigureAwait(false),
             .. _guards.Values.SelectMany(guard => guard.Warnings),
         ];
         foreach (InputGuard guard in _guards.Values)
@@ -102,6 +100,27 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
                 + ". Start the agents that hold them and fetch again, or remake them with 'swarm campaign retry'.\n  "
                 + string.Join(
                     "\n  ", _missing.Take(MaxNamed).Select(one => $"'{Printable.Of(one.Key)}': {one.Value}")));
+    }
+
+    private async Task<IEnumerable<string>> NameOthersAsync(HashSet<string> own, CancellationToken cancellationToken)
+    {
+        if (_update is null)
+        {
+            return [];
+        }
+
+        if (_files.HadFiles && PlacesOf is null)
+        {
+            CampaignSummary summary = await client.SummaryOfAsync(campaign, cancellationToken).ConfigureAwait(false);
+            bool isRerun = (await EarlierRuns.OfAsync(client, summary, cancellationToken).ConfigureAwait(false)).Any();
+            _update.Name(isRerun ? _files.FilesAt("") : []);
+        }
+
+        // These include this run's files from before a retry.
+        _update.Name(_update.Record.Files.Where(file => file.Attempt == 0).Select(file => file.Path));
+        return await _update.FinishAsync(
+            path => own.Contains(_files.PathOf(path)) || GuardOf(folder).IsInput(_files.PathOf(path)),
+            cancellationToken).ConfigureAwait(false);
     }
 
     // Only the agent knows a generated activity.
@@ -121,12 +140,26 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
         }
     }
 
-    private Task SaveAllAsync(
-        IAsyncEnumerable<(string Name, string Selector)> activities, CancellationToken cancellationToken) =>
-        Parallel.ForEachAsync(
+    private async Task SaveAllAsync(
+        IAsyncEnumerable<(string Name, string Selector)> activities, CancellationToken cancellationToken)
+    {
+        if (_update is null && !IsOutputSite)
+        {
+            _update = new FolderUpdate(
+                client, _files, await client.SummaryOfAsync(campaign, cancellationToken).ConfigureAwait(false));
+            await _update.BeginAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        await Parallel.ForEachAsync(
             activities,
             new ParallelOptions { MaxDegreeOfParallelism = MaxDownloads, CancellationToken = cancellationToken },
-            (activity, token) => SaveOneAsync(activity.Name, activity.Selector, token));
+            (activity, token) => SaveOneAsync(activity.Name, activity.Selector, token)).ConfigureAwait(false);
+    }
+
+    // The files that go into the folder, with their paths there. An output mapper may send others elsewhere.
+    private IEnumerable<OutputFile> InFolder(string target, IEnumerable<OutputFile> files) => files
+        .Select(file => file with { Path = Path.GetRelativePath(folder, Path.Combine(target, file.Path)) })
+        .Where(file => RefPath.IsPlain(file.Path));
 
     private async ValueTask SaveOneAsync(string activity, string selector, CancellationToken cancellationToken)
     {
@@ -137,8 +170,17 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
             List<(string Name, string Path)> files = [];
             foreach ((string root, DataPlaces part, IEnumerable<string> names) in Split(activity, places))
             {
-                files.AddRange(names.Zip(await new Download(client, reference) { Guard = GuardOf(root) }
-                    .SaveAllAsync(part, Claim(activity, root, part), cancellationToken).ConfigureAwait(false)));
+                string target = Claim(activity, root, part);
+                Download download = new(client, reference)
+                {
+                    Guard = GuardOf(root),
+                    Admit = made =>
+                        _update?.AdmitAsync(InFolder(target, made), activity, 0, cancellationToken)
+                        ?? Task.CompletedTask,
+                };
+                files.AddRange(
+                    names.Zip(await download.SaveAllAsync(part, target, cancellationToken).ConfigureAwait(false)));
+                _update?.Confirm(InFolder(target, part.Files));
             }
 
             lock (_lock)

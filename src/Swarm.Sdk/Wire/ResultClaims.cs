@@ -15,9 +15,6 @@ internal sealed class ResultClaims
     private readonly Dictionary<string, string> _folders = [];
     private readonly SortedSet<string> _clashes = new(StringComparer.Ordinal);
 
-    /// <summary>The paths of the files; not for use during a download.</summary>
-    internal IEnumerable<string> Paths => _files.Keys;
-
     internal bool Contains(string path)
     {
         lock (_lock)

@@ -20,11 +20,11 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
     private readonly ConcurrentDictionary<int, IReadOnlyList<string>> _written = [];
     private readonly ConcurrentDictionary<int, string> _missing = [];
     private readonly ConcurrentDictionary<int, string> _unwritten = [];
-    private readonly ConcurrentDictionary<string, OutputFile> _onDisk = [];
     private readonly ConcurrentQueue<string> _emptyFolders = [];
     private readonly ConcurrentQueue<string> _withoutLogs = [];
     private ResultClaims _claims = new();
-    private StaleResults? _stale;
+    private CampaignSummary? _run;
+    private FolderUpdate _update = null!;
     private InputGuard _guard = null!;
     private ResultFolder _files = null!;
     private bool _isLastPass;
@@ -92,24 +92,13 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
                 client.ListActivitiesAsync(summary.Id, failed, cancellationToken).Where(FailureLogs.MayExistFor));
         }
 
-        StaleResults stale = await SaveAllAsync(summary, activities, cancellationToken).ConfigureAwait(false);
-
-        // An activity may have run again since its results were saved.
-        await stale.OutdateAsync(_onDisk.Values, cancellationToken).ConfigureAwait(false);
-        if (scope == OutputScope.Final)
-        {
-            // A result that cannot be fetched now has not become outdated by that.
-            DispatchRecord record = DispatchRecord.Read(summary.Id);
-            await stale.OutdateAsync(_missing.IsEmpty ? record.SavedFiles : [], cancellationToken)
-                .ConfigureAwait(false);
-            await stale.OutdateUnfinishedAsync(client, record, cancellationToken).ConfigureAwait(false);
-            if (record.IsPipeline && summary.State != ActivityState.Completed)
-            {
-                DispatchRecord.AddSaved(summary.Id, _onDisk.Values);
-            }
-        }
-
-        warn([.. await stale.FinishAsync(_claims.Paths, cancellationToken).ConfigureAwait(false), .. _guard.Warnings]);
+        // Another run may have replaced what was saved while the campaign ran.
+        await (_run is null ? Task.CompletedTask : _update.Record.ReadAsync(cancellationToken)).ConfigureAwait(false);
+        await SaveAllAsync(summary, activities, cancellationToken).ConfigureAwait(false);
+        HashSet<string> valid = await SettleOthersAsync(summary, scope, cancellationToken).ConfigureAwait(false);
+        IEnumerable<string> warnings = await _update
+            .FinishAsync(path => valid.Contains(path) || MustStay(path), cancellationToken).ConfigureAwait(false);
+        warn([.. warnings, .. _guard.Warnings]);
         warn(_withoutLogs.IsEmpty ? [] :
         [
             "the logs of these failed activities were not saved, because their agents do not answer: "
@@ -157,51 +146,101 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
         _claims.RequireNoClash();
     }
 
-    private async Task<StaleResults> SaveAllAsync(
+    // Sets aside or names the recorded files that this download has not saved. Returns those that need no warning.
+    private async Task<HashSet<string>> SettleOthersAsync(
+        CampaignSummary campaign, OutputScope scope, CancellationToken cancellationToken)
+    {
+        HashSet<string> valid = [];
+        SavedResult[] others =
+            [.. _update.Record.Files.Where(file => !MustStay(file.Path) && File.Exists(_files.PathOf(file.Path)))];
+        _update.Name(others.Select(file => file.Path));
+        if ((others.Length == 0 && !_update.IsUnrecorded)
+            || await RunResults.ReadAsync(client, campaign, cancellationToken).ConfigureAwait(false) is not { } now)
+        {
+            return valid;
+        }
+
+        // An older release may have saved what a retry has withdrawn, such as the file of a failure hook.
+        _update.Name(now.Activities.Where(one => _update.IsUnrecorded && one.Attempt > 1).Where(RunComparison.HasFailed)
+            .SelectMany(one => one.Layout.Saved.Select(saved => saved.Path).Append(one.Name))
+            .SelectMany(_files.FilesAt));
+        StaleResults stale = new(client, now, DispatchRecord.Read(campaign.Id));
+        HashSet<SavedResult> savedEarly = [.. _update.Saved];
+        foreach (SavedResult file in others)
+        {
+            // The error says that an activity that cannot be saved keeps its earlier folder.
+            if (now.Find(file.Activity)?.Index is { } index
+                && (_missing.ContainsKey(index) || _unwritten.ContainsKey(index)))
+            {
+                valid.UnionWith(RefPath.IsWithin(file.Path, file.Activity) ? [file.Path] : []);
+                continue;
+            }
+
+            ResultStanding standing = savedEarly.Contains(file) ? ResultStanding.Outdated
+                : await stale.JudgeAsync(file, cancellationToken).ConfigureAwait(false);
+            if (standing == ResultStanding.Outdated && scope == OutputScope.Final)
+            {
+                await _update.OutdateAsync(file.Path, cancellationToken).ConfigureAwait(false);
+            }
+            else if (standing == ResultStanding.Valid
+                && (file.IsOf(campaign) || await _files.HoldsAsync(file, cancellationToken).ConfigureAwait(false)))
+            {
+                valid.Add(file.Path);
+            }
+        }
+
+        return valid;
+    }
+
+    private async Task SaveAllAsync(
         CampaignSummary campaign, IAsyncEnumerable<ActivitySummary> activities, CancellationToken cancellationToken)
     {
-        StaleResults stale = _stale ??= await OpenAsync(campaign, cancellationToken).ConfigureAwait(false);
+        if (_run is null)
+        {
+            await OpenAsync(campaign, cancellationToken).ConfigureAwait(false);
+            _run = campaign;
+        }
+
         await Parallel.ForEachAsync(
             activities,
             new ParallelOptions { MaxDegreeOfParallelism = MaxDownloads, CancellationToken = cancellationToken },
             (activity, token) => FailureLogs.MayExistFor(activity)
-                ? SaveLogsAsync(campaign.Id, activity, stale, token)
-                : SaveOneAsync(campaign.Id, activity, stale, token)).ConfigureAwait(false);
-        return stale;
+                ? SaveLogsAsync(campaign.Id, activity, token)
+                : SaveOneAsync(campaign.Id, activity, token)).ConfigureAwait(false);
     }
 
-    private async Task<StaleResults> OpenAsync(CampaignSummary campaign, CancellationToken cancellationToken)
+    private async Task OpenAsync(CampaignSummary campaign, CancellationToken cancellationToken)
     {
-        List<RunResults?> runs = [];
+        DispatchRecord record = DispatchRecord.Read(campaign.Id);
         _files = new ResultFolder(folder, campaign.Id);
-        if (_files.HadFiles)
+        _guard = new InputGuard(record, _files);
+        _update = new FolderUpdate(client, _files, campaign);
+        await _update.BeginAsync(cancellationToken).ConfigureAwait(false);
+        if (_update.IsUnrecorded)
         {
-            foreach (CampaignSummary run
-                in await EarlierRuns.OfAsync(client, campaign, cancellationToken).ConfigureAwait(false))
-            {
-                runs.Add(await RunResults.ReadAsync(client, run, cancellationToken).ConfigureAwait(false));
-            }
+            IReadOnlyList<SavedResult> found =
+                await UnrecordedResults.FindAsync(client, campaign, _files, cancellationToken).ConfigureAwait(false);
+            SavedResult[] added =
+                [.. found.Where(file => _update.Record.Find(file.Path) is null && !MustStay(file.Path))];
+            await _update.Record.AddAsync(added, cancellationToken).ConfigureAwait(false);
         }
 
-        DispatchRecord record = DispatchRecord.Read(campaign.Id);
-        if (record.StartedIn.Length > 0 && !DispatchRecord.IsOfThisFolder(campaign.Id)
-            && runs.Find(run => run is not null && DispatchRecord.IsOfThisFolder(run.Summary.Id)) is { } here)
+        if (_files.HadFiles && record.StartedIn.Length > 0 && !DispatchRecord.IsOfThisFolder(campaign.Id)
+            && (await EarlierRuns.OfAsync(client, campaign, cancellationToken).ConfigureAwait(false))
+                .FirstOrDefault(run => DispatchRecord.IsOfThisFolder(run.Id)) is { } here)
         {
             warn(
             [
                 $"this run was started in '{Printable.Of(record.StartedIn, 300)}'; the last one from this folder is "
-                    + here.Summary.Id,
+                    + here.Id,
             ]);
         }
-
-        _guard = new InputGuard(record, _files);
-        return new StaleResults(_files, campaign, runs, MustStay);
     }
 
     private bool MustStay(string path) => _claims.Contains(path) || _guard.IsInput(_files.PathOf(path));
 
     private async ValueTask SaveOneAsync(
-        string campaign, ActivitySummary activity, StaleResults stale, CancellationToken cancellationToken)
+        string campaign, ActivitySummary activity, CancellationToken cancellationToken)
     {
         // The name comes from the agent and must not lead out of the folder.
         if (!RefPath.IsPlain(activity.Name) || activity.Name.Contains('/'))
@@ -216,7 +255,11 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
             .Any(path => Path.Exists(Path.Combine(folder, path)));
         try
         {
-            Download download = new(client, $"{campaign}/@{activity.Index}") { Guard = _guard };
+            Download download = new(client, $"{campaign}/@{activity.Index}")
+            {
+                Guard = _guard,
+                Admit = files => _update.AdmitAsync(files, activity.Name, activity.Attempt, cancellationToken),
+            };
             DataPlaces outputs = await download.LocateAsync(cancellationToken).ConfigureAwait(false);
             DataPlaces results = _claims.Claim(activity.Name, PlacedResults.Of(activity, outputs));
             DataPlaces wanted = results with { Files = [.. results.Files.Where(IsWanted)] };
@@ -226,16 +269,10 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
                 await download.RequireAllAsync(wanted, cancellationToken).ConfigureAwait(false);
             }
 
-            IEnumerable<string> roots = activity.Layout.RootsOf(
-                activity.Name, outputs.Files.Select(file => file.Path).Concat(outputs.EmptyDirectories));
-            await stale.ClearAsync(activity.Name, roots, cancellationToken).ConfigureAwait(false);
-            wanted = await MakeRoomAsync(activity, wanted, stale, cancellationToken).ConfigureAwait(false);
+            await ClearAsync(activity, outputs, cancellationToken).ConfigureAwait(false);
+            wanted = await MakeRoomAsync(activity, wanted, cancellationToken).ConfigureAwait(false);
             await download.SaveAllAsync(wanted, folder, cancellationToken).ConfigureAwait(false);
-            foreach (OutputFile file in wanted.Files)
-            {
-                _onDisk[file.Path] = file;
-            }
-
+            _update.Confirm(wanted.Files);
             foreach (string empty in wanted.EmptyDirectories)
             {
                 _emptyFolders.Enqueue(empty);
@@ -246,20 +283,18 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
         }
         catch (SwarmException lost) when (lost.Code is ErrorCode.InputMissing or ErrorCode.PeerUnreachable)
         {
-            stale.Keep(activity.Name);
             _missing[activity.Index] = $"'{Printable.Of(activity.Name, 60)}' on {activity.Agent}: {lost.Message}"
                 + (hadFiles ? "; its folder still holds what was saved earlier" : "");
         }
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
         {
-            stale.Keep(activity.Name);
             _lastRefusal = refused;
             _unwritten[activity.Index] = $"'{Printable.Of(activity.Name, 60)}': {refused.Message}";
         }
     }
 
     private async ValueTask SaveLogsAsync(
-        string campaign, ActivitySummary activity, StaleResults stale, CancellationToken cancellationToken)
+        string campaign, ActivitySummary activity, CancellationToken cancellationToken)
     {
         FailureLogs logs =
             await FailureLogs.ReadAsync(client, campaign, activity, cancellationToken).ConfigureAwait(false);
@@ -269,33 +304,50 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
         }
 
         DataPlaces results = _claims.Claim(activity.Name, PlacedResults.Of(activity, logs.Files));
-        results = await MakeRoomAsync(activity, results, stale, cancellationToken).ConfigureAwait(false);
-        _written[activity.Index] = await new Download(client, campaign) { Guard = _guard, Contents = logs.Contents }
-            .SaveAllAsync(results, folder, cancellationToken).ConfigureAwait(false);
+        results = await MakeRoomAsync(activity, results, cancellationToken).ConfigureAwait(false);
+        Download download = new(client, campaign)
+        {
+            Guard = _guard,
+            Contents = logs.Contents,
+            Admit = files => _update.AdmitAsync(files, activity.Name, activity.Attempt, cancellationToken),
+        };
+        _written[activity.Index] =
+            await download.SaveAllAsync(results, folder, cancellationToken).ConfigureAwait(false);
+    }
+
+    // Sets aside what other runs and attempts saved in an activity's output folders.
+    private async Task ClearAsync(ActivitySummary activity, DataPlaces outputs, CancellationToken cancellationToken)
+    {
+        IEnumerable<string> roots = activity.Layout
+            .RootsOf(activity.Name, outputs.Files.Select(file => file.Path).Concat(outputs.EmptyDirectories))
+            .Concat(_run!.ResumedFrom.Length > 0 ? [activity.Name] : []);
+        foreach (string path in roots.SelectMany(_files.FilesAt).Distinct()
+            .Where(path => !MustStay(path) && !IsOfThisRun(path)).ToArray())
+        {
+            await _update.OutdateAsync(path, cancellationToken).ConfigureAwait(false);
+        }
+
+        _update.Name(_files.FilesAt(activity.Name));
+
+        bool IsOfThisRun(string path) => _update.Record.Find(path) is { } file && file.IsOf(_run!)
+            && (file.Activity != activity.Name || file.Attempt == activity.Attempt);
     }
 
     // Returns the results that have room.
     private async Task<DataPlaces> MakeRoomAsync(
-        ActivitySummary activity, DataPlaces wanted, StaleResults stale, CancellationToken cancellationToken)
+        ActivitySummary activity, DataPlaces wanted, CancellationToken cancellationToken)
     {
         foreach (string above in wanted.Files.SelectMany(file => RefPath.WithFolders(file.Path).Skip(1))
             .Union(wanted.EmptyDirectories.SelectMany(RefPath.WithFolders))
             .Where(path => File.Exists(_files.PathOf(path)) && !MustStay(path)))
         {
-            await stale.MakeRoomAsync(above, [], cancellationToken).ConfigureAwait(false);
+            await _update.OutdateAsync(above, cancellationToken).ConfigureAwait(false);
+            _update.MoveOutOfTheWay(above);
         }
 
         foreach (OutputFile file in wanted.Files)
         {
             _files.RemoveIfEmpty(file.Path);
-
-            // In an activity's own folder, release 0.2.0 replaces any file of the same name.
-            if (activity.Layout.Saved.Any(saved => RefPath.IsWithin(file.Path, saved.Path))
-                && File.Exists(_files.PathOf(file.Path)) && !_guard.IsInput(_files.PathOf(file.Path)))
-            {
-                OutputFile[] known = [file, _onDisk.GetValueOrDefault(file.Path) ?? file];
-                await stale.MakeRoomAsync(file.Path, known, cancellationToken).ConfigureAwait(false);
-            }
         }
 
         return wanted with { Files = [.. wanted.Files.Where(file => HasRoom(activity.Name, file.Path))] };
@@ -303,6 +355,11 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
 
     private bool HasRoom(string activity, string path)
     {
+        if (RefPath.IsWithin(path, ResultRecord.FileName))
+        {
+            return _claims.Refuse(activity, path, "that is the folder's record of its results");
+        }
+
         if (RefPath.WithFolders(path).Skip(1).FirstOrDefault(above => File.Exists(_files.PathOf(above))) is { } file)
         {
             return _claims.Refuse(activity, path, $"the file '{Printable.Of(file)}' is in its way");
@@ -314,8 +371,5 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
 
     // While the campaign runs, other activities may still read an input.
     private bool IsWanted(OutputFile file) =>
-        !IsOnDisk(file) && (_isLastPass || !_guard.IsInput(_files.PathOf(file.Path)));
-
-    private bool IsOnDisk(OutputFile file) =>
-        _onDisk.GetValueOrDefault(file.Path) == file && File.Exists(Path.Combine(folder, file.Path));
+        !_update.HasSaved(file) && (_isLastPass || !_guard.IsInput(_files.PathOf(file.Path)));
 }

@@ -28,6 +28,10 @@ internal sealed class ResultFolder(string root, string campaign)
     internal string[] FilesAt(string path) => File.Exists(PathOf(path)) ? [path]
         : Directory.Exists(PathOf(path)) ? [.. Walk(PathOf(path))] : [];
 
+    /// <summary>Whether a file is as it was saved.</summary>
+    internal Task<bool> HoldsAsync(SavedResult file, CancellationToken cancellationToken) =>
+        FileContent.IsAsync(PathOf(file.Path), [file.ToFile()], cancellationToken);
+
     /// <summary>Moves a file into <see cref="Aside"/>.</summary>
     /// <exception cref="IOException">It cannot be moved.</exception>
     internal void SetAside(string path)
@@ -107,7 +111,8 @@ internal sealed class ResultFolder(string root, string campaign)
             (ref entry) => Path.GetRelativePath(root, entry.ToFullPath()).Replace(Path.DirectorySeparatorChar, '/'),
             new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = 0 })
         {
-            ShouldIncludePredicate = (ref entry) => !entry.IsDirectory || IsLink(entry.Attributes),
+            ShouldIncludePredicate = (ref entry) =>
+                entry.FileName is not ResultRecord.FileName && (!entry.IsDirectory || IsLink(entry.Attributes)),
             ShouldRecursePredicate = (ref entry) => !IsLink(entry.Attributes) && entry.FileName is not Old,
         };
 }

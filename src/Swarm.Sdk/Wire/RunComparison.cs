@@ -2,7 +2,7 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Sdk.Wire;
 
-/// <summary>Judges the results of an earlier run whose activities have not completed in the current one.</summary>
+/// <summary>Tells whether the results of activities that the current run did not reach are still valid.</summary>
 /// <param name="now">The current run.</param>
 /// <param name="then">The earlier run.</param>
 /// <param name="leftOut">The activities that <c>--until</c> left out of the current run.</param>
@@ -15,23 +15,20 @@ internal sealed class RunComparison(RunResults now, RunResults then, IReadOnlySe
     private HashSet<string>? _pending;
     private HashSet<string>? _changed;
 
-    /// <summary>Whether the current run has a result's place, but nothing to put there.</summary>
-    internal bool IsVacant(ActivitySummary earlier, string path) =>
-        now.Find(earlier.Name) is { } current && HasFailed(current)
-        && (current.Layout.Saved.Any(saved => RefPath.IsWithin(path, saved.Path))
-            || (now.HasPlaces && RefPath.IsWithin(path, current.Name)));
+    /// <summary>Whether the runs use what release 0.2.0 lacked, whose programs expect earlier files to stay.</summary>
+    internal bool IsOfPipeline => then.HasPlaces || leftOut.Count > 0;
 
     /// <summary>Whether an activity is missing only because the current run stopped before it, or its block.</summary>
-    internal bool IsPending(ActivitySummary earlier) => (_pending ??= FindPending()).Contains(earlier.Name);
+    internal bool IsPending(string activity) => (_pending ??= FindPending()).Contains(activity);
 
     /// <summary>Whether something that a missing activity depends on has failed, or has other outputs now.</summary>
-    internal async Task<bool> HasOtherInputsAsync(ActivitySummary earlier, CancellationToken cancellationToken) =>
-        (_changed ??= await FindChangedAsync(cancellationToken).ConfigureAwait(false)).Contains(earlier.Name);
+    internal async Task<bool> HasOtherInputsAsync(string activity, CancellationToken cancellationToken) =>
+        (_changed ??= await FindChangedAsync(cancellationToken).ConfigureAwait(false)).Contains(activity);
 
-    private static bool HasFailed(ActivitySummary activity) =>
+    internal static bool HasFailed(ActivitySummary activity) =>
         activity.State.IsFinal() && activity.State != ActivityState.Completed;
 
-    private static bool IsBlock(ActivitySummary activity) => activity.Plugin == Expansion.Plugin;
+    internal static bool IsBlock(ActivitySummary activity) => activity.Plugin == Expansion.Plugin;
 
     private HashSet<string> FindPending()
     {

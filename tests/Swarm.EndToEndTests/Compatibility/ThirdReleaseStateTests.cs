@@ -135,6 +135,7 @@ public sealed class ThirdReleaseStateTests(TestPrograms programs, ITestOutputHel
 
     private static IEnumerable<string> ResultsIn(TestHome home) =>
         Directory.GetFiles(home.File("results"), "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal)
+            .Where(file => Path.GetFileName(file) != ".swarm-results")
             .Select(file => $"{Path.GetRelativePath(home.File("results"), file)} {File.ReadAllText(file)}");
 
     // The second campaign is for the second set only if the first set did not fire again.

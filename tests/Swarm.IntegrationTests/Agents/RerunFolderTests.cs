@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Swarm.IntegrationTests.Execution;
 using Swarm.Model;
 using Swarm.Sdk;
@@ -5,6 +6,7 @@ using Swarm.Sdk.Views;
 using Swarm.Sdk.Wire;
 using Xunit;
 using static Swarm.Sdk.StepFile;
+using Activity = Swarm.Sdk.Activity;
 
 namespace Swarm.IntegrationTests.Agents;
 
@@ -306,6 +308,124 @@ public sealed class RerunFolderTests : IDisposable
         Assert.Equal(["all: 1"], Tree().Where(path => path[0] != '.'));
     }
 
+    [RequiresTool("nats-server")]
+    public async Task A_moved_folder_knows_its_files_in_a_swarm_that_does_not()
+    {
+        await using (LiveSwarm first = await LiveSwarm.StartAsync("alpha"))
+        {
+            using SwarmClient before = SwarmClient.Connect(first["alpha"].Options.Socket);
+            await SaveAsync(before, await FinishAsync(before, Sample("a")), "elsewhere");
+        }
+
+        Directory.Move(_folder.Below("elsewhere"), _folder.Below("out"));
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
+
+        string old = await RunAsync(client, Sample("b"));
+
+        Assert.Equal([$"{old}/d/a: a", $"{old}/make/x: a", "a.txt: a", "b.txt: b", "d/b: b", "make/x: b"], Tree());
+        Assert.EndsWith("not a result of this run: 'a.txt'", _warnings[^1]);
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task A_folder_of_an_older_release_gets_a_record()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
+        string first = Path.GetFileName(await RunAsync(client, Sample("a")));
+        string record = _folder.Below("out", ResultRecord.FileName);
+        File.Delete(record);
+
+        string old = await RunAsync(client, Sample("b"));
+
+        Assert.Equal([$"{old}/d/a: a", "a.txt: a", "b.txt: b", "d/b: b", "make/x: b"], Tree());
+        Assert.Equal(4, File.ReadAllLines(record).Length);
+        Assert.Matches($"a.txt.*{Digest.Of("a\n"u8)}.*{first}", File.ReadAllLines(record)[0]);
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task Edits_and_the_results_of_another_campaign_are_never_overwritten()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
+        await RunAsync(client, Sample("a"));
+        _folder.Write("out/make/x", "e\n");
+
+        string second = await RunAsync(client, Sample("a"));
+        string third = await RunAsync(client, Sample("b", "other"));
+
+        Assert.Contains($"{second}/make/x: e", Tree());
+        Assert.Contains($"{third}/make/x: a", Tree());
+        Assert.EndsWith("not a result of this run: 'a.txt', 'd/a'", _warnings[^1]);
+
+        _folder.Write("flat/x", "mine");
+        await new FlatDownload(client, Path.GetFileName(third), _folder.Below("flat")).FinishAsync(default);
+        await new FlatDownload(client, await FinishAsync(client, Sample("c", "other")), _folder.Below("flat"))
+            .FinishAsync(default);
+        Assert.Equal(
+            ["c\n", "mine"],
+            Directory.GetFiles(_folder.Below("flat"), "x", SearchOption.AllDirectories).Select(File.ReadAllText)
+                .Order());
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task A_run_restores_what_another_has_replaced_while_it_ran()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
+        string slow = await FinishAsync(client, Sample("a"));
+        ResultDownload download = new(client, _folder.Below("out"), _warnings.AddRange);
+        Directory.CreateDirectory(_folder.Below("out", "make"));
+        using CancellationTokenSource ended = new();
+        Task following = download.FollowAsync(slow, ended.Token, default);
+        await TempFolder.WaitForFileAsync(_folder.Below("out", "make", "x"));
+        await ended.CancelAsync();
+        await following;
+        await RunAsync(client, Sample("b"));
+
+        await download.SaveAsync(slow, OutputScope.Final, default);
+
+        Assert.Equal(["a.txt: a", "b.txt: b", "d/a: a", "make/x: a"], Tree().Where(path => path[0] != '.'));
+        Assert.EndsWith("not a result of this run: 'b.txt'", _warnings[^1]);
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task A_sparse_result_keeps_its_holes()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
+        Campaign campaign = new("sparse");
+        campaign.Step("make").Bash($"truncate -s 9000001 {Result("s")}; printf x >> s; truncate -s 20000003 s");
+
+        await RunAsync(client, campaign);
+
+        byte[] expected = new byte[20_000_003];
+        expected[9_000_001] = (byte)'x';
+        Assert.Equal(Digest.Of(expected), Digest.Of(File.ReadAllBytes(_folder.Below("out", "s"))));
+        using Process stat = Process.Start(
+            new ProcessStartInfo("stat", ["-c", "%b", _folder.Below("out", "s")]) { RedirectStandardOutput = true })!;
+        Assert.InRange(long.Parse(await stat.StandardOutput.ReadToEndAsync()) * 512, 0, 1 << 20);
+    }
+
+    private static Campaign Sample(string sample, string name = "samples")
+    {
+        Campaign campaign = new(name);
+        campaign.Step("make")
+            .Bash($"mkdir {Result("d")}; echo {sample} | tee d/{sample} {Result($"{sample}.txt")} > {Out("x")}");
+        return campaign;
+    }
+
+    private static async Task<string> FinishAsync(SwarmClient client, Campaign campaign)
+    {
+        CampaignRun run = await campaign.DispatchAsync(client);
+        await run.Completion;
+        return run.Id;
+    }
+
+    private Task<IReadOnlyList<string>> SaveAsync(SwarmClient client, string run, string folder) =>
+        new ResultDownload(client, _folder.Below(folder), _warnings.AddRange)
+            .SaveAsync(run, OutputScope.Final, default);
+
     private async Task WithdrawAsync(bool isResumed)
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
@@ -330,17 +450,16 @@ public sealed class RerunFolderTests : IDisposable
     // Returns the folder of what was set aside.
     private async Task<string> RunAsync(SwarmClient client, Campaign campaign)
     {
-        CampaignRun run = await campaign.DispatchAsync(client);
-        await run.Completion;
+        string run = await FinishAsync(client, campaign);
         _warnings.Clear();
-        await new ResultDownload(client, _folder.Below("out"), _warnings.AddRange)
-            .SaveAsync(run.Id, OutputScope.Final, default);
-        return $".swarm-old/{run.Id}";
+        await SaveAsync(client, run, "out");
+        return $".swarm-old/{run}";
     }
 
     private string[] Tree() =>
     [
         .. Directory.GetFiles(_folder.Below("out"), "*", SearchOption.AllDirectories)
+            .Where(path => Path.GetFileName(path) != ResultRecord.FileName)
             .Select(path => $"{Path.GetRelativePath(_folder.Below("out"), path)}: {File.ReadAllText(path).Trim()}")
             .Order(StringComparer.Ordinal),
     ];

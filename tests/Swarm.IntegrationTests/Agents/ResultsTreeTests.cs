@@ -55,6 +55,7 @@ public sealed class ResultsTreeTests
         string[] Tree() =>
         [
             .. Directory.GetFiles(folder.Below("out"), "*", SearchOption.AllDirectories)
+                .Where(path => Path.GetFileName(path) != ResultRecord.FileName)
                 .Select(path => Path.GetRelativePath(folder.Below("out"), path)).Order(StringComparer.Ordinal),
         ];
     }

@@ -30,7 +30,7 @@ public sealed class StaleResultTests
 
         Assert.Equal(
             [
-                $".swarm-old/{second}/make/d/sub/stale",
+                $".swarm-old/{second}/make/d/sub/stale", ResultRecord.FileName,
                 "gone/x", "make/d/edited", "make/d/kept", "make/d/sub", "make/notes", "unrelated/x",
             ],
             Directory.GetFiles(results, "*", SearchOption.AllDirectories)
@@ -39,7 +39,7 @@ public sealed class StaleResultTests
             warnings,
             published => Assert.StartsWith("an earlier run published 'alpha://shelf/b', which", published),
             moved => Assert.EndsWith($"/.swarm-old/{second}': 'make/d/sub/stale'", moved),
-            left => Assert.EndsWith("of this run: 'gone/', 'make/d/edited', 'make/notes'", left));
+            left => Assert.EndsWith("of this run: 'gone/x', 'make/d/edited', 'make/notes'", left));
         Assert.Equal("", swarm["alpha"].Read("shelf/b"));
 
         folder.Write("flat/old", "");
