@@ -30,6 +30,24 @@ public sealed class ScriptFolderTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Two_writers_of_a_folder_may_leave_the_same_file()
+    {
+        CampaignGraph graph = Orders.Graph(
+            [],
+            Leaving("a", "echo 1 | tee @outputdir/a @outputdir/same"),
+            Leaving("b", "echo 1 | tee @outputdir/b @outputdir/same"),
+            Orders.Sh("use", "ls images > n", "alpha://n").Reads("activity://a", "activity://b") with
+            {
+                Environment = new Dictionary<string, string> { ["SWARM_PATH_INPUTS"] = "2" },
+            });
+        OutputManifest a = await _site.Succeed(Orders.Of(graph, "a")), b = await _site.Succeed(Orders.Of(graph, "b"));
+
+        await _site.Succeed(Orders.Of(graph, "use", 1, ("a", _site.Agent, a), ("b", _site.Agent, b)));
+
+        Assert.Equal("a\nb\nsame\n", _site.Read("n"));
+    }
+
+    [Fact]
     public async Task A_pattern_matches_no_link()
     {
         ActivitySpec spec = Orders.Sh("make", "touch @outputdir/x @workingdir/y @agentdir/make/z");

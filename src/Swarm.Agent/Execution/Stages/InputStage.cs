@@ -101,7 +101,16 @@ internal sealed class InputStage(
         }
 
         InputPlanner planner = Services.Fabric.PlannerFor(order, attempt.Pins, transfers);
-        return await planner.PlanAllAsync(Spec.Inputs, cancellationToken);
+        IReadOnlyList<PlannedFile>[] plans = await planner.PlanAllAsync(Spec.Inputs, cancellationToken);
+
+        // Several writers of one @agentdir folder may have put the same file there.
+        HashSet<(string, Digest?)> seen = [];
+        for (int i = 0; i < Math.Min(ActivityFolders.CountPathInputs(Spec), plans.Length); i++)
+        {
+            plans[i] = [.. plans[i].Where(file => seen.Add((file.Target, file.Digest)))];
+        }
+
+        return plans;
     }
 
     private async ValueTask<StagedInputs> PlaceAsync(
