@@ -20,7 +20,8 @@ internal sealed class TriggerOverwrites(ICoreReader reader, DataFabric fabric, I
     internal const string Remedy = "to keep each firing's files, name them after their paths in Trigger.Files, or put "
         + "them into a subfolder $SWARM_CAMPAIGN";
 
-    private const int MaxCompared = 8;
+    // Bounds the work for one firing. A manifest that has to be fetched counts as an eighth of it.
+    private const int MaxComparedFiles = 10_000;
 
     private readonly ConcurrentDictionary<string, (long AcceptedMicros, string What)> _latest = [];
 
@@ -87,10 +88,15 @@ internal sealed class TriggerOverwrites(ICoreReader reader, DataFabric fabric, I
         IEnumerable<CampaignQueries> others = (withOthers ? queries.Campaigns : [])
             .Where(id => id != own.Graph.Id).Select(id => queries.Find(id)!)
             .Where(one => TriggerOf(one.Graph) == TriggerOf(own.Graph) && one.Owner.Name == own.Owner.Name);
-        return (
-            own.AcceptedMicros,
-            ResultsOf(own),
-            [.. others.Select(ResultsOf).Where(all => all.Length > 0).Take(MaxCompared).SelectMany(all => all)]);
+        int left = MaxComparedFiles;
+        return (own.AcceptedMicros, ResultsOf(own), [.. others.Select(ResultsOf).TakeWhile(Fits).SelectMany(r => r)]);
+
+        bool Fits(Result[] results)
+        {
+            bool hasRoom = left > 0;
+            left -= results.Select(one => one.Manifest.Files?.Count ?? (MaxComparedFiles / 8)).Sum();
+            return hasRoom;
+        }
 
         Result[] ResultsOf(CampaignQueries campaign) =>
         [

@@ -193,6 +193,11 @@ public sealed class DestinationTests
 
         Assert.Empty(await WarningOf("alpha", "echo 1 > a"));
         Assert.Empty(await WarningOf("beta", "echo 1 | tee a b"));
+        for (int i = 0; i < 9; i++)
+        {
+            Assert.Empty(await WarningOf("beta", $"echo 1 > other-{i}"));
+        }
+
         Assert.Matches("replaced a different file at 'rsync://.*/shelf/b'", await WarningOf("alpha", "echo 2 > b"));
         Assert.Empty(await WarningOf("beta", "echo 2 > b"));
     }
