@@ -15,13 +15,13 @@ internal sealed record IssuedToken(
     public DateTimeOffset MadeAt { get; init; }
 
     /// <summary>The groups of the user that it enrols.</summary>
-    public IReadOnlyList<string> Groups { get; init; } = [];
+    public IReadOnlyList<string> Groups { get; set; } = [];
 
     /// <summary>How many enrolments it allows.</summary>
-    public int Uses { get; init; } = 1;
+    public int Uses { get; set; } = 1;
 
     /// <summary>The enrolments so far. The same key and name may retry, because the reply may have been lost.</summary>
-    public IReadOnlyList<TokenBearer> Bearers { get; init; } = [];
+    public IReadOnlyList<TokenBearer> Bearers { get; set; } = [];
 
     /// <summary>The <see cref="Hash"/> of a record that readmits an agent. No secret has it as its digest.</summary>
     internal static string ReadmissionOf(string agent) => $"readmit {agent}";
