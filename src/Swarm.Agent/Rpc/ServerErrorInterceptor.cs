@@ -83,11 +83,13 @@ internal sealed class ServerErrorInterceptor(ILogger<ServerErrorInterceptor> log
     /// The status for a message prefix that the library rejects with a plain exception, which would otherwise count as
     /// a fault of the server: an unknown flag, or a length of 2 GiB or more. Null for any other failure.
     /// </summary>
+    /// <remarks>It goes by the text, because an exception in native code does not know its source.</remarks>
     internal static Status? OfBadFrame(Exception? failure) =>
-        failure?.Source != "Grpc.AspNetCore.Server" ? null
-        : failure.Message.StartsWith("Message too large", StringComparison.Ordinal)
+        failure is null ? null
+        : failure.Message.StartsWith("Message too large: ", StringComparison.Ordinal)
             ? new Status(StatusCode.ResourceExhausted, failure.Message)
-        : failure is InvalidDataException ? new Status(StatusCode.Internal, failure.Message)
+        : failure.Message.StartsWith("Unexpected compressed flag", StringComparison.Ordinal)
+            ? new Status(StatusCode.Internal, failure.Message)
         : null;
 
     private RpcException Translate(Exception failure, ServerCallContext context)
