@@ -21,7 +21,12 @@ internal sealed class PythonEnvironment
     private const int MaxLength = 1000;
 
     // Only a login shell defines 'module'. The module names are passed in a variable, and the command as arguments.
-    private const string ModuleLine = $"module load ${Modules} && exec \"$@\"";
+    // Its profile sets the host's locale, so the activity's is restored.
+    private const string ModuleScript = $$"""
+        unset "${!LC_@}"
+        for swarm_kept in "${!SWARM_KEPT_@}"; do export "${swarm_kept#SWARM_KEPT_}=${!swarm_kept}"; done
+        module load ${{Modules}} && exec "$@"
+        """;
 
     // A module or a container may provide the tool, so only the process itself can look for it. Conda and mamba 1
     // hold back the output without a flag that the others reject. Without arguments it only looks.
@@ -68,7 +73,11 @@ internal sealed class PythonEnvironment
         if (Option("module") is { } modules)
         {
             _environment[Modules] = modules.Replace(',', ' ');
-            _command.AddRange(["/bin/bash", "-lc", ModuleLine, "bash"]);
+            _command.AddRange(["/bin/bash", "-lc", ModuleScript, "bash"]);
+            foreach (string name in context.Environment.Keys.Where(key => key is "LANG" or ['L', 'C', '_', ..]))
+            {
+                _environment[$"SWARM_KEPT_{name}"] = context.Environment[name];
+            }
         }
 
         if (Option("conda") is { } conda)

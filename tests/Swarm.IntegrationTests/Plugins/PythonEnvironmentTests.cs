@@ -47,6 +47,12 @@ public sealed class PythonEnvironmentTests : IAsyncLifetime
         Assert.Equal("/nowhere/beam there", await RunAsync(Script, variables, ("module", "beam/1.2,mpi")));
         ActivityOutcome.Failed failed = await _site.Fail(Order(Script, variables, ("module", "beam/9")));
         Assert.Contains("Unable to locate a modulefile for 'beam/9'", failed.Message, StringComparison.Ordinal);
+
+        _site.WriteOutside("modules/.profile", "export LANG=POSIX LC_ALL=POSIX\n");
+        Assert.Equal("C.UTF-8,,C\n", await RunAsync(
+            "import os; os.system('echo $LANG,$LC_ALL,$LC_TIME > x')",
+            [("MODULEPATH", modules), ("HOME", modules), ("LC_TIME", "C")],
+            ("module", "beam/1.2")));
     }
 
     [RequiresTool(Python, "conda")]
