@@ -29,6 +29,8 @@ internal sealed class ResumingFetch(FailoverConnection link, string reference, S
     {
         using DigestBuilder digest = new();
         SparseWriter? sparse = LeavesHoles ? new(destination) : null;
+        Func<ReadOnlyMemory<byte>, CancellationToken, ValueTask> write =
+            sparse is null ? destination.WriteAsync : sparse.WriteAsync;
         try
         {
             while (await Reconnect.RunAsync(NextAsync, IsTransient, link.Time, cancellationToken).ConfigureAwait(false)
@@ -40,8 +42,7 @@ internal sealed class ResumingFetch(FailoverConnection link, string reference, S
                     OnModeMask?.Invoke(chunk.ModeMask);
                 }
 
-                await (sparse?.WriteAsync(chunk.Content.Memory, cancellationToken)
-                    ?? destination.WriteAsync(chunk.Content.Memory, cancellationToken)).ConfigureAwait(false);
+                await write(chunk.Content.Memory, cancellationToken).ConfigureAwait(false);
                 digest.Append(chunk.Content.Span);
                 _offset += chunk.Content.Length;
             }

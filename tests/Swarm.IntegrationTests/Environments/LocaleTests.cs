@@ -1,6 +1,5 @@
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Programs;
-using Swarm.IntegrationTests.Execution;
 using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Xunit;
