@@ -182,8 +182,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
             {
                 await _update.OutdateAsync(file.Path, cancellationToken).ConfigureAwait(false);
             }
-            else if (standing == ResultStanding.Valid
-                && (file.IsOf(campaign) || await _files.HoldsAsync(file, cancellationToken).ConfigureAwait(false)))
+            else if (standing == ResultStanding.Valid)
             {
                 valid.Add(file.Path);
             }

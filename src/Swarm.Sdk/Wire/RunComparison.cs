@@ -2,7 +2,7 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Sdk.Wire;
 
-/// <summary>Tells whether the results of activities that the current run did not reach are still valid.</summary>
+/// <summary>Tells whether the results of activities that the current run did not reach are outdated.</summary>
 /// <param name="now">The current run.</param>
 /// <param name="then">The earlier run.</param>
 /// <param name="leftOut">The activities that <c>--until</c> left out of the current run.</param>

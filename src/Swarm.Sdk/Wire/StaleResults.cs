@@ -8,7 +8,7 @@ internal enum ResultStanding
     /// <summary>It may be the result of other parameters or samples, so it stays and is named.</summary>
     Other,
 
-    /// <summary>It is what this run made, or would have made.</summary>
+    /// <summary>It is what this run made.</summary>
     Valid,
 
     /// <summary>It would pass for a result of this run.</summary>
@@ -70,10 +70,11 @@ internal sealed class StaleResults(SwarmClient client, RunResults now, DispatchR
             return ResultStanding.Other;
         }
 
+        // Equal inputs do not make it valid, because the step's own script may have changed.
         bool isAtOwnPlace = _pending.Contains(file.Path) || RefPath.IsWithin(file.Path, file.Activity);
-        return !await comparison.HasOtherInputsAsync(file.Activity, cancellationToken).ConfigureAwait(false)
-            ? ResultStanding.Valid
-            : IsResume && comparison.IsOfPipeline && isAtOwnPlace ? ResultStanding.Outdated : ResultStanding.Other;
+        return IsResume && comparison.IsOfPipeline && isAtOwnPlace
+            && await comparison.HasOtherInputsAsync(file.Activity, cancellationToken).ConfigureAwait(false)
+                ? ResultStanding.Outdated : ResultStanding.Other;
     }
 
     private async Task<RunComparison?> CompareAsync(SavedResult file, CancellationToken cancellationToken)

@@ -157,13 +157,16 @@ public sealed class RerunFolderTests : IDisposable
         Assert.Equal(8, whole.Length);
 
         await RunAsync(client, Chain("1", "1", "clean"));
-        Assert.Equal(whole, Tree());
-        Assert.Empty(_warnings);
+        Assert.Equal(whole, Tree().Where(path => path[0] != '.'));
+        Assert.Contains("not a result of this run: 'a/1', 'a/model', 'b/1'", Assert.Single(_warnings));
 
         string old = await RunAsync(client, Chain("1", "2", "clean"));
         Assert.Equal(
-            $"moved 3 outdated result(s) to '{_folder.Below("out", old)}': 'b/1', 'b/model', 'note-b/n'",
-            Assert.Single(_warnings));
+            [
+                $"moved 3 outdated result(s) to '{_folder.Below("out", old)}': 'b/1', 'b/model', 'note-b/n'",
+                $"'{_folder.Below("out")}' also holds what is not a result of this run: 'a/1', 'a/model', 'note-a/n'",
+            ],
+            _warnings);
 
         string failed = await RunAsync(client, Chain("bad", "2"));
         Assert.Equal(
