@@ -31,6 +31,9 @@ internal static partial class SheetSections
         string shown = $"[{Printable.Of(wanted, 60)}]";
         return found switch
         {
+            [int i] when i + 1 < names.Length && MayBeRow(text, headings[i + 1]) => throw refusal(
+                $"has [{Printable.Of(names[i + 1], 60)}] among the rows of {shown}",
+                "Remove the brackets if it is a sample, or put an empty line before it if it is a section"),
             [int i] => new Range(
                 headings[i].Index + headings[i].Length, i + 1 < headings.Length ? headings[i + 1].Index : text.Length),
             [] => throw refusal(
@@ -49,6 +52,12 @@ internal static partial class SheetSections
             ? only : "Data");
 
     private static bool IsTable(string name) => $"_{name}".EndsWith("_Data", AnyCase);
+
+    private static bool MayBeRow(string text, Match heading) => !IlluminaName().IsMatch(heading.Groups[1].Value)
+        && text.AsSpan(0, heading.Index - 1).TrimEnd(" \t\u00A0\",;") is not [.., '\n'];
+
+    [GeneratedRegex("(^|_)(Header|Reads|Manifests|Settings|Data)$", RegexOptions.IgnoreCase)]
+    private static partial Regex IlluminaName();
 
     // A spreadsheet pads the line to the width of the table.
     [GeneratedRegex("""^[\p{Zs}\t"]*\[ *(\w[\w .-]{0,80}?) *\][\p{Zs}\t",;]*$""", RegexOptions.Multiline)]

@@ -38,6 +38,7 @@ public sealed class SampleSheetTests : IDisposable
     [InlineData("[Header];;\r\n;;\r\n\"[data]\";;\r\nsample;site;\r\ns1;Zürich;\r\ns2;Lima, Peru;\r\n", 5)]
     [InlineData("[Header]\n[TSO500S_Data]\n" + Clean + "[Cloud_Data]\na\n1\n", 4)]
     [InlineData("[Data]\n" + Clean, 3)]
+    [InlineData("[Data]\n" + Clean + ",\n[Contact],\na,b\n", 3)]
     [InlineData("[March],\n" + Clean, 3)]
     public void An_Illumina_sheet_gives_its_samples_with_their_lines(string text, int firstLine)
     {
@@ -95,6 +96,7 @@ public sealed class SampleSheetTests : IDisposable
     [InlineData("a,b\n-----\n1,2\n", "in line 2, but 2 column(s) in line 1. Remove this line of dashes")]
     [InlineData("[Header]\n[A_Data]\na\n1\n[B_Data]\nb\n2\n", "ReadSheet(file, section): Header, A_Data, B_Data")]
     [InlineData("[Data]\na\n1\n[Data]\na\n2\n", "has the section [Data] 2 times")]
+    [InlineData("[Data]\na,b\n1,2\n[blank],\n3,4\n", "has [blank] among the rows of [Data]")]
     [InlineData("[Header]\n[Data]", "has an empty section in line 2")]
     [InlineData("a,a\n1,2\n", "the column 'a' twice")]
     [InlineData("a,b\n1,\"x\n2,y\n", "double quote in line 2")]
