@@ -3,6 +3,8 @@ namespace Swarm.Sdk.Authoring;
 /// <summary>Groups a script's files by the folder that they come from, so that an index stays with its file.</summary>
 internal sealed class FileGroups
 {
+    private const int MaxLookups = 16;
+
     private readonly Dictionary<(string Reference, bool IsWritable), Group> _groups = [];
 
     /// <summary>Groups files and their companions.</summary>
@@ -11,8 +13,8 @@ internal sealed class FileGroups
         Input[] files = [.. inputs.SelectMany(Companions.With).DistinctBy(file => (file.Reference, file.IsWritable))];
         HashSet<string> ambiguous =
         [
-            .. files.DistinctBy(file => file.Reference).CountBy(NameOf).Where(name => name.Value > 1)
-                .Select(name => StemOf(name.Key)),
+            .. files.DistinctBy(file => file.Reference).GroupBy(file => StemOf(NameOf(file))).Where(HasEqualNames)
+                .Select(related => related.Key),
         ];
         Dictionary<(string, int), Group> byFolder = [];
         Dictionary<(string, string), int> copies = [];
@@ -46,6 +48,15 @@ internal sealed class FileGroups
 
     /// <summary>The group of one of the files.</summary>
     internal Group Of(Input file) => _groups[(file.Reference, file.IsWritable)];
+
+    // Also if the script names only one of the two: a/x.bam with b/x.bai, where there is a b/x.bam.
+    private static bool HasEqualNames(IEnumerable<Input> related)
+    {
+        string[] names = [.. related.Select(NameOf)];
+        string[] folders = [.. related.Select(FolderOf).Distinct().Select(UserFiles.PathOf).OfType<string>()];
+        return names.Distinct().Count() < names.Length || (folders.Length > 1
+            && names.Take(MaxLookups).Any(name => folders.Count(folder => File.Exists(folder + name)) > 1));
+    }
 
     private static string StemOf(string name) => name.IndexOf('.') is > 0 and int dot ? name[..dot] : name;
 

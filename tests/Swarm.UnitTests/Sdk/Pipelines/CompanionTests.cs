@@ -49,6 +49,15 @@ public sealed class CompanionTests : IDisposable
     }
 
     [Fact]
+    public async Task An_index_whose_own_file_is_not_read_stays_apart()
+    {
+        Campaign campaign = _folder.Start();
+        campaign.Step("s").Bash($"t {Files("t/x.bam n/x.bai n/x.bam")[..2]}");
+
+        Assert.Equal("t:in/x.bam n:in/2/x.bai", Layout((await GraphOf(campaign)).Activities[0]));
+    }
+
+    [Fact]
     public async Task A_missing_or_unnameable_companion_is_refused()
     {
         Campaign campaign = _folder.Start();
