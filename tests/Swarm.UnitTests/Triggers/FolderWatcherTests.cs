@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.IO.MemoryMappedFiles;
 using System.Text;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Storage;
@@ -248,6 +249,14 @@ public sealed class FolderWatcherTests : IDisposable
         {
             Assert.Empty(Fire().Concat(Fire()));
             Assert.Equal("'frame' is open for writing", Assert.Single(_watcher.Backlog.Incomplete).Missing);
+        }
+
+        using MemoryMappedFile mapped = MemoryMappedFile.CreateFromFile($"{Folder}/run/frame", FileMode.Open, null, 99);
+        using (mapped.CreateViewAccessor())
+        {
+            // This closes the descriptor.
+            mapped.Dispose();
+            Assert.Empty(Fire().Concat(Fire()));
         }
 
         Assert.Equal(["run"], Fire().Concat(Fire()));
