@@ -27,11 +27,6 @@ internal sealed class ReuseRules
             return Need.MustNot;
         }
 
-        if (step.Tag == Step.Site)
-        {
-            return Need.Must;
-        }
-
         bool isCached = step.IsRepeatable && _byKey.ContainsKey(key);
         bool isResumed = _chain.Any(earlier => earlier.GetValueOrDefault(name) is { IsCompleted: true } same
             && same.Key == key);
