@@ -36,11 +36,14 @@ internal static class FileHasher
             }
         }
 
-        throw new SwarmException(
-            ErrorCode.OutputRejected,
-            $"'{Printable.Of(Path.GetFileName(path))}' keeps changing while it is stored; let the program wait for "
-            + "the process that writes it");
+        throw Unsettled(path);
     }
+
+    /// <summary>The error for a file that changes while it is stored.</summary>
+    internal static SwarmException Unsettled(string path) => new(
+        ErrorCode.OutputRejected,
+        $"'{Printable.Of(Path.GetFileName(path))}' keeps changing while it is stored; let the program wait for the "
+        + "process that writes it");
 
     /// <summary>The digest of a file whose probable size is known, computed synchronously.</summary>
     internal static Digest Hash(string path, long sizeBytes)

@@ -65,14 +65,36 @@ public sealed class SharedCopyTests : IAsyncLifetime
         Assert.NotEqual(InodeOf(stored), InodeOf($"{beta.Root}/d"));
     }
 
+    [Fact]
+    public async Task A_change_after_the_end_of_a_program_does_not_reach_the_input_that_it_renamed()
+    {
+        // Outputs are stored in the order of their times, so the first of these appears well before the input.
+        RunOrder order = await ReaderAsync(
+            "mkdir o; for i in $(seq 500); do echo $i > o/$i; done; touch -d @9 o/*; touch -d @1 o/1; mv d o",
+            "activity://make/d",
+            isMarked: false,
+            "o");
+        Task<ActivityOutcome> end = _site.Start(order);
+        Assert.True(SpinWait.SpinUntil(
+            () => _site.Store.SizeOf(Digest.Of("1\n"u8)) is not null, TimeSpan.FromMinutes(1)));
+
+        string copy = Assert.Single(Directory.GetFiles(_site.Folders.Scratch, "input-*"));
+        File.SetUnixFileMode(copy, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        File.AppendAllText(copy, "BAD\n");
+
+        Assert.True(await end is ActivityOutcome.Failed { Code: ErrorCode.OutputRejected }
+            || _site.Read($"campaigns/{order.Graph.Id}/read/o/d") == _site.Read("d"));
+    }
+
     private static ulong InodeOf(string path) => FileCalls.Stat(path, follow: false)!.Value.Inode;
 
     private TestSite Add(string name) => _net.Add(name, new ExecutionOptions { Sandbox = SandboxUse.Never });
 
-    private async Task<RunOrder> ReaderAsync(string script, string reference, bool isMarked)
+    private async Task<RunOrder> ReaderAsync(string script, string reference, bool isMarked, params string[] outputs)
     {
         ActivityInput input = new(DataRef.Parse(reference), "d") { IsReadOnly = isMarked };
-        CampaignGraph graph = Graph([], Sh("make", Make, "alpha://d"), Sh("read", script) with { Inputs = [input] });
+        CampaignGraph graph =
+            Graph([], Sh("make", Make, "alpha://d"), Sh("read", script, outputs) with { Inputs = [input] });
         return Of(graph, "read", 1, ("make", _site.Agent, await _site.Succeed(Of(graph, "make"))));
     }
 }

@@ -55,8 +55,10 @@ internal sealed class CollectStage(AttemptScope attempt)
         ProgramResult ran, string? changedInput, CancellationToken cancellationToken)
     {
         long start = attempt.Meter.Start();
-        await ran.Staged.Inputs.Watch.RequireUnchangedAsync();
         StoredOutputs stored = await StoreAsync(ran, cancellationToken);
+
+        // An output may be a renamed or linked input, which its other readers can change until it is stored.
+        await ran.Staged.Inputs.Watch.RequireUnchangedAsync();
         IReadOnlyList<OutputFile> files = await RemadeOutputs.AsBeforeAsync(
             stored.Files, attempt.Order.EarlierOutputs, list => Services.Fabric.ReadListAsync(list, cancellationToken));
         RecordedOutputs recorded = await attempt.RecordAsync(stored with { Files = files }, cancellationToken);
@@ -66,7 +68,7 @@ internal sealed class CollectStage(AttemptScope attempt)
         string inputWarning = changedInput is null ? ""
             : $"its input '{Printable.Of(changedInput, MaxPathLength)}' changed while it ran, so it may have read two "
                 + "versions; --resume runs it again";
-        string[] warnings = [ran.PluginWarning, ran.ProcessWarning, inputWarning, ran.Staged.Inputs.Warning];
+        string[] warnings = [ran.PluginWarning, ran.ProcessWarning, inputWarning, .. ran.Staged.Inputs.Warnings];
         return new CollectedOutputs(files, recorded, reuseKey, provenance, warnings, start);
     }
 

@@ -72,7 +72,7 @@ internal sealed class InputPlacer(
             Locations = staged,
             Plans = plans,
             Key = StagedInputs.KeyOf(all),
-            Warning = WarningOf(items),
+            Warnings = [WarningOf(items)],
         };
     }
 

@@ -101,8 +101,8 @@ internal sealed class InputWatch(Workspace workspace, DiskContentStore store, Sh
         {
             throw new SwarmException(
                 ErrorCode.OutputRejected,
-                $"the shared input '{Printable.Of(input.Name)}' was changed in place; ask for a private copy with "
-                + ".Writable() wherever it is changed");
+                $"the shared input '{Printable.Of(input.Name)}' was changed in place, by this activity or another that "
+                + "read it meanwhile; ask for a private copy with .Writable() wherever it is changed");
         }
     }
 

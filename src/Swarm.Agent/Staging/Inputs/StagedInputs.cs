@@ -16,8 +16,8 @@ internal sealed record StagedInputs(InputLayout Layout, InputWatch Watch)
     /// <summary>Changes when any input differs from an earlier attempt's.</summary>
     internal string Key { get; init; } = "";
 
-    /// <summary>What the author should know about how they were placed; empty for nothing.</summary>
-    internal string Warning { get; init; } = "";
+    /// <summary>What the author should know about how they were placed.</summary>
+    internal IReadOnlyList<string> Warnings { get; init; } = [];
 
     /// <summary>When staging began, in nanoseconds since 1970, if it followed other activities; otherwise 0.</summary>
     internal long BeganNanos { get; init; }

@@ -416,7 +416,7 @@ internal sealed class DiskContentStore : IContentStore
                     await AddAsync(
                         digest,
                         executable ? RunnableSuffix : "",
-                        place => PutAsync(path, place, digest, executable, cancellationToken));
+                        place => PutAsync(path, facts, place, digest, cancellationToken));
                 }
             }
 
@@ -480,20 +480,26 @@ internal sealed class DiskContentStore : IContentStore
     }
 
     private async ValueTask PutAsync(
-        string path, string place, Digest digest, bool executable, CancellationToken cancellationToken)
+        string path, FileStat? beforeHashing, string place, Digest digest, CancellationToken cancellationToken)
     {
         // A file outside the agent's directory, or with another hard link, is not ours to seal or share.
         FileStat? facts = FileCalls.Stat(path, follow: false);
         if (!RefPath.IsWithin(path, _own) || facts is { Links: > 1 })
         {
             await _sharing.CopyAsync(path, place, cancellationToken);
+            if (FileCalls.Stat(path, follow: false)?.WrittenNanos != beforeHashing?.WrittenNanos
+                && (await FileHasher.HashAsync(place, cancellationToken)).Digest != digest)
+            {
+                File.Delete(place);
+                throw FileHasher.Unsettled(path);
+            }
         }
         else
         {
             await _sharing.LinkAsync(path, place, cancellationToken);
         }
 
-        Seal(place, digest, StoredModeOf(facts, executable));
+        Seal(place, digest, StoredModeOf(facts, beforeHashing is { IsExecutable: true }));
     }
 
     // Hard links share their mode, so a blob may be stored twice: once executable and once not.
