@@ -7,9 +7,8 @@ using Swarm.Plugins;
 namespace Swarm.Agent.Programs;
 
 /// <summary>
-/// Names the cause when a script in the command failed because of its line endings, its mode or a missing <c>./</c>,
-/// or because it changed a shared input. A shell, <c>env</c>, a sandbox or a batch job reports these only as an exit
-/// code with a cryptic line.
+/// Names the cause when a script in the command failed because of its line endings, its mode or a missing <c>./</c>.
+/// A shell, <c>env</c>, a sandbox or a batch job reports these only as an exit code with a cryptic line.
 /// </summary>
 internal static partial class ScriptHints
 {
@@ -29,8 +28,8 @@ internal static partial class ScriptHints
         $"'{Printable.Of(name)}' is in the working directory, which is not on PATH; write './{Printable.Of(name)}'";
 
     /// <summary>The outcome, with a line that names such a cause if there is one.</summary>
-    /// <param name="isSharedInput">Whether an absolute path is a mounted or linked input.</param>
-    internal static PluginOutcome Add(PluginOutcome outcome, Workspace workspace, Func<string, bool> isSharedInput)
+    /// <param name="otherHint">Finds another cause in the outcome's message.</param>
+    internal static PluginOutcome Add(PluginOutcome outcome, Workspace workspace, Func<string, string?> otherHint)
     {
         if (outcome.Code != ErrorCode.ExitCode || FileCalls.RealPath(workspace.WorkingDir) is not { } folder)
         {
@@ -43,37 +42,9 @@ internal static partial class ScriptHints
             .Concat(spec.Inputs.Where(input => input.Executable).Select(input => input.Name))
             .Distinct().Take(MaxNames)
             .Select(name => HintFor(name, folder, outcome.Message)).FirstOrDefault(found => found is not null)
-            ?? SharedInputHint(workspace, isSharedInput, outcome.Message);
+            ?? otherHint(outcome.Message);
         return hint is null || outcome.Message.Contains(hint, StringComparison.Ordinal)
             ? outcome : outcome with { Message = $"{outcome.Message}\nhint: {hint}" };
-    }
-
-    // A copy that the program made of an input is read-only too, so the file need not be an input itself.
-    private static string? SharedInputHint(Workspace workspace, Func<string, bool> isSharedInput, string message)
-    {
-        if (workspace.Order.Spec.Inputs.All(input => input.IsWritable))
-        {
-            return null;
-        }
-
-        // The script that complains is named before the file.
-        string? name = message.Split('\n').Where(line => NotWritable().IsMatch(line))
-            .SelectMany(line => Token().Matches(line).Reverse())
-            .Select(token => token.Value.Trim(':', ',', '‘', '’'))
-            .Take(MaxNames).FirstOrDefault(IsShared);
-        return name is null
-            ? null
-            : $"'{Printable.Of(name)}' is a shared, read-only input or a copy of one; to change it, ask for a private "
-                + "copy with .Writable(), as in "
-                + (workspace.Order.Spec.Step is null
-                    ? ".Reads(\"reads.gz\".Writable())" : "{file.Writable()} in the step's script");
-
-        bool IsShared(string name)
-        {
-            string path = Path.GetFullPath(name, workspace.WorkingDir);
-            return RefPath.IsWithin(path, workspace.AgentDir)
-                && (isSharedInput(path) || FileCalls.Stat(path, follow: true) is { IsFile: true, IsWritable: false });
-        }
     }
 
     private static string? HintFor(string name, string folder, string message)
@@ -115,8 +86,9 @@ internal static partial class ScriptHints
         }
     }
 
+    /// <summary>A word of a command or a message that may be a path.</summary>
     [GeneratedRegex("""[^\s;|&()<>'"`]+""")]
-    private static partial Regex Token();
+    internal static partial Regex Token();
 
     [GeneratedRegex(@"^#!.*\b(ba|da|k|z)?sh\b")]
     private static partial Regex ShellLine();
@@ -126,11 +98,6 @@ internal static partial class ScriptHints
 
     [GeneratedRegex("^['’`]?: Permission denied")]
     private static partial Regex Denied();
-
-    [GeneratedRegex(
-        "permission denied|read-?only|other link|not permitted|resource busy|levels of symbolic links",
-        RegexOptions.IgnoreCase)]
-    private static partial Regex NotWritable();
 
     [GeneratedRegex("exit code 12[67]|No such file or directory")]
     private static partial Regex NotStarted();

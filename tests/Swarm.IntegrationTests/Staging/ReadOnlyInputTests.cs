@@ -40,6 +40,22 @@ public sealed class ReadOnlyInputTests : IAsyncLifetime
         Assert.Equal("original\n", alpha.Read("raw/m.txt"));
     }
 
+    [RequiresTool("bwrap")]
+    public async Task A_refused_change_is_explained_also_if_the_script_goes_on()
+    {
+        TestSite alpha = WithData(_net.Add("alpha"));
+        foreach (string line in new[] { "sed -i s/o/O/ m.txt", "ln m.txt n", "echo >> m.txt" })
+        {
+            Assert.Contains("hint: 'm.txt' is a shared", (await alpha.Fail(Orders.Single(Reader(line)))).Message);
+            Assert.StartsWith("it could not change the read-only 'm.txt'", await WarningOfAsync(line));
+        }
+
+        Assert.Empty(await WarningOfAsync("echo opened m.txt read-only >&2"));
+
+        async Task<string> WarningOfAsync(string line) => Assert.IsType<ActivityOutcome.Succeeded>(
+            await alpha.Start(Orders.Single(Reader($"{line} || true; touch seen inode")))).Warning;
+    }
+
     [RequiresTool("podman", "runc")]
     public async Task A_container_gets_a_read_only_mount_and_its_standard_streams()
     {

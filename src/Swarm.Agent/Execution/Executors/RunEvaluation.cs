@@ -18,7 +18,8 @@ internal static class RunEvaluation
         AttemptScope attempt, StagedAttempt staged, IAttemptPrograms programs, PluginOutcome outcome, long started)
     {
         Workspace workspace = attempt.Workspace;
-        outcome = ScriptHints.Add(programs.Explain(outcome), workspace, staged.Inputs.IsShared);
+        RefusedWrites refused = new(staged.Inputs);
+        outcome = ScriptHints.Add(programs.Explain(outcome), workspace, refused.HintFor);
         outcome = staged.Secrets.IsEmpty ? outcome : Mask(outcome, staged.Secrets, workspace);
         attempt.Meter.SetRun(
             outcome.Ran is var (start, end)
@@ -29,6 +30,11 @@ internal static class RunEvaluation
         if (!outcome.IsDone)
         {
             return new ProgramResult(staged, FailureOf(attempt, outcome));
+        }
+
+        if (refused.FindWarning() is { } warning)
+        {
+            staged = staged with { Inputs = staged.Inputs with { Warnings = [.. staged.Inputs.Warnings, warning] } };
         }
 
         return new ProgramResult(staged, null)
