@@ -69,13 +69,27 @@ internal sealed class PathInputs(List<string> warnings)
             return [.. writes.Select(write => InputFor(write, path, input, reader))];
         }
 
-        // Whole outputs merge their folders. Unordered activities cannot replace each other's files.
+        // Unordered activities cannot replace each other's files.
         HashSet<string> names = [.. writes.Select(write => write.Writer.Name)];
-        return !Path.HasExtension(path) && writes.All(write => write.Path == path && write.Output == input.Name
-            && write.Writer is { Outputs.Count: 1, OutputPatterns.Count: 0 }
-            && !names.Overlaps(writers.UpstreamOf(write.Writer.Name)))
-                ? [.. writes.Select(write => input with { Ref = new DataRef.Output(write.Writer.Name, ""), Name = "" })]
-                : null;
+        Write[] parts = [.. writes.Where(write => write.Path.Length > path.Length)], wholes = [.. writes.Except(parts)];
+        if (wholes.Any(write => write.Path != path) || parts.DistinctBy(part => part.Path).Count() < parts.Length
+            || (parts.Length > 0 && reader.Plugin == "transfer")
+            || names.Any(name => names.Overlaps(writers.UpstreamOf(name))))
+        {
+            return null;
+        }
+
+        // Two inputs cannot have one name, but whole outputs merge their folders.
+        bool merges = wholes.Length > 1;
+        return merges && (Path.HasExtension(path) || !wholes.All(IsOnlyOutput)) ? null :
+        [
+            .. writes.Select(write => merges && write.Path == path
+                ? input with { Ref = new DataRef.Output(write.Writer.Name, ""), Name = "" }
+                : InputFor(write, path, input, reader)),
+        ];
+
+        bool IsOnlyOutput(Write write) =>
+            write.Output == input.Name && write.Writer is { Outputs.Count: 1, OutputPatterns.Count: 0 };
     }
 
     // As an agent does for the reference of a declared input: at the start or after '=', and the longest one.
@@ -173,17 +187,27 @@ internal sealed class PathInputs(List<string> warnings)
             }
 
             // A reader that can run after a failure must not come to depend on all writers.
+            bool needsAll = reader.Hook is null && !_hasSurvivors;
             bool isKnown = writes.Length > 0 && writes.All(write => write.Output is not null)
-                && ((reader.Hook is null && !_hasSurvivors) || writes.DistinctBy(one => one.Writer.Name).Count() == 1);
+                && (needsAll || writes.DistinctBy(one => one.Writer.Name).Count() == 1);
             if (isKnown && InputsFor(Latest(writes, writers), path, input, reader, writers) is { } inputs)
             {
                 found[input] = inputs;
+                continue;
             }
-            else if (_warned++ < MaxWarnings)
+
+            if (needsAll)
+            {
+                IEnumerable<string> earlier = writes.Where(one => one.Writer.Hook is null && writers.IsHere(one))
+                    .Select(one => one.Writer.Name).Except(writers.UpstreamOf(reader.Name));
+                reader = reader with { After = [.. reader.After.Union(earlier)] };
+            }
+
+            if (_warned++ < MaxWarnings)
             {
                 warnings.Add(
                     $"'{Printable.Of(reader.Name, 60)}' finds in '{Printable.Of(input.Ref.ToString(), 100)}' only what "
-                    + "was written on its own agent, because "
+                    + "was written on its own agent by then, because "
                     + (writes.Length == 0 ? "no earlier activity declares that path" : "that is not a single output")
                     + "; read the .Output of each writer instead");
             }

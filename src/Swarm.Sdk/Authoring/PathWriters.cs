@@ -26,6 +26,9 @@ internal sealed class PathWriters
         Find(reader, path, isOrdered: true, isInBody: false) is [_, ..] found
             ? found : Find(reader, path, isOrdered: false, isInBody: false);
 
+    /// <summary>Whether a writer is in this scope, and not around it.</summary>
+    internal bool IsHere(Write write) => _named.Contains(write.Writer.Name);
+
     /// <summary>The names of the activities that one waits for, at any distance.</summary>
     internal HashSet<string> UpstreamOf(string name)
     {
@@ -91,7 +94,7 @@ internal sealed class PathWriters
         // A round of a loop also comes after the earlier rounds.
         bool IsBefore(int writer) => writer == reader ? isInBody && _scope[reader].Expansion?.Until is not null
             : isOrdered ? (upstream ??= UpstreamOf(_scope[reader].Name)).Contains(_scope[writer].Name)
-            : writer < reader;
+            : writer < reader && !UpstreamOf(_scope[writer].Name).Contains(_scope[reader].Name);
         return
         [
             .. _outer is var (outer, generator) ? outer.Find(generator, path, isOrdered, isInBody: true) : [],

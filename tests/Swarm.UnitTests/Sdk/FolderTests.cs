@@ -73,6 +73,26 @@ public sealed class FolderTests
     }
 
     [Fact]
+    public async Task A_folder_is_gathered_with_the_folders_that_others_write_in_it()
+    {
+        Add("one").LeavesIn("@agentdir/images");
+        Add("two").LeavesIn("@agentdir/images/small");
+        Add("use").Reads("@agentdir/images");
+
+        Assert.Equal("one/images=images two/small=images/small", InputsOf(await LastAsync()));
+    }
+
+    [Fact]
+    public async Task A_reader_that_cannot_fetch_still_waits_for_the_writers_that_do_not_wait_for_it()
+    {
+        Add("one").LeavesIn("@agentdir/images");
+        Add("two").LeavesIn("@agentdir/images");
+        Add("last").LeavesIn("@agentdir/images").After(Add("use").Reads("@agentdir/images/x"));
+
+        Assert.Equal(["one", "two"], (await LastAsync()).After);
+    }
+
+    [Fact]
     public async Task A_body_reads_an_outer_path_and_what_cannot_be_fetched_is_warned_of()
     {
         Activity list = Add("list").Writes("list.txt", "@agentdir/shared");
