@@ -6,6 +6,8 @@ namespace Swarm.Sdk.Authoring;
 internal sealed class ScriptBinder(Campaign campaign)
 {
     private const int ShownCode = 30;
+    private const string TwoFiles = "with and without .Writable(), which gives two files; to read what it has changed, "
+        + "write .Writable() at each mention";
 
     private readonly List<StepFile> _outputs = [];
     private readonly List<(string What, string Remedy)> _problems = [];
@@ -23,6 +25,11 @@ internal sealed class ScriptBinder(Campaign campaign)
         ];
         ScriptText text = ScriptText.Of(code, values);
         Check(name, text, values);
+        if (inputs.Doubled is { } doubled
+            && !campaign.Root.Warnings.Any(warning => warning.EndsWith(TwoFiles, StringComparison.Ordinal)))
+        {
+            campaign.Root.Warnings.Add($"'{Printable.Of(name, 60)}' names '{Printable.Of(doubled, 60)}' {TwoFiles}");
+        }
 
         Activity activity = campaign.Bash(name, text.Text).Reads(inputs.All);
         if (text.ListFile is { } lists)

@@ -20,12 +20,17 @@ internal sealed class ScriptInputs(Campaign campaign, IEnumerable<Input> all)
     /// <summary>The inputs, without those that a folder among them contains.</summary>
     internal Input[] All => [.. _staged.Values.Where(input => !IsInFolder(input))];
 
+    /// <summary>A file that the script names both with and without <see cref="Input.Writable"/>; may be null.</summary>
+    internal string? Doubled => _staged.Values.GroupBy(input => input.Reference)
+        .Where(same => same.DistinctBy(input => input.IsWritable).Count() > 1)
+        .Select(same => RefPath.BaseName(same.First().Name!)).FirstOrDefault();
+
     /// <summary>Reads an input, and returns the path for the script.</summary>
     internal string Add(Input input)
     {
         if (input.Name is { } name && !SurvivorExtensions.HasDefaultName(input))
         {
-            return Stage(input, name);
+            return Stage(input, input.IsWritable && name == FileGroups.NameOf(input) ? FreePath(input, name) : name);
         }
 
         return Campaign.Read(input) is DataRef.Output output ? AddOutput(input, output) : AddFile(input);
@@ -47,6 +52,12 @@ internal sealed class ScriptInputs(Campaign campaign, IEnumerable<Input> all)
             .Append(producer.StandardError).Concat(producer.Saved.Select(saved => saved.Output)).OfType<string>()
             .Select(output => Campaign.Read(output)?.BaseName ?? "").Distinct(),
     ];
+
+    // The writable copy of a user's file is in the working directory, unless another sample's has its name.
+    private string FreePath(Input input, string name) =>
+        _staged.GetValueOrDefault(name, input).Reference == input.Reference ? name
+        : _paths.TryGetValue((input.Reference, true), out string? path) ? path
+        : _paths[(input.Reference, true)] = $"{ClaimNumbered()}/{name}";
 
     private string AddFile(Input input)
     {
@@ -111,6 +122,11 @@ internal sealed class ScriptInputs(Campaign campaign, IEnumerable<Input> all)
             return Folder;
         }
 
+        return ClaimNumbered();
+    }
+
+    private string ClaimNumbered()
+    {
         int number = _paths.Count + 1;
         while (!_taken.Add($"{number}"))
         {

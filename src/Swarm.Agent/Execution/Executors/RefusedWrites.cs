@@ -17,7 +17,7 @@ internal sealed partial class RefusedWrites(StagedInputs inputs)
     private Workspace Workspace => inputs.Layout.Workspace;
 
     private string Remedy => "ask for a private copy with .Writable(), as in " + (Workspace.Order.Spec.Step is null
-        ? ".Reads(\"reads.gz\".Writable())" : "{file.Writable()} in the step's script");
+        ? ".Reads(\"reads.gz\".Writable())" : "{file.Writable()} at each mention in the step's script");
 
     /// <summary>The hint for the message of a failure; null if it has another cause.</summary>
     internal string? HintFor(string message) => Workspace.Order.Spec.Inputs.Any(input => !input.IsWritable)

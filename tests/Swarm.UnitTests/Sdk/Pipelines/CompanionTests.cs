@@ -58,6 +58,20 @@ public sealed class CompanionTests : IDisposable
     }
 
     [Fact]
+    public async Task Writable_files_of_one_name_stay_apart_and_a_plain_mention_is_warned_of()
+    {
+        Campaign campaign = _folder.Start();
+        UserFile[] files = Files("t/x n/x");
+        campaign.Step("s").Bash($"t {files[0].Writable()} {files[1].Writable()} {files[1].Writable()}");
+        campaign.Step("both").Bash($"t {files[0].Writable()} {files[0]}");
+
+        Swarm.Sdk.Authoring.FrozenCampaign frozen = await campaign.FreezeAsync(default);
+
+        Assert.Equal("t:x n:in/1/x", Layout(frozen.Graph.Activities[0]));
+        Assert.StartsWith("'both' names 'x' with and without .Writable()", Assert.Single(frozen.Warnings));
+    }
+
+    [Fact]
     public async Task A_missing_or_unnameable_companion_is_refused()
     {
         Campaign campaign = _folder.Start();
