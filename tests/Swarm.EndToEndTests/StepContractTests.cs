@@ -135,6 +135,28 @@ public sealed class StepContractTests(TestPrograms programs, ITestOutputHelper o
         await CheckAsync(lab.Home, ".On(\"site:centre\")");
     }
 
+    [RequiresTool("nats-server", AsOrdinaryUser = true)]
+    public async Task Of_a_marked_and_protected_folder_only_the_large_files_are_links()
+    {
+        await using TestSwarm swarm = TestSwarm.Empty(programs, output);
+        TestHome home = swarm.Home;
+        await RunAsync(home, "sh", "-ec", "mkdir d; echo 1 > d/small; truncate -s 65M d/large; chmod a-w d/*");
+        await swarm.AddAsync(
+            "a", "--set", "execution.sandbox=never", "--set", $"fabric.allowedFileRoots={home.File("d")}");
+        home.File("c.cs", $"""
+            using Swarm.Sdk;
+            var c = new Campaign("marked");
+            c.Bash("use", "cp -r d e; chmod 644 e/small; echo 2 >> e/small; find d -type l > links")
+                .Reads("file://{home.File("d")}".ReadOnly()).Saves("links");
+            await c.DispatchAsync();
+            """);
+
+        await RunAsync(home, [.. SwarmBinary.Command, "campaign", "run", "c.cs", "--results", "out"]);
+
+        Assert.Equal("1\n", File.ReadAllText(home.File("d/small")));
+        Assert.Equal("d/large\n", File.ReadAllText(home.File("out/links")));
+    }
+
     private async Task CheckOnWorkerAsync(params string[] flags)
     {
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);

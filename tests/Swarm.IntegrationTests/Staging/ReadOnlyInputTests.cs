@@ -85,6 +85,7 @@ public sealed class ReadOnlyInputTests : IAsyncLifetime
     [Fact]
     public async Task Without_a_mount_an_original_is_linked_if_its_mode_protects_it()
     {
+        _net.SharesLargeInputs = true;
         TestSite alpha = WithData(_net.Add("alpha", new ExecutionOptions { Sandbox = SandboxUse.Never }));
         FileCalls.SetMode($"{alpha.Root}/raw/m.txt", FileStat.ReadOnly);
 

@@ -37,11 +37,14 @@ internal sealed class PlacementRules(
         PlannedFile[] rest = [.. files.Where(file => !file.IsDirectory && !IsWritable(input, file))];
         InputForm? inPlace = input.IsReadOnly && rest.Length > 0 ? WithoutCopy(input, files, rest, tops) : null;
         _mounts += inPlace == InputForm.Mount ? rest.Length : inPlace == InputForm.WholeMount ? tops.Length : 0;
+
+        // A link shows, and 'chmod' follows it, so it is only for what is costly to copy.
+        long maxCopied = inPlace == InputForm.SymbolicLink ? MaxCheapBytesOf(rest) : -1;
         return
         [
-            .. files.Select(file => inPlace is InputForm.WholeMount or InputForm.SymbolicLink ? inPlace.Value
+            .. files.Select(file => inPlace == InputForm.WholeMount ? inPlace.Value
                 : file.IsDirectory || IsWritable(input, file) ? InputForm.WritableCopy
-                : inPlace ?? WithCopy(input, file)),
+                : inPlace is { } form && file.SizeBytes > maxCopied ? form : WithCopy(input, file)),
         ];
     }
 
@@ -51,13 +54,14 @@ internal sealed class PlacementRules(
     private static bool IsAlwaysCopied(ActivityInput input, PlannedFile file) =>
         input.IsWritable || (file.LocalPath is not null && !input.IsReadOnly);
 
+    private long FindMaxCheapBytes() => MaxCheapBytesOf(plans.SelectMany((files, i) =>
+        files.Where(file => !file.IsDirectory && !IsMarked(Spec.Inputs[i]) && !IsAlwaysCopied(Spec.Inputs[i], file))));
+
     // The smallest files are copied first, and files of one size are treated alike.
-    private long FindMaxCheapBytes()
+    private long MaxCheapBytesOf(IEnumerable<PlannedFile> files)
     {
         long total = 0;
-        return plans.Zip(Spec.Inputs, (files, input) => files
-                .Where(file => !file.IsDirectory && !IsMarked(input) && !IsAlwaysCopied(input, file)))
-            .SelectMany(files => files).Select(file => file.SizeBytes).Order()
+        return files.Select(file => file.SizeBytes).Order()
             .FirstOrDefault(size => (total += Math.Max(size, MinCostBytes)) > store.CheapCopyBytes, long.MaxValue) - 1;
     }
 
