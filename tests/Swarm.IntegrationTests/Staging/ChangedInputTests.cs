@@ -61,6 +61,21 @@ public sealed class ChangedInputTests : IAsyncLifetime
         Assert.Equal("40000\n40000\n", _site.Read($"campaigns/{order.Graph.Id}/read/x"));
     }
 
+    [Theory]
+    [InlineData("sed -i 1s/1/9/ d", "9\n")]
+    [InlineData("rm d", "gone\n")]
+    public async Task The_retry_of_a_map_does_not_undo_what_an_element_did_to_an_input(string change, string seen)
+    {
+        string element = $"case $SWARM_ATTEMPT$SWARM_ELEMENT in ?0) {change};; 11) exit 1;; esac; "
+            + "(head -1 d || echo gone) > x";
+        RunOrder order = await OrderAsync(Spec("map", ["sh", "-c", element], "x", ("count", "2")));
+        await _site.Fail(order);
+
+        await _site.Succeed(order with { Attempt = new Attempt(2) });
+
+        Assert.Equal(seen, _site.Read($"campaigns/{order.Graph.Id}/read/x"));
+    }
+
     [Fact]
     public async Task No_checkpoint_is_saved()
     {

@@ -116,31 +116,18 @@ internal sealed class InputStage(
     private async ValueTask<StagedInputs> PlaceAsync(
         IReadOnlyList<PlannedFile>[] plans, InputSharing sharing, CancellationToken cancellationToken)
     {
-        await CheckEarlierElementsAsync();
+        EarlierElements earlier = new(attempt);
+        await earlier.CheckSharedInputsAsync();
         DataFabric fabric = Services.Fabric;
         InputPlacer placer = new(attempt.Workspace, fabric.Store, plans, sharing, attempt.Watch, Services.Staging.Time);
         StagedInputs inputs = await placer.PlaceAsync(cancellationToken);
+        await earlier.CompareInputsAsync(inputs, cancellationToken);
         if (attempt.Order.Graph.Settings.KeptAtSite.Count > 0 && await fabric.Sites.IsAnyLinkedAsync(cancellationToken))
         {
             KeptInputs.Note(attempt.Workspace, plans, fabric.Guard);
         }
 
         return inputs;
-    }
-
-    // The agent may have been killed before it checked the shared inputs from which those were made.
-    private async ValueTask CheckEarlierElementsAsync()
-    {
-        for (int number = 1; number < attempt.Order.Attempt.Number; number++)
-        {
-            Workspace earlier = new(Services.Fabric.Store.Folders, attempt.Order with { Attempt = new(number) });
-            if (earlier.HasElements)
-            {
-                InputWatch watch = Services.Staging.WatchFor(earlier);
-                watch.Resume();
-                await watch.EndAsync(isJobRunning: false);
-            }
-        }
     }
 
     private async ValueTask<StagedAttempt> AddSoftwareAsync(StagedAttempt staged, CancellationToken cancellationToken)
