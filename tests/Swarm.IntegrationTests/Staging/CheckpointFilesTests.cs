@@ -30,6 +30,14 @@ public sealed class CheckpointFilesTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task What_was_removed_from_an_input_folder_does_not_come_back()
+    {
+        RunOrder next = await InterruptAsync("mv queue/todo queue/done", "test $(echo queue/*) = queue/done", "queue");
+
+        await _beta.Succeed(next);
+    }
+
+    [Fact]
     public async Task A_path_may_start_at_the_agent_folder()
     {
         RunOrder next = await InterruptAsync("echo 1 > $SWARM_AGENTDIR/s", "test -f $SWARM_AGENTDIR/s", "@agentdir/s");
@@ -73,11 +81,12 @@ public sealed class CheckpointFilesTests : IAsyncLifetime
     // Runs the first line at alpha and preempts it. Returns the order of the attempt that runs the second line.
     private async Task<RunOrder> InterruptAsync(string first, string second, string path = "s")
     {
+        _alpha.Write("queue/todo/1", "item");
         _alpha.Write("in", "input");
         string ready = Path.Combine(Path.GetDirectoryName(_alpha.Root)!, "ready");
         ActivitySpec spec = Orders.Sh(
             "long", $"if [ $SWARM_ATTEMPT = 1 ]; then {first}; touch '{ready}'; sleep 600; else {second}; fi")
-            .Reads("alpha://in");
+            .Reads("alpha://in", "alpha://queue");
         RunOrder order = Orders.Single(spec with { Checkpoint = new CheckpointPolicy([path]) });
         Task<ActivityOutcome> end = _alpha.Start(order);
         await Execution.TempFolder.WaitForFileAsync(ready);

@@ -27,6 +27,7 @@ internal sealed class CheckpointFiles(
     internal async Task RestoreAsync(OutputManifest manifest, CancellationToken cancellationToken)
     {
         IReadOnlyList<OutputFile> files = await manifests.FetchAsync(manifest, cancellationToken);
+        RemoveOthers([.. files.SelectMany(file => RefPath.WithFolders(file.Path))]);
         DateTime now = time.GetUtcNow().UtcDateTime;
         int lastRank = files.Select(file => file.WriteOrder).DefaultIfEmpty().Max();
         foreach (OutputFile file in files.Where(file => paths.Any(path => RefPath.IsWithin(file.Path, path))))
@@ -102,6 +103,26 @@ internal sealed class CheckpointFiles(
         }
 
         return files;
+    }
+
+    // An input that a saved folder lacks was removed by the program.
+    private void RemoveOthers(HashSet<string> saved)
+    {
+        foreach (string gone in Find().Keys
+            .Where(name => paths.Any(path => saved.Contains(path) && RefPath.IsWithin(name, path)))
+            .SelectMany(name => RefPath.WithFolders(name).TakeWhile(path => !saved.Contains(path))))
+        {
+            (string folder, string below) = workspace.Locate(gone);
+            string path = Path.Combine(folder, below);
+            if (File.Exists(path))
+            {
+                File.Delete(path);
+            }
+            else
+            {
+                FileCalls.TryRemoveEmpty(path);
+            }
+        }
     }
 
     private SortedDictionary<string, FoundFile> Find()
