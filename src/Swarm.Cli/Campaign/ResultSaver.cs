@@ -38,6 +38,7 @@ internal sealed class ResultSaver : IAsyncDisposable
     {
         await _stop.CancelAsync();
         await _following.WaitAsync(CancellationToken.None);
+        _download.Abandon();
         _ended.Dispose();
         _stop.Dispose();
     }

@@ -260,6 +260,7 @@ internal static class RunCommand
             return ExitCode.Done;
         }
 
+        stageOut?.Terminal = context.Terminal;
         await using ResultSaver? saver = stageOut is null && options.Results is { } tree
             ? new ResultSaver(client, notice.Id, tree, context.Terminal, cancellationToken) : null;
         CampaignReport report =

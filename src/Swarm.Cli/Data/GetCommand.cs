@@ -85,8 +85,13 @@ internal static class GetCommand
         SwarmClient client, string campaign, string folder, CommandContext context, CancellationToken cancellationToken)
     {
         FlatDownload download = new(client, await client.IdOfAsync(campaign, cancellationToken), folder);
-        IReadOnlyList<string> written = await download.FinishAsync(cancellationToken);
-        context.Terminal.Warn(download.Warnings);
-        return written;
+        try
+        {
+            return await download.FinishAsync(cancellationToken);
+        }
+        finally
+        {
+            context.Terminal.Warn([.. download.Warnings, .. download.Abandon()]);
+        }
     }
 }

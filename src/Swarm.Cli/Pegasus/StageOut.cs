@@ -33,6 +33,9 @@ internal sealed class StageOut : IAsyncDisposable
     /// <summary>The folders that receive the files, for a message.</summary>
     internal string Folder { get; }
 
+    /// <summary>Receives the warnings if it ends before all files are saved; may be null.</summary>
+    internal Terminal? Terminal { get; set; }
+
     /// <inheritdoc cref="FlatDownload.Saved"/>
     internal IEnumerable<(string Activity, string Name, string Path)> Saved => _download.Saved;
 
@@ -44,9 +47,14 @@ internal sealed class StageOut : IAsyncDisposable
     internal async Task<int> FinishAsync(Terminal terminal, CancellationToken cancellationToken)
     {
         await _following.WaitAsync(cancellationToken);
-        int saved = (await _download.FinishAsync(cancellationToken)).Count;
-        terminal.Warn(_download.Warnings);
-        return saved;
+        try
+        {
+            return (await _download.FinishAsync(cancellationToken)).Count;
+        }
+        finally
+        {
+            terminal.Warn(_download.Warnings);
+        }
     }
 
     /// <inheritdoc/>
@@ -54,6 +62,7 @@ internal sealed class StageOut : IAsyncDisposable
     {
         await _stop.CancelAsync();
         await _following.WaitAsync(CancellationToken.None);
+        Terminal?.Warn(_download.Abandon());
         _stop.Dispose();
     }
 }

@@ -102,6 +102,9 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
                     "\n  ", _missing.Take(MaxNamed).Select(one => $"'{Printable.Of(one.Key)}': {one.Value}")));
     }
 
+    /// <inheritdoc cref="FolderUpdate.Abandon"/>
+    internal IEnumerable<string> Abandon() => _update?.Abandon() ?? [];
+
     private async Task<IEnumerable<string>> NameOthersAsync(HashSet<string> own, CancellationToken cancellationToken)
     {
         if (_update is null)

@@ -19,6 +19,7 @@ internal sealed class FolderUpdate(SwarmClient client, ResultFolder folder, Camp
     private readonly ConcurrentDictionary<string, SavedResult> _saved = [];
     private readonly ConcurrentDictionary<(string Run, DateTimeOffset Submitted), bool> _isInSwarm = [];
     private HashSet<SavedResult> _atStart = [];
+    private bool _hasEnded;
 
     internal ResultRecord Record { get; } = new(folder, client.Connection.Time);
 
@@ -130,6 +131,19 @@ internal sealed class FolderUpdate(SwarmClient client, ResultFolder folder, Camp
             $"'{folder.Root}' also holds what is not a result of this run: {EarlierRuns.Named(_others)}"
                 + (list is null ? "" : $"; '{list}' lists all"),
         ];
+        return End(left);
+    }
+
+    /// <summary>The warnings of an update that stops early; none if it has already ended.</summary>
+    internal IEnumerable<string> Abandon() => _hasEnded ? [] : End(Record.Files.All(file => file.IsOf(run)) ? [] :
+    [
+        $"'{folder.Root}' is incomplete, and still holds results of another run; fetch the rest into it with "
+            + $"'swarm data get {run.Id} DIR'",
+    ]);
+
+    private string[] End(string[] left)
+    {
+        _hasEnded = true;
         return
         [
             .. Moved(_outdated, "outdated result(s)"),

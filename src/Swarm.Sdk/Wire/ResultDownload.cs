@@ -77,6 +77,23 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
     internal async Task<IReadOnlyList<string>> SaveAsync(
         string campaign, OutputScope scope, CancellationToken cancellationToken)
     {
+        try
+        {
+            return await SaveRestAsync(campaign, scope, cancellationToken).ConfigureAwait(false);
+        }
+        catch
+        {
+            Abandon();
+            throw;
+        }
+    }
+
+    /// <summary>Warns of the state in which an unfinished download leaves the folder.</summary>
+    internal void Abandon() => warn(_run is null ? [] : _update.Abandon());
+
+    private async Task<IReadOnlyList<string>> SaveRestAsync(
+        string campaign, OutputScope scope, CancellationToken cancellationToken)
+    {
         CampaignSummary summary = await client.SummaryOfAsync(campaign, cancellationToken).ConfigureAwait(false);
         _isLastPass = true;
         _written.Clear();
@@ -96,8 +113,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
         await (_run is null ? Task.CompletedTask : _update.Record.ReadAsync(cancellationToken)).ConfigureAwait(false);
         await SaveAllAsync(summary, activities, cancellationToken).ConfigureAwait(false);
         HashSet<string> valid = await SettleOthersAsync(summary, scope, cancellationToken).ConfigureAwait(false);
-        IEnumerable<string> warnings = await _update
-            .FinishAsync(path => valid.Contains(path) || MustStay(path), cancellationToken).ConfigureAwait(false);
+        IEnumerable<string> warnings = await _update.FinishAsync(Belongs, cancellationToken).ConfigureAwait(false);
         warn([.. warnings, .. _guard.Warnings]);
         warn(_withoutLogs.IsEmpty ? [] :
         [
@@ -114,6 +130,10 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
         RequireComplete(summary.Id);
         _guard.RequireAllSaved();
         return [.. _written.OrderBy(one => one.Key).SelectMany(one => one.Value)];
+
+        // Where a result could not be saved, that of another run remains.
+        bool Belongs(string path) => valid.Contains(path) || _guard.IsInput(_files.PathOf(path))
+            || (_claims.Contains(path) && _update.Record.Find(path)?.IsOf(summary) != false);
     }
 
     private IAsyncEnumerable<ActivitySummary> ListAsync(

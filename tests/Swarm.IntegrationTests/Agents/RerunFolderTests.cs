@@ -393,6 +393,27 @@ public sealed class RerunFolderTests : IDisposable
     }
 
     [RequiresTool("nats-server")]
+    public async Task An_interrupted_download_names_the_moved_edit_and_the_mix()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        using SwarmClient client = SwarmClient.Connect(swarm["alpha"].Options.Socket);
+        await RunAsync(client, Sample("a"));
+        _folder.Write("out/make/x", "mine");
+        ResultDownload download = new(client, _folder.Below("out"), _warnings.AddRange);
+        using CancellationTokenSource ended = new();
+        string run = await FinishAsync(client, Sample("b"));
+        Task following = download.FollowAsync(run, ended.Token, default);
+        await TempFolder.WaitForFileAsync(_folder.Below("out", "b.txt"));
+        await ended.CancelAsync();
+        await following;
+
+        await Assert.ThrowsAnyAsync<Exception>(() => download.SaveAsync(run, OutputScope.Final, ended.Token));
+
+        Assert.EndsWith("'make/x'", _warnings[^2]);
+        Assert.Contains("is incomplete, and still holds results of another run", _warnings[^1]);
+    }
+
+    [RequiresTool("nats-server")]
     public async Task A_sparse_result_keeps_its_holes()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
