@@ -86,6 +86,19 @@ public sealed class SharedCopyTests : IAsyncLifetime
             || _site.Read($"campaigns/{order.Graph.Id}/read/o/d") == _site.Read("d"));
     }
 
+    [Fact]
+    public async Task A_full_disk_frees_the_unused_copies_or_is_warned_of()
+    {
+        const string Full = "/bin/echo > /dev/full";
+        ActivityOutcome ignored = await _site.Start(await ReaderAsync($"{Full} || true", "activity://make/d", false));
+        Assert.StartsWith("a disk was full", Assert.IsType<ActivityOutcome.Succeeded>(ignored).Warning);
+        Assert.Single(Directory.GetFiles(_site.Folders.Scratch));
+
+        await _site.Fail(Orders.Single(Sh("write", Full)));
+
+        Assert.Empty(Directory.GetFiles(_site.Folders.Scratch));
+    }
+
     private static ulong InodeOf(string path) => FileCalls.Stat(path, follow: false)!.Value.Inode;
 
     private TestSite Add(string name) => _net.Add(name, new ExecutionOptions { Sandbox = SandboxUse.Never });

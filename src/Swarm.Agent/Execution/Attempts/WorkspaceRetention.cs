@@ -16,6 +16,7 @@ internal sealed class WorkspaceRetention
 
     private readonly ExecutionOptions _options;
     private readonly Queue<string> _kept = new();
+    private readonly HashSet<string> _inherited = [];
     private readonly Lock _gate = new();
 
     /// <summary>Loads the workspaces of previous processes, oldest first.</summary>
@@ -35,6 +36,7 @@ internal sealed class WorkspaceRetention
             }
 
             DropAllBut(options.MaxKeptWorkspaces);
+            _inherited = [.. _kept];
             foreach (string campaign in Directory.EnumerateDirectories(folders.Runs))
             {
                 FileCalls.TryRemoveEmpty(campaign);
@@ -69,6 +71,12 @@ internal sealed class WorkspaceRetention
         {
             // On a full disk, running work takes priority over debugging.
             DropAllBut(0);
+            attempt.Services.Fabric.Store.Shared.RemoveUnused(TimeSpan.Zero);
+        }
+
+        if (outcome is ActivityOutcome.Succeeded && _options.KeepWorkspaces != KeepWorkspaces.Always)
+        {
+            RemoveInherited(workspace);
         }
 
         if (Keeps(workspace, outcome))
@@ -105,6 +113,16 @@ internal sealed class WorkspaceRetention
             || (_options.KeepWorkspaces == KeepWorkspaces.Failed
                 && (outcome is ActivityOutcome.Failed
                     || (outcome is ActivityOutcome.Released && workspace.HasElements))));
+
+    // What a killed process left of this activity holds copies of its inputs. Names end in the attempt number.
+    private void RemoveInherited(Workspace workspace)
+    {
+        foreach (string earlier in Enumerable.Range(0, workspace.Order.Attempt.Number).Skip(1)
+            .Select(number => Path.ChangeExtension(workspace.Root, $"{number}")).Where(_inherited.Contains))
+        {
+            FolderRemoval.Remove(earlier);
+        }
+    }
 
     private void DropAllBut(int count)
     {

@@ -18,6 +18,7 @@ internal sealed class LocalPrograms(ProcessRunner runner, ReadOnlyMounts mounts,
 {
     private readonly Lock _gate = new();
     private Confinement? _confinement;
+    private bool _wasDiskFull;
     private BackgroundWriters? _writers;
     private Container? _container;
     private IReadOnlyList<string> _containerPrefix = [];
@@ -77,7 +78,8 @@ internal sealed class LocalPrograms(ProcessRunner runner, ReadOnlyMounts mounts,
     public PluginOutcome Explain(PluginOutcome outcome) => HasUnfinishedOutput && outcome.Code == ErrorCode.ExitCode
         ? outcome with { Code = ErrorCode.OutputRejected } : outcome;
 
-    public string TakeWarning() => KilledMark.TakeWarning(Workspace, _writers?.Killed);
+    public string TakeWarning() => KilledMark.TakeWarning(Workspace, _writers?.Killed) is [_, ..] killed ? killed
+        : _wasDiskFull ? "a disk was full while it ran, so its files and its log may be incomplete" : "";
 
     /// <inheritdoc/>
     public async ValueTask<ProcessResult> RunAsync(ProcessSpec process, CancellationToken cancellationToken)
@@ -110,6 +112,7 @@ internal sealed class LocalPrograms(ProcessRunner runner, ReadOnlyMounts mounts,
         lock (_gate)
         {
             Usage = Usage.Plus(result.Usage);
+            _wasDiskFull |= result.ExitCode == 0 && DiskFailure.IsMentionedIn(result.ErrorTail);
         }
 
         await RequireNoSignalAsync(result, signals, start, cancellationToken);

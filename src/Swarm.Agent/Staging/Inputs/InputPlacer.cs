@@ -89,11 +89,22 @@ internal sealed class InputPlacer(
         PlannedFile file = item.File;
         string source = file.LocalPath ?? store.Require(file.Digest!.Value, file.Executable).Path;
         ushort mode = ContentModes.Like(source, file.Executable);
-        SharedCopies.Copy copy = file.Digest is { } digest
-            ? TryLend(digest) ?? await store.Shared.OfBlobAsync(source, digest, mode, cancellationToken)
-            : await store.Shared.OfFileAsync(source, mode, cancellationToken);
-        watch.Hold(copy);
-        _shared.TryAdd(file.Target, copy);
+        try
+        {
+            SharedCopies.Copy copy = file.Digest is { } digest
+                ? TryLend(digest) ?? await store.Shared.OfBlobAsync(source, digest, mode, cancellationToken)
+                : await store.Shared.OfFileAsync(source, mode, cancellationToken);
+            watch.Hold(copy);
+            _shared.TryAdd(file.Target, copy);
+        }
+        catch (SwarmException full) when (full.Code == ErrorCode.DiskFull)
+        {
+            throw new SwarmException(
+                full.Code,
+                $"its input '{Printable.Of(file.Target)}' needs a copy of {file.SizeBytes} bytes"
+                + $"{(item.Input.IsReadOnly ? "" : ", which .ReadOnly() can avoid")}, and {full.Message}",
+                full);
+        }
 
         // What was only fetched for its readers needs no second copy, if they promise to leave it alone.
         SharedCopies.Copy? TryLend(Digest content) => item.Input.IsReadOnly && !_keptCopies.Value.Contains(content)
