@@ -136,11 +136,11 @@ public sealed class StepContractTests(TestPrograms programs, ITestOutputHelper o
     }
 
     [RequiresTool("nats-server", AsOrdinaryUser = true)]
-    public async Task Of_a_marked_and_protected_folder_only_the_large_files_are_links()
+    public async Task Of_a_marked_and_protected_folder_only_the_huge_files_are_links()
     {
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
         TestHome home = swarm.Home;
-        await RunAsync(home, "sh", "-ec", "mkdir d; echo 1 > d/small; truncate -s 65M d/large; chmod a-w d/*");
+        await RunAsync(home, "sh", "-ec", "mkdir d; echo 1 > d/small; truncate -s 1025M d/large; chmod a-w d/*");
         await swarm.AddAsync(
             "a", "--set", "execution.sandbox=never", "--set", $"fabric.allowedFileRoots={home.File("d")}");
         home.File("c.cs", $"""

@@ -18,7 +18,8 @@ internal sealed class PlacementRules(
     // Creating a file costs about as much as copying this.
     private const long MinCostBytes = 16 << 10;
 
-    private const long HugeBytes = 1L << 30;
+    // An input is huge above this many cheap copies.
+    private const int HugeFactor = 16;
 
     private readonly bool _unlocks = UnlockingCommand.Is(workspace.Order.Spec);
     private long? _maxCheapBytes;
@@ -97,7 +98,7 @@ internal sealed class PlacementRules(
             return InputForm.WholeMount;
         }
 
-        return isLocal && sharing.MayLink && (IsMarked(input) || rest.Sum(file => file.SizeBytes) > HugeBytes)
+        return isLocal && sharing.MayLink && rest.Sum(file => file.SizeBytes) > HugeFactor * store.CheapCopyBytes
             && files.All(file => file.IsDirectory || !FileCalls.MayWrite(file.LocalPath!))
                 ? InputForm.SymbolicLink : null;
     }
