@@ -6,6 +6,7 @@ namespace Swarm.Sdk.Authoring;
 internal sealed class ScriptBinder(Campaign campaign)
 {
     private const int ShownCode = 30;
+    private const int MaxWarnings = 5;
     private const string TwoFiles = "with and without .Writable(), which gives two files; to read what it has changed, "
         + "write .Writable() at each mention";
 
@@ -26,7 +27,7 @@ internal sealed class ScriptBinder(Campaign campaign)
         ScriptText text = ScriptText.Of(code, values);
         Check(name, text, values);
         if (inputs.Doubled is { } doubled
-            && !campaign.Root.Warnings.Any(warning => warning.EndsWith(TwoFiles, StringComparison.Ordinal)))
+            && campaign.Root.Warnings.Count(one => one.EndsWith(TwoFiles, StringComparison.Ordinal)) < MaxWarnings)
         {
             campaign.Root.Warnings.Add($"'{Printable.Of(name, 60)}' names '{Printable.Of(doubled, 60)}' {TwoFiles}");
         }

@@ -50,6 +50,7 @@ public sealed class ReadOnlyInputTests : IAsyncLifetime
             Assert.StartsWith("it could not change the read-only 'm.txt'", await WarningOfAsync(line));
         }
 
+        Assert.NotEmpty(await WarningOfAsync("rm m.txt 2>&1"));
         Assert.Empty(await WarningOfAsync("echo opened m.txt read-only >&2"));
 
         async Task<string> WarningOfAsync(string line) => Assert.IsType<ActivityOutcome.Succeeded>(

@@ -73,6 +73,6 @@ internal static class JobStreams
             && MpiLaunch.IsMismatch(Encoding.UTF8.GetString(start, 0, RandomAccess.Read(error, start, 0)));
     }
 
-    private static SafeFileHandle? Open(string path) => FileCalls.Stat(path, follow: false) is { IsFile: true }
+    internal static SafeFileHandle? Open(string path) => FileCalls.Stat(path, follow: false) is { IsFile: true }
         ? File.OpenHandle(path, share: FileShare.ReadWrite | FileShare.Delete) : null;
 }

@@ -27,14 +27,31 @@ internal sealed partial class RefusedWrites(StagedInputs inputs)
     /// <summary>The warning for a script that has gone on regardless, as <c>find -exec</c> does; may be null.</summary>
     internal string? FindWarning()
     {
-        if (inputs is { Layout.Mounts.Count: 0, Watch.Linked.Count: 0 } || !File.Exists(Workspace.ErrorLog))
+        if (inputs is { Layout.Mounts.Count: 0, Watch.Linked.Count: 0 })
         {
             return null;
         }
 
-        using SafeFileHandle log = File.OpenHandle(Workspace.ErrorLog, share: FileShare.ReadWrite);
-        return Find(ProgramStreams.TailOf(log), Refusal(), inputs.IsShared) is { } name
+        ActivitySpec spec = Workspace.Order.Spec;
+        string[] streams = [Workspace.ErrorLog, Workspace.OutputLog];
+        IEnumerable<string> tails = StepLogs.NamesOf(spec).Append(spec.StandardError).OfType<string>()
+            .Select(log => TailOf(() => JobStreams.OpenOutput(Workspace, log)))
+            .Concat(streams.Select(log => TailOf(() => JobStreams.Open(log))));
+        return Find(string.Join('\n', tails), Refusal(), IsSharedOrCopy) is { } name
             ? $"it could not change the read-only '{name}', and went on; {Remedy}" : null;
+    }
+
+    private static string TailOf(Func<SafeFileHandle?> open)
+    {
+        try
+        {
+            using SafeFileHandle? log = open();
+            return log is null ? "" : ProgramStreams.TailOf(log);
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        {
+            return "";
+        }
     }
 
     private string? Find(string errors, Regex symptom, Func<string, bool> isShared)

@@ -34,7 +34,8 @@ internal static class RunEvaluation
 
         if (refused.FindWarning() is { } warning)
         {
-            staged = staged with { Inputs = staged.Inputs with { Warnings = [.. staged.Inputs.Warnings, warning] } };
+            string[] warnings = [.. staged.Inputs.Warnings, staged.Secrets.Mask(warning)];
+            staged = staged with { Inputs = staged.Inputs with { Warnings = warnings } };
         }
 
         return new ProgramResult(staged, null)
