@@ -48,6 +48,14 @@ public sealed class ScriptFolderTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_script_that_replaces_the_link_fails()
+    {
+        ActivitySpec spec = Leaving("scan", "rm -r @outputdir; mkdir @outputdir; echo > @outputdir/x");
+
+        Assert.Contains("in place of the link", (await _site.Fail(Orders.Single(spec))).Message);
+    }
+
+    [Fact]
     public async Task A_pattern_matches_no_link()
     {
         ActivitySpec spec = Orders.Sh("make", "touch @outputdir/x @workingdir/y @agentdir/make/z");

@@ -27,6 +27,15 @@ internal sealed class OutputFinder(Workspace workspace, InputLayout inputs)
     /// <exception cref="SwarmException">A required output is missing, or one has an unsupported file type.</exception>
     internal Dictionary<string, FoundFile> Find()
     {
+        if (_spec.OutputDirectory is not null && HasEntries(workspace.PathOf("@outputdir"))
+            && !HasEntries(workspace.OutputDir))
+        {
+            throw new SwarmException(
+                ErrorCode.OutputMissing,
+                "it made a folder named '@outputdir' in place of the link to its output folder, which starts empty; "
+                + "leave that link, or write to $SWARM_OUTPUTDIR");
+        }
+
         ILookup<bool, OutputPlace> exist =
             workspace.Outputs.Select(Locate).ToLookup(place => FileCalls.Stat(place.WorkPath, follow: true) is not null);
         if (inputs.Mounts.Any(mount => mount.Source != mount.Target) && exist[false]
@@ -95,6 +104,9 @@ internal sealed class OutputFinder(Workspace workspace, InputLayout inputs)
             }
         }
     }
+
+    private static bool HasEntries(string folder) =>
+        Directory.Exists(folder) && Directory.EnumerateFileSystemEntries(folder).Any();
 
     // An output directory can contain the working directory, as when it has the name of its activity.
     private bool IsStagedIn(OutputPlace place, string below) => _spec.OutputDirectory is not null
