@@ -326,6 +326,7 @@ public sealed class JetStreamEventLogTests : EventLogContract
         JetStreamEventLog first = await AtOwnAsync("one");
         await first.StartAsync(founding: true, Ct);
         await first.AppendAsync(TestEntries.Numbered(1), Ct);
+        await first.DisposeAsync();
 
         JetStreamEventLog second = await AtOwnAsync("two");
         await second.StartAsync(founding: true, Ct);
@@ -414,11 +415,14 @@ public sealed class JetStreamEventLogTests : EventLogContract
             await first.AppendAsync(TestEntries.Numbered(i), Ct);
         }
 
+        await first.DisposeAsync();
         JetStreamEventLog lower = await OpenAsync(Alice, new PoolOptions { MaxBytes = 1_000 });
-        JetStreamEventLog higher = await OpenAsync(Alice, new PoolOptions { MaxBytes = 20 << 20 });
-        JetStreamEventLog unlimited = await OpenAsync(Alice, new PoolOptions());
         await lower.AppendAsync(TestEntries.Numbered(101), Ct);
+        await lower.DisposeAsync();
+        JetStreamEventLog higher = await OpenAsync(Alice, new PoolOptions { MaxBytes = 20 << 20 });
         await higher.AppendAsync(TestEntries.Numbered(102), Ct);
+        await higher.DisposeAsync();
+        JetStreamEventLog unlimited = await OpenAsync(Alice, new PoolOptions());
         List<AgentInput> read = await TakeAsync(unlimited, 0, 103);
 
         Assert.Equal(
