@@ -23,14 +23,19 @@ internal sealed class ResultRecord(ResultFolder folder, TimeProvider time)
     private readonly Lock _lock = new();
     private readonly ConcurrentDictionary<string, SavedResult> _files = [];
     private string? _failure;
+    private bool _isDamaged;
 
     internal IEnumerable<SavedResult> Files => _files.Values;
 
-    /// <summary>The warning that the record could not be kept, if that is so.</summary>
-    internal IEnumerable<string> Warnings => _failure is null ? [] :
+    /// <summary>The warning that the record could not be kept or was damaged, if that is so.</summary>
+    internal IEnumerable<string> Warnings => _failure is not null ?
     [
         $"'{folder.PathOf(FileName)}' cannot be updated ({_failure.TrimEnd('.')}), so later downloads will not know "
             + "which run saved these results; make it a writable file",
+    ] : !_isDamaged ? [] :
+    [
+        $"'{folder.PathOf(FileName)}' was damaged, so the folder may hold results of other runs that are not named "
+            + "here; for this run's alone, use 'swarm data get' with an empty folder",
     ];
 
     internal SavedResult? Find(string path) => _files.GetValueOrDefault(path);
@@ -119,6 +124,10 @@ internal sealed class ResultRecord(ResultFolder folder, TimeProvider time)
             if (Parse(line) is { } file)
             {
                 _files[file.Path] = file;
+            }
+            else
+            {
+                _isDamaged |= !string.IsNullOrWhiteSpace(line);
             }
         }
 

@@ -24,6 +24,9 @@ public sealed class ResultRecordTests : IDisposable
         await Open().AddAsync([Saved("later")], default);
 
         Assert.Equal(["later", "é \"1\""], await PathsAsync());
+        ResultRecord damaged = Open();
+        await damaged.ReadAsync(default);
+        Assert.Contains("was damaged", Assert.Single(damaged.Warnings), StringComparison.Ordinal);
     }
 
     [Fact]
