@@ -34,6 +34,9 @@ internal sealed class AgentFolders(string root)
     /// <summary>The records of the results that this agent keeps copies of, with a folder for each campaign.</summary>
     internal string Copies => Path.Combine(Own, "copies");
 
+    /// <summary>The marks of the external servers that have ever answered.</summary>
+    internal string Servers => Path.Combine(Own, "servers");
+
     /// <summary>The result cache of repeatable activities.</summary>
     internal string Reuse => Path.Combine(Own, "reuse");
 
@@ -78,6 +81,9 @@ internal sealed class AgentFolders(string root)
 
     /// <summary>The scripts, tokens and logs of the allocations of workers.</summary>
     internal string Workers => Path.Combine(Own, "workers");
+
+    /// <summary>The records by which a later process adopts attempts.</summary>
+    internal string Attempts => Path.Combine(Own, "attempts");
 
     /// <summary>The records of running processes.</summary>
     internal string RunRecords => Path.Combine(Own, "running");

@@ -150,7 +150,7 @@ internal static class Libc
     [DllImport("libc", EntryPoint = "mprotect", SetLastError = true)]
     internal static extern int Protect(nint address, nint sizeBytes, int rights);
 
-    [DllImport("libc", EntryPoint = "access")]
+    [DllImport("libc", EntryPoint = "access", SetLastError = true)]
     internal static extern int Access([MarshalAs(UnmanagedType.LPUTF8Str)] string path, int mode);
 
     [DllImport("libc", EntryPoint = "inotify_init1")]

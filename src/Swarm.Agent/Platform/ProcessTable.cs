@@ -11,6 +11,9 @@ internal static class ProcessTable
     // Linux's default limit for the environment and arguments together.
     private const int MaxEnvironmentBytes = 2 << 20;
 
+    /// <summary>Identifies this boot of this host. Process ids and unflushed files mean nothing in another.</summary>
+    internal static string BootId => field ??= File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim();
+
     /// <summary>A process's start time in clock ticks since boot; 0 if there is no such process.</summary>
     internal static long StartOf(int pid) => ProcessStat.Read(pid)?.Start ?? 0;
 
@@ -20,7 +23,7 @@ internal static class ProcessTable
         && All().Any(pid => ProcessStat.Read(pid) is { IsDead: false } seen && seen.Group == group);
 
     /// <summary>The other processes for which <see cref="HasVariable"/> is true.</summary>
-    internal static IEnumerable<int> WithVariable(string start, string? without = null) =>
+    internal static IEnumerable<int> WithVariable(string start, params string[] without) =>
         All().Where(pid => HasVariable(pid, start, without));
 
     /// <summary>A process's children, including adopted orphans.</summary>
@@ -46,7 +49,7 @@ internal static class ProcessTable
     /// Whether a process has an environment entry with the prefix <paramref name="start"/> and none with
     /// <paramref name="without"/>.
     /// </summary>
-    internal static bool HasVariable(int pid, string start, string? without = null)
+    internal static bool HasVariable(int pid, string start, params string[] without)
     {
         if (pid == Environment.ProcessId || ProcessStat.Read(pid) is not { IsDead: false })
         {
@@ -61,7 +64,7 @@ internal static class ProcessTable
             Span<byte> bytes = buffer.Memory.Span;
             string variables = $"\0{Encoding.UTF8.GetString(bytes[..RandomAccess.Read(file, bytes, 0)])}";
             return variables.Contains($"\0{start}", StringComparison.Ordinal)
-                && (without is null || !variables.Contains($"\0{without}", StringComparison.Ordinal));
+                && !without.Any(other => variables.Contains($"\0{other}", StringComparison.Ordinal));
         }
         catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
         {
