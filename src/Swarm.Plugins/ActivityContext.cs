@@ -109,6 +109,21 @@ public sealed class ActivityContext
     /// <summary>The size limit of each of the two logs.</summary>
     internal long MaxLogBytes { get; init; } = long.MaxValue;
 
+    /// <summary>
+    /// Whether an earlier process of the agent has executed this attempt. The plugin asks for the same programs in the
+    /// same order, and gets those that were started. It must not replace the files that they use.
+    /// </summary>
+    internal bool IsAdopted { get; init; }
+
+    /// <summary>How long the attempt had run when it was adopted.</summary>
+    internal TimeSpan Elapsed { get; init; }
+
+    /// <summary>Is told of each map element that is in the journal.</summary>
+    internal Action<int>? OnElementRecorded { get; init; }
+
+    /// <summary>Whether a file that the plugin would write is there from before the adoption.</summary>
+    internal bool HasKept(string path) => IsAdopted && Path.Exists(path);
+
     /// <summary>Applies the activity's standard stream redirections and failure patterns to a process.</summary>
     public ProcessSpec WithStreams(ProcessSpec process) => process with
     {

@@ -20,4 +20,10 @@ public sealed record ProcessResult(ProcessEnd End, int ExitCode, string OutputTa
     /// output that a background process did not finish.
     /// </summary>
     public string? FailureMatch { get; init; }
+
+    /// <summary>How long it ran, if another process has measured that.</summary>
+    internal TimeSpan RunTime { get; init; }
+
+    /// <summary>How long the result has waited for an agent.</summary>
+    internal TimeSpan Age { get; init; }
 }

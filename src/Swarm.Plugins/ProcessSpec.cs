@@ -42,4 +42,16 @@ public sealed record ProcessSpec
 
     /// <summary>The secrets to mask in <see cref="OutputPath"/>, <see cref="ErrorPath"/> and the tails.</summary>
     internal IReadOnlyList<string> Masked { get; init; } = [];
+
+    /// <summary>The map element that it computes; null for none.</summary>
+    internal int? Element { get; init; }
+
+    /// <summary>Names it within its attempt, so that an adoption finds it again; null for a probe.</summary>
+    internal string? Key { get; init; }
+
+    /// <summary>The keys of ended programs whose results no adoption will ask for.</summary>
+    internal IReadOnlyList<string> Forgets { get; init; } = [];
+
+    /// <summary>Set if it is <c>podman run</c>.</summary>
+    internal ConmonSpec? Conmon { get; init; }
 }

@@ -55,7 +55,11 @@ internal sealed class FunctionPlugin : IActivityPlugin
 
         // A published assembly loads only beside the image that has its code, so there is an ordinary copy in sdk/.
         string standalone = Path.Combine(AppContext.BaseDirectory, "sdk", Path.GetFileName(agentAssembly));
-        File.Copy(File.Exists(standalone) ? standalone : agentAssembly, hook, overwrite: true);
+        if (!context.HasKept(hook))
+        {
+            File.Copy(File.Exists(standalone) ? standalone : agentAssembly, hook, overwrite: true);
+        }
+
         Dictionary<string, string> environment = new(context.Environment, StringComparer.Ordinal)
         {
             ["DOTNET_STARTUP_HOOKS"] = hook,

@@ -85,6 +85,13 @@ internal sealed class ElementJournal : IDisposable
         }
     }
 
+    /// <summary>The number of its lines.</summary>
+    internal int CountLines() => Text().AsSpan().Count('\n');
+
+    /// <summary>The elements that have an entry after some lines.</summary>
+    internal IEnumerable<int> RecordedAfter(int lines) => Text().Split('\n').Skip(lines).Select(
+        line => int.TryParse(line.Split('\t')[0], CultureInfo.InvariantCulture, out int index) ? index : -1);
+
     /// <summary>Reads the entries that other processes have appended.</summary>
     internal void Read()
     {

@@ -19,9 +19,6 @@ internal sealed class MapPlugin : IActivityPlugin
     private const int MilliCoresPerCore = 1000;
     private const int MaxMessage = 500;
 
-    // A limit beyond the range of .NET timers is treated as no limit.
-    private static readonly TimeSpan s_longest = TimeSpan.FromDays(49);
-
     private MapResumeStore? _earlier;
 
     /// <inheritdoc/>
@@ -62,28 +59,27 @@ internal sealed class MapPlugin : IActivityPlugin
         ElementTable table = ElementTable.Read(context.Spec, []);
         using ElementJournal journal = _earlier!.Open(context, table.Count);
 
-        // The limit is for the whole map: its elements get their SIGTERM together.
+        // The limit is for the whole map. Each element gets what is left, which holds also while the agent is away.
         TimeSpan? limit = context.Spec.TimeLimit;
-        using CancellationTokenSource late =
-            new(limit < s_longest ? limit.Value : Timeout.InfiniteTimeSpan, context.Time);
-        using CancellationTokenSource either =
-            CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
+        long start = context.Time.GetTimestamp();
+        TimeSpan? Left() => limit is not { } whole ? null
+            : new TimeSpan(Math.Max(0, (whole - context.Elapsed - context.Time.GetElapsedTime(start)).Ticks));
         ParallelOptions options = new()
         {
             MaxDegreeOfParallelism = AtOnceOf(context.Spec),
-            CancellationToken = either.Token,
+            CancellationToken = cancellationToken,
         };
         try
         {
-            await Parallel.ForEachAsync(journal.Open, options, async (index, token) =>
+            await Parallel.ForEachAsync(MapResumeStore.Remaining(context, journal), options, async (index, token) =>
             {
                 journal.Add(context.Arguments.Count == 0
-                    ? new ElementResult(index, 1, 0, 0, "") : await RunAsync(context, table, index, token));
+                    ? new ElementResult(index, 1, 0, 0, "") : await RunAsync(context, table, index, Left, token));
+                context.OnElementRecorded?.Invoke(index);
                 context.Progress.Report(journal.Progress);
             });
         }
-        catch (OperationCanceledException)
-            when (late.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+        catch (TimeoutException)
         {
             return ProcessOutcome.Describe(new ProcessResult(ProcessEnd.TimedOut, 0, "", ""), limit);
         }
@@ -115,11 +111,16 @@ internal sealed class MapPlugin : IActivityPlugin
         NumberOf(activity, AtOnce, Math.Max(1, activity.Resources.MilliCores / MilliCoresPerCore));
 
     private static async ValueTask<ElementResult> RunAsync(
-        ActivityContext context, ElementTable table, int index, CancellationToken cancellationToken)
+        ActivityContext context,
+        ElementTable table,
+        int index,
+        Func<TimeSpan?> timeLeft,
+        CancellationToken cancellationToken)
     {
         string[] command = table.Fill(context.Arguments, index);
         ProcessSpec process = new()
         {
+            Element = index,
             FileName = command[0],
             Arguments = command[1..],
             WorkingDirectory = context.WorkingDirectory,
@@ -130,13 +131,21 @@ internal sealed class MapPlugin : IActivityPlugin
         };
         int tries = NumberOf(context.Spec, "tries", 1);
         long start = context.Time.GetTimestamp();
+        TimeSpan ran = TimeSpan.Zero;
         for (int attempt = 1; ; attempt++)
         {
-            ProcessResult result = await context.Processes.RunAsync(context.WithStreams(process), cancellationToken);
+            ProcessResult result = await context.Processes.RunAsync(
+                context.WithStreams(process) with { TimeLimit = timeLeft() }, cancellationToken);
+            if (result.End == ProcessEnd.TimedOut)
+            {
+                throw new TimeoutException();
+            }
+
+            ran += result.RunTime;
             PluginOutcome outcome = ProcessOutcome.Describe(result, null);
             if (outcome.IsDone || attempt >= tries)
             {
-                long micros = (long)context.Time.GetElapsedTime(start).TotalMicroseconds;
+                long micros = (long)(ran > TimeSpan.Zero ? ran : context.Time.GetElapsedTime(start)).TotalMicroseconds;
                 int code = outcome.IsDone ? 0 : CodeOf(result);
                 string message = Printable.Of(ProcessOutcome.OneLine(outcome.Message), MaxMessage);
                 return new ElementResult(index, attempt, code, micros, message);

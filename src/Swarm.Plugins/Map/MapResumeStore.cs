@@ -22,6 +22,9 @@ internal sealed class MapResumeStore
     // It is a file, because another process of the agent may reattach to the attempt.
     private const string ContinuedMark = "continued";
 
+    // Holds the number of the journal's lines that earlier attempts wrote.
+    private const string InheritedFile = "inherited-lines";
+
     private static readonly TimeSpan s_retention = TimeSpan.FromDays(30);
     private static readonly string s_bootId = File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim();
 
@@ -63,6 +66,11 @@ internal sealed class MapResumeStore
     /// </summary>
     internal ElementJournal Open(ActivityContext context, int count)
     {
+        if (context.IsAdopted)
+        {
+            return new ElementJournal(context.WorkingDirectory, count);
+        }
+
         string recordPath = RecordPathOf(context);
         string[] last = File.Exists(recordPath) ? File.ReadAllLines(recordPath) : [];
 
@@ -79,6 +87,24 @@ internal sealed class MapResumeStore
 
         File.WriteAllLines(recordPath, [context.InputsKey, context.Folder, s_bootId]);
         return new ElementJournal(context.WorkingDirectory, count);
+    }
+
+    /// <summary>The elements to run: those that have not succeeded, and have not failed in this very attempt.</summary>
+    internal static IEnumerable<int> Remaining(ActivityContext context, ElementJournal journal)
+    {
+        string file = Path.Combine(context.Folder, InheritedFile);
+        if (context.IsAdopted)
+        {
+            return journal.Open.Except(journal.RecordedAfter(
+                File.Exists(file) && int.TryParse(File.ReadAllText(file), out int lines) ? lines : 0));
+        }
+
+        if (journal.CountLines() is > 1 and int inherited)
+        {
+            File.WriteAllText(file, $"{inherited}");
+        }
+
+        return journal.Open;
     }
 
     /// <summary>

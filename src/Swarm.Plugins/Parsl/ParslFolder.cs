@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Swarm.Model;
 using Swarm.Plugins.Python;
 
 namespace Swarm.Plugins.Parsl;
@@ -13,11 +14,19 @@ internal sealed class ParslFolder : IDisposable
     private const int MaxProgressBytes = 64;
 
     // Opened before the script starts, so that a link in its place cannot lead the agent out of a sandbox.
-    private readonly FileStream _progress;
+    // An adopted script therefore shows no progress.
+    private readonly FileStream? _progress;
 
-    internal ParslFolder(string workingDirectory)
+    internal ParslFolder(ActivityContext context)
     {
-        FullName = Directory.CreateDirectory(Path.Combine(workingDirectory, $".parsl-{Guid.NewGuid():n}")).FullName;
+        string name = $".parsl-{Digest.Of(Encoding.UTF8.GetBytes(context.Folder)).Short}";
+        FullName = Path.Combine(context.WorkingDirectory, name);
+        if (context.HasKept(FullName))
+        {
+            return;
+        }
+
+        Directory.CreateDirectory(FullName);
         File.WriteAllText(Path.Combine(FullName, Module), EmbeddedScript.Read(Module));
         File.WriteAllText(Path.Combine(FullName, "swarm_driver.py"), EmbeddedScript.Read("driver.py"));
         _progress = new FileStream(
@@ -31,7 +40,8 @@ internal sealed class ParslFolder : IDisposable
     internal ActivityProgress? ReadProgress()
     {
         Span<byte> bytes = stackalloc byte[MaxProgressBytes];
-        string text = Encoding.ASCII.GetString(bytes[..RandomAccess.Read(_progress.SafeFileHandle, bytes, 0)]);
+        int count = _progress is null ? 0 : RandomAccess.Read(_progress.SafeFileHandle, bytes, 0);
+        string text = Encoding.ASCII.GetString(bytes[..count]);
         return text.Split(' ', StringSplitOptions.RemoveEmptyEntries) is [string first, string second]
             && long.TryParse(first, NumberStyles.None, CultureInfo.InvariantCulture, out long done)
             && long.TryParse(second, NumberStyles.None, CultureInfo.InvariantCulture, out long tasks)
@@ -43,7 +53,7 @@ internal sealed class ParslFolder : IDisposable
     internal void Delete()
     {
         // NFS keeps a folder that has an open file.
-        _progress.Dispose();
+        _progress?.Dispose();
         try
         {
             Directory.Delete(FullName, recursive: true);
@@ -55,5 +65,5 @@ internal sealed class ParslFolder : IDisposable
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _progress.Dispose();
+    public void Dispose() => _progress?.Dispose();
 }

@@ -86,7 +86,7 @@ internal sealed class ParslPlugin : IActivityPlugin
     {
         using ElementJournal? journal = ElementTable.IsIn(context.Spec)
             ? _earlier!.Open(context, ElementTable.Read(context.Spec, []).Count) : null;
-        using ParslFolder folder = new(context.WorkingDirectory);
+        using ParslFolder folder = new(context);
         Task<ProcessResult> work =
             context.Processes.RunAsync(ProcessOf(context, folder, journal), cancellationToken).AsTask();
         while (!work.IsCompleted)

@@ -36,9 +36,13 @@ internal sealed class PegasusPlugin : IActivityPlugin
     {
         // An input of this name may be a link to stored content.
         string file = Path.Combine(context.WorkingDirectory, PegasusConversion.ContextFile);
-        Directory.CreateDirectory(Path.GetDirectoryName(file)!);
-        File.Delete(file);
-        await File.WriteAllTextAsync(file, context.Spec.Options.Values.Single(), cancellationToken);
+        if (!context.IsAdopted)
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(file)!);
+            File.Delete(file);
+            await File.WriteAllTextAsync(file, context.Spec.Options.Values.Single(), cancellationToken);
+        }
+
         ProcessResult result = await context.Processes.RunAsync(
             new ProcessSpec
             {

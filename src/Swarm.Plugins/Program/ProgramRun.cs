@@ -33,14 +33,18 @@ internal sealed class ProgramRun(string path, ActivityContext context, ProgramJo
     private async ValueTask<ProcessResult> InvokeAsync(string verb, CancellationToken cancellationToken)
     {
         // Earlier output must not be mistaken for a response to this request.
-        if (File.Exists(context.OutputLogPath))
+        if (!context.IsAdopted && File.Exists(context.OutputLogPath))
         {
             await File.WriteAllTextAsync(context.OutputLogPath, "", cancellationToken);
         }
 
         ProgramResponseReader lines = new(context.OutputLogPath);
         string question = Path.Combine(context.Folder, "question.json");
-        await File.WriteAllTextAsync(question, ProgramRequest.ForAttempt(context, Job.Handle), cancellationToken);
+        if (!context.HasKept(question))
+        {
+            await File.WriteAllTextAsync(question, ProgramRequest.ForAttempt(context, Job.Handle), cancellationToken);
+        }
+
         Task<ProcessResult> run = context.Processes.RunAsync(
             new ProcessSpec
             {

@@ -10,6 +10,11 @@ internal sealed record MapJob(string Folder, int Tries, string Journal, Dictiona
     /// <summary>Writes the elements that have not succeeded yet, and returns the path.</summary>
     internal static string Write(ActivityContext context, ElementJournal journal, string path)
     {
+        if (context.HasKept(path))
+        {
+            return path;
+        }
+
         ElementTable table = ElementTable.Read(context.Spec, []);
 
         // What an earlier attempt left under this name may be a link.
