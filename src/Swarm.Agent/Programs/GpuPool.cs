@@ -61,6 +61,15 @@ internal sealed class GpuPool
         }
     }
 
+    /// <summary>Takes the devices that an earlier process has given to a program.</summary>
+    internal void Reserve(IReadOnlyList<int> slots)
+    {
+        lock (_gate)
+        {
+            _free.ExceptWith(slots);
+        }
+    }
+
     /// <summary>Returns devices.</summary>
     internal void Release(IReadOnlyList<int> slots)
     {
@@ -71,7 +80,7 @@ internal sealed class GpuPool
 
         lock (_gate)
         {
-            _free.UnionWith(slots);
+            _free.UnionWith(slots.Where(slot => slot < _count));
             _released.SetResult();
             _released = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         }

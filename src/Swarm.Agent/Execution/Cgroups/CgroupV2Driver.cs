@@ -30,7 +30,7 @@ internal sealed class CgroupV2Driver : ICgroupDriver
             && Libc.Access(place, Libc.WriteAccess) == 0
             && Libc.Access(Path.Combine(place, SubtreeControl), Libc.WriteAccess) == 0
             && File.ReadAllText(Path.Combine(place, "cgroup.controllers")).Split([' ', '\n']).Contains("memory")
-            && !MemoryCgroup.MembersOf(place).Except(ProcessTreeOf(Environment.ProcessId)).Any() ? place : null;
+            && IsOwn(place) ? place : null;
     }
 
     /// <inheritdoc/>
@@ -53,6 +53,11 @@ internal sealed class CgroupV2Driver : ICgroupDriver
 
     /// <summary>Whether a mountinfo line is the v2 hierarchy.</summary>
     internal static bool IsTree(string[] mount) => mount[^3] == "cgroup2";
+
+    // After a crash, a service's cgroup also holds the keeper and the broker of the earlier process.
+    private static bool IsOwn(string place) =>
+        Environment.GetEnvironmentVariable("SYSTEMD_EXEC_PID") == $"{Environment.ProcessId}"
+        || !MemoryCgroup.MembersOf(place).Except(ProcessTreeOf(Environment.ProcessId)).Any();
 
     private static IEnumerable<int> ProcessTreeOf(int pid) =>
         [pid, .. ProcessTable.ChildrenOf(pid).SelectMany(ProcessTreeOf)];

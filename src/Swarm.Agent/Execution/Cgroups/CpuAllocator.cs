@@ -36,22 +36,16 @@ internal sealed class CpuAllocator
         }
     }
 
-    internal void Release(IReadOnlyList<int> taken)
-    {
-        lock (_gate)
-        {
-            foreach (int core in taken)
-            {
-                _users[core]--;
-            }
-        }
-    }
+    /// <summary>Counts the cores that an earlier process has allocated.</summary>
+    internal void Reserve(IReadOnlyList<int> taken) => Count(taken, 1);
+
+    internal void Release(IReadOnlyList<int> taken) => Count(taken, -1);
 
     /// <summary>Runs a callback with the current thread temporarily pinned to these cores.</summary>
     internal int Run(IReadOnlyList<int> taken, Func<int> start)
     {
         byte[] set = new byte[SetSizeBytes];
-        foreach (int core in taken.Select(core => _cores[core]))
+        foreach (int core in taken.Select(core => _cores[core % _cores.Length]))
         {
             set[core / 8] |= (byte)(1 << (core % 8));
         }
@@ -64,6 +58,17 @@ internal sealed class CpuAllocator
         finally
         {
             _ = Libc.SetAffinity(0, SetSizeBytes, _all);
+        }
+    }
+
+    private void Count(IReadOnlyList<int> taken, int change)
+    {
+        lock (_gate)
+        {
+            foreach (int core in taken.Where(core => core < _users.Length))
+            {
+                _users[core] += change;
+            }
         }
     }
 }

@@ -21,10 +21,13 @@ internal abstract class MemoryCgroup : IDisposable
     }
 
     /// <summary>The number of OOM kills in this cgroup.</summary>
-    internal long Kills => File.ReadLines(Path.Combine(Folder, Events))
+    internal long Kills => (ProcFile.Read(Path.Combine(Folder, Events)) ?? "").Split('\n')
         .Where(line => line.StartsWith(OomKillKey, StringComparison.Ordinal))
         .Select(line => long.Parse(line.AsSpan(OomKillKey.Length), CultureInfo.InvariantCulture))
         .FirstOrDefault();
+
+    /// <summary>False once the controller is off, without which systemd could not restart a crashed agent.</summary>
+    internal bool IsEnforcing => File.Exists(Path.Combine(Folder, Events));
 
     protected string Folder { get; }
 

@@ -59,13 +59,27 @@ internal sealed class MemoryCgroupPool(bool isWanted) : IDisposable
         }
     }
 
+    /// <summary>Prepares the directory in which a child process may have a pool; null if there is none.</summary>
+    internal string? Delegate()
+    {
+        try
+        {
+            return Prepare(null) is null ? null : Path.GetDirectoryName(_folder);
+        }
+        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Takes a cgroup with the given limit; null if cgroups are unavailable.</summary>
-    internal MemoryCgroup? Take(long sizeBytes)
+    internal MemoryCgroup? Take(long sizeBytes, string? delegated = null)
     {
         MemoryCgroup? cgroup = null;
         try
         {
-            cgroup = TakeIdle() ?? Create();
+            cgroup = TakeIdle()
+                ?? Prepare(delegated)?.Create(Path.Combine(_folder, $"{Interlocked.Increment(ref s_made)}"));
             if (cgroup is null)
             {
                 return null;
@@ -106,11 +120,11 @@ internal sealed class MemoryCgroupPool(bool isWanted) : IDisposable
     }
 
     // Deferred to the first request, because the process that started this agent shares its cgroup for a while.
-    private MemoryCgroup? Create()
+    private ICgroupDriver? Prepare(string? delegated)
     {
         lock (_gate)
         {
-            if (_driver is null && isWanted && Find() is ({ } version, { } place))
+            if (_driver is null && isWanted && Find(delegated) is ({ } version, { } place))
             {
                 foreach (string left in Directory.EnumerateDirectories(place, Prefix + "*").Where(IsOfDeadAgent))
                 {
@@ -123,9 +137,11 @@ internal sealed class MemoryCgroupPool(bool isWanted) : IDisposable
             }
         }
 
-        string name = Interlocked.Increment(ref s_made).ToString(CultureInfo.InvariantCulture);
-        return _driver?.Create(Path.Combine(_folder, name));
+        return _driver;
     }
+
+    private static (ICgroupDriver? Version, string? Place) Find(string? delegated) =>
+        delegated is null ? Find() : (UsesVersion2() ? new CgroupV2Driver() : new CgroupV1Driver(), delegated);
 
     private static bool IsOfDeadAgent(string folder) =>
         int.TryParse(Path.GetFileName(folder)[Prefix.Length..], CultureInfo.InvariantCulture, out int pid)

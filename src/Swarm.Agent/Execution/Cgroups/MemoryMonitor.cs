@@ -49,6 +49,15 @@ internal sealed class MemoryMonitor : IDisposable
     internal (long PeakBytes, bool WasKilled) SampleOf(int pid) =>
         _programs.TryGetValue(pid, out Watched? watched) ? (watched.PeakBytes, watched.WasKilled) : (0, false);
 
+    /// <summary>Kills the programs of one attempt.</summary>
+    internal void KillAll(Confinement confinement)
+    {
+        foreach (Watched watched in _programs.Values.Where(one => one.Confinement == confinement))
+        {
+            watched.Program.Signal(Libc.SignalKill);
+        }
+    }
+
     /// <summary>Stops monitoring a program.</summary>
     internal void Remove(int pid)
     {
@@ -113,8 +122,8 @@ internal sealed class MemoryMonitor : IDisposable
             watched.PeakBytes = Math.Max(watched.PeakBytes, held);
         }
 
-        if (confinement is not { MemoryBytes: > 0, Cgroup: null }
-            || programs.Sum(one => one.Bytes) <= confinement.MemoryBytes)
+        if (confinement.MemoryBytes == 0 || programs.Sum(one => one.Bytes) <= confinement.MemoryBytes
+            || confinement.Cgroup is { IsEnforcing: true })
         {
             return;
         }

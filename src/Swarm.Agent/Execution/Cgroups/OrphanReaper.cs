@@ -29,6 +29,10 @@ internal sealed class OrphanReaper(TimeProvider time)
         }
     }
 
+    /// <summary>Whether it is certain that no program has left a process behind.</summary>
+    internal static bool HasNone() => ProcFile.Read(s_ours) is { } children
+        && (children.Length == 0 || Read().All(pid => MemoryMonitor.Has(pid) || SignalWitness.Has(pid)));
+
     /// <summary>The orphans in a program's session, and those of its attempt that made their own.</summary>
     internal static IEnumerable<int> LeftBy(int program, string runFolder) => Read().Where(
         pid => !MemoryMonitor.Has(pid) && !SignalWitness.Has(pid) && ProcessStat.Read(pid) is { } seen

@@ -12,7 +12,6 @@ internal sealed class ProgramLimits : IDisposable
     private readonly ExecutionOptions _options;
     private readonly TimeProvider _time;
     private readonly MemoryCgroupPool _groups;
-    private readonly CpuAllocator? _cores;
     private readonly OrphanReaper _orphans;
 
     internal ProgramLimits(ExecutionOptions options, TimeProvider time)
@@ -20,7 +19,7 @@ internal sealed class ProgramLimits : IDisposable
         _options = options;
         _time = time;
         _groups = new MemoryCgroupPool(options.MemoryLimits == MemoryLimits.Auto);
-        _cores = options.PinCores ? new CpuAllocator() : null;
+        Cores = options.PinCores ? new CpuAllocator() : null;
         Watch = new MemoryMonitor(time);
         _orphans = new OrphanReaper(time);
         OrphanReaper.BecomeSubreaper();
@@ -28,6 +27,9 @@ internal sealed class ProgramLimits : IDisposable
 
     /// <summary>Samples the programs' memory.</summary>
     internal MemoryMonitor Watch { get; }
+
+    /// <summary>Chooses the cores of attempts; null if they are not pinned.</summary>
+    internal CpuAllocator? Cores { get; }
 
     /// <inheritdoc/>
     public void Dispose()
@@ -43,18 +45,21 @@ internal sealed class ProgramLimits : IDisposable
             + "reduce its outputs, or raise execution.maxOutputBytes"
         : null;
 
-    /// <summary>Allocates an attempt's cgroup and cores.</summary>
-    internal Confinement Take(Resources? needs)
+    /// <inheritdoc cref="MemoryCgroupPool.Delegate"/>
+    internal string? DelegateCgroups() => _groups.Delegate();
+
+    /// <summary>Allocates an attempt's cgroup.</summary>
+    /// <param name="place">In a keeper, what <see cref="DelegateCgroups"/> has returned to its agent.</param>
+    internal Confinement Take(long memoryBytes, IReadOnlyList<int> cores, string? place = null)
     {
-        long memory = _options.MemoryLimits == MemoryLimits.Off ? 0 : needs?.MemoryBytes ?? 0;
-        CpuAllocator? cores = needs is null ? null : _cores;
+        long memory = _options.MemoryLimits == MemoryLimits.Off ? 0 : memoryBytes;
         Confinement confinement = new()
         {
             MemoryBytes = memory,
             FileBytes = _options.MaxOutputBytes,
-            Cgroup = memory > 0 ? _groups.Take(memory) : null,
-            CoreAllocator = cores,
-            Cores = cores?.Take(needs!.MilliCores) ?? [],
+            Cgroup = memory > 0 ? _groups.Take(memory, place) : null,
+            CoreAllocator = cores.Count > 0 ? Cores : null,
+            Cores = cores,
         };
 
         // A reused cgroup keeps its OOM counter, so take a baseline.
@@ -67,7 +72,6 @@ internal sealed class ProgramLimits : IDisposable
     /// <param name="runFolder">The attempt's workspace, which identifies its processes.</param>
     internal async ValueTask ReleaseAsync(Confinement confinement, string runFolder)
     {
-        confinement.CoreAllocator?.Release(confinement.Cores);
         if (confinement.Cgroup is not { } cgroup)
         {
             await _orphans.KillAllAsync(runFolder);

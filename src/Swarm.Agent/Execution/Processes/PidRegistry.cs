@@ -8,10 +8,6 @@ namespace Swarm.Agent.Execution.Processes;
 /// Records running programs so that they can be found after a kill -9: a small file of slots, each with a process id
 /// and start time. Its lock keeps two agents from sharing a root.
 /// </summary>
-/// <remarks>
-/// PR_SET_PDEATHSIG is tied to the starting thread, and our threads are transient; a supervisor would cost a second
-/// process per program. A dead agent's programs do no harm meanwhile, because their results cannot reach the log.
-/// </remarks>
 internal sealed class PidRegistry : IDisposable
 {
     private const int SlotSizeBytes = 16;
@@ -41,6 +37,11 @@ internal sealed class PidRegistry : IDisposable
         }
     }
 
+    /// <summary>Opens the records of a keeper.</summary>
+    /// <exception cref="IOException">Another process has them open.</exception>
+    internal PidRegistry(string path) =>
+        _file = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+
     /// <inheritdoc/>
     public void Dispose() => _file.Dispose();
 
@@ -60,6 +61,18 @@ internal sealed class PidRegistry : IDisposable
         }
 
         return left;
+    }
+
+    /// <summary>Kills the recorded groups whose leader is still the same process, and returns them.</summary>
+    internal List<int> KillLeftovers()
+    {
+        List<int> groups =
+        [
+            .. ReadLeftovers().Where(left => left.Start != 0 && ProcessTable.StartOf(left.Pid) == left.Start)
+                .Select(left => left.Pid),
+        ];
+        groups.ForEach(group => Libc.SignalGroup(group, Libc.SignalKill));
+        return groups;
     }
 
     /// <summary>Clears the records and preallocates the usual number of slots.</summary>

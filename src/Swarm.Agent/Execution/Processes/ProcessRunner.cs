@@ -60,7 +60,42 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
         RunAsync(process, confinement, null, cancellationToken);
 
     /// <summary>The same, waiting also for the <paramref name="writers"/> that it leaves behind.</summary>
-    internal async ValueTask<ProcessResult> RunAsync(
+    internal ValueTask<ProcessResult> RunAsync(
+        ProcessSpec process,
+        Confinement confinement,
+        BackgroundWriters? writers,
+        CancellationToken cancellationToken) => process.Conmon is { } conmon
+            ? RunContainerAsync(process, conmon, confinement, cancellationToken)
+            : RunProcessAsync(process, confinement, writers, cancellationToken);
+
+    // Podman may be killed while its container goes on.
+    private async ValueTask<ProcessResult> RunContainerAsync(
+        ProcessSpec process, ConmonSpec spec, Confinement confinement, CancellationToken cancellationToken)
+    {
+        using ConmonProcess conmon = new(spec.PidFile, spec.LimitBytes);
+        ProcessResult result;
+        try
+        {
+            result = await RunProcessAsync(process, confinement, null, cancellationToken);
+        }
+        catch (OperationCanceledException)
+        {
+            await RunAsync(spec.Removal, CancellationToken.None);
+            throw;
+        }
+
+        if (result.End is ProcessEnd.TimedOut or ProcessEnd.Signaled)
+        {
+            conmon.MeasureBeforeKill();
+            await (spec.HasShell ? conmon.KillBelowFirstAsync(time) : default);
+            await RunAsync(spec.Removal, CancellationToken.None);
+        }
+
+        ProgramUsage usage = await conmon.WaitAsync(time);
+        return usage == ProgramUsage.None ? result : result with { Usage = usage };
+    }
+
+    private async ValueTask<ProcessResult> RunProcessAsync(
         ProcessSpec process, Confinement confinement, BackgroundWriters? writers, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();

@@ -14,6 +14,8 @@ internal sealed class SignalSkew(bool isPreemptible, TimeProvider time)
 
     private long _terminatedAt;
 
+    internal bool IsPreemptible => isPreemptible;
+
     internal static bool IsInBatchJob(Func<string, string?> variable) => s_jobs.Any(name => variable(name) is not null);
 
     /// <summary>Notes this process's own signal, whose sender may still be going through the others.</summary>

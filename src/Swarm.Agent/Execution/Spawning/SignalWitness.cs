@@ -31,13 +31,14 @@ internal sealed class SignalWitness : IDisposable
     internal static bool Has(int pid) => s_all.ContainsKey(pid);
 
     /// <summary>The number of signals since the first call.</summary>
-    internal int Count()
+    /// <param name="seesPending">Whether to count one that the shell has not handled yet, which takes longer.</param>
+    internal int Count(bool seesPending = true)
     {
         lock (_gate)
         {
             if (Pid != 0)
             {
-                Check();
+                Check(seesPending);
             }
 
             if (Pid == 0 && !_isDisposed)
@@ -62,9 +63,10 @@ internal sealed class SignalWitness : IDisposable
         }
     }
 
-    private void Check()
+    private void Check(bool seesPending)
     {
-        bool isPending = ProcFile.Read($"/proc/{Pid}/status")?.Split("\nShdPnd:\t") is [_, { Length: >= 16 } rest]
+        bool isPending = seesPending
+            && ProcFile.Read($"/proc/{Pid}/status")?.Split("\nShdPnd:\t") is [_, { Length: >= 16 } rest]
             && (Convert.ToUInt64(rest[..16], 16) & TerminateBit) != 0;
         int reaped = Libc.WaitPid(Pid, out int status, Libc.DoNotWait);
         if (isPending || reaped != 0)
