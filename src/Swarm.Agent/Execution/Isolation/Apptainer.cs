@@ -60,8 +60,6 @@ internal sealed class Apptainer(
     // Without --silent, Apptainer writes warnings about minimal images into the program's log.
     private static readonly string[] s_exec = ["--silent", "exec", "--workdir"];
 
-    private int _started;
-
     /// <inheritdoc/>
     internal override bool IsOutsideProcessTree => false;
 
@@ -77,7 +75,7 @@ internal sealed class Apptainer(
 
     private ProcessSpec Wrap(ProcessSpec process)
     {
-        string scratch = Path.Combine(Workspace.Root, $"scratch-{Interlocked.Increment(ref _started)}");
+        string scratch = Path.Combine(Workspace.Root, $"scratch-{IdOf(process)}");
         try
         {
             Directory.CreateDirectory(scratch);

@@ -35,6 +35,8 @@ internal abstract class Container(
     private static readonly string[] s_jobGpuVariables =
         ["CUDA_DEVICE_ORDER", "HIP_VISIBLE_DEVICES", "GPU_DEVICE_ORDINAL", "ZE_AFFINITY_MASK"];
 
+    private int _unnamed;
+
     /// <summary>The variables that a batch system sets for a job, a job for its elements, and its secrets.</summary>
     protected IReadOnlyList<string> JobVariables =>
     [
@@ -61,8 +63,6 @@ internal abstract class Container(
     protected IReadOnlyList<string> Command => command;
 
     protected Workspace Workspace => inputs.Workspace;
-
-    protected TimeProvider Time => runner.Time;
 
     protected ExecutionOptions Options => runner.Options;
 
@@ -197,16 +197,19 @@ internal abstract class Container(
     /// <summary>Runs a program outside of containers.</summary>
     protected ValueTask<ProcessResult> CallAsync(
         string program, IReadOnlyList<string> arguments, TimeSpan limit, CancellationToken cancellationToken) =>
-        runner.RunAsync(
-            new ProcessSpec
-            {
-                FileName = program,
-                Arguments = arguments,
-                WorkingDirectory = Workspace.WorkingDir,
-                Environment = RuntimeEnvironment,
-                TimeLimit = limit,
-            },
-            cancellationToken);
+        runner.RunAsync(CallOf(program, arguments, limit), cancellationToken);
+
+    protected ProcessSpec CallOf(string program, IReadOnlyList<string> arguments, TimeSpan limit) => new()
+    {
+        FileName = program,
+        Arguments = arguments,
+        WorkingDirectory = Workspace.WorkingDir,
+        Environment = RuntimeEnvironment,
+        TimeLimit = limit,
+    };
+
+    /// <summary>Names a program's container and files. A later process gives it the same name.</summary>
+    protected string IdOf(ProcessSpec process) => process.Key ?? $"{Interlocked.Increment(ref _unnamed)}";
 
     private static string? CheckVariables(ActivitySpec spec) =>
         spec.Environment.FirstOrDefault(one => one.Value.AsSpan().ContainsAny('\r', '\n')) is { Key: { } several }

@@ -1,7 +1,7 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using Swarm.Agent.Configuration;
-using Swarm.Agent.Execution.Cgroups;
 using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Programs;
@@ -16,6 +16,8 @@ internal sealed class Podman(
     : Container(runner, command, inputs, image)
 {
     private const int Killed = 128 + Libc.SignalKill;
+    private const string VariablesFile = "variables-";
+    private const string JobId = "0";
 
     private static readonly TimeSpan s_removeTimeout = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan s_infoTimeout = TimeSpan.FromSeconds(30);
@@ -23,7 +25,7 @@ internal sealed class Podman(
     // For each agent's options: whether its podman has the memory controller.
     private static readonly ConditionalWeakTable<ExecutionOptions, StrongBox<bool>> s_hasController = [];
 
-    private int _started;
+    private readonly ConcurrentQueue<string> _started = [];
     private bool _limitsMemory = true;
 
     /// <inheritdoc/>
@@ -48,25 +50,15 @@ internal sealed class Podman(
     internal override async ValueTask<ProcessResult> RunAsync(
         ProcessSpec process, Func<ProcessSpec, ValueTask<ProcessResult>> run)
     {
-        int number = Interlocked.Increment(ref _started);
-        string file = Path.Combine(Workspace.Root, $"keeper-{number}");
+        string id = IdOf(process);
+        _started.Enqueue(id);
         bool isWatched = !_limitsMemory && Options.MemoryLimits != MemoryLimits.Off;
-        using ConmonProcess conmon = new(file, isWatched ? Workspace.Order.Spec.Resources.MemoryBytes : 0);
-        ProcessResult result = await run(Wrap(process, number, file));
-        if (result.End is ProcessEnd.TimedOut or ProcessEnd.Signaled)
-        {
-            // Podman was killed, but the container may still be running.
-            conmon.MeasureBeforeKill();
-            if (EnclosedWriters.Wraps(process))
-            {
-                await conmon.KillBelowFirstAsync(Time);
-            }
-
-            await RemoveAsync([number]);
-        }
-
-        ProgramUsage usage = await conmon.WaitAsync(Time);
-        return DetectOutOfMemory(usage == ProgramUsage.None ? result : result with { Usage = usage });
+        ConmonSpec conmon = new(
+            Path.Combine(Workspace.Root, $"keeper-{id}"),
+            isWatched ? Workspace.Order.Spec.Resources.MemoryBytes : 0,
+            EnclosedWriters.Wraps(process),
+            CallOf(Command[0], RemovalOf([id]), s_removeTimeout));
+        return DetectOutOfMemory(await run(Wrap(process, id, conmon.PidFile) with { Conmon = conmon }));
     }
 
     // Rootless podman has none with cgroups v1, or with v2 without delegation. It then ignores or refuses --memory.
@@ -92,15 +84,15 @@ internal sealed class Podman(
         return hasMemory;
     }
 
-    private ProcessSpec Wrap(ProcessSpec process, int number, string conmon)
+    private ProcessSpec Wrap(ProcessSpec process, string id, string conmon)
     {
-        string variables = Write(process.Environment, VariablesOf(number));
+        string variables = Write(process.Environment, VariablesOf(id));
         return process with
         {
             FileName = Command[0],
             Arguments =
             [
-                .. Command.Skip(1), "run", "--rm", "--name", Name(number), "--conmon-pidfile", conmon,
+                .. Command.Skip(1), "run", "--rm", "--name", Name(id), "--conmon-pidfile", conmon,
                 "--volume", $"{Workspace.Root}:{Workspace.Root}:ro",
                 .. GpuDevices.ForPodman(Workspace.Order.Spec.Resources, Options),
                 .. RunArguments(variables, process.WorkingDirectory, Workspace.WorkFolders),
@@ -115,7 +107,7 @@ internal sealed class Podman(
         IReadOnlyDictionary<string, string> environment)
     {
         // Variables without a value are those of the job itself, and of its element.
-        string variables = Write(environment, VariablesOf(0), JobVariables);
+        string variables = Write(environment, VariablesOf(JobId), JobVariables);
         string podman = JobEnclosure.Quote(Command);
         string run = JobEnclosure.Quote(RunArguments(variables, Workspace.WorkingDir, Workspace.WorkFolders));
         string mpi = $"${{{MpiRanks.HasDescriptor}:+--preserve-fds 1}} "
@@ -127,7 +119,7 @@ internal sealed class Podman(
             why=$({{JobEnclosure.Quote([Shell, "-c", .. LoadImageArguments])}}) || fail {{ErrorCode.CannotStart}} "$why"
 
             # The container is not a child of this script, so killing the job would miss it.
-            name={{JobEnclosure.Quote(Name(0))}}-$$
+            name={{JobEnclosure.Quote(Name(JobId))}}-$$
             swarm_keeper=$(mktemp) || fail {{ErrorCode.CannotStart}} 'no temporary file can be created'
             trap 'rm -f "$swarm_keeper"' EXIT
             {{ConmonUsageSampler.Script}}
@@ -157,18 +149,17 @@ internal sealed class Podman(
     /// <inheritdoc/>
     internal override async ValueTask RemoveAsync()
     {
-        foreach (int[] some in Enumerable.Range(1, _started).Chunk(100))
+        // The files may hold secrets, and some may be an earlier process's.
+        bool hasFiles = !_started.IsEmpty && Directory.Exists(Workspace.Root);
+        Array.ForEach(hasFiles ? Directory.GetFiles(Workspace.Root, $"{VariablesFile}*") : [], File.Delete);
+        foreach (string[] some in _started.Chunk(100))
         {
-            Array.ForEach(some, number => File.Delete(VariablesOf(number)));
-            await RemoveAsync(some);
+            await CallAsync(Command[0], RemovalOf(some), s_removeTimeout, CancellationToken.None);
         }
     }
 
-    private ValueTask<ProcessResult> RemoveAsync(int[] numbers) => CallAsync(
-        Command[0],
-        [.. Command.Skip(1), "rm", "--force", "--ignore", "--time", "0", .. numbers.Select(Name)],
-        s_removeTimeout,
-        CancellationToken.None);
+    private string[] RemovalOf(string[] ids) =>
+        [.. Command.Skip(1), "rm", "--force", "--ignore", "--time", "0", .. ids.Select(Name)];
 
     // Podman reports a signal only through the exit code. With a memory limit and no cancellation, SIGKILL means the
     // OOM killer.
@@ -196,7 +187,7 @@ internal sealed class Podman(
         ];
     }
 
-    private string VariablesOf(int number) => Path.Combine(Workspace.Root, $"variables-{number}");
+    private string VariablesOf(string id) => Path.Combine(Workspace.Root, $"{VariablesFile}{id}");
 
     // Use an owner-only file, because variables may be secrets and arguments are visible to all users.
     private static string Write(
@@ -210,17 +201,15 @@ internal sealed class Podman(
         };
         try
         {
-            using StreamWriter file = new(path, ownerOnly);
-            foreach ((string name, string value) in ContainerVariables(environment))
+            // After an adoption, podman may be reading the file of the earlier process.
+            string draft = $"{path}.{Guid.NewGuid():N}";
+            using (StreamWriter file = new(draft, ownerOnly))
             {
-                file.Write($"{name}={value}\n");
+                file.Write(string.Concat(ContainerVariables(environment).Select(one => $"{one.Key}={one.Value}\n")));
+                file.Write(string.Concat(passed.Select(name => $"{name}\n")));
             }
 
-            foreach (string name in passed)
-            {
-                file.Write($"{name}\n");
-            }
-
+            File.Move(draft, path, overwrite: true);
             return path;
         }
         catch (IOException failure)
@@ -229,9 +218,9 @@ internal sealed class Podman(
         }
     }
 
-    private string Name(int number)
+    private string Name(string id)
     {
         ActivityId activity = Workspace.Order.Activity;
-        return $"swarm-{activity.Campaign}-{activity.Index}-{Workspace.Order.Attempt}-{number}";
+        return $"swarm-{activity.Campaign}-{activity.Index}-{Workspace.Order.Attempt}-{id}";
     }
 }

@@ -23,12 +23,13 @@ internal sealed class SandboxNetwork : IAsyncDisposable
     private readonly Task<ProcessResult> _holder;
     private readonly string _enter;
 
-    private SandboxNetwork(ProcessRunner runner, Workspace workspace)
+    private SandboxNetwork(ProcessRunner runner, IProgramGroup group, Workspace workspace)
     {
         _enter = ProgramFinder.FindOwn("nsenter", runner.Options);
-        _holder = runner.RunAsync(
+        _holder = group.RunAsync(
             new ProcessSpec
             {
+                Key = ProgramGroup.HelperKey,
                 FileName = ProgramFinder.FindOwn(Sandbox.Program, runner.Options),
                 Arguments =
                     ["--unshare-user", "--unshare-net", "--ro-bind", "/", "/", "--", "/bin/sh", "-c", HolderScript],
@@ -47,9 +48,9 @@ internal sealed class SandboxNetwork : IAsyncDisposable
         [_enter, "--preserve-credentials", $"--user=/proc/{Holder}/ns/user", $"--net=/proc/{Holder}/ns/net", "--"];
 
     internal static async ValueTask<SandboxNetwork> StartAsync(
-        ProcessRunner runner, Workspace workspace, CancellationToken cancellationToken)
+        ProcessRunner runner, IProgramGroup group, Workspace workspace, CancellationToken cancellationToken)
     {
-        SandboxNetwork network = new(runner, workspace);
+        SandboxNetwork network = new(runner, group, workspace);
         string note = Path.Combine(workspace.Root, NoteFile);
         try
         {
