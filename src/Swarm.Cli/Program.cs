@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using System.Runtime.CompilerServices;
+using Swarm.Agent.Execution.Keeping;
 using Swarm.Cli.Agent;
 using Swarm.Cli.Compilation;
 using Swarm.Cli.Mcp.Processes;
@@ -7,7 +9,7 @@ using Swarm.Plugins;
 
 namespace Swarm.Cli;
 
-/// <summary>The entry point, which runs a command or a compiled campaign.</summary>
+/// <summary>The entry point, which runs a command, a keeper or a compiled campaign.</summary>
 internal static class Program
 {
     // It is not asynchronous, because a task would catch a campaign's unhandled exception.
@@ -16,7 +18,7 @@ internal static class Program
         ManagedRuntime.IsPresent && args is [ProgramHost.Verb, var assembly, var source, .. var arguments]
         ? ProgramHost.Run(assembly, source, arguments)
 #pragma warning disable VSTHRD002 // The main thread has nothing else to do.
-        : RunCommandAsync(args).GetAwaiter().GetResult();
+        : (IsKeeper(args) ? KeepAsync(args) : RunCommandAsync(args)).GetAwaiter().GetResult();
 #pragma warning restore VSTHRD002
 
     /// <summary>Runs the command line of this process.</summary>
@@ -39,4 +41,10 @@ internal static class Program
             return FailureReporter.Report(failure, host.Terminal);
         }
     }
+
+    internal static bool IsKeeper(string[] args) => args is [KeeperProcess.Verb, ..];
+
+    // A method of its own, so that other commands do not load the agent's assembly.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    internal static Task<int> KeepAsync(string[] args) => KeeperProcess.RunAsync(args);
 }

@@ -9,7 +9,8 @@ internal static class Program
     private static async Task<int> Main(string[] args)
     {
         ChildSignal.Restore();
-        return CommandHost.HasCommandFor(args) ? await Cli.Program.RunCommandAsync(args)
+        return Cli.Program.IsKeeper(args) ? await Cli.Program.KeepAsync(args)
+            : CommandHost.HasCommandFor(args) ? await Cli.Program.RunCommandAsync(args)
             : FailureReporter.Report(Handover.ToManaged(), Terminal.OfProcess(Environment.GetEnvironmentVariable));
     }
 }
