@@ -19,6 +19,8 @@ internal static class TaskRules
             "waits in epoll for programs; Dispose ends and joins it",
         ["src/Swarm.Agent/Execution/Spawning/ExitDescriptor.cs"] =
             "waits for one program where there is no pidfd; the program's owner waits for its last action",
+        ["src/Swarm.Agent/Execution/Keeping/KeeperLink.cs"] =
+            "receives from a keeper; Dispose ends it, and a stopping agent waits for its last action",
         ["src/Swarm.Dashboard/Server/BackgroundCache.cs"] =
             "reads for later pages; the server's DisposeAsync cancels and joins it",
         ["src/Swarm.Cli/Campaign/CampaignCompiler.cs"] =
