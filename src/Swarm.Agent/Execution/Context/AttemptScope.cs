@@ -24,6 +24,8 @@ internal sealed class AttemptScope
         Pins = services.Fabric.BeginPinScope();
         Watch = services.Staging.WatchFor(Workspace);
         Meter = new RunMeter(services.Time);
+        Adopted = order.IsAdopted ? services.Records.Take(Workspace.Root) : null;
+        Recorder = new RunRecorder(this, Adopted);
     }
 
     internal RunOrder Order => Workspace.Order;
@@ -31,6 +33,9 @@ internal sealed class AttemptScope
     internal ActivitySpec Spec => Order.Spec;
 
     internal AttemptServices Services { get; }
+
+    /// <summary>Canceled when it is no longer wanted or its agent stops, but not when it is preempted.</summary>
+    internal CancellationToken Canceled => _canceled;
 
     /// <summary>Its workspace, which is created on disk only if needed.</summary>
     internal Workspace Workspace { get; }
@@ -42,10 +47,38 @@ internal sealed class AttemptScope
 
     internal RunMeter Meter { get; }
 
+    /// <summary>What an earlier process has saved of this very attempt, or null.</summary>
+    internal RunRecord? Adopted { get; }
+
+    internal RunRecorder Recorder { get; }
+
+    /// <summary>What its executor needs to find the programs again.</summary>
+    internal string Place { get; private set; } = "";
+
+    /// <summary>How long ago an earlier process started its programs; zero if it is not adopted.</summary>
+    internal TimeSpan Elapsed => new(Math.Max(0, (Services.Time.GetUtcNow() - Adopted?.Started)?.Ticks ?? 0));
+
     internal JobHandover Handover { get; } = new();
 
     /// <summary>Null without a checkpoint policy, and until the digests of its inputs are known.</summary>
     internal Checkpointer? Checkpointer { get; private set; }
+
+    internal void SetPlace(string place) => Place = place;
+
+    /// <summary>Waits until the log confirms that this agent still holds it.</summary>
+    internal ValueTask ConfirmHeldAsync(CancellationToken cancellationToken) =>
+        Services.ConfirmHeld(Order, cancellationToken);
+
+    /// <summary>The error that releases an adopted attempt whose run cannot be followed.</summary>
+    internal SwarmException NotFound() =>
+        new(ErrorCode.AgentLost, $"agent '{Services.Agent}' restarted, and found no run to continue");
+
+    /// <summary>Releases its pins and its record, when it is over.</summary>
+    internal void Release()
+    {
+        Recorder.Free();
+        Pins.Dispose();
+    }
 
     /// <summary>Reports its state and progress to the core, with its latest checkpoint.</summary>
     internal ValueTask ReportAsync(ActivityState state, string note) => Services.Mailbox.PostAsync(

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Execution.Environments;
 using Swarm.Agent.Execution.Isolation;
+using Swarm.Agent.Execution.Keeping;
 using Swarm.Agent.Execution.PluginCalls;
 using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Programs;
@@ -9,6 +10,7 @@ using Swarm.Agent.Runtime;
 using Swarm.Agent.Staging;
 using Swarm.Agent.Staging.Reuse;
 using Swarm.Core.Authorisation;
+using Swarm.Core.Messages;
 
 namespace Swarm.Agent.Execution.Context;
 
@@ -23,6 +25,8 @@ internal sealed record AttemptServices(
     AgentMailbox Mailbox,
     PluginCatalog Plugins,
     ProcessRunner Processes,
+    Keepers Keepers,
+    RunRecords Records,
     ReadOnlyMounts Mounts,
     RunEnvironment Variables,
     EnvironmentResolver Software,
@@ -33,6 +37,7 @@ internal sealed record AttemptServices(
     IReadOnlyList<string> HiddenPaths,
     Func<ActivityId, CancellationToken, Task<bool>> HasUntriedAgent,
     Func<CampaignOwner, IEnumerable<ActivitySpec>, CancellationToken, Task<CampaignProblem[]>> CheckGenerated,
+    Func<RunOrder, CancellationToken, ValueTask> ConfirmHeld,
     TimeProvider Time,
     ILogger Logger)
 {

@@ -16,6 +16,8 @@ internal sealed class RunMeter(TimeProvider time)
         StagingMicros = Figures.StagingMicros + MicrosSince(start),
     };
 
+    internal void Restore(RunFigures figures) => Figures = figures;
+
     internal void SetEnvironment(string description) => Figures = Figures with { Environment = description };
 
     internal void SetWorker(string name) => Figures = Figures.OnWorker(name);

@@ -2,6 +2,7 @@ using System.Text;
 using Swarm.Agent.Execution.Environments;
 using Swarm.Agent.Staging.Inputs;
 using Swarm.Agent.Storage.Workspaces;
+using Swarm.Plugins;
 
 namespace Swarm.Agent.Execution.Context;
 
@@ -14,6 +15,9 @@ internal sealed record StagedAttempt(
 
     /// <summary>The result cache key; null if the outputs are not reusable.</summary>
     internal Digest? ReuseKey { get; init; }
+
+    /// <summary>The archive of its registry image, once that is pulled; otherwise null.</summary>
+    internal StagedInput? PulledImage { get; init; }
 
     /// <summary>Says whether it continues from a checkpoint; empty if there was none.</summary>
     internal string StartNote { get; init; } = "";

@@ -34,6 +34,12 @@ internal sealed class AttemptSecrets
 
     internal bool IsEmpty => _values.Count == 0;
 
+    /// <summary>Their values, by variable.</summary>
+    internal IReadOnlyDictionary<string, string> Values => _values;
+
+    internal static AttemptSecrets Of(IReadOnlyDictionary<string, string> values) =>
+        new(values.ToDictionary(StringComparer.Ordinal));
+
     /// <summary>Reads the secrets that an attempt asks for from the agent's files.</summary>
     /// <exception cref="SwarmException">One is not configured for its owner, or is unusable.</exception>
     internal static AttemptSecrets Of(RunOrder order, ExecutionOptions options)

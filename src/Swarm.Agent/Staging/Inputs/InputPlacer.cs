@@ -53,7 +53,7 @@ internal sealed class InputPlacer(
         List<StagedInput> staged = [];
         for (int i = 0; i < plans.Count; i++)
         {
-            staged.Add(await PlaceAsync(Inputs[i], plans[i], ways[i], cancellationToken));
+            staged.Add(await PlaceAsync(i, ways[i], cancellationToken));
         }
 
         if (hasOrder)
@@ -135,9 +135,9 @@ internal sealed class InputPlacer(
         return ordered;
     }
 
-    private async ValueTask<StagedInput> PlaceAsync(
-        ActivityInput input, IReadOnlyList<PlannedFile> files, InputForm[] ways, CancellationToken cancellationToken)
+    private async ValueTask<StagedInput> PlaceAsync(int index, InputForm[] ways, CancellationToken cancellationToken)
     {
+        (ActivityInput input, IReadOnlyList<PlannedFile> files) = (Inputs[index], plans[index]);
         string[] tops = TopsOf(input, files);
         bool isWhole = ways is [InputForm.WholeMount, ..];
         if (isWhole && files.First(file => !file.IsDirectory).MountSource is { } source)
@@ -163,7 +163,7 @@ internal sealed class InputPlacer(
 
         if (FiredVersions.Covers(workspace.Order.Graph, input.Ref))
         {
-            CheckOriginals(input, files, ways);
+            CheckOriginal(new OriginalInput(index, files, IsWholeMount: false), ways);
         }
         else if (input.Ref.Digest is not null)
         {
@@ -177,24 +177,20 @@ internal sealed class InputPlacer(
     }
 
     // The planner has checked the version, but an original can change while it is copied or read in place.
-    private void CheckOriginals(ActivityInput input, IReadOnlyList<PlannedFile> files, InputForm[] ways)
+    private void CheckOriginal(OriginalInput original, InputForm[] ways)
     {
-        bool IsUnchanged() => files.All(file => file.LocalPath is null || file.IsSourceUnchanged());
-        if (!IsUnchanged())
+        if (!original.IsUnchanged())
         {
-            throw FiredVersions.Changed(input.Ref);
+            throw FiredVersions.Changed(Inputs[original.Index].Ref);
         }
 
         if (ways.Any(way => way is InputForm.SymbolicLink or InputForm.Mount))
         {
-            watch.AddOriginal(input.Ref, IsUnchanged);
+            watch.AddOriginal(original);
         }
-        else if (ways is [InputForm.WholeMount, ..] && files.Any(file => file.LocalPath is not null))
+        else if (ways is [InputForm.WholeMount, ..] && original.Files.Any(file => file.LocalPath is not null))
         {
-            // A mount also shows files that are added later.
-            PlannedFile[] planned = [.. files.Where(file => !file.IsDirectory)];
-            watch.AddOriginal(
-                input.Ref, () => IsUnchanged() && LocalFiles.Walk(planned[0].MountSource!).Count() == planned.Length);
+            watch.AddOriginal(original with { IsWholeMount = true });
         }
     }
 

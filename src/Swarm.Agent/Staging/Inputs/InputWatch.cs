@@ -17,7 +17,7 @@ internal sealed class InputWatch(Workspace workspace, DiskContentStore store, Sh
 
     private readonly List<SharedInput> _linked = [];
     private readonly ConcurrentQueue<SharedCopies.Copy> _held = [];
-    private readonly List<(DataRef Ref, Func<bool> IsUnchanged)> _originals = [];
+    private readonly List<OriginalInput> _originals = [];
     private SharedInput? _changed;
     private bool _isChecked;
 
@@ -26,6 +26,8 @@ internal sealed class InputWatch(Workspace workspace, DiskContentStore store, Sh
 
     /// <summary>The inputs that are hard links.</summary>
     internal IReadOnlyList<SharedInput> Linked => _linked;
+
+    internal IReadOnlyList<OriginalInput> Originals => _originals;
 
     /// <summary>Lists linked inputs for a later attempt that takes over this one's job or map elements.</summary>
     internal static void Save(string runFolder, IReadOnlyList<SharedInput> linked)
@@ -38,8 +40,7 @@ internal sealed class InputWatch(Workspace workspace, DiskContentStore store, Sh
         }
     }
 
-    /// <summary>Adds a file or folder of a trigger that the program reads in place.</summary>
-    internal void AddOriginal(DataRef data, Func<bool> isUnchanged) => _originals.Add((data, isUnchanged));
+    internal void AddOriginal(OriginalInput original) => _originals.Add(original);
 
     /// <summary>Keeps a shared copy until <see cref="EndAsync"/>.</summary>
     internal void Hold(SharedCopies.Copy copy) => _held.Enqueue(copy);
@@ -76,6 +77,11 @@ internal sealed class InputWatch(Workspace workspace, DiskContentStore store, Sh
                 && inode == $"{facts.Inode}")
             {
                 Add(name, digest, facts with { Mode = mode }, null);
+                if (store.PlacesOf(digest).FirstOrDefault(
+                    place => FileCalls.Stat(place, follow: false)?.Inode == facts.Inode) is { } blob)
+                {
+                    Hold(store.Shared.KeepLent(blob, digest, facts.Inode));
+                }
             }
         }
     }
@@ -84,16 +90,18 @@ internal sealed class InputWatch(Workspace workspace, DiskContentStore store, Sh
     internal void TakeOver(InputWatch earlier)
     {
         _linked.AddRange(earlier._linked);
+        _originals.AddRange(earlier._originals);
         _changed = earlier._changed;
+        Array.ForEach([.. earlier._held], Hold);
     }
 
     /// <summary>Checks the inputs of a program that has succeeded.</summary>
     /// <exception cref="SwarmException">One was changed.</exception>
     internal async Task RequireUnchangedAsync()
     {
-        if (_originals.Find(original => !original.IsUnchanged()).Ref is { } changed)
+        if (_originals.Find(original => !original.IsUnchanged()) is { } changed)
         {
-            throw FiredVersions.Changed(changed);
+            throw FiredVersions.Changed(workspace.Order.Spec.Inputs[changed.Index].Ref);
         }
 
         await FinishAsync();

@@ -16,6 +16,11 @@ internal sealed class OutputCollector(
     private const int MaxDiskPathBytes = 4095 - 48;
 
     /// <summary>Imports all declared outputs into the local store.</summary>
+    /// <param name="write">
+    /// Runs a step that needs disk space, and may repeat it. The whole cannot be repeated, because storing a file
+    /// changes its time and mode.
+    /// </param>
+    /// <param name="keepStatus">Saves those times and modes, or puts back what an earlier process saved.</param>
     /// <exception cref="SwarmException">
     /// An output is missing or has an unsupported file type, or the disk is full.
     /// </exception>
@@ -24,6 +29,8 @@ internal sealed class OutputCollector(
         long beganNanos,
         GrowingOutputs? hashed,
         ContentPins.Scope pins,
+        Func<Func<Task>, Task> write,
+        Action<(FoundFile File, string Path)[]> keepStatus,
         CancellationToken cancellationToken)
     {
         Workspace workspace = inputs.Workspace;
@@ -35,7 +42,12 @@ internal sealed class OutputCollector(
         MountedOutputs mounted = new(inputs, store);
         (FoundFile File, string Path)[] found = [.. Find(inputs).SelectMany(mounted.Resolve)];
         KeptLinks.RequireNone(inputs, found);
-        await mounted.CopyAsync(found, cancellationToken);
+        await write(() =>
+        {
+            keepStatus(found);
+            return Task.CompletedTask;
+        });
+        await write(async () => await mounted.CopyAsync(found, cancellationToken));
         Dictionary<string, ushort> modes = new(StringComparer.Ordinal);
         foreach ((FoundFile file, string path) in found)
         {
@@ -50,10 +62,11 @@ internal sealed class OutputCollector(
         (FoundFile File, string Path)[] distinct =
             [.. found.DistinctBy(one => one.File.Path).OrderBy(one => one.File.Stat.WrittenNanos)];
         ConcurrentDictionary<string, OutputFile> stored = new(StringComparer.Ordinal);
-        await FileBatch.ForAsync(
+        await write(async () => await FileBatch.ForAsync(
             distinct.Length,
-            async (i, token) => stored[distinct[i].File.Path] = await CollectAsync(distinct[i], hashed, pins, token),
-            cancellationToken);
+            async (i, token) => stored[distinct[i].File.Path] = stored.GetValueOrDefault(distinct[i].File.Path)
+                ?? await CollectAsync(distinct[i], hashed, pins, token),
+            cancellationToken));
         IReadOnlyList<OutputFile> ranked = WriteOrder.Ranked(
             [.. found.Select(one => (stored[one.File.Path] with { Path = one.Path }, one.File.Stat.WrittenNanos))]);
 

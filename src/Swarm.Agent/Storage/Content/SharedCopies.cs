@@ -18,7 +18,7 @@ internal sealed class SharedCopies(
     private readonly DigestLocks _making = new();
     private readonly Lock _gate = new();
     private readonly Dictionary<Digest, Copy> _current = [];
-    private readonly HashSet<ulong> _lent = [];
+    private readonly Dictionary<ulong, int> _lent = [];
     private ITimer? _sweep;
 
     /// <summary>The shared copy of a blob, until <see cref="Release"/>.</summary>
@@ -39,8 +39,18 @@ internal sealed class SharedCopies(
         {
             FileStat facts = StatusOf(blob);
             Digest key = KeyOf($"{blob} {facts.Inode}");
-            return TryUse(key) ?? (facts.Links == 1 && _lent.Add(facts.Inode)
+            return TryUse(key) ?? (facts.Links == 1 && _lent.TryAdd(facts.Inode, 1)
                 ? _current[key] = new Copy(key, blob, digest, facts.Inode) { IsLent = true } : null);
+        }
+    }
+
+    /// <summary>Counts a blob as lent until <see cref="Release"/>, because an earlier process has lent it.</summary>
+    internal Copy KeepLent(string blob, Digest digest, ulong inode)
+    {
+        lock (_gate)
+        {
+            _lent[inode] = _lent.GetValueOrDefault(inode) + 1;
+            return new Copy(default, blob, digest, inode) { IsLent = true };
         }
     }
 
@@ -49,7 +59,7 @@ internal sealed class SharedCopies(
     {
         lock (_gate)
         {
-            return _lent.Contains(inode);
+            return _lent.ContainsKey(inode);
         }
     }
 
@@ -188,7 +198,10 @@ internal sealed class SharedCopies(
 
         lock (_gate)
         {
-            _lent.Remove(copy.Inode);
+            if (--_lent[copy.Inode] == 0)
+            {
+                _lent.Remove(copy.Inode);
+            }
         }
     }
 

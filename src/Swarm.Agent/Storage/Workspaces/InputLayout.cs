@@ -29,6 +29,10 @@ internal sealed class InputLayout(Workspace workspace, IReadOnlyList<InputMount>
         return new InputLayout(workspace, mounts) { _inputs = inputs };
     }
 
+    /// <summary>The layout of input files that have been recorded already, if their paths are known.</summary>
+    internal static InputLayout Of(Workspace workspace, IReadOnlyList<InputMount> mounts, IEnumerable<string> paths) =>
+        new(workspace, mounts) { _inputs = paths.ToHashSet() is { Count: > 0 } known ? known : null };
+
     /// <summary>Whether an absolute path is that of an input file, as this or an earlier process recorded.</summary>
     internal bool IsInput(string path) =>
         (_inputs ??= ReadInputs()).Contains(Path.GetRelativePath(workspace.WorkingDir, path));

@@ -10,7 +10,7 @@ internal sealed record InputMount(string Source, string Target)
     // No program gives a file this time, so a file that reuses the inode of a placeholder is not taken for it.
     private const long PlaceholderNanos = 7 * FileClock.SecondNanos;
 
-    private ulong? PlaceholderInode { get; init; }
+    internal ulong? PlaceholderInode { get; init; }
 
     /// <summary>Creates the placeholder for an original.</summary>
     internal static InputMount OverPlaceholder(string source, string target)

@@ -153,13 +153,17 @@ internal sealed class Workspace
         }
     }
 
-    /// <summary>Takes over an earlier attempt's folders and their contents.</summary>
+    /// <summary>Takes over the folders of an earlier attempt, or its own from an earlier process.</summary>
     internal void TakeOver(Workspace earlier)
     {
         if (Directory.Exists(earlier.Root))
         {
-            FolderRemoval.Remove(Root);
-            Directory.Move(earlier.Root, Root);
+            if (earlier.Root != Root)
+            {
+                FolderRemoval.Remove(Root);
+                Directory.Move(earlier.Root, Root);
+            }
+
             IsCreated = true;
         }
     }

@@ -1,0 +1,88 @@
+using Swarm.Agent.Platform;
+using Swarm.Agent.Storage;
+
+namespace Swarm.Agent.Execution.Context;
+
+/// <summary>Writes the <see cref="RunRecord"/> of an attempt. If that fails, the attempt goes on without it.</summary>
+internal sealed class RunRecorder(AttemptScope attempt, RunRecord? adopted)
+{
+    private RecordSlot? _slot = adopted?.Slot;
+    private bool _hasFailed;
+
+    /// <summary>Saves what was staged, before the programs start.</summary>
+    internal void Begin(StagedAttempt staged)
+    {
+        if (_slot is null)
+        {
+            Append(writer => RunRecord.Write(writer, attempt, staged));
+        }
+    }
+
+    internal void End(StagedAttempt staged, RunEnd end)
+    {
+        Begin(staged);
+        Append(end.Write);
+    }
+
+    /// <summary>Saves the modes and times of outputs, which storing them changes, or puts the saved back.</summary>
+    /// <exception cref="SwarmException">The disk is full. The call may be repeated.</exception>
+    internal void KeepStatus((FoundFile File, string Path)[] outputs)
+    {
+        if (adopted?.OutputStatus is not { } reader)
+        {
+            Append(mayWait: true, section: writer =>
+            {
+                writer.Write(outputs.Length);
+                foreach ((FoundFile file, string path) in outputs)
+                {
+                    writer.Write(path);
+                    writer.Write(file.Stat.Mode);
+                    writer.Write(file.Stat.WrittenNanos);
+                }
+            });
+            return;
+        }
+
+        ILookup<string, (string Path, ushort Mode, long Nanos)> saved = reader
+            .ReadList(() => (Path: reader.ReadString(), Mode: reader.ReadUInt16(), Nanos: reader.ReadInt64()))
+            .ToLookup(one => one.Path);
+        for (int i = 0; i < outputs.Length; i++)
+        {
+            foreach ((_, ushort mode, long nanos) in saved[outputs[i].Path])
+            {
+                FoundFile file = outputs[i].File;
+                outputs[i].File = file with { Stat = file.Stat with { Mode = mode, WrittenNanos = nanos } };
+            }
+        }
+    }
+
+    /// <summary>Deletes the record of an attempt that is over.</summary>
+    internal void Free()
+    {
+        if (Interlocked.Exchange(ref _slot, null) is { } slot)
+        {
+            attempt.Services.Records.Free(slot);
+        }
+    }
+
+    private void Append(Action<BinaryWriter> section, bool mayWait = false)
+    {
+        try
+        {
+            if (!_hasFailed && attempt.Workspace.IsCreated)
+            {
+                (_slot ??= attempt.Services.Records.Reserve()).Append(section);
+            }
+        }
+        catch (IOException full) when (mayWait && DiskFailure.IsFull(full))
+        {
+            throw DiskFailure.Of(full, attempt.Workspace.Root);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            _hasFailed = true;
+            Free();
+            Log.NotRecorded(attempt.Services.Logger, attempt.Order.Activity, attempt.Order.Attempt, failure.Message);
+        }
+    }
+}
