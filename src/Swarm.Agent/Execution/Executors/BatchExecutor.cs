@@ -17,6 +17,12 @@ internal sealed class BatchExecutor(AttemptScope attempt, PluginSession session)
     public async ValueTask<ProgramResult> RunAsync(
         StagedAttempt staged, ProgramSetup setup, CancellationToken cancellationToken)
     {
+        if (attempt.Order.IsAdopted)
+        {
+            // A job that was submitted has a handle, and is reattached.
+            throw attempt.NotFound();
+        }
+
         await using BatchPrograms programs = ProgramsOf(setup);
         await using LogTruncator truncator = TruncateLogsOf(staged.Workspace);
         PluginRequest request =

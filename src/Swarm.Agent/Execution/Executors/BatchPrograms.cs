@@ -105,7 +105,7 @@ internal sealed class BatchPrograms(ProcessRunner runner, ProgramSetup setup, bo
         Confinement confinement;
         lock (_gate)
         {
-            confinement = _confinement ??= runner.Limits.Take(null);
+            confinement = _confinement ??= runner.Limits.Take(0, []);
         }
 
         ProcessResult result = await runner.RunAsync(process, confinement, null, cancellationToken);

@@ -9,8 +9,8 @@ using Swarm.Plugins;
 namespace Swarm.Agent.Execution.Executors;
 
 /// <summary>
-/// A run that has outlived its attempt. The next attempt follows it in the earlier workspace, and takes that over when
-/// it ends. A run that cannot be followed is canceled before the rerun, so that two never run at once.
+/// A run with a handle that has outlived its attempt or its agent's process. An attempt follows it in its workspace,
+/// and takes that over when it ends. One that cannot be followed is canceled before the rerun, so two never overlap.
 /// </summary>
 internal sealed class EarlierRun(AttemptScope attempt, PluginSession session, DetachedJobs.Job job)
 {
@@ -72,8 +72,9 @@ internal sealed class EarlierRun(AttemptScope attempt, PluginSession session, De
             await TakeOverOrLeaveAsync(staged.Inputs.Watch, isLost);
         }
 
-        return outcome is null ? null : session.Evaluate(
-            outcome, staged with { Inputs = StagedInputs.FoundIn(attempt.Workspace, attempt.Watch) }, programs);
+        StagedInputs inputs = attempt.Adopted is null
+            ? StagedInputs.FoundIn(attempt.Workspace, attempt.Watch) : staged.Inputs with { Watch = attempt.Watch };
+        return outcome is null ? null : session.Evaluate(outcome, staged with { Inputs = inputs }, programs);
     }
 
     /// <summary>Cancels it, and deletes its workspace unless that has finished map elements.</summary>
@@ -102,6 +103,11 @@ internal sealed class EarlierRun(AttemptScope attempt, PluginSession session, De
 
     private async Task<StagedAttempt> LoadAsync(AttemptSecrets secrets, CancellationToken cancellationToken)
     {
+        if (attempt.Adopted is { } record)
+        {
+            return record.Restore(attempt, attempt.Services.Staging.WatchFor(Workspace)) with { Secrets = secrets };
+        }
+
         StagedDigests digests = StagedDigests.Read(Workspace.Root);
         attempt.BeginCheckpoints(digests);
         string file = Path.Combine(Workspace.Root, EnvironmentFile);

@@ -1,5 +1,7 @@
 using Swarm.Agent.Execution.Context;
 using Swarm.Agent.Execution.Environments;
+using Swarm.Agent.Execution.Keeping;
+using Swarm.Agent.Execution.PluginCalls;
 using Swarm.Agent.Storage.Workspaces;
 using Swarm.Plugins;
 
@@ -17,7 +19,9 @@ internal sealed class LocalExecutor(AttemptScope attempt, PluginSession session)
     public async ValueTask<ProgramResult> RunAsync(
         StagedAttempt staged, ProgramSetup setup, CancellationToken cancellationToken)
     {
-        await using LocalPrograms programs = ProgramsOf(setup);
+        KeptGroup? found =
+            attempt.Order.IsAdopted ? Services.Keepers.Take(attempt.Workspace.Root) ?? throw attempt.NotFound() : null;
+        await using LocalPrograms programs = ProgramsOf(setup, found);
         PluginRequest request = await session.PrepareAsync(staged, programs, ActivityState.Running, cancellationToken);
 
         // On a shared file system, a reader makes the writer flush its cache.
@@ -28,7 +32,7 @@ internal sealed class LocalExecutor(AttemptScope attempt, PluginSession session)
             : session.Evaluate(outcome!, staged, programs);
     }
 
-    /// <summary>Local programs end with the agent, but a plugin's new program can find what one had begun.</summary>
+    /// <summary>A plugin that has saved a handle starts a new program, which finds what one had begun.</summary>
     public async ValueTask<ProgramResult?> ReattachAsync(EarlierRun earlier, CancellationToken cancellationToken)
     {
         AttemptSecrets secrets = AttemptSecrets.Of(attempt.Order, Services.Options);
@@ -43,6 +47,10 @@ internal sealed class LocalExecutor(AttemptScope attempt, PluginSession session)
         return null;
     }
 
-    private LocalPrograms ProgramsOf(ProgramSetup setup) =>
-        new(Services.Processes, Services.Mounts, setup) { NeedsNetwork = session.Isolation.ProgramsTalk };
+    private LocalPrograms ProgramsOf(ProgramSetup setup, KeptGroup? found = null) =>
+        new(Services.Processes, Services.Mounts, setup, found)
+        {
+            NeedsNetwork = session.Isolation.ProgramsTalk,
+            Keepers = session.Plugin is GuardedPlugin { IsReplayable: true } ? Services.Keepers : null,
+        };
 }

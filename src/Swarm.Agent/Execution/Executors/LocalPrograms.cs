@@ -1,11 +1,10 @@
 using Swarm.Agent.Configuration;
-using Swarm.Agent.Execution.Cgroups;
 using Swarm.Agent.Execution.Context;
 using Swarm.Agent.Execution.Isolation;
+using Swarm.Agent.Execution.Keeping;
 using Swarm.Agent.Execution.Processes;
-using Swarm.Agent.Platform;
-using Swarm.Agent.Staging.Outputs;
 using Swarm.Agent.Storage.Workspaces;
+using Swarm.Core.Primitives;
 using Swarm.Plugins;
 
 namespace Swarm.Agent.Execution.Executors;
@@ -14,18 +13,19 @@ namespace Swarm.Agent.Execution.Executors;
 /// Starts the programs of one attempt on this host within its resource limits, optionally in a sandbox or container,
 /// and sums their usage. Disposal kills all remaining processes, including daemons.
 /// </summary>
-internal sealed class LocalPrograms(ProcessRunner runner, ReadOnlyMounts mounts, ProgramSetup setup) : IAttemptPrograms
+/// <param name="found">The programs that an earlier process has started; null for a new attempt.</param>
+internal sealed class LocalPrograms(
+    ProcessRunner runner, ReadOnlyMounts mounts, ProgramSetup setup, IProgramGroup? found = null) : IAttemptPrograms
 {
     private readonly Lock _gate = new();
-    private Confinement? _confinement;
-    private bool _wasDiskFull;
-    private BackgroundWriters? _writers;
+    private Task<IProgramGroup>? _opening = found is null ? null : Task.FromResult(found);
+    private IProgramGroup? _group = found;
     private Container? _container;
     private IReadOnlyList<string> _containerPrefix = [];
     private SandboxNetwork? _network;
-    private IReadOnlyList<int> _gpus = [];
+    private IReadOnlyList<int> _gpus = found?.Settings.Gpus ?? [];
 
-    public ProgramUsage Usage { get; private set; } = ProgramUsage.None;
+    public ProgramUsage Usage => Status.Usage;
 
     public string? StandardInputPath { get; private set; }
 
@@ -36,11 +36,16 @@ internal sealed class LocalPrograms(ProcessRunner runner, ReadOnlyMounts mounts,
     /// <summary>Whether the programs communicate with each other over the network.</summary>
     internal bool NeedsNetwork { get; init; }
 
+    /// <summary>Lets the programs outlive this process; null if they are its children.</summary>
+    internal Keepers? Keepers { get; init; }
+
     /// <summary>Why the exit code of a program says nothing about its work; null if it does.</summary>
     internal string? Interruption { get; private set; }
 
     /// <summary>Whether a background process did not finish an output.</summary>
-    internal bool HasUnfinishedOutput => _writers is { HasGivenUp: true };
+    internal bool HasUnfinishedOutput => Status.HasUnfinishedOutput;
+
+    private GroupStatus Status => _group?.Status ?? GroupStatus.None;
 
     private Workspace Workspace => setup.Workspace;
 
@@ -51,7 +56,7 @@ internal sealed class LocalPrograms(ProcessRunner runner, ReadOnlyMounts mounts,
     {
         ActivitySpec spec = Workspace.Order.Spec;
         StandardInputPath = setup.SetStandardInputAside(inputs);
-        _gpus = await runner.Gpus.TakeAsync(spec.Resources.Gpus, cancellationToken);
+        _gpus = _group is null ? await runner.Gpus.TakeAsync(spec.Resources.Gpus, cancellationToken) : _gpus;
         if (setup.CheckIsolation(inputs, Options) is { } refusal)
         {
             return refusal;
@@ -65,7 +70,7 @@ internal sealed class LocalPrograms(ProcessRunner runner, ReadOnlyMounts mounts,
         IsSandboxed = setup.NeedsSandbox(Options);
         if (IsSandboxed && NeedsNetwork)
         {
-            _network = await SandboxNetwork.StartAsync(runner, Workspace, cancellationToken);
+            _network = await SandboxNetwork.StartAsync(runner, await OpenAsync(), Workspace, cancellationToken);
         }
 
         return _network is { Holder: 0 }
@@ -78,47 +83,22 @@ internal sealed class LocalPrograms(ProcessRunner runner, ReadOnlyMounts mounts,
     public PluginOutcome Explain(PluginOutcome outcome) => HasUnfinishedOutput && outcome.Code == ErrorCode.ExitCode
         ? outcome with { Code = ErrorCode.OutputRejected } : outcome;
 
-    public string TakeWarning() => KilledMark.TakeWarning(Workspace, _writers?.Killed) is [_, ..] killed ? killed
-        : _wasDiskFull ? "a disk was full while it ran, so its files and its log may be incomplete" : "";
+    public string TakeWarning() => KilledMark.TakeWarning(Workspace, Status.Killed) is [_, ..] killed ? killed
+        : Status.WasDiskFull ? "a disk was full while it ran, so its files and its log may be incomplete" : "";
 
     /// <inheritdoc/>
     public async ValueTask<ProcessResult> RunAsync(ProcessSpec process, CancellationToken cancellationToken)
     {
         process = setup.Secrets.AddTo(process);
-        Resources needs = Workspace.Order.Spec.Resources;
-        Confinement confinement;
-        lock (_gate)
-        {
-            // A container that runs outside our process tree has its own memory cgroup.
-            confinement = _confinement ??= runner.Limits.Take(
-                _container is { IsOutsideProcessTree: true } ? needs with { MemoryBytes = 0 } : needs);
-            confinement.Grace = Checkpointer.GraceOf(Workspace.Order.Spec, Options);
-
-            // A container ends with its first process, which waits inside it.
-            if (_container is null && Workspace.HasOutputs)
-            {
-                _writers ??= new BackgroundWriters(Workspace.Root, IsOutput, runner.Time) { Streams = StreamFiles };
-            }
-        }
-
-        ValueTask<ProcessResult> Run(ProcessSpec one) =>
-            runner.RunAsync(one, confinement, _writers, cancellationToken);
-        (int signals, long start) = (runner.Witness.Count(), runner.Time.GetTimestamp());
+        ValueTask<ProcessResult> Run(ProcessSpec one) => RunInGroupAsync(one, cancellationToken);
         ProcessResult result =
             _container is { } container ? await container.RunAsync(WithContainerPrefix(process), Run)
             : IsSandboxed
                 ? await Run(Sandbox.Wrap(process, setup.Hidden, Workspace, setup.SandboxMounts, Options, _network))
             : await Run(mounts.Wrap(process, setup.Layout.Mounts));
-        lock (_gate)
-        {
-            Usage = Usage.Plus(result.Usage);
-            _wasDiskFull |= result.ExitCode == 0 && DiskFailure.IsMentionedIn(result.ErrorTail);
-        }
-
-        await RequireNoSignalAsync(result, signals, start, cancellationToken);
 
         // A map that continues in a later attempt takes the mark over with the files of this element.
-        if (_writers?.Killed is not null)
+        if (Status.Killed is not null)
         {
             KilledMark.Set(Workspace);
         }
@@ -156,16 +136,45 @@ internal sealed class LocalPrograms(ProcessRunner runner, ReadOnlyMounts mounts,
         return null;
     }
 
-    private async Task RequireNoSignalAsync(
-        ProcessResult result, int signals, long start, CancellationToken cancellationToken)
+    private async ValueTask<ProcessResult> RunInGroupAsync(ProcessSpec process, CancellationToken cancellationToken)
     {
-        TimeSpan ran = runner.Time.GetElapsedTime(start);
-        await (runner.Skew?.WaitAsync(result, ran, cancellationToken) ?? Task.CompletedTask);
-        if (runner.Witness.Count() != signals)
+        try
         {
-            Interruption = "all processes got SIGTERM, as at a shutdown";
-            throw new SwarmException(ErrorCode.JobLost, Interruption);
+            _group = await OpenAsync();
+            return await _group.RunAsync(process, cancellationToken);
         }
+        catch (SwarmException lost) when (lost.Code == ErrorCode.JobLost)
+        {
+            Interruption = lost.Message;
+            throw;
+        }
+    }
+
+    private Task<IProgramGroup> OpenAsync()
+    {
+        lock (_gate)
+        {
+            return _opening ??= Keepers?.OpenAsync(Allocate())
+                ?? Task.FromResult<IProgramGroup>(new ProgramGroup(runner, Allocate()));
+        }
+    }
+
+    private GroupSettings Allocate()
+    {
+        ActivitySpec spec = Workspace.Order.Spec;
+        return new GroupSettings(Workspace.Root)
+        {
+            // A container that runs outside our process tree has its own memory cgroup.
+            MemoryBytes = _container is { IsOutsideProcessTree: true } ? 0 : spec.Resources.MemoryBytes,
+            Cores = runner.Limits.Cores?.Take(spec.Resources.MilliCores) ?? [],
+            Gpus = _gpus,
+            Grace = Checkpointer.GraceOf(spec, Options),
+            AbsenceLimit = TimeSpan.FromMicroseconds(LeaseRule.LongestMicros(spec)),
+            Secrets = setup.Secrets.Values,
+
+            // A container ends with its first process, which waits inside it.
+            Outputs = _container is null && Workspace.HasOutputs ? OutputPaths.Of(Workspace) : null,
+        };
     }
 
     private ProcessSpec WithContainerPrefix(ProcessSpec process) => _containerPrefix.Count == 0 ? process : process with
@@ -174,40 +183,18 @@ internal sealed class LocalPrograms(ProcessRunner runner, ReadOnlyMounts mounts,
         Arguments = [.. _containerPrefix.Skip(1), process.FileName, .. process.Arguments],
     };
 
-    private IEnumerable<string> StreamFiles() =>
-        new[] { Workspace.Order.Spec.StandardOutput, Workspace.Order.Spec.StandardError }.OfType<string>()
-            .Select(name => FileCalls.RealPath(Path.Combine(Workspace.WorkingDir, name))).OfType<string>();
-
-    private bool IsOutput(string real)
-    {
-        string root = FileCalls.RealPath(Workspace.Root) ?? Workspace.Root;
-        if (!RefPath.IsWithin(real, root))
-        {
-            return false;
-        }
-
-        string path = Workspace.Root + real[root.Length..];
-        return Workspace.Outputs.Any(
-                place => FileCalls.RealPath(place.WorkPath) is { } output && RefPath.IsWithin(real, output))
-            || (RefPath.IsWithin(path, Workspace.OutputDir) && Workspace.Order.Spec.OutputPatterns.Any(
-                pattern => new OutputGlob(pattern.Glob).Covers(Path.GetRelativePath(Workspace.OutputDir, path))));
-    }
-
     private async ValueTask EndAsync()
     {
-        if (Interlocked.Exchange(ref _confinement, null) is { } confinement)
-        {
-            if (_container is { } container)
-            {
-                await container.RemoveAsync();
-            }
-
-            await runner.Limits.ReleaseAsync(confinement, Workspace.Root);
-        }
-
         if (Interlocked.Exchange(ref _network, null) is { } network)
         {
             await network.DisposeAsync();
+        }
+
+        if (Interlocked.Exchange(ref _opening, null) is { } opening)
+        {
+            await using IProgramGroup group = await opening;
+            runner.Limits.Cores?.Release(group.Settings.Cores);
+            await (_container?.RemoveAsync() ?? default);
         }
     }
 }

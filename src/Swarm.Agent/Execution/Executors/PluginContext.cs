@@ -16,6 +16,7 @@ internal static class PluginContext
         IActivityPlugin plugin,
         StagedAttempt staged,
         IAttemptPrograms programs,
+        ProgramKeys keys,
         RunProgress progress)
     {
         (RunOrder order, Workspace workspace) = (attempt.Order, staged.Workspace);
@@ -44,7 +45,10 @@ internal static class PluginContext
             HasOwnPath = staged.Software.Variables.Count > 0 || CampaignPaths.Of(order) is not null,
             DelegatedKey = order is { Spec.Delegated.Activity: var origin, Owner.Site: not null }
                 ? $"@{Digest.Of(Encoding.UTF8.GetBytes($"{order.Owner.Name} {origin}")).ToString()[^32..]}" : null,
-            Processes = programs,
+            Processes = keys,
+            IsAdopted = order.IsAdopted && attempt.Handover.Inherited is null,
+            Elapsed = attempt.Elapsed,
+            OnElementRecorded = keys.OnElementRecorded,
             HasNetwork = !programs.IsSandboxed,
             Time = attempt.Services.Time,
             Progress = progress,

@@ -9,6 +9,9 @@ internal sealed record PluginRequest(StagedAttempt Staged, ActivityContext Conte
     /// <summary>The plugin's handle of the run to reattach to; null to start one.</summary>
     internal string? Handle { get; init; }
 
+    /// <summary>Whether the agent sets no deadline, because a timely result may reach it late.</summary>
+    internal bool PlaceEnforcesLimit { get; init; }
+
     /// <summary>Whether large outputs are hashed while they grow.</summary>
     internal bool HashesEarly { get; init; }
 

@@ -12,6 +12,7 @@ internal sealed class PluginSession
     private readonly AttemptScope _attempt;
     private readonly RunProgress _progress;
     private GrowingOutputs? _growing;
+    private ProgramKeys? _keys;
 
     internal PluginSession(AttemptScope attempt, IActivityPlugin plugin, CancellationToken canceled)
     {
@@ -38,10 +39,11 @@ internal sealed class PluginSession
     internal PluginRequest RequestFor(StagedAttempt staged, IAttemptPrograms programs)
     {
         Secrets = staged.Secrets;
-        return new PluginRequest(staged, PluginContext.Of(_attempt, Plugin, staged, programs, _progress));
+        _keys = new ProgramKeys(programs, _attempt.Services.Time);
+        return new PluginRequest(staged, PluginContext.Of(_attempt, Plugin, staged, programs, _keys, _progress));
     }
 
-    /// <summary>Prepares the programs and the plugin for a new run, and reports the state in which it starts.</summary>
+    /// <summary>Prepares the programs and the plugin, records the run, and reports its first state.</summary>
     /// <exception cref="SwarmException">One of them refuses.</exception>
     internal async ValueTask<PluginRequest> PrepareAsync(
         StagedAttempt staged, IAttemptPrograms programs, ActivityState state, CancellationToken cancellationToken)
@@ -53,13 +55,15 @@ internal sealed class PluginSession
         }
 
         PluginRequest request = RequestFor(staged, programs);
-        if (await PluginCall.PrepareAsync(Plugin, request.Context, cancellationToken) is { IsDone: false } refused)
+        if (!_attempt.Order.IsAdopted
+            && await PluginCall.PrepareAsync(Plugin, request.Context, cancellationToken) is { IsDone: false } refused)
         {
             throw new SwarmException(refused.Code, Secrets.Mask(refused.Message));
         }
 
         await _attempt.ReportAsync(state, staged.StartNote);
-        _progress.Restart();
+        _attempt.Recorder.Begin(staged);
+        _progress.Restart(_attempt.Elapsed);
         return request;
     }
 
@@ -68,6 +72,7 @@ internal sealed class PluginSession
     internal ValueTask<PluginOutcome?> CallAsync(PluginRequest request, CancellationToken cancellationToken)
     {
         HasStarted = true;
+        _keys?.Begin();
         return _attempt.Checkpointer is null && !request.HashesEarly
             ? RunInTimeAsync(request, cancellationToken) : RunAndFollowAsync(request, cancellationToken);
     }
@@ -79,9 +84,32 @@ internal sealed class PluginSession
             name => _progress.Report(new ActivityProgress($"its job has ended; waiting for '{name}' to appear")),
             cancellationToken) ?? Task.CompletedTask;
 
-    /// <summary>Makes the result of the run from the plugin's outcome.</summary>
-    internal ProgramResult Evaluate(PluginOutcome outcome, StagedAttempt staged, IAttemptPrograms programs) =>
-        RunEvaluation.Of(_attempt, staged, programs, outcome, _progress.Since) with { Hashed = _growing };
+    /// <summary>Makes the result of the run from the plugin's outcome, and records it.</summary>
+    internal ProgramResult Evaluate(PluginOutcome outcome, StagedAttempt staged, IAttemptPrograms programs)
+    {
+        ProgramResult result =
+            RunEvaluation.Of(_attempt, staged, programs, outcome, _progress.Since, _keys?.UnnoticedMicros ?? 0);
+        ActivityOutcome.Failed? failed = result.Failure as ActivityOutcome.Failed;
+
+        // A failed run that still has a handle must be canceled, and one that met an outage runs again anyway.
+        if (failed is null || (failed.Outage is null && !SavedJobHandle.IsIn(_attempt.Workspace.Root)))
+        {
+            _attempt.Recorder.End(staged, new RunEnd(
+                _attempt.Meter.Figures, failed?.Code ?? ErrorCode.None, failed?.Message ?? result.PluginWarning,
+                result.ProcessWarning, result.Staged.Inputs.Warnings));
+        }
+
+        return result with { Hashed = _growing };
+    }
+
+    /// <summary>The result that an earlier process has recorded.</summary>
+    internal ProgramResult Recall(RunEnd end, StagedAttempt staged)
+    {
+        (Secrets, HasStarted, _attempt.Handover.IsDone) = (staged.Secrets, true, true);
+        return end.Code == ErrorCode.None
+            ? new ProgramResult(staged, null) { PluginWarning = end.Message, ProcessWarning = end.ProcessWarning }
+            : new ProgramResult(staged, _attempt.Failed(end.Code, end.Message));
+    }
 
     /// <summary>Notes that the run to reattach to is gone, and has left nothing for this attempt.</summary>
     internal void ForgetRun() => HasStarted = false;
@@ -94,7 +122,9 @@ internal sealed class PluginSession
     }
 
     private ValueTask<PluginOutcome?> RunInTimeAsync(PluginRequest request, CancellationToken cancellationToken) =>
-        PluginCall.RunInTimeAsync(Plugin, request.Context, _progress, request.Handle, cancellationToken);
+        request.PlaceEnforcesLimit
+            ? PluginCall.RunAsync(Plugin, request.Context, cancellationToken)
+            : PluginCall.RunInTimeAsync(Plugin, request.Context, _progress, request.Handle, cancellationToken);
 
     private async ValueTask<PluginOutcome?> RunAndFollowAsync(
         PluginRequest request, CancellationToken cancellationToken)

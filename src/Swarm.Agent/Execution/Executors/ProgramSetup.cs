@@ -55,6 +55,12 @@ internal sealed record ProgramSetup(InputLayout Layout, IReadOnlyList<string> Hi
             return null;
         }
 
+        string aside = Path.Combine(Workspace.Root, InputFile);
+        if (Workspace.Order.IsAdopted && File.Exists(aside))
+        {
+            return aside;
+        }
+
         string source = Layout.SourceOf(name);
         if (!File.Exists(source))
         {
@@ -63,7 +69,6 @@ internal sealed record ProgramSetup(InputLayout Layout, IReadOnlyList<string> Hi
                 $"its standard input '{Printable.Of(name)}' is a folder or was not written; name one file");
         }
 
-        string aside = Path.Combine(Workspace.Root, InputFile);
         bool isInWorkspace = source == Workspace.PathOf(name);
         if (isInWorkspace && !FileCalls.TryLink(source, aside))
         {

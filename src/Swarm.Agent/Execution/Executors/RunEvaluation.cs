@@ -15,7 +15,8 @@ internal static class RunEvaluation
 
     /// <param name="started">The timestamp at which the programs began to run.</param>
     internal static ProgramResult Of(
-        AttemptScope attempt, StagedAttempt staged, IAttemptPrograms programs, PluginOutcome outcome, long started)
+        AttemptScope attempt, StagedAttempt staged, IAttemptPrograms programs, PluginOutcome outcome, long started,
+        long unnoticedMicros)
     {
         Workspace workspace = attempt.Workspace;
         RefusedWrites refused = new(staged.Inputs);
@@ -23,9 +24,11 @@ internal static class RunEvaluation
         outcome = staged.Secrets.IsEmpty ? outcome : Mask(outcome, staged.Secrets, workspace);
         attempt.Meter.SetRun(
             outcome.Ran is var (start, end)
-                ? Math.Max(1, (long)(end - start).TotalMicroseconds) : attempt.Meter.MicrosSince(started),
+                ? Math.Max(1, (long)(end - start).TotalMicroseconds)
+                : Math.Max(0, attempt.Meter.MicrosSince(started) - unnoticedMicros),
             programs.Usage.Plus(outcome.Usage),
-            outcome.Ran is { } ran ? (long)SharedFiles.AgeOf(ran.End, workspace.Root).TotalMicroseconds : 0);
+            outcome.Ran is { } ran
+                ? (long)SharedFiles.AgeOf(ran.End, workspace.Root).TotalMicroseconds : unnoticedMicros);
         attempt.Handover.IsDone = outcome.IsDone;
         if (!outcome.IsDone)
         {
@@ -64,7 +67,10 @@ internal static class RunEvaluation
         string message = AttemptLimits.Explain(
             AttemptLimits.ForJob(attempt.Order), outcome.Code, outcome.Message, attempt.Meter.Figures.Usage);
         return IsDiskFull(outcome, attempt.Workspace)
-            ? attempt.Failed(ErrorCode.DiskFull, $"the disk is full, or the program said so: {message}")
+            ? attempt.Failed(ErrorCode.DiskFull, $"the disk is full, or the program said so: {message}") with
+            {
+                Outage = DiskFailure.OutageOf(attempt.Workspace.Root),
+            }
             : attempt.Failed(outcome.Code, message);
     }
 

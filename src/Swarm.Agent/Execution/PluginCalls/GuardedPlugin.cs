@@ -41,6 +41,9 @@ internal class GuardedPlugin : IActivityPlugin, IAsyncDisposable
     /// <inheritdoc/>
     public bool ProgramsTalk => Read(() => _plugin.ProgramsTalk, false);
 
+    /// <summary>Whether it is Swarm's own code, which may be executed again to adopt its programs.</summary>
+    internal bool IsReplayable => _plugin.GetType().Assembly == typeof(IActivityPlugin).Assembly;
+
     /// <summary>The agent's clock.</summary>
     protected TimeProvider Time { get; private set; } = TimeProvider.System;
 

@@ -26,6 +26,11 @@ internal static class PluginCall
         }
     }
 
+    /// <summary>Has a plugin run an attempt, without a deadline.</summary>
+    internal static ValueTask<PluginOutcome?> RunAsync(
+        IActivityPlugin plugin, ActivityContext context, CancellationToken cancellationToken) =>
+        CallAsync(context, async token => await plugin.ExecuteAsync(context, token), cancellationToken);
+
     /// <summary>
     /// Has a plugin run an attempt, or reattach to one by its handle. A plugin that enforces the time limit itself
     /// gives a better message, so cancellation comes slightly later.

@@ -27,11 +27,12 @@ internal sealed class RunProgress(
     internal long Since { get; private set; } = time.GetTimestamp();
 
     /// <summary>Staging and preparation are over: they do not count as running.</summary>
-    internal void Restart()
+    /// <param name="elapsed">How long it has run under earlier processes.</param>
+    internal void Restart(TimeSpan elapsed = default)
     {
         lock (_gate)
         {
-            Since = time.GetTimestamp();
+            Since = time.GetTimestamp() - (long)(elapsed.TotalSeconds * time.TimestampFrequency);
         }
     }
 

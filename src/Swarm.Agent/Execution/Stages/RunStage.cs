@@ -10,24 +10,22 @@ namespace Swarm.Agent.Execution.Stages;
 /// <summary>The second stage: has the executor run the programs, and saves what an unsuccessful run leaves.</summary>
 internal sealed class RunStage(AttemptScope attempt, PluginSession session, IExecutor executor)
 {
-    /// <summary>Follows the run that the attempt has inherited; null if a new one has to start.</summary>
+    /// <summary>Follows the run that the attempt has inherited or adopted; null if a new one has to start.</summary>
     /// <exception cref="SwarmException">That run can be neither followed nor canceled.</exception>
-    internal ValueTask<ProgramResult?> ReattachAsync(CancellationToken cancellationToken) =>
-        attempt.Handover.Inherited is { } job
-            ? executor.ReattachAsync(new EarlierRun(attempt, session, job), cancellationToken) : default;
+    internal async ValueTask<ProgramResult?> ReattachAsync(CancellationToken cancellationToken)
+    {
+        ProgramResult? result = attempt.Handover.Inherited is { } job
+            ? await executor.ReattachAsync(new EarlierRun(attempt, session, job), cancellationToken)
+            : attempt.Adopted is { } record ? await AdoptAsync(record, cancellationToken) : null;
+        return result is null && attempt.Order.IsAdopted ? throw attempt.NotFound() : result;
+    }
 
     /// <inheritdoc cref="IExecutor.RunAsync"/>
     internal async ValueTask<ProgramResult> RunAsync(StagedAttempt staged, CancellationToken cancellationToken)
     {
         new ScriptFolders(staged.Inputs).Provide(cancellationToken);
-        ProgramSetup setup = new(staged.Inputs.Layout, attempt.Services.HiddenPaths)
-        {
-            Files = staged.Inputs.Plans.SelectMany(files => files),
-            Secrets = staged.Secrets,
-            PulledImage = await PullImageAsync(staged.Software, cancellationToken),
-            CondaFolder = staged.Software.CondaFolder,
-        };
-        return await executor.RunAsync(staged, setup, cancellationToken);
+        staged = staged with { PulledImage = await PullImageAsync(staged.Software, cancellationToken) };
+        return await executor.RunAsync(staged, SetupOf(staged), cancellationToken);
     }
 
     /// <summary>Replaces a failure by the fault of the place, or else adds the programs' logs to it.</summary>
@@ -67,6 +65,28 @@ internal sealed class RunStage(AttemptScope attempt, PluginSession session, IExe
             _ => outcome,
         };
     }
+
+    private async ValueTask<ProgramResult> AdoptAsync(RunRecord record, CancellationToken cancellationToken)
+    {
+        StagedAttempt staged = record.Restore(attempt, attempt.Watch);
+        attempt.Watch.Resume();
+
+        // The agent's files may have changed, and a success has nothing left to mask.
+        AttemptSecrets secrets = record.End is { Code: ErrorCode.None } ? AttemptSecrets.None
+            : attempt.Services.Keepers.SecretsOf(attempt.Workspace.Root) is { } held ? AttemptSecrets.Of(held)
+            : AttemptSecrets.Of(attempt.Order, attempt.Services.Options);
+        staged = staged with { Secrets = secrets };
+        return record.End is { } end
+            ? session.Recall(end, staged) : await executor.RunAsync(staged, SetupOf(staged), cancellationToken);
+    }
+
+    private ProgramSetup SetupOf(StagedAttempt staged) => new(staged.Inputs.Layout, attempt.Services.HiddenPaths)
+    {
+        Files = staged.Inputs.Plans.SelectMany(files => files),
+        Secrets = staged.Secrets,
+        PulledImage = staged.PulledImage,
+        CondaFolder = staged.Software.CondaFolder,
+    };
 
     // Not part of staging, because a cached result needs no image.
     private async ValueTask<StagedInput?> PullImageAsync(
