@@ -50,7 +50,7 @@ public sealed class SitePluginTests(TestPrograms programs, ITestOutputHelper out
         swarm.Open("gate");
         CampaignJson facts = await swarm.WaitForEndAsync(id, "site");
 
-        Assert.Equal(("Completed", 2), (facts.StateOf("make"), facts.AttemptsOf("make")));
+        Assert.Equal(("Completed", 1), (facts.StateOf("make"), facts.AttemptsOf("make")));
         Assert.Single(swarm.Executions());
         Assert.Equal("PluginRefused", facts.CodeOf("bad"));
         string why = (await swarm.RunAsync("activity", "explain", $"{id}/bad")).Output;

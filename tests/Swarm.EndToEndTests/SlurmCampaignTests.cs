@@ -37,7 +37,7 @@ public sealed class SlurmCampaignTests(TestPrograms programs, SlurmFixture slurm
         CampaignJson facts = await swarm.WaitForEndAsync(id, "login");
 
         Assert.Equal("Completed", facts.State);
-        Assert.Equal(2, facts.AttemptsOf("make"));
+        Assert.Equal(1, facts.AttemptsOf("make"));
         Assert.Single(swarm.Executions());
         Assert.Equal(
             $"made\nswarm-{id}-1-1", (await swarm.RunAsync("activity", "logs", $"{id}/use")).AssertSuccess().Output);

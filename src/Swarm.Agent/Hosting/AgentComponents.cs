@@ -12,7 +12,9 @@ using Swarm.Agent.Control.History;
 using Swarm.Agent.Copies;
 using Swarm.Agent.EventLog;
 using Swarm.Agent.Execution.Attempts;
+using Swarm.Agent.Execution.Context;
 using Swarm.Agent.Execution.Environments;
+using Swarm.Agent.Execution.Keeping;
 using Swarm.Agent.Execution.PluginCalls;
 using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Lab;
@@ -77,6 +79,8 @@ internal static class AgentComponents
         .AddAlias<ICoreReader, CoreQueryQueue>()
         .AddSingleton<EntryOutcomes>()
         .AddSingleton<LogWriter>()
+        .AddSingleton<AttemptFence>()
+        .AddSingleton<AgentRestart>()
         .AddAlias<ITaskSupervisor, AgentLifetime>()
         .AddSingleton<SwarmDirectory>()
         .AddSingleton(new AgentFolders(options.Fabric.Root));
@@ -139,6 +143,8 @@ internal static class AgentComponents
             Skew = CreateSkew(provider, options),
             Gpus = GpuPool.OfHost(options.Gpus),
         })
+        .AddSingleton(provider => CreateKeepers(provider, options))
+        .AddSingleton(provider => new RunRecords(provider.Get<AgentFolders>()))
         .AddSingleton(_ => CreatePlugins(options))
         .AddSingleton(provider => new DiskContentStore(
             options.Fabric,
@@ -210,6 +216,7 @@ internal static class AgentComponents
         .AddSingleton<SiteImporter>()
         .AddSingleton<SiteContent>()
         .AddLazy<ISiteContent, SiteContent>()
+        .AddLazy<ManifestFormat, ManifestFormat>()
         .AddSingleton<IHostedRuns, HostedRuns>()
         .AddSingleton<SiteContext>()
         .AddSingleton<SiteDialer>()
@@ -323,6 +330,14 @@ internal static class AgentComponents
             .Append(options.Webhooks.CreatePlugin(options.Movers.Http)).OfType<IActivityPlugin>(),
         options.Execution));
 
+    private static Keepers CreateKeepers(IServiceProvider provider, AgentOptions options)
+    {
+        IReadOnlyList<string>? command = provider.GetService<IAgentProgram>()?.Command;
+        Keepers keepers = new(options.State, command, provider.Get<ProcessRunner>(), provider.Logger<Keepers>());
+        provider.Get<AgentLifetime>().Interrupted.Register(keepers.OnTerminated);
+        return keepers;
+    }
+
     private static ActivityRunner CreateRunner(IServiceProvider provider, AgentOptions options)
     {
         ICoreReader reader = provider.Get<ICoreReader>();
@@ -331,6 +346,8 @@ internal static class AgentComponents
             options.Id,
             provider.Get<PluginCatalog>(),
             provider.Get<ProcessRunner>(),
+            provider.Get<Keepers>(),
+            provider.Get<RunRecords>(),
             provider.Get<StagingServices>(),
             provider.Get<AgentMailbox>(),
             provider.Time(),
@@ -340,6 +357,9 @@ internal static class AgentComponents
             Destinations = provider.Get<DestinationGuard>(),
             Paths = provider.Get<CampaignPaths>(),
             LeaseWorker = provider.Get<WorkerPool>().Lease,
+            EndOnWorker = provider.Get<WorkerPool>().EndFound,
+            ConfirmHeld = provider.Get<AttemptFence>().ConfirmAsync,
+            Restarting = provider.Get<AgentLifetime>().Restarting,
             FindLostInputs = provider.Get<LostInputFinder>().FindAsync,
             CopyResult = provider.Get<ResultCopier>().CopyAsync,
             GetOwnerError = (campaign, token) =>
@@ -423,6 +443,8 @@ internal static class AgentComponents
             EntriesIgnored = () => observer.EntriesIgnored,
             GetStopRefusal = token => hosting.GetStopRefusalAsync(log.EventLog, token),
             StopRequested = lifetime.RequestStop,
+            RequestRestart = token => provider.Get<AgentRestart>().RequestAsync(token),
+            Workers = () => provider.Get<WorkerPool>().Sessions.Count(),
             Pilots = () => pilots.Fleet?.Statuses ?? [],
         };
     }

@@ -55,6 +55,19 @@ internal sealed class LeftoverAttempts(
         _closed.Clear();
     }
 
+    /// <summary>Whether the log has not closed an attempt. It opens no archived campaign.</summary>
+    internal static bool IsOpen(CoreQueries queries, ActivityId activity, Attempt attempt)
+    {
+        try
+        {
+            return Find(queries, activity) is { } found && found.Attempt == attempt && found.State.IsOpen();
+        }
+        catch (CampaignArchivedException)
+        {
+            return false;
+        }
+    }
+
     private static ActivitySnapshot? Find(CoreQueries queries, ActivityId activity) =>
         queries.Find(activity.Campaign) is { } campaign && activity.Index < campaign.Graph.Activities.Count
             ? campaign.Activity(activity.Index) : null;

@@ -2,26 +2,32 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Execution.Attempts;
+using Swarm.Agent.Execution.Context;
+using Swarm.Agent.Execution.Keeping;
 using Swarm.Agent.Execution.PluginCalls;
 using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Programs;
 using Swarm.Agent.Runtime;
+using Swarm.Agent.Staging.Outputs;
 using Swarm.Agent.Staging.Transfers;
 using Swarm.Plugins;
 
 namespace Swarm.Agent.Hosting;
 
 /// <summary>
-/// Ends the programs that an earlier process left running, then loads and probes the plugins and movers. The usable
-/// plugins become part of the capabilities with which the agent joins.
+/// Ends the programs of earlier processes that nobody can adopt, then loads and probes the plugins and movers. The
+/// usable plugins become part of the capabilities with which the agent joins.
 /// </summary>
 internal sealed class PluginService(
     AgentOptions options,
     AgentFolders folders,
     PidRegistry records,
     ProcessRunner processes,
+    Keepers keepers,
+    RunRecords attempts,
     PluginCatalog plugins,
+    Lazy<ManifestFormat> format,
     TimeProvider time,
     ILogger<PluginService> logger) : IHostedService
 {
@@ -34,7 +40,14 @@ internal sealed class PluginService(
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        await new LeftoverSweep(folders, records, time, logger).RunAsync(cancellationToken);
+        await keepers.ConnectAsync(cancellationToken);
+
+        // A run with a handle is found by its plugin's next program.
+        await Task.WhenAll(keepers.Folders
+            .Where(folder => attempts.Find(folder) is not { End: null } || SavedJobHandle.IsIn(folder))
+            .Select(keepers.EndAsync));
+        LeftoverSweep sweep = new(folders, records, time, logger) { Kept = [.. keepers.Folders] };
+        await sweep.RunAsync(cancellationToken);
         FolderRemoval.Remove(folders.Scratch);
         Directory.CreateDirectory(folders.Plugins);
         plugins.Begin(new PluginSite
@@ -51,9 +64,13 @@ internal sealed class PluginService(
             .. (await plugins.ReportAsync(cancellationToken)).Where(one => one.Value.IsUsable).Select(one => one.Key),
         ];
         _facts = new LocalAgentInfo(options.Id, options.Endpoint, options.Offer(usable, time.GetUtcNow()));
-        MoverTools tools = new(processes, options.Fabric.StallTimeout, time) { TemporaryFolder = folders.Scratch };
+        MoverTools tools = new(processes, options.Fabric.StallTimeout, time)
+        {
+            TemporaryFolder = folders.Scratch,
+            CanWorkWait = () => format.Value.HasWaits,
+        };
         _movers = new MoverCatalog(await OfferedMovers.OfAsync(options.Movers, tools, cancellationToken));
     }
 
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    public Task StopAsync(CancellationToken cancellationToken) => keepers.StopAsync();
 }

@@ -22,7 +22,10 @@ internal sealed class AgentKiller : IFaultTest
         await run.StartAsync("a", "b", "c", "d");
         await run.SubmitLoadAsync("a");
         await run.DoneAsync(run.Random.Next(2, 10), s_limit);
-        string killer = await run.SubmitAsync("a", "killer", "--bash", "killer", run.Body("kill -9 $PPID; sleep 60"));
+
+        // Its parent is the keeper, whose parent is the agent.
+        const string Kill = "kill -9 $(cut -d' ' -f4 /proc/$PPID/stat); sleep 60";
+        string killer = await run.SubmitAsync("a", "killer", "--bash", "killer", run.Body(Kill));
         await Until.HoldsAsync(
             async () => run.Swarm.Agents.All(agent => agent.HasExited) || await IsOverAsync(run, killer),
             s_limit,

@@ -5,6 +5,7 @@ using Swarm.Agent.Execution.Context;
 using Swarm.Agent.Execution.Environments;
 using Swarm.Agent.Execution.Executors;
 using Swarm.Agent.Execution.Isolation;
+using Swarm.Agent.Execution.Keeping;
 using Swarm.Agent.Execution.PluginCalls;
 using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Execution.Stages;
@@ -36,6 +37,9 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
     private readonly AgentId _agent;
     private readonly PluginCatalog _plugins;
     private readonly ProcessRunner _processes;
+    private readonly Keepers _keepers;
+    private readonly RunRecords _records;
+    private readonly EarlierAttempts _earlier;
     private readonly ReadOnlyMounts _mounts;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
@@ -58,6 +62,8 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         AgentId agent,
         PluginCatalog plugins,
         ProcessRunner processes,
+        Keepers keepers,
+        RunRecords records,
         StagingServices staging,
         AgentMailbox mailbox,
         TimeProvider time,
@@ -68,6 +74,8 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         _agent = agent;
         _plugins = plugins;
         _processes = processes;
+        _keepers = keepers;
+        _records = records;
         _mounts = new ReadOnlyMounts(processes);
         _time = time;
         _logger = logger;
@@ -75,7 +83,8 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         _mailbox = mailbox;
         _environment = new RunEnvironment(options, agent);
         _software = new EnvironmentResolver(processes, fabric);
-        _kept = new WorkspaceRetention(options, fabric.Folders, time);
+        _kept = new WorkspaceRetention(options, fabric.Folders, records, time);
+        _earlier = new EarlierAttempts(fabric, records, keepers, _kept, _tasks, record => EndOnWorker?.Invoke(record));
         _digests = new InputDigests(fabric.Outside);
         _checker = new ReuseChecker(
             fabric, _digests, _software, agent, (campaign, token) => GetOwnerError!(campaign, token), time);
@@ -123,6 +132,15 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
     /// </summary>
     internal CancellationToken AllocationEnding { get; init; }
 
+    /// <summary>Canceled when this process is about to be replaced.</summary>
+    internal CancellationToken Restarting { get; init; }
+
+    /// <summary>Waits until the log confirms that this agent holds an attempt.</summary>
+    internal required Func<RunOrder, CancellationToken, ValueTask> ConfirmHeld { get; init; }
+
+    /// <summary>Ends the run that an earlier process has left on a worker, unless it is adopted.</summary>
+    internal Action<RunRecord>? EndOnWorker { get; init; }
+
     /// <summary>Takes hold of an attempt's worker, and returns null if that has left.</summary>
     internal Func<RunOrder, IWorkerLease?>? LeaseWorker { get; init; }
 
@@ -143,9 +161,9 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
 
     // Created at the first use, because it takes the properties above.
     private AttemptServices Services => field ??= new(
-        _agent, _mailbox, _plugins, _processes, _mounts, _environment, _software, _staging, _digests,
-        _staging.Fabric.ReplicatorFor(CheckpointPeers), Destinations, [.. HiddenPaths, _staging.Fabric.Folders.Root],
-        HasUntriedAgent, CheckGenerated, _time, _logger);
+        _agent, _mailbox, _plugins, _processes, _keepers, _records, _mounts, _environment, _software, _staging,
+        _digests, _staging.Fabric.ReplicatorFor(CheckpointPeers), Destinations,
+        [.. HiddenPaths, _staging.Fabric.Folders.Root], HasUntriedAgent, CheckGenerated, ConfirmHeld, _time, _logger);
 
     /// <summary>Starts an attempt. Its outcome is posted as <see cref="AgentInput.RunEnded"/>.</summary>
     internal void Start(RunOrder order)
@@ -155,7 +173,9 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         {
             Lease = order.Worker is null ? null : LeaseWorker?.Invoke(order),
         };
-        AttemptRun run = new(state.Scope, _checker, state.Lease, _prefetcher.Take(order.Activity, order.Attempt));
+        _earlier.End(order.Activity, order.Attempt);
+        IWorkerLease? place = state.Scope.Adopted?.End is null ? state.Lease : null;
+        AttemptRun run = new(state.Scope, _checker, place, _prefetcher.Take(order.Activity, order.Attempt));
         if (_runs.TryAdd((order.Activity, order.Attempt), state))
         {
             _tasks.Start(() => RunAsync(order, state, run));
@@ -249,9 +269,14 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         }
     }
 
+    /// <summary>Ends the attempts of earlier processes that the fully read log has closed.</summary>
+    internal void EndClosed(Func<ActivityId, Attempt, bool> isOpen) =>
+        _earlier.End(record => !isOpen(record.Activity, record.Attempt));
+
     /// <summary>Makes the outputs of an accepted result final, even if a previous process ran the attempt.</summary>
     internal void Publish(ActivityId activity, Attempt attempt)
     {
+        _earlier.End(activity, attempt);
         bool isOwn = _runs.TryRemove((activity, attempt), out RunState? state);
         if (isOwn ? state!.Scope.Workspace.IsCreated : PublishItem.IsIn(_staging.Fabric.Folders.Run(activity, attempt)))
         {
@@ -265,6 +290,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
     internal void Discard(ActivityId activity, Attempt attempt)
     {
         _ = _prefetcher.Take(activity, attempt);
+        _earlier.End(activity, attempt);
         if (_runs.TryGetValue((activity, attempt), out RunState? running) && running.TryCancel())
         {
             // Still running, and it may need its folder to shut down; the folder is deleted when it ends.
@@ -307,6 +333,11 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         {
             outcome = await RunToEndAsync(order, state, run);
             await (outcome is ActivityOutcome.Failed ? ThrowIfJobEndsAsync() : Task.CompletedTask);
+            if (outcome is ActivityOutcome.Failed && Restarting.IsCancellationRequested)
+            {
+                // It might not reach the log any more, so the next process reports it from its record.
+                await Task.Delay(Timeout.InfiniteTimeSpan, _time, state.Token);
+            }
         }
         catch (OperationCanceledException)
         {
@@ -317,6 +348,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         finally
         {
             state.Lease?.Dispose();
+            await (state.Scope.Adopted is { } record ? _earlier.ReleaseAsync(record) : Task.CompletedTask);
         }
 
         if (!state.IsCanceled)
@@ -388,15 +420,32 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
 
     private async ValueTask<ActivityOutcome> RunToEndAsync(RunOrder order, RunState state, AttemptRun run)
     {
+        RunRecord? record = state.Scope.Adopted;
+        if (record is not null && (record.End is not null || !_detached.Has(order.Activity, order.Attempt)))
+        {
+            state.Scope.Workspace.TakeOver(state.Scope.Workspace);
+        }
+
         if (GetRevocationReason(order.Activity.Campaign) is { } refusal)
         {
             return new ActivityOutcome.Failed(ErrorCode.NotAllowed, refusal, RunFigures.None);
         }
 
         await _detached.WhenSettled(order.Activity);
+        await _earlier.WhenEndedAsync(order.Activity);
         state.Token.ThrowIfCancellationRequested();
-        state.Scope.Handover.Inherited = order.Reuse is null ? _detached.Take(order.Activity) : null;
-        if (state.Scope.Handover.Inherited is null && order.HasInputAtRisk())
+        DetachedJobs.Job? job = order.Reuse is null ? _detached.Take(order.Activity) : null;
+        state.Scope.Handover.Inherited = record?.End is null ? job : null;
+        if (order.IsAdopted)
+        {
+            if (job is null && (record is null || (record.End is null && record.Worker != order.Worker)))
+            {
+                return new ActivityOutcome.Released(ErrorCode.AgentLost, state.Scope.NotFound().Message);
+            }
+
+            Log.Adopting(_logger, order.Activity, order.Attempt);
+        }
+        else if (job is null && order.HasInputAtRisk())
         {
             state.Lost = await FindLostInputs(order, -1, state.Interruption);
             if (state.Lost is { } lost)
@@ -405,7 +454,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
             }
         }
 
-        if (order is { Reuse: null, Worker: { } worker } && state.Lease is null)
+        if (order is { Reuse: null, Worker: { } worker } && state.Lease is null && record?.End is null)
         {
             return new ActivityOutcome.Released(ErrorCode.JobLost, $"worker {worker}: it has left");
         }
@@ -455,7 +504,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         {
             RunOrder order = workspace.Order;
             _detached.Return(new DetachedJobs.Job(order.Activity, order.Attempt, workspace.Root, job));
-            attempt.Pins.Dispose();
+            attempt.Release();
         }
         else if (await TryAbandonJobAsync(workspace))
         {
@@ -469,7 +518,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
                 _detached.Return(new DetachedJobs.Job(order.Activity, order.Attempt, workspace.Root, failed));
             }
 
-            attempt.Pins.Dispose();
+            attempt.Release();
         }
     }
 

@@ -4,6 +4,7 @@ using Swarm.Agent.Execution.Stages;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Staging.Inputs;
 using Swarm.Agent.Telemetry;
+using Swarm.Core.Messages;
 
 namespace Swarm.Agent.Execution.Attempts;
 
@@ -93,6 +94,12 @@ internal sealed class AttemptRun(
             return new AttemptResult(failure);
         }
 
+        if (attempt.Spec.TimeLimit is not null)
+        {
+            await attempt.Services.Mailbox.PostAsync(
+                new AgentInput.RunStoring(attempt.Order.Activity, attempt.Order.Attempt), cancellationToken);
+        }
+
         string? changedInput = await _collect.FindChangedInputAsync(ran, cancellationToken);
         return await TraceAsync("keep", async () =>
         {
@@ -125,9 +132,11 @@ internal sealed class AttemptRun(
     // Null for a cancellation or a bug.
     private ActivityOutcome? OutcomeOf(Exception failure) => failure switch
     {
-        StagingEndedException { Outcome: ActivityOutcome.Failed failed } => attempt.Failed(failed.Code, failed.Message),
+        StagingEndedException { Outcome: ActivityOutcome.Failed failed } =>
+            failed with { Figures = attempt.Meter.Figures },
         StagingEndedException ended => ended.Outcome,
-        SwarmException known => attempt.Failed(known.Code, known.Message),
+        SwarmException { Code: ErrorCode.AgentLost } lost => new ActivityOutcome.Released(lost.Code, lost.Message),
+        SwarmException known => attempt.Failed(known.Code, known.Message) with { Outage = known.Outage },
         IOException disk => OutcomeOf(DiskFailure.Of(disk, attempt.Workspace.Root)),
         UnauthorizedAccessException => attempt.Failed(
             ErrorCode.TransferFailed,

@@ -8,8 +8,8 @@ namespace Swarm.Agent.Execution.Attempts;
 
 /// <summary>
 /// At startup, kills the processes that a previous agent process left: recorded groups whose leader's start time still
-/// matches, and daemons whose environment names this root. Batch jobs on this machine are spared;
-/// <see cref="DetachedJobs"/> handles them.
+/// matches, and daemons whose environment names this root. The programs of keepers and workers are spared, and so
+/// are batch jobs on this machine, which <see cref="DetachedJobs"/> handles.
 /// </summary>
 internal sealed class LeftoverSweep(AgentFolders folders, PidRegistry records, TimeProvider time, ILogger logger)
 {
@@ -17,12 +17,14 @@ internal sealed class LeftoverSweep(AgentFolders folders, PidRegistry records, T
 
     private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(20);
 
+    /// <summary>The workspaces whose processes a keeper holds.</summary>
+    internal IReadOnlyList<string> Kept { get; init; } = [];
+
     /// <summary>Kills them and waits up to two seconds for them to exit.</summary>
     /// <returns>The number of groups and processes killed.</returns>
     internal async ValueTask<int> RunAsync(CancellationToken cancellationToken)
     {
-        List<int> groups = [.. records.ReadLeftovers().Where(IsStillThere).Select(left => left.Pid)];
-        groups.ForEach(group => Libc.SignalGroup(group, Libc.SignalKill));
+        List<int> groups = records.KillLeftovers();
         List<int> strays = Strays();
         foreach (int pid in strays)
         {
@@ -44,12 +46,14 @@ internal sealed class LeftoverSweep(AgentFolders folders, PidRegistry records, T
         return ended;
     }
 
-    private static bool IsStillThere((int Pid, long Start) left) =>
-        left.Start != 0 && ProcessTable.StartOf(left.Pid) == left.Start;
-
     private List<int> Strays() =>
-        [
-            .. ProcessTable.WithVariable(
-                $"{RunEnvironment.WorkingDirVariable}={folders.Runs}/", without: $"{RunEnvironment.JobVariable}="),
-        ];
+    [
+        .. ProcessTable.WithVariable(
+            $"{RunEnvironment.WorkingDirVariable}={folders.Runs}/",
+            without:
+            [
+                $"{RunEnvironment.JobVariable}=", "SWARM_WORKER=",
+                .. Kept.Select(workspace => $"{RunEnvironment.WorkingDirVariable}={workspace}/"),
+            ]),
+    ];
 }

@@ -8,6 +8,9 @@ internal static partial class Log
     [LoggerMessage(1500, LogLevel.Information, "Run {Activity}.{Attempt} is canceled: {Reason}")]
     internal static partial void RunCanceled(ILogger logger, ActivityId activity, Attempt attempt, string reason);
 
+    [LoggerMessage(1504, LogLevel.Information, "Adopting {Activity}.{Attempt} from an earlier process of this agent")]
+    internal static partial void Adopting(ILogger logger, ActivityId activity, Attempt attempt);
+
     [LoggerMessage(1501, LogLevel.Error, "The outputs of {Activity}.{Attempt} are not published: {Reason}")]
     internal static partial void NotPublished(ILogger logger, ActivityId activity, Attempt attempt, string reason);
 

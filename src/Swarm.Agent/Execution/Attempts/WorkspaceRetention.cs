@@ -20,7 +20,7 @@ internal sealed class WorkspaceRetention
     private readonly Lock _gate = new();
 
     /// <summary>Loads the workspaces of previous processes, oldest first.</summary>
-    internal WorkspaceRetention(ExecutionOptions options, AgentFolders folders, TimeProvider time)
+    internal WorkspaceRetention(ExecutionOptions options, AgentFolders folders, RunRecords records, TimeProvider time)
     {
         _options = options;
         if (Directory.Exists(folders.Runs))
@@ -28,6 +28,7 @@ internal sealed class WorkspaceRetention
             DateTime old = time.GetUtcNow().UtcDateTime - s_unpublished;
             foreach (DirectoryInfo left in new DirectoryInfo(folders.Runs).EnumerateDirectories()
                 .SelectMany(campaign => campaign.EnumerateDirectories())
+                .Where(run => records.Find(run.FullName) is null)
                 .Where(run => run.LastWriteTimeUtc < old
                     || !(PublishItem.IsIn(run.FullName) || SavedJobHandle.IsIn(run.FullName)))
                 .OrderBy(run => run.LastWriteTimeUtc))
@@ -36,7 +37,7 @@ internal sealed class WorkspaceRetention
             }
 
             DropAllBut(options.MaxKeptWorkspaces);
-            _inherited = [.. _kept];
+            _inherited = [.. _kept, .. records.Found.Select(record => folders.Run(record.Activity, record.Attempt))];
             foreach (string campaign in Directory.EnumerateDirectories(folders.Runs))
             {
                 FileCalls.TryRemoveEmpty(campaign);
@@ -59,7 +60,7 @@ internal sealed class WorkspaceRetention
     /// <summary>Finalizes an attempt: releases its pins, and keeps or deletes its workspace.</summary>
     internal void Settle(AttemptScope attempt, ActivityOutcome outcome)
     {
-        attempt.Pins.Dispose();
+        attempt.Release();
         Workspace workspace = attempt.Workspace;
         bool full = outcome is ActivityOutcome.Failed { Code: ErrorCode.DiskFull };
         if (!workspace.IsCreated)
@@ -108,7 +109,7 @@ internal sealed class WorkspaceRetention
     }
 
     private bool Keeps(Workspace workspace, ActivityOutcome outcome) =>
-        outcome is not ActivityOutcome.Failed { Code: ErrorCode.DiskFull }
+        outcome is not (ActivityOutcome.Failed { Code: ErrorCode.DiskFull } or { Outage: not null })
         && (_options.KeepWorkspaces == KeepWorkspaces.Always
             || (_options.KeepWorkspaces == KeepWorkspaces.Failed
                 && (outcome is ActivityOutcome.Failed
