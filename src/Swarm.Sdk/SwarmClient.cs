@@ -115,6 +115,15 @@ public sealed class SwarmClient : IDisposable
         string campaign, ActivityPage? page, CancellationToken cancellationToken) =>
         new OutputPager(_link).ShowAsync(ShowRequestOf(campaign, page), cancellationToken);
 
+    /// <summary>Why activities of a campaign make no progress.</summary>
+    internal async Task<IReadOnlyList<Views.CampaignWait>> ListWaitsAsync(
+        string campaign, CancellationToken cancellationToken)
+    {
+        ShowCampaignRequest request = new() { Campaign = campaign, Limit = 1, SkipPublished = -1 };
+        return CampaignMapper.Of(await _link
+            .CallAsync((c, r, o) => c.ShowCampaignAsync(r, o), request, cancellationToken).ConfigureAwait(false)).Waits;
+    }
+
     /// <summary>Resolves a campaign selector to an id.</summary>
     internal async Task<string> IdOfAsync(string campaign, CancellationToken cancellationToken) =>
         (await SummaryOfAsync(campaign, cancellationToken).ConfigureAwait(false)).Id;
@@ -490,6 +499,10 @@ public sealed class SwarmClient : IDisposable
             (c, r, o) => c.StopAsync(r, o), request, cancellationToken).ConfigureAwait(false);
         return (reply.ProcessId, reply.Warning);
     }
+
+    /// <summary>Asks the agent to restart, and returns once it has checked its configuration.</summary>
+    internal Task RestartAsync(CancellationToken cancellationToken) =>
+        _link.CallAsync((c, r, o) => c.RestartAsync(r, o), new RestartRequest(), limit: null, cancellationToken);
 
     /// <summary>
     /// Lists the agent's downloads and its uploads to external storage since it started, largest first.

@@ -235,6 +235,9 @@ internal sealed class ControlService(
     public override Task<V1.StopReply> Stop(V1.StopRequest request, ServerCallContext context) =>
         OperateAsync(context, affectsSwarm: false, token => agents.StopAsync(request, token));
 
+    public override Task<V1.RestartReply> Restart(V1.RestartRequest request, ServerCallContext context) =>
+        OperateAsync(context, affectsSwarm: false, agents.RestartAsync);
+
     public override Task<V1.PoolStatusReply> PoolStatus(V1.PoolStatusRequest request, ServerCallContext context) =>
         HandleAsync(context, (_, token) => pool.StatusAsync(token));
 
@@ -304,7 +307,8 @@ internal sealed class ControlService(
 
     public override Task<V1.ListTriggersReply> ListTriggers(
         V1.ListTriggersRequest request, ServerCallContext context) =>
-        CatchUpAsync(context, triggers.ListAsync);
+        CatchUpAsync(context, (caller, token) => request.FailedOf.Length > 0
+            ? triggers.ListFailedAsync(request, caller, token) : triggers.ListAsync(caller, token));
 
     public override Task<V1.TriggerEntry> OrderTrigger(V1.OrderTriggerRequest request, ServerCallContext context) =>
         CatchUpAsync(context, (caller, token) => triggers.ChangeAsync(request, caller, token));

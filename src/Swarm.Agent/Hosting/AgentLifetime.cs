@@ -11,6 +11,7 @@ internal sealed class AgentLifetime(TimeProvider time) : ITaskSupervisor, IDispo
 
     private readonly TaskCompletionSource<string> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _interrupted = new();
+    private readonly CancellationTokenSource _restarting = new();
     private readonly TaskSet _watchers = new();
     private ShutdownRequest? _request;
     private int _holds;
@@ -24,11 +25,24 @@ internal sealed class AgentLifetime(TimeProvider time) : ITaskSupervisor, IDispo
     /// <summary>Canceled when the process receives a termination signal.</summary>
     internal CancellationToken Interrupted => _interrupted.Token;
 
+    /// <summary>Canceled by <c>swarm agent restart</c>.</summary>
+    internal CancellationToken Restarting => _restarting.Token;
+
     /// <summary>The first request from <c>swarm agent stop</c>, or null.</summary>
     internal ShutdownRequest? Request => Volatile.Read(ref _request);
 
     /// <inheritdoc/>
-    public void Dispose() => _interrupted.Dispose();
+    public void Dispose()
+    {
+        _interrupted.Dispose();
+        _restarting.Dispose();
+    }
+
+    internal void RequestRestart()
+    {
+        _restarting.Cancel();
+        _ended.TrySetResult("it was told to stop during a restart");
+    }
 
     internal void Interrupt()
     {

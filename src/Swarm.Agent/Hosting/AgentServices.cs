@@ -11,9 +11,11 @@ using Microsoft.Extensions.Options;
 using Swarm.Agent.Advising;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Control;
+using Swarm.Agent.Execution.Attempts;
 using Swarm.Agent.Pilots;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Rpc;
+using Swarm.Agent.Runtime;
 
 namespace Swarm.Agent.Hosting;
 
@@ -101,7 +103,7 @@ public static class AgentServices
 
     /// <summary>
     /// Starts the agent, waits until it should end and stops it. After a failure nothing is stopped in order: the
-    /// caller disposes the host, and the other members treat the agent as crashed.
+    /// caller exits or disposes the host, and the other members treat the agent as crashed.
     /// </summary>
     /// <exception cref="SwarmException">The agent cannot run as configured; the message names the remedy.</exception>
     public static async Task RunSwarmAgentAsync(this IHost host, CancellationToken cancellationToken)
@@ -123,8 +125,17 @@ public static class AgentServices
         await ((Task)lifetime.Ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await lifetime.WhenExitAllowedAsync();
         await lifetime.Ended;
+        if (lifetime.Restarting.IsCancellationRequested)
+        {
+            await host.Services.GetRequiredService<AgentRestart>().RunAsync();
+        }
+
         await host.StopAsync(CancellationToken.None);
     }
+
+    /// <summary>Whether a started agent has attempts, which disposing the host would end.</summary>
+    public static bool HasAttempts(this IHost host) => host.Services.GetRequiredService<ICoreReader>().IsRunning
+        && host.Services.GetRequiredService<ActivityRunner>().PendingTasks > 0;
 
     /// <summary>The error for a component that is resolved before the service that produces it has started.</summary>
     internal static InvalidOperationException NotStarted(IHostedService service) =>

@@ -5,6 +5,9 @@ namespace Swarm.Agent.Hosting;
 /// <summary>The log messages of this folder.</summary>
 internal static partial class Log
 {
+    [LoggerMessage(1090, LogLevel.Information, "restarting: programs, batch jobs and workers go on")]
+    internal static partial void Restarting(ILogger logger);
+
     [LoggerMessage(EventId = 1001, Level = LogLevel.Information,
         Message = "agent {Agent} serves {Endpoint} and {Socket}")]
     internal static partial void Serving(ILogger logger, AgentId agent, string endpoint, string socket);

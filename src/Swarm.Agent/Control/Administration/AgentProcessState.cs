@@ -56,6 +56,12 @@ internal sealed class AgentProcessState
     /// <summary>Called to request a stop.</summary>
     internal required Action<ShutdownRequest> StopRequested { get; init; }
 
+    /// <summary>Called to request a restart, which it may refuse.</summary>
+    internal required Func<CancellationToken, Task> RequestRestart { get; init; }
+
+    /// <summary>The number of its workers.</summary>
+    internal required Func<int> Workers { get; init; }
+
     internal required Func<IReadOnlyList<PilotStatus>> Pilots { get; init; }
 
     internal bool IsStopping { get; set; }

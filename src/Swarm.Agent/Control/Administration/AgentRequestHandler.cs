@@ -133,8 +133,21 @@ internal sealed class AgentRequestHandler(
         }
 
         string warning = keeper.IsRetiring ? "" : await copies.DescribeSoleCopiesAsync(cancellationToken);
+        string work = await reader.QueryAsync((core, _) => DescribeWork(core.Queries), cancellationToken);
+        if (work.Length > 0 && !keeper.IsRetiring)
+        {
+            warning = $"stopping ends {work} within {request.GraceMicros / 1_000_000} s; 'swarm agent restart' keeps "
+                + $"an agent's work running\n{warning}".TrimEnd();
+        }
+
         state.StopRequested(new ShutdownRequest(TimeSpan.FromMicroseconds(request.GraceMicros), request.WithBroker));
         return new V1.StopReply { ProcessId = Environment.ProcessId, Warning = warning };
+    }
+
+    internal async Task<V1.RestartReply> RestartAsync(CancellationToken cancellationToken)
+    {
+        await state.RequestRestart(cancellationToken);
+        return new V1.RestartReply();
     }
 
     internal async Task<V1.ListPluginsReply> PluginsAsync(
@@ -186,6 +199,22 @@ internal sealed class AgentRequestHandler(
         entry.Findings.AddRange(report.Findings);
         entry.Offers.AddRange(report.Offers);
         return entry;
+    }
+
+    private string DescribeWork(CoreQueries queries)
+    {
+        ILookup<bool, ActivityId> isJob = queries.Runs.Where(run => run.State != ActivityState.Assigned)
+            .Select(run => run.Activity)
+            .ToLookup(id => plugins.Find(queries.Find(id.Campaign)?.Graph.Activities[id.Index].Plugin ?? "")
+                is { WaitsElsewhere: true });
+        (int Count, string Noun)[] kinds =
+        [
+            (isJob[false].Count(), "running program"), (isJob[true].Count(), "batch job"), (state.Workers(), "worker"),
+            (state.Pilots().Count, "pilot"),
+        ];
+        return string.Join(
+            ", ",
+            kinds.Where(one => one.Count > 0).Select(one => $"{one.Count} {one.Noun}{(one.Count > 1 ? "s" : "")}"));
     }
 
     private V1.AgentStatusReply Describe(AgentCore core, Instant now)

@@ -1,0 +1,66 @@
+using Microsoft.Extensions.Logging;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Execution.Keeping;
+using Swarm.Agent.Runtime;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+
+namespace Swarm.Agent.Hosting;
+
+/// <summary>
+/// Restarts the agent as an announced crash: it tells the log, stops nothing, and replaces its process. The next one
+/// adopts the work in the same way in both cases.
+/// </summary>
+internal sealed class AgentRestart(
+    AgentOptions options,
+    ICoreReader reader,
+    AgentMailbox mailbox,
+    Keepers keepers,
+    AgentLifetime lifetime,
+    TimeProvider time,
+    ILogger<AgentRestart> logger,
+    IAgentProgram? program = null)
+{
+    private static readonly TimeSpan s_leaveTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_voteTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan s_replyTime = TimeSpan.FromMilliseconds(300);
+
+    /// <summary>Checks that a restart is safe, and requests it.</summary>
+    /// <exception cref="SwarmException">It is not; the agent goes on.</exception>
+    internal async Task RequestAsync(CancellationToken cancellationToken)
+    {
+        const string Drain = "run 'swarm agent drain', and restart it when it is idle";
+        (bool isIdle, bool hasLeases) = await reader.QueryAsync(
+            (core, _) => (core.Queries.IsIdle, core.Queries.Protocol >= ProtocolVersion.Leases), cancellationToken);
+        string? error = program is null || options.Shift.Lasts is not null
+                ? "it is a pilot, the agent of --local, or has shift.lasts; stop it and start another"
+            : !isIdle && !hasLeases ? $"its work would be lost before protocol {ProtocolVersion.Leases}; {Drain}"
+            : !isIdle && keepers.HasFailed ? $"its programs have no keeper (see its log); {Drain}"
+            : await program.GetRestartErrorAsync(options, cancellationToken);
+        if (error is not null || lifetime.Ended.IsCompleted)
+        {
+            throw new SwarmException(
+                ErrorCode.PeerRefused, $"agent '{options.Name}' was not restarted: {error ?? "it is stopping"}");
+        }
+
+        lifetime.RequestRestart();
+    }
+
+    /// <summary>Carries a request out. It returns only if the agent is told to stop meanwhile.</summary>
+    internal async Task RunAsync()
+    {
+        Log.Restarting(logger);
+        CancellationToken none = CancellationToken.None;
+        Task replied = Task.Delay(s_replyTime, time, none);
+        bool hasLeases = await reader.QueryAsync((core, _) => core.Queries.Protocol >= ProtocolVersion.Leases, none);
+        OperatorCommand command = hasLeases ? OperatorCommand.Restart : OperatorCommand.Leave;
+        await mailbox.PostAsync(new AgentInput.Operator(command), none);
+        await reader.WaitAsync(core => core.HasLeft, s_leaveTimeout, none);
+        await reader.WaitAsync(core => !core.Queries.NeedsVoteOf(core.Self), s_voteTimeout, none);
+        await replied;
+        if (!lifetime.Interrupted.IsCancellationRequested && lifetime.Request is null)
+        {
+            throw program!.Replace();
+        }
+    }
+}
