@@ -31,6 +31,7 @@ internal static class SwarmCommands
                 binder.WithLocal(Agent.StopCommand.Create(binder), LocalUse.Manage),
                 binder.WithLocal(Agent.StatusCommand.Create(binder), LocalUse.Manage),
                 binder.WithLocal(Agent.ListCommand.Create(binder)),
+                Agent.RestartCommand.Create(binder),
                 Agent.DrainCommand.Create(binder),
                 Agent.RetireCommand.Create(binder),
                 binder.WithLocal(Agent.LogsCommand.Create(binder), LocalUse.Manage),
@@ -85,6 +86,7 @@ internal static class SwarmCommands
                 ManagedRuntime.IsPresent ? Trigger.AddCommand.CreateUpdate(binder) : null,
                 Trigger.ListCommand.Create(binder),
                 Trigger.OrderCommand.CreatePause(binder), Trigger.OrderCommand.CreateResume(binder),
+                Trigger.RetryCommand.Create(binder),
                 Trigger.OrderCommand.CreateRemove(binder)),
             Group(
                 "site", "Link this swarm to others, so that they delegate activities to each other",

@@ -23,9 +23,10 @@ internal static class AgentHost
     internal static Type Options => typeof(AgentOptions);
 
     /// <summary>Runs an agent.</summary>
+    /// <param name="program">Lets its work outlive this process; null if no other will follow.</param>
     /// <exception cref="SwarmException">This host cannot run it as configured.</exception>
     internal static async Task RunAsync(
-        IConfiguration configuration, Terminal terminal, CancellationToken cancellationToken)
+        IConfiguration configuration, Terminal terminal, IAgentProgram? program, CancellationToken cancellationToken)
     {
         AgentOptions options = Resolve(OptionsOf(configuration));
         // An empty builder uses less memory and ignores settings files in the current directory.
@@ -47,6 +48,11 @@ internal static class AgentHost
         }
 
         builder.Services.AddSwarmAgent(options, new PilotScriptWriter(configuration));
+        if (program is not null)
+        {
+            builder.Services.AddSingleton(program);
+        }
+
         if (telemetry.Metrics || options.Metrics.Port is not null)
         {
             builder.Services.AddSwarmMonitoring();
@@ -60,7 +66,28 @@ internal static class AgentHost
             builder.WebHost.ConfigureKestrel(kestrel => kestrel.ListenUnixSocket(second.Location));
         }
 
-        await using WebApplication app = builder.Build();
+        WebApplication app = builder.Build();
+        try
+        {
+            await ServeAsync(app, options, telemetry, cancellationToken);
+        }
+        finally
+        {
+            if (program is not null && !cancellationToken.IsCancellationRequested && app.HasAttempts())
+            {
+                // It has failed. As after a kill, the next process adopts them, so only the log is flushed.
+                Array.ForEach([.. app.Services.GetServices<ILoggerProvider>()], log => log.Dispose());
+            }
+            else
+            {
+                await app.DisposeAsync();
+            }
+        }
+    }
+
+    private static async Task ServeAsync(
+        WebApplication app, AgentOptions options, TelemetrySettings telemetry, CancellationToken cancellationToken)
+    {
         if (telemetry.IsEnabled)
         {
             AgentTelemetry.Start(app.Services);
@@ -111,7 +138,8 @@ internal static class AgentHost
         });
     }
 
-    private static AgentOptions Resolve(AgentOptions options)
+    /// <summary>Checks the host and the values of the settings, and returns the address to listen at.</summary>
+    internal static IPAddress Validate(AgentOptions options)
     {
         if (SystemVersions.OfThisHost().Problem is { } tooOld)
         {
@@ -131,15 +159,18 @@ internal static class AgentHost
                 + "0.0.0.0 for all interfaces, or 127.0.0.1 for loopback only.");
         }
 
+        return address;
+    }
+
+    private static AgentOptions Resolve(AgentOptions options)
+    {
+        IPAddress address = Validate(options);
         string root = PrepareRoot(options);
         int port = options.Port == 0 ? ChooseAndSavePort(options.State, address) : options.Port;
         RequireFree(address, port);
-        if (options.Metrics is { Port: { } metricsPort, Listen: var listen }
-            && ProbePort(IPAddress.Parse(listen), metricsPort) is { } refused)
+        if (options.Metrics.Port is { } metricsPort)
         {
-            throw new HostConfigurationException(
-                $"The metrics port {metricsPort} of {listen} cannot be bound: {refused.Message}. Correct "
-                + "'metrics.port' or 'metrics.listen'.");
+            RequireFreeForMetrics(options.Metrics.Listen, metricsPort);
         }
 
         return options with
@@ -156,11 +187,14 @@ internal static class AgentHost
         ?? (listen.Equals(IPAddress.Any) || listen.Equals(IPAddress.IPv6Any) ? $"{Environment.MachineName}:{port}"
             : null);
 
+    internal static string RootOf(AgentOptions options) =>
+        options.Fabric.Root.Length > 0 ? options.Fabric.Root : Path.Combine(options.State, "data");
+
     /// <summary>Creates the data root, and returns it.</summary>
     /// <exception cref="HostConfigurationException">It cannot be written.</exception>
     internal static string PrepareRoot(AgentOptions options)
     {
-        string root = options.Fabric.Root.Length > 0 ? options.Fabric.Root : Path.Combine(options.State, "data");
+        string root = RootOf(options);
         try
         {
             Directory.CreateDirectory(Path.Combine(root, ".swarm"));
@@ -176,7 +210,7 @@ internal static class AgentHost
     }
 
     // A recording covers one process, and an earlier one must not be overwritten.
-    private static string RequireNew(string recording) =>
+    internal static string RequireNew(string recording) =>
         File.Exists(recording)
             ? throw new HostConfigurationException(
                 $"The recording '{recording}' already exists. Name another file with --record, or move this one.")
@@ -213,7 +247,17 @@ internal static class AgentHost
         return port;
     }
 
-    private static void RequireFree(IPAddress address, int port)
+    internal static void RequireFreeForMetrics(string listen, int port)
+    {
+        if (ProbePort(IPAddress.Parse(listen), port) is { } refused)
+        {
+            throw new HostConfigurationException(
+                $"The metrics port {port} of {listen} cannot be bound: {refused.Message}. Correct 'metrics.port' or "
+                + "'metrics.listen'.");
+        }
+    }
+
+    internal static void RequireFree(IPAddress address, int port)
     {
         if (ProbePort(address, port) is { } refused)
         {

@@ -43,8 +43,10 @@ internal sealed class FolderLease(string folder, LeaseRecord own, TimeProvider t
         {
             LeaseRecord? holder = LeaseRecord.Read(folder);
             isTakeover = holder is null || (holder.Host, holder.ProcessSpace) != (own.Host, own.ProcessSpace);
+
+            // A restart keeps the process id, and finds its own record.
             if (isTakeover ? await IsRenewedAsync(seen, holder, note, cancellationToken)
-                : new PidFile(holder!.ProcessId, holder.StartTicks).IsAlive())
+                : holder != own && new PidFile(holder!.ProcessId, holder.StartTicks).IsAlive())
             {
                 throw InUse();
             }

@@ -21,6 +21,9 @@ internal static class StartCommand
     {
         /// <summary>The time allowed for a background agent to become ready.</summary>
         internal TimeSpan ReadyTimeout { get; init; } = TimeSpan.FromSeconds(60);
+
+        /// <summary>The running agent for which the settings are only checked; null to start one.</summary>
+        internal string? Replaces { get; init; }
     }
 
     internal static Command Create(CommandBinder binder)
@@ -30,14 +33,18 @@ internal static class StartCommand
         {
             Description = "Run in the background; return once the agent is ready",
         };
-        Command command = new("start", "Start an agent (in the foreground by default)") { detach };
+        Option<string?> check = new(RestartCheck.Flag) { Hidden = true };
+        Command command = new("start", "Start an agent (in the foreground by default)") { detach, check };
         flags.AddTo(command);
         return binder.Bind(
             command,
             parsed => new Options(
                 flags.Read(parsed),
                 parsed.GetValue(detach),
-                [.. parsed.Tokens.Select(token => token.Value).Where(word => word is not ("--detach" or "-d"))]),
+                [.. parsed.Tokens.Select(token => token.Value).Where(word => word is not ("--detach" or "-d"))])
+            {
+                Replaces = parsed.GetValue(check),
+            },
             RunAsync);
     }
 
@@ -49,6 +56,12 @@ internal static class StartCommand
         if (!options.Detach)
         {
             Handover.IfNeededBy(settings, cancellationToken);
+        }
+
+        if (options.Replaces is { } running)
+        {
+            await RestartCheck.RunAsync(settings, running, context.Time, cancellationToken);
+            return ExitCode.Done;
         }
 
         if (!options.Detach && config.Settings.Configuration[nameof(AgentOptions.LogFormat)] == nameof(LogFormat.Json))
@@ -76,7 +89,9 @@ internal static class StartCommand
         PidFile.OfThisProcess.Write(config.StateFolder);
         try
         {
-            await HostAsync(config, context, cancellationToken);
+            // A pilot's programs end with its batch job.
+            AgentProgram? program = settings.Shift.For is null ? new(options.Arguments) : null;
+            await HostAsync(config, program, context, cancellationToken);
             return ExitCode.Done;
         }
         finally
@@ -86,13 +101,13 @@ internal static class StartCommand
     }
 
     private static async Task HostAsync(
-        ResolvedAgentConfig config, CommandContext context, CancellationToken cancellationToken)
+        ResolvedAgentConfig config, AgentProgram? program, CommandContext context, CancellationToken cancellationToken)
     {
         using CancellationTokenSource ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Task greeting = AnnounceReadyAsync(config, context, ended.Token);
         try
         {
-            await AgentHost.RunAsync(config.Settings.Configuration, context.Terminal, cancellationToken);
+            await AgentHost.RunAsync(config.Settings.Configuration, context.Terminal, program, cancellationToken);
         }
         catch (SwarmException refused) when (refused.Code is ErrorCode.PluginRefused or ErrorCode.BrokerUnavailable)
         {

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Diagnostics;
 using Swarm.Agent.EventLog.Broker;
+using Swarm.Agent.Execution.Keeping;
 using Swarm.Analysis.Statistics;
 using Swarm.Cli.Output;
 using Swarm.Model;
@@ -69,13 +70,26 @@ internal static class StopCommand
         Options options, AgentAddress address, CommandContext context, CancellationToken cancellationToken)
     {
         options = options with { WithBroker = options.WithBroker || context.Local is not null };
-        if (options.WithBroker && address.Socket is { } socket && !AgentLocator.IsListening(socket)
-            && StateFolderOf(address, context) is { } state && PidFile.Read(state)?.IsAlive() != true
-            && OrphanedBroker.Find(state) is { } broker)
+        if (address.Socket is { } socket && !AgentLocator.IsListening(socket)
+            && StateFolderOf(address, context) is { } state && PidFile.Read(state)?.IsAlive() != true)
         {
-            await OrphanedBroker.EndAsync(state, context.Time, cancellationToken);
-            context.Terminal.WriteMessage($"Agent '{address}' was not running. Its broker has been stopped.");
-            return broker;
+            bool hadPrograms = await KeeperFiles.EndAllAsync(state, context.Time, cancellationToken);
+            if (hadPrograms)
+            {
+                context.Terminal.WriteMessage($"Agent '{address}' was not running. Its programs have been ended.");
+            }
+
+            if (options.WithBroker && OrphanedBroker.Find(state) is { } broker)
+            {
+                await OrphanedBroker.EndAsync(state, context.Time, cancellationToken);
+                context.Terminal.WriteMessage($"Agent '{address}' was not running. Its broker has been stopped.");
+                return broker;
+            }
+
+            if (hadPrograms)
+            {
+                return PidFile.Read(state)?.ProcessId ?? 0;
+            }
         }
 
         using SwarmClient client = SwarmClient.Connect([address]);
@@ -99,6 +113,11 @@ internal static class StopCommand
             target.Kill();
             await IsGoneAsync(IsAliveAsync, s_margin, context, cancellationToken);
             context.Terminal.WriteMessage($"Agent '{address}' did not exit; its process {processId} was killed.");
+            if (StateFolderOf(address, context) is { } folder)
+            {
+                await KeeperFiles.EndAllAsync(folder, context.Time, cancellationToken);
+            }
+
             await HandleOrphanedBrokerAsync(options, address, context, cancellationToken);
         }
 
@@ -144,7 +163,7 @@ internal static class StopCommand
         {
             (int processId, string warning) =
                 await client.StopWithWarningAsync(options.Grace, options.WithBroker, cancellationToken);
-            context.Terminal.Warn(warning.Length == 0 ? [] : [warning]);
+            context.Terminal.Warn(warning.Split('\n', StringSplitOptions.RemoveEmptyEntries));
             return (processId, listener?.ProcessId == processId ? listener : null, true);
         }
         catch (SwarmException unreachable) when (unreachable.Code == ErrorCode.PeerUnreachable)

@@ -62,7 +62,7 @@ internal static class ServeCommand
             using AgentLeases leases = await AgentLeases.AcquireAsync(options, context, stop.Token);
             CampaignPaths.Enable(folder.Path);
             LocalVariables.Write(folder, options.Execution.PassEnvironment, context.Variable);
-            await AgentHost.RunAsync(settings.Configuration, context.Terminal, stop.Token);
+            await AgentHost.RunAsync(settings.Configuration, context.Terminal, program: null, stop.Token);
         }
         catch (SwarmException refused) when (refused.Code is ErrorCode.BrokerUnavailable)
         {

@@ -1,0 +1,45 @@
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Hosting;
+using Swarm.Plugins;
+using Swarm.Sdk;
+
+namespace Swarm.Cli.Agent;
+
+/// <summary>Starts an agent's command line again, with the release that is installed now.</summary>
+/// <param name="arguments">The arguments of its start.</param>
+internal sealed class AgentProgram(IReadOnlyList<string> arguments) : IAgentProgram
+{
+    public IReadOnlyList<string> Command { get; } = SelfExecutable.CommandPrefix();
+
+    private string[] CommandLine => [InstalledAs(Command[0]), .. Command.Skip(1), .. arguments];
+
+    public async Task<string?> GetRestartErrorAsync(AgentOptions running, CancellationToken cancellationToken)
+    {
+        string[] words = CommandLine;
+        ProcessSpec check = new()
+        {
+            FileName = words[0],
+            Arguments = [.. words[1..], RestartCheck.Flag, RestartCheck.Describe(running)],
+            WorkingDirectory = "",
+            Environment = new Dictionary<string, string>(),
+            TimeLimit = TimeSpan.FromMinutes(2),
+        };
+        ProcessResult result = await new HostProcessRunner().RunAsync(check, cancellationToken);
+        return result is { End: ProcessEnd.Exited, ExitCode: 0 } ? null
+            : result.ErrorTail.Trim() is [_, ..] error ? error.ReplaceLineEndings(" ")
+            : $"'{words[0]}' exited with code {result.ExitCode}; install Swarm again";
+    }
+
+    public Exception Replace()
+    {
+        string[] words = CommandLine;
+        return new HostConfigurationException(
+            $"'{words[0]}' cannot be started: {Handover.To(words[0], words)}. Install Swarm, and start the agent.");
+    }
+
+    /// <summary>install.sh puts each build into a folder of its own, and points a link at the newest.</summary>
+    internal static string InstalledAs(string program) =>
+        Path.GetDirectoryName(Path.GetDirectoryName(program)) is { } builds
+        && File.Exists(Path.Combine(builds, ".installed-by-install-sh"))
+            ? Path.Combine(builds, "current", Path.GetFileName(program)) : program;
+}
