@@ -19,8 +19,11 @@ public sealed class LifetimeMonitor(LifetimeRules rules)
         _busyAt = isBusy || !_wasMember ? now : _busyAt;
         _wasMember |= isMember;
         _connectedAt = isDisconnected ? _connectedAt : now;
+
+        // Its programs would end with it.
+        long cutOffMicros = isBusy ? LeaseRule.MaxMicros : rules.DisconnectedMicros;
         return now >= rules.EndsAt ? "it reached the end of its lifetime"
-            : now.Since(_connectedAt) >= rules.DisconnectedMicros ? "it is cut off from the agent that launched it"
+            : now.Since(_connectedAt) >= cutOffMicros ? "it is cut off from the agent that launched it"
             : now.Since(_busyAt) >= rules.IdleMicros ? $"it was idle for {rules.IdleMicros / 1_000_000} s"
             : null;
     }

@@ -47,10 +47,12 @@ public sealed class LifetimeMonitorTests
         LifetimeMonitor monitor = new(new LifetimeRules(null, null));
         Assert.Null(monitor.GetLeaveReason(isMember: true, isBusy: true, isDisconnected: true, At(119)));
         Assert.Null(monitor.GetLeaveReason(isMember: true, isBusy: true, isDisconnected: false, At(130)));
-        Assert.Null(monitor.GetLeaveReason(isMember: true, isBusy: true, isDisconnected: true, At(249)));
+        Assert.Null(monitor.GetLeaveReason(isMember: true, isBusy: false, isDisconnected: true, At(249)));
         Assert.Equal(
             "it is cut off from the agent that launched it",
-            monitor.GetLeaveReason(isMember: true, isBusy: true, isDisconnected: true, At(250)));
+            monitor.GetLeaveReason(isMember: true, isBusy: false, isDisconnected: true, At(250)));
+        Assert.Null(monitor.GetLeaveReason(isMember: true, isBusy: true, isDisconnected: true, At(2529)));
+        Assert.NotNull(monitor.GetLeaveReason(isMember: true, isBusy: true, isDisconnected: true, At(2530)));
     }
 
     private static Instant At(long seconds) => new(seconds * Second);
