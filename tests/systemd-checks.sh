@@ -53,11 +53,29 @@ check_sandbox first
 if grep ' /proc/' "/proc/$agent/mounts"; then fail "the unit covers parts of /proc"; fi
 echo "ok: a job in a sandbox"
 
+mkdir long
+cat >long/workflow.yml <<END
+pegasus: "5.0"
+name: long
+transformationCatalog:
+  transformations:
+    - {name: sh, sites: [{name: local, pfn: /bin/sh, type: installed}]}
+jobs:
+  - {type: job, name: sh, id: wait, arguments: [-c, "sleep 599; true"]}
+END
+swarm campaign run long/workflow.yml --detach
+program=$(await pgrep --exact --full 'sleep 599')
+touch "/proc/$agent/root/tmp/kept"
+systemctl reload swarm-agent
 systemctl kill --kill-who=main --signal=KILL swarm-agent
 await has NRestarts 1
 await has ActiveState active
 check_sandbox second
-echo "ok: a restart after SIGKILL"
+agent=$(systemctl show swarm-agent --value --property MainPID)
+[ -e "/proc/$agent/root/tmp/kept" ] || fail "the crash has emptied /tmp"
+kill "$program" || fail "the program has not survived"
+timeout 60 swarm campaign watch long || fail "the program was not adopted"
+echo "ok: a program outlives a reload and SIGKILL"
 
 runuser -u swarm -- env XDG_STATE_HOME=/var/lib XDG_RUNTIME_DIR=/run swarm ca token --for other --output quiet \
   | swarm ca join -
