@@ -1,5 +1,7 @@
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Execution.Attempts;
+using Swarm.Agent.Execution.Context;
+using Swarm.Agent.Execution.Keeping;
 using Swarm.Agent.Execution.PluginCalls;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Storage.Workspaces;
@@ -91,16 +93,21 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
         PublishItem.Write(run, [PublishItem.Read(run)[0] with { PrecedesResult = precedesResult }]);
         File.Delete(Path.Combine(_site.Root, $"campaigns/{order.Activity.Campaign}/make/x"));
         _site.Write($"campaigns/{order.Activity.Campaign}/make/x", "newer");
+        using Keepers keepers = new(_site.Root, command: null, null!, null!);
+        using RunRecords records = new(_site.Folders);
         ActivityRunner later = new(
             new ExecutionOptions(),
             _site.Agent,
             new PluginCatalog([]),
             null!,
+            keepers,
+            records,
             _site.Staging,
             _site.Mailbox,
             TimeProvider.System,
             Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance)
         {
+            ConfirmHeld = null!,
             CheckpointPeers = null!,
             CheckGenerated = null!,
             HasUntriedAgent = null!,

@@ -2,6 +2,8 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging.Abstractions;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Execution.Attempts;
+using Swarm.Agent.Execution.Context;
+using Swarm.Agent.Execution.Keeping;
 using Swarm.Agent.Execution.PluginCalls;
 using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Execution.Spawning;
@@ -31,6 +33,8 @@ internal sealed class TestSite : IAsyncDisposable
 
     private readonly TempFolder _folder = new();
     private readonly PidRegistry _records;
+    private readonly Keepers _keepers;
+    private readonly RunRecords _attempts;
     private readonly PluginCatalog _plugins;
     private readonly ProcessRunner _processes;
     private readonly CancellationTokenSource _stop = new();
@@ -87,9 +91,13 @@ internal sealed class TestSite : IAsyncDisposable
             Processes = _processes,
             Time = TimeProvider.System,
         });
+        _keepers = new Keepers(Root, command: null, _processes, NullLogger.Instance);
+        _attempts = new RunRecords(Folders);
         Runner = new ActivityRunner(
-            execution, Agent, _plugins, _processes, Staging, Mailbox, net.RunTime, NullLogger.Instance)
+            execution, Agent, _plugins, _processes, _keepers, _attempts, Staging, Mailbox, net.RunTime,
+            NullLogger.Instance)
         {
+            ConfirmHeld = (_, _) => default,
             CheckpointPeers = (_, _) => Task.FromResult<Member[]>([]),
             CheckGenerated = (_, _, _) => Task.FromResult<CampaignProblem[]>([]),
             HasUntriedAgent = (_, _) => Task.FromResult(true),
@@ -180,6 +188,8 @@ internal sealed class TestSite : IAsyncDisposable
         await _stop.CancelAsync();
         await _pump;
         _processes.Dispose();
+        _keepers.Dispose();
+        _attempts.Dispose();
         _records.Dispose();
         _stop.Dispose();
         _folder.Dispose();
