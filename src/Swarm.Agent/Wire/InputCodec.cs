@@ -126,6 +126,13 @@ internal static class InputCodec
             WorkerCodec.Read(WireCheck.Required(wire.WorkerJoined.Shape, "a worker's shape")),
             wire.WorkerJoined.RemainingMicros),
         Kind.WorkerLeft => new InputCase.WorkerLeft(wire.WorkerLeft),
+        Kind.WorkerRun => new InputCase.WorkerRunFound(
+            ReadActivity(wire.WorkerRun.Activity),
+            ReadAttempt(wire.WorkerRun.Activity),
+            wire.WorkerRun.Name,
+            WorkerCodec.Read(WireCheck.Required(wire.WorkerRun.Shape, "a worker's shape"))),
+        Kind.Storing => new InputCase.RunStoring(ReadActivity(wire.Storing), ReadAttempt(wire.Storing)),
+        Kind.Parked => new InputCase.RunParked(ReadActivity(wire.Parked), ReadAttempt(wire.Parked)),
         Kind.Held => new InputCase.OutputsHeld(ReadActivity(wire.Held)),
         _ => throw new FormatException("a step is of a kind that this version does not know"),
     };
@@ -171,6 +178,17 @@ internal static class InputCodec
             },
         },
         InputCase.WorkerLeft left => new V1.RecordedStep { WorkerLeft = left.Name },
+        InputCase.WorkerRunFound found => new V1.RecordedStep
+        {
+            WorkerRun = new Raw.WorkerRun
+            {
+                Activity = Write(found.Activity, found.Attempt),
+                Name = found.Name,
+                Shape = WorkerCodec.Write(found.Shape),
+            },
+        },
+        InputCase.RunStoring run => new V1.RecordedStep { Storing = Write(run.Activity, run.Attempt) },
+        InputCase.RunParked run => new V1.RecordedStep { Parked = Write(run.Activity, run.Attempt) },
         InputCase.OutputsHeld held => new V1.RecordedStep { Held = Write(held.Activity, default) },
         _ => throw Invariant.Unreachable(input),
     };
@@ -180,6 +198,7 @@ internal static class InputCodec
         OperatorCommand.Drain => Simple.Drain,
         OperatorCommand.Resume => Simple.Resume,
         OperatorCommand.Leave => Simple.Leave,
+        OperatorCommand.Restart => Simple.Restart,
         _ => throw Invariant.Unreachable(command),
     };
 
@@ -191,6 +210,7 @@ internal static class InputCodec
         Simple.Drain => new InputCase.Operator(OperatorCommand.Drain),
         Simple.Resume => new InputCase.Operator(OperatorCommand.Resume),
         Simple.Leave => new InputCase.Operator(OperatorCommand.Leave),
+        Simple.Restart => new InputCase.Operator(OperatorCommand.Restart),
         _ => throw new FormatException("a step is of a kind that this version does not know"),
     };
 

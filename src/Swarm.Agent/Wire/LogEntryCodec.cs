@@ -123,7 +123,7 @@ internal static class LogEntryCodec
         EntryCase.Joining joining => new PoolEntry { Joining = MembershipEntryCodec.Write(joining) },
         EntryCase.Leaving leaving => new PoolEntry
         {
-            Leaving = new Raw.Leaving { Incarnation = leaving.Incarnation.Sequence },
+            Leaving = new Raw.Leaving { Incarnation = leaving.Incarnation.Sequence, IsRestart = leaving.IsRestart },
         },
         EntryCase.ViewInstalled installed => new PoolEntry { ViewInstalled = MembershipEntryCodec.Write(installed) },
         EntryCase.RingsInstalled installed => new PoolEntry { RingsInstalled = RingCodec.Write(installed) },
@@ -220,7 +220,8 @@ internal static class LogEntryCodec
     {
         Kind.Founded => MembershipEntryCodec.Read(entry.Founded),
         Kind.Joining => MembershipEntryCodec.Read(entry.Joining),
-        Kind.Leaving => new EntryCase.Leaving(new Incarnation(entry.Leaving.Incarnation)),
+        Kind.Leaving =>
+            new EntryCase.Leaving(new Incarnation(entry.Leaving.Incarnation)) { IsRestart = entry.Leaving.IsRestart },
         Kind.ViewInstalled => MembershipEntryCodec.Read(entry.ViewInstalled),
         Kind.RingsInstalled => RingCodec.Read(entry.RingsInstalled),
         Kind.LossClaimed => MembershipEntryCodec.Read(entry.LossClaimed),

@@ -72,6 +72,12 @@ public abstract record AgentInput
     /// <summary>A local run advanced to its next stage.</summary>
     public sealed record RunAdvanced(RunReport Report) : AgentInput;
 
+    /// <summary>The programs of a local run have ended, so its time limit no longer applies.</summary>
+    public sealed record RunStoring(ActivityId Activity, Attempt Attempt) : AgentInput;
+
+    /// <summary>A local run starts no more programs, and gives up its resources while it waits.</summary>
+    public sealed record RunParked(ActivityId Activity, Attempt Attempt) : AgentInput;
+
     /// <summary>A local run ended.</summary>
     public sealed record RunEnded(RunResult Result) : AgentInput;
 
@@ -112,6 +118,10 @@ public abstract record AgentInput
 
     /// <summary>A worker takes no more work. Each of its runs still reports its end.</summary>
     public sealed record WorkerLeft(string Name) : AgentInput;
+
+    /// <summary>An earlier process of this agent left a run on a worker. It precedes the run's adoption.</summary>
+    public sealed record WorkerRunFound(ActivityId Activity, Attempt Attempt, string Name, WorkerShape Shape)
+        : AgentInput;
 
     /// <summary>An operator command.</summary>
     public sealed record Operator(OperatorCommand Command) : AgentInput;

@@ -119,8 +119,12 @@ public abstract partial record LogEntry
         public int Protocol { get; init; } = ProtocolVersion.Latest;
     }
 
-    /// <summary>The author's process has no more runs and requests removal from the next view.</summary>
-    public sealed record Leaving(Incarnation Incarnation) : LogEntry;
+    /// <summary>The author's process requests removal from the next view.</summary>
+    public sealed record Leaving(Incarnation Incarnation) : LogEntry
+    {
+        /// <summary>Whether another process follows, and takes over its attempts.</summary>
+        public bool IsRestart { get; init; }
+    }
 
     /// <summary>Installs a view if its votes are valid.</summary>
     /// <param name="View">The view.</param>

@@ -11,4 +11,7 @@ public enum OperatorCommand
 
     /// <summary>Release the runs that have not started, and leave the view.</summary>
     Leave = 2,
+
+    /// <summary>As <see cref="Leave"/>, but the started runs stay open for the agent's next process.</summary>
+    Restart = 3,
 }

@@ -17,6 +17,12 @@ public sealed record RunOrder(
     /// <summary>The activity with raised limits, or without resources for a reuse check; null if as declared.</summary>
     public ActivitySpec? Adjusted { get; init; }
 
+    /// <summary>
+    /// Whether an earlier process of this agent held this very attempt. Its run is followed and never started; without
+    /// one, the attempt is released with <see cref="ErrorCode.AgentLost"/>.
+    /// </summary>
+    public bool IsAdopted { get; init; }
+
     /// <summary>The worker that starts its programs; null if the agent does.</summary>
     public string? Worker { get; init; }
 

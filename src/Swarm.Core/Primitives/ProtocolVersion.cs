@@ -110,6 +110,15 @@ public static class ProtocolVersion
     /// <summary>A resume compares the user's files by staged name and content, wherever they are.</summary>
     public const int MovedFiles = 19;
 
+    /// <summary>An attempt has a lease, during which it outlives its holder's membership.</summary>
+    public const int Leases = 20;
+
+    /// <summary>Work waits for a source, a server or disk space until a deadline, without using up attempts.</summary>
+    public const int Waits = 20;
+
+    /// <summary>An agent's speed is measured only against other agents' runs of the same kind.</summary>
+    public const int LikeWork = 20;
+
     /// <summary>The highest version that this build supports.</summary>
-    public const int Latest = 19;
+    public const int Latest = 20;
 }
