@@ -1,4 +1,5 @@
 using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 
 namespace Swarm.Core.Queries;
 
@@ -17,6 +18,9 @@ public sealed record ActivitySnapshot(
 
     /// <summary>A one-line progress note for the open attempt; may be empty.</summary>
     public string Note { get; init; } = "";
+
+    /// <summary>The last note of the run itself, also while its agent is unreachable.</summary>
+    public string ReportedNote => LeaseNote.Reported(Note);
 
     /// <summary>Whether its result was taken from the campaign that this one resumes.</summary>
     public bool IsReused { get; init; }

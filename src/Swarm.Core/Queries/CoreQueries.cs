@@ -61,6 +61,9 @@ public sealed class CoreQueries
     /// <summary>The triggers.</summary>
     public TriggerQueries Triggers => new(_state);
 
+    /// <summary>The work that makes no progress.</summary>
+    public StallQueries Stalls => new(_state, this);
+
     /// <summary>The retention and the pins.</summary>
     public RetentionQueries Retention => new(_state);
 
@@ -114,6 +117,14 @@ public sealed class CoreQueries
 
     /// <summary>The runs assigned to this agent.</summary>
     public IEnumerable<(ActivityId Activity, Attempt Attempt, ActivityState State, Instant Since)> Runs => _runs.Held;
+
+    /// <summary>The attempts that wait for an unreachable agent.</summary>
+    public IEnumerable<LeaseSnapshot> Leases =>
+        _state.Ledger.Awaited.Select(one => new LeaseSnapshot(one.Activity, one.Holder, one.UntilMicros));
+
+    /// <summary>Whether a member holds an attempt, and has reported it in time.</summary>
+    public bool IsHeldBy(MemberKey member, ActivityId activity, Attempt attempt) =>
+        _state.Ledger.IsSecure(activity, attempt, member);
 
     /// <summary>The members and joiners.</summary>
     public IEnumerable<Member> Candidates => _state.Views.Roster.Candidates;
@@ -324,8 +335,14 @@ public sealed class CoreQueries
                 [$"it waits for {campaign.Owner} to run 'swarm activity approve {id}/@{index}' or 'reject'"],
             ActivityState.Created when HookTransitions.IsHeld(campaign, index) =>
                 ["it is a hook, and its event has not happened"],
+            ActivityState.Created when note.Length > 0 => [$"it is {note}"],
             ActivityState.Created => [.. ExplainDependencies(campaign, index)],
             ActivityState.Queued => [.. ExplainQueued(campaign, index, now, draining)],
+            _ when Leases.Any(lease => lease.Activity == new ActivityId(id, index)) =>
+            [
+                $"attempt {record.Attempt} is at {record.Holder.Agent}{progress}",
+                $"if that host is gone for good, 'swarm agent evict {record.Holder.Agent}' ends the wait",
+            ],
             ActivityState.Assigned =>
                 [$"attempt {record.Attempt} is assigned to {record.Holder.Agent}, which has not reported a start"],
             ActivityState.StagingIn =>
@@ -335,8 +352,14 @@ public sealed class CoreQueries
             ActivityState.Completed => [$"it was completed by {record.Holder.Agent} in attempt {record.Attempt}"],
             _ => [$"it is {record.State.ToString().ToLowerInvariant()}"],
         };
-        return [.. reasons, .. ExplainMissing(campaign, index), .. sites];
+        return [.. reasons, .. ExplainMissing(campaign, index), .. sites, .. ExplainRatings(campaign, index)];
     }
+
+    private IEnumerable<string> ExplainRatings(CampaignRecord campaign, int index) =>
+        from member in View.Members
+        let times = member.Capabilities.SpeedPermille / _state.Performance.SpeedOf(member)
+        where times > 1 && member.Capabilities.CanRun(member.Agent, campaign.Owner, campaign.Spec(index))
+        select $"{member.Agent} is rated {times} times slower than its configured speed, from its recent runs";
 
     private static IEnumerable<string> ExplainMissing(CampaignRecord campaign, int index)
     {

@@ -229,11 +229,19 @@ internal sealed partial class ReplicatedState
     {
         Ledger.BeginEntry(AppliedSequence, BrokerMicros, WorkMicros, Views.Protocol);
         Ledger.Ready.BeginEntry(AppliedSequence, BrokerMicros, Views.Protocol);
+        Performance.BeginEntry(Views.Protocol);
     }
 
     // The steps that follow from the changes of any entry.
     private void EndEntry(AgentInput.LogEntryRead entry, ApplyResult result)
     {
+        if (result.IsViewNew || result.AffectsSites || entry.Event is LogEntry.MemberEvicted or LogEntry.WorkersOffered)
+        {
+            Ledger.ReviewLeases();
+            Ledger.EndIrreplaceableWaits();
+        }
+
+        Ledger.WakeDue(result);
         Ledger.ReleaseUnblocked(result);
         HookTransitions.Settle(Ledger, result);
         UpdateStatistics(result);
@@ -334,6 +342,11 @@ internal sealed partial class ReplicatedState
             Ledger.OnProcessSurvived(new MemberKey(entry.Author, before));
         }
 
+        if (result.IgnoreReason is null && entry.Event is LogEntry.Leaving leaving)
+        {
+            Ledger.OnLeaving(new MemberKey(entry.Author, leaving.Incarnation), leaving.IsRestart);
+        }
+
         result.IsViewNew = Views.View.Epoch != epoch;
         if (result.IsViewNew)
         {
@@ -344,11 +357,13 @@ internal sealed partial class ReplicatedState
             Ledger.OnViewChanged(
                 View, agent => Views.Roster.IsLeaving(agent) || Views.Bans.GetEvictionReason(agent) is not null,
                 result);
+            Sites.UpdateNotes();
         }
 
         if (result.IsViewNew || entry.Event is LogEntry.MemberEvicted)
         {
             Ledger.EndWaits();
+            Ledger.WakeReaders(result);
         }
     }
 

@@ -19,7 +19,7 @@ public sealed class DeadlineTests
     public DeadlineTests()
     {
         SoloSwarm swarm = new();
-        swarm.Submit(new ActivitySpec { Name = "a", Plugin = "noop" });
+        swarm.Submit(new ActivitySpec { Name = "a", Plugin = "noop", Lease = TimeSpan.Zero });
         _run = Assert.Single(swarm.Runs);
         _state = new ReplicatedState(swarm.Settings);
         foreach (AgentInput.LogEntryRead entry in swarm.Log.TakeWhile(entry => entry.Event is not LogEntry.Running))

@@ -15,6 +15,9 @@ internal sealed class ApplyResult
     /// <summary>The attempts that were opened.</summary>
     internal List<(ActivityId Activity, Attempt Attempt, MemberKey Winner)> Opened { get; } = [];
 
+    /// <summary>The open attempts that passed to the next incarnation of their agent.</summary>
+    internal List<(ActivityId Activity, Attempt Attempt, MemberKey Holder)> Returned { get; } = [];
+
     /// <summary>The attempts that were closed, and whether their result was accepted.</summary>
     internal List<(ActivityId Activity, Attempt Attempt, MemberKey Holder, bool IsAccepted)> Closed { get; } = [];
 
@@ -163,6 +166,7 @@ internal sealed class ApplyResult
     {
         ClearChanges();
         Opened.Clear();
+        Returned.Clear();
         Closed.Clear();
         Refused.Clear();
         Restored.Clear();

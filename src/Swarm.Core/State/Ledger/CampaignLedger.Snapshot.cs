@@ -21,6 +21,12 @@ internal sealed partial class CampaignLedger
             to.AddSorted(
                 _waits, (producer, wait) => to.Add(producer).Add(wait.Holder).Add(wait.UntilMicros).Add(wait.Count));
         }
+
+        if (protocol >= ProtocolVersion.Leases)
+        {
+            SaveLeases(to);
+            Outages.Save(to);
+        }
     }
 
     /// <summary>Loads the campaigns, rebuilds the indexes of their activities, and reads the rest.</summary>
@@ -49,6 +55,12 @@ internal sealed partial class CampaignLedger
         if (_protocol >= ProtocolVersion.LostOutputs)
         {
             from.Each(() => _waits.Add(from.Activity(), new HolderWait(from.Agent(), from.Int64(), from.Int32())));
+        }
+
+        if (_protocol >= ProtocolVersion.Leases)
+        {
+            LoadLeases(from);
+            Outages.Load(from);
         }
     }
 

@@ -7,15 +7,19 @@ namespace Swarm.Core.State.Ledger;
 
 /// <summary>
 /// The campaigns in the replicated state: a pure function of the log entries. An attempt is opened by a valid
-/// assignment and closed exactly once: by its holder's result, by a revocation, or by a view that removes its holder.
-/// Each change of an activity is numbered, so watchers at all agents see the same sequence.
+/// assignment and closed exactly once: by its holder's result, by a revocation, or by a view that removes its holder
+/// if it has no lease. Each change of an activity is numbered, so watchers at all agents see the same sequence.
 /// </summary>
 internal sealed partial class CampaignLedger
 {
+    // How many times longer a finished run that says what it waits for may go without a report.
+    private const int StoringPace = 20;
+
     private const long IdleAgentWaitMicros = 5_000_000;
     private const long MaxAvoidMicros = 900_000_000;
 
     private readonly Func<ReplayLimits> _limits;
+    private readonly Func<AgentId, Capabilities?> _capabilitiesOf;
     private readonly Func<AgentId, bool> _isEvicted;
     private readonly Func<ILinkedSites> _sites;
     private readonly SortedDictionary<CampaignId, CampaignRecord> _campaigns = [];
@@ -39,6 +43,7 @@ internal sealed partial class CampaignLedger
     {
         _sites = sites;
         _limits = limits;
+        _capabilitiesOf = capabilitiesOf;
         _isEvicted = isEvicted;
         _policy = policy;
         _finder = new ReuseFinder(capabilitiesOf, Find, () => _protocol);
@@ -139,7 +144,13 @@ internal sealed partial class CampaignLedger
     internal void OnProcessSurvived(MemberKey process) => _losses.OnProcessSurvived(process);
 
     /// <summary>Records that an agent appended an entry.</summary>
-    internal void OnEntryFrom(AgentId author) => Silent.Remove(author);
+    internal void OnEntryFrom(AgentId author)
+    {
+        if (Silent.Remove(author))
+        {
+            AwaitReportsOf(author);
+        }
+    }
 
     /// <summary>Applies a submission.</summary>
     internal void Submit(LogEntry.CampaignSubmitted submitted, ApplyResult applied)
@@ -378,6 +389,7 @@ internal sealed partial class CampaignLedger
         int index = report.Activity.Index;
         ref ActivityRecord record = ref campaign.Activities[index];
         ClearDeadline(campaign, index);
+        RenewLease(campaign, index, report);
         campaign.SetNote(index, report.Note);
         Save(campaign, index, report.Checkpoint);
         bool forward = report.State is ActivityState.StagingIn or ActivityState.Running && report.State > record.State;
@@ -389,7 +401,10 @@ internal sealed partial class CampaignLedger
             RecordChange(campaign, index, report.State, applied, ChangeReason.None);
         }
 
-        SetDeadline(campaign, index, _limits().ProgressWaitMicros);
+        // A run that is staging again has no program running, and may store or upload for days.
+        bool isLimited = report.State == ActivityState.Running || _protocol < ProtocolVersion.Leases;
+        int pace = !isLimited && record.State == ActivityState.Running && report.Note.Length > 0 ? StoringPace : 1;
+        SetDeadline(campaign, index, pace * _limits().ProgressWaitMicros, isLimited);
     }
 
     /// <summary>Applies a result.</summary>
@@ -402,6 +417,12 @@ internal sealed partial class CampaignLedger
         }
 
         int index = result.Activity.Index;
+        if (TryAwaitOutage(campaign, index, result.Outcome, applied))
+        {
+            Save(campaign, index, checkpoint: result.Checkpoint);
+            return;
+        }
+
         if (campaign.IsReuseCheck(index))
         {
             Reuse.EndCheck(campaign, index, result.Outcome, applied);
@@ -416,6 +437,7 @@ internal sealed partial class CampaignLedger
 
         result = ExpansionTransitions.Commit(this, campaign, result, applied);
         Save(campaign, index, result.Checkpoint);
+        AttemptLease? lease = _leases.TryGetValue(result.Activity, out AttemptLease known) ? known : null;
         Close(campaign, index, result.Outcome is ActivityOutcome.Succeeded, applied);
         switch (result.Outcome)
         {
@@ -428,6 +450,9 @@ internal sealed partial class CampaignLedger
                 break;
             case ActivityOutcome.Failed failed:
                 Fail(campaign, index, failed, applied);
+                break;
+            case ActivityOutcome.Released { Code: ErrorCode.AgentLost } gone when lease is { } && !author.Agent.IsSite:
+                OnHolderLost(campaign, index, gone.Message, lease.Value.IsRestart, applied);
                 break;
             case ActivityOutcome.Released released when LossesIn(campaign, result) is { } lost:
                 OnInputsLost(campaign, index, released.Message, lost, applied);
@@ -450,7 +475,7 @@ internal sealed partial class CampaignLedger
         }
     }
 
-    /// <summary>Applies a new view. The open attempts of removed members are requeued or quarantined.</summary>
+    /// <summary>Applies a new view. Removed members' attempts are awaited, requeued or quarantined.</summary>
     /// <param name="view">The view.</param>
     /// <param name="hasLeftOrderly">Whether a removed agent was evicted or left voluntarily.</param>
     /// <param name="applied">Receives the changes.</param>
@@ -466,6 +491,11 @@ internal sealed partial class CampaignLedger
                     && !campaign.Activities[i].Holder.Agent.IsSite)
                 {
                     AgentId holder = campaign.Activities[i].Holder.Agent;
+                    if (OutlivesHolder(campaign, i, hasLeftOrderly(holder), applied))
+                    {
+                        continue;
+                    }
+
                     string reason = view.Find(holder) is null
                         ? $"{holder} is no longer in the swarm" : $"{holder} was restarted";
                     Close(campaign, i, false, applied);
@@ -546,13 +576,13 @@ internal sealed partial class CampaignLedger
         }
 
         ActivityRecord record = campaign.Activities[activity.Index];
-        return record.State.IsOpen() && record.Attempt == attempt && record.Holder == holder;
+        return record.State.IsOpen() && record.Attempt == attempt && record.Holder == holder && !IsFenced(holder);
     }
 
     private static bool IsIndex(CampaignRecord campaign, int index) => (uint)index < (uint)campaign.Activities.Length;
 
     /// <summary>Sets the deadline for the holder's next report, capped by the run's time limit.</summary>
-    internal void SetDeadline(CampaignRecord campaign, int index, long waitMicros)
+    internal void SetDeadline(CampaignRecord campaign, int index, long waitMicros, bool isLimited = true)
     {
         ref ActivityRecord record = ref campaign.Activities[index];
         if (record.Holder.Agent.IsSite)
@@ -563,15 +593,20 @@ internal sealed partial class CampaignLedger
         }
 
         record.DeadlineMicros = _workMicros + waitMicros;
-        if (record.State == ActivityState.Running && campaign.AttemptSpec(index) is { TimeLimit: { } limit } spec)
+        if (isLimited && LimitEndMicros(campaign, index) is { } end)
         {
-            long end = record.BeganWorkMicros + (long)limit.TotalMicroseconds + _limits().LimitGraceMicros
-                + (campaign.HasControls ? (long)(spec.Checkpoint?.Grace?.TotalMicroseconds ?? 0) : 0);
             record.DeadlineMicros = Math.Min(record.DeadlineMicros, end);
         }
 
         Deadlines.Add(campaign, index);
     }
+
+    private long? LimitEndMicros(CampaignRecord campaign, int index) =>
+        campaign.Activities[index] is { State: ActivityState.Running } record
+        && campaign.AttemptSpec(index) is { TimeLimit: { } limit } spec
+            ? record.BeganWorkMicros + (long)limit.TotalMicroseconds + _limits().LimitGraceMicros
+                + (campaign.HasControls ? (long)(spec.Checkpoint?.Grace?.TotalMicroseconds ?? 0) : 0)
+            : null;
 
     /// <summary>Clears the deadline and records whether it was missed.</summary>
     private void ClearDeadline(CampaignRecord campaign, int index)
@@ -779,12 +814,22 @@ internal sealed partial class CampaignLedger
         }
     }
 
-    /// <summary>Revokes an attempt from a holder that reports no progress.</summary>
+    /// <summary>Revokes an attempt from a holder that reports no progress, or whose lease has ended.</summary>
     private void Revoke(CampaignRecord campaign, int index, ApplyResult applied)
     {
-        if (campaign.Activities[index].State.IsOpen())
+        AgentId holder = campaign.Activities[index].Holder.Agent;
+        if (IsFenced(campaign.Activities[index].Holder))
         {
-            AgentId holder = campaign.Activities[index].Holder.Agent;
+            string reason = _isEvicted(holder) ? $"{holder} was evicted" : $"{holder} did not return within the lease";
+            Close(campaign, index, false, applied);
+            OnHolderLost(campaign, index, reason, _isEvicted(holder), applied);
+        }
+        else if (OutlivesDeadline(campaign, index))
+        {
+            Silent.Add(holder);
+        }
+        else
+        {
             campaign.MarkFailedAt(index, holder);
             Silent.Add(holder);
             applied.Ended.Add(new EndedRun(campaign.Graph, index, holder, -1));
@@ -815,7 +860,7 @@ internal sealed partial class CampaignLedger
         bool hasAdvanced = campaign.Checkpoints.TakeProgress(index)
             && reason.Code is ErrorCode.Draining or ErrorCode.JobLost or ErrorCode.AgentLost;
         ref ActivityRecord record = ref campaign.Activities[index];
-        record.Releases = (ushort)(hasAdvanced ? 1 : record.Releases + 1);
+        record.Releases = (ushort)(hasAdvanced ? 1 : record.Releases + (IsSpreadOut(record, reason.Code) ? 0 : 1));
         if (record.Releases > _limits().MaxReleases)
         {
             string message = $"requeued {record.Releases} times; last: {reason.Message}";
@@ -917,6 +962,7 @@ internal sealed partial class CampaignLedger
     internal void MakeReady(CampaignRecord campaign, int index, ApplyResult applied)
     {
         if (HookTransitions.IsHeld(campaign, index)
+            || IsHeldByOutage(campaign, index)
             || Reuse.Intercept(campaign, index, applied)
             || ApprovalTransitions.Intercept(campaign, index, applied))
         {
@@ -958,6 +1004,7 @@ internal sealed partial class CampaignLedger
         else if (record.State.IsOpen())
         {
             ClearDeadline(campaign, index);
+            _leases.Remove(IdOf(campaign, index));
             if (campaign.IsReuseCheck(index))
             {
                 campaign.Reuse.OpenChecks--;
@@ -1032,6 +1079,7 @@ internal sealed partial class CampaignLedger
     internal void RecordChange(
         CampaignRecord campaign, int index, ActivityState state, ApplyResult applied, ChangeReason reason)
     {
+        TrackOutage(campaign, index, state);
         campaign.LastChange++;
         Attempt attempt = index < 0 ? default : campaign.Activities[index].Attempt;
         AgentId? agent = index < 0 || campaign.Activities[index].Holder == default
