@@ -1,0 +1,172 @@
+using Swarm.Core.Authorisation;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.State;
+using Swarm.Core.State.Ledger;
+using Swarm.Model;
+using Xunit;
+
+namespace Swarm.UnitTests.Core;
+
+/// <summary>How long the log waits for the attempt of an unreachable agent.</summary>
+public sealed class LeaseTests
+{
+    private static readonly ActivitySpec s_job = new() { Name = "job", Plugin = "noop" };
+
+    private readonly LogBuilder _log = new();
+    private MemberKey _other;
+    private MemberKey _holder;
+    private CampaignRecord _campaign = null!;
+    private (ActivityId Activity, Attempt Attempt) _run;
+
+    private CampaignLedger Ledger => _log.State.Ledger;
+
+    private int MinutesLeft =>
+        (int)Math.Round(Ledger.Awaited.Sum(one => one.UntilMicros - _log.State.BrokerMicros) / 60e6);
+
+    [Theory]
+    [InlineData(0, 0, 0)]
+    [InlineData(0, 5, 5)]
+    [InlineData(0, 600, 40)]
+    [InlineData(20, 0, 20)]
+    [InlineData(20, 5, 25)]
+    public void The_lease_grows_with_the_time_in_a_queue_and_the_run_time(int queued, int ran, int minutes)
+    {
+        Start(s_job);
+        Work(ActivityState.StagingIn, queued);
+        Work(ActivityState.Running, ran);
+        Remove();
+
+        Assert.Equal(minutes, MinutesLeft);
+        Assert.Equal(minutes > 0, _campaign.Activities[0].State.IsOpen());
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(300)]
+    public void The_authors_lease_replaces_the_rule(int minutes)
+    {
+        Start(s_job with { Lease = TimeSpan.FromMinutes(minutes), Placement = Placement.Parse("b") });
+        Work(ActivityState.Running, 10);
+        Remove();
+
+        Assert.Equal(minutes, MinutesLeft);
+    }
+
+    [Fact]
+    public void An_older_protocol_has_no_leases()
+    {
+        Start(s_job, ProtocolVersion.Leases - 1);
+        Work(ActivityState.Running, 10);
+        Remove();
+
+        Assert.Equal(ActivityState.Queued, _campaign.Activities[0].State);
+    }
+
+    [Fact]
+    public void Work_on_the_holders_files_is_awaited_for_days_and_then_for_its_lease_once_it_could_move()
+    {
+        Start(s_job with { Inputs = [new ActivityInput(DataRef.Parse("b://raw"), "raw")] });
+        Work(ActivityState.Running, 10);
+        Remove();
+        Assert.Equal(72 * 60, MinutesLeft);
+
+        Pass(30);
+        MemberKey mirror = _log.Join("c", _log.Settings.Capabilities with { Aliases = ["b"] });
+        _log.Install([_other], _other, mirror);
+
+        Assert.Equal(10, MinutesLeft);
+    }
+
+    [Fact]
+    public void An_eviction_ends_the_wait()
+    {
+        Start(s_job with { Placement = Placement.Parse("b") });
+        Remove();
+        Assert.Empty(Ledger.OverdueIn(0));
+
+        _log.Read("a", new LogEntry.MemberEvicted(_holder.Agent, "burnt"));
+        _log.Decide(new Batch([.. Ledger.OverdueIn(0)]));
+
+        Assert.Contains(_log.LastResult.Changes, change => change.Message == "b was evicted");
+        Assert.Empty(Ledger.LostWith(_run.Activity));
+    }
+
+    [Fact]
+    public void Joining_again_and_again_without_a_report_does_not_extend_the_lease()
+    {
+        Start(s_job);
+        Work(ActivityState.Running, 2);
+        Remove();
+        long until = Ledger.Awaited.Single().UntilMicros;
+
+        for (int i = 0; i < 60 && _campaign.Activities[0].State.IsOpen(); i++)
+        {
+            _holder = _log.Join("b");
+            _log.Install([_other, _holder], _other, _holder);
+            _log.Read("b", new LogEntry.Leaving(_holder.Incarnation) { IsRestart = true });
+        }
+
+        Assert.Equal(ActivityState.Queued, _campaign.Activities[0].State);
+        Assert.InRange(_campaign.Activities[0].ReadyMicros - until, 45_000_000, 48_000_000);
+    }
+
+    [Fact]
+    public void A_suspended_host_keeps_its_attempt_and_the_rest_of_its_time_limit()
+    {
+        Start(s_job with { Placement = Placement.Parse("b"), TimeLimit = TimeSpan.FromMinutes(5) });
+        Work(ActivityState.Running, 1, "step 7");
+        Remove();
+        Assert.Equal("unreachable, waiting until 2023-11-17 22:14:26 UTC; last: step 7", _campaign.NoteOf(0));
+        ReplicatedState loaded = new(_log.Settings);
+        loaded.Load(_log.State.Save());
+        Assert.Equal(Ledger.Awaited, loaded.Ledger.Awaited);
+
+        Pass(60);
+        _holder = _log.Join("b", _holder.Incarnation);
+        _log.Install([_other], _other, _holder);
+        Assert.False(Ledger.IsSecure(_run.Activity, _run.Attempt, _holder));
+        Work(ActivityState.Running, 3);
+        Assert.True(Ledger.IsSecure(_run.Activity, _run.Attempt, _holder));
+
+        Work(ActivityState.Running, 12);
+        _log.Decide(new Batch([.. Ledger.OverdueIn(0)]));
+        Assert.Single(_log.LastResult.Closed);
+    }
+
+    [Fact]
+    public void Storing_may_take_far_longer_than_the_time_limit()
+    {
+        Start(s_job with { TimeLimit = TimeSpan.FromMinutes(5) });
+        Work(ActivityState.Running, 4);
+        Work(ActivityState.StagingIn, 120, "uploading");
+        Pass(30);
+
+        Assert.Empty(Ledger.OverdueIn(0));
+        Assert.Equal(ActivityState.Running, _campaign.Activities[0].State);
+    }
+
+    private void Start(ActivitySpec job, int protocol = ProtocolVersion.Latest)
+    {
+        (_other, _holder) = (_log.Found("a", protocol), _log.Join("b"));
+        _log.Install([_other], _other, _holder);
+        _campaign = _log.Submit(CampaignOwner.Anonymous, null, [job]);
+        _run = _log.Assign(_campaign.Graph, 0, _holder);
+    }
+
+    private void Remove() => _log.Install([_other, _holder], _other);
+
+    private void Work(ActivityState state, int minutes, string note = "") =>
+        Repeat(new LogEntry.Running(_holder, [new RunReport(_run.Activity, _run.Attempt, state, note)]), minutes);
+
+    private void Pass(int minutes) => Repeat(new LogEntry.Running(_other, []), minutes);
+
+    private void Repeat(LogEntry.Running entry, int minutes)
+    {
+        for (int i = 0; i <= 4 * minutes; i++)
+        {
+            _log.Wait(i == 0 ? 0 : 14_000_000);
+            _log.Read(entry.Author.Agent.Text, entry);
+        }
+    }
+}
