@@ -124,8 +124,7 @@ public sealed class AgentCore
         || _consensus.Open.Any(round => round.WaitingSince is not null);
 
     /// <summary>Whether the agent has finished leaving and the log records it.</summary>
-    public bool HasLeft =>
-        _membership.IsLeaving && _runs.IsIdle && (_membership.Key == default || _state.Views.Roster.IsLeaving(_agent));
+    public bool HasLeft => MayLeave && (_membership.Key == default || _state.Views.Roster.IsLeaving(_agent));
 
     /// <summary>Whether the agent accepts no new work.</summary>
     public bool IsDraining => _isDraining || _membership.IsLeaving;
@@ -142,7 +141,7 @@ public sealed class AgentCore
 
         _detector.OnInput(now);
         outbox.IsMute = input is not AgentInput.Peer && _detector.IsIsolated(now);
-        if (input is not (AgentInput.Idle or AgentInput.RunAdvanced
+        if (input is not (AgentInput.Idle or AgentInput.RunAdvanced or AgentInput.RunStoring
             or AgentInput.RunEnded { Result.Outcome: ActivityOutcome.Succeeded }))
         {
             _onlyStartsUntil = default;
@@ -183,6 +182,13 @@ public sealed class AgentCore
             case AgentInput.RunAdvanced run:
                 _runs.OnAdvanced(run.Report);
                 break;
+            case AgentInput.RunStoring run:
+                _runs.OnStoring(run.Activity, run.Attempt);
+                break;
+            case AgentInput.RunParked run:
+                _runs.OnParked(run.Activity, run.Attempt);
+                _scheduler.Invalidate();
+                break;
             case AgentInput.RunEnded run:
                 _runs.OnEnded(run.Result, now, outbox);
                 _scheduler.Invalidate();
@@ -198,6 +204,9 @@ public sealed class AgentCore
                 _workers.OnJoined(joined, now);
                 _scheduler.Invalidate();
                 break;
+            case AgentInput.WorkerRunFound found:
+                _workers.OnRunFound(found, now);
+                break;
             case AgentInput.WorkerLeft left:
                 _workers.OnLeft(left.Name);
                 _scheduler.Invalidate();
@@ -212,6 +221,11 @@ public sealed class AgentCore
     }
 
     private bool IsMember => _membership.IsMember;
+
+    // A run that ends after the restart is in the log is left to the next process.
+    private bool MayLeave => _membership.IsRestarting
+        ? !_runs.HasResults || !IsMember || _state.Views.Roster.IsLeaving(_agent)
+        : _membership.IsLeaving && _runs.IsIdle;
 
     private bool AcceptsWork => IsMember && !_isDraining && !_membership.IsLeaving;
 
@@ -272,9 +286,14 @@ public sealed class AgentCore
         }
 
         _membership.StopIfEvicted(outbox);
-        if (_membership.Key == default || (_membership.IsLeaving && _runs.IsIdle))
+        if (_membership.IsRestarting)
         {
-            _membership.JoinOrLeave(_now, outbox);
+            _runs.ReleaseQueued("the agent is restarting");
+        }
+
+        if (_membership.Key == default || MayLeave)
+        {
+            _membership.JoinOrLeave(MayLeave, _now, outbox);
             return;
         }
 
@@ -291,7 +310,7 @@ public sealed class AgentCore
         _workers.Offer(_membership.Key, _now, outbox);
         _runs.StartWhatFits(_membership.Key, _now, outbox);
         _runs.PrefetchInputs(_membership.Key, _now, outbox);
-        if (IsDraining)
+        if (IsDraining && !_membership.IsRestarting)
         {
             _preemption.Work(_runs, _state.Ledger, outbox);
         }
@@ -449,13 +468,25 @@ public sealed class AgentCore
     private void OnViewChanged(Outbox outbox)
     {
         outbox.Observe(new AgentEvent.ViewChanged(_state.View));
+        bool hasLeases = _state.Views.Protocol >= ProtocolVersion.Leases;
+
+        // One that is stopping rejoins to deliver its results.
+        bool staysOut = _membership.IsLeaving && (!hasLeases || MayLeave || _state.Views.Roster.IsLeaving(_agent));
         bool wasDropped = _membership.Key != default && !_state.View.Has(_membership.Key) && _state.View.Epoch > 1
-            && _state.Views.Roster.IsNewest(_membership.Key) && !_membership.IsLeaving && _wasMember;
+            && _state.Views.Roster.IsNewest(_membership.Key) && !staysOut && _wasMember;
         _wasMember = IsMember;
         if (wasDropped)
         {
-            // This process was removed from the view. It rejoins as a new incarnation and discards its old state.
-            _runs.Clear("this agent was removed from the view", outbox);
+            // This process was removed from the view. It rejoins as a new incarnation.
+            if (hasLeases)
+            {
+                _runs.ResendResults();
+            }
+            else
+            {
+                _runs.Clear(LocalRunQueue.Removed, outbox);
+            }
+
             _appends.Clear();
             _membership.Rejoin(_now);
         }
@@ -503,6 +534,9 @@ public sealed class AgentCore
             case OperatorCommand.Leave:
                 _membership.Leave();
                 _runs.ReleaseQueued("the agent is stopping");
+                break;
+            case OperatorCommand.Restart:
+                _membership.Leave(isRestart: true);
                 break;
             default:
                 throw Invariant.Unreachable(command);

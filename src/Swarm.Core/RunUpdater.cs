@@ -23,6 +23,14 @@ internal sealed class RunUpdater(LocalRunQueue runs, OrphanedRuns orphans, HeldO
             }
         }
 
+        foreach ((ActivityId activity, Attempt attempt, MemberKey holder) in applied.Returned)
+        {
+            if (holder == self)
+            {
+                runs.OnReturned(activity, attempt, now, outbox);
+            }
+        }
+
         foreach (CampaignChange change in applied.Changes)
         {
             if (change.Agent == agent && change.State is ActivityState.Running or ActivityState.Completed
@@ -42,6 +50,10 @@ internal sealed class RunUpdater(LocalRunQueue runs, OrphanedRuns orphans, HeldO
             if (holder == self)
             {
                 runs.OnClosed(activity, attempt, accepted, outbox);
+            }
+            else if (holder.Agent == agent && runs.Has(activity, attempt))
+            {
+                runs.OnClosed(activity, attempt, accepted, outbox, wasAbsent: true);
             }
             else if (holder.Agent == agent)
             {

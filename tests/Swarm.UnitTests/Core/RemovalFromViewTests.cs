@@ -18,4 +18,20 @@ public sealed class RemovalFromViewTests
             new Effect.Cancel(run.Activity, run.Attempt, "this agent was removed from the view") { LeavesJobs = true },
             Assert.Single(swarm.Canceled));
     }
+
+    [Fact]
+    public void A_restart_releases_what_has_not_started_and_keeps_the_rest()
+    {
+        SoloSwarm swarm = new();
+        ActivitySpec job = new() { Name = "one", Plugin = "noop", Checkpoint = new CheckpointPolicy(["state"]) };
+        CampaignGraph graph = swarm.Submit(job, job with { Name = "two" });
+        RunOrder run = Assert.Single(swarm.Runs);
+        swarm.Assign(new ActivityId(graph.Id, 1 - run.Activity.Index));
+        swarm.Order(OperatorCommand.Restart);
+        swarm.Pass(1_000_000);
+
+        Assert.True(swarm.Core.HasLeft);
+        Assert.Equal((1, 0), (swarm.Core.Queries.Running, swarm.Core.Queries.Queued));
+        Assert.Contains(swarm.Log, entry => entry.Event is LogEntry.Leaving { IsRestart: true });
+    }
 }

@@ -42,4 +42,19 @@ public sealed class RunNoteTests
 
         Assert.InRange(_swarm.Log.Count - before, 4, 7);
     }
+
+    [Fact]
+    public void A_parked_run_frees_its_core_outlasts_its_time_limit_and_is_seldom_reported()
+    {
+        SoloSwarm swarm = new();
+        swarm.Submit(new ActivitySpec { Name = "upload", Plugin = "noop", TimeLimit = TimeSpan.FromSeconds(9) });
+        RunOrder run = Assert.Single(swarm.Runs);
+        swarm.Advance(run, ActivityState.Running, "the server is down");
+        swarm.Post(new AgentInput.RunParked(run.Activity, run.Attempt));
+        swarm.Pass(3_600_000_000);
+
+        Assert.Equal(0, swarm.Core.Queries.Used.MilliCores);
+        Assert.True(swarm.Core.Queries.IsHeldBy(swarm.Core.Self, run.Activity, run.Attempt));
+        Assert.InRange(swarm.Log.Count(entry => entry.Event is LogEntry.Running { Runs.Count: 1 }), 3, 4);
+    }
 }

@@ -50,7 +50,10 @@ internal sealed class LocalMembership(
 
     internal bool IsLeaving { get; private set; }
 
-    internal void Leave() => IsLeaving = true;
+    /// <summary>Whether it leaves its started runs to the agent's next process.</summary>
+    internal bool IsRestarting { get; private set; }
+
+    internal void Leave(bool isRestart = false) => (IsLeaving, IsRestarting) = (true, isRestart);
 
     /// <summary>Prepares to join as a new incarnation after this process was removed from the view.</summary>
     internal void Rejoin(Instant now)
@@ -100,14 +103,14 @@ internal sealed class LocalMembership(
     }
 
     /// <summary>Appends the pending request to found, join or leave the swarm.</summary>
-    internal void JoinOrLeave(Instant now, Outbox outbox)
+    internal void JoinOrLeave(bool mayLeave, Instant now, Outbox outbox)
     {
-        if (IsLeaving)
+        if (mayLeave)
         {
             if (Key != default && state.Views.Roster.IsNewest(Key) && !state.Views.Roster.IsLeaving(agent))
             {
-                appends.TryAppend(
-                    new AppendKey(AppendPurpose.Leave), new LogEntry.Leaving(Key.Incarnation), now, outbox);
+                LogEntry.Leaving leaving = new(Key.Incarnation) { IsRestart = IsRestarting };
+                appends.TryAppend(new AppendKey(AppendPurpose.Leave), leaving, now, outbox);
             }
         }
         else if (_removedAt is { } since && now.Since(since) < _backoffMicros)

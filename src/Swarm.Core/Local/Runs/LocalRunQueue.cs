@@ -13,7 +13,7 @@ namespace Swarm.Core.Local.Runs;
 /// This agent's runs: those that are queued, those that are running, and results that are not yet in the log. Resources
 /// are reserved before a run starts and freed when it ends.
 /// </summary>
-internal sealed class LocalRunQueue(
+internal sealed partial class LocalRunQueue(
     CoreSettings settings, ReplicatedState state, AppendTracker appends, WorkAuthorizer authorizer, WorkerTable workers)
 {
     private const int MaxResults = 512;
@@ -54,7 +54,7 @@ internal sealed class LocalRunQueue(
         Math.Min(settings.MaxAhead, Lanes * settings.AheadMicros / Math.Max(1, _meanMicros)) * 1000;
 
     private IEnumerable<Run> OnOwnCores =>
-        _runs.Values.Where(run => run is { State: not ActivityState.Assigned, Worker: null });
+        _runs.Values.Where(run => run is { State: not ActivityState.Assigned, Worker: null, IsParked: false });
 
     private int Lanes => Math.Max(1, settings.Capabilities.Resources.MilliCores / 1000);
 
@@ -82,7 +82,10 @@ internal sealed class LocalRunQueue(
         _runs.Values.Select(run => (run.Order.Activity, run.Order.Attempt, run.State, run.Since));
 
     /// <summary>Whether all runs have ended and their results are in the log.</summary>
-    internal bool IsIdle => _runs.Count == 0 && _results.Count == 0 && _sent.Count == 0;
+    internal bool IsIdle => _runs.Count == 0 && !HasResults;
+
+    /// <summary>Whether some results are not yet in the log.</summary>
+    internal bool HasResults => _results.Count > 0 || _sent.Count > 0;
 
     /// <summary>
     /// How much more work to accept: the free cores, plus enough prefetch to stay busy during the next decision.
@@ -188,16 +191,29 @@ internal sealed class LocalRunQueue(
     /// <summary>Queues an assignment.</summary>
     internal void Add(ActivityId activity, Attempt attempt, Instant now)
     {
+        Run run = Create(activity, attempt, now);
+
+        // A reuse check needs no resources, so it waits for no other run.
+        _queue.Insert(run.Order.Reuse is null ? _queue.Count : 0, run);
+        _queued = _queued.Plus(run.Order.Spec.Resources);
+    }
+
+    private Run Create(ActivityId activity, Attempt attempt, Instant now)
+    {
         CampaignRecord campaign = state.Ledger.Find(activity.Campaign)!;
         long expected =
             state.History.ExpectedMicros(campaign.Graph, activity.Index, settings.Capabilities.SpeedPermille);
         RunOrder order = campaign.OrderOf(activity.Index, attempt, state.View);
-        Run run = new(order, expected) { Since = now, ReportedAt = now };
-        _runs[activity] = run;
+        return _runs[activity] = new Run(order, expected) { Since = now, ReportedAt = now };
+    }
 
-        // A reuse check needs no resources, so it waits for no other run.
-        _queue.Insert(order.Reuse is null ? _queue.Count : 0, run);
-        _queued = _queued.Plus(order.Spec.Resources);
+    private void Start(Run run, RunOrder order, Instant now, Outbox outbox)
+    {
+        _used = run.Worker is null ? _used.Plus(order.Spec.Resources) : _used;
+        run.State = ActivityState.StagingIn;
+        run.Since = now;
+        outbox.Add(new Effect.Run(
+            run.Worker is not { } worker ? order : order with { Worker = worker.Name, WorkerShape = worker.Shape }));
     }
 
     /// <summary>
@@ -246,11 +262,7 @@ internal sealed class LocalRunQueue(
 
             _queue.RemoveAt(i);
             _queued = _queued.Minus(needs);
-            _used = run.Worker is null ? _used.Plus(needs) : _used;
-            run.State = ActivityState.StagingIn;
-            run.Since = now;
-            outbox.Add(new Effect.Run(run.Worker is not { } worker
-                ? run.Order : run.Order with { Worker = worker.Name, WorkerShape = worker.Shape }));
+            Start(run, run.Order, now, outbox);
         }
     }
 
@@ -286,6 +298,19 @@ internal sealed class LocalRunQueue(
         }
     }
 
+    /// <summary>Records that a run's programs have ended.</summary>
+    internal void OnStoring(ActivityId activity, Attempt attempt) => Find(activity, attempt)?.IsStoring = true;
+
+    /// <summary>Frees the resources of a run that only waits.</summary>
+    internal void OnParked(ActivityId activity, Attempt attempt)
+    {
+        if (Find(activity, attempt) is { IsParked: false, State: not ActivityState.Assigned } run)
+        {
+            FreeResources(run);
+            (run.IsParked, run.IsStoring) = (true, true);
+        }
+    }
+
     /// <summary>Records a run's result, unless its attempt is no longer assigned to this agent.</summary>
     internal void OnEnded(RunResult result, Instant now, Outbox outbox)
     {
@@ -317,13 +342,14 @@ internal sealed class LocalRunQueue(
     }
 
     /// <summary>Handles an attempt of this agent that the log closed.</summary>
-    internal void OnClosed(ActivityId activity, Attempt attempt, bool accepted, Outbox outbox)
+    internal void OnClosed(ActivityId activity, Attempt attempt, bool accepted, Outbox outbox, bool wasAbsent = false)
     {
         if (Find(activity, attempt) is { } run)
         {
             if (run.State != ActivityState.Assigned)
             {
-                outbox.Add(new Effect.Cancel(activity, attempt, "the attempt is no longer assigned to this agent"));
+                string reason = wasAbsent ? Removed : "the attempt is no longer assigned to this agent";
+                outbox.Add(new Effect.Cancel(activity, attempt, reason) { LeavesJobs = wasAbsent });
             }
 
             Remove(run);
@@ -382,36 +408,6 @@ internal sealed class LocalRunQueue(
         }
     }
 
-    /// <summary>Cancels all runs, for a new incarnation.</summary>
-    internal void Clear(string reason, Outbox outbox)
-    {
-        foreach (Run run in _runs.Values.Where(run => run.State != ActivityState.Assigned))
-        {
-            outbox.Add(new Effect.Cancel(run.Order.Activity, run.Order.Attempt, reason) { LeavesJobs = true });
-        }
-
-        // A finished run keeps its outputs until the log accepts its result, which can no longer happen.
-        foreach (RunResult result in _results.Concat(_sent.Values.SelectMany(results => results)))
-        {
-            outbox.Add(new Effect.Discard(result.Activity, result.Attempt));
-        }
-
-        foreach (Run run in _runs.Values.Where(run => run.Worker is not null).ToArray())
-        {
-            Remove(run);
-        }
-
-        _runs.Clear();
-        _queue.Clear();
-        _results.Clear();
-        _sent.Clear();
-        _used = new Resources(0);
-        _queued = default;
-        _unconfirmed.Clear();
-        _withheld = default;
-        _reserved = new Resources(0);
-    }
-
     // The readers of a fan-in also wait for the last queued run, so its other results can share log entries.
     private bool MayMakeWorkReady(RunOrder ended) => ended.Graph.Children(ended.Activity.Index) is [_, ..] children
         && !(AreRunsBrief && _queue is [.., { Order: var last }] && last.Activity.Campaign == ended.Activity.Campaign
@@ -444,9 +440,12 @@ internal sealed class LocalRunQueue(
             long silent = now.Since(run.ReportedAt);
             hasChanged |= run.ReportedNote != run.Note && silent >= settings.NoteMicros;
             hasChanged |= !ReferenceEquals(run.Checkpoint, run.ReportedCheckpoint);
-            if (due.Count < MaxResults && (hasChanged || silent >= settings.ProgressMicros))
+            bool isDue = run.IsReportDue || (silent >= settings.ProgressMicros && !MayStaySilent(run));
+            if (due.Count < MaxResults && (hasChanged || isDue))
             {
-                due.Add(new RunReport(run.Order.Activity, run.Order.Attempt, run.State, run.Note)
+                ActivityState shown = run is { IsStoring: true, Reported: ActivityState.Running }
+                    ? ActivityState.StagingIn : run.State;
+                due.Add(new RunReport(run.Order.Activity, run.Order.Attempt, shown, run.Note)
                 {
                     Checkpoint = run.Checkpoint,
                 });
@@ -464,12 +463,18 @@ internal sealed class LocalRunQueue(
             run.Reported = run.State;
             run.ReportedNote = run.Note;
             run.ReportedAt = now;
+            run.IsReportDue = false;
             run.ReportedCheckpoint = run.Checkpoint;
         }
 
         LogEntry.Running entry = new(self, reports);
         _lastProgress = (appends.TryAppend(new AppendKey(AppendPurpose.Progress), entry, now, outbox), reports);
     }
+
+    // Thousands of parked runs may wait for a weekend.
+    private bool MayStaySilent(Run run) => run is { IsParked: true, Order.Activity: var activity }
+        && state.Ledger.Find(activity.Campaign)!.Activities[activity.Index].DeadlineMicros - state.WorkMicros
+            > 2 * state.Limits.ProgressWaitMicros;
 
     // The reports are sent again in smaller entries. A single one is sent without its checkpoint.
     private void OnProgressTooLarge(List<RunReport> reports)
@@ -506,14 +511,22 @@ internal sealed class LocalRunQueue(
         {
             _queued = _queued.Minus(run.Order.Spec.Resources);
         }
-        else if (run.Worker is null)
-        {
-            _used = _used.Minus(run.Order.Spec.Resources);
-        }
 
+        if (!run.IsParked)
+        {
+            FreeResources(run);
+        }
+    }
+
+    private void FreeResources(Run run)
+    {
         if (run.Worker is { } worker)
         {
             workers.Release(worker, run.Order.Spec.Resources);
+        }
+        else if (run.State != ActivityState.Assigned)
+        {
+            _used = _used.Minus(run.Order.Spec.Resources);
         }
     }
 
@@ -531,6 +544,12 @@ internal sealed class LocalRunQueue(
         internal WorkerNode? Worker { get; set; }
 
         internal bool IsPrefetched { get; set; }
+
+        internal bool IsStoring { get; set; }
+
+        internal bool IsParked { get; set; }
+
+        internal bool IsReportDue { get; set; }
 
         internal string Note { get; set; } = "";
 

@@ -1,0 +1,75 @@
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.State.Ledger;
+
+namespace Swarm.Core.Local.Runs;
+
+// What becomes of the runs when this agent is removed from the view, and when it is a member again.
+internal sealed partial class LocalRunQueue
+{
+    internal const string Removed = "this agent was removed from the view";
+
+    /// <summary>Whether this process has an attempt's run or its result.</summary>
+    internal bool Has(ActivityId activity, Attempt attempt) => Find(activity, attempt) is not null
+        || (HasResults && _results.Concat(_sent.Values.SelectMany(results => results))
+            .Any(result => result.Activity == activity && result.Attempt == attempt));
+
+    /// <summary>Leaves the results that are on their way to the next incarnation, since the log refuses them.</summary>
+    internal void ResendResults()
+    {
+        _results.InsertRange(0, _sent.Values.SelectMany(results => results));
+        _sent.Clear();
+    }
+
+    /// <summary>Reports an attempt of an earlier incarnation, and adopts it if that was another process.</summary>
+    internal void OnReturned(ActivityId activity, Attempt attempt, Instant now, Outbox outbox)
+    {
+        if (!Has(activity, attempt))
+        {
+            CampaignRecord campaign = state.Ledger.Find(activity.Campaign)!;
+            Run run = Create(activity, attempt, now);
+
+            // Its program is running already, so it does not wait for resources.
+            run.Worker = workers.Adopt(activity, attempt, run.Order.Spec.Resources);
+            Start(run, run.Order with { IsAdopted = true }, now, outbox);
+            run.Note = campaign.NoteOf(activity.Index);
+            if (campaign.Activities[activity.Index] is { State: not ActivityState.Assigned } record)
+            {
+                run.Since = now.Plus(record.BeganMicros - state.BrokerMicros);
+                run.State = run.Reported = record.State;
+            }
+        }
+
+        Find(activity, attempt)?.IsReportDue = true;
+    }
+
+    /// <summary>Cancels all runs, for a new incarnation under a protocol without leases.</summary>
+    internal void Clear(string reason, Outbox outbox)
+    {
+        foreach (Run run in _runs.Values.Where(run => run.State != ActivityState.Assigned))
+        {
+            outbox.Add(new Effect.Cancel(run.Order.Activity, run.Order.Attempt, reason) { LeavesJobs = true });
+        }
+
+        // A finished run keeps its outputs until the log accepts its result, which can no longer happen.
+        foreach (RunResult result in _results.Concat(_sent.Values.SelectMany(results => results)))
+        {
+            outbox.Add(new Effect.Discard(result.Activity, result.Attempt));
+        }
+
+        foreach (Run run in _runs.Values.Where(run => run.Worker is not null).ToArray())
+        {
+            Remove(run);
+        }
+
+        _runs.Clear();
+        _queue.Clear();
+        _results.Clear();
+        _sent.Clear();
+        _used = new Resources(0);
+        _queued = default;
+        _unconfirmed.Clear();
+        _withheld = default;
+        _reserved = new Resources(0);
+    }
+}
