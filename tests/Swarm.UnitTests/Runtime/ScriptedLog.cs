@@ -26,6 +26,8 @@ internal sealed class ScriptedLog : IEventLog, ICoreReader, ILogger<LogWriter>
 
     public Instant Now { get; set; }
 
+    internal SoloSwarm Solo => _solo;
+
     internal AgentCore Core => _solo.Core;
 
     internal EntryOutcomes Outcomes { get; } = new();
