@@ -127,6 +127,31 @@ public sealed class LostOutputTests
     }
 
     [Fact]
+    public void A_result_that_only_its_holder_could_make_again_is_awaited_until_another_agent_could()
+    {
+        ActivitySpec measure = new()
+        {
+            Name = "p",
+            Plugin = "noop",
+            Placement = Placement.Parse("holder"),
+            Outputs = [new DataRef.Relative("x")],
+        };
+        ActivitySpec read = new() { Name = "q", Plugin = "noop", Inputs = [new(new DataRef.Output("p", "x"), "x")] };
+        _campaign = _log.Submit(CampaignOwner.Anonymous, null, [measure, read]);
+        _log.Run(_campaign.Graph, 0, _holder, Success(1));
+        LoseHolder();
+
+        Report(1, _stayers[1], isDenied: false, 0);
+        Assert.Equal((Completed, 72 * Hour), (States[0], RestOf(1)));
+
+        MemberKey twin = _log.Join("twin", _log.Settings.Capabilities with { Aliases = ["holder"] });
+        _log.Install(_stayers, [.. _stayers, twin]);
+        Assert.Equal(0, RestOf(1));
+        Report(1, _stayers[1], isDenied: false, 0);
+        Assert.Equal([Queued, Created], States);
+    }
+
+    [Fact]
     public void An_eviction_ends_the_wait()
     {
         Produce(Hour, 1, ("p", []), ("q", ["p"]));

@@ -45,11 +45,17 @@ internal sealed partial class CampaignLedger
     }
 
     /// <summary>Ends the waits for agents that are members again or are evicted.</summary>
-    internal void EndWaits()
+    internal void EndWaits() => EndWaits((_, wait) => View.Find(wait.Holder) is not null || _isEvicted(wait.Holder));
+
+    /// <summary>Ends the waits of days for results that can now be made elsewhere.</summary>
+    internal void EndIrreplaceableWaits() => EndWaits((producer, wait) =>
+        wait.UntilMicros - _micros > MaxWaitMicros && !IsIrreplaceable(Find(producer.Campaign)!, producer.Index));
+
+    private void EndWaits(Func<ActivityId, HolderWait, bool> isOver)
     {
         foreach ((ActivityId producer, HolderWait wait) in _waits.Where(one => one.Value.UntilMicros > 0).ToArray())
         {
-            if (View.Find(wait.Holder) is null && !_isEvicted(wait.Holder))
+            if (!isOver(producer, wait))
             {
                 continue;
             }
@@ -160,8 +166,9 @@ internal sealed partial class CampaignLedger
         HolderWait[] earlier = [.. wanted.Select(id => _waits.GetValueOrDefault(id))];
         long[] ends = [.. earlier.Select(one => one.UntilMicros).Where(end => end > _micros - WaitExpiryMicros)];
         int count = earlier.Max(one => one.Count) + (ends.Length == 0 ? 1 : 0);
-        long until = ends.Length > 0
-            ? ends.Min() : _micros + (Math.Min(plan.IdealMillis(View) / WaitDivisor, MaxWaitMicros / 1000) * 1000);
+        long until = ends.Length > 0 ? ends.Min()
+            : plan.Wanted.Any(one => IsIrreplaceable(campaign, one)) ? _micros + LeaseRule.IrreplaceableMicros
+            : _micros + (Math.Min(plan.IdealMillis(View) / WaitDivisor, MaxWaitMicros / 1000) * 1000);
         if (absent.Length == 0 || until - _micros < MinWaitMicros || count > _limits().MaxReleases)
         {
             return null;
@@ -176,6 +183,11 @@ internal sealed partial class CampaignLedger
 
         return wait;
     }
+
+    // Giving such a result up would only make its agent compute it again when it returns with it.
+    private bool IsIrreplaceable(CampaignRecord campaign, int producer) => _protocol >= ProtocolVersion.Leases
+        && campaign.Activities[producer].Holder.Agent is var holder && View.Find(holder) is null && !_isEvicted(holder)
+        && _capabilitiesOf(holder) is { EndsMicros: 0 } && !CanMove(campaign, producer);
 
     private void DelayForHolder(CampaignRecord campaign, int reader)
     {
