@@ -86,6 +86,7 @@ internal sealed partial class ReplicatedState
             Ledger.Archive.ArchiveFinished(AppliedSequence);
         History.Retain(campaign => Ledger.Find(campaign) is not null);
         Backoff.Retain(campaign => Ledger.Find(campaign) is not null);
+        Performance.Like?.Retain(campaign => Ledger.Find(campaign) is not null);
         Kinds.ClearCaches();
         Performance.ClearCaches();
         return new Effect.SaveSnapshot(Save(), SnapshotState.SignersOf(Views, AppliedSequence))

@@ -37,6 +37,7 @@ internal static class ScenarioList
         Limits("limit-across-buckets", agents: 32),
         LearnedRunTime(),
         LearnedMemory(),
+        EqualAgents(),
     ];
 
     // A small program at a one-core agent, one slower agent, and a first transfer that is slow.
@@ -265,6 +266,27 @@ internal static class ScenarioList
                     runs => Enumerable.Range(0, 4).All(i => runs[$"sort-b{i}"].Agent == "agent-0")),
                 ("other kinds still use that agent", runs => runs["index"].Agent == "agent-1"),
                 ("another owner's runs do not count", runs => runs["sort-1"].Agent == "agent-1"),
+            ],
+        };
+    }
+
+    private static Scenario EqualAgents()
+    {
+        ActivitySpec[] first =
+        [
+            .. Many(15, Undeclared("check-") with { Placement = s_first }),
+            .. Many(3, Undeclared("simulate-") with { Placement = Placement.Parse("agent-1") }),
+        ];
+        return new(
+            "equal-agents",
+            [Agent(3), Agent(3)],
+            [(0, Campaign("a", first)), (25, Campaign("b", Many(18, Task("fit-", 3))))])
+        {
+            Undeclared = spec => (spec.Placement == s_first ? 1_000_000 : 20_000_000, 0),
+            Expects =
+            [
+                ("an agent that had the long steps is not taken for slow", runs =>
+                    Enumerable.Range(0, 18).Count(i => runs[$"fit-{i}"].Agent == "agent-1") == 9),
             ],
         };
     }

@@ -9,6 +9,7 @@ internal sealed partial class AgentPerformanceTracker
         _all.Save(to);
         Save(to, _reference);
         to.AddSorted(_records, (agent, record) => record.Save(to.Add(agent)));
+        Like?.Save(to);
     }
 
     internal void Load(SnapshotReader from)
@@ -16,6 +17,7 @@ internal sealed partial class AgentPerformanceTracker
         _all.Load(from);
         _reference = LoadRecent(from);
         from.Each(() => (_records[from.Agent()] = new AgentRecord(0)).Load(from));
+        Like?.Load(from);
     }
 
     private static void Save(SnapshotWriter to, RecentRuns runs) =>

@@ -1,4 +1,5 @@
 using Swarm.Core.Policies;
+using Swarm.Core.Primitives;
 using Swarm.Core.Settings;
 using Swarm.Core.State.Ledger;
 using Swarm.Core.Views;
@@ -10,9 +11,9 @@ namespace Swarm.Core.State.History;
 /// be fast or free is accepted only as far as the log supports it.
 /// </summary>
 /// <remarks>
-/// A run is timed from the broker timestamps of its assignment and its result, so the time cannot be forged. To exclude
-/// slowdowns common to all agents, each agent is compared with the overall median, and only a factor above two counts.
-/// Runs that were short, queued or had to fetch inputs are ignored.
+/// A run is timed from the broker timestamps of its assignment and its result, so the time cannot be forged. It is
+/// compared with <see cref="LikeRuns"/>, or before protocol 20 with the median of all runs, and only a factor above two
+/// counts. Runs that were short, queued or had to fetch inputs are ignored.
 /// </remarks>
 internal sealed partial class AgentPerformanceTracker(CoreSettings settings, RunHistory history)
 {
@@ -32,6 +33,22 @@ internal sealed partial class AgentPerformanceTracker(CoreSettings settings, Run
     // The last successful runs at members that are not slow, brought to speed 1.
     private RecentRuns _reference;
     private RunStart _lastStart = new(null, 0, 0, Resources.OneCore);
+
+    /// <summary>Null before protocol 20.</summary>
+    internal LikeRuns? Like { get; private set; }
+
+    /// <summary>Sets the protocol version of the next entry. Ratings under the older rule are dropped.</summary>
+    internal void BeginEntry(int protocol)
+    {
+        if (Like is null && protocol >= ProtocolVersion.LikeWork)
+        {
+            Like = new LikeRuns();
+            foreach (AgentRecord record in _records.Values)
+            {
+                record.RunRatios = new MovingMedian(OwnRuns);
+            }
+        }
+    }
 
     /// <summary>Records an attempt that was opened at a member.</summary>
     internal void OnOpened(CampaignRecord campaign, int index, Member holder, long brokerMicros)
@@ -73,10 +90,16 @@ internal sealed partial class AgentPerformanceTracker(CoreSettings settings, Run
         (CampaignId, int) kind = (run.Graph.Id, run.Graph.Kind(run.Index));
         record.Recent = record.Recent.With(kind, took);
         _reference = speed >= 1000 ? _reference.With(kind, Scale(took, speed, 1000)) : _reference;
-        if (held.IsSpeedSample && held.ExpectedMicros >= BriefMicros)
+        bool isSample = held.IsSpeedSample && held.ExpectedMicros >= BriefMicros;
+        if (isSample && Like is null)
         {
             record.RunRatios.Add(Scale(took, speed, held.ExpectedMicros));
             _all.Add(Scale(took, speed, held.ExpectedMicros));
+        }
+        else if (isSample && took >= BriefMicros
+            && Like!.Add(run.Graph, run.Index, run.Agent, Scale(took, speed, 1000)) is { } ratio)
+        {
+            record.RunRatios.Add(ratio);
         }
 
         record.MeanMicros += (Scale(held.ExpectedMicros, 1000, SpeedOf(holder)) - record.MeanMicros) / 8;
@@ -109,7 +132,7 @@ internal sealed partial class AgentPerformanceTracker(CoreSettings settings, Run
             return claimed;
         }
 
-        long median = Math.Max(1, _all.Median);
+        long median = Like is null ? Math.Max(1, _all.Median) : 1000;
         return record.RunRatios.Median <= ToleratedSlowdown * median ? claimed
             : (int)Math.Max(1, Scale(claimed, median, record.RunRatios.Median));
     }
@@ -321,8 +344,8 @@ internal sealed partial class AgentPerformanceTracker(CoreSettings settings, Run
             return place;
         }
 
-        /// <summary>The ratio of actual to expected time of its recent runs, in thousandths.</summary>
-        internal MovingMedian RunRatios { get; } = new(OwnRuns);
+        /// <summary>The times of its recent runs, in thousandths of what they are compared with.</summary>
+        internal MovingMedian RunRatios { get; set; } = new(OwnRuns);
     }
 
     /// <summary>The start of an attempt, shared by all attempts that started alike in order to save memory.</summary>
