@@ -95,6 +95,9 @@ public sealed record SimOptions
     /// <summary>Whether campaigns are pinned, and a changing retention deletes others.</summary>
     public bool HasRetention { get; init; }
 
+    /// <summary>Whether activities have leases, programs survive a crash, and agents leave only to restart.</summary>
+    public bool HasLeases { get; init; }
+
     /// <summary>How many workers each agent has.</summary>
     public int Workers { get; init; }
 

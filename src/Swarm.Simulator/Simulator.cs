@@ -33,10 +33,11 @@ public sealed class Simulator
             + (options.Protocol != Core.Primitives.ProtocolVersion.Latest ? $" --protocol {options.Protocol}" : "")
             + (options.IsTriggering ? " --triggers" : "") + (options.IsRemaking ? " --remakes" : "")
             + (options.HasSurvivors ? " --survivors" : "") + (options.HasRetention ? " --retention" : "")
-            + (options.Workers > 0 ? " --workers" : "");
+            + (options.Workers > 0 ? " --workers" : "") + (options.HasLeases ? " --leases" : "");
 
         // Failing inputs leave little to reuse, so one agent may have to run every resumed campaign in full.
         _graceMicros = options is { HasSurvivors: true, IsResuming: true } ? 360_000_000 : 120_000_000;
+        _graceMicros += options.HasLeases ? Core.Primitives.LeaseRule.RestartMicros : 0;
         _monitor = new InvariantMonitor(seed, options.Scale.Flag + policy + signs + upgrade + keeps, transcript);
         _world = new SimWorld(seed, options, _monitor);
         _monitor.Attach(_world);
@@ -59,6 +60,9 @@ public sealed class Simulator
 
     /// <summary>How many of them were placed on workers.</summary>
     public int RunsOnWorkers => _world.Workers?.Placed ?? 0;
+
+    /// <summary>How many programs were taken over by a later process of their agent.</summary>
+    public int Adopted => _world.Agents.Sum(agent => agent.Programs.Adopted);
 
     /// <summary>How many agents there are.</summary>
     public int Agents => _world.Agents.Count;

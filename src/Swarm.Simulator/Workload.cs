@@ -23,6 +23,16 @@ internal static class Workload
         return new LogEntry.CampaignSubmitted(graph, Digest.Of([(byte)number]));
     }
 
+    /// <summary>Gives most activities a lease about as long as a fault, so that some end and some do not.</summary>
+    internal static LogEntry.CampaignSubmitted WithLeases(LogEntry.CampaignSubmitted campaign, Rng rng) => campaign with
+    {
+        Graph = campaign.Graph.With(
+        [
+            .. campaign.Graph.Activities.Select(
+                spec => rng.Below(5) == 0 ? spec : spec with { Lease = TimeSpan.FromSeconds(rng.Below(20)) }),
+        ]),
+    };
+
     /// <summary>Independent activities of equal length.</summary>
     internal static LogEntry.CampaignSubmitted Bag(int number, int activities, SimBag bag)
     {

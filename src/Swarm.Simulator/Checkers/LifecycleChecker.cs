@@ -9,7 +9,7 @@ namespace Swarm.Simulation.Checkers;
 /// changes it must: an attempt is opened once, for one winner, and closed once.
 /// </summary>
 /// <param name="isLimited">Whether a concurrency limit of an activity is full after the entry.</param>
-internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
+internal sealed partial class LifecycleChecker(Func<ActivityId, bool> isLimited)
 {
     // An agent that was silent during bidding is skipped, even if it has recovered when the decision applies.
     private const long BidTimeMicros = 2_000_000;
@@ -83,23 +83,10 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
         }
 
         ExtendDeadlines(entry);
+        FollowRevocations(entry, isApplied);
         due.RemoveWhere(activity => entry.Event is LogEntry.Assigned && isLimited(activity));
         return due.Count == 0 ? null
             : $"entry {entry.Sequence} ({entry.Event.GetType().Name}) should have changed {due.First()}";
-    }
-
-    /// <summary>Checks that only members of a new view hold attempts.</summary>
-    internal string? CheckView(ulong sequence, List<AgentEvent> events, MemberView view)
-    {
-        foreach ((ActivityId activity, Lifecycle lifecycle) in _lifecycles)
-        {
-            if (lifecycle.State.IsOpen() && !lifecycle.Holder.Agent.IsSite && !view.Has(lifecycle.Holder))
-            {
-                return $"entry {sequence}: {activity} stays with {lifecycle.Holder}, which the new view removes";
-            }
-        }
-
-        return events.Count > 0 ? null : $"entry {sequence} installs a view without an event";
     }
 
     // Extends the deadlines of the attempts that the holder reports.
@@ -115,14 +102,16 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
             if (IsHeld(report.Activity, report.Attempt, running.Author))
             {
                 _lifecycles[report.Activity].Due = _workMicros + _limits.ProgressWaitMicros;
+                _lifecycles[report.Activity].AbsentSince = null;
             }
         }
     }
 
     private void FollowLeaving(AgentInput.LogEntryRead entry, bool isApplied)
     {
-        if (isApplied && entry.Event is LogEntry.Leaving)
+        if (isApplied && entry.Event is LogEntry.Leaving leaving)
         {
+            _restarts[entry.Author] = leaving.IsRestart ? leaving.Incarnation : default;
             _left.Add(entry.Author);
         }
         else if (isApplied && entry.Event is LogEntry.Joining joining)
@@ -173,7 +162,7 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
 
     private bool IsHeld(ActivityId activity, Attempt attempt, MemberKey holder) =>
         _lifecycles.TryGetValue(activity, out Lifecycle? lifecycle) && lifecycle.State.IsOpen()
-            && lifecycle.Attempt == attempt && lifecycle.Holder == holder;
+            && lifecycle.Attempt == attempt && lifecycle.Holder == holder && _view.Has(holder);
 
     private string? Follow(AgentInput.LogEntryRead entry, ActivityId activity, CampaignChange change)
     {
@@ -344,6 +333,7 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
         }
 
         lifecycle.Holder = item.Winner;
+        (lifecycle.OpenedMicros, lifecycle.AbsentSince, lifecycle.IsRestart) = (_workMicros, null, false);
         lifecycle.Due = _workMicros + _limits.StartWaitMicros;
         lifecycle.Opened = change.Attempt;
         return _winners.TryAdd((activity, change.Attempt), item.Winner) ? null : "an attempt is assigned twice";
@@ -396,23 +386,32 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
             result = new ActivityOutcome.Failed(change.Code, "its activities were refused", succeeded.Figures);
         }
 
-        if (result is ActivityOutcome.Released { Code: ErrorCode.InputMissing })
+        bool hasExpired = entry.Event is LogEntry.Assigned && !_view.Has(lifecycle.Holder);
+        bool isGone = result is ActivityOutcome.Released { Code: ErrorCode.AgentLost };
+        if (result is { Outage: not null } or ActivityOutcome.Failed { Code: ErrorCode.DiskFull })
+        {
+            // Its tries go round the agents.
+            lifecycle.MissedAt.UnionWith([lifecycle.Holder.Agent, .. lifecycle.FailedAt]);
+            lifecycle.FailedAt.Clear();
+        }
+        else if (result is ActivityOutcome.Released { Code: ErrorCode.InputMissing })
         {
             lifecycle.MissedAt.Add(lifecycle.Holder.Agent);
             _witnesses.Add(lifecycle.Holder.Agent);
         }
-        else if (result is ActivityOutcome.Failed or ActivityOutcome.Released)
+        else if (!isGone && result is ActivityOutcome.Failed or ActivityOutcome.Released)
         {
             lifecycle.FailedAt.Add(lifecycle.Holder.Agent);
         }
 
-        if (result is null && entry.Event is LogEntry.Assigned)
+        if (result is null && entry.Event is LogEntry.Assigned && !hasExpired)
         {
             _silentUntil[lifecycle.Holder.Agent] = long.MaxValue;
             lifecycle.FailedAt.Add(lifecycle.Holder.Agent);
         }
 
-        if (entry.Event is LogEntry.ViewInstalled && !_left.Contains(lifecycle.Holder.Agent))
+        if (hasExpired || (isGone && !lifecycle.IsRestart)
+            || (entry.Event is LogEntry.ViewInstalled && !_left.Contains(lifecycle.Holder.Agent)))
         {
             lifecycle.LostWith.Add(lifecycle.Holder);
             if (lifecycle.LostWith.Count > 1)
@@ -426,7 +425,7 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
             LogEntry.Finished => result is ActivityOutcome.Failed or ActivityOutcome.Released,
             LogEntry.Assigned assigned => assigned.Batch.Items.Any(item =>
                 item.IsRevocation && item.Activity == activity && item.Attempt == change.Attempt)
-                && IsOverdue(activity, lifecycle),
+                && (lifecycle.AbsentSince is not null || IsOverdue(activity, lifecycle)),
             LogEntry.ViewInstalled installed => installed.View.Members.All(member => member.Key != lifecycle.Holder)
                 && lifecycle.AgentsLost > Suspicious == (change.Code == ErrorCode.Quarantined),
             _ => false,
@@ -460,7 +459,7 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
                 : null;
 
     /// <summary>The state of an activity, according to the reported changes.</summary>
-    private sealed class Lifecycle
+    private sealed partial class Lifecycle
     {
         internal ActivityState State { get; set; } = ActivityState.Created;
 

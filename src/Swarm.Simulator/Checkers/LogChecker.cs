@@ -64,15 +64,16 @@ internal sealed class LogChecker(ISimSigner signer, SwarmRules rules, LimitCheck
         {
             _nextSlots.Clear();
             _shares.OnView(_views.View, Protocol);
-            wrong = _lifecycles.CheckView(entry.Sequence, events, _views.View);
+            wrong = _lifecycles.CheckView(entry.Sequence, events, _views.View, Protocol);
         }
 
         return wrong;
     }
 
-    /// <summary>Checks that a starting run was assigned to this process by an applied entry.</summary>
+    /// <summary>Checks that a starting run was assigned to this agent by an applied entry.</summary>
     internal string? OnRun(MemberKey self, RunOrder order) =>
-        _lifecycles.WinnerOf(order.Activity, order.Attempt) is { } winner && winner == self
+        _lifecycles.WinnerOf(order.Activity, order.Attempt) is { } winner
+        && (winner == self || (Protocol >= ProtocolVersion.Leases && winner.Agent == self.Agent))
             ? null : $"{self} runs attempt {order.Attempt} of {order.Activity}, which was not assigned to it";
 
     private string? CheckDecision(LogEntry.Assigned assigned, bool isApplied, CoreQueries queries)

@@ -12,7 +12,7 @@ public static class AgentFaults
     /// <summary>The process dies and comes back as a new incarnation.</summary>
     public sealed record Crash(long AtMicros, long ForMicros, int Agent) : Fault(AtMicros, ForMicros)
     {
-        internal override void Begin(SimWorld world) => world.TakeDown(world.Agents[Agent]);
+        internal override void Begin(SimWorld world) => world.TakeDown(world.Agents[Agent], world.HasLeases);
 
         internal override void End(SimWorld world) => world.BringBack(world.Agents[Agent]);
     }
@@ -47,7 +47,7 @@ public static class AgentFaults
     /// <summary>All agents of a site die at once and come back together.</summary>
     public sealed record SiteLoss(long AtMicros, long ForMicros, int Site) : Fault(AtMicros, ForMicros)
     {
-        internal override void Begin(SimWorld world) => There(world).ForEach(world.TakeDown);
+        internal override void Begin(SimWorld world) => There(world).ForEach(agent => world.TakeDown(agent));
 
         internal override void End(SimWorld world) => There(world).ForEach(world.BringBack);
 
@@ -132,12 +132,12 @@ public static class AgentFaults
     {
         internal override IEnumerable<SimAgent> Affected(SimWorld world) => [world.Agents[Agent]];
 
-        internal override void Begin(SimWorld world) =>
-            world.Agents[Agent].Process?.Post(new AgentInput.Operator(OperatorCommand.Leave));
+        internal override void Begin(SimWorld world) => world.Agents[Agent].Process?.Post(
+            new AgentInput.Operator(world.HasLeases ? OperatorCommand.Restart : OperatorCommand.Leave));
 
         internal override void End(SimWorld world)
         {
-            world.TakeDown(world.Agents[Agent]);
+            world.TakeDown(world.Agents[Agent], world.HasLeases);
             world.BringBack(world.Agents[Agent]);
         }
     }

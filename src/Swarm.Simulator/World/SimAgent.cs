@@ -37,6 +37,8 @@ internal sealed class SimAgent(int index, Capabilities capabilities)
     /// <summary>How many attempts were started here.</summary>
     internal int Runs { get; set; }
 
+    internal SimPrograms Programs { get; } = new();
+
     /// <summary>How many faults keep it down.</summary>
     internal int Downs { get; set; }
 

@@ -102,6 +102,25 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
         Fetches.Stage(process, order);
     }
 
+    /// <summary>Follows the program of an earlier process, or releases the attempt if there is none.</summary>
+    internal void Adopt(SimProcess process, RunOrder order)
+    {
+        process.Runs.Add((order.Activity, order.Attempt));
+        _checkpointing[(order.Activity, order.Attempt)] = order;
+        switch (process.Agent.Programs.Adopt(process, order))
+        {
+            case null:
+                End(process, order, new ActivityOutcome.Released(ErrorCode.AgentLost, "its program is gone"));
+                break;
+            case { Outcome: { } outcome }:
+                End(process, order, outcome);
+                break;
+            default:
+                process.Post(new AgentInput.RunAdvanced(new(order.Activity, order.Attempt, ActivityState.Running)));
+                break;
+        }
+    }
+
     /// <summary>Interrupts a run, which is released.</summary>
     internal void Preempt(SimProcess process, Effect.Preempt preempt) => clock.After(50_000, () => End(
         process,
@@ -163,7 +182,9 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
             : rng.Below(1000) < FailPermille ? new ActivityOutcome.Failed(ErrorCode.ExitCode, "exit code 1", figures)
             : new ActivityOutcome.Succeeded(new OutputManifest(content, 1, Fetches.BytesOf(order.Spec), null), figures)
                 .WithWarning(order.Activity.Index % 7 == 3 ? "a process was killed" : "");
-        clock.After(figures.RunMicros + figures.KeepMicros, () => End(process, order, outcome));
+        SimPrograms.Program program = process.Agent.Programs.Start(process, order);
+        clock.After(
+            figures.RunMicros + figures.KeepMicros, () => End(program.Process, order, program.Outcome = outcome));
     }
 
     internal void End(
@@ -179,7 +200,11 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
             process.Agent.Holds.Add(order.Activity);
         }
 
-        Witness?.Invoke(process.Agent, order, outcome);
+        if (!Ended.ContainsKey((order.Activity, order.Attempt)))
+        {
+            Witness?.Invoke(process.Agent, order, outcome);
+        }
+
         Ended[(order.Activity, order.Attempt)] = (process, clock.Now);
         RunResult result = new(order.Activity, order.Attempt, outcome) { Lost = lost };
         result = Survivors?.Complete(order, result) ?? result;

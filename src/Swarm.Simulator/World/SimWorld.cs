@@ -77,6 +77,7 @@ internal sealed class SimWorld
         _maxBatch = options.Bag?.MaxBatch ?? Batch.MaxItems;
         _ringSteps = options.RingSteps;
         _hasRealId = options.HasRealId;
+        HasLeases = options.HasLeases;
         _policy = options.Policy;
         _answers = options.CustomPolicy is null ? null : new SimPolicyAnswers(options, Clock);
         _byName = Agents.ToDictionary(agent => agent.Id);
@@ -147,6 +148,9 @@ internal sealed class SimWorld
 
     /// <summary>The snapshots and the archive; null if agents take none.</summary>
     internal SimSnapshots? Snapshots { get; }
+
+    /// <inheritdoc cref="SimOptions.HasLeases"/>
+    internal bool HasLeases { get; }
 
     /// <summary>The consensus rules.</summary>
     internal SwarmRules Rules { get; }
@@ -223,9 +227,14 @@ internal sealed class SimWorld
         EventLog.Read(process);
     }
 
-    /// <summary>Takes an agent down for as long as a fault lasts.</summary>
-    internal void TakeDown(SimAgent agent)
+    /// <summary>Takes an agent down for as long as a fault lasts, with its host or alone.</summary>
+    internal void TakeDown(SimAgent agent, bool keepsPrograms = false)
     {
+        if (!keepsPrograms)
+        {
+            agent.Programs.Clear();
+        }
+
         agent.Downs++;
         agent.Faults.Begin(Clock.Now);
         agent.Processes.ForEach(process => process.Kill());
@@ -290,6 +299,7 @@ internal sealed class SimWorld
             share = Math.Max(1, share);
             Activities += share;
             LogEntry.CampaignSubmitted campaign = Workload.Draw(rng, i, share);
+            campaign = HasLeases ? Workload.WithLeases(campaign, rng) : campaign;
             campaign = Workers?.AddTo(campaign) ?? campaign;
             campaign = Runs.Survivors?.AddTo(campaign) ?? campaign;
             if (Runs.Resume is { } resume)
@@ -358,6 +368,9 @@ internal sealed class SimWorld
             case Effect.Append append:
                 Append(process, append);
                 break;
+            case Effect.Run { Order.IsAdopted: true } run:
+                Runs.Adopt(process, run.Order);
+                break;
             case Effect.Run run:
                 MuteFirst(process);
                 Monitor.OnRun(process, run.Order);
@@ -372,6 +385,10 @@ internal sealed class SimWorld
                 break;
             case Effect.Publish publish:
                 Monitor.OnPublish(process, publish);
+                process.Agent.Programs.Remove(publish.Activity, publish.Attempt);
+                break;
+            case Effect.Discard discard:
+                process.Agent.Programs.Remove(discard.Activity, discard.Attempt);
                 break;
             case Effect.Observe observe:
                 Monitor.OnObserved(process, observe.Event);
@@ -391,7 +408,7 @@ internal sealed class SimWorld
             case Effect.ComputeRings compute:
                 ComputeRings(process, compute.Task);
                 break;
-            case Effect.Discard or Effect.Prefetch or Effect.SaveSnapshot:
+            case Effect.Prefetch or Effect.SaveSnapshot:
                 break;
             default:
                 throw Invariant.Unreachable(effect);

@@ -8,7 +8,7 @@ internal static class RunCommand
     private static readonly string[] s_flags =
     [
         "--small", "--trace", "--words", "--shrink", "--first", "--real", "--upgrade", "--resume", "--checkpoints",
-        "--policies", "--dynamic", "--triggers", "--remakes", "--survivors", "--retention", "--workers",
+        "--policies", "--dynamic", "--triggers", "--remakes", "--survivors", "--retention", "--workers", "--leases",
     ];
 
     private static readonly string[] s_options =
@@ -33,6 +33,7 @@ internal static class RunCommand
             IsRemaking = arguments.Has("--remakes"),
             HasRetention = arguments.Has("--retention"),
             Workers = arguments.Has("--workers") ? 3 : 0,
+            HasLeases = arguments.Has("--leases"),
             HasSurvivors = arguments.Has("--survivors"),
             IsDynamic = arguments.Has("--dynamic"),
             TracesMessages = arguments.Has("--words"),
