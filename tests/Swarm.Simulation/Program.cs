@@ -22,6 +22,7 @@ using Swarm.Simulation.Sites;
 //   --remakes                                                                  retries of lost results, and copies
 //   --retention                                                                pins, and a changing retention
 //   --workers                                                                  workers that come and go
+//   --leases                                                                   leases, and programs that survive
 //   --survivors                                                                optional inputs, failures and retries
 //   --triggers                                                                 triggers, fired carelessly by all agents
 //   --policy NAME                                                              use another scheduling policy
@@ -34,6 +35,8 @@ using Swarm.Simulation.Sites;
 //   losses [--only NAME] [--seeds N] [--protocol P]                            recomputing the outputs of a lost agent
 //   approvals                                                                  after a resume, and after a loss
 //   moves                                                                      a resume in a moved project
+//   leases                                                                     long work through each kind of outage
+//   waits                                                                      many activities, and a server is down
 //   healing [--seeds N]                                                        the end of a total partition
 //   takeover [--seeds N]                                                       joiners without any live member
 //   membership [--agents N] [--seed S] [--only FAULT] [--trace]                joins and removals
@@ -54,6 +57,8 @@ try
         ["losses", .. string[] rest] => LossCommand.Run(rest, Console.WriteLine),
         ["approvals"] => ApprovalCommand.Run(Console.WriteLine),
         ["moves"] => MoveCommand.Run(Console.WriteLine),
+        ["leases"] => LeaseCommand.Run(Console.WriteLine),
+        ["waits"] => WaitCommand.Run(Console.WriteLine),
         ["healing", .. string[] rest] => HealingCommand.Run(rest, Console.WriteLine),
         ["takeover", .. string[] rest] => TakeoverCommand.Run(rest, Console.WriteLine),
         ["membership", .. string[] rest] => MembershipCommand.Run(rest, Console.WriteLine),

@@ -1,0 +1,30 @@
+using Swarm.Simulation;
+using Swarm.Simulation.Losses;
+using Xunit;
+
+namespace Swarm.UnitTests.Core;
+
+public sealed class LeaseSimulationTests
+{
+    public static TheoryData<string> Outages => [.. LeaseCommand.Names];
+
+    [Theory]
+    [MemberData(nameof(Outages))]
+    public void A_long_job_starts_again_only_after_its_lease_and_one_result_counts(string outage) =>
+        Assert.Null(LeaseCommand.ProblemOf(outage));
+
+    [Fact]
+    [Trait("Tier", "Full")]
+    public void Leases_hold_under_random_faults_and_through_snapshots()
+    {
+        int adopted = 0;
+        for (ulong seed = 1; seed <= 40; seed++)
+        {
+            Simulator simulator = new(seed, new SimOptions { HasLeases = true, HasSnapshots = seed % 2 == 0 });
+            simulator.Run();
+            adopted += simulator.Adopted;
+        }
+
+        Assert.InRange(adopted, 1, int.MaxValue);
+    }
+}
