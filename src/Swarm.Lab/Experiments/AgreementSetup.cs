@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Swarm.Core.Policies;
+using Swarm.Core.Primitives;
 using Swarm.Core.Settings;
 using Swarm.Core.Views;
 
@@ -10,6 +11,8 @@ internal sealed record AgreementSetup
 {
     internal const int MaxSeats = SwarmRules.MaxSeats;
     internal const int MaxDepth = SwarmRules.MaxDepth;
+    internal const int MinProtocol = ProtocolVersion.Workers;
+    internal const int MaxProtocol = ProtocolVersion.Latest;
 
     internal static IReadOnlyList<string> Policies => [.. Enum.GetValues<PolicyKind>().Select(Spelling.Of)];
 
@@ -34,6 +37,10 @@ internal sealed record AgreementSetup
     public TimeSpan DeadAfter { get; init; } = TimeSpan.FromMicroseconds(CoreSettings.DefaultDeadAfterMicros);
 
     public TimeSpan LossWait { get; init; } = TimeSpan.FromMicroseconds(ReplayLimits.Default.LossWaitMicros);
+
+    /// <summary>The protocol version whose rules apply; null for the latest.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Protocol { get; init; }
 
     internal PolicyKind PolicyKind => Enum.GetValues<PolicyKind>().First(kind => Spelling.Of(kind) == Policy);
 

@@ -15,4 +15,5 @@ internal enum FaultKind
     ClockDrift,
     FailingJobs,
     Byzantine,
+    Crash,
 }

@@ -11,7 +11,7 @@ internal static class AgreementReader
     {
         AgreementSetup rules = PolicyReader.Read(root);
         YamlSection? section = root.Section("agreement");
-        section?.Allow("mode", "seats", "depth", "deadAfter", "lossWait");
+        section?.Allow("mode", "seats", "depth", "deadAfter", "lossWait", "protocol");
         return rules with
         {
             Mode = section?.Choice("mode", AgreementSetup.Modes) ?? rules.Mode,
@@ -19,6 +19,7 @@ internal static class AgreementReader
             Depth = section?.Whole("depth", 1, AgreementSetup.MaxDepth) ?? rules.Depth,
             DeadAfter = TimeoutOf(section, "deadAfter", "1.5s") ?? rules.DeadAfter,
             LossWait = TimeoutOf(section, "lossWait", "1s") ?? rules.LossWait,
+            Protocol = section?.Whole("protocol", AgreementSetup.MinProtocol, AgreementSetup.MaxProtocol),
         };
     }
 

@@ -64,7 +64,8 @@ internal static class FaultReader
         {
             section.Error("agents", "the fault needs agents on both sides", "name one side with 'agents' or 'site'");
         }
-        else if (affected == setup.Agents.Count && kind is FaultKind.Kill or FaultKind.Pause && fault.For is null)
+        else if (affected == setup.Agents.Count && fault.For is null
+            && kind is FaultKind.Kill or FaultKind.Crash or FaultKind.Pause)
         {
             section.Error("agents", "no agent would be left", "choose some with 'agents' or 'site', or add 'for'");
         }

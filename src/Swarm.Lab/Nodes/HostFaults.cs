@@ -52,6 +52,9 @@ internal sealed class HostFaults(NodeAgent agent) : IAsyncDisposable
                 }
 
                 return Stopwatch.GetElapsedTime(killed);
+            case FaultKind.Crash:
+                Signals.Kill(Daemon.ProcessId);
+                break;
             case FaultKind.KillBroker:
                 agent.Replace(NodeAgent.BrokerGate, "");
                 Signals.Kill(_broker = Daemon.BrokerProcessId);
@@ -85,7 +88,7 @@ internal sealed class HostFaults(NodeAgent agent) : IAsyncDisposable
 
     internal async Task<long> ObserveAsync(FaultSetup fault) => fault.Kind switch
     {
-        FaultKind.Kill => Daemon.HasExited ? 1 : 0,
+        FaultKind.Kill or FaultKind.Crash => Daemon.HasExited ? 1 : 0,
         FaultKind.KillBroker => Processes.IsAlive(_broker) ? 0 : 1,
         FaultKind.Pause => !Daemon.HasExited && Processes.IsStopped(Daemon.ProcessId) ? 1 : 0,
         FaultKind.DiskFull => await FillAsync() ? 1 : 0,
@@ -100,7 +103,7 @@ internal sealed class HostFaults(NodeAgent agent) : IAsyncDisposable
     {
         switch (fault.Kind)
         {
-            case FaultKind.Kill:
+            case FaultKind.Kill or FaultKind.Crash:
                 await agent.StartAsync();
                 break;
             case FaultKind.KillBroker:

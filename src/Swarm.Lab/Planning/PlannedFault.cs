@@ -35,7 +35,7 @@ internal sealed record PlannedFault(FaultSetup Setup, IReadOnlyList<int> Targets
             .. Enumerable.Range(0, Agents).Where(agent => Targets.Contains(agent) != Targets.Contains(Founders[agent])),
         ],
         FaultKind.Partition when Targets.Contains(0) => [.. Enumerable.Range(0, Agents).Except(Targets)],
-        FaultKind.Kill or FaultKind.Pause or FaultKind.Partition => Targets,
+        FaultKind.Kill or FaultKind.Crash or FaultKind.Pause or FaultKind.Partition => Targets,
         _ => [],
     };
 
@@ -47,7 +47,7 @@ internal sealed record PlannedFault(FaultSetup Setup, IReadOnlyList<int> Targets
         FaultKind.Partition => $"partition of {Targets.Count}",
         FaultKind.Loss => $"{Setup.Share * 100:0.###} % loss",
         FaultKind.Delay => $"{Setup.By.TotalMilliseconds:0.###} ms delay",
-        FaultKind.Kill or FaultKind.Pause => $"{Spelling.Of(Setup.Kind)} {Targets.Count}",
+        FaultKind.Kill or FaultKind.Crash or FaultKind.Pause => $"{Spelling.Of(Setup.Kind)} {Targets.Count}",
         FaultKind.Byzantine => $"{Spelling.Of(Setup.Behaviour)} on {Targets.Count} of {Agents}",
         _ => $"{Spelling.Of(Setup.Kind)} on {Targets.Count} of {Agents}",
     }}");

@@ -55,7 +55,7 @@ internal sealed record RunPlan(Setup Setup, int Seed, IReadOnlyList<PlannedFault
         HashSet<int> taken =
         [
             .. earlier.Where(other => other.Setup.IsActiveAt(fault.At) && fault.Kind != FaultKind.KillBroker
-                    && (other.Setup.Kind == FaultKind.Kill || other.Setup.Kind == fault.Kind)
+                    && (other.Setup.Kind is FaultKind.Kill or FaultKind.Crash || other.Setup.Kind == fault.Kind)
                     && (!fault.IsOfNetwork || fault.Count is not null))
                 .SelectMany(other => other.Targets),
         ];

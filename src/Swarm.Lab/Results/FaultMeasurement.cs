@@ -46,7 +46,7 @@ internal sealed class FaultMeasurement(RunPlan plan, RunRecord run, JobAttempt[]
     // A restarted agent replaces its old member, which is no detection. After other faults, a removal may be under way.
     private double? RemovedAt(FaultRecord fault, string agent) => run.Membership.FirstOrDefault(
         one => one.Agent == agent && !one.IsMember && one.Seconds >= fault.BeginSeconds
-            && !(one.Seconds > fault.EndSeconds + (fault.Kind == FaultKind.Kill ? 0 : 1)))?.Seconds;
+            && !(one.Seconds > fault.EndSeconds + (fault.Kind is FaultKind.Kill or FaultKind.Crash ? 0 : 1)))?.Seconds;
 
     private Resumption?[] AfterBroker(FaultRecord fault)
     {

@@ -28,6 +28,6 @@ internal static partial class FaultMetrics
     private static Metric Of(string fault, string key, string title, string unit, string definition) =>
         new($"{fault}_{key}", $"{title}, {fault}", unit, definition) { Fault = fault };
 
-    [GeneratedRegex("^(kill_broker|kill|pause|partition)(_[0-9]+)?")]
+    [GeneratedRegex("^(kill_broker|kill|crash|pause|partition)(_[0-9]+)?")]
     private static partial Regex Name();
 }

@@ -6,4 +6,7 @@ namespace Swarm.Lab.Results;
 internal sealed record JobAttempt(JobEvent Assignment, double Ready, double? Began, double Ended, bool IsCompleted)
 {
     internal double Assigned => Assignment.Seconds;
+
+    /// <summary>Why it ended without a result.</summary>
+    internal ErrorCode Code { get; init; }
 }

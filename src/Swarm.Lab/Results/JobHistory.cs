@@ -32,6 +32,7 @@ internal static class JobHistory
                             ? Math.Max(open.Assigned, change.Seconds - change.RunSeconds) : open.Began,
                         Ended = change.Seconds,
                         IsCompleted = change.State == ActivityState.Completed,
+                        Code = change.Code,
                     };
                     open = null;
                 }

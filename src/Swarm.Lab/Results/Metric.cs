@@ -82,6 +82,15 @@ internal sealed record Metric(string Key, string Title, string Unit, string Defi
     internal static Metric Reruns { get; } = new(
         "extra_attempts", "Extra attempts", "", "Assignments beyond the first of each job.");
 
+    internal static Metric LostWork { get; } = new(
+        "lost_work_percent", "Work lost", "%",
+        "The share of all core time that went into attempts which ended without a result, or whose result was made "
+        + "again. An attempt counts until it is closed or its host is killed.");
+
+    internal static Metric LostToOutages { get; } = new(
+        "lost_to_outages_percent", "Work lost to outages", "%",
+        "The part of that in attempts which were given up with their agent, although no kill had ended them.");
+
     internal static Metric PolicyFallbacks { get; } = new(
         "policy_fallback_percent", "Fallbacks to the default policy", "%",
         "The share of failed calls to the model, or to the method of a custom policy that failed most; 100 if there "
@@ -102,7 +111,7 @@ internal sealed record Metric(string Key, string Title, string Unit, string Defi
         Completed, Makespan, Throughput, SelectionMean, SelectionMedian, SelectionP95, Wait, Start, PartitionRate,
         CutOffOwnRate, CutOffAgentsRate, Detection, Recovery, Idle, IdleCores, Messages, ConsensusMessages,
         WideAreaBytes, Fairness, Reruns, Diameter, DiameterRatio, MovedBytes, PolicyFallbacks, Turnaround,
-        PolicyChoices,
+        PolicyChoices, LostWork, LostToOutages,
     ];
 
     /// <summary>The title with the unit.</summary>

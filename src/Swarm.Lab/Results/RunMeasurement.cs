@@ -46,6 +46,7 @@ internal sealed class RunMeasurement
             Dictionary<string, double> byName = cores.ToDictionary(one => one.Key.Item2, one => one.Value);
             measurement.MeasureStarts(workload);
             measurement.MeasureAgents(span, job => byName.GetValueOrDefault(job.Job, 1));
+            measurement.MeasureLosses(job => byName.GetValueOrDefault(job.Job, 1));
         }
 
         foreach ((Metric metric, double rate) in PartitionProgress.Of(plan, workload, run, span))
@@ -118,6 +119,16 @@ internal sealed class RunMeasurement
         if (_plan.Setup.Workload.At.Count > 0)
         {
             Set(Metric.Start, completed.Average(one => one.Began - due[one.Assignment.Campaign]));
+        }
+    }
+
+    private void MeasureLosses(Func<JobEvent, double> coresOf)
+    {
+        if (_plan.Setup.Faults.Count > 0)
+        {
+            (double all, double toOutages) = LostWork.Of(_run, _attempts.Concat(_hosted), coresOf);
+            Set(Metric.LostWork, all);
+            Set(Metric.LostToOutages, toOutages);
         }
     }
 

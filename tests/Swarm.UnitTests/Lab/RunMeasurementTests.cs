@@ -56,6 +56,8 @@ public sealed class RunMeasurementTests
     [InlineData("fairness", 1.2 * 1.2 / (2 * (0.49 + 0.25)))]
     [InlineData("messages_per_job", 15)]
     [InlineData("extra_attempts", 1)]
+    [InlineData("lost_work_percent", 100 / 8.0)]
+    [InlineData("lost_to_outages_percent", 0)]
     public void A_metric_follows_its_definition(string key, double expected) =>
         Assert.Equal(expected, RunMeasurement.Measure(s_plan, s_plan.DrawWorkload(), s_run).Metrics[key], 5);
 

@@ -46,6 +46,24 @@ public sealed class SimulatedExperimentTests : IDisposable
         Assert.Equal(removesAgents, run.GetProperty("metrics").TryGetProperty("detection_s", out _));
     }
 
+    [Theory]
+    [InlineData(18, 37, 39)]
+    [InlineData(20, 0, 0)]
+    public async Task A_crash_wastes_long_work_only_without_leases(int protocol, double least, double most)
+    {
+        await _lab.RunAsync(ExitCode.Done, $$"""
+            agents: {count: 4, cores: 1}
+            workload: {jobs: 4, duration: 100s}
+            agreement: {protocol: {{protocol}} }
+            faults: [{at: 70s, kind: crash, agents: 3, for: 10s}]
+            seeds: 1
+            """);
+
+        JsonElement metrics = _lab.FirstRun().GetProperty("metrics");
+        Assert.InRange(metrics.GetProperty("lost_to_outages_percent").GetDouble(), least, most);
+        Assert.InRange(metrics.GetProperty("lost_work_percent").GetDouble(), least, most);
+    }
+
     // Two of four agents are no quorum, so they also wait for the others to answer.
     [Theory]
     [InlineData("deadAfter: 20s", 1, 20)]

@@ -38,7 +38,7 @@ internal sealed class DaemonInjector(
         FaultKind.Delay => $"{count} packets were delayed",
         FaultKind.Loss or FaultKind.Partition => $"{count} packets were dropped",
         _ when count < fault.Targets.Count => null,
-        FaultKind.Kill => $"{count} processes ended",
+        FaultKind.Kill or FaultKind.Crash => $"{count} processes ended",
         FaultKind.KillBroker => "the broker's process ended",
         FaultKind.Pause => $"{count} processes were stopped",
         FaultKind.DiskFull => $"{count} disks refused a write",
@@ -55,7 +55,8 @@ internal sealed class DaemonInjector(
             // The counters of an agent are lost with it, so they are read just before.
             await clock.WaitUntilAsync(setup.At - s_probeInterval, cancellationToken);
             Task<long> before = setup.IsOfNetwork ? network.CountAsync(fault) : Task.FromResult(0L);
-            Task read = Task.WhenAll(targets.Where(_ => setup.Kind is FaultKind.Kill or FaultKind.Pause)
+            Task read = Task.WhenAll(targets
+                .Where(_ => setup.Kind is FaultKind.Kill or FaultKind.Crash or FaultKind.Pause)
                 .Select(agent => agent.Node.CountAsync(agent.Name)));
             await clock.WaitUntilAsync(setup.At, cancellationToken);
 
@@ -87,7 +88,7 @@ internal sealed class DaemonInjector(
                 _isActive[index] = false;
 
                 // A kill ends when the restart begins, because the agent may work before its start is confirmed.
-                if (setup.Kind != FaultKind.Kill)
+                if (setup.Kind is not (FaultKind.Kill or FaultKind.Crash))
                 {
                     _records[index] = _records[index] with { EndSeconds = clock.Elapsed.TotalSeconds };
                 }

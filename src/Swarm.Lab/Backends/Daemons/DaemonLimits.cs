@@ -21,6 +21,11 @@ internal static class DaemonLimits
             yield return $"the system {Spelling.Of(model.System)} is a model without real agents; use the backend sim";
         }
 
+        if (plan.Setup.Agreement.Protocol < AgreementSetup.MaxProtocol)
+        {
+            yield return "real agents use the latest protocol; remove 'agreement.protocol', or use the backend sim";
+        }
+
         if (graph?.Files.Sum(file => file.SizeBytes) > MaxBundledMib << 20)
         {
             yield return $"the workload bundles more than {MaxBundledMib} MiB of files; let a job create or fetch them";

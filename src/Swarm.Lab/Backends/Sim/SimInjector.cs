@@ -66,7 +66,8 @@ internal sealed class SimInjector(SimWorld world, PlannedFault fault)
         long[] clocks = [.. processes.Select(process => process.LocalNow.Micros)];
         return _setup.Kind switch
         {
-            FaultKind.Kill => () => Counted(processes.Count(process => !process.IsUp), "processes ended"),
+            FaultKind.Kill or FaultKind.Crash =>
+                () => Counted(processes.Count(process => !process.IsUp), "processes ended"),
             FaultKind.Pause => () => Counted(
                 processes.Count(process => process.IsUp && process.PausedUntil >= world.Clock.Now),
                 "processes stood still"),
@@ -133,10 +134,10 @@ internal sealed class SimInjector(SimWorld world, PlannedFault fault)
     {
         switch (_setup.Kind)
         {
-            case FaultKind.Kill when sign > 0:
-                world.TakeDown(agent);
+            case FaultKind.Kill or FaultKind.Crash when sign > 0:
+                world.TakeDown(agent, keepsPrograms: _setup.Kind == FaultKind.Crash);
                 break;
-            case FaultKind.Kill:
+            case FaultKind.Kill or FaultKind.Crash:
                 world.BringBack(agent);
                 break;
             case FaultKind.Pause:

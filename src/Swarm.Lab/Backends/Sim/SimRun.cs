@@ -45,6 +45,7 @@ internal sealed class SimRun
             Scenario = new Scenario("experiment", [.. setup.Agents.Select(CapabilitiesOf)], []),
             Plan = FaultPlan.None,
             Rules = setup.Agreement.Rules,
+            Protocol = setup.Agreement.Protocol ?? AgreementSetup.MaxProtocol,
             DeadAfterMicros = (long)setup.Agreement.DeadAfter.TotalMicroseconds,
             Policy = setup.Agreement.PolicyKind,
             CustomPolicy = _advice.CustomPolicy,

@@ -51,6 +51,7 @@ internal static class SimWorkload
                 Priority = job.Priority,
                 Limits = job.Limits,
                 ExpectedTime = job.ExpectedTime,
+                Lease = job.Lease,
                 TimeLimit = setup.Timeout,
             }),
         ],
