@@ -247,14 +247,14 @@ public sealed class MoverTests
             await File.WriteAllBytesAsync(ballast, new byte[12 << 20]);
             ActivitySpec make = Orders.Sh("make", $"head -c {SizeBytes} /dev/zero > big", output);
 
-            ActivityOutcome.Failed full = await site.Fail(Orders.Single(make));
+            ActivityOutcome.Failed full = await site.Fail(Orders.Single(make with { WaitLimit = TimeSpan.Zero }));
             string[] shown =
                 [.. FilesOf(disk).Where(path => !path.Contains(".swarm-partial", StringComparison.Ordinal))];
             File.Delete(ballast);
             await site.Succeed(Orders.Single(make));
 
-            Assert.Equal(ErrorCode.TransferFailed, full.Code);
-            Assert.StartsWith($"'{output}': the destination disk is full", full.Message, StringComparison.Ordinal);
+            Assert.Equal(ErrorCode.WaitExpired, full.Code);
+            Assert.Contains($"last: '{output}': the destination disk is full", full.Message, StringComparison.Ordinal);
             Assert.Equal([ballast], shown);
             Assert.Equal([Path.Combine(disk.Path, "out/big")], FilesOf(disk));
             Assert.Equal(SizeBytes, new FileInfo(Path.Combine(disk.Path, "out/big")).Length);

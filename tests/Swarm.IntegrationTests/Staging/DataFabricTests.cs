@@ -137,6 +137,18 @@ public sealed class DataFabricTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_transfer_may_break_any_number_of_times_while_it_makes_progress()
+    {
+        CampaignGraph graph = Orders.Graph(
+            [], Orders.Sh("make", "truncate -s 16M x", "x"), Orders.Sh("use", "true").Reads("activity://make"));
+        OutputManifest made = await _a.Succeed(Orders.Of(graph, "make"));
+        _net.Breaks = 4;
+        await _b.Succeed(Orders.Of(graph, "use", 1, ("make", _a.Agent, made)));
+
+        Assert.Equal([0L, 8, 12, 14, 15], _net.Opened.Select(opened => opened.Offset >> 20));
+    }
+
+    [Fact]
     public async Task A_holder_that_always_sends_corrupt_data_is_abandoned_after_three_transfers()
     {
         CampaignGraph graph = Orders.Graph(
@@ -395,7 +407,9 @@ public sealed class DataFabricTests : IAsyncLifetime
         ActivitySpec second = Orders.Sh("make", "head -c 6000 /dev/zero | tr '\\0' 2 > x", "x");
         Assert.IsType<ActivityOutcome.Succeeded>(await small.Start(first));
 
-        Assert.Equal(ErrorCode.DiskFull, (await small.Fail(Orders.Single(second))).Code);
+        ActivityOutcome.Failed full = await small.Fail(Orders.Single(second with { WaitLimit = TimeSpan.Zero }));
+        Assert.Equal(ErrorCode.DiskFull, full.Code);
+        Assert.Contains("fabric.contentMaxBytes", full.Message, StringComparison.Ordinal);
         small.Runner.Publish(first.Activity, first.Attempt);
         await small.WaitUntilIdleAsync();
 
