@@ -50,6 +50,18 @@ public sealed record ActivitySpec
     /// <summary>How long it may run; null for no limit.</summary>
     public TimeSpan? TimeLimit { get; init; }
 
+    /// <summary>
+    /// How long an attempt is awaited when its host becomes unreachable, at most 30 days. Zero moves it at once. The
+    /// default, null, grows with the work that would be lost.
+    /// </summary>
+    public TimeSpan? Lease { get; init; }
+
+    /// <summary>
+    /// How long it waits for an absent source, a server or disk space before it fails, at most 30 days. The default,
+    /// null, is three days, or five minutes for a server that has never answered.
+    /// </summary>
+    public TimeSpan? WaitLimit { get; init; }
+
     /// <summary>Its expected run time on an agent of speed 1; null if unknown.</summary>
     public TimeSpan? ExpectedTime { get; init; }
 
@@ -141,6 +153,9 @@ public sealed record ActivitySpec
 
     /// <summary>Whether it runs even if an earlier or cached result could be reused.</summary>
     public bool IsForced { get; init; }
+
+    /// <summary>The highest value of <see cref="Lease"/> and of <see cref="WaitLimit"/>.</summary>
+    internal static TimeSpan MaxWait => TimeSpan.FromDays(30);
 
     private static IReadOnlyDictionary<string, string> EmptyMap { get; } = new Dictionary<string, string>();
 

@@ -32,6 +32,8 @@ internal readonly struct RunControlValidator(ActivitySpec activity, ProblemList 
         CheckPriority(activity.Name, activity.Priority, problems);
         CheckLimits();
         CheckRetries();
+        CheckWait(activity.Lease, "lease");
+        CheckWait(activity.WaitLimit, "limit on waiting");
         CheckCheckpoint();
         CheckOutputs();
         CheckPath(activity.StandardInput, "standard input");
@@ -94,6 +96,14 @@ internal readonly struct RunControlValidator(ActivitySpec activity, ProblemList 
         if (policy.Delay < TimeSpan.Zero || policy.Delay > RetryPolicy.MaxDelay)
         {
             Add($"it waits {policy.Delay} before a retry", "use at most one day");
+        }
+    }
+
+    private void CheckWait(TimeSpan? time, string role)
+    {
+        if (time is { } span && (span < TimeSpan.Zero || span > ActivitySpec.MaxWait))
+        {
+            Add($"its {role} is {DurationParser.Write(span)}", $"use 0 to {ActivitySpec.MaxWait.Days} days");
         }
     }
 

@@ -53,6 +53,7 @@ internal static class ActivityWriter
             Step = activity.Step ?? "",
             Forced = activity.IsForced,
         };
+        WriteWaits(activity, wire);
         wire.Arguments.AddRange(activity.Arguments);
         WritePairs(activity.Options, wire.Options);
         WritePairs(activity.Environment, wire.Environment);
@@ -135,4 +136,17 @@ internal static class ActivityWriter
     /// <summary>0 means "none" on the wire, so the shortest time there is one microsecond.</summary>
     private static long MicrosOf(TimeSpan? time) =>
         time is { } span ? Math.Max(1, span.Ticks / TimeSpan.TicksPerMicrosecond) : 0;
+
+    private static void WriteWaits(ActivitySpec activity, V1.Activity wire)
+    {
+        if (activity.Lease is { } lease)
+        {
+            wire.LeaseMicros = lease.Ticks / TimeSpan.TicksPerMicrosecond;
+        }
+
+        if (activity.WaitLimit is { } limit)
+        {
+            wire.WaitLimitMicros = limit.Ticks / TimeSpan.TicksPerMicrosecond;
+        }
+    }
 }

@@ -105,6 +105,13 @@ internal sealed record Feature(string Name, string Description)
             "file-patterns", "a pattern in ForEachFile", activity => activity.Expansion is { Pattern.Length: > 0 }),
     ];
 
+    /// <summary>The features of an activity that need protocol 20.</summary>
+    internal static IReadOnlyList<Feature> Waits { get; } =
+    [
+        OfActivityOrBody("leases", "setting a lease", activity => activity.Lease is not null),
+        OfActivityOrBody("wait-limits", "a limit on waiting", activity => activity.WaitLimit is not null),
+    ];
+
     /// <summary>The record of how a campaign was started. It needs protocol 12; the SDK leaves it out before.</summary>
     internal static Feature LaunchRecords { get; } = new("launch-records", "recording how a campaign was started")
     {
@@ -154,6 +161,7 @@ internal sealed record Feature(string Name, string Description)
             IsUsedByRequest = request =>
                 request is V1.TakeCheckpointRequest or V1.DeleteCampaignRequest or V1.CollectGarbageRequest,
         },
+        new("restart", "'swarm agent restart'") { IsUsedByRequest = request => request is V1.RestartRequest },
         new("health", "'swarm status'"),
         new("retention", "pins, the retention and deleting campaigns by filters")
         {
@@ -177,12 +185,17 @@ internal sealed record Feature(string Name, string Description)
         {
             IsUsedByRequest = request => request is V1.AddTriggerRequest { IsUpdate: true },
         },
+        new("trigger-retries", "retrying the campaigns of a trigger")
+        {
+            IsUsedByRequest = request => request is V1.ListTriggersRequest { FailedOf.Length: > 0 },
+        },
         Sites,
         .. CampaignControls,
         .. DynamicCampaigns,
         .. ExactActivities,
         .. Pipelines,
         LaunchRecords,
+        .. Waits,
     ];
 
     /// <summary>Whether a campaign uses it; null if no campaign can.</summary>

@@ -242,6 +242,26 @@ public sealed partial class Activity
     }
 
     /// <summary>
+    /// Sets how long a running attempt is awaited when its host becomes unreachable, up to 30 days. With zero it starts
+    /// again elsewhere at once. By default the lease grows with the work that would be lost.
+    /// </summary>
+    public Activity Lease(TimeSpan time)
+    {
+        _draft.Lease = time;
+        return this;
+    }
+
+    /// <summary>
+    /// Limits how long it waits for an absent source agent, a server or disk space, up to 30 days. The default is three
+    /// days, or five minutes for a server that has never answered.
+    /// </summary>
+    public Activity WaitsUpTo(TimeSpan limit)
+    {
+        _draft.WaitLimit = limit;
+        return this;
+    }
+
+    /// <summary>
     /// Sets the expected runtime on an agent of speed 1. The scheduler starts the critical path first.
     /// </summary>
     public Activity Takes(TimeSpan expected)

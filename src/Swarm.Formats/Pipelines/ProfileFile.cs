@@ -12,7 +12,10 @@ internal static class ProfileFile
     private const int MaxPathLength = 300;
 
     private static readonly string[] s_keys =
-        ["cores", "memory", "gpus", "time", "retries", "on", "by", "options", "env", "conda", "modules", "container"];
+    [
+        "cores", "memory", "gpus", "time", "retries", "on", "by", "options", "env", "conda", "modules", "container",
+        "lease", "wait",
+    ];
 
     /// <summary>Its entries: those with wildcards first, so that a step's own entry wins.</summary>
     /// <exception cref="CampaignInvalidException">The file is wrong; each problem names its line.</exception>
@@ -44,6 +47,8 @@ internal static class ProfileFile
             Memory = Memory(step),
             Gpus = Value(step, "gpus", "a whole number", CountOf),
             Time = Value(step, "time", $"a time such as {DurationParser.Forms}", DurationParser.Read),
+            Lease = Value(step, "lease", $"a time such as {DurationParser.Forms}", DurationParser.Read),
+            Wait = Value(step, "wait", $"a time such as {DurationParser.Forms}", DurationParser.Read),
             Retries = Value(step, "retries", "a whole number", CountOf),
             On = step.Text("on"),
             By = step.Text("by"),

@@ -46,6 +46,10 @@ internal sealed class ActivityDraft(string name, string plugin)
 
     internal TimeSpan? TimeLimit { get; set; }
 
+    internal TimeSpan? Lease { get; set; }
+
+    internal TimeSpan? WaitLimit { get; set; }
+
     internal TimeSpan? ExpectedTime { get; set; }
 
     internal bool IsRepeatable { get; set; }

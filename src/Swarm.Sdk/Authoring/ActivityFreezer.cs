@@ -42,6 +42,8 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
             Resources = Needs(),
             Retries = _draft.Retries,
             TimeLimit = _draft.TimeLimit,
+            Lease = _draft.Lease,
+            WaitLimit = _draft.WaitLimit,
             ExpectedTime = _draft.ExpectedTime,
             IsRepeatable = _draft.IsRepeatable && !CampaignFreezer.IsFresh,
             IsIntermediate = _draft.IsIntermediate,

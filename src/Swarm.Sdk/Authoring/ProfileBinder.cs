@@ -79,6 +79,8 @@ internal sealed class ProfileBinder(List<CampaignProblem> problems, List<string>
         NeedsDraft needs = draft.Needs;
         draft.Needs = new(entry.Cores ?? needs.Cores, entry.Memory ?? needs.Memory, entry.Gpus ?? needs.Gpus);
         draft.TimeLimit = entry.Time ?? draft.TimeLimit;
+        draft.Lease = entry.Lease ?? draft.Lease;
+        draft.WaitLimit = entry.Wait ?? draft.WaitLimit;
         draft.Retries = entry.Retries ?? draft.Retries;
         draft.Place = entry.On ?? draft.Place;
         ApplyEnvironment(entry, activity);

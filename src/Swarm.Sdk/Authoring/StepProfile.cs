@@ -17,6 +17,10 @@ internal sealed record StepProfile(string Pattern)
 
     public TimeSpan? Time { get; init; }
 
+    public TimeSpan? Lease { get; init; }
+
+    public TimeSpan? Wait { get; init; }
+
     public int? Retries { get; init; }
 
     public string? On { get; init; }

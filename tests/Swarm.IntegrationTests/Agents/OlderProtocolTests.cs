@@ -31,6 +31,14 @@ public sealed class OlderProtocolTests
             Assert.Contains("protocol 10 is needed", refused.Status.Detail, StringComparison.Ordinal);
         }
 
+        ActivitySpec plain = Orders.Sh("wait", "true");
+        ActivitySpec[] waiting = [plain with { Lease = TimeSpan.Zero }, plain with { WaitLimit = TimeSpan.Zero }];
+        foreach (CampaignGraph graph in waiting.Select(one => Orders.Graph([], one)))
+        {
+            RpcException refused = await Assert.ThrowsAsync<RpcException>(() => agent.SubmitAsync(graph));
+            Assert.Matches("protocol 20 is needed .*: upgrade alpha", refused.Status.Detail);
+        }
+
         // As from a sub-campaign file.
         ActivitySpec generated = Orders.Sh("read", "true") with
         {

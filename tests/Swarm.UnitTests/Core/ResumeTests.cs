@@ -85,6 +85,8 @@ public sealed class ResumeTests
             "IsForced" => (spec with { IsForced = true }, "it is forced to run again"),
             "Results" => (spec with { Results = [new SavedOutput("", "saved")] }, ""),
             "StaysAtSite" => (spec with { StaysAtSite = true }, ""),
+            "Lease" => (spec with { Lease = TimeSpan.Zero }, ""),
+            "WaitLimit" => (spec with { WaitLimit = TimeSpan.FromHours(1) }, ""),
             "Copies" => (spec with { Copies = 2 }, ""),
             "Provided" => (spec with { Provided = new(OutputManifest.Empty, null) }, ""),
             "Metadata" => (spec with { Metadata = pair }, ""),

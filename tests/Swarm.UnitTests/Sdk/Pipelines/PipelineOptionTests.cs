@@ -86,6 +86,18 @@ public sealed class PipelineOptionTests : IDisposable
     }
 
     [Fact]
+    public async Task A_profile_sets_the_lease_and_the_limit_on_waiting()
+    {
+        Campaign campaign = Start("x.cs", "--profile", _folder.Write("p.yaml", "align: {lease: 0s, wait: 7d}"));
+        campaign.Step("align").Bash($"t {Out("bam")}").Lease(TimeSpan.FromHours(1));
+
+        ActivitySpec align = (await campaign.FreezeAsync(default)).Graph.Activities[0];
+
+        Assert.Equal(TimeSpan.Zero, align.Lease);
+        Assert.Equal(TimeSpan.FromDays(7), align.WaitLimit);
+    }
+
+    [Fact]
     public async Task A_profile_sets_each_step_and_its_own_entry_wins()
     {
         string profile = _folder.Write("site/hpc.yaml", """
