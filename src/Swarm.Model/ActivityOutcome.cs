@@ -7,6 +7,9 @@ public abstract record ActivityOutcome
     {
     }
 
+    /// <summary>What an unsuccessful attempt found unavailable, if the activity can wait for it.</summary>
+    internal Outage? Outage { get; init; }
+
     /// <summary>The attempt succeeded.</summary>
     /// <param name="Outputs">Its output files.</param>
     /// <param name="Figures">Its timings and resource usage.</param>

@@ -42,6 +42,9 @@ public enum ErrorCode
     /// <summary>Not a failure: the activity waits for its owner to approve or reject it.</summary>
     AwaitsApproval = 109,
 
+    /// <summary>A source, a server or disk space did not come back within the activity's limit on waiting.</summary>
+    WaitExpired = 110,
+
     /// <summary>The program exited with a nonzero code.</summary>
     ExitCode = 200,
 

@@ -8,4 +8,7 @@ public class SwarmException(ErrorCode code, string message, Exception? inner = n
 {
     /// <summary>The kind of failure.</summary>
     public ErrorCode Code { get; } = code;
+
+    /// <summary>What was unavailable, if work can wait for it.</summary>
+    internal Outage? Outage { get; init; }
 }

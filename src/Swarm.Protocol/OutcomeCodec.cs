@@ -8,6 +8,7 @@ namespace Swarm.Protocol;
 public static class OutcomeCodec
 {
     private const int MaxErrorCode = 999;
+    private const int MaxOutageName = 200;
 
     /// <summary>Encodes an outcome.</summary>
     public static V1.ActivityOutcome Encode(ActivityOutcome outcome) => outcome switch
@@ -29,6 +30,7 @@ public static class OutcomeCodec
                 Message = failed.Message,
                 Figures = ModelCodec.Encode(failed.Figures),
             },
+            Outage = EncodeOutage(failed.Outage),
         },
         ActivityOutcome.Released released => new V1.ActivityOutcome
         {
@@ -38,6 +40,7 @@ public static class OutcomeCodec
                 Message = released.Message,
                 MissingProducer = released.MissingProducer + 1,
             },
+            Outage = EncodeOutage(released.Outage),
         },
         _ => throw Invariant.Unreachable(outcome),
     };
@@ -50,13 +53,19 @@ public static class OutcomeCodec
             Decode(wire.Succeeded.Outputs), ModelCodec.Decode(wire.Succeeded.Figures))
             .WithWarning(wire.Succeeded.Warning),
         Kind.Failed => new ActivityOutcome.Failed(
-            DecodeCode(wire.Failed.Code), wire.Failed.Message, ModelCodec.Decode(wire.Failed.Figures)),
+            DecodeCode(wire.Failed.Code), wire.Failed.Message, ModelCodec.Decode(wire.Failed.Figures))
+        {
+            Outage = DecodeOutage(wire.Outage),
+        },
         Kind.Released => new ActivityOutcome.Released(
             DecodeCode(wire.Released.Code),
             wire.Released.Message,
             wire.Released.MissingProducer >= 0
                 ? wire.Released.MissingProducer - 1
-                : throw new FormatException("a missing producer has a negative number")),
+                : throw new FormatException("a missing producer has a negative number"))
+        {
+            Outage = DecodeOutage(wire.Outage),
+        },
         _ => throw new FormatException("an outcome is missing, or of a kind that this version does not know"),
     };
 
@@ -120,6 +129,14 @@ public static class OutcomeCodec
             ? manifest
             : throw new FormatException("an output manifest contradicts its own files");
     }
+
+    private static Raw.Outage? EncodeOutage(Outage? outage) =>
+        outage is null ? null : new() { Kind = (int)outage.Kind, Name = outage.Name, Confirmed = outage.IsConfirmed };
+
+    // An invalid one is left out and not refused, because older agents accept the entry.
+    private static Outage? DecodeOutage(Raw.Outage? wire) =>
+        wire is { Kind: >= 0 and <= (int)OutageKind.Permanent, Name.Length: <= MaxOutageName }
+            ? new((OutageKind)wire.Kind, Printable.Of(wire.Name, MaxOutageName), wire.Confirmed) : null;
 
     private static ErrorCode DecodeCode(int number) => number is >= 0 and <= MaxErrorCode
         ? (ErrorCode)number

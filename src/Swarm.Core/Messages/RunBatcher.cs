@@ -21,7 +21,8 @@ public sealed class RunBatcher
 
     /// <summary>An upper bound of a result's encoded size. That of a generator counts as a full entry.</summary>
     public static long SizeOf(RunResult result) => result.Expansion is not null ? MaxBytes
-        : ResultBytes + SizeOf(result.Checkpoint?.Files) + result.Outcome switch
+        : ResultBytes + SizeOf(result.Checkpoint?.Files) + SizeOf(result.Outcome.Outage?.Name ?? "")
+        + result.Outcome switch
         {
             ActivityOutcome.Succeeded succeeded => SizeOf(succeeded.Outputs) + SizeOf(succeeded.Figures.RerunReason)
                 + SizeOf(succeeded.Warning) + SizeOf(succeeded.Figures.Environment),

@@ -79,7 +79,7 @@ public static class RemoteOutcomes
 
     private static bool IsOfActivity(ErrorCode code) =>
         code is ErrorCode.BadReference or ErrorCode.NotAllowed or ErrorCode.OutputRejected or ErrorCode.OutOfMemory
-            or (>= ErrorCode.ExitCode and <= ErrorCode.PluginRefused);
+            or ErrorCode.WaitExpired or (>= ErrorCode.ExitCode and <= ErrorCode.PluginRefused);
 
     private static string Quote(string site, string message) => $"at site {site}, "
         + string.Join('\n', message.Split('\n').Take(MaxLines).Select(line => Printable.Of(line, MaxLineLength)));

@@ -118,7 +118,7 @@ public sealed class DynamicCampaignTests : IAsyncLifetime, IDisposable
 
         CampaignTrace trace = await _client.ReadTraceAsync(id, _limit.Token);
         Assert.Equal(ended.Graph.Activities.Count, CampaignStatistics.Of(trace).Total.Activities.Completed);
-        Assert.Contains(CriticalPath.Of(trace), step => step.Name == "split");
+        Assert.Contains(Swarm.Analysis.Traces.CriticalPath.Of(trace), step => step.Name == "split");
         Assert.Contains(
             await _client.WatchAsync(id, 0, _limit.Token).ToListAsync(), one => one.Activity == "each.tag.a");
         Lineage lineage = await _client.ReadLineageAsync($"{id}/all", _limit.Token);
