@@ -18,12 +18,19 @@ internal sealed class NoOpEntryWriter(CoreSettings settings, ReplicatedState sta
     /// <summary>Appends an entry if this agent is marked silent or log time has to advance.</summary>
     internal void WriteIfDue(MemberKey self, Instant now, Outbox outbox)
     {
-        if (state.Ledger.IsSilent(self.Agent) || IsMyTurn(self, now))
+        if (state.Ledger.IsSilent(self.Agent) || IsMyTurn(self, now) || IsWaitDue(self, now))
         {
             appends.TryAppend(
                 new AppendKey(AppendPurpose.Progress), new LogEntry.Running(self, []), now, outbox);
         }
     }
+
+    // Work that waits for an outage to end tries again with the first entry after its time.
+    private bool IsWaitDue(MemberKey self, Instant now) =>
+        state.Ledger.Outages.NextMicros is < long.MaxValue and var next
+        && state.CommitteeOf(0).RankOf(self) is >= 0 and var rank
+        && state.Clock.QuietMicros(now)
+            > Math.Max(settings.ClockQuietMicros, next - state.BrokerMicros) + (rank * settings.AppendRankMicros);
 
     // The committee that would revoke the attempt writes, staggered by rank, so usually only one member does.
     private bool IsMyTurn(MemberKey self, Instant now)
