@@ -5,6 +5,12 @@ namespace Swarm.Simulation.Faults;
 /// <summary>Faults of runs.</summary>
 public static class RunFaults
 {
+    /// <summary>The outcome of a run whose input is on a server that is busy.</summary>
+    public static ActivityOutcome ServerBusy { get; } = new ActivityOutcome.Released(ErrorCode.TransferFailed, "busy")
+    {
+        Outage = Outage.BusyServer with { Name = "https://archive" },
+    };
+
     /// <summary>Some runs fail.</summary>
     public sealed record FailingRuns(long AtMicros, long ForMicros, int Permille) : Fault(AtMicros, ForMicros)
     {

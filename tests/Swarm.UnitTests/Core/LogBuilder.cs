@@ -145,7 +145,7 @@ internal sealed class LogBuilder
     internal void Read(string author, LogEntry entry)
     {
         Log.Add(new AgentInput.LogEntryRead(
-            (ulong)Log.Count + 1, AgentId.Parse(author), Epoch + (Log.Count * 1_000_000) + _waitedMicros, entry));
+            (ulong)Log.Count + 1, AgentId.Parse(author), Epoch + (Log.Count * 1_000_000L) + _waitedMicros, entry));
         State.Apply(Log[^1], LastResult);
     }
 
