@@ -22,7 +22,8 @@ internal sealed class BatchPilots(IBatchSystem system, BatchQueue queue)
             Needs = new BatchJobRequest(order.Needs, system).Needs,
         };
         (string? id, string refusal) = await queue.SubmitAsync(
-            job, [], why => onWaiting($"{system.Title} is not accepting jobs: {why}"), _ => false, cancellationToken);
+            job, [], (why, _) => onWaiting($"{system.Title} is not accepting jobs: {why}"), _ => { }, _ => false,
+            cancellationToken);
         if (id is null)
         {
             throw new SwarmException(ErrorCode.PluginRefused, $"{system.Title} refuses the job: {refusal}");

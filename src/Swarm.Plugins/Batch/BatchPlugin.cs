@@ -305,12 +305,9 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
         await context.RememberAsync(string.Join(' ', [job.Name, .. earlier]), cancellationToken);
         try
         {
-            (string? id, string refusal) = await Queue.SubmitAsync(
-                job,
-                earlier,
-                why => ReportWaiting(context, $"{system.Title} is not accepting jobs: {why}"),
-                tryShrink,
-                cancellationToken);
+            ControllerWait wait = Queue.WaitOf(context);
+            (string? id, string refusal) =
+                await Queue.SubmitAsync(job, earlier, wait.OnRefused, wait.OnSilent, tryShrink, cancellationToken);
             if (id is not null)
             {
                 await TryRememberAsync(context, string.Join(' ', [job.Name, .. earlier, id]));
@@ -384,9 +381,6 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
         }
     }
 
-    private static void ReportWaiting(ActivityContext context, string line) =>
-        context.Progress.Report(new ActivityProgress(line) { IsWaiting = true });
-
     // A crashed agent may have left a job of an earlier attempt that it can no longer cancel. A user-chosen campaign id
     // may also exist in another swarm, so such jobs are left alone.
     private async ValueTask CancelEarlierJobsAsync(ActivityContext context, CancellationToken cancellationToken)
@@ -396,8 +390,7 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
             return;
         }
 
-        JobListing listing = await Queue.WaitForListingAsync(
-            why => ReportWaiting(context, $"{system.Title} is not responding: {why}"), cancellationToken);
+        JobListing listing = await Queue.WaitForListingAsync(Queue.WaitOf(context).OnSilent, cancellationToken);
         IReadOnlyList<string> earlier =
             listing.Named(name => name.StartsWith(PrefixOf(context.Id), StringComparison.Ordinal));
         if (earlier.Count > 0)

@@ -55,6 +55,9 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
         _ending.Dispose();
     }
 
+    /// <summary>Begins an attempt's wait for the batch system.</summary>
+    internal ControllerWait WaitOf(ActivityContext context) => new(system, context, site.Time);
+
     /// <summary>The first of the batch system's commands that is not on PATH; null if all are.</summary>
     internal string? MissingTool()
     {
@@ -83,7 +86,8 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
     /// <summary>Submits a job, retrying transient rejections indefinitely.</summary>
     /// <param name="job">The job.</param>
     /// <param name="known">The ids of other jobs with the same name.</param>
-    /// <param name="onRefused">Receives the reason for each wait.</param>
+    /// <param name="onRefused">Receives the reason for each wait, and whether it is the user's job limit.</param>
+    /// <param name="onSilent">Receives the error of each poll that fails meanwhile.</param>
     /// <param name="tryShrink">
     /// Whether the caller will handle this rejection by submitting a smaller job instead of waiting.
     /// </param>
@@ -92,7 +96,8 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
     internal async ValueTask<(string? Id, string Refusal)> SubmitAsync(
         JobSpec job,
         string[] known,
-        Action<string> onRefused,
+        Action<string, bool> onRefused,
+        Action<string> onSilent,
         Func<string, bool> tryShrink,
         CancellationToken cancellationToken)
     {
@@ -121,8 +126,8 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
                 return (null, error);
             }
 
-            onRefused(error);
-            JobListing listing = await WaitForListingAsync(_ => { }, cancellationToken);
+            onRefused(error, system.IsUserJobLimit(all));
+            JobListing listing = await WaitForListingAsync(onSilent, cancellationToken);
             if (listing.IdsOf(job.Name).Except(known).FirstOrDefault() is { } taken)
             {
                 // The job was accepted, and only the response was lost.

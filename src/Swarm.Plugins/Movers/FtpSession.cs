@@ -58,8 +58,8 @@ internal sealed class FtpSession : IAsyncDisposable
     public ValueTask DisposeAsync() => _client.DisposeAsync();
 
     /// <summary>A failure that names the reference.</summary>
-    internal SwarmException Failure(ErrorCode code, string why, Exception? cause = null) =>
-        new(code, $"'{Printable.Of(_remote.Redacted)}': {why}", cause);
+    internal SwarmException Failure(ErrorCode code, string why, Exception? cause = null, Outage? outage = null) =>
+        new(code, $"'{Printable.Of(_remote.Redacted)}': {why}", cause) { Outage = outage };
 
     /// <summary>The file's size and version. Without a size, a broken download would look complete.</summary>
     internal Task<RemoteFile> DescribeAsync(CancellationToken cancellationToken) => CallAsync(
@@ -138,7 +138,9 @@ internal sealed class FtpSession : IAsyncDisposable
                     (ErrorCode.PeerUnreachable, "the server is busy or unreachable; behind a proxy, use https://"),
                 _ => (ErrorCode.TransferFailed, "the request failed"),
             };
-            throw Failure(code, $"{why} ({Printable.Of(failure.Message, 200)})", failure);
+            Outage? outage = failure is FtpCommandException { CompletionCode: "421" or "450" } ? Outage.BusyServer
+                : late.IsCancellationRequested || failure is IOException ? Outage.SilentServer : null;
+            throw Failure(code, $"{why} ({Printable.Of(failure.Message, 200)})", failure, outage);
         }
     }
 }

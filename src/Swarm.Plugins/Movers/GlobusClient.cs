@@ -18,6 +18,9 @@ internal sealed class GlobusClient(GlobusOptions options, HttpTransport transpor
     private static readonly TimeSpan s_firstPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_longestPause = TimeSpan.FromMinutes(2);
 
+    private static readonly string[] s_outages =
+        ["connect_failed", "ConnectFailed", "connection", "connected", "paused", "timeout", "quota", "too_busy"];
+
     private readonly GlobusTokenCache _tokens = new(options, transport, tools);
 
     /// <summary>Makes a call and returns the response document.</summary>
@@ -44,6 +47,10 @@ internal sealed class GlobusClient(GlobusOptions options, HttpTransport transpor
         return reply.Body ?? throw new SwarmException(
             ErrorCode.PeerUnreachable, $"Globus did not respond after {MaxTries} tries: {reply.Problem}");
     }
+
+    /// <summary>The outage of a collection that an error's text shows; null for none.</summary>
+    internal static Outage? OutageIn(string error) =>
+        s_outages.Any(word => error.Contains(word, StringComparison.OrdinalIgnoreCase)) ? Outage.BusyServer : null;
 
     // A reply without a body is retried: at once with a new token, or after a pause when the service is busy.
     private Reply Classify(GlobusResponse answer, HashSet<string> requested, ref int renewals)
@@ -104,7 +111,10 @@ internal sealed class GlobusClient(GlobusOptions options, HttpTransport transpor
         _ when answer.Body.Text("code") == "ExternalError.DirListingFailed.SizeLimit" => new SwarmException(
             ErrorCode.BadReference,
             $"a folder is too large for Globus to list ({answer.Problem}); name its files, or pack it"),
-        _ => new SwarmException(ErrorCode.TransferFailed, $"Globus refuses the request ({answer.Problem})"),
+        _ => new SwarmException(ErrorCode.TransferFailed, $"Globus refuses the request ({answer.Problem})")
+        {
+            Outage = OutageIn(answer.Problem),
+        },
     };
 
     private async Task<GlobusResponse> TryAsync(

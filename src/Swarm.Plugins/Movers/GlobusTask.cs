@@ -176,6 +176,9 @@ internal sealed class GlobusTask(GlobusClient calls, string? statePath, MoverToo
         return new SwarmException(
             ErrorCode.TransferFailed,
             $"Globus' task {id} did not succeed: {Printable.Of(why)}"
-            + (fault is null ? "" : $" ({Printable.Of(fault)})"));
+            + (fault is null ? "" : $" ({Printable.Of(fault)})"))
+        {
+            Outage = GlobusClient.OutageIn($"{why} {fault?.Split(':')[0]}"),
+        };
     }
 }

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Security.Authentication;
 using Swarm.Model;
 
@@ -11,7 +12,7 @@ internal sealed class HttpRequester(
     private const int MaxRedirects = 5;
     private const int MaxTries = 6;
 
-    private static readonly TimeSpan s_longestWait = TimeSpan.FromMinutes(10);
+    private TimeSpan LongestWait => TimeSpan.FromSeconds(tools.CanWorkWait?.Invoke() == true ? 15 : 600);
 
     /// <summary>Sends a request and returns once the response headers have arrived.</summary>
     /// <exception cref="SwarmException">The server is unreachable, or redirects too often.</exception>
@@ -67,7 +68,8 @@ internal sealed class HttpRequester(
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw TransientFailure(remote, $"no data was received for {tools.StallTimeout.TotalSeconds} s");
+            throw TransientFailure(
+                remote, $"no data was received for {tools.StallTimeout.TotalSeconds} s", Outage.SilentServer);
         }
         catch (HttpRequestException failure) when (failure.InnerException is AuthenticationException unproven)
         {
@@ -91,17 +93,26 @@ internal sealed class HttpRequester(
             throw isUnreachable
                 ? new SwarmException(
                     ErrorCode.PeerUnreachable, $"'{remote.Redacted}' is unreachable: {Printable.Of(failure.Message)}")
-                : TransientFailure(remote, Printable.Of(failure.Message));
+                : TransientFailure(remote, Printable.Of(failure.Message), OutageOf(failure));
         }
         catch (IOException broken)
         {
-            throw TransientFailure(remote, Printable.Of(broken.Message));
+            throw TransientFailure(remote, Printable.Of(broken.Message), OutageOf(broken));
         }
     }
 
     /// <summary>Creates the error for a transient transfer failure.</summary>
-    internal static SwarmException TransientFailure(DataRef.Uri remote, string why) =>
-        new(ErrorCode.TransferFailed, $"'{Printable.Of(remote.Redacted)}': {why}");
+    internal static SwarmException TransientFailure(DataRef.Uri remote, string why, Outage? outage = null) =>
+        new(ErrorCode.TransferFailed, $"'{Printable.Of(remote.Redacted)}': {why}") { Outage = outage };
+
+    /// <summary>The outage that a broken connection shows; null if the server sent something invalid.</summary>
+    internal static Outage? OutageOf(Exception failure) => failure.GetBaseException()
+        is SocketException or HttpIOException { HttpRequestError: HttpRequestError.ResponseEnded }
+        ? Outage.SilentServer : null;
+
+    /// <summary>The outage that a status shows; null if waiting would not change it.</summary>
+    internal static Outage? OutageOf(int status) =>
+        status is 408 or 423 or 425 or 429 or (>= 500 and not (501 or 505)) ? Outage.BusyServer : null;
 
     /// <summary>Throws unless the response has a success status.</summary>
     /// <exception cref="SwarmException">The request failed; the message names the remedy.</exception>
@@ -123,7 +134,10 @@ internal sealed class HttpRequester(
             _ => (ErrorCode.TransferFailed, "the server is temporarily unable to serve it"),
         };
         throw new SwarmException(
-            code, $"'{Printable.Of(remote.Redacted)}': {remedy} (HTTP status {(int)response.StatusCode})");
+            code, $"'{Printable.Of(remote.Redacted)}': {remedy} (HTTP status {(int)response.StatusCode})")
+        {
+            Outage = OutageOf((int)response.StatusCode),
+        };
     }
 
     private async Task<HttpResponseMessage> SendAsync(
@@ -137,12 +151,15 @@ internal sealed class HttpRequester(
         for (int tries = 0; ; tries++)
         {
             TimeSpan wait = backoff.Remaining(url);
-            if (tries == MaxTries || waited + wait > s_longestWait)
+            if (tries == MaxTries || waited + wait > LongestWait)
             {
                 throw new SwarmException(
                     ErrorCode.PeerUnreachable,
                     $"'{remote.Redacted}': the server is busy and asks to wait "
-                    + $"{Math.Ceiling(wait.TotalSeconds)} s more; retry the activity later");
+                    + $"{Math.Ceiling(wait.TotalSeconds)} s more")
+                {
+                    Outage = Outage.BusyServer,
+                };
             }
 
             if (wait > TimeSpan.Zero)

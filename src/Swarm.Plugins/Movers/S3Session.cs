@@ -31,8 +31,8 @@ internal sealed class S3Session(
     internal string KeyOf(string path) => path.Length == 0 ? key : RefPath.Join(key.TrimEnd('/'), path);
 
     /// <summary>A failure that names the reference.</summary>
-    internal SwarmException Failure(ErrorCode code, string why, Exception? cause = null) =>
-        new(code, $"'{Printable.Of($"s3://{bucket}/{key}")}' at {store.Endpoint}: {why}", cause);
+    internal SwarmException Failure(ErrorCode code, string why, Exception? cause = null, Outage? outage = null) =>
+        new(code, $"'{Printable.Of($"s3://{bucket}/{key}")}' at {store.Endpoint}: {why}", cause) { Outage = outage };
 
     /// <summary>Makes a call within the stall timeout.</summary>
     internal Task<T> CallAsync<T>(Func<CancellationToken, Task<T>> call, CancellationToken cancellationToken) =>
@@ -53,7 +53,8 @@ internal sealed class S3Session(
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
             throw late.IsCancellationRequested
-                ? Failure(ErrorCode.TransferFailed, $"no progress for {limit.TotalSeconds} s") : Translate(failure);
+                ? Failure(ErrorCode.TransferFailed, $"no progress for {limit.TotalSeconds} s", null, Outage.SilentServer)
+                : Translate(failure);
         }
 
         void Extend()
@@ -127,6 +128,7 @@ internal sealed class S3Session(
             } => (ErrorCode.PeerUnreachable, "the endpoint is unreachable"),
             _ => (ErrorCode.TransferFailed, "the request failed"),
         };
-        return Failure(code, $"{why} ({Printable.Of(failure.Message, 200)})", failure);
+        Outage? outage = HttpRequester.OutageOf((int?)service?.StatusCode ?? 0) ?? HttpRequester.OutageOf(failure);
+        return Failure(code, $"{why} ({Printable.Of(failure.Message, 200)})", failure, outage);
     }
 }

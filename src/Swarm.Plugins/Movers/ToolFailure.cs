@@ -9,6 +9,7 @@ internal static class ToolFailure
     internal const string RrsyncBusy = "Another instance of rrsync is already accessing";
 
     private const int MaxQuotedLength = 240;
+    private const string DaemonBusy = "max connections";
     private const string FullDisk = "the destination disk is full or over quota: free some space there";
 
     // Order matters: a tool prints the cause first, and the lost connection afterwards.
@@ -49,7 +50,12 @@ internal static class ToolFailure
         ("write remote", ErrorCode.TransferFailed, FullDisk),
         ("Couldn't write to remote file", ErrorCode.TransferFailed, FullDisk),
         ("read only", ErrorCode.PeerRefused, "this rsync module is read-only"),
+        (DaemonBusy, ErrorCode.PeerUnreachable, "the rsync daemon is busy"),
     ];
+
+    // What the tools print when a host goes down or sheds connections.
+    private static readonly string[] s_disconnections =
+        ["Connection reset", "Connection closed by", "closed by remote host", "not responding", "io timeout"];
 
     private static readonly string[] s_removals = ["remote delete", "Couldn't delete file"];
 
@@ -84,11 +90,18 @@ internal static class ToolFailure
         {
             if (Array.Find(lines, line => line.Contains(pattern, StringComparison.Ordinal)) is { } line)
             {
-                return new SwarmException(code, $"'{place}': {remedy} ({tool}: {Printable.Of(line, MaxQuotedLength)})");
+                return new SwarmException(code, $"'{place}': {remedy} ({tool}: {Printable.Of(line, MaxQuotedLength)})")
+                {
+                    Outage = remedy == FullDisk || pattern is RrsyncBusy or DaemonBusy ? Outage.BusyServer : null,
+                };
             }
         }
 
         string last = lines.Length > 0 ? Printable.Of(lines[0], MaxQuotedLength) : "no error output";
-        return new SwarmException(ErrorCode.TransferFailed, $"'{place}': {tool} ended with {how}: {last}");
+        return new SwarmException(ErrorCode.TransferFailed, $"'{place}': {tool} ended with {how}: {last}")
+        {
+            Outage = s_disconnections.Any(words => result.ErrorTail.Contains(words, StringComparison.Ordinal))
+                ? Outage.SilentServer : null,
+        };
     }
 }

@@ -95,8 +95,9 @@ internal static partial class EnvironmentTools
     /// <summary>Throws unless a tool has succeeded.</summary>
     /// <param name="result">How the tool ended.</param>
     /// <param name="what">What has failed, with the remedy. The tool's output follows it.</param>
+    /// <param name="outage">The outage that its output shows, if any.</param>
     /// <exception cref="SwarmException">The tool has failed.</exception>
-    internal static void Require(ProcessResult result, string what)
+    internal static void Require(ProcessResult result, string what, Outage? outage = null)
     {
         if (result is { End: ProcessEnd.Exited, ExitCode: 0 })
         {
@@ -110,7 +111,10 @@ internal static partial class EnvironmentTools
         lines = lines.Length <= MaxLines ? lines : [.. lines[..(MaxLines / 2)], "…", .. lines[^(MaxLines / 2)..]];
         throw new SwarmException(
             DiskFailure.IsMentionedIn(said) ? ErrorCode.DiskFull : ErrorCode.PluginRefused,
-            string.Join('\n', [what, .. lines.Select(line => Printable.Of(line, MaxLineLength))]));
+            string.Join('\n', [what, .. lines.Select(line => Printable.Of(line, MaxLineLength))]))
+        {
+            Outage = outage,
+        };
     }
 
     private static string? Find(string? program, ExecutionOptions options)

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Platform;
+using Swarm.Agent.Staging.Transfers;
 using Swarm.Plugins;
 using Swarm.Plugins.Movers;
 
@@ -16,13 +17,23 @@ internal sealed class RegistryClient
     private static readonly TimeSpan s_manifestLimit = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan s_pullLimit = TimeSpan.FromHours(6);
 
+    private static readonly string[] s_silent =
+        ["dial tcp", "i/o timeout", "handshake timeout", "connection reset", "unexpected EOF"];
+    private static readonly string[] s_busy =
+    [
+        "toomanyrequests", "too many requests", "internal server error", "bad gateway", "service unavailable",
+        "gateway time",
+    ];
+
     private readonly ProcessRunner _runner;
+    private readonly KnownServers _servers;
     private readonly RegistryOptions? _settings;
 
     /// <exception cref="SwarmException">The agent does not pull this image for this owner.</exception>
-    internal RegistryClient(ProcessRunner runner, ImageName image, DataOwner owner)
+    internal RegistryClient(ProcessRunner runner, KnownServers servers, ImageName image, DataOwner owner)
     {
         _runner = runner;
+        _servers = servers;
         _settings = runner.Options.Registries
             .Where(one => image.IsBelow(one.Prefix) && (one.Owners.Count == 0 || OwnerList.Includes(one.Owners, owner)))
             .MaxBy(one => one.Prefix.Length);
@@ -89,7 +100,17 @@ internal sealed class RegistryClient
         TimeLimit = s_pullLimit,
     };
 
-    private async Task RunAsync(ProcessSpec skopeo, ImageName image, CancellationToken cancellationToken)
+    private static Outage? OutageOf(ProcessResult result)
+    {
+        bool Says(string words) => result.ErrorTail.Contains(words, StringComparison.OrdinalIgnoreCase);
+        return s_busy.Any(Says) ? Outage.BusyServer
+            : s_silent.Any(Says) || result.End == ProcessEnd.TimedOut ? Outage.SilentServer : null;
+    }
+
+    private Task RunAsync(ProcessSpec skopeo, ImageName image, CancellationToken cancellationToken) =>
+        _servers.CallAsync($"docker://{image.Host}", () => RunLoggedInAsync(skopeo, image, cancellationToken));
+
+    private async Task RunLoggedInAsync(ProcessSpec skopeo, ImageName image, CancellationToken cancellationToken)
     {
         string login = LoginFileIn(skopeo.WorkingDirectory);
         try
@@ -113,7 +134,8 @@ internal sealed class RegistryClient
             // Its one long line would be cut before the cause.
             EnvironmentTools.Require(
                 result with { ErrorTail = result.ErrorTail.Replace(": ", ":\n", StringComparison.Ordinal) },
-                $"the image {image} cannot be pulled; {remedy}");
+                $"the image {image} cannot be pulled; {remedy}",
+                OutageOf(result));
         }
         finally
         {

@@ -38,7 +38,7 @@ internal sealed class RegistryImages(ProcessRunner runner, DataFabric fabric) : 
         TransferTracker transfers,
         CancellationToken cancellationToken)
     {
-        RegistryClient registry = new(runner, image, MoverCatalog.OwnerOf(order));
+        RegistryClient registry = new(runner, fabric.Servers, image, MoverCatalog.OwnerOf(order));
         RemoteInputs stored = fabric.RemoteInputsFor(order, pins, transfers);
         return _resolved.GetAsync((order.Activity.Campaign, image), _ => true, ReadAsync, cancellationToken);
 
@@ -61,7 +61,7 @@ internal sealed class RegistryImages(ProcessRunner runner, DataFabric fabric) : 
         TransferTracker transfers,
         CancellationToken cancellationToken)
     {
-        RegistryClient registry = new(runner, image, MoverCatalog.OwnerOf(order));
+        RegistryClient registry = new(runner, fabric.Servers, image, MoverCatalog.OwnerOf(order));
         RemoteInputs stored = fabric.RemoteInputsFor(order, pins, transfers);
         return _archives.GetAsync(
             (order.Owner.Name, manifest.Digest),

@@ -73,6 +73,19 @@ public sealed class BatchPluginTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
+    public async Task A_silent_controller_is_awaited_until_the_activitys_limit()
+    {
+        _slurm.FailingListings = int.MaxValue;
+        ActivityContext context = ContextOf(s_job with { WaitLimit = TimeSpan.FromMilliseconds(400) }, attempt: 2);
+
+        SwarmException failure =
+            await Assert.ThrowsAsync<SwarmException>(() => _plugin.ExecuteAsync(context, default).AsTask());
+
+        Assert.Equal((ErrorCode.WaitExpired, "Slurm"), (failure.Code, Outage.SubjectIn(_progress.First())));
+    }
+
+    [Fact]
     public async Task An_array_that_cannot_be_submitted_whole_leaves_no_part_running()
     {
         _failingSave = 3;
