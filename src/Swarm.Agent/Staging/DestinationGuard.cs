@@ -31,6 +31,9 @@ internal sealed class DestinationGuard(
     /// <summary>Compares destinations across the campaigns of a trigger.</summary>
     internal TriggerOverwrites Overwrites => overwrites;
 
+    /// <summary>The announcement of outputs. A later note of the attempt must end with it.</summary>
+    internal static string NoteOf(OutputManifest outputs) => $"{NotePrefix}{outputs.Digest}";
+
     /// <summary>Announces and checks the outputs of an attempt of this agent.</summary>
     /// <returns>The files that a later activity has replaced, as when a lost result is computed again.</returns>
     /// <exception cref="SwarmException">A destination is taken, or the log is unavailable.</exception>
@@ -113,10 +116,13 @@ internal sealed class DestinationGuard(
             await fabric.Store.ImportAsync(OutputManifest.Encode(files), cancellationToken);
         }
 
-        LogEntry entry = await announce($"{NotePrefix}{outputs.Digest}");
+        LogEntry entry = await announce(NoteOf(outputs));
         if (await writer.WriteAsync(entry, s_writeLimit, cancellationToken) is not WriteOutcome.Applied)
         {
-            throw new SwarmException(ErrorCode.JobLost, "the log did not take the announcement of its outputs");
+            throw new SwarmException(ErrorCode.JobLost, "the log did not take the announcement of its outputs")
+            {
+                Outage = Outage.BusyServer with { Name = "the log" },
+            };
         }
 
         await foreach (Clash clash in FindClashesAsync(order, outputs, cancellationToken))
@@ -230,8 +236,8 @@ internal sealed class DestinationGuard(
             return state.State == ActivityState.Completed ? state.Outputs?.Digest : null;
         }
 
-        return state.Note.StartsWith(NotePrefix, StringComparison.Ordinal)
-            && Digest.TryParse(state.Note[NotePrefix.Length..], out Digest announced) ? announced : null;
+        return state.ReportedNote.Split(NotePrefix) is [_, .., var last]
+            && Digest.TryParse(last, out Digest announced) ? announced : null;
     }
 
     /// <summary>A destination of this activity, and one of another that overlaps it.</summary>

@@ -23,7 +23,13 @@ internal sealed class StagingServices(
 
     internal OutputCollector Collector { get; } = new(fabric.Store, format, fabric.Guard, time);
 
-    internal RemoteSender Sender { get; } = new(movers, logger, fabric.Traffic);
+    internal RemoteSender Sender { get; } = new(movers, logger, fabric.Traffic, fabric.Servers);
+
+    /// <summary>The results that wait for a server or for disk space.</summary>
+    internal WaitingResults Waiting { get; } = new(time);
+
+    /// <inheritdoc cref="ManifestFormat.HasWaits"/>
+    internal bool HasWaits => format.HasWaits;
 
     internal OutputPublisher Publisher { get; } = new(fabric.Store);
 

@@ -58,7 +58,8 @@ public sealed class GrowingOutputTests : IAsyncLifetime
         File.WriteAllBytes(_workspace.PathOf("d/f"), content);
 
         StoredOutputs made = await _site.Staging.Collector.CollectAsync(
-            new InputLayout(_workspace, []), 0, _growing, _site.Fabric.BeginPinScope(), default);
+            new InputLayout(_workspace, []), 0, _growing, _site.Fabric.BeginPinScope(), step => step(), _ => { },
+            default);
 
         Assert.Equal((Digest.Of(content), (long)length), (made.Files[0].Digest, made.Files[0].SizeBytes));
         Assert.Empty(_growing.HashedPrefixes);

@@ -55,13 +55,16 @@ internal sealed class CollectStage(AttemptScope attempt)
         ProgramResult ran, string? changedInput, CancellationToken cancellationToken)
     {
         long start = attempt.Meter.Start();
-        StoredOutputs stored = await StoreAsync(ran, cancellationToken);
+        ResultWait wait = new(attempt, "", cancellationToken);
+        StoredOutputs stored = await StoreAsync(ran, wait, cancellationToken);
 
         // An output may be a renamed or linked input, which its other readers can change until it is stored.
         await ran.Staged.Inputs.Watch.RequireUnchangedAsync();
         IReadOnlyList<OutputFile> files = await RemadeOutputs.AsBeforeAsync(
             stored.Files, attempt.Order.EarlierOutputs, list => Services.Fabric.ReadListAsync(list, cancellationToken));
-        RecordedOutputs recorded = await attempt.RecordAsync(stored with { Files = files }, cancellationToken);
+        RecordedOutputs recorded = RecordedOutputs.None;
+        await wait.RunAsync(
+            async () => recorded = await attempt.RecordAsync(stored with { Files = files }, cancellationToken));
 
         // Without digests, no later run reuses the result.
         (Digest? reuseKey, Provenance? provenance) = changedInput is null ? ReuseOf(ran) : default;
@@ -72,13 +75,15 @@ internal sealed class CollectStage(AttemptScope attempt)
         return new CollectedOutputs(files, recorded, reuseKey, provenance, warnings, start);
     }
 
-    private async ValueTask<StoredOutputs> StoreAsync(ProgramResult ran, CancellationToken cancellationToken)
+    private async ValueTask<StoredOutputs> StoreAsync(
+        ProgramResult ran, ResultWait wait, CancellationToken cancellationToken)
     {
         StagedInputs inputs = ran.Staged.Inputs;
         try
         {
             return await Services.Staging.Collector.CollectAsync(
-                inputs.Layout, inputs.BeganNanos, ran.Hashed, attempt.Pins, cancellationToken);
+                inputs.Layout, inputs.BeganNanos, ran.Hashed, attempt.Pins, wait.RunAsync, attempt.Recorder.KeepStatus,
+                cancellationToken);
         }
         catch (SwarmException missing) when (missing.Code == ErrorCode.OutputMissing && ran.ProcessWarning.Length > 0)
         {

@@ -1,4 +1,5 @@
 using Swarm.Agent.Execution.Context;
+using Swarm.Agent.Staging;
 using Swarm.Agent.Staging.Outputs;
 
 namespace Swarm.Agent.Execution.Stages;
@@ -11,6 +12,9 @@ internal sealed class PublishStage(AttemptScope attempt)
 {
     private AttemptServices Services => attempt.Services;
 
+    private bool HasDestinations => DestinationIndex.DestinationsOf(attempt.Spec).Any()
+        || attempt.Workspace.Outputs.Any(place => place.Ref is DataRef.Uri);
+
     /// <summary>Claims the destinations, uploads to the external ones, and adds the outputs to the cache.</summary>
     /// <exception cref="SwarmException">A destination is taken, an upload failed, or they are too large.</exception>
     internal async ValueTask<AttemptResult> ExportAsync(CollectedOutputs outputs, CancellationToken cancellationToken)
@@ -21,7 +25,7 @@ internal sealed class PublishStage(AttemptScope attempt)
             throw new SwarmException(ErrorCode.OutputRejected, tooMuch);
         }
 
-        await UploadAsync(manifest, ActivityState.Running, cancellationToken);
+        await UploadAsync(manifest, cancellationToken);
         if (outputs.ReuseKey is { } key)
         {
             Services.Staging.Cache.Add(key, outputs.Files);
@@ -52,12 +56,16 @@ internal sealed class PublishStage(AttemptScope attempt)
             // A hit in the cache uploads nothing, so it has claimed nothing yet.
             if (succeeded.Figures.IsReused && attempt.Order.Reuse is null)
             {
-                await ClaimAsync(succeeded.Outputs, ActivityState.StagingIn, cancellationToken);
+                await WhileHeldAsync(
+                    succeeded.Outputs, () => ClaimAsync(succeeded.Outputs, cancellationToken), cancellationToken);
             }
 
-            publication = await Services.Staging.Publisher.PublishAsync(
-                result.Items, attempt.Workspace.Root, attempt.Order, cancellationToken);
-            if (Services.Destinations is { } guard)
+            await WhileHeldAsync(
+                succeeded.Outputs,
+                async () => publication = await Services.Staging.Publisher.PublishAsync(
+                    result.Items, attempt.Workspace.Root, attempt.Order, cancellationToken),
+                cancellationToken);
+            if (Services.Destinations is { } guard && publication is not null)
             {
                 await guard.CheckReplacedAsync(attempt.Order, succeeded.Outputs, publication, cancellationToken);
                 succeeded = succeeded.WithWarning(await guard.Overwrites.ReportAsync(
@@ -82,14 +90,24 @@ internal sealed class PublishStage(AttemptScope attempt)
 
     /// <summary>Claims the destinations of outputs, and only then uploads to the external ones.</summary>
     /// <exception cref="SwarmException">A destination is taken, or an upload failed.</exception>
-    internal async ValueTask UploadAsync(
-        OutputManifest manifest, ActivityState state, CancellationToken cancellationToken)
+    internal async ValueTask UploadAsync(OutputManifest manifest, CancellationToken cancellationToken)
     {
+        if (!HasDestinations)
+        {
+            return;
+        }
+
+        HashSet<DataRef> sent = [];
+        async Task SendAsync() => await Services.Staging.Sender.SendAsync(
+            attempt.Workspace, await ClaimAsync(manifest, cancellationToken), sent, cancellationToken);
         try
         {
-            IReadOnlySet<(DataRef Output, string Below)>? superseded =
-                await ClaimAsync(manifest, state, cancellationToken);
-            await Services.Staging.Sender.SendAsync(attempt.Workspace, superseded, cancellationToken);
+            await WhileHeldAsync(manifest, SendAsync, cancellationToken);
+        }
+        catch (SwarmException broken) when (broken is { Code: ErrorCode.TransferFailed, Outage: null })
+        {
+            // A server that goes down during an upload breaks it in many ways. The next connection shows the cause.
+            await WhileHeldAsync(manifest, SendAsync, cancellationToken);
         }
         catch (SwarmException refused) when (refused.Code == ErrorCode.PeerRefused)
         {
@@ -109,8 +127,17 @@ internal sealed class PublishStage(AttemptScope attempt)
                 + "or declare .MayWrite(\"@outputdir\")"
             : "";
 
-    private async ValueTask<IReadOnlySet<(DataRef Output, string Below)>?> ClaimAsync(
-        OutputManifest manifest, ActivityState state, CancellationToken cancellationToken) =>
+    // An agent that has lost contact must not replace what a later attempt has published.
+    private Task WhileHeldAsync(OutputManifest manifest, Func<Task> step, CancellationToken cancellationToken) =>
+        new ResultWait(attempt, HasDestinations ? DestinationGuard.NoteOf(manifest) : "", cancellationToken)
+            .RunAsync(async () =>
+            {
+                await attempt.ConfirmHeldAsync(cancellationToken);
+                await step();
+            });
+
+    private async Task<IReadOnlySet<(DataRef Output, string Below)>?> ClaimAsync(
+        OutputManifest manifest, CancellationToken cancellationToken) =>
         Services.Destinations is { } guard
-            ? await guard.ClaimAsync(attempt.Order, manifest, state, cancellationToken) : null;
+            ? await guard.ClaimAsync(attempt.Order, manifest, ActivityState.StagingIn, cancellationToken) : null;
 }

@@ -40,6 +40,7 @@ internal sealed class ReuseChecker(
         TransferTracker transfers = attempt.TrackTransfers();
         ResolvedEnvironment environment = ResolvedEnvironment.None;
         RecordedOutputs? adopted = null;
+        Outage? outage = null;
         string? reason;
         try
         {
@@ -52,6 +53,7 @@ internal sealed class ReuseChecker(
         catch (Exception failure) when (failure is SwarmException or IOException or UnauthorizedAccessException)
         {
             reason = $"its earlier result could not be checked: {failure.Message}";
+            outage = (failure as SwarmException)?.Outage;
         }
         finally
         {
@@ -67,7 +69,7 @@ internal sealed class ReuseChecker(
         if (adopted is null)
         {
             string why = Printable.Of(reason ?? "no agent holds its outputs any more", 500);
-            return new AttemptResult(new ActivityOutcome.Released(ErrorCode.InputMissing, why));
+            return new AttemptResult(new ActivityOutcome.Released(ErrorCode.InputMissing, why) { Outage = outage });
         }
 
         long micros = (long)time.GetElapsedTime(start).TotalMicroseconds;
@@ -129,9 +131,11 @@ internal sealed class ReuseChecker(
             {
                 plans.Add(await planner.PlanAsync(input, cancellationToken));
             }
-            catch (StagingEndedException)
+            catch (StagingEndedException ended)
             {
-                return $"the input '{input.Name}' could not be read on {agent}";
+                string why = $"the input '{input.Name}' could not be read on {agent}";
+                return ended.Outcome.Outage is { IsConfirmed: true } outage && !planner.IsForecast
+                    ? throw new SwarmException(ErrorCode.InputMissing, why) { Outage = outage } : why;
             }
         }
 
@@ -173,7 +177,7 @@ internal sealed class ReuseChecker(
             attempt.Workspace.Create();
             adopted = await attempt.RecordAsync(new StoredOutputs(files), cancellationToken);
             await PlaceUploadsAsync(attempt, files, fabric.Store, cancellationToken);
-            await new PublishStage(attempt).UploadAsync(candidate.Outputs, ActivityState.StagingIn, cancellationToken);
+            await new PublishStage(attempt).UploadAsync(candidate.Outputs, cancellationToken);
         }
 
         // The logs of the run that made the outputs, if it ran here.

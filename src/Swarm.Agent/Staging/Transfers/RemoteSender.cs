@@ -8,21 +8,23 @@ namespace Swarm.Agent.Staging.Transfers;
 /// Uploads outputs with external destinations. This precedes reporting the result, so an accepted result implies that
 /// they arrived.
 /// </summary>
-internal sealed class RemoteSender(MoverCatalog movers, ILogger logger, TransferLimiter traffic)
+internal sealed class RemoteSender(MoverCatalog movers, ILogger logger, TransferLimiter traffic, KnownServers servers)
 {
     /// <summary>Uploads all external outputs of an attempt.</summary>
     /// <param name="superseded">The files to leave out, because a later activity has replaced them.</param>
+    /// <param name="sent">The outputs that earlier calls have uploaded. This call adds to them.</param>
     /// <exception cref="SwarmException">An upload failed.</exception>
     internal async ValueTask SendAsync(
         Workspace workspace,
         IReadOnlySet<(DataRef Output, string Below)>? superseded,
+        HashSet<DataRef> sent,
         CancellationToken cancellationToken)
     {
         string campaign = workspace.Order.Activity.Campaign.Text;
         ILookup<string, PublishItem>? kept = null;
         foreach (OutputPlace place in workspace.Outputs)
         {
-            if (place.Ref is DataRef.Uri remote)
+            if (place.Ref is DataRef.Uri remote && !sent.Contains(remote))
             {
                 kept ??= PublishItem.Read(workspace.Root).ToLookup(item => item.Place);
                 PublishItem[] items = [.. kept[place.PublishedPath]];
@@ -44,7 +46,10 @@ internal sealed class RemoteSender(MoverCatalog movers, ILogger logger, Transfer
                     Moved = flow.Add,
                     MaxBytesPerSecond = traffic.ShareBytesPerSecond,
                 };
-                await SendByAnyAsync(move, MoverCatalog.OwnerOf(workspace.Order), cancellationToken);
+                await servers.CallAsync(
+                    KnownServers.NameOf(remote),
+                    () => SendByAnyAsync(move, MoverCatalog.OwnerOf(workspace.Order), cancellationToken));
+                sent.Add(remote);
             }
         }
     }
@@ -55,7 +60,7 @@ internal sealed class RemoteSender(MoverCatalog movers, ILogger logger, Transfer
         Executable = item.Executable,
     };
 
-    private async ValueTask SendByAnyAsync(MoveRequest move, DataOwner owner, CancellationToken cancellationToken)
+    private async Task SendByAnyAsync(MoveRequest move, DataOwner owner, CancellationToken cancellationToken)
     {
         List<string> reasons = [];
         foreach (IDataMover mover in movers.Sending(move.Remote, move.Files.Count))

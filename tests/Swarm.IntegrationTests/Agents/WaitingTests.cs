@@ -1,0 +1,83 @@
+using Microsoft.AspNetCore.Http;
+using Swarm.Agent.Control.Health;
+using Swarm.Agent.Runtime;
+using Swarm.Core.Queries;
+using Swarm.IntegrationTests.Movers;
+using Swarm.IntegrationTests.Staging;
+using Swarm.Model;
+using Xunit;
+
+namespace Swarm.IntegrationTests.Agents;
+
+/// <summary>Real agents wait for servers and for disk space, and compute nothing twice.</summary>
+[Trait("Tier", "Full")]
+public sealed class WaitingTests
+{
+    [RequiresTool("nats-server")]
+    public async Task A_download_and_its_reuse_check_wait_for_a_busy_server()
+    {
+        int status = 503;
+        await using WebHost host = await WebHost.StartAsync(context =>
+        {
+            context.Response.StatusCode = Volatile.Read(ref status);
+            return context.Response.WriteAsync("genome");
+        });
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        LiveAgent agent = swarm["alpha"];
+        string server = $"http://127.0.0.1:{host.Port}";
+        ActivitySpec use = Orders.Sh("use", "cat genome > out", "out").Reads($"{server}/genome");
+        CampaignGraph first = Orders.Graph([], use);
+        CampaignGraph resumed = CampaignGraph.Create(
+            CampaignId.New(), "again", [use], [], new CampaignSettings { ResumeFrom = first.Id });
+
+        CampaignQueries hasty = await agent.RunAsync(Orders.Graph([], use with { WaitLimit = TimeSpan.Zero }));
+        Assert.Matches($"^it waited 0s for {server} .* 503", hasty.RootCauseMessage);
+        foreach (CampaignGraph graph in new[] { first, resumed })
+        {
+            Volatile.Write(ref status, 503);
+            await agent.SubmitAsync(graph);
+            await AssertWaitsAsync(agent, graph, server);
+            Volatile.Write(ref status, 200);
+
+            ActivitySnapshot done = (await agent.WaitForEndAsync(graph.Id)).Activity(0);
+            Assert.Equal((ActivityState.Completed, graph == resumed), (done.State, done.IsReused));
+        }
+    }
+
+    [RequiresTool("nats-server", "rsync", "mount", AsRoot = true)]
+    public async Task A_result_waits_in_its_attempt_for_its_upload_and_then_for_its_publication()
+    {
+        await using RsyncHost host = await RsyncHost.StartAsync();
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync();
+        swarm.Configure = options => options with { Movers = new() { RsyncPasswordFile = host.PasswordFile } };
+        LiveAgent agent = await swarm.AddAsync("alpha");
+        using TinyDisk remote = TinyDisk.Mount(Path.Combine(host.Data, "small"), megabytes: 4);
+        using TinyDisk local = TinyDisk.Mount(Path.Combine(agent.Options.Fabric.Root, "small"), megabytes: 4);
+        string[] ballast = [Path.Combine(remote.Path, "ballast"), Path.Combine(local.Path, "ballast")];
+        Array.ForEach(ballast, file => File.WriteAllBytes(file, new byte[3 << 20]));
+        CampaignGraph graph = Orders.Graph(
+            [], Orders.Sh("make", "head -c 2M /dev/urandom | tee x > y", host.Ref("small/x"), "alpha://small/y"));
+
+        await agent.SubmitAsync(graph);
+        await AssertWaitsAsync(agent, graph, $"rsync://127.0.0.1:{host.Port}");
+        Assert.Equal(0, await agent.QueryAsync(core => core.Queries.Used.MilliCores));
+        File.Delete(ballast[0]);
+        await AssertWaitsAsync(agent, graph, "disk space");
+        File.Delete(ballast[1]);
+
+        ActivitySnapshot done = (await agent.WaitForEndAsync(graph.Id)).Activity(0);
+        Assert.Equal((ActivityState.Completed, Attempt.First), (done.State, done.Attempt));
+        Assert.Equal(File.ReadAllBytes($"{remote.Path}/x"), File.ReadAllBytes($"{local.Path}/y"));
+    }
+
+    private static async Task AssertWaitsAsync(LiveAgent agent, CampaignGraph graph, string subject)
+    {
+        Assert.True(await agent.Get<ICoreReader>().WaitAsync(
+            core => Outage.SubjectIn(core.Queries.Find(graph.Id)!.Activity(0).Note) == subject,
+            TimeSpan.FromSeconds(30),
+            default));
+        Assert.Contains(
+            (await agent.Get<SwarmHealth>().CheckAsync(asksPeers: false, default)).Findings,
+            one => one.Check == "work" && one.What.Contains($"UTC for {subject}: ", StringComparison.Ordinal));
+    }
+}
