@@ -20,6 +20,25 @@ internal static class DiskFailure
         output.Contains(Marshal.GetPInvokeErrorMessage(NoSpace), StringComparison.OrdinalIgnoreCase)
         || output.Contains(Marshal.GetPInvokeErrorMessage(OverQuota), StringComparison.OrdinalIgnoreCase);
 
+    /// <summary>
+    /// What a program that ran out of space waits for. If its own folder takes nine tenths of the disk, nothing can be
+    /// freed for it. If the disk is not full, the program may have meant another.
+    /// </summary>
+    internal static Outage OutageOf(string folder)
+    {
+        EnumerationOptions all = new() { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
+        try
+        {
+            return !IsNearlyFull(folder) ? Outage.FullDisk with { IsConfirmed = false }
+                : new DirectoryInfo(folder).EnumerateFiles("*", all).Sum(file => (double)file.Length)
+                    > 0.9 * new DriveInfo(folder).TotalSize ? Outage.Permanent : Outage.FullDisk;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            return Outage.FullDisk;
+        }
+    }
+
     /// <summary>Creates an exception that names the path and the remedy.</summary>
     internal static SwarmException Of(IOException failure, string path) =>
         IsFull(failure)

@@ -51,6 +51,7 @@ internal sealed class DataFabric : IAsyncDisposable
     private readonly SmallBlobFetcher _small;
     private readonly RemoteFetcher _remote;
     private readonly FtpReferences _ftp;
+    private readonly SourceAgents _sources;
     private readonly ManifestCache _manifests;
     private readonly SlowLookups _slowLookups;
     private readonly IntermediateCollector _intermediates;
@@ -96,7 +97,9 @@ internal sealed class DataFabric : IAsyncDisposable
         _fetcher = new ContentFetcher(
             store, eventLog, peers, mailbox, time, logger, _locator, Traffic, _published, _search, _stopping.Token);
         _small = new SmallBlobFetcher(store, peers, logger, _locator, Traffic);
-        _remote = new RemoteFetcher(store, movers, logger, Traffic, _stopping.Token);
+        Servers = new KnownServers(store.Folders, () => format.HasWaits, time);
+        _sources = new SourceAgents(reader);
+        _remote = new RemoteFetcher(store, movers, logger, Traffic, Servers, _stopping.Token);
         _ftp = new FtpReferences(reader);
         _manifests = new ManifestCache(time);
         _slowLookups = new SlowLookups(_background, time, _stopping.Token);
@@ -110,6 +113,9 @@ internal sealed class DataFabric : IAsyncDisposable
 
     /// <summary>Transfer limits and statistics.</summary>
     internal TransferLimiter Traffic { get; }
+
+    /// <summary>The external servers that have answered.</summary>
+    internal KnownServers Servers { get; }
 
     /// <summary>Decides which paths of this host an owner may use.</summary>
     internal RealPathGuard Guard => _guard;
@@ -134,8 +140,8 @@ internal sealed class DataFabric : IAsyncDisposable
 
     /// <summary>Creates the planner that resolves and fetches the inputs of an attempt.</summary>
     internal InputPlanner PlannerFor(RunOrder order, ContentPins.Scope pins, TransferTracker transfers) => new(
-        order, _self, _local, _store, _fetcher, _small, RemoteInputsFor(order, pins, transfers), _ftp, Sites, _mailbox,
-        transfers, pins, _outside, _manifests);
+        order, _self, _local, _store, _fetcher, _small, RemoteInputsFor(order, pins, transfers), _ftp, _sources, Sites,
+        _mailbox, transfers, pins, _outside, _manifests);
 
     /// <summary>Creates what fetches external content for the owner of an attempt.</summary>
     internal RemoteInputs RemoteInputsFor(RunOrder order, ContentPins.Scope pins, TransferTracker transfers) => new(

@@ -22,6 +22,7 @@ internal sealed class InputPlanner(
     SmallBlobFetcher small,
     RemoteInputs remoteInputs,
     FtpReferences ftp,
+    SourceAgents sources,
     ISiteContent sites,
     AgentMailbox mailbox,
     TransferTracker travel,
@@ -80,6 +81,7 @@ internal sealed class InputPlanner(
         ActivityInput input, CancellationToken cancellationToken)
     {
         ExceptionDispatchInfo? first = null;
+        List<ActivityOutcome> down = [];
         foreach (DataRef source in input.Mirrors.Where(ActivityInput.CanBeMirror).Prepend(input.Ref))
         {
             try
@@ -92,11 +94,23 @@ internal sealed class InputPlanner(
             }
             catch (Exception unavailable) when (unavailable is StagingEndedException or SwarmException)
             {
+                if (unavailable is StagingEndedException { Outcome.Outage.Kind: not OutageKind.Permanent } ended)
+                {
+                    down.Add(ended.Outcome);
+                }
+
                 if (first is null || (!IsTransient(first.SourceException) && IsTransient(unavailable)))
                 {
                     first = ExceptionDispatchInfo.Capture(unavailable);
                 }
             }
+        }
+
+        // A wait for a server tries all sources again and again, which a wait for an agent does not.
+        if (down.MinBy(one => one.Outage!.Kind == OutageKind.Agent) is { Outage: { } outage } awaited)
+        {
+            outage = outage with { IsConfirmed = down.Exists(one => one.Outage!.IsConfirmed) };
+            throw new StagingEndedException(awaited with { Outage = outage });
         }
 
         first!.Throw();
@@ -383,22 +397,15 @@ internal sealed class InputPlanner(
         DataRef.At at, ActivityInput input, CancellationToken cancellationToken)
     {
         await _transfers.BeginAsync();
-        FetchOutcome outcome = await fetcher.FetchAsync(
-            new DataRequest(0, null, at, 0) { Reader = order.Owner }, _campaign, cancellationToken);
+        DataRequest need = new(0, null, at, 0) { Reader = order.Owner };
+        FetchOutcome outcome = await sources.FetchAsync(
+            at, () => fetcher.FetchAsync(need, _campaign, cancellationToken), cancellationToken);
         if (outcome.IsDenied)
         {
             throw StagingEndedException.Failed(
                 ErrorCode.BadReference,
                 $"'{Printable.Of(at.ToString())}' does not exist on '{at.Place}', or may not be read there; write the "
                 + "path as it is below that agent's root");
-        }
-
-        if (outcome.Code == ErrorCode.InputMissing)
-        {
-            throw StagingEndedException.Failed(
-                ErrorCode.InputMissing,
-                $"no agent offers '{Printable.Of(at.ToString())}'; check that it is below the root of an agent called "
-                + $"'{at.Place}' and that this agent is running");
         }
 
         RequireFetched(outcome, $"'{Printable.Of(at.ToString())}'", -1);
@@ -495,7 +502,7 @@ internal sealed class InputPlanner(
 
         if (outcome.Code == ErrorCode.DiskFull)
         {
-            throw StagingEndedException.Failed(outcome.Code, outcome.Reason);
+            throw StagingEndedException.Failed(outcome.Code, outcome.Reason, outcome.Outage);
         }
 
         bool hasNoHolder = outcome.Code == ErrorCode.InputMissing;

@@ -132,9 +132,9 @@ internal sealed class RemoteInputs(
             case ErrorCode.PeerRefused:
                 throw StagingEndedException.NotHere(outcome.Code, outcome.Reason, ErrorCode.NotAllowed);
             case ErrorCode.BadReference or ErrorCode.NotAllowed or ErrorCode.DiskFull:
-                throw StagingEndedException.Failed(outcome.Code, outcome.Reason);
+                throw StagingEndedException.Failed(outcome.Code, outcome.Reason, outcome.Outage);
             default:
-                throw StagingEndedException.Released(outcome.Code, outcome.Reason, -1);
+                throw StagingEndedException.Released(outcome.Code, outcome.Reason, -1, outcome.Outage);
         }
     }
 }

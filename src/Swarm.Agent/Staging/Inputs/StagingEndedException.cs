@@ -16,10 +16,10 @@ internal sealed class StagingEndedException(ActivityOutcome outcome) : Exception
         new(new ActivityOutcome.Failed(code, message, RunFigures.None)) { FinalCode = finalCode };
 
     /// <summary>The attempt fails.</summary>
-    internal static StagingEndedException Failed(ErrorCode code, string message) =>
-        new(new ActivityOutcome.Failed(code, message, RunFigures.None));
+    internal static StagingEndedException Failed(ErrorCode code, string message, Outage? outage = null) =>
+        new(new ActivityOutcome.Failed(code, message, RunFigures.None) { Outage = outage });
 
     /// <summary>The attempt is released for requeueing.</summary>
-    internal static StagingEndedException Released(ErrorCode code, string message, int producer) =>
-        new(new ActivityOutcome.Released(code, message, producer));
+    internal static StagingEndedException Released(ErrorCode code, string message, int producer, Outage? outage = null) =>
+        new(new ActivityOutcome.Released(code, message, producer) { Outage = outage });
 }

@@ -101,7 +101,7 @@ internal sealed class ContentFetcher(
         }
         catch (SwarmException full) when (full.Code == ErrorCode.DiskFull)
         {
-            return new FetchOutcome(full.Code, default, 0, full.Message);
+            return new FetchOutcome(full.Code, default, 0, full.Message) { Outage = full.Outage };
         }
         catch (SwarmException failure)
         {
@@ -134,7 +134,7 @@ internal sealed class ContentFetcher(
         }
         catch (SwarmException full)
         {
-            return new FetchOutcome(full.Code, default, 0, full.Message);
+            return new FetchOutcome(full.Code, default, 0, full.Message) { Outage = full.Outage };
         }
     }
 
@@ -187,7 +187,7 @@ internal sealed class ContentFetcher(
         }
         catch (SwarmException failure)
         {
-            return new FetchOutcome(failure.Code, default, 0, failure.Message);
+            return new FetchOutcome(failure.Code, default, 0, failure.Message) { Outage = failure.Outage };
         }
     }
 }

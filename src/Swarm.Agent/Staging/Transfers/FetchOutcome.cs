@@ -13,6 +13,9 @@ internal sealed record FetchOutcome(ErrorCode Code, Digest Digest, long Bytes, s
     /// <summary>Whether the agent named in the reference replied that the path does not exist.</summary>
     internal bool IsDenied { get; init; }
 
+    /// <summary>What was unavailable, if work can wait for it.</summary>
+    internal Outage? Outage { get; init; }
+
     /// <summary>Whether the source file is executable.</summary>
     internal bool Executable { get; init; }
 

@@ -10,7 +10,12 @@ namespace Swarm.Agent.Staging.Transfers;
 /// location share a transfer, unless it uses an owner's credentials.
 /// </summary>
 internal sealed class RemoteFetcher(
-    DiskContentStore store, MoverCatalog catalog, ILogger logger, TransferLimiter traffic, CancellationToken stopping)
+    DiskContentStore store,
+    MoverCatalog catalog,
+    ILogger logger,
+    TransferLimiter traffic,
+    KnownServers servers,
+    CancellationToken stopping)
 {
     // The file count assumed for ranking movers, before the location has been listed.
     private const int AssumedFileCount = 100;
@@ -48,6 +53,7 @@ internal sealed class RemoteFetcher(
                 RemoteTransfer transfer = new(mover, location, store, _versions, logger)
                 {
                     Flow = flow,
+                    Servers = servers,
                     Scope = scope,
                     Protected = Protected,
                     MaxBytesPerSecond = traffic.ShareBytesPerSecond,
@@ -60,7 +66,10 @@ internal sealed class RemoteFetcher(
                 reasons.Add(failure.Message);
                 if (failure.Code != ErrorCode.CannotStart)
                 {
-                    return new RemoteOutcome(failure.Code, [], 0, string.Join("; ", reasons));
+                    return new RemoteOutcome(failure.Code, [], 0, string.Join("; ", reasons))
+                    {
+                        Outage = failure.Outage,
+                    };
                 }
             }
         }

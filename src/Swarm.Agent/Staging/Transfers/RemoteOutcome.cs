@@ -7,6 +7,9 @@ namespace Swarm.Agent.Staging.Transfers;
 /// <param name="Reason">The reason for a failure.</param>
 internal sealed record RemoteOutcome(ErrorCode Code, IReadOnlyList<OutputFile> Files, long Bytes, string Reason)
 {
+    /// <summary>What was unavailable, if work can wait for it.</summary>
+    internal Outage? Outage { get; init; }
+
     /// <summary>The same bytes, for one of the attempts that share the transfer.</summary>
     internal MovedBytes Moved { get; } = new(Bytes);
 }

@@ -34,6 +34,8 @@ internal sealed class RemoteTransfer(
     /// <summary>The transfer's accounting on its link.</summary>
     internal required TransferLimiter.Flow Flow { get; init; }
 
+    internal required KnownServers Servers { get; init; }
+
     /// <summary>Whose credentials the mover uses; nothing is shared between scopes.</summary>
     internal required string Scope { get; init; }
 
@@ -47,7 +49,9 @@ internal sealed class RemoteTransfer(
     /// <exception cref="SwarmException">The download is incomplete, or there is no space.</exception>
     internal async Task<RemoteOutcome> RunAsync(CancellationToken cancellationToken)
     {
-        IReadOnlyList<RemoteFile> files = await ListAsync(cancellationToken);
+        string server = KnownServers.NameOf(location);
+        IReadOnlyList<RemoteFile> files = [];
+        await Servers.ContactAsync(server, async () => files = await ListAsync(cancellationToken));
         Check(files);
         using ContentPins.Scope pins = store.BeginPinScope();
         foreach (RemoteFile file in files)
@@ -61,7 +65,7 @@ internal sealed class RemoteTransfer(
 
         if (_stored.Count < files.Count)
         {
-            await FetchAsync(files, pins, cancellationToken);
+            await Servers.CallAsync(server, () => FetchAsync(files, pins, cancellationToken));
         }
 
         return new RemoteOutcome(ErrorCode.None, [.. _stored.Values], Flow.Bytes, "");

@@ -113,7 +113,10 @@ internal sealed class ContentBudget(
         ErrorCode.DiskFull,
         $"there is no room for {sizeBytes} bytes: the content store holds {blobs.Usage.Bytes} bytes, {maxBytes} are "
         + "allowed, and all of it is in use or needed by unfinished campaigns; raise "
-        + "fabric.contentMaxBytes, or wait until some finish");
+        + "fabric.contentMaxBytes, or wait until some finish")
+    {
+        Outage = sizeBytes > maxBytes ? Outage.Permanent : null,
+    };
 
     private long CommittedBytes => blobs.Usage.Bytes + Interlocked.Read(ref _reservedBytes);
 
