@@ -48,6 +48,24 @@ internal sealed class TriggerClient(FailoverConnection connection)
         return [.. reply.Triggers.Select(StatusOf)];
     }
 
+    /// <summary>The ids of a trigger's failed campaigns, the oldest first.</summary>
+    internal async Task<IReadOnlyList<string>> ListFailedAsync(string name, CancellationToken cancellationToken)
+    {
+        List<string> ids = [];
+        while (true)
+        {
+            V1.ListTriggersRequest request = new() { FailedOf = name, After = ids.LastOrDefault("") };
+            V1.ListTriggersReply page = await connection
+                .CallAsync((c, r, o) => c.ListTriggersAsync(r, o), request, cancellationToken).ConfigureAwait(false);
+            if (page.Failed.Count == 0)
+            {
+                return ids;
+            }
+
+            ids.AddRange(page.Failed);
+        }
+    }
+
     /// <summary>Sends the request <c>pause</c>, <c>resume</c> or <c>remove</c>.</summary>
     internal async Task<TriggerStatus> ChangeAsync(string name, string verb, CancellationToken cancellationToken)
     {

@@ -78,14 +78,24 @@ internal sealed class TriggerRequestHandler(
         };
     }
 
+    internal async Task<V1.ListTriggersReply> ListFailedAsync(
+        V1.ListTriggersRequest request, CampaignOwner caller, CancellationToken cancellationToken)
+    {
+        const int PageSize = 10_000;
+        Status status = await RequireAsync(request.FailedOf, caller, cancellationToken);
+
+        // The ids differ first in the number of the firing.
+        Comparer<string> order = Comparer<string>.Create(
+            (one, other) => one.Length != other.Length ? one.Length - other.Length : string.CompareOrdinal(one, other));
+        IEnumerable<string> ids = FailedOf(status.Trigger, status.Headers).Select(header => header.Id.Text);
+        return new() { Failed = { ids.Where(id => order.Compare(id, request.After) > 0).Order(order).Take(PageSize) } };
+    }
+
     internal async Task<V1.TriggerEntry> ChangeAsync(
         V1.OrderTriggerRequest request, CampaignOwner caller, CancellationToken cancellationToken)
     {
         TriggerAction action = TriggerCodec.Read(request.Action);
-        Status before = await FindAsync(request.Name, cancellationToken) ?? throw new SwarmException(
-            ErrorCode.UnknownCampaign,
-            $"there is no trigger '{Printable.Of(request.Name, 60)}'; 'swarm trigger list' shows the names");
-        Require(TriggerQueries.GetRefusalReason(caller, before.Trigger), ErrorCode.NotAllowed);
+        Status before = await RequireAsync(request.Name, caller, cancellationToken);
         await submissions.RequestAsync(
             new LogEntry.TriggerRequested(request.Name, action),
             request.Order,
@@ -211,12 +221,18 @@ internal sealed class TriggerRequestHandler(
         };
     }
 
-    // The rest of the id tells the campaigns of 'run' from those of 'run-2'.
     private static IEnumerable<CampaignHeader> FailedOf(TriggerRecord trigger, HeaderList headers) =>
-        headers.OwnedBy(trigger.Owner.Name).WithIdPrefix($"{trigger.Terms.Name}-").Where(header =>
-            header.State == ActivityState.Failed && header.AcceptedMicros >= trigger.Origin.Micros
-            && header.Id.Text[trigger.Terms.Name.Length..].Split('-') is ["", var number, { Length: 8 }]
-            && long.TryParse(number, out long firing) && firing <= trigger.Fired);
+        headers.OwnedBy(trigger.Owner.Name).WithIdPrefix($"{trigger.Terms.Name}-")
+            .Where(header => header.State == ActivityState.Failed && TriggerQueries.HasStarted(trigger, header));
+
+    private async Task<Status> RequireAsync(string name, CampaignOwner caller, CancellationToken cancellationToken)
+    {
+        Status found = await FindAsync(name, cancellationToken) ?? throw new SwarmException(
+            ErrorCode.UnknownCampaign,
+            $"there is no trigger '{Printable.Of(name, 60)}'; 'swarm trigger list' shows the names");
+        Require(TriggerQueries.GetRefusalReason(caller, found.Trigger), ErrorCode.NotAllowed);
+        return found;
+    }
 
     private static long NextOf(TriggerTerms terms, long brokerMicros)
     {
