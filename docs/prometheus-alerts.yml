@@ -10,7 +10,7 @@ groups:
           summary: "{{ $labels.instance }} does not answer; see 'swarm agent logs' on its host"
 
       - alert: SwarmProblem
-        expr: max by (job, check) (swarm_problems{check!="disk"}) > 0
+        expr: max by (job, check) (swarm_problems{check!~"disk|dataset|work"}) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -57,6 +57,19 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Activities are ready and none runs; see 'swarm campaign analyze'"
+
+      - alert: SwarmWorkWaiting
+        expr: max by (job) (swarm_problems{check="work"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Work waits for a host, a server or disk space; 'swarm status' names the remedy"
+
+      - alert: SwarmDataSetsFailed
+        expr: max by (job) (swarm_problems{check="dataset"}) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} triggers have failed campaigns; see 'swarm status' and 'swarm trigger retry'"
 
       - alert: SwarmRoundsTimingOut
         expr: rate(swarm_round_timeouts_total[5m]) > 0.1

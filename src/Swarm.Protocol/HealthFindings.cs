@@ -16,12 +16,14 @@ internal static class HealthFindings
     internal const string Trigger = "trigger";
     internal const string Site = "site";
     internal const string Worker = "worker";
+    internal const string DataSet = "dataset";
+    internal const string Work = "work";
 
     private const int NearlyFullPermille = 800;
     private const int FullPermille = 990;
 
     internal static IReadOnlyList<string> Checks { get; } =
-        [Log, Replica, Member, Certificate, Disk, Copies, Backup, Retention, Trigger, Site, Worker];
+        [Log, Replica, Member, Certificate, Disk, Copies, Backup, Retention, Trigger, Site, Worker, DataSet, Work];
 
     internal static HealthFinding Problem(string check, string subject, string what, string remedy) =>
         new() { Check = check, Subject = subject, What = what, Remedy = remedy };

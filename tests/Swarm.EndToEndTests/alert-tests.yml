@@ -42,6 +42,8 @@ tests:
       - {series: 'swarm_peer_misbehaved_total{job="swarm", instance="b"}', values: 0+1x90}
       - {series: 'swarm_problems{job="swarm", instance="b", check="disk"}', values: 1x90}
       - {series: 'swarm_problems{job="swarm", instance="b", check="trigger"}', values: 1x90}
+      - {series: 'swarm_problems{job="swarm", instance="b", check="dataset"}', values: 1x90}
+      - {series: 'swarm_problems{job="swarm", instance="b", check="work"}', values: 1x90}
       - {series: 'swarm_store_quarantined{job="swarm", instance="b"}', values: 0+1x90}
       - {series: 'swarm_certificate_renewal_due{job="swarm", instance="b"}', values: 1x90}
       - {series: 'swarm_certificate_expiry_seconds{job="swarm", instance="b"}', values: 9000x90}
@@ -53,6 +55,8 @@ tests:
           - {labels: '{alertname="SwarmLogUnreachable", instance="a"}', value: 1}
           - {labels: '{alertname="SwarmProblem"}', value: 1}
           - {labels: '{alertname="SwarmWorkStalled"}', value: 1}
+          - {labels: '{alertname="SwarmWorkWaiting"}', value: 1}
+          - {labels: '{alertname="SwarmDataSetsFailed"}', value: 1}
           - {labels: '{alertname="SwarmAgentNotMember", instance="b"}', value: 1}
           - {labels: '{alertname="SwarmMemberUnreachable", instance="b"}', value: 1}
           - {labels: '{alertname="SwarmAgentBehind", instance="b"}', value: 1}

@@ -1,3 +1,4 @@
+using Swarm.Core.Queries;
 using Swarm.Core.State.Triggers;
 using Swarm.Protocol;
 using static Swarm.Protocol.HealthFindings;
@@ -5,9 +6,12 @@ using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Control.Health;
 
-/// <summary>Checks members, triggers and linked sites, as the commands that list them show them.</summary>
+/// <summary>Checks members, work, triggers and linked sites, as the commands that list them show them.</summary>
 internal static class StateChecks
 {
+    private const int MaxCauses = 20;
+    private const int MaxLength = 600;
+
     internal static V1.HealthFinding? Of(V1.AgentEntry agent) => (agent.Agent, agent.State) switch
     {
         (var name, "suspected" or "lost") => Problem(
@@ -57,6 +61,19 @@ internal static class StateChecks
                 .AsNote(trigger.IsPaused)
             : null;
     }
+
+    /// <summary>One finding for each owner and cause of stalled work.</summary>
+    internal static IEnumerable<V1.HealthFinding> OfStalls(IEnumerable<(string Owner, Stall Stall)> stalls) =>
+        from owner in stalls.GroupBy(one => one.Owner, one => one.Stall)
+        from same in owner.GroupBy(stall => stall.Cause).Take(MaxCauses)
+        let first = same.First()
+        let more = same.Sum(stall => stall.Count) - 1
+        select Problem(
+            Work,
+            owner.Key,
+            $"'{Printable.Of(first.Name, 60)}' of {first.First.Campaign}{(more > 0 ? $" and {more} more" : "")}: "
+            + Printable.Of(first.Reason, MaxLength),
+            Printable.Of(first.Remedy, MaxLength));
 
     private static DateTimeOffset TimeOf(long micros) =>
         DateTimeOffset.FromUnixTimeSeconds(Math.Clamp(micros / 1_000_000, 0, uint.MaxValue));

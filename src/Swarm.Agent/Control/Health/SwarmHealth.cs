@@ -5,6 +5,7 @@ using Swarm.Agent.Runtime;
 using Swarm.Agent.Security.Users;
 using Swarm.Core;
 using Swarm.Core.Authorisation;
+using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.Queries;
 using Swarm.Core.State.Triggers;
@@ -29,6 +30,7 @@ internal sealed class SwarmHealth(
     private static readonly TimeSpan s_maxAge = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan s_maxWait = TimeSpan.FromMilliseconds(500);
 
+    private readonly FailedSetCheck _failedSets = new();
     private readonly Lock _gate = new();
     private Task _refreshing = Task.CompletedTask;
     private volatile Tuple<long, V1.SwarmHealthReply>? _recent;
@@ -47,10 +49,15 @@ internal sealed class SwarmHealth(
         {
             Members = all.Members,
             Workers = { all.Workers },
-            Findings =
-            {
-                all.Findings.Where(one => one.Check != HealthFindings.Trigger || visible.Contains(one.Subject)),
-            },
+            Findings = { all.Findings.Where(IsVisible) },
+        };
+
+        bool IsVisible(V1.HealthFinding finding) => finding.Check switch
+        {
+            HealthFindings.Trigger or HealthFindings.DataSet => visible.Contains(finding.Subject),
+            HealthFindings.Work =>
+                CampaignPermissions.GetRefusalReason(caller, new CampaignOwner(finding.Subject, []), "") is null,
+            _ => true,
         };
     }
 
@@ -74,6 +81,8 @@ internal sealed class SwarmHealth(
             .. seen.Triggers.Select(one => StateChecks.Of(
                 one.Trigger, users.GetVerificationError(one.Trigger) ?? one.Obstacle, time.GetUtcNow())),
             .. (await sites.ListAsync(cancellationToken)).Sites.Select(StateChecks.Of),
+            .. seen.Headers is null ? [] : _failedSets.Run(seen.Triggers.Select(one => one.Trigger), seen.Headers),
+            .. StateChecks.OfStalls(seen.Stalls),
             .. own.Findings,
             .. (await others).Findings,
         ];
@@ -125,7 +134,9 @@ internal sealed class SwarmHealth(
                 .. new AgentListBuilder(queries, identity.Self, now).List(all: true)
                     .Where(agent => !pilots.Contains(agent.Agent) && agent.Agent != identity.Self.Text),
             ],
-            [.. queries.Triggers.All.Select(one => (one, queries.Triggers.GetFolderRefusalReason(one)))]);
+            [.. queries.Triggers.All.Select(one => (one, queries.Triggers.GetFolderRefusalReason(one)))],
+            queries.Triggers.All.Any() ? queries.Headers : null,
+            [.. queries.Stalls.All(now)]);
     }
 
     private async Task<V1.SwarmHealthReply> RecentAsync(CancellationToken cancellationToken)
@@ -152,5 +163,6 @@ internal sealed class SwarmHealth(
     }
 
     private sealed record Seen(
-        bool IsMember, int Members, V1.AgentEntry[] Agents, (TriggerRecord Trigger, string? Obstacle)[] Triggers);
+        bool IsMember, int Members, V1.AgentEntry[] Agents, (TriggerRecord Trigger, string? Obstacle)[] Triggers,
+        HeaderList? Headers, (string Owner, Stall Stall)[] Stalls);
 }
