@@ -34,6 +34,13 @@ public static class AnalysisContextReader
         return !GoneAmong(roster.Agents).SetEquals(GoneAmong(context.Agents));
     }
 
+    /// <summary>Whether a wait has begun or ended since a context was read, which the trace need not show.</summary>
+    public static async Task<bool> HasOtherWaitsAsync(
+        this SwarmClient client, CampaignTrace trace, AnalysisContext context, CancellationToken cancellationToken) =>
+        !trace.State.IsFinal()
+        && !(await client.ListWaitsAsync(trace.Id, cancellationToken)).Where(wait => wait.Remedy.Length > 0)
+            .SequenceEqual(context.Waits.Where(wait => wait.Remedy.Length > 0));
+
     /// <summary>What the swarm has learned about a campaign's kinds; empty if the caller may not read it.</summary>
     public static async Task<IReadOnlyDictionary<ActivityKind, KindBaseline>> ReadBaselinesAsync(
         this SwarmClient client, CampaignTrace trace, CancellationToken cancellationToken)
@@ -84,6 +91,8 @@ public static class AnalysisContextReader
 
         Task<AgentRoster?> roster = TryAsync(token => client.AgentsAsync(all: true, token));
         Task<SwarmHistory?> history = TryAsync(client.ReadSwarmHistoryAsync);
+        Task<IReadOnlyList<CampaignWait>?> waits =
+            TryAsync(async token => trace.State.IsFinal() ? [] : await client.ListWaitsAsync(trace.Id, token));
         Task<AgentStatus?> status = TryAsync(client.StatusAsync);
         Task<IReadOnlyList<SiteStatus>?> sites =
             TryAsync(async token => trace.Remote.Length == 0 ? [] : (await client.Sites.ListAsync(token)).Sites);
@@ -110,11 +119,13 @@ public static class AnalysisContextReader
         Task<string?> commandLine = failed.Length == 0 ? Task.FromResult<string?>(null)
             : TryAsync(token => LaunchRecorder.CommandLineOfAsync(client, trace.Id, token));
 
-        await Task.WhenAll(roster, history, status, sites, baselines, explanations, commands, tails, lost, commandLine);
+        await Task.WhenAll(
+            waits, roster, history, status, sites, baselines, explanations, commands, tails, lost, commandLine);
         return new AnalysisContext
         {
             Agents = (await roster)?.Agents ?? [],
             MemberEvents = (await history)?.Members ?? [],
+            Waits = await waits ?? [],
             Sites = await sites ?? [],
             IsLogConnected = (await status)?.Broker.IsConnected ?? true,
             Baselines = await baselines ?? AnalysisContext.Empty.Baselines,

@@ -17,6 +17,9 @@ public sealed record AnalysisContext
     /// <summary>The linked sites, if one of them holds an attempt.</summary>
     internal IReadOnlyList<SiteStatus> Sites { get; init; } = [];
 
+    /// <summary>What the campaign's activities wait for.</summary>
+    internal IReadOnlyList<CampaignWait> Waits { get; init; } = [];
+
     /// <summary>Whether the agent that was asked reaches the log.</summary>
     public bool IsLogConnected { get; init; } = true;
 

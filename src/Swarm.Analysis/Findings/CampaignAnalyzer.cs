@@ -21,6 +21,7 @@ public static class CampaignAnalyzer
         findings.AddRange(new FailedActivityRule(scope, successes).Find(setbacks));
         findings.AddRange(CanceledRule.Find(scope));
         findings.AddRange(ResultRule.Find(scope));
+        findings.AddRange(OutageRule.Find(scope));
         findings.AddRange(StallRule.Find(scope));
         findings.AddRange(SiteDelayRule.Find(scope));
         findings.AddRange(slowAgents);

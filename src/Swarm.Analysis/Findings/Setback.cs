@@ -16,7 +16,7 @@ internal sealed class Setback
     {
         (Activity, Attempt, IsFinal, _causes) = (activity, attempt, isFinal, causes);
         (Code, Message) = attempt is null ? (activity.Code, activity.Message) : (attempt.Code, attempt.Message);
-        if (Code == ErrorCode.TooManyReleases)
+        if (Code is ErrorCode.TooManyReleases or ErrorCode.WaitExpired)
         {
             // The ledger keeps only the message of the last requeue, whose code is that of an earlier one.
             string last = Message = Message.IndexOf(RequeuedPrefix, StringComparison.Ordinal) is >= 0 and int at
@@ -71,7 +71,10 @@ internal sealed class Setback
             for (int i = 0; i < activity.Attempts.Count; i++)
             {
                 TracedAttempt attempt = activity.Attempts[i];
-                if (attempt.Outcome() is AttemptOutcome.Failed or AttemptOutcome.Requeued)
+
+                // A try during an outage is neither the activity's fault nor its agent's.
+                if (attempt.Outcome() == AttemptOutcome.Failed
+                    || (attempt.Outcome() == AttemptOutcome.Requeued && Outage.SubjectIn(attempt.Message) is null))
                 {
                     bool isLast = i == activity.Attempts.Count - 1 && attempt.State == ActivityState.Failed;
                     all.Add(new Setback(activity, attempt, hasFailed && isLast, causes));

@@ -136,7 +136,7 @@ internal static class StallRule
                     Origin = FaultOrigin.Agent,
                     Agent = agent.Agent,
                     Evidence = $"silent for {Quantities.Duration((long)agent.Silent.TotalMicroseconds)}",
-                    Details = ["Its activities are requeued once the other agents have removed it from the swarm."],
+                    Details = ["Once it is removed from the swarm, its activities are requeued when their leases end."],
                     Activities = held,
                     Micros = scope.Now - (long)agent.Silent.TotalMicroseconds,
                     NextSteps = [scope.HostStep("Check whether it is running", "status", agent.Agent)],

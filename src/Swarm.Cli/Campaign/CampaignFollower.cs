@@ -28,6 +28,8 @@ internal sealed class CampaignFollower(SwarmClient client, CommandContext contex
         Task estimates = context.Form != Output.OutputForm.Table ? Task.CompletedTask
             : new RemainingTime(client, id, context.Time).KeepEstimatingAsync(
                 board is null ? s_lineEstimates : s_boardEstimates, end => ShowEstimate(end, board), ended.Token);
+        Task waits = context.Form == Output.OutputForm.Quiet ? Task.CompletedTask
+            : new WaitReporter(client, context, id).RunAsync(ended.Token);
         try
         {
             await (board is null
@@ -36,7 +38,7 @@ internal sealed class CampaignFollower(SwarmClient client, CommandContext contex
         finally
         {
             await ended.CancelAsync();
-            await estimates;
+            await Task.WhenAll(estimates, waits);
         }
 
         return await CampaignReports.FetchAsync(client, context, id, null, cancellationToken);

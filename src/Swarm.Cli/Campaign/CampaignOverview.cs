@@ -65,6 +65,7 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
         }
 
         new FailureGroups(id, context.AgentFlag).AddTo(overview, failed, report.RootCause);
+        overview.Lines("", "waiting", [.. report.Waits.SelectMany(wait => wait.Lines)], Tone.Strong);
         overview.Lines("", "warnings", [.. report.Warnings.SelectMany(CampaignReports.LinesOf)], Tone.Strong);
         OutputWhereabouts places = await OutputWhereabouts.ReadAsync(client, report, cancellationToken);
         overview.Lines("", "outputs", SuggestsFetch ? Outputs(report, places) : []);

@@ -59,6 +59,12 @@ internal static class CampaignReports
             .Table("published", "published", Published(report.Published))
             .Lines("rootCause", "root cause", LinesOf(report.RootCause), Tone.Bad)
             .Lines("otherFailures", "other failures", OtherFailures(report), Tone.Bad)
+            .Table("waits", "", Grid.Of(
+                report.Waits,
+                new Column<CampaignWait>("activity", "", wait => Cell.Of(wait.Activity)),
+                new("count", "", wait => Cell.Of(wait.Count)),
+                new("reason", "", wait => Cell.Of(wait.Reason)),
+                new("remedy", "", wait => Cell.Of(wait.Remedy))))
             .Lines("warnings", "warnings", [.. report.Warnings.SelectMany(LinesOf)]);
 
     private static Cell StateOf(CampaignSummary campaign) => campaign.IsPinned
@@ -68,6 +74,7 @@ internal static class CampaignReports
     internal static Cell StateOf(ActivityState state, bool isReused, ErrorCode code) =>
         isReused ? Cell.Of(state) with { Text = $"{state} (reused)", Short = "Reused" }
         : code == ErrorCode.AwaitsApproval ? Cell.Of(state) with { Text = "Needs approval" }
+        : state == ActivityState.Created && code != ErrorCode.None ? Cell.Of(state) with { Text = "Waiting" }
         : Cell.Of(state);
 
     /// <summary>The attempts that were assigned. JSON has a number, which may be the next attempt's.</summary>
@@ -96,6 +103,7 @@ internal static class CampaignReports
             ? Cell.Of(a.Code.ToString()) with { Text = "" }
             : Cell.Of(a.Code == ErrorCode.None ? "" : a.Code.ToString(), Tone.Bad)),
         new("message", "", a => Cell.Of(a.Message)),
+        new("note", "", a => Cell.Of(a.Note)),
         new("step", "", a => Cell.Of(a.Step)));
 
     /// <summary>Files that were published.</summary>

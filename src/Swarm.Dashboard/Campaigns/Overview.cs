@@ -28,7 +28,8 @@ public sealed record Overview(
         SwarmClient client, CampaignView view, OverviewOptions options, string agentFlag,
         CancellationToken cancellationToken)
     {
-        if (view.Analyzed is not var (analysis, context) || await client.IsOutdatedAsync(context, cancellationToken))
+        if (view.Analyzed is not var (analysis, context) || await client.IsOutdatedAsync(context, cancellationToken)
+            || await client.HasOtherWaitsAsync(view.Trace, context, cancellationToken))
         {
             context = await client.ReadAnalysisContextAsync(view.Trace, cancellationToken);
             view.Baselines = context.Baselines;

@@ -32,4 +32,7 @@ public sealed record ActivitySummary(
 
     /// <summary>Its step, or a pattern of like names such as <c>align-*</c>; empty from an agent of 0.2.0.</summary>
     public string Step { get; init; } = "";
+
+    /// <summary>Its progress, or what it waits for and until when; may be empty.</summary>
+    public string Note { get; init; } = "";
 }

@@ -22,6 +22,7 @@ internal static class CampaignMapper
         Of(wire.Summary ?? new()), [.. wire.Activities.Select(Of)], wire.RootCause, [.. wire.Published.Select(Of)])
     {
         Warnings = [.. wire.Warnings],
+        Waits = [.. wire.Waits.Select(one => new Views.CampaignWait(one.Activity, one.Count, one.Reason, one.Remedy))],
     };
 
     internal static Views.ActivitySummary Of(Protocol.V1.ActivitySummary wire) => new(
@@ -35,6 +36,7 @@ internal static class CampaignMapper
             : new([.. wire.Saved.Select(one => new Model.SavedOutput(one.Output, one.Path))], [.. wire.ReadOutputs]),
         Logs = [.. wire.Logs],
         Step = wire.Step,
+        Note = wire.Note,
     };
 
     internal static ActivityReport Of(ActivityReply wire) => new(

@@ -12,6 +12,8 @@ internal sealed class AgentListBuilder(CoreQueries queries, AgentId self, Instan
     /// <summary>How long departed agents and silent joiners stay in the list: 10 minutes.</summary>
     internal const long ShownMicros = 600_000_000;
 
+    private readonly ILookup<AgentId, long> _leases = queries.Leases.ToLookup(one => one.Agent, one => one.UntilMicros);
+
     /// <summary>
     /// Lists members, then joiners, then departed agents. Banned agents are listed until they are pardoned.
     /// </summary>
@@ -26,7 +28,7 @@ internal sealed class AgentListBuilder(CoreQueries queries, AgentId self, Instan
         foreach (Member member in queries.Candidates.Where(member => queries.View.Find(member.Agent) is null))
         {
             (long SilentMicros, long) liveness = queries.Liveness(member.Agent, now);
-            if (all || liveness.SilentMicros <= ShownMicros)
+            if (all || liveness.SilentMicros <= ShownMicros || _leases.Contains(member.Agent))
             {
                 yield return Describe(member, StateOf(member), liveness);
             }
@@ -35,7 +37,7 @@ internal sealed class AgentListBuilder(CoreQueries queries, AgentId self, Instan
         foreach (Departure gone in queries.Departures.Where(gone => queries.View.Find(gone.Member.Agent) is null))
         {
             long silentMicros = Math.Max(0, queries.EstimateBrokerMicros(now) - gone.BrokerMicros);
-            if (all || silentMicros <= ShownMicros || IsBarred(gone.Member))
+            if (all || silentMicros <= ShownMicros || IsBarred(gone.Member) || _leases.Contains(gone.Member.Agent))
             {
                 string state = queries.GetEvictionReason(gone.Member.Agent) is not null ? "evicted"
                     : IsBarred(gone.Member) ? "barred"
@@ -64,6 +66,7 @@ internal sealed class AgentListBuilder(CoreQueries queries, AgentId self, Instan
     private string GetReason(AgentId agent) => queries.GetEvictionReason(agent)
         ?? (queries.ProofAgainst(agent) is { First: var first, Second: var second }
             ? $"signed both {first.Batch.Short} and {second.Batch.Short} for slot {first.Slot}, ballot {first.Ballot}"
+            : _leases.Contains(agent) ? LeaseNote.Of(_leases[agent].Max())
             : queries.ShareViolations(now).FirstOrDefault(one => one.Proposer.Agent == agent) is { } excess
                 ? $"assigned itself {excess.Ignored} activities beyond its share in slot {excess.Slot}"
                 : "");
@@ -81,7 +84,7 @@ internal sealed class AgentListBuilder(CoreQueries queries, AgentId self, Instan
             SilentMicros = liveness.SilentMicros,
             Offered = ModelCodec.Encode(member.Capabilities.Resources),
             SpeedPermille = member.Capabilities.SpeedPermille,
-            Holding = queries.HeldBy(member.Key),
+            Holding = Math.Max(queries.HeldBy(member.Key), _leases[member.Agent].Count()),
         };
         entry.Observers.AddRange(
             queries.View.Has(member.Key) ? queries.ObserversOf(member.Agent).Select(agent => agent.Text) : []);

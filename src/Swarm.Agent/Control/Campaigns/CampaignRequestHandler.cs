@@ -186,7 +186,7 @@ internal sealed class CampaignRequestHandler(
             // Messages contain program output, which only the owner and operators may read.
             foreach (V1.ActivitySummary activity in reply.Activities)
             {
-                activity.Message = "";
+                activity.Message = activity.Note = "";
             }
 
             return (reply, null);
@@ -200,6 +200,8 @@ internal sealed class CampaignRequestHandler(
 
         CampaignGraph graph = campaign.Graph;
         reply.Warnings.AddRange(request.SkipPublished == 0 ? SummaryMapper.WarningsOf(graph, watch) : []);
+        reply.Waits.AddRange(
+            request.SkipPublished > 0 ? [] : queries.Stalls.Of(graph.Id, now).Select(SummaryMapper.Of));
         reply.Launch = request.WithLaunch ? LaunchCodec.Encode(graph.Settings.Launch) : null;
         IEnumerable<int> listed = Enumerable.Range(0, graph.Activities.Count).Where(index => request.WithDestinations
             ? graph.Activities[index].Outputs.Any(output => output is DataRef.At or DataRef.Uri)

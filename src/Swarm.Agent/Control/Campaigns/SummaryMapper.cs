@@ -58,6 +58,7 @@ internal static class SummaryMapper
             Agent = activity.Agent?.Text ?? "",
             Code = new V1.ErrorCode { Number = (int)(last?.Code ?? ErrorCode.None) },
             Message = last?.Message ?? "",
+            Note = activity.Note,
             WaitedMicros =
                 waited ? Math.Max(0, activity.BeganMicros - activity.ReadyMicros - figures.StagingMicros) : 0,
             StagingMicros = figures.StagingMicros,
@@ -79,6 +80,9 @@ internal static class SummaryMapper
                     + (same.Count() > 1 ? $" and {same.Count() - 1} more: " : ": ")
                     + Printable.Of(warning, MaxWarningLength)))
             .Take(MaxWarnings);
+
+    internal static V1.CampaignWait Of(Stall stall) =>
+        new() { Activity = stall.Name, Count = stall.Count, Reason = stall.Reason, Remedy = stall.Remedy };
 
     internal static V1.Candidate Of(CandidateSnapshot candidate) => new()
     {

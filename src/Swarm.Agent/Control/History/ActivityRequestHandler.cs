@@ -45,7 +45,8 @@ internal sealed class ActivityRequestHandler(
                 (CampaignQueries campaign, int index) = Find(core.Queries, request.Campaign, request.Activity);
                 V1.ExplainReply reply = new();
                 AgentId? draining = core.IsDraining ? facts.Agent : null;
-                reply.Reasons.AddRange(core.Queries.Explain(campaign.Graph.Id, index, now, draining));
+                reply.Reasons.AddRange(core.Queries.Explain(campaign.Graph.Id, index, now, draining)
+                    .Select(reason => CampaignAccess.Has(caller, campaign) ? reason : Outage.WithoutCause(reason)));
                 reply.Reasons.AddRange(core.Queries.Policy.Explain(campaign, index, now));
                 if (campaign.Activity(index).State.IsFinal() && CampaignAccess.Has(caller, campaign)
                     && watch.LastOf(new ActivityId(campaign.Graph.Id, index)) is { Message.Length: > 0 } last)

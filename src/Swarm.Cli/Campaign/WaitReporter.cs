@@ -1,0 +1,35 @@
+using Swarm.Model;
+using Swarm.Sdk;
+using Swarm.Sdk.Views;
+
+namespace Swarm.Cli.Campaign;
+
+/// <summary>Says why a campaign that is being followed waits, once for each reason. Most waits have no event.</summary>
+internal sealed class WaitReporter(SwarmClient client, CommandContext context, string campaign)
+{
+    private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(6);
+
+    /// <summary>Asks the agent at an interval. It returns normally when it is canceled.</summary>
+    internal async Task RunAsync(CancellationToken cancellationToken)
+    {
+        HashSet<string> shown = [];
+        while (!cancellationToken.IsCancellationRequested)
+        {
+            try
+            {
+                await Task.Delay(s_interval, context.Time, cancellationToken);
+                IReadOnlyList<CampaignWait> waits = await client.ListWaitsAsync(campaign, cancellationToken);
+                context.Terminal.WriteMessage(waits.ExceptBy(shown, KeyOf).SelectMany(wait => wait.Lines));
+                shown = [.. waits.Select(KeyOf)];
+            }
+            catch (Exception failure) when (failure is SwarmException or OperationCanceledException)
+            {
+                // The watch reports an agent that does not answer.
+            }
+        }
+    }
+
+    // The explanation of a queue has counts and times that keep changing.
+    private static string KeyOf(CampaignWait wait) =>
+        wait.Remedy.Length > 0 ? wait.Remedy : string.Concat(wait.Reason.Where(char.IsLetter));
+}

@@ -1,0 +1,16 @@
+namespace Swarm.Sdk.Views;
+
+/// <summary>The activities of a campaign that wait for the same thing.</summary>
+/// <param name="Activity">The name of the first of them.</param>
+/// <param name="Count">How many they are.</param>
+/// <param name="Reason">Why it waits, and until when.</param>
+/// <param name="Remedy">What ends the wait; empty if they are only queueing.</param>
+internal sealed record CampaignWait(string Activity, int Count, string Reason, string Remedy)
+{
+    internal string Subject => $"'{Printable.Of(Activity, 60)}'{(Count > 1 ? $" and {Count - 1} more" : "")}";
+
+    /// <summary>The reason and the remedy, for a terminal.</summary>
+    internal IEnumerable<string> Lines =>
+        new[] { $"{Subject}: {Printable.Of(Reason, 600)}", $"  -> {Printable.Of(Remedy, 600)}" }
+            .Take(Remedy.Length > 0 ? 2 : 1);
+}
