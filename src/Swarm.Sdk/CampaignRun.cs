@@ -54,7 +54,7 @@ public sealed class CampaignRun : IDisposable
     /// </summary>
     /// <param name="after">Only events with a higher number are returned; 0 for all.</param>
     /// <param name="cancellationToken">Stops watching.</param>
-    /// <exception cref="SwarmException">No agent has responded for two minutes, or the campaign is unknown.</exception>
+    /// <exception cref="SwarmException">No agent has responded in time, or the campaign is unknown.</exception>
     public async IAsyncEnumerable<CampaignEvent> Events(
         long after = 0, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {

@@ -4,18 +4,45 @@ using Polly.Retry;
 
 namespace Swarm.Sdk.Wire;
 
-/// <summary>Retries a read from an agent with exponential backoff, from 100 ms to 3 s, for two minutes.</summary>
-internal static class Reconnect
+/// <summary>
+/// Retries the reads of one stream with exponential backoff, from 100 ms to 3 s. It waits for an agent as long as the
+/// stream has lasted, from two minutes to three days.
+/// </summary>
+internal sealed class Reconnect(TimeProvider time)
 {
     private static readonly TimeSpan s_firstDelay = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan s_longestDelay = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan s_minLimit = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan s_maxLimit = TimeSpan.FromDays(3);
+
+    // Longer than a connection takes to fail, and than its pings take to find a dead agent.
+    private static readonly TimeSpan s_contactTime = TimeSpan.FromSeconds(30);
+
+    private readonly long _began = time.GetTimestamp();
+    private long _lostAt;
+
+    /// <summary>How long the current outage may last.</summary>
+    internal TimeSpan Limit =>
+        TimeSpan.FromTicks(Math.Clamp(time.GetElapsedTime(_began, _lostAt).Ticks, s_minLimit.Ticks, s_maxLimit.Ticks));
+
+    /// <summary>Reads from a stream. One that was open for a while has ended an outage, even without data.</summary>
+    internal async ValueTask<bool> MoveNextAsync<T>(IAsyncEnumerator<T> stream)
+    {
+        long start = time.GetTimestamp();
+        try
+        {
+            return await stream.MoveNextAsync().ConfigureAwait(false);
+        }
+        finally
+        {
+            _lostAt = time.GetElapsedTime(start) > s_contactTime ? time.GetTimestamp() : _lostAt;
+        }
+    }
 
     /// <summary>Returns the first result, or throws the failure that is not transient or comes too late.</summary>
-    internal static async Task<T> RunAsync<T>(
+    internal async Task<T> RunAsync<T>(
         Func<CancellationToken, Task<T>> attempt,
         Func<Exception, bool> isTransient,
-        TimeProvider time,
         CancellationToken cancellationToken)
     {
         // The first attempt runs outside the pipeline, so a command that meets no failure never loads Polly.
@@ -25,23 +52,22 @@ internal static class Reconnect
         }
         catch (Exception failure) when (isTransient(failure))
         {
-            return await RetryAsync(failure, attempt, isTransient, time, cancellationToken).ConfigureAwait(false);
+            return await RetryAsync(failure, attempt, isTransient, cancellationToken).ConfigureAwait(false);
         }
     }
 
-    private static async Task<T> RetryAsync<T>(
+    private async Task<T> RetryAsync<T>(
         Exception? firstFailure,
         Func<CancellationToken, Task<T>> attempt,
         Func<Exception, bool> isTransient,
-        TimeProvider time,
         CancellationToken cancellationToken)
     {
-        long began = time.GetTimestamp();
+        _lostAt = time.GetTimestamp();
         ResiliencePipeline pipeline = new ResiliencePipelineBuilder { TimeProvider = time }
             .AddRetry(new RetryStrategyOptions
             {
                 ShouldHandle = new PredicateBuilder().Handle<Exception>(
-                    failure => isTransient(failure) && time.GetElapsedTime(began) <= s_limit),
+                    failure => isTransient(failure) && time.GetElapsedTime(_lostAt) <= Limit),
                 MaxRetryAttempts = int.MaxValue,
                 BackoffType = DelayBackoffType.Exponential,
                 Delay = s_firstDelay,

@@ -8,6 +8,7 @@ namespace Swarm.Sdk.Wire;
 /// <summary>Downloads and verifies one file, resuming at the same offset after a lost connection.</summary>
 internal sealed class ResumingFetch(FailoverConnection link, string reference, Stream destination)
 {
+    private readonly Reconnect _reconnect = new(link.Time);
     private IAsyncEnumerator<FetchChunk>? _chunks;
     private long _offset;
     private int _agent;
@@ -33,7 +34,7 @@ internal sealed class ResumingFetch(FailoverConnection link, string reference, S
             sparse is null ? destination.WriteAsync : sparse.WriteAsync;
         try
         {
-            while (await Reconnect.RunAsync(NextAsync, IsTransient, link.Time, cancellationToken).ConfigureAwait(false)
+            while (await _reconnect.RunAsync(NextAsync, IsTransient, cancellationToken).ConfigureAwait(false)
                 is { } chunk)
             {
                 if (chunk.File?.Digest is { } reported)

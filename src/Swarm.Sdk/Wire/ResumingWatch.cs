@@ -15,6 +15,7 @@ namespace Swarm.Sdk.Wire;
 /// <param name="highestSeen">The highest event number received from any agent before.</param>
 internal sealed class ResumingWatch(FailoverConnection link, string campaign, long after, long highestSeen)
 {
+    private readonly Reconnect _reconnect = new(link.Time);
     private IAsyncEnumerator<CampaignChange>? _changes;
     private long _last = after;
     private long _highestSeen = highestSeen;
@@ -26,7 +27,7 @@ internal sealed class ResumingWatch(FailoverConnection link, string campaign, lo
     private bool _sawEnd;
 
     /// <summary>The events, each once, in order.</summary>
-    /// <exception cref="SwarmException">No agent has responded for two minutes, or the campaign is unknown.</exception>
+    /// <exception cref="SwarmException">No agent has responded in time, or the campaign is unknown.</exception>
     internal async IAsyncEnumerable<CampaignEvent> ReadAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -52,7 +53,8 @@ internal sealed class ResumingWatch(FailoverConnection link, string campaign, lo
         {
             if (failures++ == QuietFailures)
             {
-                link.OnNote?.Invoke("Note: the agent does not answer. Waiting up to two minutes for it; "
+                link.OnNote?.Invoke("Note: the agent does not answer. "
+                    + $"Waiting up to {(int)_reconnect.Limit.TotalMinutes} minutes for it; "
                     + $"'swarm campaign watch {campaign}' follows the campaign later or on another agent.");
             }
 
@@ -67,8 +69,7 @@ internal sealed class ResumingWatch(FailoverConnection link, string campaign, lo
 
         try
         {
-            return await Reconnect.RunAsync(TryAsync, IsTransient, link.Time, cancellationToken)
-                .ConfigureAwait(false);
+            return await _reconnect.RunAsync(TryAsync, IsTransient, cancellationToken).ConfigureAwait(false);
         }
         catch (RpcException failure)
         {
@@ -125,7 +126,7 @@ internal sealed class ResumingWatch(FailoverConnection link, string campaign, lo
     {
         try
         {
-            return await changes.MoveNextAsync().ConfigureAwait(false) ? changes.Current : null;
+            return await _reconnect.MoveNextAsync(changes).ConfigureAwait(false) ? changes.Current : null;
         }
         catch (RpcException failure)
         {

@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Time.Testing;
 using Swarm.Sdk.Wire;
 using Xunit;
 
@@ -12,8 +11,8 @@ public sealed class ReconnectTests
     {
         SkippingTime time = new();
 
-        await Assert.ThrowsAsync<IOException>(() => Reconnect.RunAsync<int>(
-            _ => throw new IOException(), failure => failure is IOException, time, CancellationToken.None));
+        await Assert.ThrowsAsync<IOException>(() => new Reconnect(time).RunAsync<int>(
+            _ => throw new IOException(), failure => failure is IOException, CancellationToken.None));
 
         Assert.Equal([100, 200, 400, 800, 1600, 3000, 3000], time.Waits.Take(7));
         Assert.InRange(time.Waits.Sum(), 120_000, 123_000);
@@ -25,29 +24,36 @@ public sealed class ReconnectTests
         SkippingTime time = new();
         int attempts = 0;
 
-        int result = await Reconnect.RunAsync(
+        int result = await new Reconnect(time).RunAsync(
             _ => ++attempts < 3 ? throw new IOException() : Task.FromResult(attempts),
             failure => failure is IOException,
-            time,
             CancellationToken.None);
-        await Assert.ThrowsAsync<FormatException>(() => Reconnect.RunAsync<int>(
-            _ => throw new FormatException(), failure => failure is IOException, time, CancellationToken.None));
+        await Assert.ThrowsAsync<FormatException>(() => new Reconnect(time).RunAsync<int>(
+            _ => throw new FormatException(), failure => failure is IOException, CancellationToken.None));
 
         Assert.Equal(3, result);
         Assert.Equal([100, 200], time.Waits);
     }
 
-    /// <summary>Records each wait and jumps to its end.</summary>
-    private sealed class SkippingTime : FakeTimeProvider
+    [Fact]
+    public async Task A_quiet_watch_outlasts_each_outage_that_is_shorter_than_it_has_lasted()
     {
-        internal List<int> Waits { get; } = [];
+        SkippingTime time = new();
+        Reconnect reconnect = new(time);
+        int connections = 0;
 
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        await Assert.ThrowsAsync<IOException>(() => reconnect.RunAsync(
+            token => reconnect.MoveNextAsync(WatchAsync().GetAsyncEnumerator(token)).AsTask(),
+            failure => failure is IOException,
+            CancellationToken.None));
+
+        // Three connections of 20 minutes without an event, and then an hour's wait.
+        Assert.InRange(time.Waits.Sum(), 3_600_000, 3_604_000);
+
+        IAsyncEnumerable<int> WatchAsync() => AsyncEnumerable.Range(0, 1).Select(int (_) =>
         {
-            Waits.Add((int)dueTime.TotalMilliseconds);
-            ITimer timer = base.CreateTimer(callback, state, dueTime, period);
-            Advance(dueTime);
-            return timer;
-        }
+            time.Advance(TimeSpan.FromMinutes(++connections <= 3 ? 20 : 0));
+            throw new IOException();
+        });
     }
 }
