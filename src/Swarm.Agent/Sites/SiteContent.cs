@@ -28,6 +28,9 @@ internal sealed class SiteContent(
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_retryDelay = TimeSpan.FromMilliseconds(250);
 
+    // A transfer that lasted this long had a connection, so its failure begins a new outage.
+    private static readonly TimeSpan s_contactTime = TimeSpan.FromMinutes(1);
+
     public Task<bool> IsAnyLinkedAsync(CancellationToken cancellationToken) =>
         log.QueryAsync(core => core.Queries.Sites.Links.Count > 0, cancellationToken);
 
@@ -156,27 +159,35 @@ internal sealed class SiteContent(
         }
     }
 
+    /// <summary>Repeats a transfer through each short outage, so that the next gateway resumes it.</summary>
+    internal static async Task<T> RetryAsync<T>(
+        Func<Task<T>> transfer, TimeProvider time, CancellationToken cancellationToken)
+    {
+        for (long? failedAt = null; ; await Task.Delay(s_retryDelay, time, cancellationToken))
+        {
+            long start = time.GetTimestamp();
+            try
+            {
+                return await transfer();
+            }
+            catch (SwarmException failure) when (failure.Code == ErrorCode.PeerUnreachable)
+            {
+                failedAt = time.GetElapsedTime(start) > s_contactTime ? null : failedAt;
+                if (time.GetElapsedTime(failedAt ??= time.GetTimestamp()) >= s_patience)
+                {
+                    throw;
+                }
+            }
+        }
+    }
+
     private static SwarmException Unreachable(string site) =>
         new(ErrorCode.PeerUnreachable, $"site {site} is unreachable; 'swarm site list' shows since when");
 
     private SiteReader ReaderOf(string site) => sessions.Find(site)?.Reader ?? throw Unreachable(site);
 
-    private async Task<V1.SiteImportReply> RequestAsync(
-        V1.SiteImportRequest request, CancellationToken cancellationToken)
-    {
-        for (long? failedAt = null; ; await Task.Delay(s_retryDelay, time, cancellationToken))
-        {
-            try
-            {
-                return await SendAsync(request, cancellationToken);
-            }
-            catch (SwarmException failure) when (failure.Code == ErrorCode.PeerUnreachable
-                && time.GetElapsedTime(failedAt ??= time.GetTimestamp()) < s_patience)
-            {
-                // The next gateway resumes the transfer.
-            }
-        }
-    }
+    private Task<V1.SiteImportReply> RequestAsync(V1.SiteImportRequest request, CancellationToken cancellationToken) =>
+        RetryAsync(() => SendAsync(request, cancellationToken), time, cancellationToken);
 
     private async Task<V1.SiteImportReply> SendAsync(V1.SiteImportRequest request, CancellationToken cancellationToken)
     {

@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Staging;
 
-/// <summary>The data of an interrupted transfer is kept for a day, for resuming.</summary>
+/// <summary>The data of an interrupted transfer is kept for four days, for resuming.</summary>
 public sealed class PartialContentTests : IDisposable
 {
     private readonly TempFolder _folder = new();
@@ -30,7 +30,7 @@ public sealed class PartialContentTests : IDisposable
     {
         string file = _folder.Write($"root/.swarm/partial/{Digest.Of("a"u8)}", "beginning");
         _folder.Write("root/.swarm/partial/folder/data/deep/file", "beginning");
-        _time.Advance(TimeSpan.FromHours(23));
+        _time.Advance(TimeSpan.FromHours(95));
         await _store.ImportAsync([1], CancellationToken.None);
         Assert.True(File.Exists(file));
 
@@ -45,12 +45,12 @@ public sealed class PartialContentTests : IDisposable
     {
         byte[] content = [.. "beginning and end"u8];
         _folder.Write($"root/.swarm/partial/{Digest.Of(content)}", "beginning");
-        _time.Advance(TimeSpan.FromDays(2));
+        _time.Advance(TimeSpan.FromDays(5));
         await _store.ReceiveAsync(
             Digest.Of(content),
             async (offset, token) =>
             {
-                _time.Advance(TimeSpan.FromDays(2));
+                _time.Advance(TimeSpan.FromDays(5));
                 await _store.ImportAsync([1], token);
                 Assert.Equal("beginning".Length, offset);
                 return new MemoryStream(content[(int)offset..]);
@@ -66,7 +66,7 @@ public sealed class PartialContentTests : IDisposable
         string file = _folder.Write("root/.swarm/partial/folder/data/deep/file", "beginning");
         for (string above = Path.GetDirectoryName(file)!; above != _folders.Partial;)
         {
-            Directory.SetLastWriteTimeUtc(above, _time.GetUtcNow().UtcDateTime.AddDays(-3));
+            Directory.SetLastWriteTimeUtc(above, _time.GetUtcNow().UtcDateTime.AddDays(-5));
             above = Path.GetDirectoryName(above)!;
         }
 
@@ -81,7 +81,7 @@ public sealed class PartialContentTests : IDisposable
         // A name that is not UTF-8 is listed, but cannot be found under its decoded name.
         ToolDaemon.Run("sh", "-c", $"mkdir '{_folders.Partial}'/$(printf 'a\\377')");
         string file = _folder.Write($"root/.swarm/partial/{Digest.Of("a"u8)}", "beginning");
-        _time.Advance(TimeSpan.FromHours(25));
+        _time.Advance(TimeSpan.FromHours(97));
         await _store.ImportAsync([1], CancellationToken.None);
 
         Assert.False(File.Exists(file));

@@ -25,7 +25,11 @@ internal sealed class HolderTransfer(
     // A smaller transfer finishes before a second holder has started.
     private const long MinStripedBytes = 32L << 20;
 
+    // A transfer that broke after this much is resumed without being counted.
+    private const long MinProgressBytes = 1 << 20;
+
     private readonly MovedBytes _moved = new();
+    private long _reachedBytes;
 
     internal async Task<FetchOutcome> RunAsync(IReadOnlyList<DataOffer> offers)
     {
@@ -110,6 +114,7 @@ internal sealed class HolderTransfer(
         {
             flow.Dispose();
             _moved.Add(flow.Bytes);
+            _reachedBytes = lengthBytes == 0 ? Math.Max(_reachedBytes, offsetBytes + flow.Bytes) : _reachedBytes;
             long micros = (long)time.GetElapsedTime(start).TotalMicroseconds;
             mailbox.PostOrDrop(new AgentInput.TransferMeasured(offer.Holder, flow.Bytes, micros));
         });
@@ -132,6 +137,7 @@ internal sealed class HolderTransfer(
         SwarmException? last = null;
         for (int transfer = 0; transfer < MaxTransfersOfOneOffer; transfer++)
         {
+            long before = _reachedBytes;
             try
             {
                 await ReceiveAsync(offer);
@@ -150,6 +156,8 @@ internal sealed class HolderTransfer(
                     break;
                 }
             }
+
+            transfer -= last.Code == ErrorCode.TransferFailed && _reachedBytes - before >= MinProgressBytes ? 1 : 0;
         }
 
         return last;

@@ -17,8 +17,8 @@ internal sealed class BlobReceiver
     private const int ChunksAtOnce = 8;
     private const int OffloadThresholdBytes = 64 * 1024;
 
-    // A partial file this old has been fetched elsewhere or is no longer wanted.
-    private static readonly TimeSpan s_abandonedAfter = TimeSpan.FromDays(1);
+    // A partial file this old has been fetched elsewhere or is no longer wanted: work waits for three days.
+    private static readonly TimeSpan s_abandonedAfter = TimeSpan.FromDays(4);
     private static readonly TimeSpan s_sweepInterval = TimeSpan.FromHours(1);
 
     // A mover may have created directories that we cannot enter.
