@@ -50,7 +50,7 @@ internal static class SiteDelayRule
                 Details =
                 [
                     "If only the link is down, the work continues there, and its results arrive when the link is back.",
-                    $"After an outage of {limit}, the work is taken back and queued again.",
+                    $"After an outage of {limit}, the work is taken back and queued again, unless its lease is longer.",
                 ],
                 Activities = activities,
                 Micros = scope.Now - silent,

@@ -12,7 +12,7 @@ public enum SiteEvent
     /// <summary>The gateway lost its connection.</summary>
     Lost = 3,
 
-    /// <summary>It has been unreachable for the time of its terms, so its work is taken back.</summary>
+    /// <summary>It has been unreachable for the time of its terms, so its work without a lease is taken back.</summary>
     Reclaimed = 4,
 
     /// <summary>It said that it has removed the link.</summary>

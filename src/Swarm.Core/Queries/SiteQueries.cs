@@ -181,6 +181,10 @@ public sealed class SiteQueries
         {
             CampaignId id = IdOf(holder, new ActivityId(campaign.Graph.Id, index), record.Attempt);
             yield return $"it is campaign {id} there; {Describe(holder, brokerMicros)}";
+            if (holder.State != LinkState.Connected)
+            {
+                yield return $"if that site is gone for good, 'swarm site unlink {holder.Site}' ends the wait";
+            }
         }
         else if (record.State == ActivityState.Queued && _costs.AwaitedBy(campaign, index) is { } awaited)
         {
@@ -218,8 +222,8 @@ public sealed class SiteQueries
         $"site {link.Site} was last heard {Seconds(brokerMicros - link.HeardMicros)} s ago" + link.State switch
         {
             LinkState.Connected => "",
-            LinkState.Unreachable =>
-                $" and is unreachable; its work is taken back in {Seconds(link.ReclaimAtMicros - brokerMicros)} s",
+            LinkState.Unreachable => " and is unreachable; its work is taken back in "
+                + $"{Seconds(link.ReclaimAtMicros - brokerMicros)} s, unless its lease is longer",
             _ => " and is unreachable",
         };
 

@@ -24,6 +24,9 @@ internal sealed class SiteChecker
     /// <summary>How many attempts were taken back.</summary>
     internal int Reclaimed { get; private set; }
 
+    /// <summary>How many of those had a lease.</summary>
+    internal int Expired { get; private set; }
+
     /// <summary>Whether another site delegated a campaign.</summary>
     internal bool IsHosted(CampaignId campaign) => _campaigns.GetValueOrDefault(campaign).Origin is not null;
 
@@ -114,6 +117,16 @@ internal sealed class SiteChecker
         (ActivityState was, Attempt attempt, AgentId? holder) = _last.GetValueOrDefault(activity);
         _last[activity] = (change.State, change.Attempt, change.Agent);
         (CampaignGraph graph, string? origin) = _campaigns.GetValueOrDefault(change.Campaign);
+        if (entry is LogEntry.SiteReported { Event: SiteEvent.Reclaimed, Site: var site } && holder?.Site == site
+            && was.IsOpen() && change.Code == ErrorCode.JobLost && LeaseOf(graph, change.Activity) is > 0 and var lease)
+        {
+            Expired++;
+            if (_micros - _links[site].LostMicros < lease)
+            {
+                return $"attempt {attempt} of {activity} is taken back from {site} during its lease";
+            }
+        }
+
         if (!Judges(entry, change) || (origin is not null && entry is not LogEntry.Delegated))
         {
             return null;
@@ -144,6 +157,11 @@ internal sealed class SiteChecker
         };
         return isRight ? null : $"attempt {change.Attempt} of {activity} goes from {was} at {holder} to {change.State}";
     }
+
+    // A reuse check has none, and no simulated run is long enough to earn one.
+    private static double LeaseOf(CampaignGraph graph, int index) =>
+        graph.Activities[index] is not { IsRepeatable: false } spec || graph.Settings.ResumeFrom is not null ? 0
+        : (spec.Lease ?? TimeSpan.FromDays(spec.Placement.Site is null ? 0 : 3)).TotalMicroseconds;
 
     private sealed class Link(SiteTerms terms)
     {

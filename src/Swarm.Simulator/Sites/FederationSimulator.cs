@@ -92,6 +92,9 @@ public sealed class FederationSimulator
     /// <summary>How many attempts were taken back.</summary>
     public int Reclaimed => _sites.Sum(site => site.World.Monitor.Sites.Reclaimed);
 
+    /// <summary>How many of those had a lease.</summary>
+    public int Expired => _sites.Sum(site => site.World.Monitor.Sites.Expired);
+
     /// <summary>How many results of other sites were reused.</summary>
     public int Reused => _sites.Sum(site => site.World.Monitor.Hosting.Reused);
 
@@ -161,6 +164,7 @@ public sealed class FederationSimulator
             ActivitySpec[] activities =
             [
                 .. plain.Graph.Activities.Select(spec => spec with { ExpectedTime = 3 * spec.ExpectedTime })
+                    .Select((spec, i) => i % 3 == 0 ? spec with { Lease = TimeSpan.FromSeconds(i % 12) } : spec)
                     .Select(spec => rng.Below(6) switch
                     {
                         0 => spec with { StaysAtSite = true },

@@ -141,7 +141,7 @@ internal sealed class HostingSide(
         {
             Id = id.Text,
             IsRunning = activity.State == ActivityState.Running,
-            Note = !activity.State.IsOpen() ? "it is queued"
+            Note = !activity.State.IsOpen() ? $"it is {(activity.Note.Length > 0 ? activity.Note : "queued")}"
                 : $"on {activity.Agent}{(activity.Note.Length > 0 ? ": " : "")}{activity.Note}",
             Outcome = outcome is null ? null : OutcomeCodec.Encode(outcome),
             Outside = { status.Provenance.Inputs.Select(ModelCodec.Encode) },

@@ -139,6 +139,17 @@ internal sealed class DelegationBuilder(SiteContext context, SiteLink link, Dele
         ActivityId producer = _order.Activity with { Index = index };
         (AgentId holder, OutputManifest manifest) = _order.Inputs[index];
         bool isAtSite = holder.IsSite && !_order.Inputs[index].IsBroughtHome;
+
+        // An attempt can outlive an outage in which its input was withdrawn. Its order then lists no files.
+        if (manifest.Count == 0 && _order.Reuse is null && await context.Log.QueryAsync(
+            core => core.Queries.Find(producer.Campaign)?.Activity(index)
+                is not { State: ActivityState.Completed, Outputs: null or { Count: 0 } },
+            cancellationToken))
+        {
+            throw new StagingEndedException(
+                new ActivityOutcome.Released(ErrorCode.JobLost, $"'{Printable.Of(output.Activity)}' runs again"));
+        }
+
         try
         {
             if (isAtSite && manifest.Files is null)

@@ -30,6 +30,7 @@ internal sealed class DelegationPlanner(
     Func<DataRef.At, Instant, bool> wantSize)
 {
     private const long IntervalMicros = 50_000;
+    private const long LeaseCheckMicros = 1_000_000;
     private const int MaxScanned = 1 << 17;
     private const int MaxEstimates = 1 << 16;
     private const int MaxAttempts = 512;
@@ -44,6 +45,7 @@ internal sealed class DelegationPlanner(
     private const long StartMicros = 10_000_000;
 
     private Instant _next;
+    private Instant _nextLeaseCheck;
     private Instant? _started;
 
     internal void Work(MemberKey self, Instant now, Outbox outbox)
@@ -57,10 +59,11 @@ internal sealed class DelegationPlanner(
         _next = now.Plus(IntervalMicros);
         long brokerMicros = state.Clock.EstimateMicros(now);
         long turnMicros = state.View.IndexOf(self.Agent) * settings.AppendRankMicros;
-        foreach (SiteLink link in state.Sites.Links)
+        bool checksLeases = now >= _nextLeaseCheck;
+        _nextLeaseCheck = checksLeases ? now.Plus(LeaseCheckMicros) : _nextLeaseCheck;
+        foreach (SiteLink link in state.Sites.Links.Where(link => checksLeases || link.State != LinkState.Reclaimed))
         {
-            if (link.State == LinkState.Unreachable && brokerMicros >= link.ReclaimAtMicros + turnMicros
-                && now.Since(_started.Value) >= StartMicros)
+            if (state.Sites.IsReclaimDue(link, brokerMicros - turnMicros) && now.Since(_started.Value) >= StartMicros)
             {
                 appends.TryAppend(KeyOf(link), new LogEntry.SiteReported(link.Site, SiteEvent.Reclaimed), now, outbox);
             }

@@ -36,6 +36,7 @@ internal sealed class SiteCosts(CoreSettings settings, ReplicatedState state, Fu
     internal string? GetRefusalReason(SiteLink link, CampaignGraph graph, CampaignOwner owner, ActivitySpec activity) =>
         DelegationRules.GetRefusalReason(graph, owner, activity, link.Site)
         ?? KeptData.GetRefusalReason(graph, activity)
+        ?? SiteSupport.GetRefusalReason(link, activity)
         ?? (SpeedAt(link, owner, activity) > 0 ? null
             : link.State == LinkState.Unlinked ? "it has removed the link"
             : link.HeardMicros == 0 ? "it has not been reached yet"
@@ -86,6 +87,7 @@ internal sealed class SiteCosts(CoreSettings settings, ReplicatedState state, Fu
         if (link.State != LinkState.Connected || link.Offer.IsHourUsedUp
             || DelegationRules.GetRefusalReason(campaign.Graph, campaign.Owner, spec, link.Site) is not null
             || KeptData.GetRefusalReason(campaign.Graph, spec) is not null
+            || SiteSupport.GetRefusalReason(link, spec) is not null
             || (isOptional && (!IsPortable(spec, link) || campaign.HasFailedAt(index, link.Holder.Agent)))
             || SpeedAt(link, campaign.Owner, spec) is not (> 0 and var speed))
         {

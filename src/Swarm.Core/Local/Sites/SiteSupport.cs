@@ -1,3 +1,6 @@
+using Swarm.Core.Primitives;
+using Swarm.Core.State.Sites;
+
 namespace Swarm.Core.Local.Sites;
 
 /// <summary>
@@ -26,4 +29,10 @@ public static class SiteSupport
     public static bool SpansAttempts(ActivitySpec activity) =>
         activity is { Checkpoint: not null, Retries: > 0 }
         && (activity.TimeLimit is not null || activity.Options.ContainsKey(WalltimeOption));
+
+    /// <summary>Why a site is too old to honour an activity's settings; null if it is not.</summary>
+    internal static string? GetRefusalReason(SiteLink link, ActivitySpec activity) =>
+        activity.WaitLimit is not null && link is { HeardMicros: > 0, Offer.Protocol: < ProtocolVersion.Waits }
+            ? $"a limit on waiting needs protocol {ProtocolVersion.Waits} there; upgrade that site, or remove the limit"
+            : null;
 }

@@ -20,6 +20,25 @@ internal sealed partial class CampaignLedger
         }
     }
 
+    /// <summary>The lease of a delegated attempt whose site became unreachable at a broker time.</summary>
+    internal long SiteLeaseMicros(ActivityId activity, long lostAtMicros)
+    {
+        (CampaignRecord campaign, int index) = (Find(activity.Campaign)!, activity.Index);
+        if (!CanBeLeased(campaign, index))
+        {
+            return 0;
+        }
+
+        (ActivityRecord record, ActivitySpec spec) = (campaign.Activities[index], campaign.Spec(index));
+        AttemptLease lease = _leases.GetValueOrDefault(activity) with
+        {
+            AbsentSinceMicros = record.BeganWorkMicros + (lostAtMicros - record.BeganMicros),
+        };
+        bool canMove = CanMove(campaign, index)
+            && !spec.Inputs.Any(input => input.Ref is DataRef.At at && at.Place.Site == record.Holder.Agent.Site);
+        return LeaseRule.Micros(spec, LostMicros(campaign, index, lease), canMove);
+    }
+
     /// <summary>
     /// Withdraws the results at a site that a waiting activity reads, and those that are needed to compute them again.
     /// </summary>
@@ -27,9 +46,13 @@ internal sealed partial class CampaignLedger
     {
         foreach (CampaignRecord campaign in _campaigns.Values.Where(campaign => !campaign.IsFinal))
         {
+            // While the campaign waits for the site anyway, only ready work is worth computing something twice.
+            bool isAwaited = _protocol >= ProtocolVersion.Leases
+                && campaign.Activities.ToArray().Any(one => one.State.IsOpen() && one.Holder == site);
             for (int i = 0; i < campaign.Activities.Length; i++)
             {
-                if (campaign.Activities[i].State is ActivityState.Created or ActivityState.Queued)
+                if (campaign.Activities[i].State == ActivityState.Queued
+                    || (campaign.Activities[i].State == ActivityState.Created && !isAwaited))
                 {
                     RecomputeInputs(campaign, i, site, lost: -1, why, applied);
                 }

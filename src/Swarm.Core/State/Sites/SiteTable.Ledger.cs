@@ -13,6 +13,11 @@ internal sealed partial class SiteTable : ILinkedSites
         Find(holder) is { Offer.ContinuesAttempts: true } link
         && DelegationRules.HostsOf(link, Name, owner, activity).Any();
 
+    public bool CouldHost(CampaignRecord campaign, ActivitySpec activity) => _links.Any(one =>
+        one.Value.State == LinkState.Connected
+        && DelegationRules.GetRefusalReason(campaign.Graph, campaign.Owner, activity, one.Key) is null
+        && DelegationRules.HostsOf(one.Value, Name, campaign.Owner, activity).Any());
+
     /// <summary>
     /// Who checks an earlier result: its site, unless nothing there matters to it. A member may check only a result
     /// that was brought home, because a site could otherwise obtain any content by naming its digest as an output.

@@ -101,6 +101,7 @@ internal sealed partial class SiteTable(CampaignLedger ledger)
                 break;
         }
 
+        UpdateNotes();
         return null;
     }
 
@@ -147,13 +148,19 @@ internal sealed partial class SiteTable(CampaignLedger ledger)
                     Load = report.Load,
                     Offer = report.Offer?.AsKnownIn(ledger.Protocol) ?? link.Offer,
                 });
+                if (report.Event == SiteEvent.Connected)
+                {
+                    UpdateNotes(returned: link);
+                }
+
                 return null;
             case SiteEvent.Lost when link.IsServedBy(author):
                 Lose(link, brokerMicros);
+                UpdateNotes();
                 return null;
-            case SiteEvent.Reclaimed when link.State == LinkState.Unreachable && brokerMicros >= link.ReclaimAtMicros:
+            case SiteEvent.Reclaimed when IsReclaimDue(link, brokerMicros):
                 Set(link with { State = LinkState.Reclaimed });
-                TakeBack(link, $"site {link.Site} was unreachable for too long", applied);
+                TakeBack(link, Expired(link, brokerMicros), $"site {link.Site} was unreachable for too long", applied);
                 return null;
             case SiteEvent.Unlinked:
                 Set(link with { State = LinkState.Unlinked, LostMicros = brokerMicros, Offer = SiteOffer.None });
@@ -245,7 +252,7 @@ internal sealed partial class SiteTable(CampaignLedger ledger)
 
     private void EndAllWork(SiteLink link, string why, ApplyResult applied)
     {
-        TakeBack(link, why, applied);
+        TakeBack(link, _work[link.Site].Delegated, why, applied);
         foreach (CampaignId campaign in _work[link.Site].Hosted.ToArray())
         {
             CancelHosted(link, campaign, why, applied);
@@ -253,9 +260,9 @@ internal sealed partial class SiteTable(CampaignLedger ledger)
     }
 
     // The attempts are closed, which fences off their results.
-    private void TakeBack(SiteLink link, string why, ApplyResult applied)
+    private void TakeBack(SiteLink link, IEnumerable<ActivityId> activities, string why, ApplyResult applied)
     {
-        foreach (ActivityId activity in _work[link.Site].Delegated)
+        foreach (ActivityId activity in activities)
         {
             Attempt attempt = ledger.Find(activity.Campaign)!.Activities[activity.Index].Attempt;
             ActivityOutcome outcome = new ActivityOutcome.Released(ErrorCode.JobLost, why);
