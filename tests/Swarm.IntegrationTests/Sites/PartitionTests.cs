@@ -42,6 +42,13 @@ public sealed class PartitionTests : IAsyncLifetime
         await WhenHostedAsync(ActivityState.Completed);
         using SwarmClient client = _lab.Connect();
         string remote = (await client.ShowCampaignAsync(graph.Id.Text)).Summary.Remote;
+
+        // It can run nowhere else, so its lease outlasts the link's own wait, and a restart of the gateway.
+        await _lab.SetAsync(_hpc, quota => quota with { ReclaimAfter = TimeSpan.FromSeconds(1) });
+        await _lab.WhenAsync(_hpc, LinkState.Reclaimed);
+        await _lab.Swarm.CrashAsync("scope");
+        await _lab.Swarm.AddAsync("scope");
+        Assert.StartsWith("unreachable, waiting until 2", (await _lab.ActivityAsync(graph, "far")).Note);
         _path.Mend();
 
         Assert.Matches(@"^1 activity is delegated; site hpc was last heard \d+ s ago and is unreachable", remote);
@@ -67,11 +74,11 @@ public sealed class PartitionTests : IAsyncLifetime
     [Trait("Tier", "Full")]
     public async Task Work_that_was_taken_back_runs_again_and_its_late_result_is_not_used()
     {
-        CampaignGraph graph = await DelegateAsync(["scope"], ["node"]);
+        CampaignGraph graph = await DelegateAsync(["scope"], ["node"], lease: TimeSpan.FromSeconds(2));
         await _lab.SetAsync(_hpc, quota => quota with { ReclaimAfter = TimeSpan.FromSeconds(1) });
 
         await _path.CutAsync();
-        await _lab.WhenAsync(_hpc, LinkState.Reclaimed);
+        await _lab.WhenAsync(graph, "far", activity => activity.State == ActivityState.Queued);
         await File.WriteAllTextAsync(Gate, "");
         await WhenHostedAsync(ActivityState.Completed);
         await _lab.SetAsync(_hpc, quota => quota with { ReclaimAfter = TimeSpan.FromHours(1) });
@@ -112,14 +119,14 @@ public sealed class PartitionTests : IAsyncLifetime
             "it cannot go to site hpc: it has removed the link", await _lab.Agent.ExplainAsync(graph.Id, "far"));
     }
 
-    private async Task<CampaignGraph> DelegateAsync(string[] here, string[] there)
+    private async Task<CampaignGraph> DelegateAsync(string[] here, string[] there, TimeSpan? lease = null)
     {
         _lab = await LiveSite.StartAsync("lab", here);
         _hpc = await LiveSite.StartAsync("hpc", there, LiveSite.Everyone("lab"));
         _path = await _lab.LinkAsync(_hpc);
         CampaignGraph graph = Orders.Graph(
             [],
-            Placed.Gated("far", Path.GetFullPath(Gate)).On("site:hpc"),
+            Placed.Gated("far", Path.GetFullPath(Gate)).On("site:hpc") with { Lease = lease },
             Orders.Sh("near", "cp out copy", "copy").Reads("activity://far") with { StaysAtSite = true });
         await _lab.Agent.SubmitAsync(graph);
         await _lab.WhenAsync(graph, "far", activity => activity.State == ActivityState.Running);

@@ -81,6 +81,8 @@ public sealed class DelegatedPropertyTests
         "Placement" => (Treatment.Sent, s_plain with { Placement = new(Tag: "gpu") }),
         "Resources" => (Treatment.Sent, s_plain with { Resources = new Resources(500) }),
         "TimeLimit" => (Treatment.Sent, s_plain with { TimeLimit = TimeSpan.FromHours(1) }),
+        "Lease" => (Treatment.Sent, s_plain with { Lease = TimeSpan.FromHours(1) }),
+        "WaitLimit" => (Treatment.Sent, s_plain with { WaitLimit = TimeSpan.FromHours(1) }),
         "ExpectedTime" => (Treatment.Sent, s_plain with { ExpectedTime = TimeSpan.FromHours(1) }),
         "Checkpoint" => (Treatment.Sent, s_plain with { Checkpoint = new(["state"]) }),
         "Metadata" => (Treatment.Sent, s_plain with { Metadata = s_pair }),

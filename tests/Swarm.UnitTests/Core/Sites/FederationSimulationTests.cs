@@ -17,6 +17,7 @@ public sealed class FederationSimulationTests
 
         Assert.NotEqual(0, federations.Sum(federation => federation.Results));
         Assert.NotEqual(0, federations.Sum(federation => federation.Reclaimed));
+        Assert.NotEqual(0, federations.Sum(federation => federation.Expired));
         Assert.NotEqual(0, federations.Sum(federation => federation.Fenced));
     }
 

@@ -1,0 +1,113 @@
+using Swarm.Core.Authorisation;
+using Swarm.Core.Local.Sites;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.State.Ledger;
+using Swarm.Core.State.Sites;
+using Swarm.Model;
+using Xunit;
+
+namespace Swarm.UnitTests.Core.Sites;
+
+/// <summary>How long a delegated attempt is awaited over a link whose own wait is five minutes.</summary>
+public sealed class SiteLeaseTests
+{
+    private const long Minute = 60_000_000;
+    private const int New = ProtocolVersion.Leases;
+
+    private static readonly ActivitySpec s_work = new() { Name = "work", Plugin = "noop" };
+
+    private readonly LogBuilder _log = new();
+
+    [Theory]
+    [InlineData(New, 0, false, null, 5)]
+    [InlineData(New, 20, false, null, 20)]
+    [InlineData(New, 600, false, null, 40)]
+    [InlineData(New, 0, true, null, 72 * 60)]
+    [InlineData(New, 0, false, 90, 90)]
+    [InlineData(New, 600, true, 0, 5)]
+    [InlineData(New - 1, 600, true, null, 5)]
+    public void It_is_taken_back_after_its_lease_and_its_late_result_does_not_count(
+        int protocol, int ran, bool isPlaced, int? chosen, int minutes)
+    {
+        CampaignRecord campaign = LoseLinkAfter(protocol, ran, s_work with
+        {
+            Placement = new() { Site = isPlaced ? "hpc" : null },
+            Lease = chosen * TimeSpan.FromMinutes(1),
+        });
+
+        ReclaimAfter(minutes - 1);
+        Assert.Equal(ActivityState.Running, campaign.Activities[0].State);
+        ReclaimAfter(2);
+        Report(SiteEvent.Connected);
+        Succeed(campaign);
+
+        Assert.Equal((ActivityState.Queued, 2), (campaign.Activities[0].State, campaign.Activities[0].Attempt.Number));
+    }
+
+    [Fact]
+    public void A_site_that_returns_in_time_keeps_it_and_the_note_says_how_long_that_is()
+    {
+        CampaignRecord campaign = LoseLinkAfter(New, 600, s_work);
+        long until = _log.State.BrokerMicros + (40 * Minute);
+
+        ReclaimAfter(39);
+        Assert.Equal(LeaseNote.Of(until, "on node"), campaign.NoteOf(0));
+        Report(SiteEvent.Connected);
+        Assert.Equal("on node", campaign.NoteOf(0));
+        Succeed(campaign);
+
+        Assert.Equal(ActivityState.Completed, campaign.State);
+    }
+
+    [Fact]
+    public void An_older_site_is_sent_no_lease_and_no_work_with_a_limit_on_waiting()
+    {
+        CampaignRecord campaign = LoseLinkAfter(New, 0, s_work with { Lease = TimeSpan.FromHours(1) });
+        Delegation old = new(campaign.Graph.Id, "hpc", campaign.OrderOf(0, Attempt.First)) { PredatesLeases = true };
+        ActivitySpec limited = s_work with { WaitLimit = TimeSpan.FromHours(1) };
+        SiteLink link = _log.State.Sites.Find("hpc")!;
+
+        Assert.Null(old.ToCampaign(new Dictionary<int, ProvidedOutputs>()).Activities[^1].Lease);
+        Assert.Contains("upgrade that site", SiteSupport.GetRefusalReason(link, limited));
+        Assert.Null(SiteSupport.GetRefusalReason(link with { Offer = link.Offer with { Protocol = New } }, limited));
+    }
+
+    private CampaignRecord LoseLinkAfter(int protocol, int minutes, ActivitySpec spec)
+    {
+        _log.Found("a", protocol);
+        MemberKey member = _log.Join("a");
+        _log.Install([member], member);
+        SiteTrust trust = new("", 1, [Digest.Of([1])]);
+        SiteRequest link = new(SiteVerb.Link, "hpc", default)
+        {
+            OwnName = "lab",
+            Terms = new SiteTerms(1000, 10, 0, 5 * Minute),
+            Pin = trust.Authority,
+        };
+        _log.Read("a", new LogEntry.SiteRequested(link, trust));
+        Report(SiteEvent.Connected);
+        CampaignRecord campaign = _log.Submit(CampaignOwner.Local, null, [spec]);
+        RunReport running = new(new(campaign.Graph.Id, 0), Attempt.First, ActivityState.Running, "on node");
+        _log.Read("a", new LogEntry.Delegated("hpc", [(running.Activity, running.Attempt)]));
+        _log.Read("a", new LogEntry.DelegationsReported("hpc", [running], []));
+        _log.Wait(minutes * Minute);
+        Report(SiteEvent.Lost);
+        return campaign;
+    }
+
+    private void Report(SiteEvent what) => _log.Read("a", new LogEntry.SiteReported("hpc", what));
+
+    private void ReclaimAfter(int minutes)
+    {
+        _log.Wait(minutes * Minute);
+        Report(SiteEvent.Reclaimed);
+    }
+
+    private void Succeed(CampaignRecord campaign)
+    {
+        ActivityOutcome done = new ActivityOutcome.Succeeded(OutputManifest.Empty, RunFigures.None);
+        RunResult result = new(new(campaign.Graph.Id, 0), Attempt.First, done);
+        _log.Read("a", new LogEntry.DelegationsReported("hpc", [], [result]));
+    }
+}
