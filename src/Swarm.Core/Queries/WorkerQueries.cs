@@ -25,6 +25,13 @@ public sealed class WorkerQueries
     /// <summary>Whether runs may still be placed on a worker of this agent.</summary>
     public bool Has(string worker) => _workers.Has(worker);
 
+    /// <summary>Whether an activity could run at this site without one of this agent's workers.</summary>
+    public bool CanMove(ActivityId activity, AgentId self, string worker, Instant now) =>
+        _state.Ledger.Find(activity.Campaign) is not { } campaign
+        || _workers.CouldRunWithout(worker, _workers.DemandOf(campaign, activity.Index), now)
+        || _state.View.Members.Any(other => other.Agent != self
+            && _authorizer.GetRefusalReason(other, campaign.Owner, campaign.Spec(activity.Index)) is null);
+
     /// <summary>
     /// How many more nodes of each group the ready work would fill. Earlier groups go first, and a group with GPUs gets
     /// only what no group without them can run.

@@ -26,6 +26,10 @@ internal sealed class WorkerTable(
     private readonly Dictionary<string, WorkerNode> _nodes = [];
     private readonly Dictionary<ActivityId, Dictionary<WorkerNode, Instant>> _failed = [];
     private readonly SortedSet<WorkerNode> _open = new(Comparer<WorkerNode>.Create((a, b) => a.Rank.CompareTo(b.Rank)));
+    private readonly Dictionary<(ActivityId, Attempt), WorkerNode> _found = [];
+
+    // By name, because runs outlive the connection that a node stands for.
+    private readonly Dictionary<string, Resources> _taken = [];
     private WorkerOffer? _offer;
     private TrialPlacement? _lastTrial;
     private Instant _offersFrom;
@@ -45,7 +49,8 @@ internal sealed class WorkerTable(
     internal void OnJoined(AgentInput.WorkerJoined joined, Instant now)
     {
         OnLeft(joined.Name);
-        _open.Add(_nodes[joined.Name] = new WorkerNode(joined, ++_joined, now));
+        _nodes[joined.Name] = new WorkerNode(joined, ++_joined, now);
+        SetTaken(joined.Name, TakenOn(joined.Name));
         _offer ??= new WorkerOffer([], new Resources(0), IsExclusive: false);
         _offer = _offer with { Total = _offer.Total.Plus(joined.Shape.Resources) };
 
@@ -65,6 +70,27 @@ internal sealed class WorkerTable(
             _offer = _offer! with { Total = _offer.Total.Minus(node.Shape.Resources) };
         }
     }
+
+    /// <summary>Notes a run that an earlier process left on a worker, which need not be connected.</summary>
+    internal void OnRunFound(AgentInput.WorkerRunFound found, Instant now) => _found[(found.Activity, found.Attempt)] =
+        new WorkerNode(new AgentInput.WorkerJoined(found.Name, found.Shape, 0), ++_joined, now);
+
+    /// <summary>Takes the resources of a run that was found on a worker; null if it was not.</summary>
+    internal WorkerNode? Adopt(ActivityId activity, Attempt attempt, Resources needs)
+    {
+        if (_found.Remove((activity, attempt), out WorkerNode? node))
+        {
+            SetTaken(node.Name, TakenOn(node.Name).Plus(needs));
+        }
+
+        return node;
+    }
+
+    /// <summary>Whether this agent could run an activity without a worker: itself, on another or a new one.</summary>
+    internal bool CouldRunWithout(string worker, WorkerDemand demand, Instant now) =>
+        (demand.SuitsAgent && demand.Needs.FitsIn(settings.Capabilities.Resources))
+        || _offer?.Shapes.Any(shape => shape.LifetimeMicros > 0 && shape.CanRun(demand.Owner, demand.Spec)) == true
+        || _nodes.Values.Any(node => node.Name != worker && node.CouldRun(demand with { FailedOn = null }, now));
 
     /// <summary>Appends the offer if the log has another.</summary>
     internal void Offer(MemberKey self, Instant now, Outbox outbox)
@@ -111,24 +137,12 @@ internal sealed class WorkerTable(
             return null;
         }
 
-        chosen.Free = chosen.Free.Minus(demand.Needs);
-        if (chosen.Free.MilliCores <= 0)
-        {
-            _open.Remove(chosen);
-        }
-
+        SetTaken(chosen.Name, TakenOn(chosen.Name).Plus(demand.Needs));
         return chosen;
     }
 
-    /// <summary>Returns what <see cref="TryTake"/> took.</summary>
-    internal void Release(WorkerNode node, Resources needs)
-    {
-        node.Free = node.Free.Plus(needs);
-        if (_nodes.GetValueOrDefault(node.Name) == node)
-        {
-            _open.Add(node);
-        }
-    }
+    /// <summary>Returns what <see cref="TryTake"/> or <see cref="Adopt"/> took.</summary>
+    internal void Release(WorkerNode node, Resources needs) => SetTaken(node.Name, TakenOn(node.Name).Minus(needs));
 
     /// <summary>Remembers where a run has failed, so that its retry goes elsewhere.</summary>
     internal void OnEnded(WorkerNode node, RunResult result, Instant now)
@@ -170,4 +184,21 @@ internal sealed class WorkerTable(
         _lastTrial = new TrialPlacement(freeAtAgent, Available(now), now);
 
     internal IEnumerable<WorkerNode> Available(Instant now) => _open.Where(node => now >= node.PausedUntil);
+
+    private Resources TakenOn(string name) => _taken.GetValueOrDefault(name) ?? new Resources(0);
+
+    private void SetTaken(string name, Resources taken)
+    {
+        _taken[name] = taken;
+        if (taken == new Resources(0))
+        {
+            _taken.Remove(name);
+        }
+
+        if (_nodes.TryGetValue(name, out WorkerNode? node))
+        {
+            node.Free = node.Shape.Resources.Minus(taken);
+            _ = node.Free.MilliCores > 0 ? _open.Add(node) : _open.Remove(node);
+        }
+    }
 }
