@@ -11,7 +11,7 @@ internal sealed class InputReceiver(string root, InputCache cache, FileSharing s
     private readonly TreeWriter _tree = new(root);
     private readonly Dictionary<int, (Entry Entry, string Path)> _unplaced = [];
     private readonly Dictionary<int, InputCache.Blob> _pinned = [];
-    private readonly Queue<InputCache.Blob> _asked = [];
+    private readonly Queue<int> _asked = [];
     private (IncomingFile File, DigestBuilder Hash)? _incoming;
 
     /// <summary>What the agent has, by absolute path, with the status of this copy.</summary>
@@ -19,6 +19,12 @@ internal sealed class InputReceiver(string root, InputCache cache, FileSharing s
 
     internal void OnEntries(IEnumerable<Entry> entries)
     {
+        // The agent repeats the entries whose content was cut off.
+        if (_unplaced.Count > 0)
+        {
+            return;
+        }
+
         cache.CreateFolder();
         foreach ((int index, Entry entry) in entries.Index())
         {
@@ -37,21 +43,23 @@ internal sealed class InputReceiver(string root, InputCache cache, FileSharing s
     /// <exception cref="SwarmException">A file has another digest than its entry.</exception>
     internal void OnContent(Piece piece)
     {
-        (IncomingFile file, DigestBuilder hash) = _incoming ??= (new(_asked.Peek().Path, piece.Entry), new());
+        InputCache.Blob blob = _pinned[_asked.Peek()];
+        (IncomingFile file, DigestBuilder hash) = _incoming ??= (new(blob.Path, piece.Entry), new());
         hash.Append(piece.Content.Span);
         if (!file.Append(piece.Content.Span))
         {
             return;
         }
 
-        if (hash.Finish() != _asked.Peek().Digest)
+        if (hash.Finish() != blob.Digest)
         {
             throw new SwarmException(
                 ErrorCode.ChecksumMismatch, $"the input '{Path.GetFileName(file.Entry.Path)}' has another digest");
         }
 
         CloseIncoming();
-        cache.Complete(_asked.Dequeue(), isWhole: true);
+        _asked.Dequeue();
+        cache.Complete(blob, isWhole: true);
     }
 
     /// <summary>The entries whose content it needs next. If there are none, all files are in place.</summary>
@@ -59,21 +67,19 @@ internal sealed class InputReceiver(string root, InputCache cache, FileSharing s
     {
         while (true)
         {
-            Missing missing = new();
             foreach ((int index, (Entry entry, _)) in _unplaced.Where(one => !_pinned.ContainsKey(one.Key)))
             {
                 _pinned[index] = cache.Pin(ModelCodec.Decode(entry.Digest), entry.SizeBytes, out bool isNew);
                 if (isNew)
                 {
-                    _asked.Enqueue(_pinned[index]);
-                    missing.Indexes.Add(index);
+                    _asked.Enqueue(index);
                 }
             }
 
             // It waits for other attempts only when none waits for it.
             if (_asked.Count > 0 || _unplaced.Count == 0)
             {
-                return missing;
+                return new Missing { Indexes = { _asked }, Offset = _incoming?.File.WrittenBytes ?? 0 };
             }
 
             await PlaceAsync(cancellationToken);
@@ -83,9 +89,9 @@ internal sealed class InputReceiver(string root, InputCache cache, FileSharing s
     public void Dispose()
     {
         CloseIncoming();
-        while (_asked.TryDequeue(out InputCache.Blob? blob))
+        while (_asked.TryDequeue(out int index))
         {
-            cache.Complete(blob, isWhole: false);
+            cache.Complete(_pinned[index], isWhole: false);
         }
 
         Array.ForEach([.. _pinned.Values], cache.Unpin);
@@ -100,6 +106,9 @@ internal sealed class InputReceiver(string root, InputCache cache, FileSharing s
             if (await blob.Arrival.Task.WaitAsync(cancellationToken))
             {
                 (Entry entry, string path) = _unplaced[index];
+
+                // A lost connection may have interrupted an earlier copy.
+                FileCalls.TryDelete(path);
                 await (cache.TryMove(blob, path) ? Task.CompletedTask : CopyAsync(blob, path, cancellationToken));
 
                 // No write can give the file this time, however coarse the kernel's clock is.

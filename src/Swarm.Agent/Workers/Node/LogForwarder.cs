@@ -5,11 +5,12 @@ using Swarm.Agent.Platform;
 namespace Swarm.Agent.Workers.Node;
 
 /// <summary>Sends the agent what a program adds to one of its logs on a worker.</summary>
-internal sealed class LogForwarder(string path, Func<ByteString, Task> send)
+/// <param name="offset">How much of it the agent has.</param>
+internal sealed class LogForwarder(string path, long offset, Func<ByteString, Task> send)
 {
     private const int PieceBytes = 64 << 10;
 
-    private long _sent;
+    private long _sent = offset;
 
     internal async Task ForwardAsync()
     {

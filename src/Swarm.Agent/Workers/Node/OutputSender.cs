@@ -10,8 +10,7 @@ namespace Swarm.Agent.Workers.Node;
 /// <summary>Sends the agent what programs have changed in a worker's copy of a workspace.</summary>
 /// <param name="known">What the agent has, with the status of this copy.</param>
 /// <param name="agentRoot">The agent's path of the workspace.</param>
-internal sealed class OutputSender(
-    Workspace workspace, Dictionary<string, FileStat> known, string agentRoot, Func<Pieces, Task> send)
+internal sealed class OutputSender(Workspace workspace, Dictionary<string, FileStat> known, string agentRoot)
 {
     // Some small files besides the outputs, for the hints and the kept workspace of a failure.
     private const int MaxExtraFiles = 32;
@@ -19,39 +18,65 @@ internal sealed class OutputSender(
     // A write in the same tick of the file clock leaves no trace, so the last round sends these again.
     private readonly HashSet<string> _sentEarly = [];
 
+    // The latest round: the listing, and what it sends. A removal has no status.
+    private readonly List<(string Path, FileStat? Facts)> _plan = [];
+    private (string Path, FileStat Facts)[] _found = [];
+
     private ActivitySpec Spec => workspace.Order.Spec;
 
+    /// <summary>Takes the files of the latest round for not sent, because their connection was lost.</summary>
+    internal void OnConnectionLost() => _plan.ForEach(one => known[one.Path] = default);
+
+    /// <summary>Sends a round of changes, or the rest of one that was cut off.</summary>
     /// <returns>False if a file changed meanwhile.</returns>
-    internal async Task<bool> SendAsync(Collect order, CancellationToken cancellationToken)
+    internal async Task<bool> SendAsync(Collect order, Func<Pieces, Task> send, CancellationToken cancellationToken)
     {
-        (string Path, FileStat Facts)[] found = List();
-        Func<string, bool> isWanted = Wanted(order, found);
-        if (order.HasSucceeded)
+        if (order is { ReceivedEntries: 0, ReceivedBytes: 0 })
         {
-            RequireSendable(found, Wanted(order, []));
+            Plan(order);
         }
 
         TreeSender tree = new(send);
-        foreach (string gone in known.Keys.Where(IsInWorkFolder).Except(found.Select(one => one.Path))
-            .OrderDescending(StringComparer.Ordinal).ToArray())
+        long offset = order.ReceivedBytes;
+        foreach ((string path, FileStat? status) in _plan.Skip(order.ReceivedEntries))
         {
-            known.Remove(gone);
-            await tree.AddAsync(new Entry { Path = NameOf(gone) }, gone, cancellationToken);
-        }
-
-        int extra = order.IsLast ? MaxExtraFiles : 0;
-        foreach ((string path, FileStat facts) in found.Where(one => HasChanged(one.Path, one.Facts, order.IsLast)))
-        {
-            if (!facts.IsFile || isWanted(path) || (facts.SizeBytes <= SmallFile.MaxBytes && extra-- > 0))
-            {
-                await AddAsync(tree, path, facts, order.IsLast, cancellationToken);
-            }
+            await (status is { } facts ? AddAsync(tree, path, facts, offset, order.IsLast, cancellationToken)
+                : tree.AddAsync(new Entry { Path = NameOf(path) }, path, 0, cancellationToken));
+            offset = 0;
         }
 
         await tree.FlushAsync();
-        return List().Where(Counts).SequenceEqual(found.Where(Counts));
+        Func<string, bool> isWanted = Wanted(order, _found);
+        return List().Where(Counts).SequenceEqual(_found.Where(Counts));
 
         bool Counts((string Path, FileStat Facts) one) => one.Facts.IsFile && isWanted(one.Path);
+    }
+
+    private void Plan(Collect order)
+    {
+        _found = List();
+        Func<string, bool> isWanted = Wanted(order, _found);
+        if (order.HasSucceeded)
+        {
+            RequireSendable(_found, Wanted(order, []));
+        }
+
+        _plan.Clear();
+        foreach (string gone in known.Keys.Where(IsInWorkFolder).Except(_found.Select(one => one.Path))
+            .OrderDescending(StringComparer.Ordinal).ToArray())
+        {
+            known.Remove(gone);
+            _plan.Add((gone, null));
+        }
+
+        int extra = order.IsLast ? MaxExtraFiles : 0;
+        foreach ((string path, FileStat facts) in _found.Where(one => HasChanged(one.Path, one.Facts, order.IsLast)))
+        {
+            if (!facts.IsFile || isWanted(path) || (facts.SizeBytes <= SmallFile.MaxBytes && extra-- > 0))
+            {
+                _plan.Add((path, facts));
+            }
+        }
     }
 
     private (string, FileStat)[] List() => [.. workspace.WorkFolders.SelectMany(top => TreeSender.Walk(top).Skip(1))];
@@ -89,7 +114,7 @@ internal sealed class OutputSender(
         || (facts.IsFolder ? old.Mode != facts.Mode : old != facts || (isLast && _sentEarly.Contains(path)));
 
     private async Task AddAsync(
-        TreeSender tree, string path, FileStat facts, bool isLast, CancellationToken cancellationToken)
+        TreeSender tree, string path, FileStat facts, long offset, bool isLast, CancellationToken cancellationToken)
     {
         Entry entry = TreeSender.Describe(NameOf(path), path, facts);
         entry.LinkTarget = entry.LinkTarget.Replace(workspace.Root, agentRoot, StringComparison.Ordinal);
@@ -101,7 +126,7 @@ internal sealed class OutputSender(
 
         try
         {
-            await tree.AddAsync(entry, path, cancellationToken);
+            await tree.AddAsync(entry, path, offset, cancellationToken);
             known[path] = facts;
             _sentEarly.Add(path);
         }

@@ -11,7 +11,7 @@ using Swarm.Protocol.WorkerLink;
 namespace Swarm.Agent.Workers.Pool;
 
 /// <summary>Copies a workspace to a worker, which can ask only for the entries that it has been told of.</summary>
-internal sealed class InputSender(ProgramSetup setup, AttemptCall call, DataFabric fabric)
+internal sealed class InputSender(ProgramSetup setup, RunLink link, DataFabric fabric)
 {
     private const int MaxEntries = 1000;
     private const int WriteBits = 0x92;
@@ -42,24 +42,28 @@ internal sealed class InputSender(ProgramSetup setup, AttemptCall call, DataFabr
                     : await FileHasher.HashAsync(source, cancellationToken)).Digest);
             }
 
-            await SendAsync(batch, cancellationToken);
+            await link.CallAsync(call => SendAsync(call, batch, cancellationToken), cancellationToken);
         }
     }
 
-    private async Task SendAsync((Entry Entry, string Source)[] batch, CancellationToken cancellationToken)
+    private async Task SendAsync(
+        AttemptCall call, (Entry Entry, string Source)[] batch, CancellationToken cancellationToken)
     {
         Order question = new() { Entries = new() { All = { batch.Select(one => new Piece { Entry = one.Entry }) } } };
         TreeSender tree = new(content => call.SendAsync(new Order { Content = content }));
         HashSet<int> asked = [];
         try
         {
-            while ((await call.AskAsync(question, cancellationToken)).Missing.Indexes is { Count: > 0 } missing)
+            while ((await call.AskAsync(question, cancellationToken)).Missing is { Indexes.Count: > 0 } missing)
             {
-                foreach (int index in missing)
+                long offset = missing.Offset;
+                foreach (int index in missing.Indexes)
                 {
                     await ((uint)index < batch.Length && batch[index].Entry.Digest is not null && asked.Add(index)
-                        ? tree.AddAsync(batch[index].Entry, batch[index].Source, cancellationToken)
+                        && offset >= 0 && offset <= batch[index].Entry.SizeBytes
+                        ? tree.AddAsync(batch[index].Entry, batch[index].Source, offset, cancellationToken)
                         : throw new SwarmException(ErrorCode.JobLost, "it asked for a file that it may not have"));
+                    offset = 0;
                 }
 
                 await tree.FlushAsync();

@@ -17,6 +17,15 @@ internal sealed class OutputReceiver(Workspace workspace, InputLayout inputs, Ex
     private IncomingFile? _file;
     private bool _isSkipping;
 
+    // How many entries of the last collection have begun.
+    private int _lastEntries;
+
+    internal Workspace Workspace => workspace;
+
+    /// <summary>How much of the last collection has arrived.</summary>
+    internal (int Entries, long Bytes) Received =>
+        _lastEntries == 0 || _file is null ? (_lastEntries, 0) : (_lastEntries - 1, _file.WrittenBytes);
+
     /// <summary>Whether a file is incomplete.</summary>
     internal bool IsInFile => _file is not null;
 
@@ -39,12 +48,23 @@ internal sealed class OutputReceiver(Workspace workspace, InputLayout inputs, Ex
         }
     }
 
+    /// <summary>Gives up an incomplete file, unless the next call will continue it.</summary>
+    internal void OnCallEnded()
+    {
+        if (_lastEntries == 0)
+        {
+            Dispose();
+        }
+    }
+
+    /// <param name="isLast">Whether it belongs to the last collection.</param>
     /// <exception cref="FormatException">The piece is out of place.</exception>
-    internal void Write(Piece piece)
+    internal void Write(Piece piece, bool isLast)
     {
         if (piece.Entry is { } entry)
         {
             Begin(entry);
+            _lastEntries += isLast ? 1 : 0;
         }
         else if (_file is null && !_isSkipping)
         {

@@ -1,6 +1,7 @@
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Storage.Workspaces;
 using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 using Swarm.Plugins;
 using Swarm.Protocol;
 using Raw = Swarm.Protocol.WorkerLink;
@@ -12,6 +13,9 @@ internal static class LinkCodec
 {
     /// <summary>The version of link.proto. A change that the other side must understand raises it.</summary>
     internal const int Version = 1;
+
+    /// <summary>The longest time that a worker can name.</summary>
+    internal const long MaxMicros = 1L << 50;
 
     private const int MaxTailLength = 64 << 10;
     private const int MaxMessageLength = 1000;
@@ -71,6 +75,7 @@ internal static class LinkCodec
             Campaign = order.Activity.Campaign.Text,
             Index = order.Activity.Index,
             Attempt = order.Attempt.Number,
+            LeaseMicros = LeaseRule.LongestMicros(spec),
             Activity = ActivityWriter.Write(new ActivitySpec
             {
                 Name = spec.Name,
@@ -121,6 +126,8 @@ internal static class LinkCodec
             ErrorFile = process.ErrorFile ?? "",
             FailurePatterns = { process.FailurePatterns },
             Masked = { process.Masked },
+            Key = process.Key ?? "",
+            Forgets = { process.Forgets },
         };
     }
 
@@ -159,6 +166,8 @@ internal static class LinkCodec
         : new((ProcessEnd)wire.End, wire.Code, EndOf(wire.OutputTail), EndOf(wire.ErrorTail))
         {
             Usage = ModelCodec.Decode(wire.Usage),
+            RunTime = TimeSpan.FromMicroseconds(Math.Clamp(wire.RunMicros, 0, MaxMicros)),
+            Age = TimeSpan.FromMicroseconds(Math.Clamp(wire.AgeMicros, 0, MaxMicros)),
             IsOutputCut = wire.IsOutputCut,
             FailureMatch = wire.FailureMatch.Length > 0 ? Printable.Of(wire.FailureMatch, MaxMessageLength) : null,
         };

@@ -33,12 +33,12 @@ internal sealed class MessagePipe<TIn, TOut> : IAsyncDisposable
         }
     }
 
-    /// <exception cref="SwarmException">The call has ended.</exception>
+    /// <exception cref="OperationCanceledException">The call has ended.</exception>
     internal async Task SendAsync(TOut message)
     {
         if (!await TrySendAsync(message))
         {
-            throw new SwarmException(ErrorCode.JobLost, "its connection has ended");
+            throw new OperationCanceledException();
         }
     }
 

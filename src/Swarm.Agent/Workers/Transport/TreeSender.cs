@@ -45,10 +45,10 @@ internal sealed class TreeSender(Func<Pieces, Task> send)
         };
 
     /// <summary>Sends an entry with exactly its size in content. The caller checks that the file is the same.</summary>
-    internal async Task AddAsync(Entry entry, string realPath, CancellationToken cancellationToken)
+    /// <param name="offset">How much of it the other side has, together with the entry.</param>
+    internal async Task AddAsync(Entry entry, string realPath, long offset, CancellationToken cancellationToken)
     {
         using SafeFileHandle? file = entry.SizeBytes > 0 ? LiveFile.Open(realPath) : null;
-        long offset = 0;
         do
         {
             cancellationToken.ThrowIfCancellationRequested();

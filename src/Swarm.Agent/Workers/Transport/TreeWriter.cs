@@ -25,11 +25,13 @@ internal sealed class TreeWriter(string realRoot)
         string path = $"{realRoot}/{entry.Path}";
         string folder = path[..path.LastIndexOf('/')];
         bool isLink = entry.Kind == Entry.Types.Kind.Link;
-        if (entry.Path.Split('/').Any(name => name is "" or "." or ".." || name.Contains('\0'))
-            || (isLink && (entry.LinkTarget.Length == 0 || entry.LinkTarget.Contains('\0')))
-            || (folder != _checkedFolder && FileCalls.RealPath(folder) != folder))
+        bool isValid = !entry.Path.Split('/').Any(name => name is "" or "." or ".." || name.Contains('\0'))
+            && !(isLink && (entry.LinkTarget.Length == 0 || entry.LinkTarget.Contains('\0')));
+        if (!isValid || (folder != _checkedFolder && FileCalls.RealPath(folder) != folder))
         {
-            throw new FormatException($"'{Printable.Of(entry.Path)}' is not a place in the workspace");
+            // A removal is repeated after a lost connection, when its folder may have gone too.
+            return isValid && entry.Kind == Entry.Types.Kind.Removed ? path
+                : throw new FormatException($"'{Printable.Of(entry.Path)}' is not a place in the workspace");
         }
 
         _checkedFolder = folder;
