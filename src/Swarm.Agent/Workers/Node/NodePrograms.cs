@@ -10,12 +10,19 @@ using Swarm.Protocol.WorkerLink;
 
 namespace Swarm.Agent.Workers.Node;
 
-/// <summary>Runs one attempt's programs on a worker, with the same code as an agent.</summary>
-internal sealed class NodePrograms(NodeContext node, Workspace workspace, Func<Report, Task> send) : IAsyncDisposable
+/// <summary>
+/// Runs one attempt's programs on a worker, with the same code as an agent. Each step happens once, however often it is
+/// ordered, and goes on when its caller stops waiting.
+/// </summary>
+internal sealed class NodePrograms(NodeContext node, Workspace workspace) : IAsyncDisposable
 {
     private static readonly TimeSpan s_logInterval = TimeSpan.FromSeconds(1);
 
+    private readonly Dictionary<string, Started> _started = [];
+    private readonly CancellationTokenSource _ending = new();
     private LocalPrograms? _programs;
+    private Task? _enclosing;
+    private Task<Collected>? _end;
 
     /// <summary>The agent's path of the workspace.</summary>
     internal string AgentRoot { get; } = node.Agent.Run(workspace.Order.Activity, workspace.Order.Attempt);
@@ -24,8 +31,59 @@ internal sealed class NodePrograms(NodeContext node, Workspace workspace, Func<R
 
     internal string Localize(string text) => text.Replace(AgentRoot, workspace.Root, StringComparison.Ordinal);
 
-    internal async Task<Report> EncloseAsync(Enclose order, CancellationToken cancellationToken)
+    /// <exception cref="SwarmException">The programs cannot run here.</exception>
+    internal Task EncloseAsync(Enclose order) => order.IsAdopted && _started.Count == 0
+        ? throw new SwarmException(ErrorCode.JobLost, "its agent restarted before the program began")
+        : _enclosing ??= EncloseOnceAsync(order);
+
+    /// <summary>Starts a program, unless its key is known.</summary>
+    /// <param name="callEnded">Ends a program without a key, which no later call could ask for.</param>
+    internal Started Start(Program order, CancellationToken callEnded)
     {
+        Array.ForEach([.. order.Forgets], key => _started.Remove(key));
+        if (_started.TryGetValue(order.Key, out Started? known))
+        {
+            return known;
+        }
+
+        CancellationTokenSource stop = new();
+        bool isKept = order.Key.Length > 0;
+        Started started = new(RunToEndAsync(order, [stop.Token, isKept ? default : callEnded]), stop);
+        return isKept ? _started[order.Key] = started : started;
+    }
+
+    /// <summary>Forwards a program's logs until it has ended.</summary>
+    internal async Task<Exit> FollowAsync(
+        Program order, Started program, Func<Report, Task> send, CancellationToken cancellationToken)
+    {
+        LogForwarder[] logs = node.Own is null || !(order.LogsOutput || order.LogsError) ? [] :
+        [
+            new(OutputLog, order.OutputOffset, content => send(new Report { OutputLog = content })),
+            new(ErrorLog, order.ErrorOffset, content => send(new Report { ErrorLog = content })),
+        ];
+        for (bool hasEnded = logs.Length == 0; !hasEnded;)
+        {
+            await Signal.WaitAsync([program.Ended], s_logInterval, Time, cancellationToken);
+            hasEnded = program.Ended.IsCompleted;
+            await Task.WhenAll(logs.Select(log => log.ForwardAsync()));
+        }
+
+        (Exit exit, long endedAt) = await program.Ended.WaitAsync(cancellationToken);
+        return new Exit(exit) { AgeMicros = (long)Time.GetElapsedTime(endedAt).TotalMicroseconds };
+    }
+
+    /// <summary>Kills what is left of the programs.</summary>
+    internal Task<Collected> EndAsync(bool hasSucceeded) => _end ??= EndOnceAsync(hasSucceeded);
+
+    public async ValueTask DisposeAsync()
+    {
+        await ((Task)EndAsync(hasSucceeded: false)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _ending.Dispose();
+    }
+
+    private async Task EncloseOnceAsync(Enclose order)
+    {
+        await Task.Yield();
         StagedInput image = new(new DataRef.Relative(ProgramSetup.ImageFile), [.. order.ImagePaths.Select(Localize)])
         {
             Digest = order.ImageDigest is null ? null : ModelCodec.Decode(order.ImageDigest),
@@ -36,53 +94,27 @@ internal sealed class NodePrograms(NodeContext node, Workspace workspace, Func<R
             CondaFolder = order.CondaFolder.Length > 0 ? order.CondaFolder : null,
         };
         _programs = new LocalPrograms(node.Runner, new ReadOnlyMounts(node.Runner), setup);
-        PluginOutcome? refusal = await _programs.EncloseAsync([image], cancellationToken);
-        return node.Leaving.IsCancellationRequested ? throw new SwarmException(ErrorCode.JobLost, node.WhyLeaving())
-            : refusal is not null ? throw new SwarmException(refusal.Code, refusal.Message) : new Report();
-    }
-
-    internal async Task<Report> RunAsync(Program order, CancellationToken cancellationToken)
-    {
-        using CancellationTokenSource either =
-            CancellationTokenSource.CreateLinkedTokenSource(node.Leaving, cancellationToken);
-        ProcessSpec process = ProcessOf(order);
-        Task<Exit> running = RunToEndAsync(process, either.Token);
-        LogForwarder[] logs = node.Own is null || !(order.LogsOutput || order.LogsError) ? [] :
-        [
-            new(OutputLog, content => send(new Report { OutputLog = content })),
-            new(ErrorLog, content => send(new Report { ErrorLog = content })),
-        ];
-        try
+        PluginOutcome? refusal = await _programs.EncloseAsync([image], _ending.Token);
+        refusal = node.Leaving.IsCancellationRequested ? new(ErrorCode.JobLost, node.WhyLeaving()) : refusal;
+        if (refusal is not null)
         {
-            for (bool hasEnded = logs.Length == 0; !hasEnded;)
-            {
-                await Signal.WaitAsync([running], s_logInterval, Time, CancellationToken.None);
-                hasEnded = running.IsCompleted;
-                await Task.WhenAll(logs.Select(log => log.ForwardAsync()));
-            }
-
-            return new Report { Exit = await running };
-        }
-        finally
-        {
-            await either.CancelAsync();
-            await ((Task)running).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw new SwarmException(refusal.Code, refusal.Message);
         }
     }
 
-    /// <summary>Kills what is left of the programs.</summary>
-    internal async Task<Collected> EndAsync(bool hasSucceeded)
+    private async Task<Collected> EndOnceAsync(bool hasSucceeded)
     {
-        Collected end = new()
+        Task running = Task.WhenAll([_enclosing ?? Task.CompletedTask, .. _started.Values.Select(one => one.Ended)]);
+        await _ending.CancelAsync();
+        await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await using LocalPrograms? programs = _programs;
+        return programs is null ? new Collected() : new Collected
         {
-            Warning = hasSucceeded ? _programs!.TakeWarning() : "",
-            HasUnfinishedOutput = _programs!.HasUnfinishedOutput,
+            Warning = hasSucceeded ? programs.TakeWarning() : "",
+            HasUnfinishedOutput = programs.HasUnfinishedOutput,
+            Usage = ModelCodec.Encode(programs.Usage),
         };
-        await DisposeAsync();
-        return end;
     }
-
-    public ValueTask DisposeAsync() => _programs?.DisposeAsync() ?? default;
 
     private string OutputLog => node.Own is null ? workspace.OutputLog : Path.Combine(workspace.Root, "log.out");
 
@@ -99,19 +131,34 @@ internal sealed class NodePrograms(NodeContext node, Workspace workspace, Func<R
         };
     }
 
-    private async Task<Exit> RunToEndAsync(ProcessSpec process, CancellationToken cancellationToken)
+    private async Task<(Exit Exit, long EndedAt)> RunToEndAsync(Program order, CancellationToken[] stops)
     {
+        using CancellationTokenSource any =
+            CancellationTokenSource.CreateLinkedTokenSource([node.Leaving, _ending.Token, .. stops]);
+        await Task.Yield();
+        Exit exit;
         try
         {
-            return LinkCodec.Write(await _programs!.RunAsync(process, cancellationToken));
+            any.Token.ThrowIfCancellationRequested();
+            long start = Time.GetTimestamp();
+            exit = LinkCodec.Write(await _programs!.RunAsync(ProcessOf(order), any.Token));
+            exit.RunMicros = (long)Time.GetElapsedTime(start).TotalMicroseconds;
         }
         catch (SwarmException) when (_programs!.Interruption is { } why)
         {
-            return new Exit { Interruption = why };
+            exit = new Exit { Interruption = why };
         }
         catch (OperationCanceledException)
         {
-            return new Exit { Interruption = node.WhyLeaving() };
+            exit = new Exit
+            {
+                Interruption = node.Leaving.IsCancellationRequested ? node.WhyLeaving() : "its program was stopped",
+            };
         }
+
+        return (exit, Time.GetTimestamp());
     }
+
+    /// <summary>A program that runs or has ended.</summary>
+    internal sealed record Started(Task<(Exit Exit, long EndedAt)> Ended, CancellationTokenSource Stop);
 }
