@@ -3,7 +3,7 @@ using Swarm.Agent.Platform;
 
 namespace Swarm.Agent.Workers.Node;
 
-/// <summary>What the attempts of one connection of a worker share.</summary>
+/// <summary>What the attempts share that a worker gets over one connection.</summary>
 /// <param name="Agent">The agent's folders.</param>
 /// <param name="Own">The folders for copies of workspaces; null if the worker uses the agent's.</param>
 /// <param name="Variables">The worker's variables that programs inherit.</param>

@@ -4,11 +4,12 @@ using Swarm.Protocol.WorkerLink;
 
 namespace Swarm.Agent.Workers.Node;
 
-/// <summary>A worker's time with one process of its agent. Its programs end with it.</summary>
+/// <summary>One connection of a worker to its agent.</summary>
 /// <param name="timeout">The agent's timeout.</param>
 /// <param name="closing">Aborts the connection's calls.</param>
 internal sealed class NodeSession(
     NodeContext node,
+    NodeRuns runs,
     Link.LinkClient agent,
     MessagePipe<ToWorker, FromWorker> pipe,
     TimeSpan timeout,
@@ -16,7 +17,7 @@ internal sealed class NodeSession(
 {
     private static readonly TimeSpan s_leavingPoll = TimeSpan.FromMilliseconds(200);
 
-    private readonly TaskSet _attempts = new();
+    private readonly TaskSet _calls = new();
 
     /// <returns>Why the agent has dismissed the worker; null if the connection has ended otherwise.</returns>
     internal async Task<string?> RunAsync()
@@ -25,22 +26,27 @@ internal sealed class NodeSession(
         ToWorker? message;
         do
         {
-            // It stops its programs before the agent lets them run elsewhere.
+            // It dials again before the agent counts it as unreachable.
             closing.CancelAfter(timeout * 2 / 3);
             message = await pipe.ReadAsync();
-            if (message is { Ticket: { Length: > 0 } ticket })
+            if (message is { HasTicket: true })
             {
-                _attempts.Start(() => NodeAttempt.RunAsync(node, agent, ticket, closing.Token));
+                Task call = runs.CallAsync(message, node, agent, closing.Token);
+                _calls.Start(() => call);
+            }
+            else if (message is { HasEndedRun: true })
+            {
+                runs.End(message.EndedRun);
             }
         }
-        while (message is { Dismissal.Length: 0 } && !_attempts.Failed.IsCompleted);
+        while (message is { HasDismissal: false, Closing: false } && !_calls.Failed.IsCompleted);
 
         await closing.CancelAsync();
         await beating.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await _attempts.WhenAllAsync();
-        return _attempts.Failed.IsCompleted
-            ? throw new InvalidOperationException("the worker has failed unexpectedly", await _attempts.Failed)
-            : message?.Dismissal;
+        await _calls.WhenAllAsync();
+        return _calls.Failed.IsCompleted
+            ? throw new InvalidOperationException("the worker has failed unexpectedly", await _calls.Failed)
+            : message is { HasDismissal: true } ? message.Dismissal : null;
     }
 
     private async Task BeatAsync(CancellationToken closed)
@@ -60,7 +66,7 @@ internal sealed class NodeSession(
             await pipe.SendAsync(new FromWorker { Leaving = node.WhyLeaving() });
             await Task.Delay(s_leavingPoll, time, closed);
         }
-        while (_attempts.Count > 0);
+        while (_calls.Count > 0);
         await closing.CancelAsync();
     }
 }

@@ -74,20 +74,25 @@ public sealed class WorkerProcess : IDisposable
             _leaving.Cancel();
         });
         EndWithin(_settings.Walltime ?? await _probe.GetRemainingAsync());
+        using NodeRunners runners = new(_folder.Folders, _resources.Gpus, _time);
+        await using NodeRuns runs = new();
         for (long reported = 0; !_leaving.IsCancellationRequested;)
         {
-            (string? dismissal, Status? failure) = await ConnectAsync();
+            (string? dismissal, Status? failure) = await ConnectAsync(runners, runs);
             if (_leaving.IsCancellationRequested || dismissal is not null)
             {
                 return _leaving.IsCancellationRequested ? _whyLeaving : dismissal!;
             }
 
             TimeSpan away = _time.GetElapsedTime(_connectedAt);
-            string why = RequireHope(failure, away);
+            runs.EndExpired(away);
+            string why = RequireHope(failure, away, hasRuns: runs.Ids.Count > 0);
             if (reported != _connectedAt)
             {
                 reported = _connectedAt;
-                _say($"No connection to {Address}: {why}. Trying for {DurationParser.Write(_settings.Reconnect)}.");
+                _say($"No connection to {Address}: {why}. " + (runs.Ids.Count > 0
+                    ? $"Keeping {runs.Ids.Count} attempt(s) for up to {DurationParser.Write(runs.LongestLease)}."
+                    : $"Trying for {DurationParser.Write(_settings.Reconnect)}."));
             }
 
             // Thousands of workers must not call a restarted agent at the same moment.
@@ -105,17 +110,19 @@ public sealed class WorkerProcess : IDisposable
         _leaving.Dispose();
     }
 
-    private string RequireHope(Status? failure, TimeSpan away)
+    private string RequireHope(Status? failure, TimeSpan away, bool hasRuns)
     {
         string why = (failure is { StatusCode: StatusCode.Cancelled } ? "the agent does not answer"
             : failure?.DebugException?.GetBaseException().Message ?? failure?.Detail ?? "the agent has closed it")
             .TrimEnd('.');
-        return _token.HasMetStranger ? throw new SwarmException(
+
+        // On a foreign network, another server may have the agent's address for a while.
+        return _token.HasMetStranger && !hasRuns ? throw new SwarmException(
                 ErrorCode.NotAllowed,
                 $"The server at {Address} did not make this token. Check the address, or make a token there.")
             : failure is { StatusCode: StatusCode.PermissionDenied }
                 ? throw new SwarmException(ErrorCode.NotAllowed, $"The agent refuses this worker: {why}.")
-            : away >= _settings.Reconnect ? throw new SwarmException(
+            : away >= _settings.Reconnect && !hasRuns ? throw new SwarmException(
                 ErrorCode.PeerUnreachable,
                 $"No connection to {Address}: {why}. Start the agent, and check its 'listen' and 'advertise'.")
             : why;
@@ -132,7 +139,7 @@ public sealed class WorkerProcess : IDisposable
         }
     }
 
-    private async Task<(string? Dismissal, Status? Failure)> ConnectAsync()
+    private async Task<(string? Dismissal, Status? Failure)> ConnectAsync(NodeRunners runners, NodeRuns runs)
     {
         using GrpcChannel channel = AgentDialer.Open(_agent, _token);
         using CancellationTokenSource closing = new(s_greetingLimit, _time);
@@ -145,19 +152,21 @@ public sealed class WorkerProcess : IDisposable
         }
 
         EndWithin(welcome.RemainingMicros > 0 ? TimeSpan.FromMicroseconds(welcome.RemainingMicros) : null);
+        if (!welcome.KeepsRuns)
+        {
+            runs.EndAll();
+        }
+
         Ready ready = new()
         {
+            Runs = { runs.Ids },
+            Dead = { welcome.Awaited.Where(NodeIdentity.HasEnded) },
             Probe = ReadProbe(welcome.Probe),
             Path = Environment.GetEnvironmentVariable("PATH") ?? "",
             RemainingMicros = _lifetime == s_maxLifetime
                 ? 0 : Math.Max(1, (long)(_lifetime - _time.GetElapsedTime(_began)).TotalMicroseconds),
         };
-        using PidRegistry records = new(_folder.Folders);
-        using ProcessRunner runner = new(LinkCodec.Read(welcome.Execution), records, _time)
-        {
-            Gpus = GpuPool.OfHost(_resources.Gpus),
-            Skew = new SignalSkew(isPreemptible: true, _time),
-        };
+        ProcessRunner runner = runners.For(welcome.Execution);
         await pipe.TrySendAsync(new FromWorker { Ready = ready });
         if (await pipe.ReadAsync() is null)
         {
@@ -169,7 +178,7 @@ public sealed class WorkerProcess : IDisposable
             + $"{_resources.Gpus} GPU(s) to agent '{welcome.Agent}', and "
             + (node.Own is null ? "shares its files." : "gets copies of files."));
         string? dismissal = await new NodeSession(
-            node, agent, pipe, TimeSpan.FromMicroseconds(welcome.TimeoutMicros), closing).RunAsync();
+            node, runs, agent, pipe, TimeSpan.FromMicroseconds(welcome.TimeoutMicros), closing).RunAsync();
         _connectedAt = _time.GetTimestamp();
         return (dismissal, pipe.Failure);
     }
@@ -181,6 +190,8 @@ public sealed class WorkerProcess : IDisposable
         {
             Version = LinkCodec.Version,
             Name = _name,
+            KeepsRuns = true,
+            Process = NodeIdentity.Own,
             Resources = ModelCodec.Encode(_resources),
             IdleMicros = (long)(_settings.Idle?.TotalMicroseconds ?? 0),
         };

@@ -16,7 +16,7 @@ public sealed record WorkerSettings(string TokenFile)
 
     public TimeSpan? Idle { get; init; }
 
-    /// <summary>How long it tries to reach the agent.</summary>
+    /// <summary>How long it tries to reach the agent while it has no attempt.</summary>
     public TimeSpan Reconnect { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>The folder in which it makes its own.</summary>
