@@ -1,0 +1,66 @@
+using Swarm.Agent.Execution.Executors;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Workers.Transport;
+using Swarm.Core.Primitives;
+
+namespace Swarm.Agent.Workers.Pool;
+
+/// <summary>One run's wait for its unreachable worker, which lasts as long as <see cref="LeaseRule"/> says.</summary>
+internal sealed class WorkerWait(WorkerPool pool, WorkerRun run, ActivitySpec spec, IWorkerLease.IHolder holder)
+{
+    /// <summary>The time that a healthy worker needs to dial again.</summary>
+    internal static readonly TimeSpan RedialTime = TimeSpan.FromMinutes(1);
+
+    private static readonly TimeSpan s_poll = TimeSpan.FromSeconds(2);
+
+    private readonly DateTimeOffset _since = pool.Time.GetUtcNow();
+    private DateTimeOffset? _movableSince;
+
+    /// <returns>The worker's new connection.</returns>
+    /// <exception cref="SwarmException">The worker is gone, or the lease has ended.</exception>
+    internal async Task<WorkerSession> RunAsync(CancellationToken cancellationToken)
+    {
+        TimeSpan lost = GetUnsavedTime();
+        for (Task changed = run.Changed.Next; !run.IsConnected; changed = run.Changed.Next)
+        {
+            DateTimeOffset until = pool.GetLossReason(run) is { } why ? throw Lost(why)
+                : EndOf(lost, await pool.CanMoveAsync(run, cancellationToken));
+            if (until <= pool.Time.GetUtcNow() && !run.IsConnected)
+            {
+                throw Lost((run.Session?.Retirement ?? "its connection has ended")
+                    + (run.AwaitedUntil is null ? "" : ", and it did not return in time"));
+            }
+
+            await holder.ReportAsync(run.AwaitedUntil = until);
+            await Signal.WaitAsync([changed], s_poll, pool.Time, cancellationToken);
+        }
+
+        await (run.AwaitedUntil is null ? default : holder.ReportAsync(null));
+        run.AwaitedUntil = null;
+        return run.Session!;
+    }
+
+    private static SwarmException Lost(string why) => new(ErrorCode.JobLost, why);
+
+    // The silence before a timeout does not count, or no work would be short.
+    private TimeSpan GetUnsavedTime() => (run.Session?.HeardAt ?? _since)
+        - (holder.SavedAt is { } saved ? _since - pool.Time.GetElapsedTime(saved) : run.Began);
+
+    private DateTimeOffset EndOf(TimeSpan lost, bool canMove)
+    {
+        TimeSpan lease = TimeSpan.FromMicroseconds(
+            Math.Min(LeaseRule.Micros(spec, (long)lost.TotalMicroseconds, canMove), LinkCodec.MaxMicros));
+        _movableSince = canMove && spec.Lease is null ? _movableSince ?? pool.Time.GetUtcNow() : null;
+        DateTimeOffset[] ends =
+        [
+            _since + lease,
+            pool.Stalls.LastEnd + RedialTime,
+            run.Session is null or { IsReplaced: true } ? _since + RedialTime : _since,
+
+            // When a network comes back, the first worker that returns must not take the work of the others.
+            _movableSince is { } movable && lease > TimeSpan.Zero ? movable + RedialTime : _since,
+        ];
+        return run.Place.EndsMillis == 0 ? ends.Max()
+            : new[] { ends.Max(), DateTimeOffset.FromUnixTimeMilliseconds(run.Place.EndsMillis) }.Min();
+    }
+}
