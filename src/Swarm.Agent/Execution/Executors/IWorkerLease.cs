@@ -5,6 +5,22 @@ namespace Swarm.Agent.Execution.Executors;
 /// <summary>One attempt's hold on the worker that the core has placed it on.</summary>
 internal interface IWorkerLease : IDisposable
 {
+    /// <summary>The attempt, as the wait for an unreachable worker needs it.</summary>
+    internal interface IHolder
+    {
+        /// <summary>The timestamp of its last checkpoint, or null.</summary>
+        long? SavedAt { get; }
+
+        /// <summary>Shows until when the worker is awaited, or with null that it is back.</summary>
+        ValueTask ReportAsync(DateTimeOffset? until);
+    }
+
+    /// <summary>What the agent's next process needs to find the run.</summary>
+    string Place { get; }
+
+    /// <summary>The time since the attempt was placed on the worker.</summary>
+    TimeSpan Age { get; }
+
     /// <summary>Whether the worker uses the agent's own workspace, and not a copy.</summary>
     bool IsShared { get; }
 
@@ -21,7 +37,10 @@ internal interface IWorkerLease : IDisposable
     /// <exception cref="SwarmException">The <see cref="Fault"/>.</exception>
     Task<string> FingerprintAsync(InputLayout inputs, CancellationToken cancellationToken);
 
-    IAttemptPrograms Open(ProgramSetup setup);
+    IAttemptPrograms Open(ProgramSetup setup, IHolder holder);
+
+    /// <summary>From now on, a lost connection ends the attempt at once.</summary>
+    Task StopWaitingAsync();
 
     /// <summary>Brings the checkpoint's files into the workspace.</summary>
     /// <returns>False if the program was writing them.</returns>

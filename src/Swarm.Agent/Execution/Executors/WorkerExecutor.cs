@@ -1,14 +1,21 @@
 using Swarm.Agent.Execution.Context;
 using Swarm.Agent.Staging.Outputs;
 using Swarm.Agent.Storage.Workspaces;
+using Swarm.Core.Primitives;
 using Swarm.Plugins;
 
 namespace Swarm.Agent.Execution.Executors;
 
 /// <summary>Runs the programs of an attempt on a worker, which shares its workspace or gets a copy.</summary>
-internal sealed class WorkerExecutor(AttemptScope attempt, PluginSession session, IWorkerLease worker) : IExecutor
+internal sealed class WorkerExecutor(AttemptScope attempt, PluginSession session, IWorkerLease worker)
+    : IExecutor, IWorkerLease.IHolder
 {
     private static readonly TimeSpan s_lastFetchLimit = TimeSpan.FromMinutes(5);
+
+    private bool _isRunning = attempt.Order.IsAdopted;
+    private string _note = "";
+
+    public long? SavedAt => attempt.Checkpointer?.SavedAt;
 
     public bool HasFinalFiles => worker.IsFinished;
 
@@ -43,16 +50,23 @@ internal sealed class WorkerExecutor(AttemptScope attempt, PluginSession session
         StagedAttempt staged, ProgramSetup setup, CancellationToken cancellationToken)
     {
         attempt.Meter.SetWorker(Name);
-        string note = $"worker {Name}{(staged.StartNote.Length > 0 ? ", " : "")}{staged.StartNote}";
-        await using IAttemptPrograms programs = worker.Open(setup);
+        attempt.SetPlace(worker.Place);
+        _note = $"worker {Name}{(staged.StartNote.Length > 0 ? ", " : "")}{staged.StartNote}";
+        await using IAttemptPrograms programs = worker.Open(setup, this);
         PluginRequest request = await session.PrepareAsync(
-            staged with { StartNote = note }, programs, ActivityState.Running, cancellationToken);
-        PluginOutcome? outcome =
-            await CallAsync(request with { FetchCheckpoint = worker.FetchCheckpointAsync }, cancellationToken);
+            staged with { StartNote = _note }, programs, ActivityState.Running, cancellationToken);
+        _isRunning = true;
+        request = request with { FetchCheckpoint = worker.FetchCheckpointAsync, PlaceEnforcesLimit = true };
+        PluginOutcome? outcome = await CallAsync(request, cancellationToken);
         return session.Evaluate(outcome!, staged, programs);
     }
 
-    /// <summary>A worker's programs end with their connection, so an earlier run was at another place.</summary>
+    // The log revokes a run that is reported as running long after its time limit. By then only its files are awaited.
+    public ValueTask ReportAsync(DateTimeOffset? until) => attempt.ReportAsync(
+        !_isRunning || worker.Age > attempt.Spec.TimeLimit ? ActivityState.StagingIn : ActivityState.Running,
+        until is { } end ? LeaseNote.Of(end.ToUnixTimeMilliseconds() * 1000, _note) : _note);
+
+    /// <summary>A worker's programs belong to one attempt, so an earlier run was at another place.</summary>
     public async ValueTask<ProgramResult?> ReattachAsync(EarlierRun earlier, CancellationToken cancellationToken)
     {
         await earlier.CancelAsync();
@@ -66,6 +80,8 @@ internal sealed class WorkerExecutor(AttemptScope attempt, PluginSession session
         try
         {
             PluginOutcome? outcome = await session.CallAsync(request, cancellationToken);
+            _isRunning = false;
+            await (CopiesWorkspace && attempt.Spec.TimeLimit is not null ? ReportAsync(null) : default);
             await worker.FinishAsync(outcome is { IsDone: true }, cancellationToken);
             await session.WaitForAsync(late, outcome, cancellationToken);
             return outcome;
@@ -88,7 +104,12 @@ internal sealed class WorkerExecutor(AttemptScope attempt, PluginSession session
     {
         if (attempt.Checkpointer is not null || worker.IsShared)
         {
-            using CancellationTokenSource limit = new(s_lastFetchLimit, Services.Time);
+            await worker.StopWaitingAsync();
+
+            // A preempted attempt takes the time that its checkpoint needs.
+            using CancellationTokenSource limit = new(Timeout.InfiniteTimeSpan, Services.Time);
+            await using CancellationTokenRegistration canceled =
+                attempt.Canceled.Register(() => limit.CancelAfter(s_lastFetchLimit));
             await worker.FinishAsync(hasSucceeded: false, limit.Token)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }

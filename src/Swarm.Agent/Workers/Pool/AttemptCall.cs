@@ -1,16 +1,16 @@
 using System.Collections.Concurrent;
 using Grpc.Core;
-using Swarm.Agent.Configuration;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Storage.Workspaces;
 using Swarm.Agent.Workers.Transport;
+using Swarm.Protocol;
 using Swarm.Protocol.WorkerLink;
 
 namespace Swarm.Agent.Workers.Pool;
 
 /// <summary>
-/// The agent's side of one attempt's call: it matches answers to orders. Nothing from the worker has an effect once
-/// the call has ended, which fences the attempt.
+/// The agent's side of one call for an attempt: it matches answers to orders. Nothing from the worker has an effect
+/// once the call has ended.
 /// </summary>
 internal sealed class AttemptCall : IAsyncDisposable
 {
@@ -23,11 +23,11 @@ internal sealed class AttemptCall : IAsyncDisposable
     private readonly TaskCompletionSource<bool> _served = NewSource<bool>();
     private SwarmException? _failure;
     private int _lastId;
+    private bool _hasFailedToSend;
 
-    internal AttemptCall(WorkerSession session, InputLayout inputs, ExecutionOptions options)
+    internal AttemptCall(WorkerSession session, OutputReceiver outputs)
     {
-        (Session, _workspace) = (session, inputs.Workspace);
-        _outputs = new OutputReceiver(_workspace, inputs, options);
+        (Session, _workspace, _outputs) = (session, outputs.Workspace, outputs);
         _closing = CancellationTokenSource.CreateLinkedTokenSource(session.Closed);
         _closed = _closing.Token;
     }
@@ -37,12 +37,17 @@ internal sealed class AttemptCall : IAsyncDisposable
     /// <summary>The secret by which the worker's call finds this.</summary>
     internal string Ticket { get; } = Guid.NewGuid().ToString("N");
 
+    /// <summary>Whether it has ended without a failure of the attempt, so that another call may go on.</summary>
+    internal bool IsCut => _failure is null && (_hasFailedToSend || _closed.IsCancellationRequested);
+
     /// <summary>Asks the worker to call, and waits for that.</summary>
+    /// <param name="run">The run that it starts or continues; empty if that ends with the call.</param>
     /// <exception cref="SwarmException">It does not.</exception>
-    internal async Task OpenAsync(TimeSpan limit, CancellationToken cancellationToken)
+    internal async Task OpenAsync(string run, TimeSpan limit, CancellationToken cancellationToken)
     {
         _closing.CancelAfter(limit);
-        await Session.Pipe.TrySendAsync(new ToWorker { Ticket = Ticket });
+        Session.Calls[Ticket] = this;
+        Session.Post(new ToWorker { Ticket = Ticket, Run = run });
         await WhileOpenAsync(_pipe.Task, cancellationToken);
         _closing.CancelAfter(Timeout.InfiniteTimeSpan);
     }
@@ -72,7 +77,7 @@ internal sealed class AttemptCall : IAsyncDisposable
         }
         finally
         {
-            _outputs.Dispose();
+            _outputs.OnCallEnded();
             await _closing.CancelAsync();
             _served.SetResult(true);
         }
@@ -83,6 +88,7 @@ internal sealed class AttemptCall : IAsyncDisposable
     {
         if (!await (await _pipe.Task).TrySendAsync(order))
         {
+            _hasFailedToSend = true;
             throw Failure;
         }
     }
@@ -112,6 +118,7 @@ internal sealed class AttemptCall : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        Session.Calls.TryRemove(Ticket, out _);
         await _closing.CancelAsync();
         await (_pipe.TrySetCanceled() ? Task.CompletedTask : _served.Task);
         _closing.Dispose();
@@ -139,7 +146,9 @@ internal sealed class AttemptCall : IAsyncDisposable
                 _outputs.AppendLog(_workspace.ErrorLog, report.ErrorLog);
                 return true;
             case Report.KindOneofCase.Files when _asked.Any(one => one.Value.Order.Collect is not null):
-                Array.ForEach([.. report.Files.All], _outputs.Write);
+                // The worker obeys in order, so the last collection waits for a periodic one.
+                bool isLast = !_asked.Any(one => one.Value.Order.Collect is { IsLast: false });
+                Array.ForEach([.. report.Files.All], piece => _outputs.Write(piece, isLast));
                 return true;
             default:
                 if (!_asked.TryRemove(report.Id, out (Order Order, TaskCompletionSource<Report> Answer) asked)
@@ -158,7 +167,8 @@ internal sealed class AttemptCall : IAsyncDisposable
         Order.KindOneofCase.Entries or Order.KindOneofCase.Settle => report.Missing is not null,
         Order.KindOneofCase.Fingerprint => report.Fingerprint.Length == 2 * Digest.SizeBytes,
         Order.KindOneofCase.Start => report.Exit is not null,
-        Order.KindOneofCase.Collect => report.Collected is not null && !_outputs.IsInFile,
+        Order.KindOneofCase.Collect => report.Collected is { } end && !_outputs.IsInFile
+            && ModelCodec.Decode(end.Usage) is not null,
         _ => report.KindCase == Report.KindOneofCase.None,
     };
 }

@@ -1,4 +1,5 @@
 using Swarm.Agent.Execution.Executors;
+using Swarm.Agent.Platform;
 using Swarm.Agent.Programs;
 using Swarm.Agent.Staging.Reuse;
 using Swarm.Agent.Storage.Workspaces;
@@ -11,22 +12,26 @@ using Swarm.Protocol.WorkerLink;
 namespace Swarm.Agent.Workers.Pool;
 
 /// <summary>Starts the programs of one attempt on its worker. All else about the attempt stays at the agent.</summary>
-internal sealed class RemoteAttempt(WorkerPool pool, WorkerSession session, RunOrder order)
-    : IWorkerLease, IAttemptPrograms
+internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder order) : IWorkerLease, IAttemptPrograms
 {
     private const int MaxNoteLength = 400;
 
     private readonly Lock _gate = new();
-    private readonly long _began = pool.Time.GetTimestamp();
     private ProgramSetup _setup = null!;
-    private AttemptCall _call = null!;
+    private OutputReceiver _outputs = null!;
+    private RunLink _link = null!;
     private InputSender? _inputs;
     private Task? _lateInputs;
     private Collected? _end;
     private long _ended;
+    private TimeSpan _held;
     private bool _isFinishing;
 
-    public bool IsShared => session.Shape.IsShared;
+    public bool IsShared => run.Shape.IsShared;
+
+    public string Place => run.SavedPlace;
+
+    public TimeSpan Age => pool.Time.GetUtcNow() - run.Began;
 
     public bool DiffersFromAgent { get; private set; }
 
@@ -45,32 +50,26 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerSession session, RunO
 
     public async Task<string> FingerprintAsync(InputLayout inputs, CancellationToken cancellationToken)
     {
-        await using AttemptCall call = new(session, inputs, pool.Options.Execution);
+        using OutputReceiver outputs = new(inputs.Workspace, inputs, pool.Options.Execution);
+        await using AttemptCall call = new(run.Session!, outputs);
         Order question = new() { Fingerprint = LinkCodec.Write(HostFingerprint.BasisOf(order.Spec)) };
-        pool.Calls[call.Ticket] = call;
-        try
+        Report answer = await NoteFaultAsync(async () =>
         {
-            Report answer = await NoteFaultAsync(async () =>
-            {
-                await call.OpenAsync(pool.Options.Workers.Timeout, cancellationToken);
-                return await call.AskAsync(question, cancellationToken);
-            });
-            DiffersFromAgent = answer.Fingerprint != $"{HostFingerprint.DigestOf(order.Spec)}";
+            await call.OpenAsync(run: "", pool.Options.Workers.Timeout, cancellationToken);
+            return await call.AskAsync(question, cancellationToken);
+        });
+        DiffersFromAgent = answer.Fingerprint != $"{HostFingerprint.DigestOf(order.Spec)}";
 
-            // A worker must not provide results for work that it would not be given.
-            return $"{session.Shape.Group}\0{session.Shape.Owner}\0{answer.Fingerprint}";
-        }
-        finally
-        {
-            pool.Calls.TryRemove(call.Ticket, out _);
-        }
+        // A worker must not provide results for work that it would not be given.
+        return $"{run.Shape.Group}\0{run.Shape.Owner}\0{answer.Fingerprint}";
     }
 
-    public IAttemptPrograms Open(ProgramSetup setup)
+    public IAttemptPrograms Open(ProgramSetup setup, IWorkerLease.IHolder holder)
     {
-        (_setup, _call) = (setup, new AttemptCall(session, setup.Layout, pool.Options.Execution));
-        _inputs = IsShared ? null : new InputSender(setup, _call, pool.Fabric);
-        pool.Calls[_call.Ticket] = _call;
+        _setup = setup;
+        _outputs = new OutputReceiver(Workspace, setup.Layout, pool.Options.Execution);
+        _link = new RunLink(pool, run, order, _outputs, holder);
+        _inputs = IsShared || order.IsAdopted ? null : new InputSender(setup, _link, pool.Fabric);
         return this;
     }
 
@@ -80,6 +79,7 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerSession session, RunO
         StagedInput? image = _setup.ImageAmong(inputs);
         Enclose enclose = new()
         {
+            IsAdopted = order.IsAdopted,
             Hidden = { _setup.Hidden },
             CondaFolder = _setup.CondaFolder ?? "",
             ImagePaths = { image?.Paths ?? [] },
@@ -88,10 +88,8 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerSession session, RunO
         await (UncollectedMark is { } mark ? File.WriteAllTextAsync(mark, "", cancellationToken) : Task.CompletedTask);
         await NoteFaultAsync(async () =>
         {
-            await _call.OpenAsync(pool.Options.Workers.Timeout, cancellationToken);
-            await _call.SendAsync(new Order { Begin = LinkCodec.Write(order) });
             await (_inputs?.SendAsync(cancellationToken) ?? Task.CompletedTask);
-            return await _call.AskAsync(new Order { Enclose = enclose }, cancellationToken);
+            return await AskAsync(() => new Order { Enclose = enclose }, cancellationToken);
         });
         return null;
     }
@@ -103,8 +101,11 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerSession session, RunO
             _lateInputs ??= PluginTraits.AddsFiles(order.Spec) ? _inputs?.SendAsync(cancellationToken) : null;
         }
 
-        process = _setup.Secrets.AddTo(process with { Environment = ForWorker(process.Environment) });
-        ProcessResult result = await NoteFaultAsync(() => RunThereAsync(process, cancellationToken));
+        ProcessResult result = await NoteFaultAsync(async () =>
+        {
+            await (_lateInputs ?? Task.CompletedTask);
+            return await _link.CallAsync(call => RunThereAsync(call, process, cancellationToken), cancellationToken);
+        });
         lock (_gate)
         {
             Usage = Usage.Plus(result.Usage);
@@ -114,7 +115,9 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerSession session, RunO
     }
 
     public async Task<bool> FetchCheckpointAsync(CancellationToken cancellationToken) =>
-        IsShared || !(await _call.AskAsync(new Order { Collect = new() }, cancellationToken)).Collected.IsTorn;
+        IsShared || !(await AskAsync(() => new Order { Collect = new() }, cancellationToken)).Collected.IsTorn;
+
+    public Task StopWaitingAsync() => _link.StopWaitingAsync();
 
     public async Task FinishAsync(bool hasSucceeded, CancellationToken cancellationToken)
     {
@@ -126,11 +129,14 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerSession session, RunO
         }
 
         _isFinishing = true;
-        Order collect = new() { Collect = new Collect { IsLast = true, HasSucceeded = hasSucceeded } };
         _end = await NoteFaultAsync(async () =>
-            (await _call.AskAsync(collect, cancellationToken)).Collected is { IsTorn: false } end ? end
+            (await AskAsync(() => LastCollection(hasSucceeded), cancellationToken)).Collected is { IsTorn: false } end
+            ? end
             : throw new SwarmException(
                 ErrorCode.OutputRejected, "an output changed after the command had ended; end the script with 'wait'"));
+
+        // It includes the programs that an earlier process of the agent has followed.
+        Usage = order.IsAdopted && _end.Usage is { } total ? ModelCodec.Decode(total) : Usage;
 
         // After a failure the worker sends all files of a map, so its next attempt can continue.
         if (UncollectedMark is { } mark && !hasSucceeded)
@@ -150,57 +156,64 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerSession session, RunO
 
     public string TakeWarning() => Printable.Of(_end?.Warning, MaxNoteLength);
 
-    /// <summary>Ends the call, and with it the programs.</summary>
-    public ValueTask DisposeAsync()
+    /// <summary>Ends the programs. The rest of the attempt does not need the worker.</summary>
+    public async ValueTask DisposeAsync()
     {
-        pool.Calls.TryRemove(_call.Ticket, out _);
-        return _call.DisposeAsync();
+        await _link.DisposeAsync();
+        _outputs.Dispose();
+        Dispose();
     }
 
     /// <summary>Ends the lease.</summary>
     public void Dispose()
     {
-        _ended = pool.Time.GetTimestamp();
-        pool.OnEnded(session, order);
+        if (pool.Runs.End(run))
+        {
+            (_ended, _held) = (pool.Time.GetTimestamp(), Age);
+            pool.Meter.CountBusy(run.Shape.Group, -run.MilliCores);
+        }
     }
 
     public void CountLoss(long? savedAt)
     {
-        TimeSpan unsaved = pool.Time.GetElapsedTime(savedAt ?? _began, _ended);
+        TimeSpan unsaved = savedAt is { } saved ? pool.Time.GetElapsedTime(saved, _ended) : _held;
         if (Fault is { Code: ErrorCode.JobLost } && unsaved > TimeSpan.Zero)
         {
-            pool.Meter.CountLost(session.Shape.Group, order.Spec.Resources.MilliCores, unsaved);
+            pool.Meter.CountLost(run.Shape.Group, order.Spec.Resources.MilliCores, unsaved);
         }
     }
 
     // The worker has its own PATH and HOME, and what the operator passes on may be secrets.
-    private Dictionary<string, string> ForWorker(IReadOnlyDictionary<string, string> variables)
+    private Dictionary<string, string> ForWorker(IReadOnlyDictionary<string, string> variables, string workerPath)
     {
-        bool isTrusted = IsShared || session.Shape.GetsSecrets;
+        bool isTrusted = IsShared || run.Shape.GetsSecrets;
         Dictionary<string, string> sent = variables.Where(one => order.Spec.Environment.ContainsKey(one.Key)
             || pool.InheritedVariables.GetValueOrDefault(one.Key) != one.Value
             || (isTrusted && pool.Options.Execution.PassEnvironment.Contains(one.Key))).ToDictionary();
 
         // Modules and environments have added their folders to the agent's PATH.
         if (!order.Spec.Environment.ContainsKey("PATH") && sent.TryGetValue("PATH", out string? path)
-            && session.Path.Length > 0 && pool.InheritedVariables.GetValueOrDefault("PATH") is { Length: > 0 } own)
+            && workerPath.Length > 0 && pool.InheritedVariables.GetValueOrDefault("PATH") is { Length: > 0 } own)
         {
             sent["PATH"] = $":{path}:".Split($":{own}:", 2) is [var before, var after]
-                ? $"{before}:{session.Path}:{after}".Trim(':') : $"{path}:{session.Path}";
+                ? $"{before}:{workerPath}:{after}".Trim(':') : $"{path}:{workerPath}";
         }
 
         return sent;
     }
 
-    private async Task<ProcessResult> RunThereAsync(ProcessSpec process, CancellationToken cancellationToken)
+    private async Task<ProcessResult> RunThereAsync(
+        AttemptCall call, ProcessSpec process, CancellationToken cancellationToken)
     {
-        await (_lateInputs ?? Task.CompletedTask);
         cancellationToken.ThrowIfCancellationRequested();
-        Order start = new() { Start = LinkCodec.Write(process, Workspace) };
-        Task<Report> answer = await _call.PostAsync(start);
+        process = process with { Environment = ForWorker(process.Environment, call.Session.Ready.Path) };
+        Order start = new() { Start = LinkCodec.Write(_setup.Secrets.AddTo(process), Workspace) };
+        start.Start.OutputOffset = ReceivedOf(process.OutputPath);
+        start.Start.ErrorOffset = ReceivedOf(process.ErrorPath);
+        Task<Report> answer = await call.PostAsync(start);
         try
         {
-            Exit exit = (await _call.WhileOpenAsync(answer, cancellationToken)).Exit;
+            Exit exit = (await call.WhileOpenAsync(answer, cancellationToken)).Exit;
             return exit.Interruption.Length == 0 ? LinkCodec.Read(exit)
                 : throw new SwarmException(ErrorCode.JobLost, Printable.Of(exit.Interruption, MaxNoteLength));
         }
@@ -212,10 +225,23 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerSession session, RunO
 
         async Task StopAsync()
         {
-            await _call.SendAsync(new Order { Stop = start.Id });
-            await _call.WhileOpenAsync(answer, CancellationToken.None);
+            await call.SendAsync(new Order { Stop = start.Id });
+            await call.WhileOpenAsync(answer, CancellationToken.None);
         }
     }
+
+    private long ReceivedOf(string? log) =>
+        IsShared || log is null ? 0 : FileCalls.Stat(log, follow: false)?.SizeBytes ?? 0;
+
+    private Order LastCollection(bool hasSucceeded)
+    {
+        Collect collect = new() { IsLast = true, HasSucceeded = hasSucceeded };
+        (collect.ReceivedEntries, collect.ReceivedBytes) = _outputs.Received;
+        return new Order { Collect = collect };
+    }
+
+    private Task<Report> AskAsync(Func<Order> question, CancellationToken cancellationToken) =>
+        _link.CallAsync(call => call.AskAsync(question(), cancellationToken), cancellationToken);
 
     private async Task<T> NoteFaultAsync<T>(Func<Task<T>> work)
     {
