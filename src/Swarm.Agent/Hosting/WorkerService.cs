@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Hosting;
 using Swarm.Agent.Configuration;
+using Swarm.Agent.Execution.Context;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Workers.Allocations;
 using Swarm.Agent.Workers.Pool;
@@ -12,8 +13,8 @@ namespace Swarm.Agent.Hosting;
 /// and stops after it, so that attempts can still fetch their checkpoints.
 /// </summary>
 internal sealed class WorkerService(
-    AgentOptions options, WorkerPool pool, WorkerGroups groups, AgentMailbox mailbox, AgentLifetime lifetime)
-    : IHostedService, IAsyncDisposable
+    AgentOptions options, WorkerPool pool, WorkerGroups groups, RunRecords records, AgentMailbox mailbox,
+    AgentLifetime lifetime) : IHostedService, IAsyncDisposable
 {
     private static readonly TimeSpan s_stopLimit = TimeSpan.FromSeconds(20);
 
@@ -28,7 +29,7 @@ internal sealed class WorkerService(
             await mailbox.PostAsync(new AgentInput.WorkersConfigured(offer), cancellationToken);
         }
 
-        _running = [pool.RunAsync(_stopping.Token), groups.RunAsync(_stopping.Token)];
+        _running = [RunPoolAsync(), groups.RunAsync(_stopping.Token)];
         Array.ForEach(_running, lifetime.SuperviseUntilCanceled);
     }
 
@@ -44,6 +45,13 @@ internal sealed class WorkerService(
     {
         await EndAsync();
         _stopping.Dispose();
+    }
+
+    // The start does not wait for the recovery, because only the core can empty a full mailbox.
+    private async Task RunPoolAsync()
+    {
+        await pool.RecoverAsync(records.Found);
+        await pool.RunAsync(_stopping.Token);
     }
 
     private async Task EndAsync()

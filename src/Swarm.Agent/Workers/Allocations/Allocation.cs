@@ -29,6 +29,9 @@ internal sealed class Allocation(WorkerGrant grant, long since)
     /// <summary>Whether the batch system no longer has its job.</summary>
     internal bool IsGone { get; set; }
 
+    /// <summary>Whether an attempt waits for one of its workers to return.</summary>
+    internal bool IsAwaited { get; set; }
+
     /// <summary>Whether its submission was refused.</summary>
     internal bool IsRefused { get; set; }
 

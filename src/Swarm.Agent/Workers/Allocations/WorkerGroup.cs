@@ -53,8 +53,10 @@ internal sealed class WorkerGroup(
         try
         {
             await ListAsync(cancellationToken);
+            HashSet<string> awaited = [.. pool.Runs.GetAbsent().Select(run => run.Place.Grant)];
             foreach (Allocation one in Allocations.Where(one => one.Work.IsCompleted))
             {
+                one.IsAwaited = awaited.Contains(one.Name);
                 await FollowAsync(one, workers.GetValueOrDefault(one.Name), now, cancellationToken);
             }
 
@@ -185,8 +187,9 @@ internal sealed class WorkerGroup(
             (one.Stage, Problem) = (isComplete ? PilotStage.Working : PilotStage.Starting, ShortfallOf(one));
         }
 
-        one.SeenAt = workers > 0 || one.Stage == PilotStage.Queued ? Time.GetTimestamp() : one.SeenAt;
-        bool isOver = workers == 0 && (one.IsGone || one.IsRefused || one.Use.IsEnding
+        bool isExcused = one.IsAwaited || Time.GetUtcNow() - pool.Stalls.LastEnd < timeout;
+        one.SeenAt = workers > 0 || isExcused || one.Stage == PilotStage.Queued ? Time.GetTimestamp() : one.SeenAt;
+        bool isOver = workers == 0 && (one.IsGone || one.IsRefused || (one.Use.IsEnding && !one.IsAwaited)
             || Time.GetElapsedTime(one.SeenAt) > (grant.Began is null ? s_startLimit : 2 * timeout));
         if (isOver && !one.Ending.IsCancellationRequested)
         {

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Grpc.Core;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -21,7 +22,8 @@ internal sealed class WorkerLinkService(
     AgentOptions options, AgentFolders folders, WorkerGrants grants, WorkerPool pool, ICoreReader reader,
     TimeProvider time) : Link.LinkBase
 {
-    private const long MaxMicros = 1L << 50;
+    private const long MaxMicros = LinkCodec.MaxMicros;
+    private const int MaxProcessLength = 256;
     private const string Unknown = "its token was revoked or has ended; make one with 'swarm worker token'";
 
     private static readonly Resources s_largest = new(10_000_000, 1L << 46, 64);
@@ -29,6 +31,7 @@ internal sealed class WorkerLinkService(
     // Each process has its own, so that a copy of the root, or a stale cache, does not pass for the root.
     private readonly string _probeContent = Guid.NewGuid().ToString("N");
     private readonly string _probe = Path.Combine(folders.Workers, $"probe-{Guid.NewGuid():N}");
+    private readonly ConcurrentDictionary<string, AttemptCall> _calls = [];
     private readonly Lock _gate = new();
 
     /// <summary>Registers the routes. The service must be registered as a singleton.</summary>
@@ -53,21 +56,24 @@ internal sealed class WorkerLinkService(
         }
 
         await pipe.TrySendAsync(new ToWorker());
+        pool.Runs.OnGreeted(session);
         await pool.OfferAsync(session);
         Task listening = ListenAsync(session, closing);
         string? dismissal = await Task.WhenAny(listening, session.Ending.Task) == listening
             ? null : await session.Ending.Task;
         await pool.RemoveAsync(
             session, dismissal ?? (closing.IsCancellationRequested ? "it did not answer" : "its connection has ended"));
-        if (dismissal is not null && await pipe.TrySendAsync(new ToWorker { Dismissal = dismissal }))
+        if (dismissal is not null || session is { Hello.KeepsRuns: true, IsReplaced: false })
         {
-            // Aborting the call now could discard the message.
+            // Aborting the call now could discard this message, or those that end its runs.
+            session.Post(dismissal is null ? new ToWorker { Closing = true } : new ToWorker { Dismissal = dismissal });
             await listening.WaitAsync(TimeSpan.FromSeconds(1), time)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         await closing.CancelAsync();
         await listening;
+        await session.WhenPostedAsync();
     }
 
     public override async Task Run(
@@ -75,7 +81,7 @@ internal sealed class WorkerLinkService(
     {
         using CancellationTokenSource limit = new(options.Workers.Timeout, time);
         await using MessagePipe<Report, Order> first = new(requestStream, responseStream, limit.Token);
-        if (await first.ReadAsync() is { } report && pool.Calls.TryGetValue(report.Ticket, out AttemptCall? call)
+        if (await first.ReadAsync() is { } report && _calls.TryGetValue(report.Ticket, out AttemptCall? call)
             && call.Session.Grant.Key == GrantOf(context.GetHttpContext())?.Key)
         {
             limit.CancelAfter(Timeout.InfiniteTimeSpan);
@@ -89,6 +95,8 @@ internal sealed class WorkerLinkService(
 
     private static RpcException Refusal(string why) => new(new Status(StatusCode.PermissionDenied, why));
 
+    private static ReadOnlySpan<char> HostOf(string process) => process.AsSpan(0, process.IndexOf(' ') + 1);
+
     private WorkerGrant? GrantOf(HttpContext call) =>
         WorkerAuthority.KeyOf(call.ConnectionItems()) is { } key ? grants.Find(key) : null;
 
@@ -98,7 +106,12 @@ internal sealed class WorkerLinkService(
         while (await session.Pipe.ReadAsync() is { } message)
         {
             closing.CancelAfter(options.Workers.Timeout);
-            await (message.HasLeaving ? pool.RetireAsync(session, Printable.Of(message.Leaving)) : Task.CompletedTask);
+            session.HeardAt = time.GetUtcNow();
+            if (message.HasLeaving)
+            {
+                await pool.RetireAsync(session, session.ExitReason = Printable.Of(message.Leaving));
+            }
+
             await session.Pipe.TrySendAsync(new ToWorker());
         }
     }
@@ -113,10 +126,20 @@ internal sealed class WorkerLinkService(
 
         WorkerGrant grant = GrantOf(context.GetHttpContext()) ?? throw Refusal(Unknown);
         WorkerGroupOptions group = await RequireGroupAsync(grant, hello, closed);
-        await pipe.TrySendAsync(new ToWorker { Welcome = WelcomeTo(grant, group) });
+        WorkerRun[] awaited = Array.FindAll(
+            pool.Runs.GetAbsent(),
+            run => run.Place.Grant == grant.Id && HostOf(run.Place.Process).SequenceEqual(HostOf(hello.Process)));
+        Welcome welcome = WelcomeTo(grant, group);
+        welcome.Awaited.AddRange(awaited.Select(run => run.Place.Process).Distinct());
+        await pipe.TrySendAsync(new ToWorker { Welcome = welcome });
         if (await pipe.ReadAsync() is not { Ready: { } ready })
         {
             return null;
+        }
+
+        foreach (WorkerRun run in awaited.Where(run => ready.Dead.Contains(run.Place.Process)))
+        {
+            run.GiveUp("its process has ended");
         }
 
         WorkerShape shape = group.Shape with
@@ -129,15 +152,24 @@ internal sealed class WorkerLinkService(
         TimeSpan idle =
             hello.IdleMicros > 0 ? TimeSpan.FromMicroseconds(Math.Min(hello.IdleMicros, MaxMicros)) : group.Idle;
         AgentInput.WorkerJoined joined = new(hello.Name, shape, Math.Clamp(ready.RemainingMicros, 0, MaxMicros));
-        return new WorkerSession(joined, grant, idle, pipe, time, closed) { Path = ready.Path };
+        return new WorkerSession(joined, grant, idle, pipe, time, closed)
+        {
+            Hello = hello,
+            Ready = ready,
+            Calls = _calls,
+        };
     }
 
     private async Task<WorkerGroupOptions> RequireGroupAsync(WorkerGrant grant, Hello hello, CancellationToken closed)
     {
         WorkerGroupOptions? group = options.Workers.All.FirstOrDefault(one => one.Name == grant.Group);
         Resources size = ModelCodec.Decode(hello.Resources ?? new());
-        string? refusal = hello.Version != LinkCodec.Version ? "it is of another version of Swarm; use the agent's"
-            : grant.Expires < time.GetUtcNow() ? "its token has expired; make one with 'swarm worker token'"
+        WorkerRun[] runs = pool.Runs.On(hello.Name);
+        string? refusal = hello.Version != LinkCodec.Version || hello.Process.Length > MaxProcessLength
+                ? "it is of another version of Swarm; use the agent's"
+            : runs.Any(run => run.Place.Grant != grant.Id) ? "a worker with another token has its name; start it again"
+            : grant.Expires < time.GetUtcNow() && runs.Length == 0
+                ? "its token has expired; make one with 'swarm worker token'"
             : group is null ? $"its group '{grant.Group}' is no longer in the agent's 'workers.groups'"
             : grant.Owner.Length > 0 && group.Owner.Length > 0 && grant.Owner != group.Owner
                 ? "its group is for another owner now; make a new token"
@@ -165,6 +197,7 @@ internal sealed class WorkerLinkService(
             return new Welcome
             {
                 Agent = options.Name,
+                KeepsRuns = true,
                 Root = folders.Root,
                 Probe = _probe,
                 TimeoutMicros = (long)options.Workers.Timeout.TotalMicroseconds,

@@ -1,12 +1,15 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Configuration;
+using Swarm.Agent.Execution.Context;
 using Swarm.Agent.Execution.Executors;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Programs;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Staging;
+using Swarm.Agent.Wire;
 using Swarm.Core.Messages;
+using Swarm.Protocol.WorkerLink;
 
 namespace Swarm.Agent.Workers.Pool;
 
@@ -38,8 +41,9 @@ internal sealed class WorkerPool(
 
     internal IEnumerable<WorkerSession> Sessions => _sessions.Select(one => one.Value);
 
-    /// <summary>The attempts that wait for their worker's call, by ticket.</summary>
-    internal ConcurrentDictionary<string, AttemptCall> Calls { get; } = [];
+    internal WorkerRuns Runs => field ??= new WorkerRuns(name => _sessions.GetValueOrDefault(name));
+
+    internal StallWatch Stalls { get; } = new(options.Workers.Timeout / 2, time);
 
     /// <summary>What the workers of each allocation have done, by its name.</summary>
     internal ConcurrentDictionary<string, AllocationUse> Uses { get; } = [];
@@ -51,25 +55,82 @@ internal sealed class WorkerPool(
         field ??= RunEnvironment.Read(options.Execution, [])
             .Where(one => one is not { Key: "LANG", Value: RunEnvironment.Locale }).ToDictionary();
 
-    /// <returns>Null if the worker has left.</returns>
+    /// <summary>Keeps the runs of an earlier process until they are adopted or ended, and tells the core.</summary>
+    internal async Task RecoverAsync(IEnumerable<RunRecord> records)
+    {
+        List<AgentInput> found = [];
+        foreach (RunRecord record in records)
+        {
+            if (record.Worker is { } worker && WorkerRun.ReadPlace(record.Place) is { } place)
+            {
+                WorkerRun run = new(record.Activity, record.Attempt, worker, place);
+                found.Add(new AgentInput.WorkerRunFound(run.Activity, run.Attempt, worker, run.Shape));
+                if (record.End is null)
+                {
+                    Runs.Add(run);
+                }
+            }
+        }
+
+        foreach (AgentInput input in found)
+        {
+            await PostAsync(input);
+        }
+    }
+
+    /// <summary>Ends a run of an earlier process that is not adopted.</summary>
+    internal void EndFound(RunRecord record) =>
+        _ = Runs.Find(record.Worker!, record.Activity, record.Attempt) is { MilliCores: 0 } run && Runs.End(run);
+
+    /// <returns>Null if the worker has left, or has no run to adopt.</returns>
     internal IWorkerLease? Lease(RunOrder order)
     {
+        WorkerSession? session = order.IsAdopted ? null : _sessions.GetValueOrDefault(order.Worker!);
+        WorkerRun? found = order.IsAdopted ? Runs.Find(order.Worker!, order.Activity, order.Attempt) : null;
+        if (found is { IsKept: false })
+        {
+            // An older worker has ended the programs, and would take an adoption for a new start.
+            Runs.End(found);
+            return null;
+        }
+
         // The core may have placed it just before another worker took the name.
-        if (_sessions.GetValueOrDefault(order.Worker!) is not { } session || session.Shape != order.WorkerShape)
+        if ((session is { IsGreeted: true } && session.Shape == order.WorkerShape ? NewPlace(session) : found?.Place)
+            is not { } place)
         {
             return null;
         }
 
-        session.Count(1, order.Spec.Resources.MilliCores);
-        Meter.CountBusy(session.Shape.Group, order.Spec.Resources.MilliCores);
-        Uses.GetValueOrDefault(session.Grant.Id)?.HasWorked = true;
-        return new RemoteAttempt(this, session, order);
+        WorkerRun run = new(order.Activity, order.Attempt, order.Worker!, place)
+        {
+            MilliCores = order.Spec.Resources.MilliCores,
+            Session = session ?? found?.Session,
+            LossReason = found?.LossReason,
+        };
+        Runs.Add(run, found);
+        Meter.CountBusy(run.Shape.Group, run.MilliCores);
+        Uses.GetValueOrDefault(place.Grant)?.HasWorked = true;
+        return new RemoteAttempt(this, run, order);
     }
 
-    internal void OnEnded(WorkerSession session, RunOrder order)
+    /// <summary>Why a run's unreachable worker cannot bring it back; null if it may.</summary>
+    internal string? GetLossReason(WorkerRun run) => run.LossReason ?? run.Session?.ExitReason
+        ?? (!run.IsKept ? "its connection has ended"
+            : grants.Find(run.Place.Grant) is null ? "its token or its allocation has ended"
+            : options.Workers.All.All(group => group.Name != run.Shape.Group) ? "its group was removed" : null);
+
+    internal Task<bool> CanMoveAsync(WorkerRun run, CancellationToken cancellationToken) => reader.QueryAsync(
+        (core, now) => core.Queries.Workers.CanMove(run.Activity, options.Id, run.Worker, now), cancellationToken);
+
+    /// <summary>Declares a worker gone: its attempts run elsewhere, and it exits if it is connected.</summary>
+    /// <returns>False if the name is unknown.</returns>
+    internal bool TryGiveUp(string worker)
     {
-        session.Count(-1, order.Spec.Resources.MilliCores);
-        Meter.CountBusy(session.Shape.Group, -order.Spec.Resources.MilliCores);
+        const string Why = "an operator has revoked it";
+        (WorkerSession? session, WorkerRun[] runs) = (_sessions.GetValueOrDefault(worker), Runs.On(worker));
+        session?.Dismiss(Why);
+        Array.ForEach(runs, run => run.GiveUp(Why));
+        return session is not null || runs.Length > 0;
     }
 
     /// <summary>Registers a worker. If that succeeds, <see cref="RemoveAsync"/> has to follow.</summary>
@@ -85,7 +146,8 @@ internal sealed class WorkerPool(
 
             if (_sessions.GetOrAdd(session.Name, session) is var old && old != session)
             {
-                _ = old.Grant.Id == session.Grant.Id && old.Ending.TrySetResult(null);
+                old.IsReplaced |= old.Grant.Id == session.Grant.Id;
+                _ = old.IsReplaced && old.Ending.TrySetResult(null);
                 return "its last connection is still open";
             }
 
@@ -133,8 +195,7 @@ internal sealed class WorkerPool(
     {
         foreach (WorkerSession session in Sessions.Where(one => grants.Find(one.Grant.Id) is null))
         {
-            session.Ending.TrySetResult(
-                session.Grant.IsAllocation ? "its allocation has ended" : "its token was revoked");
+            session.Dismiss(session.Grant.IsAllocation ? "its allocation has ended" : "its token was revoked");
         }
     }
 
@@ -146,12 +207,15 @@ internal sealed class WorkerPool(
             for (int tick = 1; ; tick++)
             {
                 Task joined = _joined.Next;
-                if (_sessions.IsEmpty || tick % TicksPerSave == 0)
+                bool isEmpty = _sessions.IsEmpty && Runs.GetAbsent().Length == 0;
+                Stalls.Tick(isLast: isEmpty);
+                if (isEmpty || tick % TicksPerSave == 0)
                 {
                     Meter.Save();
                 }
 
-                await (_sessions.IsEmpty ? joined.WaitAsync(cancellationToken) : Task.CompletedTask);
+                await (isEmpty ? joined.WaitAsync(cancellationToken) : Task.CompletedTask);
+                Stalls.Tick(isLast: false);
                 await Task.Delay(s_tick, time, cancellationToken);
                 DismissRevoked();
                 await DismissIdleAsync(cancellationToken);
@@ -169,6 +233,20 @@ internal sealed class WorkerPool(
         }
     }
 
+    private RunPlace NewPlace(WorkerSession session)
+    {
+        long now = time.GetUtcNow().ToUnixTimeMilliseconds();
+        return new RunPlace
+        {
+            Run = session.Hello.KeepsRuns ? Guid.NewGuid().ToString("N") : "",
+            Grant = session.Grant.Id,
+            Process = session.Hello.Process,
+            Shape = WorkerCodec.Write(session.Shape),
+            BeganMillis = now,
+            EndsMillis = session.RemainingMicros is > 0 and long left ? now + (left / 1000) : 0,
+        };
+    }
+
     private async Task DismissIdleAsync(CancellationToken cancellationToken)
     {
         // The core may place a last run on a worker until it has heard of the retirement.
@@ -176,19 +254,22 @@ internal sealed class WorkerPool(
         {
             retired = await reader.QueryAsync(
                 (core, _) => Array.FindAll(retired, one => !core.Queries.Workers.Has(one.Name)), cancellationToken);
-            Array.ForEach([.. retired.Where(one => one.Attempts == 0)], one => one.Ending.TrySetResult(one.Retirement));
+            Array.ForEach([.. retired.Where(one => one.Attempts == 0)], one => one.Dismiss(one.Retirement!));
         }
 
+        HashSet<string> awaited = [.. Runs.GetAbsent().Select(run => run.Place.Grant)];
         foreach (IGrouping<string, WorkerSession> kept in
             Sessions.Where(one => one.Grant.IsPermanent).GroupBy(one => one.Grant.Id))
         {
-            Uses.GetValueOrDefault(kept.Key)?.IsIdle = kept.All(one => one.IsIdleTooLong);
+            Uses.GetValueOrDefault(kept.Key)?.IsIdle =
+                !awaited.Contains(kept.Key) && kept.All(one => one.IsIdleTooLong);
         }
 
         // An allocation is charged for all its nodes until it ends, so its workers leave together.
         foreach (WorkerSession idle in Sessions.Where(one => !one.Grant.IsPermanent)
             .GroupBy(one => one.Grant.IsAllocation ? one.Grant.Id : $"/{one.Name}")
-            .Where(together => together.All(one => one.IsIdleTooLong)).SelectMany(together => together))
+            .Where(together => !awaited.Contains(together.Key) && together.All(one => one.IsIdleTooLong))
+            .SelectMany(together => together))
         {
             await RetireAsync(idle, "it was idle");
         }

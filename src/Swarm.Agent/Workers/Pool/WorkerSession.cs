@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using Swarm.Agent.Platform;
 using Swarm.Agent.Workers.Transport;
 using Swarm.Core.Messages;
 using Swarm.Core.Views;
@@ -17,6 +19,7 @@ internal sealed class WorkerSession(
     CancellationToken closed)
 {
     private readonly Lock _gate = new();
+    private readonly TaskSet _posts = new();
     private readonly long _since = time.GetTimestamp();
     private long _changedAt = time.GetTimestamp();
 
@@ -26,8 +29,23 @@ internal sealed class WorkerSession(
 
     internal WorkerShape Shape => joined.Shape;
 
-    /// <summary>Its PATH.</summary>
-    internal string Path { get; init; } = "";
+    internal required Hello Hello { get; init; }
+
+    internal required Ready Ready { get; init; }
+
+    /// <summary>The calls that it has been asked for, by ticket. All workers share the table.</summary>
+    internal required ConcurrentDictionary<string, AttemptCall> Calls { get; init; }
+
+    /// <summary>Whether the greeting is over, so that it takes other messages.</summary>
+    internal bool IsGreeted { get; set; }
+
+    /// <summary>Whether it has dialled again while this connection seemed open.</summary>
+    internal bool IsReplaced { get; set; }
+
+    /// <summary>Why it exits, so that it will not come back; null if it may.</summary>
+    internal string? ExitReason { get; set; }
+
+    internal DateTimeOffset HeardAt { get; set; } = time.GetUtcNow();
 
     internal WorkerGrant Grant => grant;
 
@@ -49,6 +67,20 @@ internal sealed class WorkerSession(
 
     internal long RemainingMicros => joined.RemainingMicros == 0
         ? 0 : Math.Max(1, joined.RemainingMicros - (long)time.GetElapsedTime(_since).TotalMicroseconds);
+
+    /// <summary>Sends a message after those before it, without waiting for a slow connection.</summary>
+    internal void Post(ToWorker message)
+    {
+        if (pipe.TrySendAsync(message) is { IsCompleted: false } sending)
+        {
+            _posts.Start(() => sending);
+        }
+    }
+
+    internal Task WhenPostedAsync() => _posts.WhenAllAsync();
+
+    /// <summary>Tells it to exit, whatever it runs.</summary>
+    internal void Dismiss(string why) => Ending.TrySetResult(ExitReason = why);
 
     /// <summary>Counts an attempt that begins (1) or ends (-1).</summary>
     internal void Count(int change, int milliCores)
