@@ -37,7 +37,7 @@ public sealed class WorkerTests(TestPrograms programs, ITestOutputHelper output)
     }
 
     [RequiresTool("nats-server")]
-    public async Task A_killed_worker_leaves_no_program_and_no_file()
+    public async Task A_killed_worker_leaves_no_program_and_no_file_and_the_next_on_its_host_ends_the_wait()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output);
         await using ChildProgram worker = await StartAsync(swarm);
@@ -45,7 +45,7 @@ public sealed class WorkerTests(TestPrograms programs, ITestOutputHelper output)
         WriteTool(
             swarm, $"setsid sleep 600 & echo $! $$ > {pids}; exec env -i sh -c \"sleep 1; kill -9 $PPID; sleep 600\"");
 
-        await swarm.DispatchAsync("a", "c", "--bash", "a", "exec tool");
+        string id = await swarm.DispatchAsync("a", "c", "--bash", "a", "exec tool");
 
         await worker.WaitAsync(TimeSpan.FromMinutes(1));
         await Until.HoldsAsync(
@@ -53,19 +53,73 @@ public sealed class WorkerTests(TestPrograms programs, ITestOutputHelper output)
                 && Directory.GetDirectories(swarm.Home.File("scratch")).Length == 0,
             TimeSpan.FromMinutes(1),
             "the clean-up");
+        Assert.Contains("unreachable", $"{await swarm.JsonAsync("worker", "list")}");
+
+        WriteTool(swarm, "true");
+        await using ChildProgram next = StartWorker(swarm);
+        await swarm.WaitForEndAsync(id, "a");
+        Assert.Contains("its process has ended", $"{await swarm.JsonAsync("activity", "show", $"{id}/a")}");
+    }
+
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    public async Task Programs_on_both_kinds_of_worker_start_once_through_a_restart_and_a_crash_of_their_agent()
+    {
+        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output);
+        await using ChildProgram sharing = await StartAsync(swarm, "--cores", "3");
+        await using ChildProgram copying = StartWorker(swarm, "--cores", "3", "--copy");
+        await Until.HoldsAsync(
+            async () => (await swarm.JsonAsync("worker", "list")).GetProperty("workers").GetArrayLength() == 2,
+            TimeSpan.FromMinutes(1),
+            "both workers");
+        WriteTool(swarm, $"""
+            echo before; {swarm.RecordExecution}; [ "$SWARM_ELEMENT" = 0 ] || {swarm.WaitFor("gate")}
+            echo after; echo $SWARM_ATTEMPT >> x; {swarm.RecordExecution}
+            """);
+        string file = swarm.Home.File("c.cs", """
+            var campaign = new Swarm.Sdk.Campaign("c");
+            foreach (int i in new[] { 0, 1 })
+            {
+                campaign.Bash($"one{i}", "tool").Needs(cores: 2).Priority(1).Writes("x");
+                campaign.Map($"map{i}", "tool").ForEach(3).Writes("x");
+            }
+            await campaign.DispatchAsync();
+            """);
+        await using ChildProgram run = swarm.Home.Start(["campaign", "run", file, "--results", "r", "--agent", "a"]);
+        await UntilRecordedAsync(8);
+
+        (await swarm.RunAsync("agent", "restart", "--agent", "a")).AssertSuccess();
+        await swarm["a"].KillAsync();
+        swarm.Open("gate");
+        await UntilRecordedAsync(12);
+        await swarm["a"].StartAsync();
+
+        (await run.WaitAsync(TimeSpan.FromMinutes(1))).AssertSuccess();
+        Assert.Equal(16, swarm.Executions().Count);
+        foreach (int i in new[] { 0, 1 })
+        {
+            Assert.Equal("1\n", File.ReadAllText(swarm.Home.File($"r/one{i}/x")));
+            Assert.Equal("1\n1\n1\n", File.ReadAllText(swarm.Home.File($"r/map{i}/x")));
+            Assert.Equal("before\nafter", (await swarm.RunAsync("activity", "logs", $"c/one{i}")).Output.Trim());
+        }
+
+        Task UntilRecordedAsync(int lines) =>
+            Until.HoldsAsync(() => swarm.Executions().Count >= lines, TimeSpan.FromMinutes(1), $"{lines} lines");
     }
 
     private static void WriteTool(TestSwarm swarm, string line) => File.SetUnixFileMode(
         swarm.Home.File("tool", $"#!/bin/sh\n{line}\n"),
         UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
 
-    private static async Task<ChildProgram> StartAsync(TestSwarm swarm)
+    private static async Task<ChildProgram> StartAsync(TestSwarm swarm, params string[] flags)
     {
         await swarm.AddAsync("a", new AgentLaunchOptions(
             ["env", "SITE=here", "SWARM_WORKERS__ONLY=true", "SWARM_EXECUTION__PASSENVIRONMENT__0=SITE"], [], []));
         (await swarm.RunAsync("worker", "token", "--to", "token")).AssertSuccess();
-        return swarm.Home.Start(
-            ["worker", "start", "--token-file", "token", "--scratch", "scratch"],
-            new KeyValuePair<string, string?>("PATH", $"{swarm.Home.Folder}:/usr/bin:/bin"));
+        return StartWorker(swarm, flags);
     }
+
+    private static ChildProgram StartWorker(TestSwarm swarm, params string[] flags) => swarm.Home.Start(
+        ["worker", "start", "--token-file", "token", "--scratch", "scratch", .. flags],
+        new KeyValuePair<string, string?>("PATH", $"{swarm.Home.Folder}:/usr/bin:/bin"));
 }

@@ -12,6 +12,7 @@ internal sealed class WideAreaLink : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly TaskSet _tasks = new();
     private volatile CancellationTokenSource _open = new();
+    private long _bytes;
 
     internal WideAreaLink(int port)
     {
@@ -22,6 +23,12 @@ internal sealed class WideAreaLink : IAsyncDisposable
 
     /// <summary>The port that it leads to.</summary>
     internal int Port { get; set; }
+
+    /// <summary>A connection breaks when it has carried this much in one direction.</summary>
+    internal long MaxBytes { get; init; } = long.MaxValue;
+
+    /// <summary>What all connections have carried.</summary>
+    internal long Bytes => Interlocked.Read(ref _bytes);
 
     internal string Address => $"{_listener.LocalEndpoint}";
 
@@ -56,7 +63,17 @@ internal sealed class WideAreaLink : IAsyncDisposable
         CancellationToken open = _open.Token;
         await callee.ConnectAsync(IPAddress.Loopback, Port, open);
         await using NetworkStream far = new(callee);
-        await RelayClient.SpliceAsync(
-            token => near.CopyToAsync(far, token), token => far.CopyToAsync(near, token), open);
+        await RelayClient.SpliceAsync(token => CopyAsync(near, far, token), token => CopyAsync(far, near, token), open);
+    }
+
+    private async Task CopyAsync(NetworkStream from, NetworkStream to, CancellationToken cancellationToken)
+    {
+        byte[] buffer = new byte[64 << 10];
+        for (long sum = 0; sum < MaxBytes && await from.ReadAsync(buffer, cancellationToken) is > 0 and int count;)
+        {
+            await to.WriteAsync(buffer.AsMemory(0, count), cancellationToken);
+            sum += count;
+            Interlocked.Add(ref _bytes, count);
+        }
     }
 }

@@ -57,7 +57,8 @@ internal sealed class LendingAgent : IAsyncDisposable
         return WriteSecret(reply.Id, reply.Token);
     }
 
-    internal (CancellationTokenSource Stop, Task<string> Ended) Start(WorkerSettings settings)
+    internal (CancellationTokenSource Stop, Task<string> Ended) Start(
+        WorkerSettings settings, TimeProvider? time = null)
     {
         CancellationTokenSource stop = new();
         _workers.Add((stop, RunAsync()));
@@ -68,7 +69,7 @@ internal sealed class LendingAgent : IAsyncDisposable
             using WorkerProcess worker = new(
                 settings with { Cores = settings.Cores ?? 2, Scratch = PathOf("scratch") },
                 _ => { },
-                TimeProvider.System);
+                time ?? TimeProvider.System);
             return await worker.RunAsync(stop.Token);
         }
     }

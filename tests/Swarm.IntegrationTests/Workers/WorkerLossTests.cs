@@ -73,7 +73,7 @@ public sealed class WorkerLossTests
     }
 
     [RequiresTool("nats-server")]
-    public async Task A_worker_stops_its_programs_without_its_agent_and_reconnects_after_the_restart()
+    public async Task An_agent_that_ends_its_attempts_ends_their_programs_and_its_worker_waits_for_the_next()
     {
         await using LendingAgent lender = await LendingAgent.StartAsync();
         await lender.AddAsync();

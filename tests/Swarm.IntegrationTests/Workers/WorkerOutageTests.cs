@@ -1,0 +1,133 @@
+using Swarm.Agent.Workers.Node;
+using Swarm.Agent.Workers.Pool;
+using Swarm.Core.Messages;
+using Swarm.IntegrationTests.Sites;
+using Swarm.Model;
+using Xunit;
+using static Swarm.IntegrationTests.Staging.Orders;
+
+namespace Swarm.IntegrationTests.Workers;
+
+/// <summary>The connection between a worker and its agent breaks.</summary>
+[Trait("Tier", "Full")]
+public sealed class WorkerOutageTests
+{
+    private const string Awaited = "unreachable, waiting until 2";
+
+    [RequiresTool("nats-server")]
+    public async Task Transfers_go_on_where_they_were_cut_and_the_program_runs_once()
+    {
+        await using LendingAgent lender = await LendingAgent.StartAsync();
+        await using WideAreaLink path = new(lender.Agent.Options.Port) { MaxBytes = 8 << 20 };
+        lender.Start(new(await lender.NewTokenAsync()) { Address = path.Address, Copies = true, CacheMib = 1 });
+
+        CampaignId id = await lender.SubmitAsync(
+            Sh("make", "mkdir d; echo $SWARM_ATTEMPT > d/a; seq 1500000 > d/b; cp d/b d/c; echo end > d/z", "d"),
+            Sh("use", "seq 1500000 | cmp - d/b && cmp d/b d/c && echo $(cat d/a d/z) $SWARM_ATTEMPT > x", "x")
+                .Reads("activity://make"));
+
+        Assert.Equal("1 end 1\n", await lender.ResultAsync(id, "use/x"));
+        Assert.InRange(path.Bytes, 3 * path.MaxBytes, 6 * path.MaxBytes);
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task Each_attempt_is_awaited_for_its_lease_and_is_ended_if_its_worker_returns_later()
+    {
+        await using LendingAgent lender = await LendingAgent.StartAsync();
+        await using WideAreaLink path = new(lender.Agent.Options.Port);
+        lender.Start(new(await lender.NewTokenAsync())
+        {
+            Address = path.Address,
+            Copies = true,
+            Cores = 3,
+            Reconnect = TimeSpan.FromMilliseconds(1),
+        });
+        CampaignId id = await lender.SubmitAsync(
+            Gated(lender, "kept") with { Lease = TimeSpan.FromHours(1) },
+            Gated(lender, "expired") with { Lease = TimeSpan.FromSeconds(1) },
+            Gated(lender, "short"));
+        await LendingAgent.UntilAsync(() => Runs(lender, "kept") && Runs(lender, "expired") && Runs(lender, "short"));
+
+        await path.CutAsync();
+        await lender.UntilListedAsync(list => list.Workers is [{ Attempts: 2 } one] && one.Note.StartsWith(Awaited));
+        await lender.UntilAsync(queries => queries.Find(id)!.Activity(2).Note.StartsWith(Awaited));
+        await lender.AddAsync();
+        await lender.UntilAsync(queries => queries.Find(id)!.Activity(2).State == ActivityState.Completed);
+        File.WriteAllText(lender.PathOf("kept.gate"), "");
+        await LendingAgent.UntilAsync(() => !Runs(lender, "kept"));
+        Assert.True(Runs(lender, "expired") && Runs(lender, "short"));
+        path.Mend();
+
+        Assert.Equal("1\n", await lender.ResultAsync(id, "kept/x"));
+        Assert.Equal("2\n2\n", await lender.ResultAsync(id, "expired/x") + await lender.ResultAsync(id, "short/x"));
+        Assert.Equal("before\nafter\n", File.ReadAllText(lender.Agent.Store.Folders.OutputLog(new(id, 0), new(1))));
+        await LendingAgent.UntilAsync(() => !Runs(lender, "expired") && !Runs(lender, "short"));
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task An_allocation_stays_until_an_operator_gives_its_worker_up_and_that_gives_up_its_agent()
+    {
+        const string Start = "cp $SWARM_TOKEN_FILE $0; echo vm";
+        await using LendingAgent lender = await LendingAgent.StartAsync((it, options) => options with
+        {
+            Workers = options.Workers with
+            {
+                Timeout = TimeSpan.FromSeconds(3),
+                Groups = [new() { Name = "g", Cores = 1, Start = ["sh", "-c", Start, it.PathOf("t")] }],
+            },
+        });
+        await using WideAreaLink path = new(lender.Agent.Options.Port);
+        CampaignId id = await lender.SubmitAsync(Gated(lender, "a") with { Lease = TimeSpan.FromHours(1) });
+        await lender.UntilListedAsync(list => list.Allocations is [{ Job: "vm" }]);
+        JumpingTime time = new();
+        Task<string> worker = lender.Start(new(lender.PathOf("t")) { Address = path.Address }, time).Ended;
+        await LendingAgent.UntilAsync(() => Runs(lender, "a"));
+
+        // Without an attempt, the allocation would end after two timeouts.
+        await path.CutAsync();
+        long cut = time.GetTimestamp();
+        await LendingAgent.UntilAsync(() => time.GetElapsedTime(cut).TotalSeconds > 8);
+        Protocol.V1.ListWorkersReply awaited = await lender.Agent.Client.ListWorkersAsync(new());
+        Assert.Equal(Assert.Single(awaited.Workers).Token, Assert.Single(awaited.Allocations).Name);
+        time.Jump = TimeSpan.FromHours(1);
+        await lender.Agent.Client.WorkerTokenAsync(new() { Revoke = awaited.Workers[0].Name });
+        await lender.AddAsync();
+
+        Assert.Equal("2\n", await lender.ResultAsync(id, "a/x"));
+        await Assert.ThrowsAsync<SwarmException>(() => worker.WaitAsync(LendingAgent.Limit));
+        Assert.False(Runs(lender, "a"));
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task Nothing_is_adopted_on_an_older_worker_whose_runs_have_no_id()
+    {
+        await using LendingAgent lender = await LendingAgent.StartAsync();
+        WorkerPool pool = lender.Agent.Get<WorkerPool>();
+        RunOrder order = Of(Graph([], Sh("a", "true")), "a") with { IsAdopted = true, Worker = "w" };
+
+        foreach (string id in new[] { "", "kept" })
+        {
+            pool.Runs.Add(
+                new(order.Activity, order.Attempt, "w", new() { Run = id, Shape = new() { Resources = new() } }));
+            using IDisposable? lease = pool.Lease(order);
+            Assert.Equal(id == "", lease is null);
+        }
+
+        Assert.Empty(pool.Runs.On("w"));
+    }
+
+    private static ActivitySpec Gated(LendingAgent lender, string name) => Sh(
+        name,
+        $"f={lender.PathOf(name)}; echo before; [ $SWARM_ATTEMPT != 1 ] || {{ ln -s /proc/$$/cwd $f; "
+            + "until [ -e $f.gate ]; do sleep 0.1; done; }; echo after; echo $SWARM_ATTEMPT > x",
+        "x");
+
+    private static bool Runs(LendingAgent lender, string name) => Directory.Exists(lender.PathOf(name));
+
+    private sealed class JumpingTime : TimeProvider
+    {
+        internal TimeSpan Jump { get; set; }
+
+        public override long GetTimestamp() => base.GetTimestamp() + (long)(Jump.TotalSeconds * TimestampFrequency);
+    }
+}
