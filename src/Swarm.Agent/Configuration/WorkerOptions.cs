@@ -14,8 +14,8 @@ public sealed record WorkerOptions
     public bool Only { get; init; }
 
     /// <summary>
-    /// How long a worker may be silent before its attempts run elsewhere. Default 1 minute. A longer time rides out
-    /// longer outages of the network.
+    /// How long a worker may be silent before it counts as unreachable. Default 1 minute. Its short attempts then run
+    /// elsewhere, and the others wait for their lease.
     /// </summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromMinutes(1);
 

@@ -48,7 +48,8 @@ internal static class ListCommand
             new("files", "files", one => Cell.Of(one.IsShared ? "shared" : "copied")),
             new("remainingMicros", "ends in", one => Cell.Of(one.Remaining), IsNumber: true),
             new("owner", "owner", one => Cell.Of(one.Owner)),
-            new("token", "token", one => Cell.Of(one.Token))))
+            new("token", "token", one => Cell.Of(one.Token)),
+            new("note", "note", one => Cell.Reason(one.Note))))
         .Table("allocations", "allocations", Grid.Of(
             all.Allocations,
             new Column<WorkerReport.Allocation>("name", "name", one => Cell.Of(one.Name)),

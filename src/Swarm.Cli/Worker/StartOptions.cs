@@ -25,7 +25,7 @@ internal sealed class StartOptions
     private readonly Option<string?> _idle =
         Text("--idle", "DURATION", "How long it stays without work (default: its group's setting, 5m)");
     private readonly Option<string?> _reconnect =
-        Text("--reconnect", "DURATION", "How long it tries to reach the agent (default: 5m)");
+        Text("--reconnect", "DURATION", "How long it tries to reach the agent while idle (default: 5m)");
     private readonly Option<string?> _scratch =
         Text("--scratch", "DIR", "Where it keeps copies of files (default: TMPDIR, or /tmp)");
     private readonly Option<string?> _cache =

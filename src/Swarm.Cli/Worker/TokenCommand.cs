@@ -31,9 +31,9 @@ internal static class TokenCommand
 
     internal static Command CreateRevoke(CommandBinder binder)
     {
-        Argument<string> id = new("ID") { Description = "A token or an allocation of 'swarm worker list'" };
+        Argument<string> id = new("ID") { Description = "A token, allocation or worker of 'swarm worker list'" };
         return binder.Bind(
-            new Command("revoke", "End a token or an allocation. The attempts of its workers run elsewhere") { id },
+            new Command("revoke", "End a token, an allocation or a worker. Their attempts run elsewhere") { id },
             parsed => parsed.GetRequiredValue(id) is { Length: > 0 } text
                 ? text : throw new FormatException("The ID is empty. See 'swarm worker list'."),
             async (name, context, cancellationToken) =>

@@ -13,7 +13,7 @@ internal sealed record WorkerReport(
 
     internal sealed record Worker(
         string Name, string Group, Resources Resources, string Owner, bool IsShared, string Token, int Attempts,
-        TimeSpan Remaining);
+        TimeSpan Remaining, string Note);
 
     internal sealed record Allocation(string Name, string Group, string Job, string State, string Note);
 

@@ -21,7 +21,8 @@ internal sealed class WorkerClient(FailoverConnection connection)
             [
                 .. reply.Workers.Select(one => new WorkerReport.Worker(
                     one.Name, one.Shape.Group, ModelCodec.Decode(one.Shape.Resources), one.Shape.Owner,
-                    one.Shape.IsShared, one.Token, one.Attempts, TimeSpan.FromMicroseconds(one.RemainingMicros))),
+                    one.Shape.IsShared, one.Token, one.Attempts, TimeSpan.FromMicroseconds(one.RemainingMicros),
+                    one.Note)),
             ],
             [
                 .. reply.Allocations.Select(

@@ -24,6 +24,19 @@ internal sealed class WorkerRequestHandler(
         i < options.Workers.Groups.Count || (i == 0 && options.Workers.Only) || group.Workers > 0
         || group.UsedCoreHours + group.IdleCoreHours > 0);
 
+    private IEnumerable<Row.Worker> Unreachable => pool.Runs.GetAbsent().GroupBy(run => run.Worker)
+        .ExceptBy(pool.Sessions.Select(one => one.Name), runs => runs.Key)
+        .OrderBy(runs => runs.Key, StringComparer.Ordinal).Select(runs => new Row.Worker
+        {
+            Name = runs.Key,
+            Shape = runs.First().Place.Shape,
+            Token = runs.First().Place.Grant,
+            Attempts = runs.Count(),
+            BusyMilliCores = runs.Sum(run => run.MilliCores),
+            Note = runs.Max(run => run.AwaitedUntil) is { } until
+                ? LeaseNote.Of(until.ToUnixTimeMilliseconds() * 1000, "") : "unreachable",
+        });
+
     internal V1.ListWorkersReply List(bool showsTokens) => new()
     {
         Groups = { Groups },
@@ -38,6 +51,7 @@ internal sealed class WorkerRequestHandler(
                 BusyMilliCores = one.BusyMilliCores,
                 RemainingMicros = one.RemainingMicros,
             }),
+            Unreachable,
         },
         Allocations =
         {
@@ -122,10 +136,11 @@ internal sealed class WorkerRequestHandler(
         {
             await allocation.Ending.CancelAsync();
         }
-        else
+        else if (grants.Find(id) is not null || !pool.TryGiveUp(id))
         {
             grants.Remove(grants.Find(id)?.Id ?? throw Bad(
-                $"{options.Name} has no token or allocation '{Printable.Of(id, 20)}'; see 'swarm worker list'"));
+                $"{options.Name} has no token, allocation or worker '{Printable.Of(id, 64)}'; "
+                + "see 'swarm worker list'"));
             pool.DismissRevoked();
         }
 
