@@ -53,7 +53,8 @@ internal sealed class S3Session(
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
             throw late.IsCancellationRequested
-                ? Failure(ErrorCode.TransferFailed, $"no progress for {limit.TotalSeconds} s", null, Outage.SilentServer)
+                ? Failure(
+                    ErrorCode.TransferFailed, $"no progress for {limit.TotalSeconds} s", null, Outage.SilentServer)
                 : Translate(failure);
         }
 

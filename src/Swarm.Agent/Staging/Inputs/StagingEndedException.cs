@@ -20,6 +20,7 @@ internal sealed class StagingEndedException(ActivityOutcome outcome) : Exception
         new(new ActivityOutcome.Failed(code, message, RunFigures.None) { Outage = outage });
 
     /// <summary>The attempt is released for requeueing.</summary>
-    internal static StagingEndedException Released(ErrorCode code, string message, int producer, Outage? outage = null) =>
+    internal static StagingEndedException Released(
+        ErrorCode code, string message, int producer, Outage? outage = null) =>
         new(new ActivityOutcome.Released(code, message, producer) { Outage = outage });
 }
