@@ -49,6 +49,7 @@ nav:
       - authors/scheduling.md
       - authors/data.md
       - authors/external-data.md
+      - authors/waiting.md
       - authors/sites.md
       - authors/limits.md
       - authors/environments.md
@@ -80,6 +81,7 @@ nav:
       - operators/workers.md
       - operators/pilots.md
       - operators/monitoring.md
+      - operators/outages.md
       - operators/upgrade.md
       - operators/backup.md
       - operators/troubleshooting.md
@@ -92,6 +94,7 @@ nav:
       - reference/sdk.md
       - reference/sub-campaigns.md
       - reference/grpc.md
+      - reference/limits.md
       - reference/error-codes.md
       - reference/exit-codes.md
       - reference/metrics.md
@@ -107,6 +110,7 @@ nav:
   - Design:
       - design/architecture.md
       - design/attempts.md
+      - design/waiting.md
       - design/protocol.md
       - design/membership.md
       - design/replication.md
