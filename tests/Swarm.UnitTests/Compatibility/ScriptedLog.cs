@@ -98,6 +98,11 @@ internal sealed class ScriptedLog
             script.AddWorkers();
         }
 
+        if (protocol >= ProtocolVersion.Leases)
+        {
+            script.AddLease();
+        }
+
         script.AddMembership();
         if (protocol >= ProtocolVersion.Takeover)
         {
@@ -424,6 +429,19 @@ internal sealed class ScriptedLog
         Assert.True(MissingInputs.IsMissing(campaign, 2, 6));
         TakeSnapshot();
         _log.Run(graph, 6, _b, new ActivityOutcome.Succeeded(Files(6), Figures(6) with { Environment = "bwa=0.7" }));
+        TakeSnapshot();
+    }
+
+    private void AddLease()
+    {
+        MemberKey away = _log.Join("away", s_offer);
+        _log.Install([_a, _b], _a, away, _b);
+        CampaignRecord campaign = Submit("leased", null, [Step("long") with { Lease = TimeSpan.FromHours(7) }]);
+        (ActivityId activity, Attempt attempt) = _log.Assign(campaign.Graph, 0, away);
+        Append("away", new LogEntry.Running(away, [new(activity, attempt, ActivityState.StagingIn)]));
+        Append("away", new LogEntry.Running(away, [new(activity, attempt, ActivityState.Running, "job 8")]));
+        Append("away", new LogEntry.Leaving(away.Incarnation) { IsRestart = true });
+        _log.Install([_a, away, _b], _a, _b);
         TakeSnapshot();
     }
 
