@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Swarm.Protocol.V1;
 using Swarm.Simulation;
 using Swarm.Tests;
@@ -22,6 +23,14 @@ public sealed class ReleasedFormatTests : IDisposable
         byte[] released = ReleasedFixture.Calls.Where(call => call.Method == "/swarm.v1.Control/Submit")
             .Select(call => SubmitRequest.Parser.ParseFrom(call.Messages[0]).Campaign.ToByteArray())
             .Single(bytes => Campaign.Parser.ParseFrom(bytes).Name == name);
+        if (name == "every-method")
+        {
+            // The released SDK discarded a .LeavesIn folder without declared outputs. That is the only difference.
+            Campaign corrected = Campaign.Parser.ParseFrom(released);
+            Assert.Equal(released, corrected.ToByteArray());
+            corrected.Activities.Single(activity => activity.Name == "run").Outputs.Add("@agentdir/results");
+            released = corrected.ToByteArray();
+        }
 
         byte[] today = (await SampleCampaigns.Build(name, _folder).FreezeAsync(default)).Bytes.ToArray();
 
