@@ -67,7 +67,7 @@ public sealed class ResultWarningTests
         Assert.Equal(
             ["both", "old"], Directory.GetFiles(folder.Below("out", "make", "d")).Select(Path.GetFileName).Order());
         await Assert.ThrowsAsync<SwarmException>(() => SaveAsync(second, "fresh"));
-        Assert.Empty(warnings);
+        Assert.Matches("/out' also holds what is not a result of this run: .*d/both.*d/old", Assert.Single(warnings));
         Finding finding = Assert.Single(await AnalyzeAsync(client, second));
         Assert.Equal(("outputs-lost", "beta"), (finding.Rule, finding.Agent));
         Assert.Contains($"swarm campaign retry {second.Id}", finding.NextSteps.Select(step => step.Command));

@@ -179,9 +179,10 @@ public sealed class ContainerRuntimeTests : IAsyncLifetime, IDisposable
         string[] names = ["m.txt", "with space", "a,b:c", "quote\"d", "ref/genome.fa"];
         Array.ForEach(names, name => alpha.Write($"raw/{name}", "original\n"));
         ActivitySpec spec = Inside("shell", """
-            for file in m.txt 'with space' ref/genome.fa ref/new; do
+            for file in m.txt 'with space' ref/genome.fa; do
               if (echo edited >> "$file") 2>/dev/null; then exit 3; fi
             done
+            echo index > ref/new || exit 4
             cat - m.txt 'with space' a,b:c 'quote"d' ref/genome.fa; echo note >&2
             """);
         spec = spec with
@@ -204,6 +205,8 @@ public sealed class ContainerRuntimeTests : IAsyncLifetime, IDisposable
             await site.Succeed(order);
             Assert.Equal(string.Concat(Enumerable.Repeat("original\n", 6)) + "note\n", Made(site, order));
         }
+
+        Assert.False(File.Exists(Path.Combine(alpha.Root, "raw", "ref", "new")));
     }
 
     [RequiresTool("podman", "runc")]
