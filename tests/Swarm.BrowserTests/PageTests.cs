@@ -72,7 +72,7 @@ public sealed class PageTests(DashboardFixture fixture)
         await tab.Page.Keyboard.PressAsync("t");
         await tab.Expect("body").ToHaveCSSAsync("background-color", "rgb(14, 17, 24)");
         await tab.Page.Keyboard.PressAsync("2");
-        await tab.Page.WaitForURLAsync("**/activities");
+        await tab.WaitForPageAsync("/activities");
         await tab.Expect("html").ToHaveAttributeAsync("data-theme", "dark");
 
         await tab.Page.Keyboard.PressAsync("/");
@@ -183,7 +183,7 @@ public sealed class PageTests(DashboardFixture fixture)
             ["✓ 1 completed", "– 1 skipped", "– 1 skipped", "✓ 1 completed"]);
         await tab.AssertAccessibleAsync();
         await tab.Page.Locator(".cell.failed").Last.ClickAsync();
-        await tab.Page.WaitForURLAsync($"**/{first}/activities?kind=call");
+        await tab.WaitForPageAsync($"/{first}/activities?kind=call");
         await tab.Expect("tbody .badge").ToHaveTextAsync("✕ Failed");
 
         (await fixture.Swarm.RunAsync("campaign", "delete", first)).AssertSuccess();

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Text.RegularExpressions;
 using Deque.AxeCore.Commons;
 using Deque.AxeCore.Playwright;
 using Microsoft.Playwright;
@@ -37,6 +38,14 @@ internal sealed class Tab : IAsyncDisposable
     internal Task GoAsync(string path) => Page.GotoAsync(new Uri(_origin, path).AbsoluteUri);
 
     internal ILocatorAssertions Expect(string selector) => Assertions.Expect(Page.Locator(selector));
+
+    /// <summary>Waits for a state of the page. A wait for the navigation itself may begin just after that.</summary>
+    internal async Task WaitForPageAsync(string urlEnd)
+    {
+        await Assertions.Expect(Page).ToHaveURLAsync(new Regex(Regex.Escape(urlEnd) + "$"));
+        await Page.EvaluateAsync(
+            "document.readyState === 'complete' || new Promise(done => addEventListener('load', () => done()))");
+    }
 
     /// <summary>Asserts that axe finds no violation in the light theme, and no low contrast in the dark one.</summary>
     internal async Task AssertAccessibleAsync()
