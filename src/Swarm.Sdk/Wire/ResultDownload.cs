@@ -188,11 +188,10 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
         HashSet<SavedResult> savedEarly = [.. _update.Saved];
         foreach (SavedResult file in others)
         {
-            // The error says that an activity that cannot be saved keeps its earlier folder.
+            // An activity that cannot be saved keeps its earlier files, which are all named.
             if (now.Find(file.Activity)?.Index is { } index
                 && (_missing.ContainsKey(index) || _unwritten.ContainsKey(index)))
             {
-                valid.UnionWith(RefPath.IsWithin(file.Path, file.Activity) ? [file.Path] : []);
                 continue;
             }
 
