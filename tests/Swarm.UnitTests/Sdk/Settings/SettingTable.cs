@@ -55,6 +55,8 @@ internal static class SettingTable
             spec => spec.Resources == new Resources(2000, 1 << 30, 1)),
         new("+R+++++++++", "Within/1", (it, _) => it.Within(s_hour), spec => spec.TimeLimit == s_hour),
         new("+++++++++++", "Takes/1", (it, _) => it.Takes(2 * s_hour), spec => spec.ExpectedTime == 2 * s_hour),
+        new("+R+++++++++", "Lease/1", (it, _) => it.Lease(s_hour), spec => spec.Lease == s_hour),
+        new("+R+++++++++", "WaitsUpTo/1", (it, _) => it.WaitsUpTo(s_hour), spec => spec.WaitLimit == s_hour),
         new("+++++++++h+", "After/1", (it, other) => it.After(other), spec => spec.After.Contains("other")),
         new("+++++++++h+", "Priority/1", (it, _) => it.Priority(3), spec => spec.Priority == 3),
         new("+R+++++++h+", "Limit/2", (it, _) => it.Limit("z", 1), spec => spec.Limits is [{ Name: "z", Max: 1 }]),
