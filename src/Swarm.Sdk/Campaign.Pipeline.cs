@@ -32,6 +32,8 @@ public sealed partial class Campaign
     /// <summary>The full paths of its sheets.</summary>
     internal List<string> Sheets { get; } = [];
 
+    internal TypedTexts Typed { get; } = new();
+
     /// <summary>The campaign itself, or the one that this body belongs to.</summary>
     internal Campaign Root => Parent?.Root ?? this;
 
@@ -43,7 +45,7 @@ public sealed partial class Campaign
     /// <param name="description">What <c>--help</c> says about it.</param>
     /// <returns>Its value. If that is missing or wrong, a stand-in; dispatch then reports all such problems.</returns>
     public T Parameter<T>(string name, string description) =>
-        (T)Declared().Add(new ParameterDraft(name, description, typeof(T), IsRequired: true, null))!;
+        (T)Declare(new ParameterDraft(name, description, typeof(T), IsRequired: true, null))!;
 
     /// <summary>Declares a parameter with a default.</summary>
     /// <typeparam name="T">As for a parameter without one.</typeparam>
@@ -51,7 +53,7 @@ public sealed partial class Campaign
     /// <param name="description">What <c>--help</c> says about it.</param>
     /// <param name="defaultValue">Its value unless the user gives another; it may be null.</param>
     public T Parameter<T>(string name, string description, T defaultValue) =>
-        (T)Declared().Add(new ParameterDraft(name, description, typeof(T), IsRequired: false, defaultValue))!;
+        (T)Declare(new ParameterDraft(name, description, typeof(T), IsRequired: false, defaultValue))!;
 
     /// <summary>Reads a sample sheet: a CSV or TSV file whose first row names the columns, or Illumina's.</summary>
     /// <param name="path">Its path; a relative one starts at the folder of the campaign file.</param>
@@ -68,6 +70,7 @@ public sealed partial class Campaign
         string full = CampaignFolder.Of(File).Resolve(path);
         SampleSheet sheet = SheetReader.Read(full, path, section);
         Root.Sheets.Add(full);
+        Root.Typed.Add(sheet.SelectMany(row => row.Cells));
         Root.Warnings.AddRange(SheetChecks.WarningsFor(sheet).Concat(SheetChecks.WarningsForPlace(path, full)));
         return sheet;
     }
@@ -107,5 +110,14 @@ public sealed partial class Campaign
         return _byName.GetValueOrDefault(name) ?? Parent?.Find(name);
     }
 
-    private ParameterSet Declared() => Root.Parameters ??= new ParameterSet(Root.Name, Root.Launch);
+    private object? Declare(ParameterDraft parameter)
+    {
+        object? value = (Root.Parameters ??= new ParameterSet(Root.Name, Root.Launch)).Add(parameter);
+        if (!ReferenceEquals(value, parameter.Default))
+        {
+            Root.Typed.Add((value as object?[] ?? [value]).OfType<string>());
+        }
+
+        return value;
+    }
 }

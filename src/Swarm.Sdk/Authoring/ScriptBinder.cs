@@ -83,7 +83,7 @@ internal sealed class ScriptBinder(Campaign campaign)
         StepFile file => new(Declare(file)),
         Input input => new(inputs.Add(input), input.IsIfCompleted),
         IFormattable value => new(ScriptValues.TextOf(value, format == StepScript.Raw ? null : format)),
-        _ => new(item.ToString() ?? ""),
+        _ => campaign.Root.Typed.WordOf(item.ToString() ?? ""),
     };
 
     private string Declare(StepFile file)

@@ -84,7 +84,7 @@ internal sealed class ScriptText
             bool mayBeMissing = words[start].MayBeMissing;
             end = Array.FindIndex(words, start, word => word.MayBeMissing != mayBeMissing);
             end = end < 0 ? words.Length : end;
-            string run = ShellWords.Join(words[start..end].Select(word => word.Text));
+            string run = string.Join(' ', words[start..end].Select(one => one.Literal ?? ShellWords.Quote(one.Text)));
             code.Append(mayBeMissing
                 ? $"for swarm_file in {run}; do [ ! -e \"$swarm_file\" ] || {list}+=(\"$swarm_file\"); done; "
                 : $"{list}+=({run}); ");
@@ -97,7 +97,7 @@ internal sealed class ScriptText
     private string Embed(ScriptWord[] words)
     {
         StringBuilder? file = words.Length > 1 && _listCode is not null && words.All(IsFinal) ? _listCode : null;
-        if (file is null && !words.Any(word => word.MayBeMissing))
+        if (file is null && !words.Any(word => word.MayBeMissing || word.Literal is not null))
         {
             // In "echo 2>f" the number would be a file descriptor.
             bool isDescriptor = _quoting.IsUnquoted(_position) && _outline.AsSpan(_position + 1) is ['<' or '>', ..]

@@ -54,6 +54,29 @@ public sealed class StepScriptTests : IDisposable
         Assert.Equal([Odd, "1\n2"], spec.Environment.Values);
     }
 
+    [Theory]
+    [InlineData("activity://make/x")]
+    [InlineData("it's activity://s/x")]
+    [InlineData("%%1.key%%")]
+    [InlineData("local:///.swarm/trigger/input")]
+    public async Task A_parameter_that_looks_like_a_reference_stays_text(string typed)
+    {
+        Campaign campaign = _folder.Start(new() { Arguments = ["--v", typed] });
+        string value = campaign.Parameter<string>("v", "");
+        campaign.Step("make").Bash($"touch {Out("x")}");
+        campaign.Step("s").Bash($"printf '%s|' {value} \"{value}\" '{"-" + value}'");
+
+        ActivitySpec spec = (await GraphOf(campaign)).Activities[1];
+
+        System.Diagnostics.ProcessStartInfo start = new("/bin/bash", ["-c", ScriptOf(spec)])
+        {
+            RedirectStandardOutput = true,
+        };
+        using System.Diagnostics.Process bash = System.Diagnostics.Process.Start(start)!;
+        Assert.Equal($"{typed}|{typed}|-{typed}|", await bash.StandardOutput.ReadToEndAsync());
+        Assert.Empty(spec.Inputs);
+    }
+
     [Fact]
     public async Task An_option_is_left_out_with_its_missing_value()
     {
