@@ -18,7 +18,23 @@ public sealed class FullLogTests
             }
         }
 
-        Assert.InRange(new FileInfo($"{disk.Path}/out").Length, 1 << 20, (1 << 20) + 100);
-        Assert.EndsWith("for the whole log]\n", File.ReadAllText($"{disk.Path}/out"), StringComparison.Ordinal);
+        Assert.InRange(new FileInfo($"{disk.Path}/out").Length, 2 << 20, 5 << 20);
+        Assert.StartsWith("\n[swarm: cut", File.ReadAllText($"{disk.Path}/out")[(1 << 20)..], StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(3, "xxxlater")]
+    [InlineData(2 << 20, "\n[swarm: cut here, because the disk had no room for the whole log]\nlater")]
+    public void A_log_goes_on_when_it_can_be_written_again(int refusedBytes, string expected)
+    {
+        using TempFolder folder = new();
+        DirectoryInfo obstacle = Directory.CreateDirectory(folder.Below("out"));
+        using LogFile log = new(obstacle.FullName, long.MaxValue);
+        log.Append([.. Enumerable.Repeat((byte)'x', refusedBytes)]);
+        obstacle.Delete();
+
+        log.Append("later"u8);
+
+        Assert.Equal((expected, refusedBytes > 3), (File.ReadAllText(obstacle.FullName), log.IsCut));
     }
 }

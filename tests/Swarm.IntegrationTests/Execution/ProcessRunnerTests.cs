@@ -57,7 +57,7 @@ public sealed class ProcessRunnerTests : IDisposable
         ProcessResult result = await Run("sh", "-c", "echo one; echo two");
 
         Assert.Equal((ProcessEnd.Exited, 0), (result.End, result.ExitCode));
-        Assert.Contains("the log ends here", result.OutputTail, StringComparison.Ordinal);
+        Assert.Contains("the log is incomplete", result.OutputTail, StringComparison.Ordinal);
     }
 
     [Theory]

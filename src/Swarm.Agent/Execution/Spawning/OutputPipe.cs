@@ -1,5 +1,3 @@
-using System.Text;
-using Microsoft.Win32.SafeHandles;
 using Swarm.Agent.Platform;
 
 namespace Swarm.Agent.Execution.Spawning;
@@ -16,15 +14,12 @@ internal sealed class OutputPipe(int descriptor, string? path, long capBytes, in
 {
     // More than a pipe's capacity. Further output from a daemonized process is not awaited.
     private const int MaxDrainBytes = 1 << 20;
-    private const int KeptOnFullDiskBytes = 1 << 20;
 
     private readonly TailBuffer _tail = new(tailBytes);
-    private SafeFileHandle? _file;
-    private long _written;
-    private bool _isCut = path is null;
+    private readonly LogFile? _file = path is null ? null : new(path, capBytes);
 
     /// <summary>Whether the file is missing some output. False if no file was requested.</summary>
-    internal bool IsFileCut => _isCut && path is not null;
+    internal bool IsFileCut => _file is { IsCut: true };
 
     /// <summary>Sees all output, also beyond the cap.</summary>
     internal LineMatcher? Lines { get; init; }
@@ -36,7 +31,7 @@ internal sealed class OutputPipe(int descriptor, string? path, long capBytes, in
     internal int Descriptor { get; } = descriptor;
 
     /// <summary>The tail of the output.</summary>
-    internal string Tail => _tail.ToString();
+    internal string Tail => _tail + (_file?.Failure is { } why ? $"\n[swarm: the log is incomplete: {why}]\n" : "");
 
     /// <inheritdoc/>
     public void Dispose()
@@ -92,63 +87,6 @@ internal sealed class OutputPipe(int descriptor, string? path, long capBytes, in
 
         _tail.Add(bytes);
         Lines?.Add(bytes);
-        if (_isCut)
-        {
-            return;
-        }
-
-        try
-        {
-            int part = (int)Math.Min(bytes.Length, capBytes - _written);
-            Write(bytes[..part]);
-            if (part < bytes.Length)
-            {
-                Cut($"cut after {capBytes} bytes");
-            }
-        }
-        catch (Exception full) when (full is IOException or UnauthorizedAccessException)
-        {
-            // Losing the log must not fail the program. Further output goes only to the tail.
-            _isCut = true;
-            _tail.Add(Encoding.UTF8.GetBytes($"\n[swarm: the log ends here: {full.Message}]\n"));
-            GiveSpaceBack();
-        }
-    }
-
-    // Logs stay until their campaign is deleted, so one that has filled the disk would fail all later work.
-    private void GiveSpaceBack()
-    {
-        if (_written <= KeptOnFullDiskBytes)
-        {
-            return;
-        }
-
-        try
-        {
-            RandomAccess.SetLength(_file!, _written = KeptOnFullDiskBytes);
-            Cut("cut here, because the disk had no room for the whole log");
-        }
-        catch (IOException)
-        {
-            // The tail already says that the log is incomplete.
-        }
-    }
-
-    private void Cut(string why)
-    {
-        _isCut = true;
-        Write(Encoding.UTF8.GetBytes($"\n[swarm: {why}]\n"));
-    }
-
-    private void Write(ReadOnlySpan<byte> bytes)
-    {
-        if (_file is null)
-        {
-            Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(path!))!);
-            _file = File.OpenHandle(path!, FileMode.Create, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
-        }
-
-        RandomAccess.Write(_file, bytes, _written);
-        _written += bytes.Length;
+        _file?.Append(bytes);
     }
 }
