@@ -155,6 +155,11 @@ public sealed class StepContractTests(TestPrograms programs, ITestOutputHelper o
 
         Assert.Equal("1\n", File.ReadAllText(home.File("d/small")));
         Assert.Equal("d/large\n", File.ReadAllText(home.File("out/links")));
+
+        home.File("c.cs", File.ReadAllText(home.File("c.cs")).Replace("e/small", "e/large", StringComparison.Ordinal));
+        CommandResult unlocked = await swarm.RunAsync("campaign", "run", "c.cs");
+        Assert.Equal(1, unlocked.ExitCode);
+        Assert.Contains("unlocked", unlocked.Output, StringComparison.Ordinal);
     }
 
     private async Task CheckOnWorkerAsync(params string[] flags)

@@ -52,4 +52,7 @@ internal readonly record struct FileStat(
 
     /// <summary>Whether any write bit is set.</summary>
     internal bool IsWritable => (Mode & 0x92) != 0;
+
+    /// <summary>Whether its owner has all the permissions that another mode gives.</summary>
+    internal bool Grants(ushort mode) => (mode & PrivateFolder & ~Mode) == 0;
 }

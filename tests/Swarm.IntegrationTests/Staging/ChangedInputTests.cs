@@ -42,6 +42,26 @@ public sealed class ChangedInputTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData("touch d", true)]
+    [InlineData("chmod 0 d", true)]
+    [InlineData("chmod +x d", false)]
+    public async Task Readers_are_warned_of_a_new_time_or_a_lost_permission(string change, bool warns)
+    {
+        string gate = $"{_site.Root}/gate";
+        RunOrder first = await OrderAsync(Sh("read", $"mkfifo {gate} {gate}.2; touch {gate}.ready; cat {gate}"));
+        RunOrder second = await OrderAsync(Sh("read", $"{change}; : > {gate}; cat {gate}.2"));
+        Task<ActivityOutcome> reading = _site.Start(first);
+        await Execution.TempFolder.WaitForFileAsync($"{gate}.ready");
+
+        Task<OutputManifest> changing = _site.Succeed(second);
+
+        string warning = Assert.IsType<ActivityOutcome.Succeeded>(await reading).Warning;
+        await _site.Succeed(Single(Sh("open", $": > {gate}.2")));
+        await changing;
+        Assert.Equal(warns, warning.StartsWith("the time or mode of its input 'd'", StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_map_does_not_keep_its_elements(bool wasUnchecked)

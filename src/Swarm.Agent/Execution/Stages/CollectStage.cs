@@ -59,7 +59,7 @@ internal sealed class CollectStage(AttemptScope attempt)
         StoredOutputs stored = await StoreAsync(ran, wait, cancellationToken);
 
         // An output may be a renamed or linked input, which its other readers can change until it is stored.
-        await ran.Staged.Inputs.Watch.RequireUnchangedAsync();
+        string sharingWarning = await ran.Staged.Inputs.Watch.RequireUnchangedAsync();
         IReadOnlyList<OutputFile> files = await RemadeOutputs.AsBeforeAsync(
             stored.Files, attempt.Order.EarlierOutputs, list => Services.Fabric.ReadListAsync(list, cancellationToken));
         RecordedOutputs recorded = RecordedOutputs.None;
@@ -71,7 +71,8 @@ internal sealed class CollectStage(AttemptScope attempt)
         string inputWarning = changedInput is null ? ""
             : $"its input '{Printable.Of(changedInput, MaxPathLength)}' changed while it ran, so it may have read two "
                 + "versions; --resume runs it again";
-        string[] warnings = [ran.PluginWarning, ran.ProcessWarning, inputWarning, .. ran.Staged.Inputs.Warnings];
+        string[] warnings =
+            [ran.PluginWarning, ran.ProcessWarning, inputWarning, sharingWarning, .. ran.Staged.Inputs.Warnings];
         return new CollectedOutputs(files, recorded, reuseKey, provenance, warnings, start);
     }
 

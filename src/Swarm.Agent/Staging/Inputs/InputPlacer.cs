@@ -64,6 +64,11 @@ internal sealed class InputPlacer(
 
         IEnumerable<PlannedFile> all = plans.SelectMany(files => files);
         InputLayout layout = InputLayout.Record(workspace, _mounts, all.Select(file => file.Target));
+        foreach (Item linked in items.Where(item => item.Way == InputForm.SymbolicLink))
+        {
+            watch.AddProtected(linked.File);
+        }
+
         watch.Begin(items
             .Where(item => item.Way is not (InputForm.WritableCopy or InputForm.ReadOnlyCopy))
             .Select(item => (item.File, SharedCopyOf(item.File))));

@@ -8,7 +8,7 @@ using Swarm.Agent.Storage.Workspaces;
 namespace Swarm.Agent.Staging.Inputs;
 
 /// <summary>
-/// Watches the inputs that one attempt shares with others, and finds one that was changed. They are hard links, or
+/// Watches the inputs that one attempt shares with others, and finds one that was changed. They are links, or
 /// a trigger's original files.
 /// </summary>
 internal sealed class InputWatch(Workspace workspace, DiskContentStore store, SharedModes modes, TimeProvider time)
@@ -18,6 +18,7 @@ internal sealed class InputWatch(Workspace workspace, DiskContentStore store, Sh
     private readonly List<SharedInput> _linked = [];
     private readonly ConcurrentQueue<SharedCopies.Copy> _held = [];
     private readonly List<OriginalInput> _originals = [];
+    private readonly List<(PlannedFile File, ulong Inode)> _protected = [];
     private SharedInput? _changed;
     private bool _isChecked;
 
@@ -28,6 +29,8 @@ internal sealed class InputWatch(Workspace workspace, DiskContentStore store, Sh
     internal IReadOnlyList<SharedInput> Linked => _linked;
 
     internal IReadOnlyList<OriginalInput> Originals => _originals;
+
+    internal bool HasLinks => _linked.Count + _protected.Count > 0;
 
     /// <summary>Lists linked inputs for a later attempt that takes over this one's job or map elements.</summary>
     internal static void Save(string runFolder, IReadOnlyList<SharedInput> linked)
@@ -41,6 +44,10 @@ internal sealed class InputWatch(Workspace workspace, DiskContentStore store, Sh
     }
 
     internal void AddOriginal(OriginalInput original) => _originals.Add(original);
+
+    /// <summary>Adds a write-protected original that is reached by a symbolic link.</summary>
+    internal void AddProtected(PlannedFile file) =>
+        _protected.Add((file, FileCalls.Stat(file.LocalPath!, follow: false)?.Inode ?? 0));
 
     /// <summary>Keeps a shared copy until <see cref="EndAsync"/>.</summary>
     internal void Hold(SharedCopies.Copy copy) => _held.Enqueue(copy);
@@ -91,19 +98,31 @@ internal sealed class InputWatch(Workspace workspace, DiskContentStore store, Sh
     {
         _linked.AddRange(earlier._linked);
         _originals.AddRange(earlier._originals);
+        _protected.AddRange(earlier._protected);
         _changed = earlier._changed;
         Array.ForEach([.. earlier._held], Hold);
     }
 
     /// <summary>Checks the inputs of a program that has succeeded.</summary>
+    /// <returns>A warning, or an empty text.</returns>
     /// <exception cref="SwarmException">One was changed.</exception>
-    internal async Task RequireUnchangedAsync()
+    internal async ValueTask<string> RequireUnchangedAsync()
     {
         if (_originals.Find(original => !original.IsUnchanged()) is { } changed)
         {
             throw FiredVersions.Changed(workspace.Order.Spec.Inputs[changed.Index].Ref);
         }
 
+        if (_protected.Find(one => FileCalls.Stat(one.File.LocalPath!, follow: false)?.Inode == one.Inode
+            && !one.File.IsSourceUnchanged() && FileCalls.MayWrite(one.File.LocalPath!)).File is { } unlocked)
+        {
+            throw new SwarmException(
+                ErrorCode.OutputRejected,
+                $"'{Printable.Of(unlocked.LocalPath!, 300)}' was unlocked and changed while its input was a link to "
+                + "it; check that file, and use .Writable() to change an input or a copy of it");
+        }
+
+        SharedInput? disturbed = _linked.Find(one => one.WasDisturbed(workspace.PathOf(one.Name)));
         await FinishAsync();
         if (_changed is { } input)
         {
@@ -112,6 +131,10 @@ internal sealed class InputWatch(Workspace workspace, DiskContentStore store, Sh
                 $"the shared input '{Printable.Of(input.Name)}' was changed in place, by this activity or another that "
                 + "read it meanwhile; ask for a private copy with .Writable() wherever it is changed");
         }
+
+        return disturbed is null ? ""
+            : $"the time or mode of its input '{Printable.Of(disturbed.Name)}' was changed while several activities "
+                + "shared it; use .Writable() in the one that runs 'touch' or 'chmod'";
     }
 
     /// <summary>Finds the changed inputs, and keeps them from later readers.</summary>
@@ -170,7 +193,8 @@ internal sealed class InputWatch(Workspace workspace, DiskContentStore store, Sh
 
     private void Add(string name, Digest digest, FileStat facts, SharedCopies.Copy? copy)
     {
-        _linked.Add(new(name, digest, facts.Inode, modes.AddReader(facts.Inode, facts.Permissions)) { Copy = copy });
+        ushort mode = modes.AddReader(facts.Inode, facts.Permissions);
+        _linked.Add(new(name, digest, facts.Inode, mode) { Copy = copy, WrittenNanos = facts.WrittenNanos });
         if (facts.SizeBytes > SmallFile.MaxBytes)
         {
             _linked[^1].BeginWatch(workspace.PathOf(name));

@@ -98,10 +98,16 @@ internal sealed class PlacementRules(
             return InputForm.WholeMount;
         }
 
-        return isLocal && sharing.MayLink && rest.Sum(file => file.SizeBytes) > HugeFactor * store.CheapCopyBytes
+        // Its owner can unlock a file through a link. That needs the author's mark, or a disk too small for a copy.
+        long bytes = rest.Sum(file => file.SizeBytes);
+        return isLocal && sharing.MayLink && bytes > HugeFactor * store.CheapCopyBytes
             && files.All(file => file.IsDirectory || !FileCalls.MayWrite(file.LocalPath!))
+            && (IsMarked(input) || !rest.Any(IsOwn) || bytes > DiskFailure.FreeBytes(store.Folders.Root) / 2)
                 ? InputForm.SymbolicLink : null;
     }
+
+    private bool IsOwn(PlannedFile file) =>
+        FileCalls.OwnerOf(file.LocalPath!)?.User == FileCalls.OwnerOf(store.Folders.Own)?.User;
 
     private bool IsWrittenTo(string top) => RefPath.IsWithin(workspace.OutputDir, top)
         || workspace.Outputs.Select(place => place.WorkPath)

@@ -40,7 +40,7 @@ internal sealed class SharedCopies(
             FileStat facts = StatusOf(blob);
             Digest key = KeyOf($"{blob} {facts.Inode}");
             return TryUse(key) ?? (facts.Links == 1 && _lent.TryAdd(facts.Inode, 1)
-                ? _current[key] = new Copy(key, blob, digest, facts.Inode) { IsLent = true } : null);
+                ? _current[key] = new Copy(key, blob, digest, facts.Inode) { IsLent = true, Mode = facts.Mode } : null);
         }
     }
 
@@ -143,11 +143,11 @@ internal sealed class SharedCopies(
                 return null;
             }
 
-            copy.Readers++;
+            copy.WasConcurrent = ++copy.Readers > 1;
         }
 
         if (FileCalls.Stat(copy.Path, follow: false) is { } facts && blobs.IsIntact(facts, copy.Digest)
-            && (facts.Mode & FileStat.OwnerReads) != 0)
+            && facts.Grants(copy.Mode))
         {
             return copy;
         }
@@ -179,7 +179,7 @@ internal sealed class SharedCopies(
             Digest digest = known ?? (await FileHasher.HashAsync(path, cancellationToken)).Digest;
             FileStat facts = StatusOf(path);
             blobs.Verified.Add(facts, digest);
-            return new Copy(key, path, digest, facts.Inode);
+            return new Copy(key, path, digest, facts.Inode) { Mode = facts.Mode };
         }
         catch
         {
@@ -219,7 +219,13 @@ internal sealed class SharedCopies(
         /// <summary>Whether it is the stored blob itself.</summary>
         internal bool IsLent { get; init; }
 
+        /// <summary>Its mode before any reader could change it.</summary>
+        internal ushort Mode { get; init; }
+
         internal int Readers { get; set; } = 1;
+
+        /// <summary>Whether it has had two readers at once since it was last unused.</summary>
+        internal bool WasConcurrent { get; set; }
 
         internal long ReleasedAt { get; set; }
     }
