@@ -52,6 +52,10 @@ public sealed class ReadOnlyInputTests : IAsyncLifetime
 
         Assert.NotEmpty(await WarningOfAsync("rm m.txt 2>&1"));
         Assert.Empty(await WarningOfAsync("echo opened m.txt read-only >&2"));
+        Assert.NotEmpty(await WarningOfAsync("seq 50000 >&2; rm m.txt || seq 50000 >&2"));
+        ActivitySpec map = Orders.Spec("map", ["sh", "-c", "rm m.txt; touch x"], "x", ("count", "2"));
+        Assert.NotEmpty(Assert.IsType<ActivityOutcome.Succeeded>(
+            await alpha.Start(Orders.Single(map with { Inputs = Reader("").Inputs }))).Warning);
 
         async Task<string> WarningOfAsync(string line) => Assert.IsType<ActivityOutcome.Succeeded>(
             await alpha.Start(Orders.Single(Reader($"{line} || true; touch seen inode")))).Warning;

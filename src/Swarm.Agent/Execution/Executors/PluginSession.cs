@@ -11,6 +11,7 @@ internal sealed class PluginSession
 {
     private readonly AttemptScope _attempt;
     private readonly RunProgress _progress;
+    private readonly RefusalLines _refusals = new();
     private GrowingOutputs? _growing;
     private ProgramKeys? _keys;
 
@@ -39,7 +40,8 @@ internal sealed class PluginSession
     internal PluginRequest RequestFor(StagedAttempt staged, IAttemptPrograms programs)
     {
         Secrets = staged.Secrets;
-        _keys = new ProgramKeys(programs, _attempt.Services.Time);
+        _keys = new ProgramKeys(
+            staged.Inputs.AreAnyShared ? _refusals.Watch(programs) : programs, _attempt.Services.Time);
         return new PluginRequest(staged, PluginContext.Of(_attempt, Plugin, staged, programs, _keys, _progress));
     }
 
@@ -87,8 +89,8 @@ internal sealed class PluginSession
     /// <summary>Makes the result of the run from the plugin's outcome, and records it.</summary>
     internal ProgramResult Evaluate(PluginOutcome outcome, StagedAttempt staged, IAttemptPrograms programs)
     {
-        ProgramResult result =
-            RunEvaluation.Of(_attempt, staged, programs, outcome, _progress.Since, _keys?.UnnoticedMicros ?? 0);
+        ProgramResult result = RunEvaluation.Of(
+            _attempt, staged, programs, outcome, _progress.Since, _keys?.UnnoticedMicros ?? 0, _refusals);
         ActivityOutcome.Failed? failed = result.Failure as ActivityOutcome.Failed;
 
         // A failed run that still has a handle must be canceled, and one that met an outage runs again anyway.
@@ -110,6 +112,9 @@ internal sealed class PluginSession
             ? new ProgramResult(staged, null) { PluginWarning = end.Message, ProcessWarning = end.ProcessWarning }
             : new ProgramResult(staged, _attempt.Failed(end.Code, end.Message));
     }
+
+    /// <inheritdoc cref="ProgramKeys.ExcludeWait"/>
+    internal void ExcludeWait() => _keys?.ExcludeWait();
 
     /// <summary>Notes that the run to reattach to is gone, and has left nothing for this attempt.</summary>
     internal void ForgetRun() => HasStarted = false;

@@ -16,7 +16,7 @@ internal static class RunEvaluation
     /// <param name="started">The timestamp at which the programs began to run.</param>
     internal static ProgramResult Of(
         AttemptScope attempt, StagedAttempt staged, IAttemptPrograms programs, PluginOutcome outcome, long started,
-        long unnoticedMicros)
+        long unnoticedMicros, RefusalLines refusals)
     {
         Workspace workspace = attempt.Workspace;
         RefusedWrites refused = new(staged.Inputs);
@@ -35,7 +35,7 @@ internal static class RunEvaluation
             return new ProgramResult(staged, FailureOf(attempt, outcome));
         }
 
-        if (refused.FindWarning() is { } warning)
+        if (refused.FindWarning(refusals) is { } warning)
         {
             string[] warnings = [.. staged.Inputs.Warnings, staged.Secrets.Mask(warning)];
             staged = staged with { Inputs = staged.Inputs with { Warnings = warnings } };

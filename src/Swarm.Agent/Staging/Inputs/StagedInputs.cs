@@ -22,6 +22,9 @@ internal sealed record StagedInputs(InputLayout Layout, InputWatch Watch)
     /// <summary>When staging began, in nanoseconds since 1970, if it followed other activities; otherwise 0.</summary>
     internal long BeganNanos { get; init; }
 
+    /// <summary>Whether any is mounted or linked.</summary>
+    internal bool AreAnyShared => Layout.Mounts.Count > 0 || Watch.HasLinks;
+
     /// <summary>What a workspace holds without staging: nothing, or what an earlier attempt has placed.</summary>
     internal static StagedInputs FoundIn(Workspace workspace, InputWatch watch) =>
         new(new InputLayout(workspace, []), watch);
