@@ -1,12 +1,12 @@
 name: Jobs of hours through outages, restarts and deaths
 description: The rules of 0.3.0 (protocol 18) end an attempt with its agent's membership. Protocol 20 has leases.
 
-agents: {count: 5, cores: 16}
+agents: {count: 5, cores: 12}
 workload:
-  jobs: 60
-  rate: 0.01
+  jobs: 48
+  rate: 0.1
   arrivals: poisson
-  duration: 1h..3h
+  duration: 2h..3h
   estimateError: 2x
 timeout: 36h
 
@@ -14,18 +14,18 @@ agreement: {protocol: 20}
 
 # A crash ends only the agent's process. A kill ends its jobs too.
 faults:
-  - {at: 15m, kind: partition, agents: 1, for: 5s}
-  - {at: 30m, kind: crash, agents: 2, for: 10s}
-  - {at: 45m, kind: partition, agents: 2, for: 30s}
-  - {at: 60m, kind: pause, agents: 1, for: 45s}
-  - {at: 75m, kind: partition, agents: 1, for: 10m}
-  - {at: 90m, kind: kill, agents: 1, for: 5m}
-  - {at: 105m, kind: crash, agents: 2, for: 1m}
-  - {at: 120m, kind: partition, agents: 2, for: 2m}
-  - {at: 135m, kind: pause, agents: 1, for: 5m}
-  - {at: 150m, kind: partition, agents: 2, for: 10m}
-  - {at: 165m, kind: crash, agents: 1, for: 5s}
-  - {at: 180m, kind: kill, agents: 1}
+  - {at: 10m, kind: partition, agents: 1, for: 5s}
+  - {at: 20m, kind: crash, agents: 2, for: 10s}
+  - {at: 30m, kind: partition, agents: 2, for: 30s}
+  - {at: 40m, kind: pause, agents: 1, for: 45s}
+  - {at: 50m, kind: partition, agents: 1, for: 10m}
+  - {at: 62m, kind: kill, agents: 1, for: 5m}
+  - {at: 70m, kind: crash, agents: 2, for: 1m}
+  - {at: 80m, kind: partition, agents: 2, for: 2m}
+  - {at: 90m, kind: pause, agents: 1, for: 5m}
+  - {at: 100m, kind: partition, agents: 2, for: 10m}
+  - {at: 115m, kind: crash, agents: 1, for: 5s}
+  - {at: 120m, kind: kill, agents: 1}
 
 sweep:
   agreement.protocol: [18, 20]

@@ -17,6 +17,7 @@ internal static class ResultReports
         [Metric.Wait] = "wait s",
         [Metric.Detection] = "detection s",
         [Metric.Recovery] = "recovery s",
+        [Metric.LostWork] = "lost %",
         [Metric.Diameter] = "diameter ms",
         [Metric.DiameterRatio] = "to bound",
     };
