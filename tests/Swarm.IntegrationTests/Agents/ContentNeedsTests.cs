@@ -111,7 +111,7 @@ public sealed class ContentNeedsTests
             [],
             [
                 .. Enumerable.Range(0, 6).Select(i => Orders.Sh($"make{i}", "head -c 1048576 /dev/urandom > x", "x")
-                    with { After = i == 0 ? [] : [$"make{i - 1}"] }),
+                    with { After = i == 0 ? [] : [$"make{i - 1}"], WaitLimit = TimeSpan.Zero }),
             ]);
 
         CampaignQueries ended = await alpha.RunAsync(graph);
