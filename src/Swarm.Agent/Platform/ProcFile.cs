@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
 using System.Text;
 
 namespace Swarm.Agent.Platform;
@@ -38,4 +39,11 @@ internal static class ProcFile
             _ = Libc.Close(descriptor);
         }
     }
+
+    /// <summary>Reads the current start of a file that stays open, with one call; -1 on failure.</summary>
+    internal static int ReadAgain(int descriptor, Span<byte> start) =>
+        (int)ReadAt(descriptor, ref start[0], start.Length, 0);
+
+    [DllImport("libc", EntryPoint = "pread")]
+    private static extern nint ReadAt(int descriptor, ref byte buffer, nint count, nint offset);
 }

@@ -15,6 +15,7 @@ internal sealed class OrphanReaper(TimeProvider time)
 
     private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(10);
     private static readonly string s_ours = $"/proc/self/task/{Environment.ProcessId}/children";
+    private static readonly int s_list = Libc.Open(s_ours, Libc.ReadOnly | Libc.CloseOnExec);
     private static readonly int s_session = ProcessStat.Read(Environment.ProcessId)?.Session ?? 0;
 
     /// <summary>Makes this process a child subreaper.</summary>
@@ -30,8 +31,11 @@ internal sealed class OrphanReaper(TimeProvider time)
     }
 
     /// <summary>Whether it is certain that no program has left a process behind.</summary>
-    internal static bool HasNone() => ProcFile.Read(s_ours) is { } children
-        && (children.Length == 0 || Read().All(pid => MemoryMonitor.Has(pid) || SignalWitness.Has(pid)));
+    internal static bool HasNone() =>
+        s_list >= 0 && Read().All(pid => MemoryMonitor.Has(pid) || SignalWitness.Has(pid));
+
+    /// <summary>Reaps the orphans that have exited, and kills none.</summary>
+    internal static void ReapDead() => KillOnce(null);
 
     /// <summary>The orphans in a program's session, and those of its attempt that made their own.</summary>
     internal static IEnumerable<int> LeftBy(int program, string runFolder) => Read().Where(
@@ -40,7 +44,7 @@ internal sealed class OrphanReaper(TimeProvider time)
 
     // Orphans become children of the main thread. Programs that we started are registered, and helper tools are in our
     // session.
-    private static bool KillOnce(string runFolder)
+    private static bool KillOnce(string? runFolder)
     {
         bool any = false;
         foreach (int pid in Read())
@@ -55,12 +59,12 @@ internal sealed class OrphanReaper(TimeProvider time)
             {
                 _ = Libc.WaitPid(pid, out _, Libc.DoNotWait);
             }
-            else if (IsOf(runFolder, pid))
+            else if (runFolder is not null && IsOf(runFolder, pid))
             {
                 _ = Libc.Kill(pid, Libc.SignalKill);
                 any = true;
             }
-            else
+            else if (runFolder is not null)
             {
                 // A process in the middle of exec shows no environment, so check again.
                 any |= ProcessTable.IsBetweenPrograms(pid) || IsOf(runFolder, pid);
@@ -74,6 +78,7 @@ internal sealed class OrphanReaper(TimeProvider time)
         pid, $"{RunEnvironment.WorkingDirVariable}={runFolder}/", without: $"{RunEnvironment.JobVariable}=");
 
     // If the kernel lacks this file, the sweep at the next start finds them.
-    private static IEnumerable<int> Read() => (ProcFile.Read(s_ours) ?? "")
-        .Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(pid => int.Parse(pid, CultureInfo.InvariantCulture));
+    private static IEnumerable<int> Read() => ProcFile.ReadAgain(s_list, stackalloc byte[1]) == 0 ? []
+        : (ProcFile.Read(s_ours) ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            .Select(pid => int.Parse(pid, CultureInfo.InvariantCulture));
 }

@@ -108,7 +108,8 @@ internal sealed class PidRegistry : IDisposable
     }
 
     /// <summary>Records the program of a slot.</summary>
-    internal void Set(int slot, int pid) => Write(slot, pid, ProcessTable.StartOf(pid));
+    /// <param name="before">The <see cref="StartClock"/> before it was started; 0 if that is unknown.</param>
+    internal void Set(int slot, int pid, long before = 0) => Write(slot, pid, StartClock.StartOf(pid, before));
 
     /// <summary>Frees the slot of a program that has exited.</summary>
     internal void Free(int slot)

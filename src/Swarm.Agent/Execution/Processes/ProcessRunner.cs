@@ -16,6 +16,7 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
     private const int MaxPolls = 100;
     private const int MaxPause = 10;
     private const int MaxFastPolls = 10;
+    private const int MaxSpareDescriptor = 512;
 
     private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan s_fastPollInterval = TimeSpan.FromMilliseconds(1);
@@ -38,6 +39,9 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
 
     /// <summary>How long an attempt waits for the witness after a program's end; null for not at all.</summary>
     internal SignalSkew? Skew { get; init; }
+
+    /// <summary>Whether callers never block, so that they may continue on the thread that watches programs.</summary>
+    internal bool ContinuesInline { get; init; }
 
     internal SignalWitness Witness { get; } = new();
 
@@ -107,6 +111,7 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
         using ProgramStreams streams = new(process);
         streams.Open();
         int slot = records.Reserve();
+        long before = StartClock.Now();
         ChildProcess? child = null;
         try
         {
@@ -117,7 +122,7 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
                 return NotStarted(ProgramFinder.Explain(refused, path, process));
             }
 
-            await RecordAsync(slot, child);
+            await RecordAsync(slot, child, before);
             (bool inTime, string? unfinished) = await WaitWithTimeoutAsync(
                 child, writers, process.TimeLimit, confinement.Grace ?? options.KillGrace, cancellationToken);
             ProgramExit exit = await child.Ended;
@@ -194,9 +199,15 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
 
             confinement.ApplyProcessLimits(pid);
 
-            ChildProcess child = ChildProcess.Adopt(pid, output, error, _watcher);
-            opened = new Stack<int>([outputEnd, errorEnd]);
-            child.Watch(keepsGroup);
+            // Searching a file or removing a container takes long.
+            bool isInline = ContinuesInline && process is { OutputFile: null, ErrorFile: null, Conmon: null };
+            ChildProcess child = ChildProcess.Adopt(pid, output, error, _watcher, isInline);
+
+            // While the pipes stay open here, an exit wakes the watcher once and not three times.
+            int[] ends = [outputEnd, errorEnd];
+            bool keepsEnds = errorEnd < MaxSpareDescriptor;
+            opened = keepsEnds ? new() : new(ends);
+            child.Watch(keepsGroup, keepsEnds ? ends : []);
             Limits.Watch.Add(child, confinement);
             return child;
         }
@@ -222,11 +233,11 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
     }
 
     // Kill a program that cannot be recorded, because a restarted agent would not find it.
-    private async Task RecordAsync(int slot, ChildProcess child)
+    private async Task RecordAsync(int slot, ChildProcess child, long before)
     {
         try
         {
-            records.Set(slot, child.Pid);
+            records.Set(slot, child.Pid, before);
         }
         catch (IOException)
         {

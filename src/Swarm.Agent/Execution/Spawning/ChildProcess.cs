@@ -14,21 +14,26 @@ internal sealed class ChildProcess
     private readonly OutputPipe _error;
     private readonly int _pidFd;
     private readonly Lock _gate = new();
-    private readonly TaskCompletionSource<ProgramExit> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly TaskCompletionSource _leaderExited = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<ProgramExit> _ended;
+    private readonly TaskCompletionSource _leaderExited;
+    private int[] _writeEnds = [];
     private long _outputWatch;
     private long _errorWatch;
     private long _endWatch;
     private bool _hasGrace;
+    private bool _hasExited;
     private bool _reaped;
 
-    private ChildProcess(int pid, int pidFd, OutputPipe output, OutputPipe error, ChildWatcher watcher)
+    private ChildProcess(int pid, int pidFd, OutputPipe output, OutputPipe error, ChildWatcher watcher, bool isInline)
     {
         Pid = pid;
         _pidFd = pidFd;
         _output = output;
         _error = error;
         _watcher = watcher;
+        TaskCreationOptions options = isInline ? default : TaskCreationOptions.RunContinuationsAsynchronously;
+        _ended = new(options);
+        _leaderExited = new(options);
     }
 
     /// <summary>The process id, which is also the group id.</summary>
@@ -50,12 +55,13 @@ internal sealed class ChildProcess
     internal Task LeaderExited => _leaderExited.Task;
 
     /// <summary>Takes ownership of a newly started process, and kills it on failure.</summary>
+    /// <param name="isInline">Whether those who await its end continue on the watcher's thread.</param>
     /// <exception cref="IOException">No file descriptor is available.</exception>
-    internal static ChildProcess Adopt(int pid, OutputPipe output, OutputPipe error, ChildWatcher watcher)
+    internal static ChildProcess Adopt(int pid, OutputPipe output, OutputPipe error, ChildWatcher watcher, bool isInline)
     {
         try
         {
-            return new ChildProcess(pid, ExitDescriptor.Open(pid), output, error, watcher);
+            return new ChildProcess(pid, ExitDescriptor.Open(pid), output, error, watcher, isInline);
         }
         catch (IOException)
         {
@@ -67,12 +73,13 @@ internal sealed class ChildProcess
 
     /// <summary>Starts reading its output and waiting for its exit, and kills it on failure.</summary>
     /// <param name="keepsGroup">Whether the group outlives its leader until <see cref="Kill"/>.</param>
+    /// <param name="writeEnds">Descriptors that it closes when it is reaped.</param>
     /// <exception cref="IOException">The epoll registration failed.</exception>
-    internal void Watch(bool keepsGroup)
+    internal void Watch(bool keepsGroup, int[] writeEnds)
     {
         lock (_gate)
         {
-            _hasGrace = keepsGroup;
+            (_hasGrace, _writeEnds) = (keepsGroup, writeEnds);
 
             // Under the lock, so that no callback runs before all watch ids are set.
             try
@@ -127,7 +134,7 @@ internal sealed class ChildProcess
                 return;
             }
 
-            if (!_leaderExited.Task.IsCompleted)
+            if (!_hasExited)
             {
                 Libc.SignalGroup(Pid, Libc.SignalKill);
                 return;
@@ -158,21 +165,20 @@ internal sealed class ChildProcess
 
     private void OnEnd(byte[] buffer)
     {
-        ProgramExit exit;
+        ProgramExit? exit;
         lock (_gate)
         {
-            _leaderExited.TrySetResult();
-            if (_hasGrace)
-            {
-                // The group id cannot be reused while the leader is a zombie.
-                Close(_pidFd, ref _endWatch);
-                return;
-            }
-
-            exit = Reap(buffer);
+            // The group id cannot be reused while the leader is a zombie.
+            _hasExited = true;
+            exit = _hasGrace ? null : Reap(buffer);
+            Close(_pidFd, ref _endWatch);
         }
 
-        _ended.SetResult(exit);
+        _leaderExited.TrySetResult();
+        if (exit is not null)
+        {
+            _ended.SetResult(exit);
+        }
     }
 
     // The leader is not reaped yet, so the group id is still valid: kill the whole group first.
@@ -181,6 +187,7 @@ internal sealed class ChildProcess
         Libc.SignalGroup(Pid, Libc.SignalKill);
         Finish(_output, ref _outputWatch, buffer);
         Finish(_error, ref _errorWatch, buffer);
+        Array.ForEach(_writeEnds, end => _ = Libc.Close(end));
         ProgramExit exit = ProgramExit.Reap(Pid);
         _reaped = true;
         Close(_pidFd, ref _endWatch);

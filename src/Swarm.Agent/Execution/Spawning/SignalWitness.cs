@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Collections.Concurrent;
 using Swarm.Agent.Platform;
 using Swarm.Plugins;
@@ -20,6 +21,8 @@ internal sealed class SignalWitness : IDisposable
     private static readonly ConcurrentDictionary<int, bool> s_all = new();
 
     private readonly Lock _gate = new();
+    private byte[] _text = new byte[4096];
+    private int _status;
     private int _input;
     private int _count;
     private bool _isDisposed;
@@ -65,15 +68,27 @@ internal sealed class SignalWitness : IDisposable
 
     private void Check(bool seesPending)
     {
-        bool isPending = seesPending
-            && ProcFile.Read($"/proc/{Pid}/status")?.Split("\nShdPnd:\t") is [_, { Length: >= 16 } rest]
-            && (Convert.ToUInt64(rest[..16], 16) & TerminateBit) != 0;
+        bool isPending = seesPending && IsPending();
         int reaped = Libc.WaitPid(Pid, out int status, Libc.DoNotWait);
         if (isPending || reaped != 0)
         {
             _count += isPending || (reaped > 0 && status == Libc.SignalTerminate) ? 1 : 0;
             End(isReaped: reaped != 0);
         }
+    }
+
+    private bool IsPending()
+    {
+        int length;
+        while ((length = ProcFile.ReadAgain(_status, _text)) == _text.Length)
+        {
+            _text = new byte[2 * length];
+        }
+
+        ReadOnlySpan<byte> field = "\nShdPnd:\t"u8;
+        int at = _text.AsSpan(0, Math.Max(0, length)).IndexOf(field);
+        return at >= 0 && Utf8Parser.TryParse(_text.AsSpan(at + field.Length), out ulong signals, out _, 'x')
+            && (signals & TerminateBit) != 0;
     }
 
     // Its input ends with this process, even after SIGKILL.
@@ -92,6 +107,7 @@ internal sealed class SignalWitness : IDisposable
         if (spawner.Start(Shell, shell, new(read, read, SpawnDescriptors.InheritCgroup), out int pid) == 0)
         {
             s_all[Pid = pid] = true;
+            _status = Libc.Open($"/proc/{pid}/status", Libc.ReadOnly | Libc.CloseOnExec);
         }
         else
         {
@@ -110,6 +126,7 @@ internal sealed class SignalWitness : IDisposable
         }
 
         _ = Libc.Close(_input);
+        _ = Libc.Close(_status);
         s_all.TryRemove(Pid, out _);
         Pid = 0;
     }
