@@ -12,6 +12,7 @@ internal sealed class UnixSocket(int descriptor) : IDisposable
     private const int Backlog = 16;
     private const int Sending = 1;
     private const int BothWays = 2;
+    private const int DoNotWait = 0x40;
     private const int NoSignal = 0x4000;
 
     private readonly SafeFileHandle _handle = new(descriptor, ownsHandle: true);
@@ -52,20 +53,28 @@ internal sealed class UnixSocket(int descriptor) : IDisposable
         return Math.Max(0, (int)count);
     }
 
-    /// <summary>Sends all bytes. A failure ends the connection, which the receiving thread then reports.</summary>
-    internal void Send(Span<byte> bytes)
+    /// <summary>Sends bytes. A failure ends the connection, which the receiving thread then reports.</summary>
+    /// <returns>How many are left because the peer does not read; 0 if it <paramref name="mayWait"/>.</returns>
+    internal int Send(Span<byte> bytes, bool mayWait = true)
     {
         while (!bytes.IsEmpty)
         {
-            nint count = Send(_handle, ref bytes[0], bytes.Length, NoSignal);
+            nint count = Send(_handle, ref bytes[0], bytes.Length, NoSignal | (mayWait ? 0 : DoNotWait));
+            if (count < 0 && Marshal.GetLastPInvokeError() == Libc.TryAgain)
+            {
+                return bytes.Length;
+            }
+
             if (count < 0 && !WasInterrupted(count))
             {
                 Shut();
-                return;
+                break;
             }
 
             bytes = bytes[Math.Max(0, (int)count)..];
         }
+
+        return 0;
     }
 
     /// <summary>Wakes the threads that wait at either end, or only at the other one.</summary>

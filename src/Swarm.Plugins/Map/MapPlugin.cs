@@ -83,6 +83,11 @@ internal sealed class MapPlugin : IActivityPlugin
         {
             return ProcessOutcome.Describe(new ProcessResult(ProcessEnd.TimedOut, 0, "", ""), limit);
         }
+        finally
+        {
+            // The last element may have ended on the thread that receives the results of all programs.
+            await Task.Yield();
+        }
 
         return _earlier.Close(context, journal.GetOutcome());
     }

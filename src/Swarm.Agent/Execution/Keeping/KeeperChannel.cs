@@ -5,7 +5,8 @@ namespace Swarm.Agent.Execution.Keeping;
 
 /// <summary>Messages on the connection between an agent and a keeper. One thread receives, and any may send.</summary>
 /// <remarks>The queue holds at most a few messages for each program. A frozen peer blocks only one sender.</remarks>
-internal sealed class KeeperChannel(UnixSocket socket) : IDisposable
+/// <param name="overflow">Provides that sender, so that no caller is blocked; null if callers may be.</param>
+internal sealed class KeeperChannel(UnixSocket socket, TaskSet? overflow = null) : IDisposable
 {
     private readonly Lock _gate = new();
     private BinaryWriter _queued = new(new MemoryStream());
@@ -40,21 +41,7 @@ internal sealed class KeeperChannel(UnixSocket socket) : IDisposable
         }
     }
 
-    internal void Flush()
-    {
-        try
-        {
-            for (MemoryStream? bytes = TakeQueued(isFlusher: false); bytes is not null; bytes = TakeQueued(true))
-            {
-                socket.Send(bytes.GetBuffer().AsSpan(0, (int)bytes.Length));
-                bytes.SetLength(0);
-            }
-        }
-        catch (ObjectDisposedException)
-        {
-            // The receiving thread has seen the end of the connection.
-        }
-    }
+    internal void Flush() => Send(TakeQueued(isFlusher: false), 0, mayWait: overflow is null);
 
     /// <summary>Waits for a message, whose fields are valid until the next; null at the connection's end.</summary>
     internal BinaryReader? Receive(out KeeperMessage kind, out long call)
@@ -83,6 +70,34 @@ internal sealed class KeeperChannel(UnixSocket socket) : IDisposable
             }
         }
     }
+
+    private void Send(MemoryStream? bytes, int start, bool mayWait)
+    {
+        try
+        {
+            for (; bytes is not null; (bytes, start) = (TakeQueued(isFlusher: true), 0))
+            {
+                int end = (int)bytes.Length;
+                if (socket.Send(bytes.GetBuffer().AsSpan(start..end), mayWait) is > 0 and int left)
+                {
+                    SendLater(bytes, end - left);
+                    return;
+                }
+
+                bytes.SetLength(0);
+            }
+        }
+        catch (ObjectDisposedException)
+        {
+            // The receiving thread has seen the end of the connection.
+        }
+    }
+
+    private void SendLater(MemoryStream bytes, int start) => overflow!.Start(() =>
+    {
+        Send(bytes, start, mayWait: true);
+        return Task.CompletedTask;
+    });
 
     private MemoryStream? TakeQueued(bool isFlusher)
     {

@@ -90,11 +90,13 @@ internal sealed class KeeperLink : IDisposable
             _greeted.SetResult(hello.ReadList(() => new KeptGroup(this, hello.ReadSettings(), hello.ReadStatus())));
             while (_channel.Receive(out _, out long call) is { } reply)
             {
+                Action<BinaryReader?>? onReply;
                 lock (_gate)
                 {
-                    _calls.Remove(call, out Action<BinaryReader?>? onReply);
-                    onReply?.Invoke(reply);
+                    _calls.Remove(call, out onReply);
                 }
+
+                onReply?.Invoke(reply);
             }
         }
 
@@ -110,7 +112,8 @@ internal sealed class KeeperLink : IDisposable
         {
             _closed.SetResult();
             _greeted.TrySetResult(null);
-            Array.ForEach([.. _calls.Values], onReply => onReply(null));
         }
+
+        Array.ForEach([.. _calls.Values], onReply => onReply(null));
     }
 }

@@ -39,7 +39,11 @@ public static class KeeperProcess
         using PidRegistry records = new(KeeperFiles.RecordsOf(socket));
         records.Clear();
         TimeProvider time = TimeProvider.System;
-        using ProcessRunner runner = new(options, records, time) { Skew = new SignalSkew(bool.Parse(job), time) };
+        using ProcessRunner runner = new(options, records, time)
+        {
+            Skew = new SignalSkew(bool.Parse(job), time),
+            ContinuesInline = true,
+        };
         using UnixSocket listener = new(Listener);
         KeeperServer server = new(runner, listener, socket);
         using PosixSignalRegistration terminated = PosixSignalRegistration.Create(PosixSignal.SIGTERM, signal =>

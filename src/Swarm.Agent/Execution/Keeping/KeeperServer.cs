@@ -27,7 +27,7 @@ internal sealed class KeeperServer(ProcessRunner runner, UnixSocket listener, st
         using ITimer timer = runner.Time.CreateTimer(_ => Check(), null, s_connectLimit, s_checkInterval);
         while (!_isClosing && listener.Accept() is { } connection)
         {
-            using KeeperChannel agent = new(connection);
+            using KeeperChannel agent = new(connection, _tasks);
             Greet(agent);
             timer.Change(s_checkInterval, s_checkInterval);
             while (agent.Receive(out KeeperMessage kind, out long call) is { } fields)
@@ -114,12 +114,13 @@ internal sealed class KeeperServer(ProcessRunner runner, UnixSocket listener, st
 
     private void Handle(KeeperMessage kind, long call, BinaryReader fields)
     {
+        Func<Task>? start = null;
         lock (_gate)
         {
             switch (kind)
             {
                 case KeeperMessage.Run:
-                    OnRun(call, fields.ReadString(), fields.ReadBoolean() ? fields.ReadSettings() : null, fields);
+                    start = OnRun(call, fields);
                     break;
                 case KeeperMessage.Cancel when _calls.TryGetValue(call, out Run? run):
                     _tasks.Start(run.Stop.CancelAsync);
@@ -137,19 +138,27 @@ internal sealed class KeeperServer(ProcessRunner runner, UnixSocket listener, st
                     break;
             }
         }
+
+        // Outside the lock, because the woken thread often takes this one's core.
+        if (start is not null)
+        {
+            _tasks.Start(start);
+        }
     }
 
-    private void OnRun(long call, string folder, GroupSettings? settings, BinaryReader fields)
+    // Returns the work of a new program.
+    private Func<Task>? OnRun(long call, BinaryReader fields)
     {
-        if (settings is not null)
+        string folder = fields.ReadString();
+        if (fields.ReadBoolean())
         {
-            _groups[folder] = new Group(new ProgramGroup(runner, settings));
+            _groups[folder] = new Group(new ProgramGroup(runner, fields.ReadSettings()));
         }
 
         if (!_groups.TryGetValue(folder, out Group? group))
         {
             ReplyGone(_agent, call);
-            return;
+            return null;
         }
 
         ProcessSpec process = group.SharePatterns(fields.ReadProgram());
@@ -160,14 +169,10 @@ internal sealed class KeeperServer(ProcessRunner runner, UnixSocket listener, st
         }
 
         string key = process.Key ?? Guid.NewGuid().ToString();
-        if (!group.Runs.TryGetValue(key, out Run? run))
-        {
-            Run started = run = group.Runs[key] = new Run(new CancellationTokenSource());
-            _tasks.Start(() => RunAsync(group, started, process));
-        }
-
+        Run run = group.Runs.GetValueOrDefault(key) ?? new Run(new CancellationTokenSource());
         (run.Call, _calls[call]) = (call, run);
         ReplyIfEnded(group, run);
+        return group.Runs.TryAdd(key, run) ? () => RunAsync(group, run, process) : null;
     }
 
     private async Task RunAsync(Group group, Run run, ProcessSpec process)

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
+using Swarm.Agent.Execution.Cgroups;
 using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Platform;
 
@@ -187,6 +188,9 @@ internal sealed class Keepers(string state, IReadOnlyList<string>? command, Proc
     private void Tick()
     {
         Array.ForEach(Links(), link => link.Flush());
+
+        // After a restart, earlier keepers are children that nothing else waits for.
+        OrphanReaper.ReapDead();
         lock (_gate)
         {
             _usedAt = _own is { IsShared: true } ? Time.GetTimestamp() : _usedAt;

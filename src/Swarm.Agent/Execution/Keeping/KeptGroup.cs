@@ -28,7 +28,10 @@ internal sealed class KeptGroup : IProgramGroup
     public async ValueTask<ProcessResult> RunAsync(ProcessSpec process, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        TaskCompletionSource<ProcessResult> end = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        // A map only records an element and asks for the next, which is not worth waking another thread.
+        TaskCompletionSource<ProcessResult> end = new(process is { Element: not null, Conmon: null }
+            ? TaskCreationOptions.None : TaskCreationOptions.RunContinuationsAsynchronously);
         long call = _link.Call(KeeperMessage.Run, writer => WriteRun(writer, process), reply => OnEnded(reply, end));
         _link.Flush();
         using CancellationTokenRegistration canceled = cancellationToken.Register(() =>
