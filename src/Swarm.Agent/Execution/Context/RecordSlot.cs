@@ -1,12 +1,13 @@
 using System.Buffers.Binary;
 using System.Numerics;
 using Microsoft.Win32.SafeHandles;
+using Swarm.Agent.Platform;
 
 namespace Swarm.Agent.Execution.Context;
 
 /// <summary>
 /// A file that holds the record of one attempt after another, because creating one would slow short programs down. A
-/// record is a list of sections, each with its length and checksum, up to a length of 0. Nothing is flushed.
+/// record is a list of sections, each with its length and checksum, up to a length of 0.
 /// </summary>
 /// <param name="staysOpen">Whether it may keep a descriptor.</param>
 internal sealed class RecordSlot(string path, bool staysOpen) : IDisposable
@@ -72,6 +73,13 @@ internal sealed class RecordSlot(string path, bool staysOpen) : IDisposable
         }
 
         Write([0, 0, 0, 0]);
+    }
+
+    /// <exception cref="IOException">The disk has failed.</exception>
+    internal void Flush()
+    {
+        using OpenInode file = new(path);
+        file.Sync();
     }
 
     private static uint ChecksumOf(ReadOnlySpan<byte> bytes)

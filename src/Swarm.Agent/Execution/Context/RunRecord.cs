@@ -9,14 +9,13 @@ using Swarm.Plugins;
 namespace Swarm.Agent.Execution.Context;
 
 /// <summary>
-/// What an earlier process has saved of an attempt, in up to three sections: what was staged, how the programs ended,
-/// and the status of the outputs before they were stored. Later releases must read every <see cref="Version"/>.
+/// What an earlier process has saved of an attempt: what was staged, and then each <see cref="RecordSection"/>.
+/// Later releases must read every <see cref="Version"/>.
 /// </summary>
 internal sealed class RunRecord
 {
     private const int Version = 1;
 
-    private readonly string _boot;
     private readonly bool _hasJournal;
     private readonly InputMount[] _mounts;
     private readonly StagedInput[] _locations;
@@ -29,6 +28,7 @@ internal sealed class RunRecord
     private readonly StagedDigests _digests;
     private readonly Digest? _reuseKey;
     private readonly StagedInput? _image;
+    private string _boot;
 
     private RunRecord(RecordSlot slot, BinaryReader reader)
     {
@@ -79,6 +79,12 @@ internal sealed class RunRecord
     /// <summary>The section that <see cref="RunRecorder.KeepStatus"/> wrote, or null.</summary>
     internal BinaryReader? OutputStatus { get; private set; }
 
+    /// <summary>Whether its result survives a reboot.</summary>
+    internal bool IsFlushed { get; private set; }
+
+    /// <summary>The outage that its result was waiting for; the subject is null for none.</summary>
+    internal (string? Subject, bool IsConfirmed, DateTimeOffset Since) Wait { get; private set; }
+
     /// <summary>The stored content that it reads.</summary>
     internal IEnumerable<Digest> Content =>
         _plans.SelectMany(files => files).Select(file => file.Digest).Append(_image?.Digest).OfType<Digest>();
@@ -93,15 +99,11 @@ internal sealed class RunRecord
         }
 
         RunRecord record = new(slot, sections[0]);
-        if (record._boot != ProcessTable.BootId)
-        {
-            // Outputs and journals may not have reached the disk. Only programs on other hosts can be followed.
-            return sections.Count > 1 || record._hasJournal ? null : record;
-        }
+        sections[1..].ForEach(record.Add);
 
-        record.End = sections.Count > 1 ? RunEnd.Read(sections[1]) : null;
-        record.OutputStatus = sections.ElementAtOrDefault(2);
-        return record;
+        // After a reboot, outputs and journals may be incomplete. Programs on other hosts can still be followed.
+        return record._boot == ProcessTable.BootId || record.IsFlushed || (record.End is null && !record._hasJournal)
+            ? record : null;
     }
 
     /// <summary>Writes the first section.</summary>
@@ -161,17 +163,44 @@ internal sealed class RunRecord
         attempt.Meter.Restore(End?.Figures ?? Figures);
         attempt.BeginCheckpoints(_digests);
         Array.ForEach([.. Content], attempt.Pins.Pin);
+        return StagedIn(attempt.Workspace, watch);
+    }
+
+    /// <summary>What was staged, but secrets.</summary>
+    internal StagedAttempt StagedIn(Workspace workspace, InputWatch watch)
+    {
         Array.ForEach(_originals, watch.AddOriginal);
         IEnumerable<string> targets = _plans.SelectMany(files => files).Select(file => file.Target);
-        StagedInputs inputs = new(InputLayout.Of(attempt.Workspace, _mounts, targets), watch)
+        StagedInputs inputs = new(InputLayout.Of(workspace, _mounts, targets), watch)
         {
-            Locations = [.. _locations.Zip(attempt.Spec.Inputs, (one, input) => one with { Ref = input.Ref })],
+            Locations = [.. _locations.Zip(workspace.Order.Spec.Inputs, (one, input) => one with { Ref = input.Ref })],
             Plans = _plans,
             Key = _inputsKey,
             Warnings = End?.InputWarnings ?? _warnings,
             BeganNanos = _beganNanos,
         };
         return new(inputs, AttemptSecrets.None, _software, _digests) { ReuseKey = _reuseKey, PulledImage = _image };
+    }
+
+    private void Add(BinaryReader section)
+    {
+        switch ((RecordSection)section.ReadByte())
+        {
+            case RecordSection.End:
+                (_boot, End) = (section.ReadString(), RunEnd.Read(section));
+                break;
+            case RecordSection.OutputStatus:
+                OutputStatus = section;
+                break;
+            case RecordSection.Flushed:
+                IsFlushed = true;
+                break;
+            case RecordSection.Wait:
+                Wait = (section.ReadOptional(), section.ReadBoolean(), new(section.ReadInt64(), TimeSpan.Zero));
+                break;
+            default:
+                break;
+        }
     }
 
     private static void WriteInputs(BinaryWriter writer, StagedInputs inputs)

@@ -7,6 +7,9 @@ namespace Swarm.Agent.Execution.Context;
 internal sealed class RunRecorder(AttemptScope attempt, RunRecord? adopted)
 {
     private RecordSlot? _slot = adopted?.Slot;
+    private (string? Subject, bool IsConfirmed, DateTimeOffset Since) _wait = adopted?.Wait ?? default;
+    private bool _hasEnded = adopted?.End is not null;
+    private bool _isFlushed = adopted is { IsFlushed: true };
     private bool _hasFailed;
 
     /// <summary>Saves what was staged, before the programs start.</summary>
@@ -21,7 +24,53 @@ internal sealed class RunRecorder(AttemptScope attempt, RunRecord? adopted)
     internal void End(StagedAttempt staged, RunEnd end)
     {
         Begin(staged);
-        Append(end.Write);
+        Append(writer =>
+        {
+            writer.Write((byte)RecordSection.End);
+            writer.Write(ProcessTable.BootId);
+            end.Write(writer);
+        });
+        _hasEnded = true;
+    }
+
+    /// <summary>Since when the result has waited for something, also in earlier processes, or null.</summary>
+    internal DateTimeOffset? WaitingSince(string subject) => _wait.Subject == subject ? _wait.Since : null;
+
+    /// <summary>Whether that wait is known to be an outage, which has the longer limit.</summary>
+    internal bool IsConfirmed(string subject) => _wait.Subject == subject && _wait.IsConfirmed;
+
+    /// <summary>Saves what the result waits for; null when it goes on.</summary>
+    internal void SetWait(Outage? outage, DateTimeOffset since)
+    {
+        _wait = (outage?.Subject, outage is { IsConfirmed: true }, since);
+        TryAppend(writer =>
+        {
+            writer.Write((byte)RecordSection.Wait);
+            writer.WriteOptional(_wait.Subject);
+            writer.Write(_wait.IsConfirmed);
+            writer.Write(since.UtcTicks);
+        });
+    }
+
+    /// <summary>Lets the result of ended programs survive a reboot. Only the first success takes time.</summary>
+    internal async Task FlushAsync(CancellationToken cancellationToken)
+    {
+        if (!_hasEnded || _isFlushed || _slot is not { } slot)
+        {
+            return;
+        }
+
+        try
+        {
+            await attempt.Services.Records.FlushAsync(attempt.Workspace.Root, cancellationToken);
+            slot.Append(writer => writer.Write((byte)RecordSection.Flushed));
+            slot.Flush();
+            _isFlushed = true;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            Warn(failure);
+        }
     }
 
     /// <summary>Saves the modes and times of outputs, which storing them changes, or puts the saved back.</summary>
@@ -32,6 +81,7 @@ internal sealed class RunRecorder(AttemptScope attempt, RunRecord? adopted)
         {
             Append(mayWait: true, section: writer =>
             {
+                writer.Write((byte)RecordSection.OutputStatus);
                 writer.Write(outputs.Length);
                 foreach ((FoundFile file, string path) in outputs)
                 {
@@ -71,7 +121,8 @@ internal sealed class RunRecorder(AttemptScope attempt, RunRecord? adopted)
         {
             if (!_hasFailed && attempt.Workspace.IsCreated)
             {
-                (_slot ??= attempt.Services.Records.Reserve()).Append(section);
+                _slot ??= attempt.Services.Records.Reserve();
+                Write(section);
             }
         }
         catch (IOException full) when (mayWait && DiskFailure.IsFull(full))
@@ -82,7 +133,32 @@ internal sealed class RunRecorder(AttemptScope attempt, RunRecord? adopted)
         {
             _hasFailed = true;
             Free();
-            Log.NotRecorded(attempt.Services.Logger, attempt.Order.Activity, attempt.Order.Attempt, failure.Message);
+            Warn(failure);
         }
     }
+
+    // For a section without which the record is still right.
+    private void TryAppend(Action<BinaryWriter> section)
+    {
+        try
+        {
+            Write(section);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            Warn(failure);
+        }
+    }
+
+    private void Write(Action<BinaryWriter> section)
+    {
+        _slot?.Append(section);
+        if (_isFlushed)
+        {
+            _slot?.Flush();
+        }
+    }
+
+    private void Warn(Exception failure) =>
+        Log.NotRecorded(attempt.Services.Logger, attempt.Order.Activity, attempt.Order.Attempt, failure.Message);
 }

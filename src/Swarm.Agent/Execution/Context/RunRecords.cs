@@ -11,6 +11,7 @@ internal sealed class RunRecords : IDisposable
     private readonly string _folder;
     private readonly ConcurrentDictionary<string, RunRecord> _found = new(StringComparer.Ordinal);
     private readonly ConcurrentStack<RecordSlot> _free = [];
+    private readonly SemaphoreSlim _flushing = new(1);
     private int _made;
 
     /// <summary>Reads the records. The caller holds the root's lock.</summary>
@@ -31,7 +32,27 @@ internal sealed class RunRecords : IDisposable
     /// <summary>The records of earlier processes that nobody has taken.</summary>
     internal IReadOnlyList<RunRecord> Found => [.. _found.Values];
 
-    public void Dispose() => Array.ForEach([.. _free], slot => slot.Dispose());
+    public void Dispose()
+    {
+        Array.ForEach([.. _free], slot => slot.Dispose());
+        _flushing.Dispose();
+    }
+
+    /// <summary>Flushes the file system of a workspace. That may take long, so it blocks only one thread.</summary>
+    /// <exception cref="IOException">Something could not be written.</exception>
+    internal async Task FlushAsync(string workspace, CancellationToken cancellationToken)
+    {
+        await _flushing.WaitAsync(cancellationToken);
+        try
+        {
+            using OpenInode folder = new(workspace);
+            folder.SyncFileSystem();
+        }
+        finally
+        {
+            _flushing.Release();
+        }
+    }
 
     internal RunRecord? Find(string workspace) => _found.GetValueOrDefault(workspace);
 

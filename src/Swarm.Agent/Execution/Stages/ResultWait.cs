@@ -16,6 +16,9 @@ internal sealed class ResultWait(AttemptScope attempt, string claim, Cancellatio
     // A try that outlasts the timeouts of connections is making progress.
     private static readonly TimeSpan s_longTry = TimeSpan.FromMinutes(3);
 
+    // By then the kernel has written most files anyway.
+    private static readonly TimeSpan s_beforeFlush = TimeSpan.FromMinutes(1);
+
     private DateTimeOffset? _since;
     private Outage? _outage;
     private string _why = "";
@@ -33,6 +36,7 @@ internal sealed class ResultWait(AttemptScope attempt, string claim, Cancellatio
         if (_outage is not null)
         {
             await attempt.ReportStagingAsync(claim);
+            attempt.Recorder.SetWait(null, default);
             _outage = null;
         }
     }
@@ -53,6 +57,10 @@ internal sealed class ResultWait(AttemptScope attempt, string claim, Cancellatio
                 await Task.WhenAll(running, running.IsCompleted ? running : attempt.ReportStagingAsync(claim).AsTask());
                 Services.Staging.Waiting.OnPassed(_outage.Subject);
             }
+            else if (attempt.Meter.Figures.RunMicros > s_beforeFlush.TotalMicroseconds)
+            {
+                await Task.WhenAll(running, FlushIfSlowAsync(running));
+            }
 
             await running;
             return null;
@@ -67,14 +75,23 @@ internal sealed class ResultWait(AttemptScope attempt, string claim, Cancellatio
         }
     }
 
+    // A large upload, or a step that waits for the log, can take as long as an outage.
+    private async Task FlushIfSlowAsync(Task step)
+    {
+        await step.WaitAsync(s_beforeFlush, Services.Time, CancellationToken.None)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await (step.IsCompleted ? Task.CompletedTask : attempt.Recorder.FlushAsync(cancellationToken));
+    }
+
     private async Task WaitAsync(SwarmException failure)
     {
         Outage outage = Outage.Of(failure.Code, failure.Outage)!;
-        outage = outage with { IsConfirmed = outage.IsConfirmed || _outage is { IsConfirmed: true } };
+        bool wasConfirmed = _outage?.IsConfirmed ?? attempt.Recorder.IsConfirmed(outage.Subject);
+        outage = outage with { IsConfirmed = outage.IsConfirmed || wasConfirmed };
         bool mayMove = (outage.Kind == OutageKind.Disk || !outage.IsConfirmed)
             && await Services.HasUntriedAgent(attempt.Order.Activity, cancellationToken);
         DateTimeOffset now = Services.Time.GetUtcNow();
-        DateTimeOffset since = _since ??= now;
+        DateTimeOffset since = _since ??= attempt.Recorder.WaitingSince(outage.Subject) ?? now;
         TimeSpan limit = LimitOf(outage, mayMove);
         if (now - since >= limit)
         {
@@ -86,6 +103,7 @@ internal sealed class ResultWait(AttemptScope attempt, string claim, Cancellatio
         if (outage != _outage)
         {
             (_outage, _why) = (outage, failure.Message);
+            attempt.Recorder.SetWait(outage, since);
             await Services.Mailbox.PostAsync(
                 new AgentInput.RunParked(attempt.Order.Activity, attempt.Order.Attempt), cancellationToken);
         }
@@ -96,6 +114,7 @@ internal sealed class ResultWait(AttemptScope attempt, string claim, Cancellatio
         }
 
         await attempt.ReportStagingAsync(outage.Note(since + limit, _why) + (claim.Length > 0 ? $"; {claim}" : ""));
+        await attempt.Recorder.FlushAsync(cancellationToken);
         await Services.Staging.Waiting.WaitAsync(
             outage.Subject, Outage.PauseAfter(now - since), since + limit - now, cancellationToken);
     }
