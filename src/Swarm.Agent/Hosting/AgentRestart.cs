@@ -1,6 +1,11 @@
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Configuration;
+using Swarm.Agent.Execution.Context;
+using Swarm.Agent.Execution.Isolation;
 using Swarm.Agent.Execution.Keeping;
+using Swarm.Agent.Execution.PluginCalls;
+using Swarm.Agent.Execution.Processes;
+using Swarm.Agent.Platform;
 using Swarm.Agent.Runtime;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
@@ -16,6 +21,9 @@ internal sealed class AgentRestart(
     ICoreReader reader,
     AgentMailbox mailbox,
     Keepers keepers,
+    PluginCatalog plugins,
+    ProcessRunner processes,
+    AgentFolders folders,
     AgentLifetime lifetime,
     TimeProvider time,
     ILogger<AgentRestart> logger,
@@ -37,6 +45,11 @@ internal sealed class AgentRestart(
             : !isIdle && !hasLeases ? $"its work would be lost before protocol {ProtocolVersion.Leases}; {Drain}"
             : !isIdle && keepers.HasFailed ? $"its programs have no keeper (see its log); {Drain}"
             : await program.GetRestartErrorAsync(options, cancellationToken);
+        if (error is null && await FindUnadoptableAsync(cancellationToken) is { } lost)
+        {
+            error = $"it would end '{Printable.Of(lost.Name)}', which plugin '{lost.Plugin}' cannot continue; {Drain}";
+        }
+
         if (error is not null || lifetime.Ended.IsCompleted)
         {
             throw new SwarmException(
@@ -62,5 +75,23 @@ internal sealed class AgentRestart(
         {
             throw program!.Replace();
         }
+    }
+
+    private async Task<ActivitySpec?> FindUnadoptableAsync(CancellationToken cancellationToken)
+    {
+        (ActivitySpec? Spec, string Folder)[] running = await reader.QueryAsync(
+            (core, _) => core.Queries.Runs.Where(run => run.State == ActivityState.Running)
+                .Select(run => (
+                    core.Queries.Find(run.Activity.Campaign)?.Graph.Activities[run.Activity.Index],
+                    folders.Run(run.Activity, run.Attempt)))
+                .ToArray(),
+            cancellationToken);
+
+        // An assembly needs a handle. A plugin program that has one is killed, and its sandbox or container with it.
+        ReadOnlyMounts mounts = new(processes);
+        return running.FirstOrDefault(run => run.Spec is { } spec && plugins.Find(spec.Plugin) is GuardedPlugin plugin
+            && (SavedJobHandle.IsIn(run.Folder)
+                ? plugin is { IsReplayable: true, EnclosesElsewhere: false } && mounts.IsEnclosed(spec)
+                : !plugin.IsReplayable)).Spec;
     }
 }

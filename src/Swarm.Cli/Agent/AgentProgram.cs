@@ -37,9 +37,18 @@ internal sealed class AgentProgram(IReadOnlyList<string> arguments) : IAgentProg
             $"'{words[0]}' cannot be started: {Handover.To(words[0], words)}. Install Swarm, and start the agent.");
     }
 
-    /// <summary>install.sh puts each build into a folder of its own, and points a link at the newest.</summary>
-    internal static string InstalledAs(string program) =>
-        Path.GetDirectoryName(Path.GetDirectoryName(program)) is { } builds
-        && File.Exists(Path.Combine(builds, ".installed-by-install-sh"))
-            ? Path.Combine(builds, "current", Path.GetFileName(program)) : program;
+    /// <summary>Each build has a folder of its own, and a link names the one to use.</summary>
+    internal static string InstalledAs(string program)
+    {
+        const string InTarball = "/lib/swarm/swarm";
+        if (program.EndsWith(InTarball, StringComparison.Ordinal))
+        {
+            string command = $"{program[..^InTarball.Length]}/bin/swarm";
+            return new FileInfo(command).LinkTarget is null ? program : command;
+        }
+
+        return Path.GetDirectoryName(Path.GetDirectoryName(program)) is { } builds
+            && File.Exists(Path.Combine(builds, ".installed-by-install-sh"))
+                ? Path.Combine(builds, "current", Path.GetFileName(program)) : program;
+    }
 }
