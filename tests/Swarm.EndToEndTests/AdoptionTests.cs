@@ -1,4 +1,8 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
 using System.Text.Json;
+using Swarm.Agent.Execution.Context;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -152,6 +156,57 @@ public sealed class AdoptionTests(TestPrograms programs, ITestOutputHelper outpu
         (await swarm.RunAsync("data", "get", $"{id}/make/d", ".")).AssertSuccess();
         Assert.Equal("99999", File.ReadLines(swarm.Home.File("d/z")).Last());
         Assert.True(File.GetLastWriteTime(swarm.Home.File("d/z")) < File.GetLastWriteTime(swarm.Home.File("d/a")));
+    }
+
+    [RequiresTool("nats-server", "rsync", "bwrap")]
+    public async Task A_waiting_result_survives_a_reboot_and_a_restart_refuses_to_end_a_plugins_work()
+    {
+        await using TestSwarm swarm = TestSwarm.Empty(programs, output);
+        string plugin = swarm.Home.File("outside", """
+            #!/bin/sh
+            [ $1 != run ] || { echo started; sleep 300; }
+            echo '{"description":"x","answers":["attach"]}'
+
+            """);
+        File.SetUnixFileMode(plugin, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        TestAgent agent = await swarm.AddWithFlagsAsync("a", [], swarm.Home.File(
+            "a.yaml", $"name: a\nplugins: [shell, {plugin}]\nexecution.sandboxShows: [{swarm.Home.Folder}]"));
+        using Socket down = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        down.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        string script = $"{swarm.RecordExecution}; echo > x";
+        await swarm.DispatchAsync("a", "c", "--bash", "make", script, "--writes", $"rsync://{down.LocalEndPoint}/m/x");
+        await swarm.WaitForRunsAsync("make", 1);
+        using RecordSlot slot = new(Directory.GetFiles($"{agent.StateFolder}/data/.swarm/attempts").Single(), false);
+        await Until.HoldsAsync(() => RunRecord.Read(slot)!.IsFlushed, s_limit, "the result waits");
+        DateTimeOffset since = RunRecord.Read(slot)!.Wait.Since;
+
+        await agent.KillAsync();
+        int sections = MoveToAnotherBoot(slot);
+        await agent.StartAsync();
+
+        await Until.HoldsAsync(() => slot.Read().Count > sections, s_limit, "it waits again");
+        Assert.Equal(since, RunRecord.Read(slot)!.Wait.Since);
+        Assert.Single(swarm.Executions());
+
+        await swarm.DispatchAsync("a", "d", "--bash", "job", "unheeded", "--by", "outside", "--with", "sandbox=yes");
+        await Until.HoldsAsync(
+            async () => (await swarm.RunAsync("activity", "logs", "d/job")).Output == "started", s_limit, "it runs");
+        Assert.Matches("not restarted: it would end 'job'", (await swarm.RunAsync("agent", "restart", "a")).Error);
+    }
+
+    // Returns the number of the record's sections.
+    private static int MoveToAnotherBoot(RecordSlot slot)
+    {
+        string boot = File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim();
+        List<BinaryReader> sections = slot.Read();
+        slot.Clear();
+        foreach (string text in sections.Select(one => Encoding.Latin1.GetString(one.ReadBytes(1 << 16))))
+        {
+            string moved = text.Replace(boot, $"{Guid.Empty}", StringComparison.Ordinal);
+            slot.Append(writer => writer.Write(Encoding.Latin1.GetBytes(moved)));
+        }
+
+        return sections.Count;
     }
 
     private static string Waiting(TestSwarm swarm) =>

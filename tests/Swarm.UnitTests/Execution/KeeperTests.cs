@@ -123,6 +123,41 @@ public sealed class KeeperTests : IDisposable
         Assert.Equal($"{_folder}/build-1/swarm", AgentProgram.InstalledAs($"{_folder}/build-1/swarm"));
         File.WriteAllText($"{_folder}/.installed-by-install-sh", "");
         Assert.Equal($"{_folder}/current/swarm", AgentProgram.InstalledAs($"{_folder}/build-1/swarm"));
+
+        string unpacked = $"{_folder}/lib/swarm/swarm";
+        Assert.Equal(unpacked, AgentProgram.InstalledAs(unpacked));
+        File.CreateSymbolicLink($"{Directory.CreateDirectory($"{_folder}/bin").FullName}/swarm", "/new/bin/swarm");
+        Assert.Equal($"{_folder}/bin/swarm", AgentProgram.InstalledAs(unpacked));
+    }
+
+    [Fact]
+    public async Task A_frozen_agent_blocks_no_sender_and_later_gets_every_reply_in_order()
+    {
+        TaskSet overflow = new();
+        using UnixSocket listener = UnixSocket.Listen($"{_folder}/k.sock");
+        using KeeperChannel agent = new(UnixSocket.Connect($"{_folder}/k.sock"));
+        using KeeperChannel keeper = new(listener.Accept()!, overflow);
+        string[] tails = [.. Enumerable.Range('a', 26).Select(letter => new string((char)letter, 100_000))];
+
+        foreach (string tail in tails)
+        {
+            keeper.Post(KeeperMessage.Reply, 1, writer => writer.Write(tail));
+            keeper.Flush();
+        }
+
+        Assert.All(tails, tail => Assert.Equal(tail, agent.Receive(out _, out _)!.ReadString()));
+        await overflow.WhenAllAsync();
+    }
+
+    [Fact]
+    public async Task The_recorded_start_of_each_program_is_the_kernels()
+    {
+        using PidRegistry records = new(Path.Combine(_folder, "pids"));
+        using ProcessRunner runner = new(new ExecutionOptions(), records, TimeProvider.System);
+        Task[] runs = [.. Enumerable.Range(0, 40).Select(_ => runner.RunAsync(Program(), default).AsTask())];
+
+        Assert.Equal(runs.Length, records.KillLeftovers().Count);
+        await Task.WhenAll(runs);
     }
 
     private static ProcessSpec Program() => new()
