@@ -57,7 +57,8 @@ internal sealed class ChildProcess
     /// <summary>Takes ownership of a newly started process, and kills it on failure.</summary>
     /// <param name="isInline">Whether those who await its end continue on the watcher's thread.</param>
     /// <exception cref="IOException">No file descriptor is available.</exception>
-    internal static ChildProcess Adopt(int pid, OutputPipe output, OutputPipe error, ChildWatcher watcher, bool isInline)
+    internal static ChildProcess Adopt(
+        int pid, OutputPipe output, OutputPipe error, ChildWatcher watcher, bool isInline)
     {
         try
         {
