@@ -10,10 +10,16 @@ namespace Swarm.Simulation.Checkers;
 /// </summary>
 internal sealed class SiteChecker
 {
+    /// <summary>With a site's name appended, a plugin that only the other sites have.</summary>
+    internal const string ForeignPlugin = "not-";
+
     private readonly Dictionary<string, Link> _links = [];
     private readonly Dictionary<ActivityId, (ActivityState State, Attempt Attempt, AgentId? Holder)> _last = [];
     private readonly Dictionary<CampaignId, (CampaignGraph Graph, string? Origin)> _campaigns = [];
     private long _micros;
+
+    // When the last outage of all links ended.
+    private long _reconnectedMicros;
 
     /// <summary>How many results of other sites were accepted.</summary>
     internal int Results { get; private set; }
@@ -84,6 +90,7 @@ internal sealed class SiteChecker
         switch ((about as LogEntry.SiteReported)?.Event)
         {
             case SiteEvent.Connected:
+                _reconnectedMicros = _links.Values.All(one => one.Gateway is null) ? _micros : _reconnectedMicros;
                 link.Gateway = author;
                 return null;
             case SiteEvent.Reclaimed:
@@ -118,10 +125,11 @@ internal sealed class SiteChecker
         _last[activity] = (change.State, change.Attempt, change.Agent);
         (CampaignGraph graph, string? origin) = _campaigns.GetValueOrDefault(change.Campaign);
         if (entry is LogEntry.SiteReported { Event: SiteEvent.Reclaimed, Site: var site } && holder?.Site == site
-            && was.IsOpen() && change.Code == ErrorCode.JobLost && LeaseOf(graph, change.Activity) is > 0 and var lease)
+            && was.IsOpen() && change.Code == ErrorCode.JobLost
+            && LeaseEndOf(graph, change.Activity, _links[site]) is { } end)
         {
             Expired++;
-            if (_micros - _links[site].LostMicros < lease)
+            if (_micros < end)
             {
                 return $"attempt {attempt} of {activity} is taken back from {site} during its lease";
             }
@@ -159,9 +167,12 @@ internal sealed class SiteChecker
     }
 
     // A reuse check has none, and no simulated run is long enough to earn one.
-    private static double LeaseOf(CampaignGraph graph, int index) =>
-        graph.Activities[index] is not { IsRepeatable: false } spec || graph.Settings.ResumeFrom is not null ? 0
-        : (spec.Lease ?? TimeSpan.FromDays(spec.Placement.Site is null ? 0 : 3)).TotalMicroseconds;
+    private double? LeaseEndOf(CampaignGraph graph, int index, Link link) =>
+        graph.Activities[index] is not { IsRepeatable: false } spec || graph.Settings.ResumeFrom is not null ? null
+        : spec.Lease is not null || spec.Placement.Site is not null
+            ? link.LostMicros + (spec.Lease ?? TimeSpan.FromDays(3)).TotalMicroseconds
+        : spec.Plugin.StartsWith(ForeignPlugin, StringComparison.Ordinal)
+            ? _reconnectedMicros + link.Terms.ReclaimMicros : null;
 
     private sealed class Link(SiteTerms terms)
     {

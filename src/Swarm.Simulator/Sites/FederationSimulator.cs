@@ -2,6 +2,7 @@ using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.Views;
+using Swarm.Simulation.Checkers;
 using Swarm.Simulation.Faults;
 using Swarm.Simulation.Scenarios;
 using Swarm.Simulation.World;
@@ -147,10 +148,11 @@ public sealed class FederationSimulator
     private static Scenario Draw(Rng rng, int site, string[] places, string[] names)
     {
         AllowPolicy allow = new([new([AllowRule.AnyUser, .. names.Select(name => $"*@{name}")])]);
+        string[] plugins = ["noop", .. places.Select(other => SiteChecker.ForeignPlugin + other)];
         Capabilities[] agents =
         [
             .. Enumerable.Range(0, 1 + (int)rng.Below(4)).Select(_ =>
-                new Capabilities(["noop"], [], [], new Resources(1000 * (1 + (int)rng.Below(2)), 1L << 30), 1000)
+                new Capabilities(plugins, [], [], new Resources(1000 * (1 + (int)rng.Below(2)), 1L << 30), 1000)
                 {
                     Allow = allow,
                 }),
@@ -170,6 +172,7 @@ public sealed class FederationSimulator
                         0 => spec with { StaysAtSite = true },
                         1 when places.Length > 0 =>
                             spec with { Placement = new() { Site = places[rng.Below(places.Length)] } },
+                        2 when places.Length > 1 => spec with { Plugin = SiteChecker.ForeignPlugin + names[site] },
                         _ => spec,
                     }),
             ];

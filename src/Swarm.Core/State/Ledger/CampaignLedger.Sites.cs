@@ -20,8 +20,12 @@ internal sealed partial class CampaignLedger
         }
     }
 
+    /// <summary>Whether an attempt that a site holds could run elsewhere.</summary>
+    internal bool CanMoveFrom(string site, CampaignRecord campaign, int index) => CanMove(campaign, index)
+        && !campaign.Spec(index).Inputs.Any(input => input.Ref is DataRef.At at && at.Place.Site == site);
+
     /// <summary>The lease of a delegated attempt whose site became unreachable at a broker time.</summary>
-    internal long SiteLeaseMicros(ActivityId activity, long lostAtMicros)
+    internal long SiteLeaseMicros(ActivityId activity, long lostAtMicros, bool canMove)
     {
         (CampaignRecord campaign, int index) = (Find(activity.Campaign)!, activity.Index);
         if (!CanBeLeased(campaign, index))
@@ -34,8 +38,6 @@ internal sealed partial class CampaignLedger
         {
             AbsentSinceMicros = record.BeganWorkMicros + (lostAtMicros - record.BeganMicros),
         };
-        bool canMove = CanMove(campaign, index)
-            && !spec.Inputs.Any(input => input.Ref is DataRef.At at && at.Place.Site == record.Holder.Agent.Site);
         return LeaseRule.Micros(spec, LostMicros(campaign, index, lease), canMove);
     }
 

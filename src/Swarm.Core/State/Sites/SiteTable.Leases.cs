@@ -7,8 +7,16 @@ namespace Swarm.Core.State.Sites;
 internal sealed partial class SiteTable
 {
     /// <summary>When an attempt is taken back if its site stays unreachable, in broker time.</summary>
-    internal long LeaseEndMicros(SiteLink link, ActivityId activity) =>
-        Math.Max(link.ReclaimAtMicros, link.LostMicros + ledger.SiteLeaseMicros(activity, link.LostMicros));
+    internal long LeaseEndMicros(SiteLink link, ActivityId activity)
+    {
+        // A lease counts from when the work could move, or the first site back from an outage would end all others'.
+        long latest = link.LostMicros + Length(canMove: false);
+        long since = _work[link.Site].MovableSince.GetValueOrDefault(activity, link.LostMicros);
+        return since < latest ? Math.Min(latest, since + Length(canMove: true)) : latest;
+
+        long Length(bool canMove) =>
+            Math.Max(link.Terms.ReclaimMicros, ledger.SiteLeaseMicros(activity, link.LostMicros, canMove));
+    }
 
     /// <summary>Whether there is something to take back from a site.</summary>
     internal bool IsReclaimDue(SiteLink link, long brokerMicros) => link.State switch
@@ -26,18 +34,27 @@ internal sealed partial class SiteTable
         ledger.Find(activity.Campaign)?.Activities[activity.Index] is { } record
         && record.State.IsOpen() && record.Holder == link.Holder);
 
-    /// <summary>Writes the ends of the leases, which depend on where else the work could run, into the notes.</summary>
-    internal void UpdateNotes(SiteLink? returned = null)
+    /// <summary>Adapts the leases and their notes after a change of the places where work can run.</summary>
+    internal void ReviewLeases(long brokerMicros)
     {
-        foreach (SiteLink link in Links.Where(link => ledger.Protocol >= ProtocolVersion.Leases
-            && (link.State != LinkState.Connected || link.Site == returned?.Site)))
+        foreach (SiteLink link in Links.Where(_ => ledger.Protocol >= ProtocolVersion.Leases))
         {
-            foreach (ActivityId activity in OpenAt(link))
+            SortedDictionary<ActivityId, long> since = _work[link.Site].MovableSince;
+            bool isConnected = link.State == LinkState.Connected;
+            foreach (ActivityId activity in isConnected && since.Count == 0 ? [] : OpenAt(link))
             {
                 CampaignRecord campaign = ledger.Find(activity.Campaign)!;
                 string note = campaign.NoteOf(activity.Index);
-                campaign.SetNote(activity.Index, link.State == LinkState.Connected
-                    ? LeaseNote.Reported(note) : LeaseNote.Of(LeaseEndMicros(link, activity), note));
+                since[activity] = ledger.CanMoveFrom(link.Site, campaign, activity.Index)
+                    ? Math.Min(since.GetValueOrDefault(activity, link.LostMicros), brokerMicros) : long.MaxValue;
+                campaign.SetNote(
+                    activity.Index,
+                    isConnected ? LeaseNote.Reported(note) : LeaseNote.Of(LeaseEndMicros(link, activity), note));
+            }
+
+            if (isConnected)
+            {
+                since.Clear();
             }
         }
     }

@@ -8,7 +8,7 @@ internal sealed partial class SiteTable
     internal void Save(SnapshotWriter to) => to.Add(Name).Add(_lastRequestMicros)
         .AddEach(Invitations, one => Add(to.Add(one.Site).Add(one.Pin).Add(one.ExpiresMicros), one.Terms)
             .Add(one.Addresses))
-        .AddEach(Links, link => AddLaterFields(Add(to, link), link.Offer)
+        .AddEach(Links, link => AddLeases(AddLaterFields(Add(to, link), link.Offer), _work[link.Site])
             .AddEach(_work[link.Site].Delegated, activity => to.Add(activity))
             .AddEach(_work[link.Site].Hosted, campaign => to.Add(campaign)));
 
@@ -26,10 +26,18 @@ internal sealed partial class SiteTable
             Set(ledger.Protocol < ProtocolVersion.ContinuedDelegations ? link
                 : link with { Offer = link.Offer with { Protocol = from.Int32(), IsHourUsedUp = from.Flag() } });
             SiteWork work = _work[link.Site] = new SiteWork();
+            if (ledger.Protocol >= ProtocolVersion.Leases)
+            {
+                from.Each(() => work.MovableSince.Add(from.Activity(), from.Int64()));
+            }
+
             work.Delegated.UnionWith(from.List(from.Activity));
             work.Hosted.UnionWith(from.List(from.Campaign));
         });
     }
+
+    private SnapshotWriter AddLeases(SnapshotWriter to, SiteWork work) => ledger.Protocol < ProtocolVersion.Leases
+        ? to : to.AddSorted(work.MovableSince, (activity, micros) => to.Add(activity).Add(micros));
 
     private SnapshotWriter AddLaterFields(SnapshotWriter to, SiteOffer offer) =>
         ledger.Protocol < ProtocolVersion.ContinuedDelegations ? to : to.Add(offer.Protocol).Add(offer.IsHourUsedUp);

@@ -101,7 +101,6 @@ internal sealed partial class SiteTable(CampaignLedger ledger)
                 break;
         }
 
-        UpdateNotes();
         return null;
     }
 
@@ -148,15 +147,9 @@ internal sealed partial class SiteTable(CampaignLedger ledger)
                     Load = report.Load,
                     Offer = report.Offer?.AsKnownIn(ledger.Protocol) ?? link.Offer,
                 });
-                if (report.Event == SiteEvent.Connected)
-                {
-                    UpdateNotes(returned: link);
-                }
-
                 return null;
             case SiteEvent.Lost when link.IsServedBy(author):
                 Lose(link, brokerMicros);
-                UpdateNotes();
                 return null;
             case SiteEvent.Reclaimed when IsReclaimDue(link, brokerMicros):
                 Set(link with { State = LinkState.Reclaimed });

@@ -4,6 +4,7 @@ using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.State.Ledger;
 using Swarm.Core.State.Sites;
+using Swarm.Core.Views;
 using Swarm.Model;
 using Xunit;
 
@@ -60,6 +61,26 @@ public sealed class SiteLeaseTests
         Assert.Equal(ActivityState.Completed, campaign.State);
     }
 
+    [Theory]
+    [InlineData(0, 5)]
+    [InlineData(600, 40)]
+    public void The_lease_counts_from_the_return_of_another_site_that_could_run_it(int ran, int minutes)
+    {
+        CampaignRecord campaign = LoseLinkAfter(New, ran, s_work with { Plugin = "rare" });
+        Capabilities node = new(["rare"], [], [], new Resources(1000), 1000) { Allow = new([new(["*@lab"])]) };
+        SiteOffer offer = new([(AgentId.Parse("node"), node)], 1000, []);
+        Link("cloud");
+        ReclaimAfter(120);
+
+        _log.Read("a", new LogEntry.SiteReported("cloud", SiteEvent.Connected) { Offer = offer });
+        long until = _log.State.BrokerMicros + (minutes * Minute);
+        ReclaimAfter(minutes - 1);
+        Assert.Equal(LeaseNote.Of(until, "on node"), campaign.NoteOf(0));
+        ReclaimAfter(2);
+
+        Assert.Equal(ActivityState.Queued, campaign.Activities[0].State);
+    }
+
     [Fact]
     public void An_older_site_is_sent_no_lease_and_no_work_with_a_limit_on_waiting()
     {
@@ -78,14 +99,7 @@ public sealed class SiteLeaseTests
         _log.Found("a", protocol);
         MemberKey member = _log.Join("a");
         _log.Install([member], member);
-        SiteTrust trust = new("", 1, [Digest.Of([1])]);
-        SiteRequest link = new(SiteVerb.Link, "hpc", default)
-        {
-            OwnName = "lab",
-            Terms = new SiteTerms(1000, 10, 0, 5 * Minute),
-            Pin = trust.Authority,
-        };
-        _log.Read("a", new LogEntry.SiteRequested(link, trust));
+        Link("hpc");
         Report(SiteEvent.Connected);
         CampaignRecord campaign = _log.Submit(CampaignOwner.Local, null, [spec]);
         RunReport running = new(new(campaign.Graph.Id, 0), Attempt.First, ActivityState.Running, "on node");
@@ -94,6 +108,18 @@ public sealed class SiteLeaseTests
         _log.Wait(minutes * Minute);
         Report(SiteEvent.Lost);
         return campaign;
+    }
+
+    private void Link(string site)
+    {
+        SiteTrust trust = new("", 1, [Digest.Of([1])]);
+        SiteRequest link = new(SiteVerb.Link, site, default)
+        {
+            OwnName = "lab",
+            Terms = new SiteTerms(1000, 10, 0, 5 * Minute),
+            Pin = trust.Authority,
+        };
+        _log.Read("a", new LogEntry.SiteRequested(link, trust));
     }
 
     private void Report(SiteEvent what) => _log.Read("a", new LogEntry.SiteReported("hpc", what));
