@@ -1,6 +1,7 @@
 using Swarm.Core.Authorisation;
 using Swarm.Core.Local.Sites;
 using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 using Swarm.Core.State;
 using Swarm.Core.State.Ledger;
 using Swarm.Core.State.Sites;
@@ -49,6 +50,10 @@ public sealed class SiteQueries
 
     /// <summary>The activities whose open attempt a site holds.</summary>
     public IReadOnlyCollection<ActivityId> DelegatedTo(SiteLink link) => _state.Sites.WorkOf(link.Site).Delegated;
+
+    /// <summary>Until when the last attempt of an unreachable site is awaited; null if it holds none.</summary>
+    public string? DescribeWait(SiteLink link) => DelegatedTo(link) is { Count: > 0 } held
+        ? LeaseNote.Of(held.Max(activity => _state.Sites.LeaseEndMicros(link, activity))) : null;
 
     /// <summary>The unfinished campaigns that a site delegated to this one.</summary>
     public IReadOnlyCollection<CampaignId> HostedFor(SiteLink link) => _state.Sites.WorkOf(link.Site).Hosted;

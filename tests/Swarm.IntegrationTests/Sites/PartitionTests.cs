@@ -1,4 +1,5 @@
 using Swarm.Core.State.Sites;
+using Swarm.IntegrationTests.Agents;
 using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Swarm.Sdk;
@@ -117,6 +118,21 @@ public sealed class PartitionTests : IAsyncLifetime
         Assert.Equal([ActivityState.Canceled], await _hpc.HostedAsync());
         Assert.Contains(
             "it cannot go to site hpc: it has removed the link", await _lab.Agent.ExplainAsync(graph.Id, "far"));
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task The_views_say_until_when_a_site_is_awaited_and_unlinking_it_ends_the_wait()
+    {
+        CampaignGraph graph = await DelegateAsync(["scope"], ["node"]);
+        using SwarmClient client = _lab.Connect();
+
+        await CutAsync();
+        string until = (await _lab.ActivityAsync(graph, "far")).Note.Split(';')[0];
+        Assert.StartsWith(until, Assert.Single((await client.Sites.ListAsync(default)).Sites).Note);
+        await AwaitedViews.AssertAsync(_lab.Agent, graph.Id, "far", until, "swarm site unlink");
+        await client.Sites.UnlinkAsync("hpc", default);
+
+        Assert.Equal(ActivityState.Queued, (await _lab.ActivityAsync(graph, "far")).State);
     }
 
     private async Task<CampaignGraph> DelegateAsync(string[] here, string[] there, TimeSpan? lease = null)

@@ -130,7 +130,8 @@ internal sealed class SiteRequestHandler(
             Note = link.State switch
             {
                 LinkState.Unlinked => $"its operator has removed the link; run 'swarm site unlink {link.Site}'",
-                not LinkState.Connected => sessions.ProblemOf(link.Site) ?? "",
+                not LinkState.Connected => string.Join(
+                    "; ", new[] { sites.DescribeWait(link), sessions.ProblemOf(link.Site) }.OfType<string>()),
                 _ when link.Offer is { IsHourUsedUp: true, QuotaMilliCores: > 0 } =>
                     $"its hourly quota is used up; its operator can run 'swarm site set {sites.Name} --per-hour N'",
                 _ when link.Terms.MilliCores > 0 && sites.OfferFor(link, micros).IsHourUsedUp =>
