@@ -70,6 +70,11 @@ internal sealed class NodeAttempt(NodeContext node) : IAsyncDisposable
         Outputs = new OutputSender(_workspace, Inputs.Known, Programs.AgentRoot);
     }
 
+    /// <summary>If the worker is leaving, lets the agent finish a shared run alone. No call may be open.</summary>
+    internal Task SaveExitsAsync(string run) =>
+        node is { Own: null, Leaving.IsCancellationRequested: true } && Failure is null && Programs is { } programs
+            ? programs.SaveExitsAsync(run) : Task.CompletedTask;
+
     public async ValueTask DisposeAsync()
     {
         await _ending.CancelAsync();

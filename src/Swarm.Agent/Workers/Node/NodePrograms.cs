@@ -68,18 +68,37 @@ internal sealed class NodePrograms(NodeContext node, Workspace workspace) : IAsy
             await Task.WhenAll(logs.Select(log => log.ForwardAsync()));
         }
 
-        (Exit exit, long endedAt) = await program.Ended.WaitAsync(cancellationToken);
-        return new Exit(exit) { AgeMicros = (long)Time.GetElapsedTime(endedAt).TotalMicroseconds };
+        return WithAge(await program.Ended.WaitAsync(cancellationToken));
     }
 
     /// <summary>Kills what is left of the programs.</summary>
     internal Task<Collected> EndAsync(bool hasSucceeded) => _end ??= EndOnceAsync(hasSucceeded);
+
+    /// <summary>Ends the programs, and writes their exits into the workspace.</summary>
+    internal async Task SaveExitsAsync(string run)
+    {
+        Task<Collected> ending = EndAsync(hasSucceeded: true);
+        await ((Task)ending).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (ending.IsCompletedSuccessfully && _started.Count > 0)
+        {
+            Exits exits = new() { End = await ending };
+            foreach ((string key, Started program) in _started.Where(one => one.Value.Ended.IsCompletedSuccessfully))
+            {
+                exits.Programs[key] = WithAge(await program.Ended);
+            }
+
+            new ExitFile(workspace, run).Write(exits);
+        }
+    }
 
     public async ValueTask DisposeAsync()
     {
         await ((Task)EndAsync(hasSucceeded: false)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _ending.Dispose();
     }
+
+    private Exit WithAge((Exit Exit, long EndedAt) ended) =>
+        new(ended.Exit) { AgeMicros = (long)Time.GetElapsedTime(ended.EndedAt).TotalMicroseconds };
 
     private async Task EncloseOnceAsync(Enclose order)
     {

@@ -39,6 +39,7 @@ internal sealed class NodeRuns : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        await Task.WhenAll(_runs.Select(one => one.Value.SaveExitsAsync(one.Key)));
         EndAll();
         await _ending.WhenAllAsync();
         if (_ending.Failed.IsCompleted)

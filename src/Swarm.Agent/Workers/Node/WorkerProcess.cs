@@ -19,9 +19,6 @@ public sealed class WorkerProcess : IDisposable
 
     private static readonly TimeSpan s_greetingLimit = TimeSpan.FromSeconds(30);
 
-    // The time for saving checkpoints.
-    private static readonly TimeSpan s_margin = TimeSpan.FromMinutes(1);
-
     // A later end exceeds the range of timers, and counts as none.
     private static readonly TimeSpan s_maxLifetime = TimeSpan.FromDays(49);
 
@@ -131,7 +128,7 @@ public sealed class WorkerProcess : IDisposable
     private void EndWithin(TimeSpan? remaining)
     {
         TimeSpan age = _time.GetElapsedTime(_began);
-        if (remaining is { } left && left - (left / 5 < s_margin ? left / 5 : s_margin) is var usable
+        if (remaining is { } left && left - new[] { left / 5, LinkCodec.LeavingTime }.Min() is var usable
             && usable < _lifetime - age)
         {
             _lifetime = age + usable;

@@ -1,12 +1,13 @@
 using Swarm.Agent.Execution.Executors;
 using Swarm.Agent.Platform;
+using Swarm.Agent.Storage.Workspaces;
 using Swarm.Agent.Workers.Transport;
 using Swarm.Core.Primitives;
 
 namespace Swarm.Agent.Workers.Pool;
 
 /// <summary>One run's wait for its unreachable worker, which lasts as long as <see cref="LeaseRule"/> says.</summary>
-internal sealed class WorkerWait(WorkerPool pool, WorkerRun run, ActivitySpec spec, IWorkerLease.IHolder holder)
+internal sealed class WorkerWait(WorkerPool pool, WorkerRun run, Workspace workspace, IWorkerLease.IHolder holder)
 {
     /// <summary>The time that a healthy worker needs to dial again.</summary>
     internal static readonly TimeSpan RedialTime = TimeSpan.FromMinutes(1);
@@ -24,6 +25,7 @@ internal sealed class WorkerWait(WorkerPool pool, WorkerRun run, ActivitySpec sp
         for (Task changed = run.Changed.Next; !run.IsConnected; changed = run.Changed.Next)
         {
             DateTimeOffset until = pool.GetLossReason(run) is { } why ? throw Lost(why)
+                : run.Shape.IsShared && new ExitFile(workspace, run.Place.Run).Exists ? throw Lost("it has exited")
                 : EndOf(lost, await pool.CanMoveAsync(run, cancellationToken));
             if (until <= pool.Time.GetUtcNow() && !run.IsConnected)
             {
@@ -48,6 +50,7 @@ internal sealed class WorkerWait(WorkerPool pool, WorkerRun run, ActivitySpec sp
 
     private DateTimeOffset EndOf(TimeSpan lost, bool canMove)
     {
+        ActivitySpec spec = workspace.Order.Spec;
         TimeSpan lease = TimeSpan.FromMicroseconds(
             Math.Min(LeaseRule.Micros(spec, (long)lost.TotalMicroseconds, canMove), LinkCodec.MaxMicros));
         _movableSince = canMove && spec.Lease is null ? _movableSince ?? pool.Time.GetUtcNow() : null;
@@ -60,7 +63,8 @@ internal sealed class WorkerWait(WorkerPool pool, WorkerRun run, ActivitySpec sp
             // When a network comes back, the first worker that returns must not take the work of the others.
             _movableSince is { } movable && lease > TimeSpan.Zero ? movable + RedialTime : _since,
         ];
-        return run.Place.EndsMillis == 0 ? ends.Max()
-            : new[] { ends.Max(), DateTimeOffset.FromUnixTimeMilliseconds(run.Place.EndsMillis) }.Min();
+        DateTimeOffset exit = DateTimeOffset.FromUnixTimeMilliseconds(run.Place.EndsMillis)
+            + (run.Shape.IsShared ? LinkCodec.LeavingTime : TimeSpan.Zero);
+        return run.Place.EndsMillis == 0 ? ends.Max() : new[] { ends.Max(), exit }.Min();
     }
 }

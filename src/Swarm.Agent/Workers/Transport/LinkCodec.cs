@@ -20,6 +20,9 @@ internal static class LinkCodec
     private const int MaxTailLength = 64 << 10;
     private const int MaxMessageLength = 1000;
 
+    /// <summary>The end of its wall time that a worker reserves for saving checkpoints and exits.</summary>
+    internal static readonly TimeSpan LeavingTime = TimeSpan.FromMinutes(1);
+
     // A worker learns nothing about the rest of the campaign.
     private static readonly Lazy<CampaignGraph> s_noGraph = new(() => CampaignGraph.Create(
         CampaignId.Parse("none"), "none", [new ActivitySpec { Name = "none", Plugin = "none" }], []));
