@@ -1,7 +1,9 @@
 using Swarm.Agent.Workers.Node;
 using Swarm.Agent.Workers.Pool;
 using Swarm.Core.Messages;
-using Swarm.IntegrationTests.Sites;
+using Swarm.IntegrationTests.Agents;
+using Swarm.IntegrationTests.Execution;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Xunit;
 using static Swarm.IntegrationTests.Staging.Orders;
@@ -89,6 +91,7 @@ public sealed class WorkerOutageTests
         await LendingAgent.UntilAsync(() => time.GetElapsedTime(cut).TotalSeconds > 8);
         Protocol.V1.ListWorkersReply awaited = await lender.Agent.Client.ListWorkersAsync(new());
         Assert.Equal(Assert.Single(awaited.Workers).Token, Assert.Single(awaited.Allocations).Name);
+        await AwaitedViews.AssertAsync(lender.Agent, id, "a", awaited.Workers[0].Note, "swarm worker revoke");
         time.Jump = TimeSpan.FromHours(1);
         await lender.Agent.Client.WorkerTokenAsync(new() { Revoke = awaited.Workers[0].Name });
         await lender.AddAsync();
@@ -96,6 +99,58 @@ public sealed class WorkerOutageTests
         Assert.Equal("2\n", await lender.ResultAsync(id, "a/x"));
         await Assert.ThrowsAsync<SwarmException>(() => worker.WaitAsync(LendingAgent.Limit));
         Assert.False(Runs(lender, "a"));
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task A_sharing_worker_that_must_exit_during_a_cut_leaves_its_results_and_checkpoints()
+    {
+        await using LendingAgent lender = await LendingAgent.StartAsync();
+        await using WideAreaLink path = new(lender.Agent.Options.Port);
+        var worker = lender.Start(new(await lender.NewTokenAsync()) { Address = path.Address });
+        string line = "if [ -e state ]; then cp state x; exit; fi; echo half > x; "
+            + $"trap 'echo saved > state; exit 0' TERM; mkdir {lender.PathOf("cut")}; sleep 600 & wait";
+        CampaignId id = await lender.SubmitAsync(
+            Gated(lender, "done"), Sh("cut", line, "x") with { Checkpoint = new(["state"]) });
+        await LendingAgent.UntilAsync(() => Runs(lender, "done") && Runs(lender, "cut"));
+
+        await path.CutAsync();
+        File.WriteAllText(lender.PathOf("done.gate"), "");
+        await LendingAgent.UntilAsync(() => !Runs(lender, "done"));
+
+        // An exit just before the stop could be the effect of a signal to all processes, and would not count.
+        worker.Stop.CancelAfter(TimeSpan.FromSeconds(3));
+        await lender.UntilAsync(queries => queries.Find(id)!.Activity(1).State == ActivityState.Queued);
+        await lender.AddAsync();
+
+        Assert.Equal("1\nsaved\n", await lender.ResultAsync(id, "done/x") + await lender.ResultAsync(id, "cut/x"));
+    }
+
+    [RequiresTool("nats-server", "mount", AsRoot = true)]
+    public async Task A_full_disk_of_the_agent_ends_no_program_and_outputs_wait_unless_they_can_never_fit()
+    {
+        using TempFolder folder = new();
+        using TinyDisk disk = TinyDisk.Mount(folder.Below("disk"), megabytes: 32);
+        await using LendingAgent lender = await LendingAgent.StartAsync(
+            (_, options) => options with { Fabric = options.Fabric with { Root = $"{disk.Path}/data" } });
+        await using WideAreaLink path = new(lender.Agent.Options.Port);
+        lender.Start(new(await lender.NewTokenAsync()) { Address = path.Address, Copies = true });
+        CampaignId huge = await lender.SubmitAsync(Sh("huge", "head -c 40M /dev/zero > x", "x"));
+        Assert.Contains("is full", (await lender.Agent.WaitForEndAsync(huge)).RootCauseMessage);
+        await LendingAgent.UntilAsync(() => new DriveInfo(disk.Path).AvailableFreeSpace > 31 << 20);
+        long sent = path.Bytes;
+        File.WriteAllBytes($"{disk.Path}/ballast", new byte[30 << 20]);
+        string line = $"seq 500000 > s; mv s state; until [ -e {lender.PathOf("gate")} ]; do sleep 0.1; done; "
+            + "mv state x; echo attempt $SWARM_ATTEMPT >> x";
+        CampaignId id = await lender.SubmitAsync(
+            Sh("a", line, "x") with { Checkpoint = new(["state"], TimeSpan.FromSeconds(1)) });
+
+        await LendingAgent.UntilAsync(() => path.Bytes - sent > 4 << 20);
+        File.WriteAllText(lender.PathOf("gate"), "");
+        await lender.UntilAsync(queries => Outage.SubjectIn(queries.Find(id)!.Activity(0).Note) == "disk space");
+        File.Delete($"{disk.Path}/ballast");
+
+        Assert.Equal(
+            $"{string.Join('\n', Enumerable.Range(1, 500000))}\nattempt 1\n", await lender.ResultAsync(id, "a/x"));
     }
 
     [RequiresTool("nats-server")]

@@ -5,7 +5,7 @@ namespace Swarm.Agent.Execution.Executors;
 /// <summary>One attempt's hold on the worker that the core has placed it on.</summary>
 internal interface IWorkerLease : IDisposable
 {
-    /// <summary>The attempt, as the wait for an unreachable worker needs it.</summary>
+    /// <summary>The attempt, as the waits for its worker and for disk space need it.</summary>
     internal interface IHolder
     {
         /// <summary>The timestamp of its last checkpoint, or null.</summary>
@@ -13,6 +13,9 @@ internal interface IWorkerLease : IDisposable
 
         /// <summary>Shows until when the worker is awaited, or with null that it is back.</summary>
         ValueTask ReportAsync(DateTimeOffset? until);
+
+        /// <summary>Fetches the worker's last files, and repeats that while the agent's disk is full.</summary>
+        Task FetchAsync(Func<Task> fetch);
     }
 
     /// <summary>What the agent's next process needs to find the run.</summary>

@@ -30,6 +30,9 @@ internal sealed class ProgramKeys(IProcessRunner programs, TimeProvider time) : 
         return result;
     }
 
+    /// <summary>Notes that the result has waited since the last program ended, which is no run time.</summary>
+    internal void ExcludeWait() => _wasLate = _lastEnd != long.MinValue;
+
     /// <summary>Ends the preparation, which an adoption does not repeat.</summary>
     internal void Begin() => _hasBegun = true;
 

@@ -7,12 +7,15 @@ using Swarm.Plugins;
 namespace Swarm.Agent.Execution.Executors;
 
 /// <summary>Runs the programs of an attempt on a worker, which shares its workspace or gets a copy.</summary>
-internal sealed class WorkerExecutor(AttemptScope attempt, PluginSession session, IWorkerLease worker)
+/// <param name="awaitSpace">Repeats a step while the agent's disk is full.</param>
+internal sealed class WorkerExecutor(
+    AttemptScope attempt, PluginSession session, IWorkerLease worker, Func<Func<Task>, Task> awaitSpace)
     : IExecutor, IWorkerLease.IHolder
 {
     private static readonly TimeSpan s_lastFetchLimit = TimeSpan.FromMinutes(5);
 
     private bool _isRunning = attempt.Order.IsAdopted;
+    private bool _isInterrupted;
     private string _note = "";
 
     public long? SavedAt => attempt.Checkpointer?.SavedAt;
@@ -66,6 +69,24 @@ internal sealed class WorkerExecutor(AttemptScope attempt, PluginSession session
         !_isRunning || worker.Age > attempt.Spec.TimeLimit ? ActivityState.StagingIn : ActivityState.Running,
         until is { } end ? LeaseNote.Of(end.ToUnixTimeMilliseconds() * 1000, _note) : _note);
 
+    public async Task FetchAsync(Func<Task> fetch)
+    {
+        // The limit of the wait depends on the run time, which is not evaluated yet.
+        RunFigures figures = attempt.Meter.Figures;
+        attempt.Meter.Restore(figures with { RunMicros = Math.Max(0, (long)worker.Age.TotalMicroseconds) });
+        int tries = 0;
+        await (_isInterrupted ? fetch() : awaitSpace(() =>
+        {
+            tries++;
+            return fetch();
+        }));
+        attempt.Meter.Restore(figures);
+        if (tries > 1)
+        {
+            session.ExcludeWait();
+        }
+    }
+
     /// <summary>A worker's programs belong to one attempt, so an earlier run was at another place.</summary>
     public async ValueTask<ProgramResult?> ReattachAsync(EarlierRun earlier, CancellationToken cancellationToken)
     {
@@ -104,6 +125,7 @@ internal sealed class WorkerExecutor(AttemptScope attempt, PluginSession session
     {
         if (attempt.Checkpointer is not null || worker.IsShared)
         {
+            _isInterrupted = true;
             await worker.StopWaitingAsync();
 
             // A preempted attempt takes the time that its checkpoint needs.

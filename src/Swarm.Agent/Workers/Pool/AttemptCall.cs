@@ -38,7 +38,11 @@ internal sealed class AttemptCall : IAsyncDisposable
     internal string Ticket { get; } = Guid.NewGuid().ToString("N");
 
     /// <summary>Whether it has ended without a failure of the attempt, so that another call may go on.</summary>
-    internal bool IsCut => _failure is null && (_hasFailedToSend || _closed.IsCancellationRequested);
+    internal bool IsCut =>
+        FullDisk is not null || (_failure is null && (_hasFailedToSend || _closed.IsCancellationRequested));
+
+    /// <summary>The error that has ended it, if the agent had no space for the worker's files.</summary>
+    internal IOException? FullDisk { get; private set; }
 
     /// <summary>Asks the worker to call, and waits for that.</summary>
     /// <param name="run">The run that it starts or continues; empty if that ends with the call.</param>
@@ -71,6 +75,7 @@ internal sealed class AttemptCall : IAsyncDisposable
         catch (Exception failure) when (failure is SwarmException or FormatException or IOException
             or UnauthorizedAccessException)
         {
+            FullDisk = failure is IOException full && DiskFailure.IsFull(full) ? full : null;
             _failure = failure as SwarmException
                 ?? (failure is IOException disk
                     ? DiskFailure.Of(disk, _workspace.Root) : new SwarmException(ErrorCode.JobLost, failure.Message));

@@ -51,9 +51,11 @@ internal sealed class OutputReceiver(Workspace workspace, InputLayout inputs, Ex
     /// <summary>Gives up an incomplete file, unless the next call will continue it.</summary>
     internal void OnCallEnded()
     {
-        if (_lastEntries == 0)
+        if (_file is { } file && (_lastEntries == 0 || file.WrittenBytes == 0))
         {
+            _lastEntries = Received.Entries;
             Dispose();
+            FileCalls.TryDelete(file.Path);
         }
     }
 

@@ -20,7 +20,9 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
     private ProgramSetup _setup = null!;
     private OutputReceiver _outputs = null!;
     private RunLink _link = null!;
+    private IWorkerLease.IHolder _holder = null!;
     private InputSender? _inputs;
+    private Exits? _exits;
     private Task? _lateInputs;
     private Collected? _end;
     private long _ended;
@@ -66,7 +68,7 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
 
     public IAttemptPrograms Open(ProgramSetup setup, IWorkerLease.IHolder holder)
     {
-        _setup = setup;
+        (_setup, _holder) = (setup, holder);
         _outputs = new OutputReceiver(Workspace, setup.Layout, pool.Options.Execution);
         _link = new RunLink(pool, run, order, _outputs, holder);
         _inputs = IsShared || order.IsAdopted ? null : new InputSender(setup, _link, pool.Fabric);
@@ -89,7 +91,10 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
         await NoteFaultAsync(async () =>
         {
             await (_inputs?.SendAsync(cancellationToken) ?? Task.CompletedTask);
-            return await AskAsync(() => new Order { Enclose = enclose }, cancellationToken);
+            return await CallAsync(
+                call => call.AskAsync(new Order { Enclose = enclose }, cancellationToken),
+                _ => new Report(),
+                cancellationToken);
         });
         return null;
     }
@@ -104,7 +109,12 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
         ProcessResult result = await NoteFaultAsync(async () =>
         {
             await (_lateInputs ?? Task.CompletedTask);
-            return await _link.CallAsync(call => RunThereAsync(call, process, cancellationToken), cancellationToken);
+            Exit exit = await CallAsync(
+                call => RunThereAsync(call, process, cancellationToken),
+                left => left.Programs.TryGetValue(process.Key ?? "", out Exit? known) ? known : null,
+                cancellationToken);
+            return exit.Interruption.Length == 0 ? LinkCodec.Read(exit)
+                : throw new SwarmException(ErrorCode.JobLost, Printable.Of(exit.Interruption, MaxNoteLength));
         });
         lock (_gate)
         {
@@ -115,7 +125,7 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
     }
 
     public async Task<bool> FetchCheckpointAsync(CancellationToken cancellationToken) =>
-        IsShared || !(await AskAsync(() => new Order { Collect = new() }, cancellationToken)).Collected.IsTorn;
+        IsShared || !(await CollectAsync(() => new Order { Collect = new() }, cancellationToken)).IsTorn;
 
     public Task StopWaitingAsync() => _link.StopWaitingAsync();
 
@@ -129,14 +139,11 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
         }
 
         _isFinishing = true;
-        _end = await NoteFaultAsync(async () =>
-            (await AskAsync(() => LastCollection(hasSucceeded), cancellationToken)).Collected is { IsTorn: false } end
-            ? end
-            : throw new SwarmException(
-                ErrorCode.OutputRejected, "an output changed after the command had ended; end the script with 'wait'"));
+        await _holder.FetchAsync(() => TryCollectLastAsync(hasSucceeded, cancellationToken));
+        Collected end = _end ?? throw Fault!;
 
         // It includes the programs that an earlier process of the agent has followed.
-        Usage = order.IsAdopted && _end.Usage is { } total ? ModelCodec.Decode(total) : Usage;
+        Usage = order.IsAdopted && end.Usage is { } total ? ModelCodec.Decode(total) : Usage;
 
         // After a failure the worker sends all files of a map, so its next attempt can continue.
         if (UncollectedMark is { } mark && !hasSucceeded)
@@ -202,8 +209,7 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
         return sent;
     }
 
-    private async Task<ProcessResult> RunThereAsync(
-        AttemptCall call, ProcessSpec process, CancellationToken cancellationToken)
+    private async Task<Exit> RunThereAsync(AttemptCall call, ProcessSpec process, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         process = process with { Environment = ForWorker(process.Environment, call.Session.Ready.Path) };
@@ -213,9 +219,7 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
         Task<Report> answer = await call.PostAsync(start);
         try
         {
-            Exit exit = (await call.WhileOpenAsync(answer, cancellationToken)).Exit;
-            return exit.Interruption.Length == 0 ? LinkCodec.Read(exit)
-                : throw new SwarmException(ErrorCode.JobLost, Printable.Of(exit.Interruption, MaxNoteLength));
+            return (await call.WhileOpenAsync(answer, cancellationToken)).Exit;
         }
         catch (OperationCanceledException)
         {
@@ -240,8 +244,62 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
         return new Order { Collect = collect };
     }
 
-    private Task<Report> AskAsync(Func<Order> question, CancellationToken cancellationToken) =>
-        _link.CallAsync(call => call.AskAsync(question(), cancellationToken), cancellationToken);
+    // It throws only for the agent's disk, because a failure on the worker is not worth a wait.
+    private async Task TryCollectLastAsync(bool hasSucceeded, CancellationToken cancellationToken)
+    {
+        try
+        {
+            Collected end = await CollectAsync(() => LastCollection(hasSucceeded), cancellationToken);
+            _end = !end.IsTorn ? end : throw new SwarmException(
+                ErrorCode.OutputRejected, "an output changed after the command had ended; end the script with 'wait'");
+        }
+        catch (SwarmException failure)
+        {
+            Fault ??= failure;
+        }
+        catch (IOException full) when (DiskFailure.OutageOf(Workspace.Root) == Outage.Permanent)
+        {
+            string message = DiskFailure.Of(full, Workspace.Root).Message;
+            throw new SwarmException(ErrorCode.DiskFull, message, full) { Outage = Outage.Permanent };
+        }
+    }
+
+    /// <exception cref="IOException">The agent's disk is full. The worker keeps the run.</exception>
+    private Task<Collected> CollectAsync(Func<Order> question, CancellationToken cancellationToken) => CallAsync(
+        async call =>
+        {
+            bool wasOpen = !call.IsCut;
+            try
+            {
+                return (await call.AskAsync(question(), cancellationToken)).Collected;
+            }
+            catch (SwarmException) when (wasOpen && run.IsKept && call.FullDisk is { } full)
+            {
+                throw full;
+            }
+        },
+        left => left.End,
+        cancellationToken);
+
+    /// <summary>Asks the worker or, if that is lost, the <see cref="ExitFile"/> that it has left.</summary>
+    private async Task<T> CallAsync<T>(
+        Func<AttemptCall, Task<T>> ask, Func<Exits, T?> recall, CancellationToken cancellationToken)
+        where T : class
+    {
+        try
+        {
+            return await _link.CallAsync(ask, cancellationToken);
+        }
+        catch (SwarmException lost) when (lost.Code == ErrorCode.JobLost && IsShared)
+        {
+            if ((_exits ??= new ExitFile(Workspace, run.Place.Run).Read()) is { } left && recall(left) is { } answer)
+            {
+                return answer;
+            }
+
+            throw;
+        }
+    }
 
     private async Task<T> NoteFaultAsync<T>(Func<Task<T>> work)
     {

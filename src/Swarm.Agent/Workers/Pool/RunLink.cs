@@ -80,13 +80,14 @@ internal sealed class RunLink(
         while (true)
         {
             WorkerSession? last = _call?.Session;
+            int broken = _call?.FullDisk is null ? 1 : 0;
             await CloseAsync();
 
             // A call can notice the end of its connection before the session does.
             await (last is null ? Task.CompletedTask : Task.Delay(s_pause, pool.Time, last.Closed))
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            WorkerSession session = await new WorkerWait(pool, run, order.Spec, holder).RunAsync(givenUp);
-            _calls = session == last ? _calls + 1 : 1;
+            WorkerSession session = await new WorkerWait(pool, run, outputs.Workspace, holder).RunAsync(givenUp);
+            _calls = session == last ? _calls + broken : 1;
             AttemptCall call = _call = new AttemptCall(session, outputs);
             try
             {
