@@ -9,7 +9,9 @@ namespace Swarm.EndToEndTests;
 public sealed class LongWorkTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private static readonly string[] s_agents = ["a-1", "a-2", "b"];
-    private static readonly string[] s_activities = ["job", "local", "remote"];
+
+    // Most waits include the start of a process, which takes over half a minute on an overloaded host.
+    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(3);
 
     [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
     public async Task Each_program_starts_once_through_a_partition_a_freeze_a_crash_and_a_rolling_restart()
@@ -20,60 +22,127 @@ public sealed class LongWorkTests(TestPrograms programs, ITestOutputHelper outpu
         [
             "--set", $"lab.latencies={swarm.Home.File("sites.csv", "site,a,b\na,0,1\nb,1,0\n")}",
             "--set", $"lab.losses={swarm.Home.File("losses", "")}", "--set", "cores=2", "--set", "plugins=shell,slurm",
+            "--set", "workers.groups.0.name=default", "--set", "workers.groups.0.cores=3",
         ];
         foreach (string name in s_agents)
         {
             await swarm.AddAsync(name, new AgentLaunchOptions([], [new("SLURM_CONF", cluster.Configuration)], flags));
         }
 
-        string script = "echo $SWARM_ACTIVITY at${SWARM_WORKER:+-worker}${SLURM_JOB_ID:+-slurm} - >> "
-            + $"{swarm.ExecutionLog}; echo before; "
-            + $"until [ -e {swarm.Home.File("gate")} ]; do sleep 0.5; done; echo after | tee out";
-        async Task<string> StartAsync(string name, params string[] options)
-        {
-            string id = await swarm.DispatchAsync(
-                "a-1", [name, "--bash", name, script, "--writes", "out", "--on", "b", .. options]);
-            await swarm.WaitForRunsAsync(name, 1);
-            return id;
-        }
-
+        string[] Step(string name) => ["--bash", name, ScriptFor(swarm), "--writes", "out", "--on", "b"];
         await swarm.WaitForCommonViewAsync(s_agents);
-        List<string> ids = [await StartAsync("job", "--by", "slurm"), await StartAsync("local")];
-        (await swarm.RunAsync("worker", "token", "--to", "token", "--agent", "b")).AssertSuccess();
-        await using ChildProgram worker =
-            swarm.Home.Start(["worker", "start", "--token-file", "token", "--scratch", "scratch", "--cores", "2"]);
-        ids.Add(await StartAsync("remote", "--cores", "2"));
 
-        await DisturbAsync(swarm, swarm["b"]);
+        // Each has only one place, because work this young would move at once.
+        string id = await swarm.DispatchAsync(
+            "a-1", ["c", .. Step("job"), "--by", "slurm", .. Step("local"), .. Step("remote"), "--cores", "3"]);
+        await Until.HoldsAsync(() => swarm.Executions().Count >= 2, s_limit, "two programs");
+        (await swarm.RunAsync("worker", "token", "--to", "token", "--agent", "b")).AssertSuccess();
+        await using WideAreaLink path = new(new Uri($"tcp://{swarm["b"].Endpoint}").Port);
+        await using ChildProgram worker = swarm.Home.Start(
+            ["worker", "start", path.Address, "--token-file", "token", "--scratch", "scratch", "--cores", "3"]);
+        await Until.HoldsAsync(() => swarm.Executions().Count >= 3, s_limit, "the worker's program");
+
+        await DisturbAsync(swarm, swarm["b"], path);
         swarm.Open("gate");
 
-        foreach ((string id, string name) in ids.Zip(s_activities))
+        await AssertOnceAsync(swarm, id, "job", "local", "remote");
+        Assert.Equal(["job at-slurm", "local at", "remote at-worker"], swarm.Executions().Order());
+    }
+
+    [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
+    public async Task A_hosting_gateway_keeps_its_allocation_through_a_restart_and_its_result_after_that_has_ended()
+    {
+        SlurmCluster cluster = await SharedSlurm.GetAsync();
+        await using TestSwarm lab = TestSwarm.Empty(programs, output);
+        await using TestSwarm hpc = TestSwarm.Empty(programs, output);
+        string[] flags =
+        [
+            "--set", "plugins=shell,slurm", "--set", "workers.only=true", "--set", "workers.groups.0.name=cpu",
+            "--set", "workers.groups.0.by=slurm", "--set", "workers.groups.0.max=2",
+            "--set", "workers.groups.0.keptData=true",
+        ];
+        await lab.FoundSiteAsync("scope");
+        await hpc.FoundSiteAsync("login", new([], [new("SLURM_CONF", cluster.Configuration)], flags));
+        await lab.LinkAsync(hpc, "hpc");
+        string id = await lab.DispatchAsync(
+            "scope", "c", "--bash", "far", ScriptFor(hpc), "--writes", "out", "--on", "site:hpc");
+        await Until.HoldsAsync(() => hpc.Executions().Count > 0, s_limit, "the program");
+        string job = await GetOnlyJobAsync();
+
+        await RestartAsync(hpc, "login");
+        await WaitForWorkerAsync(hpc.Founder, times: 2);
+        await lab.WaitForLinksAsync("connected");
+        Assert.Equal(job, await GetOnlyJobAsync());
+        await hpc.Founder.KillAsync();
+        hpc.Open("gate");
+
+        // An exit just before Slurm's signal could be its effect, and would not count.
+        await Until.HoldsAsync(() => File.Exists(hpc.Home.File("ended")), s_limit, "the program's end");
+        await Until.DelayAsync(TimeSpan.FromSeconds(3));
+        await cluster.RunAsync("scancel", job);
+        await hpc.Founder.StartAsync(LinkedSites.AllowFlags);
+
+        await AssertOnceAsync(lab, id, "far");
+        Assert.StartsWith("far at-worker", Assert.Single(hpc.Executions()));
+
+        async Task<string> GetOnlyJobAsync() =>
+            Assert.Single((await hpc.JsonAsync("worker", "list")).GetProperty("allocations").EnumerateArray())
+                .GetProperty("job").GetString()!;
+    }
+
+    private static string ScriptFor(TestSwarm swarm) =>
+        $"echo $SWARM_ACTIVITY at${{SWARM_WORKER:+-worker}}${{SLURM_JOB_ID:+-slurm}} >> {swarm.ExecutionLog}; "
+        + $"echo before; until [ -e {swarm.Home.File("gate")} ]; do sleep 0.5; done; echo after | tee out; "
+        + $": > {swarm.Home.File("ended")}";
+
+    private static async Task AssertOnceAsync(TestSwarm swarm, string id, params string[] names)
+    {
+        CampaignJson facts = await swarm.WaitForEndAsync(id, swarm.Founder.Name);
+        foreach (string name in names)
         {
-            CampaignJson facts = await swarm.WaitForEndAsync(id, "a-1");
             Assert.Equal((name, "Completed", 1L), (name, facts.State, facts.AttemptsOf(name)));
             Assert.Equal("before\nafter", (await swarm.RunAsync("activity", "logs", $"{id}/{name}")).Output);
         }
-
-        Assert.Equal(["job at-slurm -", "local at -", "remote at-worker -"], swarm.Executions());
     }
 
-    private static async Task DisturbAsync(TestSwarm swarm, TestAgent holder)
-    {
-        async Task OutageAsync(Action begin, Action end)
-        {
-            begin();
-            await swarm.WaitForCommonViewAsync("a-1", "a-2");
-            end();
-            await swarm.WaitForCommonViewAsync(s_agents);
-        }
+    private static Task WaitForWorkerAsync(TestAgent agent, int times) => Until.HoldsAsync(
+        () => agent.Log.Count(line => line.Contains("has connected with", StringComparison.Ordinal)) >= times,
+        s_limit,
+        $"connection {times} of the worker");
 
-        await OutageAsync(() => swarm.Home.File("losses", "a b cut\nb a cut\n"), () => swarm.Home.File("losses", ""));
-        await OutageAsync(() => Signals.Stop(holder.ProcessId), () => Signals.Continue(holder.ProcessId));
-        await OutageAsync(() => Signals.Kill(holder.ProcessId), () => holder.Launch());
+    private static async Task RestartAsync(TestSwarm swarm, string agent)
+    {
+        await using ChildProgram restart = swarm.Home.Start(["agent", "restart", agent]);
+        (await restart.WaitAsync(s_limit)).AssertSuccess();
+    }
+
+    private static async Task DisturbAsync(TestSwarm swarm, TestAgent holder, WideAreaLink workerPath)
+    {
+        Task ViewAsync(params string[] names) => Task.WhenAll(names.Select(name => Until.HoldsAsync(
+            async () => (await swarm.GetMembersAsync(name)).SetEquals(names), s_limit, $"{name} sees {names.Length}")));
+
+        swarm.Home.File("losses", "a b cut\nb a cut\n");
+        await workerPath.CutAsync();
+        await ViewAsync("a-1", "a-2");
+        swarm.Home.File("losses", "");
+        workerPath.Mend();
+        await WaitForWorkerAsync(holder, times: 2);
+        await ViewAsync(s_agents);
+
+        Signals.Stop(holder.ProcessId);
+        await ViewAsync("a-1", "a-2");
+        Signals.Continue(holder.ProcessId);
+        await ViewAsync(s_agents);
+
+        Signals.Kill(holder.ProcessId);
+        await ViewAsync("a-1", "a-2");
+        holder.Launch();
+        await WaitForWorkerAsync(holder, times: 1);
+        await ViewAsync(s_agents);
+
         foreach (string name in s_agents)
         {
-            await using ChildProgram restart = swarm.Home.Start(["agent", "restart", name]);
-            (await restart.WaitAsync(TimeSpan.FromMinutes(2))).AssertSuccess();
+            await RestartAsync(swarm, name);
         }
     }
 }

@@ -3,9 +3,9 @@ using System.Net.Sockets;
 using Swarm.Agent.Peers.Relay;
 using Swarm.Agent.Platform;
 
-namespace Swarm.IntegrationTests.Sites;
+namespace Swarm.Tests;
 
-/// <summary>The only path between two sites: a TCP forwarder that can be cut and mended.</summary>
+/// <summary>The only path between two hosts: a TCP forwarder that can be cut and mended.</summary>
 internal sealed class WideAreaLink : IAsyncDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
