@@ -12,6 +12,8 @@ namespace Swarm.Agent.Copies;
 internal sealed class CopyKeeper(
     FabricOptions options, LocalAgentInfo self, ICoreReader reader, DataFabric fabric, DiskContentStore store)
 {
+    private const long SpareBytes = 2L << 30;
+
     private volatile bool _isRetiring;
 
     /// <summary>Whether this agent is about to leave for good, so that its copies no longer count.</summary>
@@ -51,7 +53,13 @@ internal sealed class CopyKeeper(
 
         try
         {
-            set = set with { Owner = owner!.Name, Origin = known is { Origin: null } ? null : set.Origin };
+            if (set.NeedsSpareSpace && known is null && DiskFailure.FreeBytes(options.Root) - set.Bytes < SpareBytes)
+            {
+                throw new SwarmException(ErrorCode.DiskFull, "its disk would be nearly full");
+            }
+
+            AgentId? origin = known is { Origin: null } ? null : set.Origin;
+            set = set with { Owner = owner!.Name, Origin = origin, NeedsSpareSpace = false };
             await FetchAsync(set, cancellationToken);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)

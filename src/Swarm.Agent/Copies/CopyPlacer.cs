@@ -161,14 +161,21 @@ internal sealed class CopyPlacer(
         int here = keeper.Holds(set) ? 1 : 0;
         int others = isHandedOver ? 0 : keepers.Count;
         List<string> reasons = [];
-        foreach (Member other in members.Others.Where(other => isHandedOver || !keepers.Contains(other.Agent))
+        Queue<(Member, CopySet)> offers = new(members.Others
+            .Where(other => isHandedOver || !keepers.Contains(other.Agent))
             .OrderBy(other => (!keepers.Contains(other.Agent), RankOf(set, other.Agent)))
-            .TakeWhile(_ => here + others < members.CountOf(set)))
+            .Select(other => (other, sent with { NeedsSpareSpace = true })));
+        while (here + others < members.CountOf(set) && offers.Count > 0)
         {
+            (Member other, CopySet offer) = offers.Dequeue();
             try
             {
-                await peers.KeepCopiesAsync(other.Agent, other.Endpoint, sent, cancellationToken);
+                await peers.KeepCopiesAsync(other.Agent, other.Endpoint, offer, cancellationToken);
                 others++;
+            }
+            catch (SwarmException tight) when (tight.Code == ErrorCode.DiskFull && offer.NeedsSpareSpace)
+            {
+                offers.Enqueue((other, sent));
             }
             catch (SwarmException refusal)
             {

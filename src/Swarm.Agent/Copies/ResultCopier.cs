@@ -48,7 +48,7 @@ internal sealed class ResultCopier(
     /// Copies the outputs and logs of an attempt that has ended, if that is wanted. If other agents cannot take them
     /// now, the result stands with a warning, and they are tried again later.
     /// </summary>
-    /// <returns>The outcome; a failure if this agent could not even record what to copy.</returns>
+    /// <exception cref="SwarmException">This agent could not even record what to copy of a success.</exception>
     internal async Task<ActivityOutcome> CopyAsync(
         RunOrder order, ActivityOutcome outcome, CancellationToken cancellationToken)
     {
@@ -78,8 +78,11 @@ internal sealed class ResultCopier(
         }
         catch (Exception failure) when (failure is SwarmException or IOException or UnauthorizedAccessException)
         {
-            return outcome is not ActivityOutcome.Succeeded succeeded ? outcome : new ActivityOutcome.Failed(
-                ErrorCode.DiskFull, $"its outputs could not be copied: {failure.Message}", succeeded.Figures);
+            return outcome is not ActivityOutcome.Succeeded ? outcome : throw new SwarmException(
+                ErrorCode.DiskFull, $"its outputs could not be copied: {failure.Message}", failure)
+            {
+                Outage = (failure as SwarmException)?.Outage,
+            };
         }
 
         return outcome;

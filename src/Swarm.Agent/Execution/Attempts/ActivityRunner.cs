@@ -355,7 +355,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         {
             outcome = await run.SaveCheckpointAsync(outcome, _stopToken.IsCancellationRequested);
             state.Lease?.CountLoss(state.Scope.Checkpointer?.SavedAt);
-            outcome = await CopyResult(order, outcome, state.Token);
+            outcome = await new PublishStage(state.Scope).CopyAsync(outcome, CopyResult, state.Token);
         }
 
         if (outcome is not ActivityOutcome.Succeeded)

@@ -1,6 +1,8 @@
+using System.Threading.Channels;
 using Swarm.Agent.Execution.Context;
 using Swarm.Agent.Staging;
 using Swarm.Agent.Staging.Outputs;
+using Swarm.Core.Messages;
 
 namespace Swarm.Agent.Execution.Stages;
 
@@ -117,6 +119,40 @@ internal sealed class PublishStage(AttemptScope attempt)
         }
     }
 
+    /// <summary>Has the outputs and logs copied. A success waits for the disk space that listing them needs.</summary>
+    /// <returns>The final outcome.</returns>
+    internal async Task<ActivityOutcome> CopyAsync(
+        ActivityOutcome outcome,
+        Func<RunOrder, ActivityOutcome, CancellationToken, Task<ActivityOutcome>> copy,
+        CancellationToken cancellationToken)
+    {
+        if (outcome is not ActivityOutcome.Succeeded succeeded)
+        {
+            return await copy(attempt.Order, outcome, cancellationToken);
+        }
+
+        try
+        {
+            await WaitOf(succeeded.Outputs, cancellationToken)
+                .RunAsync(async () => outcome = await copy(attempt.Order, succeeded, cancellationToken));
+            return outcome;
+        }
+        catch (Exception end) when (end is OperationCanceledException or ChannelClosedException)
+        {
+            return succeeded.WithWarning("it has only one copy, because its agent stopped while its disk was full");
+        }
+        catch (SwarmException failure)
+        {
+            return new ActivityOutcome.Failed(failure.Code, failure.Message, succeeded.Figures)
+            {
+                Outage = failure.Outage,
+            };
+        }
+    }
+
+    private ResultWait WaitOf(OutputManifest manifest, CancellationToken cancellationToken) =>
+        new(attempt, HasDestinations ? DestinationGuard.NoteOf(manifest) : "", cancellationToken);
+
     // The agent creates that folder, so it is never a missing output.
     private string CheckOutputFolder(IReadOnlyList<OutputFile> files) =>
         attempt.Spec.OutputDirectory is { } folder
@@ -129,7 +165,7 @@ internal sealed class PublishStage(AttemptScope attempt)
 
     // An agent that has lost contact must not replace what a later attempt has published.
     private Task WhileHeldAsync(OutputManifest manifest, Func<Task> step, CancellationToken cancellationToken) =>
-        new ResultWait(attempt, HasDestinations ? DestinationGuard.NoteOf(manifest) : "", cancellationToken)
+        WaitOf(manifest, cancellationToken)
             .RunAsync(async () =>
             {
                 await attempt.ConfirmHeldAsync(cancellationToken);

@@ -14,6 +14,7 @@ internal static class CopySetCodec
         Count = set.Count,
         SizeBytes = set.Bytes,
         Origin = set.Origin?.Text ?? "",
+        NeedsSpareSpace = set.NeedsSpareSpace,
     };
 
     /// <exception cref="FormatException">A field is malformed.</exception>
@@ -26,5 +27,8 @@ internal static class CopySetCodec
                 wire.SizeBytes,
                 "",
                 wire.Origin.Length == 0 ? null : AgentId.Parse(wire.Origin))
+            {
+                NeedsSpareSpace = wire.NeedsSpareSpace,
+            }
             : throw new FormatException("the count or the size of a copy set is out of range");
 }

@@ -11,4 +11,7 @@ internal sealed record CopySet(CampaignId Campaign, Digest List, int Count, long
 {
     /// <summary>What identifies it at every agent.</summary>
     internal (CampaignId Campaign, Digest List) Key => (Campaign, List);
+
+    /// <summary>In a request: whether a keeper whose disk would be nearly full should leave it to others.</summary>
+    internal bool NeedsSpareSpace { get; init; }
 }
