@@ -72,7 +72,8 @@ internal sealed class AttemptRun(
     private async ValueTask<AttemptResult> RunStagesAsync(
         PluginSession session, CancellationToken interruption, CancellationToken cancellationToken)
     {
-        IExecutor executor = ExecutorChoice.Of(attempt, session, lease);
+        IExecutor executor = ExecutorChoice.Of(
+            attempt, session, lease, step => new ResultWait(attempt, "", interruption).RunAsync(step));
         _run = new RunStage(attempt, session, executor);
 
         ProgramResult? ran = await _run.ReattachAsync(interruption);
@@ -89,15 +90,16 @@ internal sealed class AttemptRun(
             ran = await TraceAsync("execute", () => _run.RunAsync(staged, interruption));
         }
 
-        if (ran.Failure is { } failure)
-        {
-            return new AttemptResult(failure);
-        }
-
+        // Also after a failure, because a large checkpoint takes long to save.
         if (attempt.Spec.TimeLimit is not null)
         {
             await attempt.Services.Mailbox.PostAsync(
                 new AgentInput.RunStoring(attempt.Order.Activity, attempt.Order.Attempt), cancellationToken);
+        }
+
+        if (ran.Failure is { } failure)
+        {
+            return new AttemptResult(failure);
         }
 
         string? changedInput = await _collect.FindChangedInputAsync(ran, cancellationToken);

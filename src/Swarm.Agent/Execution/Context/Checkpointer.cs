@@ -19,8 +19,11 @@ internal sealed class Checkpointer(
     // Below the 30 s that a stopping agent waits, so that time is left to save the files.
     private static readonly TimeSpan s_defaultGrace = TimeSpan.FromSeconds(20);
 
-    // Below the ten minutes that the log allows an attempt beyond its time limit.
-    private static readonly TimeSpan s_replicationTimeout = TimeSpan.FromMinutes(5);
+    // Each file's copy has a limit by its size. This one is below the day for which the store keeps unreported files.
+    private static readonly TimeSpan s_replicationTimeout = TimeSpan.FromHours(20);
+
+    // The last copy delays the next attempt, which can fetch the checkpoint from this agent instead.
+    private static readonly TimeSpan s_replicationTimeoutAtEnd = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan s_replicationTimeoutAtStop = TimeSpan.FromSeconds(10);
 
     private Digest? _replicated;
@@ -89,7 +92,7 @@ internal sealed class Checkpointer(
         files,
         fetch: null,
         isLast: true,
-        isStopping ? s_replicationTimeoutAtStop : s_replicationTimeout,
+        isStopping ? s_replicationTimeoutAtStop : s_replicationTimeoutAtEnd,
         CancellationToken.None);
 
     private async Task<string?> SaveAsync(

@@ -34,7 +34,8 @@ internal sealed class CheckpointReplicator(
     internal async Task<string?> ReplicateAsync(
         RunOrder order, OutputManifest manifest, CancellationToken cancellationToken)
     {
-        Digest[] contents = [.. ContentProtection.DigestsOf(manifest, store.TryOpen).Distinct()];
+        // A small file has a short time limit, so it must not queue behind large ones for the peer's transfer slots.
+        Digest[] contents = [.. ContentProtection.DigestsOf(manifest, store.TryOpen).Distinct().OrderBy(store.SizeOf)];
         ParallelOptions options = new()
         {
             MaxDegreeOfParallelism = MaxConcurrent,
