@@ -138,7 +138,7 @@ internal sealed class FtpSession : IAsyncDisposable
                     (ErrorCode.PeerUnreachable, "the server is busy or unreachable; behind a proxy, use https://"),
                 _ => (ErrorCode.TransferFailed, "the request failed"),
             };
-            Outage? outage = failure is FtpCommandException { CompletionCode: "421" or "450" } ? Outage.BusyServer
+            Outage? outage = failure is FtpCommandException { CompletionCode: ['4', ..] } ? Outage.BusyServer
                 : late.IsCancellationRequested || failure is IOException ? Outage.SilentServer : null;
             throw Failure(code, $"{why} ({Printable.Of(failure.Message, 200)})", failure, outage);
         }

@@ -45,7 +45,10 @@ internal sealed class GlobusClient(GlobusOptions options, HttpTransport transpor
             async token => Classify(await TryAsync(method, path, body, token), requested, ref renewals),
             cancellationToken);
         return reply.Body ?? throw new SwarmException(
-            ErrorCode.PeerUnreachable, $"Globus did not respond after {MaxTries} tries: {reply.Problem}");
+            ErrorCode.PeerUnreachable, $"Globus did not respond after {MaxTries} tries: {reply.Problem}")
+        {
+            Outage = reply.Outage,
+        };
     }
 
     /// <summary>The outage of a collection that an error's text shows; null for none.</summary>
@@ -79,7 +82,9 @@ internal sealed class GlobusClient(GlobusOptions options, HttpTransport transpor
             && answer.Body.Text("code")?.StartsWith("ExternalError", StringComparison.Ordinal) != true);
         TimeSpan? pause = answer.RetryAfter is { } after
             ? TimeSpan.FromTicks(Math.Clamp(after.Ticks, s_firstPause.Ticks, s_longestPause.Ticks)) : null;
-        return isTransient ? new Reply(null, answer.Problem, IsBusy: true, pause) : throw Refused(answer);
+        return isTransient
+            ? new Reply(null, answer.Problem, IsBusy: true, pause, HttpRequester.OutageOf(answer.Status))
+            : throw Refused(answer);
     }
 
     // A scope that the application cannot obtain by itself needs an administrator's consent. Each call keeps its own
@@ -128,7 +133,7 @@ internal sealed class GlobusClient(GlobusOptions options, HttpTransport transpor
         }
         catch (SwarmException unreachable) when (unreachable.Code == ErrorCode.PeerUnreachable)
         {
-            return new GlobusResponse(0, null, unreachable.Message);
+            return new GlobusResponse(unreachable.Outage is null ? 0 : 503, null, unreachable.Message);
         }
 
         if (body is not null)
@@ -139,5 +144,6 @@ internal sealed class GlobusClient(GlobusOptions options, HttpTransport transpor
         return await GlobusResponse.OfAsync(request, transport, tools, cancellationToken);
     }
 
-    private sealed record Reply(JsonNode? Body, string Problem, bool IsBusy = false, TimeSpan? Pause = null);
+    private sealed record Reply(
+        JsonNode? Body, string Problem, bool IsBusy = false, TimeSpan? Pause = null, Outage? Outage = null);
 }

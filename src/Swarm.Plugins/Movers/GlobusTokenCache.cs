@@ -91,7 +91,10 @@ internal sealed class GlobusTokenCache(GlobusOptions options, HttpTransport tran
         if (answer.Status != 200 || answer.Body.Text("access_token") is not { Length: > 0 } token
             || token.Any(one => one is <= ' ' or > '~'))
         {
-            throw new SwarmException(ErrorCode.PeerUnreachable, $"Globus Auth returned no token ({answer.Problem})");
+            throw new SwarmException(ErrorCode.PeerUnreachable, $"Globus Auth returned no token ({answer.Problem})")
+            {
+                Outage = HttpRequester.OutageOf(answer.Status),
+            };
         }
 
         long seconds = Math.Clamp(answer.Body.Number("expires_in") ?? 0, 0, int.MaxValue);

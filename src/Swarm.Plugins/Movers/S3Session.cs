@@ -99,16 +99,21 @@ internal sealed class S3Session(
             return store.AmbientCredentials ? new(config) : new(new AnonymousAWSCredentials(), config);
         }
 
-        secret ??= SecretFile.Read(store.SecretKeyFile, "movers.s3: secretKeyFile");
-        AWSCredentials credentials = store.SessionTokenFile is { } token
-            ? new SessionAWSCredentials(id, secret, SecretFile.Read(token, "movers.s3: sessionTokenFile"))
-            : new BasicAWSCredentials(id, secret);
+        AWSCredentials credentials = store.SessionTokenFile is not null
+            ? new S3SessionCredentials(store, secret)
+            : new BasicAWSCredentials(id, secret ?? SecretFile.Read(store.SecretKeyFile, "movers.s3: secretKeyFile"));
         return new(credentials, config);
     }
 
     private SwarmException Translate(Exception failure)
     {
         AmazonServiceException? service = failure as AmazonServiceException;
+        if (service?.ErrorCode == "ExpiredToken")
+        {
+            return Failure(
+                ErrorCode.TransferFailed, "the session token has expired; renew it", failure, Outage.BusyServer);
+        }
+
         (ErrorCode code, string why) = (int?)service?.StatusCode switch
         {
             404 when service!.ErrorCode != "NoSuchUpload" => (ErrorCode.InputMissing, "no such bucket or object"),

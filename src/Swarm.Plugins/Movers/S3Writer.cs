@@ -42,11 +42,11 @@ internal sealed class S3Writer(S3Session session, S3Uploads uploads)
         catch (Exception failure) when (failure is SwarmException or OperationCanceledException)
         {
             // Resume after a network or server fault, but not after a refusal, such as that of an expired upload.
-            bool isKept = failure is SwarmException
-                && failure.InnerException is not Amazon.Runtime.AmazonServiceException
+            bool isKept = failure is SwarmException known
+                && (known.Outage is not null || failure.InnerException is not Amazon.Runtime.AmazonServiceException
                 {
                     StatusCode: >= System.Net.HttpStatusCode.OK and < System.Net.HttpStatusCode.InternalServerError,
-                }
+                })
                 && file.Digest is { } content && uploads.TryKeep(session.Store, name, content, upload);
             await (isKept ? Task.CompletedTask : AbortAsync(upload, key));
             throw;

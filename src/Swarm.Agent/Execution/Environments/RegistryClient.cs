@@ -18,7 +18,7 @@ internal sealed class RegistryClient
     private static readonly TimeSpan s_pullLimit = TimeSpan.FromHours(6);
 
     private static readonly string[] s_silent =
-        ["dial tcp", "i/o timeout", "handshake timeout", "connection reset", "unexpected EOF"];
+        ["dial tcp", "i/o timeout", "handshake timeout", "connection reset", "unexpected EOF", ": EOF"];
     private static readonly string[] s_busy =
     [
         "toomanyrequests", "too many requests", "internal server error", "bad gateway", "service unavailable",
