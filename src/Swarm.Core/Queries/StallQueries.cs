@@ -1,6 +1,8 @@
+using Swarm.Core.Authorisation;
 using Swarm.Core.Primitives;
 using Swarm.Core.State;
 using Swarm.Core.State.Ledger;
+using Swarm.Core.Views;
 
 namespace Swarm.Core.Queries;
 
@@ -21,14 +23,16 @@ public sealed class StallQueries
     internal StallQueries(ReplicatedState state, CoreQueries core) => (_state, _core) = (state, core);
 
     /// <summary>The stalls of all campaigns, with the names of their owners.</summary>
-    public IEnumerable<(string Owner, Stall Stall)> All(Instant now) =>
+    /// <param name="now">The current time.</param>
+    /// <param name="draining">The agents that are known to drain, which the log does not record.</param>
+    public IEnumerable<(string Owner, Stall Stall)> All(Instant now, IReadOnlyList<AgentId> draining) =>
         from campaign in _state.Ledger.Campaigns
         where !campaign.IsFinal
-        from stall in Find(campaign, _core.EstimateBrokerMicros(now))
+        from stall in Find(campaign, _core.EstimateBrokerMicros(now), draining)
         select (campaign.Owner.Name, stall);
 
     /// <summary>The stalls of a campaign. If it has none but runs nothing, why its first activity is queued.</summary>
-    public IReadOnlyList<Stall> Of(CampaignId id, Instant now)
+    public IReadOnlyList<Stall> Of(CampaignId id, Instant now, IReadOnlyList<AgentId> draining)
     {
         if (_state.Ledger.Find(id) is not { IsFinal: false } campaign)
         {
@@ -36,7 +40,7 @@ public sealed class StallQueries
         }
 
         long micros = _core.EstimateBrokerMicros(now);
-        Stall[] stalls = Find(campaign, micros);
+        Stall[] stalls = Find(campaign, micros, draining);
         return stalls.Length > 0 || campaign.Count(ActivityState.Running) > 0 ? stalls :
         [
             .. Enumerable.Range(0, campaign.Activities.Length)
@@ -55,7 +59,7 @@ public sealed class StallQueries
     private static string RemedyFor(AgentId absent) =>
         $"start {absent} or repair its network; if it is gone for good, run 'swarm agent evict {absent}'";
 
-    private Stall[] Find(CampaignRecord campaign, long micros)
+    private Stall[] Find(CampaignRecord campaign, long micros, IReadOnlyList<AgentId> draining)
     {
         OrderedDictionary<string, (int First, int Count)> found = new(StringComparer.Ordinal);
         Dictionary<(string, Placement, Resources), bool> runnable = [];
@@ -70,7 +74,7 @@ public sealed class StallQueries
                 (string, Placement, Resources) needs = (spec.Plugin, spec.Placement, spec.Resources);
                 if (needs != last.Needs)
                 {
-                    last = (needs, runnable.TryGetValue(needs, out bool can) ? can : CanRun(campaign, spec));
+                    last = (needs, runnable.TryGetValue(needs, out bool can) ? can : CanRun(campaign, spec, draining));
                     runnable[needs] = last.CanRun;
                 }
 
@@ -85,13 +89,33 @@ public sealed class StallQueries
 
         return
         [
-            .. found.Take(MaxPerCampaign)
-                .Select(one => Describe(campaign, one.Value.First, one.Key, micros) with { Count = one.Value.Count }),
+            .. found.Take(MaxPerCampaign).Select(
+                one => Describe(campaign, one.Value.First, one.Key, micros, draining) with { Count = one.Value.Count }),
         ];
     }
 
-    private bool CanRun(CampaignRecord campaign, ActivitySpec spec) =>
-        _state.View.Members.Any(member => _core.GetRefusalReason(member, campaign.Owner, spec) is null)
+    // The remedy is for a member that is able, but starts nothing until somebody acts. Allocations come by themselves.
+    private (string Reason, string? Remedy)? RefusalOf(
+        Member member, CampaignOwner owner, ActivitySpec spec, IReadOnlyList<AgentId> draining)
+    {
+        if (_core.GetRefusalReason(member, owner, spec) is { } reason)
+        {
+            return (reason, null);
+        }
+
+        if (draining.Contains(member.Agent))
+        {
+            return ("it is draining", $"run 'swarm agent drain {member.Agent} --resume'");
+        }
+
+        return member.Capabilities is { Pilots: null, Workers: { IsExclusive: true, Total.MilliCores: 0 } workers }
+            && WorkerShape.IsProgram(spec)
+            && !workers.Shapes.Any(shape => shape.LifetimeMicros > 0 && shape.CanRun(owner, spec))
+                ? ("no worker is connected", $"add a worker to {member.Agent} with 'swarm worker start'") : null;
+    }
+
+    private bool CanRun(CampaignRecord campaign, ActivitySpec spec, IReadOnlyList<AgentId> draining) =>
+        _state.View.Members.Any(member => RefusalOf(member, campaign.Owner, spec, draining) is null)
         || _core.Sites.Links.Any(
             link => _core.Sites.GetRefusalReason(link, campaign.Graph, campaign.Owner, spec) is null);
 
@@ -119,11 +143,12 @@ public sealed class StallQueries
                 ? wait.Outage.Subject : null;
     }
 
-    private Stall Describe(CampaignRecord campaign, int index, string cause, long micros)
+    private Stall Describe(
+        CampaignRecord campaign, int index, string cause, long micros, IReadOnlyList<AgentId> draining)
     {
         if (cause == NoAgent && campaign.Activities[index].State == ActivityState.Queued)
         {
-            return DescribeUnplaced(campaign, index);
+            return DescribeUnplaced(campaign, index, draining);
         }
 
         if (AwaitedHolder(campaign, index, micros) is { } wait)
@@ -137,22 +162,28 @@ public sealed class StallQueries
         string reason = campaign.NoteOf(index).Length == 0 ? _state.Ledger.Outages.Find(id)!.Note
             : campaign.Activities[index].State.IsOpen() ? $"at {holder}: {note}" : note;
         string remedy = !note.Contains(LeaseNote.Prefix, StringComparison.Ordinal) ? RemedyFor(cause)
+            : holder.IsSite && LeaseNote.Reported(note) == note ? "ask that site's operator to bring the host back"
             : holder.IsSite ? "repair the link, or run 'swarm site unlink' if that site is gone for good"
             : _state.View.Find(holder) is null || _state.Ledger.IsSilent(holder) ? RemedyFor(holder)
-            : $"see 'swarm worker list' at {holder}, and repair the worker's network";
+            : $"repair the worker's network; if it is gone for good, run 'swarm worker revoke NAME' at {holder}";
         return Create(campaign, index, cause, reason, remedy);
     }
 
-    private Stall DescribeUnplaced(CampaignRecord campaign, int index)
+    private Stall DescribeUnplaced(CampaignRecord campaign, int index, IReadOnlyList<AgentId> draining)
     {
         ActivitySpec spec = campaign.Spec(index);
-        IEnumerable<string> refusals = _state.View.Members.Take(MaxNamed)
-            .Select(member => $"{member.Agent}: {_core.GetRefusalReason(member, campaign.Owner, spec)}");
+        (string Reason, string? Remedy)[] refusals =
+        [
+            .. from member in _state.View.Members
+               let refusal = RefusalOf(member, campaign.Owner, spec, draining)
+               orderby refusal?.Remedy is null
+               select ($"{member.Agent}: {refusal?.Reason}", refusal?.Remedy),
+        ];
         IEnumerable<string> absent = _core.Departures.Select(gone => gone.Member)
             .Where(one => one.Capabilities.EndsMicros == 0 && one.Capabilities.CanRun(one.Agent, campaign.Owner, spec))
             .Take(MaxNamed).Select(one => one.Agent.Text).DefaultIfEmpty("an agent that can");
-        return Create(
-            campaign, index, NoAgent, $"{NoAgent} ({string.Join("; ", refusals)})",
-            $"start {string.Join(" or ", absent)}, or cancel the work");
+        string remedy = refusals.FirstOrDefault().Remedy ?? $"start {string.Join(" or ", absent)}";
+        string reasons = string.Join("; ", refusals.Take(MaxNamed).Select(one => one.Reason));
+        return Create(campaign, index, remedy, $"{NoAgent} ({reasons})", $"{remedy}, or cancel the work");
     }
 }

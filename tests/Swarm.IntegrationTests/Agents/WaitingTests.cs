@@ -1,9 +1,14 @@
+using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Http;
 using Swarm.Agent.Control.Health;
 using Swarm.Agent.Runtime;
 using Swarm.Core.Queries;
+using Swarm.IntegrationTests.Broker;
+using Swarm.IntegrationTests.Execution;
 using Swarm.IntegrationTests.Movers;
+using Swarm.IntegrationTests.Sites;
 using Swarm.IntegrationTests.Staging;
+using Swarm.IntegrationTests.Workers;
 using Swarm.Model;
 using Xunit;
 
@@ -68,6 +73,68 @@ public sealed class WaitingTests
         ActivitySnapshot done = (await agent.WaitForEndAsync(graph.Id)).Activity(0);
         Assert.Equal((ActivityState.Completed, Attempt.First), (done.State, done.Attempt));
         Assert.Equal(File.ReadAllBytes($"{remote.Path}/x"), File.ReadAllBytes($"{local.Path}/y"));
+    }
+
+    [RequiresTool("nats-server", "mount", AsRoot = true)]
+    public async Task A_result_waits_for_space_to_list_its_copies_which_go_to_a_nearly_full_agent_last()
+    {
+        using TempFolder folder = new();
+        using TinyDisk small = TinyDisk.Mount(folder.Below("small"), megabytes: 4);
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "roomy");
+        LiveAgent tight = await swarm.AddAsync("tight", fabric => fabric with { Root = small.Path });
+        LiveAgent agent = swarm["alpha"];
+        using TinyDisk records = TinyDisk.Mount(agent.Store.Folders.Copies, megabytes: 1);
+        File.WriteAllBytes($"{records.Path}/ballast", new byte[1 << 20]);
+        static ActivitySpec Make(int i) => Orders.Sh($"m{i}", $"echo {i} > x", "x").On("alpha") with { Copies = 2 };
+        CampaignGraph graph = Orders.Graph([], [.. Enumerable.Range(0, 8).Select(Make)]);
+
+        await agent.SubmitAsync(graph);
+        await AssertWaitsAsync(agent, graph, "disk space");
+        File.Delete($"{records.Path}/ballast");
+
+        ActivitySnapshot done = (await agent.WaitForEndAsync(graph.Id)).Activity(0);
+        Assert.Equal((ActivityState.Completed, Attempt.First), (done.State, done.Attempt));
+        Assert.Equal((8, 0), (swarm["roomy"].Store.Copies.All.Length, tight.Store.Copies.All.Length));
+        await agent.RunAsync(Orders.Graph([], Make(8) with { Copies = 3 }));
+        Assert.Single(tight.Store.Copies.All);
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task Status_reports_work_whose_host_has_no_workers_or_drains_or_whose_input_is_at_an_absent_agent()
+    {
+        await using LendingAgent lender = await LendingAgent.StartAsync();
+        (LiveSwarm swarm, LiveAgent head) = (lender.Swarm, lender.Agent);
+        await (await lender.AddAsync()).Stop.CancelAsync();
+        await lender.UntilAsync(queries => queries.View.Members[0].Capabilities.Workers!.Total.MilliCores == 0);
+        swarm.Configure = options => options;
+        LiveAgent alpha = await swarm.AddAsync("alpha");
+        await swarm.AddAsync("holder");
+        await lender.SubmitAsync(Orders.Sh("lent", "true").On("a"));
+        await SaysAsync("'lent' .*a: no worker is connected.*'swarm worker start'");
+
+        await alpha.Client.DrainAsync(new());
+        CampaignGraph graph = Orders.Graph(
+            [],
+            Orders.Sh("make", "echo 1 > x", "x").On("holder"),
+            Orders.Sh("use", "cat x").On("alpha") with { Inputs = [new(new DataRef.Output("make", "x"), "x")] });
+        await alpha.SubmitAsync(graph);
+        await SaysAsync("'use' .*alpha: it is draining.*drain alpha --resume");
+        Assert.Matches("alpha: it is draining", await ShowAsync());
+
+        await swarm.CrashAsync("holder");
+        await alpha.Client.DrainAsync(new() { Resume = true });
+        await SaysAsync("'use' .*waiting until .* for agent 'holder'.*evict holder");
+        Assert.Matches("waiting until .* for agent 'holder'", await ShowAsync());
+        Assert.Matches("needs outputs of holder", string.Concat(await alpha.ExplainAsync(graph.Id, "use")));
+
+        async Task<string> ShowAsync() =>
+            Assert.Single((await alpha.Client.ShowCampaignAsync(new() { Campaign = graph.Id.Text })).Waits).Reason;
+
+        Task SaysAsync(string pattern) => Until.HoldsAsync(
+            async () => (await head.Get<SwarmHealth>().CheckAsync(asksPeers: true, default)).Findings
+                .Any(one => one.Check == "work" && Regex.IsMatch($"{one.What} {one.Remedy}", pattern)),
+            TimeSpan.FromSeconds(60),
+            $"status says: {pattern}");
     }
 
     private static async Task AssertWaitsAsync(LiveAgent agent, CampaignGraph graph, string subject)

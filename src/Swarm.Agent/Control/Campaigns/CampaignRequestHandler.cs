@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Wire;
+using Swarm.Core;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
@@ -49,7 +50,7 @@ internal sealed class CampaignRequestHandler(
         V1.ShowCampaignRequest request, CampaignOwner caller, CancellationToken cancellationToken)
     {
         (V1.ShowCampaignReply reply, OutputPage? page) = await reader.QueryAsync(
-            (core, now) => Show(core.Queries, now, request, caller), cancellationToken);
+            (core, now) => Show(core, now, request, caller), cancellationToken);
         if (page is not null)
         {
             (IReadOnlyList<V1.PublishedOutput> files, reply.NextPublished) =
@@ -171,8 +172,9 @@ internal sealed class CampaignRequestHandler(
     }
 
     private (V1.ShowCampaignReply Reply, OutputPage? Published) Show(
-        CoreQueries queries, Instant now, V1.ShowCampaignRequest request, CampaignOwner caller)
+        AgentCore core, Instant now, V1.ShowCampaignRequest request, CampaignOwner caller)
     {
+        CoreQueries queries = core.Queries;
         CampaignQueries campaign = CampaignSelector.Campaign(queries, request.Campaign);
         V1.ShowCampaignReply reply = new() { Summary = SummaryMapper.Of(campaign.Header, queries, now) };
         int limit = request.Limit > 0 ? request.Limit : DefaultPage;
@@ -200,8 +202,8 @@ internal sealed class CampaignRequestHandler(
 
         CampaignGraph graph = campaign.Graph;
         reply.Warnings.AddRange(request.SkipPublished == 0 ? SummaryMapper.WarningsOf(graph, watch) : []);
-        reply.Waits.AddRange(
-            request.SkipPublished > 0 ? [] : queries.Stalls.Of(graph.Id, now).Select(SummaryMapper.Of));
+        reply.Waits.AddRange(request.SkipPublished > 0 ? []
+            : queries.Stalls.Of(graph.Id, now, core.IsDraining ? [core.Self.Agent] : []).Select(SummaryMapper.Of));
         reply.Launch = request.WithLaunch ? LaunchCodec.Encode(graph.Settings.Launch) : null;
         IEnumerable<int> listed = Enumerable.Range(0, graph.Activities.Count).Where(index => request.WithDestinations
             ? graph.Activities[index].Outputs.Any(output => output is DataRef.At or DataRef.Uri)

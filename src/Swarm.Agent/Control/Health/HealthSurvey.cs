@@ -17,25 +17,30 @@ internal sealed class HealthSurvey(GrpcPeerTransport peers, TimeProvider time)
     private static readonly TimeSpan s_callLimit = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(30);
 
-    internal async Task<V1.SwarmHealthReply> RunAsync(
+    internal async Task<(V1.SwarmHealthReply Reply, AgentId[] Draining)> RunAsync(
         IEnumerable<V1.AgentEntry> members, CancellationToken cancellationToken)
     {
         long began = time.GetTimestamp();
         ConcurrentQueue<V1.HealthFinding[]> answers = [];
         ConcurrentQueue<V1.WorkerGroupStatus> workers = [];
+        ConcurrentQueue<AgentId> draining = [];
         await Parallel.ForEachAsync(
             members,
             new ParallelOptions { MaxDegreeOfParallelism = CallsAtOnce, CancellationToken = cancellationToken },
             async (member, token) => answers.Enqueue(time.GetElapsedTime(began) < s_limit
-                ? await AskAsync(member, workers, token) : [Unchecked(member.Agent, "others took too long")]));
-        return new() { Findings = { answers.SelectMany(findings => findings) }, Workers = { workers } };
+                ? await AskAsync(member, workers, draining, token)
+                : [Unchecked(member.Agent, "others took too long")]));
+        return (new() { Findings = { answers.SelectMany(found => found) }, Workers = { workers } }, [.. draining]);
     }
 
     private static V1.HealthFinding Unchecked(string name, string why) =>
         Problem(Member, name, $"{name} was not checked: {why}", $"run 'swarm agent status {name}' on its host");
 
     private async Task<V1.HealthFinding[]> AskAsync(
-        V1.AgentEntry member, ConcurrentQueue<V1.WorkerGroupStatus> workers, CancellationToken cancellationToken)
+        V1.AgentEntry member,
+        ConcurrentQueue<V1.WorkerGroupStatus> workers,
+        ConcurrentQueue<AgentId> draining,
+        CancellationToken cancellationToken)
     {
         string name = member.Agent;
         using CancellationTokenSource late = new(s_callLimit, time);
@@ -49,6 +54,11 @@ internal sealed class HealthSurvey(GrpcPeerTransport peers, TimeProvider time)
             {
                 (group.Agent, group.Group) = (name, Printable.Of(group.Group));
                 workers.Enqueue(group);
+            }
+
+            if (reply.IsDraining)
+            {
+                draining.Enqueue(AgentId.Parse(name));
             }
 
             // A member speaks only for itself and its triggers.

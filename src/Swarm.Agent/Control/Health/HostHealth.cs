@@ -61,6 +61,7 @@ internal sealed class HostHealth(
             },
             Backlogs = { watched },
             Workers = { workers.Groups },
+            IsDraining = await reader.QueryAsync((core, _) => core.IsDraining, cancellationToken),
         };
     }
 

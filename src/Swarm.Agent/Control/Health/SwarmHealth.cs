@@ -65,14 +65,20 @@ internal sealed class SwarmHealth(
     internal async Task<V1.SwarmHealthReply> CheckAsync(bool asksPeers, CancellationToken cancellationToken)
     {
         Seen seen = await reader.QueryAsync(Read, cancellationToken);
-        Task<V1.SwarmHealthReply> others =
+        Task<(V1.SwarmHealthReply, AgentId[])> asked =
             survey.RunAsync(seen.Agents.Where(agent => asksPeers && agent.State == "member"), cancellationToken);
         Task<V1.HealthFinding?> retention = CheckRetentionAsync(cancellationToken);
         V1.SwarmHealthReply own = await host.CheckAsync(cancellationToken);
+        V1.PoolStatusReply log = await pool.StatusAsync(cancellationToken);
+        (V1.SwarmHealthReply others, AgentId[] draining) = await asked;
+        (string, Stall)[] stalls = await reader.QueryAsync(
+            (core, now) => core.Queries.Stalls.All(now, own.IsDraining ? [.. draining, identity.Self] : draining)
+                .ToArray(),
+            cancellationToken);
         string self = identity.Self.Text;
         V1.HealthFinding?[] findings =
         [
-            .. HealthFindings.OfLog(await pool.StatusAsync(cancellationToken)),
+            .. HealthFindings.OfLog(log),
             await retention,
             seen.IsMember ? null : HealthFindings.Problem(
                 HealthFindings.Member, self, $"{self} is not a member", $"see 'swarm agent logs {self}' on its host"),
@@ -82,14 +88,14 @@ internal sealed class SwarmHealth(
                 one.Trigger, users.GetVerificationError(one.Trigger) ?? one.Obstacle, time.GetUtcNow())),
             .. (await sites.ListAsync(cancellationToken)).Sites.Select(StateChecks.Of),
             .. seen.Headers is null ? [] : _failedSets.Run(seen.Triggers.Select(one => one.Trigger), seen.Headers),
-            .. StateChecks.OfStalls(seen.Stalls),
+            .. StateChecks.OfStalls(stalls),
             .. own.Findings,
-            .. (await others).Findings,
+            .. others.Findings,
         ];
         return new V1.SwarmHealthReply
         {
             Members = Math.Max(1, seen.Members),
-            Workers = { own.Workers.Concat((await others).Workers).OrderBy(one => one.Agent, StringComparer.Ordinal) },
+            Workers = { own.Workers.Concat(others.Workers).OrderBy(one => one.Agent, StringComparer.Ordinal) },
             Findings =
             {
                 findings.OfType<V1.HealthFinding>().OrderBy(one => one.IsNote)
@@ -135,8 +141,7 @@ internal sealed class SwarmHealth(
                     .Where(agent => !pilots.Contains(agent.Agent) && agent.Agent != identity.Self.Text),
             ],
             [.. queries.Triggers.All.Select(one => (one, queries.Triggers.GetFolderRefusalReason(one)))],
-            queries.Triggers.All.Any() ? queries.Headers : null,
-            [.. queries.Stalls.All(now)]);
+            queries.Triggers.All.Any() ? queries.Headers : null);
     }
 
     private async Task<V1.SwarmHealthReply> RecentAsync(CancellationToken cancellationToken)
@@ -164,5 +169,5 @@ internal sealed class SwarmHealth(
 
     private sealed record Seen(
         bool IsMember, int Members, V1.AgentEntry[] Agents, (TriggerRecord Trigger, string? Obstacle)[] Triggers,
-        HeaderList? Headers, (string Owner, Stall Stall)[] Stalls);
+        HeaderList? Headers);
 }
