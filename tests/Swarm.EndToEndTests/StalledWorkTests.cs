@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -8,6 +9,7 @@ namespace Swarm.EndToEndTests;
 public sealed class StalledWorkTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan s_compileLimit = TimeSpan.FromMinutes(3);
 
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
@@ -23,27 +25,36 @@ public sealed class StalledWorkTests(TestPrograms programs, ITestOutputHelper ou
             campaign.Bash("tidy", "test -e {{licence}}").On("scope");
             await campaign.DispatchAsync();
             """);
-        await RunAsync("trigger", "add", "runs", template, "--watch", "scope://in", "--settle", "100ms");
+        await using ChildProgram add = swarm.Home.Start(
+            ["trigger", "add", "runs", template, "--watch", "scope://in", "--settle", "100ms", "--concurrency", "2",
+                "--agent", "calc"]);
+        (await add.WaitAsync(s_compileLimit)).AssertSuccess();
         File.WriteAllText(Path.Combine(folder, "one"), "1");
         File.WriteAllText(Path.Combine(folder, "two"), "2");
-        await StatusSaysAsync("2 of the 2 campaigns of trigger 'runs' failed");
+        File.WriteAllText(Path.Combine(folder, "three"), "3");
+        await StatusSaysAsync("3 of the 3 campaigns of trigger 'runs' failed");
 
         await RunAsync("agent", "stop", "scope");
         File.WriteAllText(licence, "");
-        JsonElement retried = (await swarm.JsonAsync("trigger", "retry", "runs")).GetProperty("campaigns");
+        await using ChildProgram retry =
+            swarm.Home.Start(["trigger", "retry", "runs", "--output", "json", "--agent", "calc"]);
         await StatusSaysAsync("UTC for agent 'scope'");
         await StatusSaysAsync("and 1 more: no current member can run it");
-        Assert.Equal(2, retried.GetArrayLength());
-        Assert.Contains("waiting until", await RunAsync("campaign", "show"), StringComparison.Ordinal);
-        Assert.Matches("waiting until", (await swarm.RunAsync("campaign", "analyze")).Output);
+        await StatusSaysAsync("1 of the 3 campaigns of trigger 'runs' failed");
+        string first = Regex.Match(await RunAsync("campaign", "list", "--output", "json"), @"runs-0*1-\w+").Value;
+        Assert.Contains("waiting until", await RunAsync("campaign", "show", first), StringComparison.Ordinal);
+        Assert.Matches("waiting until", (await swarm.RunAsync("campaign", "analyze", first)).Output);
 
         await swarm["scope"].StartAsync();
+        JsonElement retried = (await retry.WaitAsync(s_limit)).AssertSuccess().Json.GetProperty("campaigns");
+        Assert.Equal(3, retried.GetArrayLength());
         foreach (JsonElement id in retried.EnumerateArray())
         {
             Assert.Equal("Completed", (await swarm.WaitForEndAsync(id.GetString()!, "calc")).State);
         }
 
-        Assert.DoesNotMatch("dataset|work", (await swarm.RunAsync("status", "--quiet")).Output);
+        JsonElement health = (await swarm.RunAsync("status", "--output", "json")).Json;
+        Assert.DoesNotMatch("\"(dataset|work)\"", health.GetRawText());
 
         async Task<string> RunAsync(params string[] words) => (await swarm.RunAsync(words)).AssertSuccess().Output;
 

@@ -8,6 +8,8 @@ namespace Swarm.Cli.Trigger;
 /// <summary><c>swarm trigger retry</c>: retries every failed campaign of a trigger.</summary>
 internal static class RetryCommand
 {
+    private static readonly TimeSpan s_poll = TimeSpan.FromSeconds(1);
+
     internal static Command Create(CommandBinder binder)
     {
         Argument<string> name = new("NAME") { Description = "Name of the trigger" };
@@ -22,8 +24,22 @@ internal static class RetryCommand
         using SwarmClient client = context.Connect();
         IReadOnlyList<string> failed = await client.Triggers.ListFailedAsync(name, cancellationToken);
         List<string> retried = [];
+        bool hasWaited = false;
         foreach (string id in failed)
         {
+            while (await client.Triggers.IsAtLimitAsync(name, context.Time, cancellationToken))
+            {
+                if (!hasWaited)
+                {
+                    hasWaited = true;
+                    context.Terminal.WriteMessage(
+                        $"Retried {retried.Count} of {failed.Count}; the others follow as the trigger's --concurrency "
+                        + "allows. After Ctrl-C, run this command again for the rest.");
+                }
+
+                await Task.Delay(s_poll, context.Time, cancellationToken);
+            }
+
             try
             {
                 (_, _, string warning) = await client.RetryWithLossesAsync(id, [], cancellationToken);

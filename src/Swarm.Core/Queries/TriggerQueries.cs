@@ -38,12 +38,9 @@ public sealed class TriggerQueries
     public string? GetUpdateRefusalReason(TriggerDefinition definition, CampaignOwner owner, Instant now) =>
         _state.Triggers.GetUpdateRefusalReason(definition, owner.Name, _state.Clock.EstimateMicros(now));
 
-    /// <summary>Whether a trigger started a campaign. The rest of the id tells 'run' from 'run-2'.</summary>
+    /// <summary>Whether a trigger started a campaign.</summary>
     public static bool HasStarted(TriggerRecord trigger, CampaignHeader campaign) =>
-        campaign.Owner == trigger.Owner.Name && campaign.AcceptedMicros >= trigger.Origin.Micros
-        && campaign.Id.Text.StartsWith(trigger.Terms.Name, StringComparison.Ordinal)
-        && campaign.Id.Text[trigger.Terms.Name.Length..].Split('-') is ["", var number, { Length: 8 }]
-        && long.TryParse(number, out long firing) && firing <= trigger.Fired;
+        trigger.HasStarted(campaign.Id, campaign.Owner, campaign.AcceptedMicros);
 
     /// <summary>Why a user may not control a trigger; null if allowed.</summary>
     public static string? GetRefusalReason(CampaignOwner user, TriggerRecord trigger) =>

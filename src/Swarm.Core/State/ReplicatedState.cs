@@ -241,6 +241,12 @@ internal sealed partial class ReplicatedState
             Ledger.EndIrreplaceableWaits();
         }
 
+        if (result.IsViewNew || entry.Event is LogEntry.SiteRequested or LogEntry.WorkersOffered
+            or (LogEntry.SiteReported and not LogEntry.SiteReported { Event: SiteEvent.Heard, Offer: null }))
+        {
+            Sites.ReviewLeases(BrokerMicros);
+        }
+
         Ledger.WakeDue(result);
         Ledger.ReleaseUnblocked(result);
         HookTransitions.Settle(Ledger, result);
@@ -357,7 +363,6 @@ internal sealed partial class ReplicatedState
             Ledger.OnViewChanged(
                 View, agent => Views.Roster.IsLeaving(agent) || Views.Bans.GetEvictionReason(agent) is not null,
                 result);
-            Sites.UpdateNotes();
         }
 
         if (result.IsViewNew || entry.Event is LogEntry.MemberEvicted)
@@ -408,6 +413,11 @@ internal sealed partial class ReplicatedState
                 break;
             case LogEntry.CampaignRetried retried:
                 Ledger.Retry(retried, applied);
+                if (applied.IgnoreReason is null && Views.Protocol >= ProtocolVersion.Waits)
+                {
+                    Triggers.OnRetried(retried.Campaign);
+                }
+
                 break;
             case LogEntry.CampaignDeleted deleted:
                 Ledger.Archive.Delete(deleted, applied);

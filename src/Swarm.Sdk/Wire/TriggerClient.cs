@@ -66,6 +66,15 @@ internal sealed class TriggerClient(FailoverConnection connection)
         }
     }
 
+    /// <summary>Whether a trigger has reached its concurrency limit. It waits for an agent that restarts.</summary>
+    internal async Task<bool> IsAtLimitAsync(string name, TimeProvider time, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<TriggerStatus> all = await new Reconnect(time).RunAsync(
+            ListAsync, failure => failure is SwarmException known && known.Code.IsInfrastructure(), cancellationToken)
+            .ConfigureAwait(false);
+        return all.Any(one => one.Settings.Name == name && one.Running >= one.Settings.Concurrency);
+    }
+
     /// <summary>Sends the request <c>pause</c>, <c>resume</c> or <c>remove</c>.</summary>
     internal async Task<TriggerStatus> ChangeAsync(string name, string verb, CancellationToken cancellationToken)
     {

@@ -37,6 +37,11 @@ internal sealed class TriggerChecker
                 ?? (isApplied ? CheckFiles(fired.Firing, queries) : null),
             _ => null,
         };
+        if (entry.Event is LogEntry.CampaignRetried retried && isApplied && queries.Protocol >= 20)
+        {
+            _unfinished.Add(retried.Campaign);
+        }
+
         foreach (CampaignChange change in events.OfType<AgentEvent.CampaignChanged>().Select(seen => seen.Change))
         {
             if (change.Activity < 0 && change.State.IsFinal())

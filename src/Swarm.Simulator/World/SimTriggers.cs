@@ -19,6 +19,8 @@ internal sealed class SimTriggers(SimWorld world, Rng rng)
 
     private static readonly CampaignOwner s_owner = CampaignOwner.Local with { Proof = new([], new byte[] { 1 }) };
 
+    private readonly Queue<CampaignId> _canceled = [];
+
     private TriggerDefinition[] _definitions = [];
 
     /// <summary>Whether nothing more is appended.</summary>
@@ -35,7 +37,7 @@ internal sealed class SimTriggers(SimWorld world, Rng rng)
             TriggerDefinition definition = _definitions[rng.Below(_definitions.Length)];
             LogEntry? entry = queries.Triggers.Find(definition.Terms.Name) is not { } trigger
                 ? new LogEntry.TriggerAdded(definition, s_owner)
-                : Change(trigger) ?? (LogEntry?)Update(trigger)
+                : Change(trigger) ?? Update(trigger) ?? (queries.Protocol < 20 ? null : CancelOrRetry(trigger))
                     ?? Fire(trigger, queries.EstimateBrokerMicros(process.LocalNow));
             world.EventLog.Append(process.Agent, entry, _ => { });
         }
@@ -86,6 +88,18 @@ internal sealed class SimTriggers(SimWorld world, Rng rng)
             3 => valid with { Trigger = definition with { Terms = terms with { Pattern = "other" } } },
             _ => valid,
         };
+    }
+
+    private LogEntry? CancelOrRetry(TriggerRecord trigger)
+    {
+        if (rng.Below(16) == 0 && trigger.Campaigns is [.., var latest])
+        {
+            _canceled.Enqueue(latest);
+            return new LogEntry.CampaignCanceled(latest, "");
+        }
+
+        return rng.Below(16) == 0 && _canceled.TryDequeue(out CampaignId id)
+            ? new LogEntry.CampaignRetried(id, []) : null;
     }
 
     private LogEntry.CampaignSubmitted Fire(TriggerRecord trigger, long brokerMicros)

@@ -242,6 +242,27 @@ public sealed class TriggerRuleTests
     public void An_invalid_schedule_is_refused(string cron, string zone) =>
         Assert.Throws<FormatException>(() => new CronSchedule(cron, zone));
 
+    [Theory]
+    [InlineData(ProtocolVersion.Waits - 1, true)]
+    [InlineData(ProtocolVersion.Waits, false)]
+    public void A_retried_campaign_counts_against_the_concurrency(int protocol, bool fires)
+    {
+        _log.Found("a", protocol);
+        Assert.True(Applies(TriggerSamples.Add(TriggerSamples.Folder with { Concurrency = 1, RateCount = 9 })));
+        List<CampaignId> ended = [];
+        while (ended.Count < 2)
+        {
+            Assert.True(Applies(TriggerSamples.Fire(Frames, s_file)));
+            ended.Add(Frames.Campaigns[^1]);
+            Assert.True(Applies(new LogEntry.CampaignCanceled(ended[^1], "")));
+        }
+
+        Assert.True(Applies(new LogEntry.CampaignRetried(ended[0], [])));
+
+        Assert.Equal(ended[1], Frames.Campaigns[^1]);
+        Assert.Equal(fires, Applies(TriggerSamples.Fire(Frames, s_file)));
+    }
+
     private void Begin(TriggerTerms terms)
     {
         _log.Found("a");

@@ -27,7 +27,7 @@ public sealed record TriggerRecord(TriggerDefinition Definition, CampaignOwner O
     /// <summary>When it last started one, in broker time; 0 if never.</summary>
     public long FiredMicros { get; init; }
 
-    /// <summary>Its latest campaign, after those that were unfinished when that one started.</summary>
+    /// <summary>Its latest campaign, after those that were unfinished when that one started or were retried.</summary>
     public IReadOnlyList<CampaignId> Campaigns { get; init; } = [];
 
     /// <summary>For a schedule: the time up to which its occurrences have fired or were skipped.</summary>
@@ -47,4 +47,11 @@ public sealed record TriggerRecord(TriggerDefinition Definition, CampaignOwner O
 
     /// <summary>The time of the last accepted request, by the requester's clock.</summary>
     internal long LastRequestMicros { get; init; }
+
+    /// <summary>Whether it started a campaign. The rest of the id tells 'run' from 'run-2'.</summary>
+    internal bool HasStarted(CampaignId id, string owner, long acceptedMicros) =>
+        owner == Owner.Name && acceptedMicros >= Origin.Micros
+        && id.Text.StartsWith(Terms.Name, StringComparison.Ordinal)
+        && id.Text[Terms.Name.Length..].Split('-') is ["", var number, { Length: 8 }]
+        && long.TryParse(number, out long firing) && firing <= Fired;
 }

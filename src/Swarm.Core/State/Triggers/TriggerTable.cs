@@ -191,6 +191,20 @@ internal sealed partial class TriggerTable(CampaignLedger ledger)
         }
     }
 
+    /// <summary>Makes a retried campaign count against the concurrency limit of its trigger again.</summary>
+    internal void OnRetried(CampaignId id)
+    {
+        if (ledger.Find(id) is { IsFinal: false } campaign
+            && All.FirstOrDefault(one => one.HasStarted(id, campaign.Owner.Name, campaign.AcceptedMicros))
+                is { Campaigns: [.., var latest] } trigger)
+        {
+            _triggers[trigger.Terms.Name] = trigger with
+            {
+                Campaigns = [.. Unfinished(trigger).Append(id).Except([latest]), latest],
+            };
+        }
+    }
+
     private static TriggerFile Later(TriggerFile cursor, TriggerFile file) =>
         file.IsAfter(cursor) ? new TriggerFile(file.Path, file.ChangedNanos, file.Mark) : cursor;
 
