@@ -40,6 +40,17 @@ public sealed class ServerOutageTests : TestWithPrograms
         return (await net.Add("alpha", options).Fail(Orders.Single(use))).Outage;
     });
 
+    [RequiresTool("micromamba")]
+    public Task A_conda_channel_is_awaited_by_all_who_share_the_build() => CheckWebAsync(async port =>
+    {
+        await using TestNet net = new();
+        TestSite site = net.Add("alpha", new() { Conda = new() { Channels = [$"http://127.0.0.1:{port}/c"] } });
+        ActivitySpec use = Orders.Spec("shell", ["true"], "x", ("environment.conda", "beam"));
+        ActivityOutcome.Failed[] both =
+            await Task.WhenAll(site.Fail(Orders.Single(use)), site.Fail(Orders.Single(use)));
+        return Assert.Single(both.Select(one => one.Outage).Distinct());
+    });
+
     [Theory]
     [InlineData(null, false)]
     [InlineData("", false)]

@@ -1,6 +1,8 @@
+using System.Text.RegularExpressions;
 using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Programs;
+using Swarm.Agent.Staging.Transfers;
 using Swarm.Plugins;
 
 namespace Swarm.Agent.Execution.Environments;
@@ -9,7 +11,8 @@ namespace Swarm.Agent.Execution.Environments;
 /// Builds each conda environment once, one at a time because they share a package cache. An environment cannot be
 /// moved, so it is built in place and counts only when its mark has been written.
 /// </summary>
-internal sealed class CondaBuilder(ProcessRunner runner, AgentFolders folders) : IDisposable
+internal sealed partial class CondaBuilder(ProcessRunner runner, AgentFolders folders, KnownServers servers)
+    : IDisposable
 {
     private const int MaxRemembered = 1000;
     private const string MarkSuffix = ".complete";
@@ -41,10 +44,24 @@ internal sealed class CondaBuilder(ProcessRunner runner, AgentFolders folders) :
 
         async Task<CondaPrefix> MakeAsync()
         {
-            await (TryUse(folder) ? Task.CompletedTask : BuildAsync(request, folder, cancellationToken));
+            await (TryUse(folder) ? Task.CompletedTask
+                : servers.CallAsync(ServersOf(request), () => BuildAsync(request, folder, cancellationToken)));
             return CondaPrefix.Read(folder);
         }
     }
+
+    // A channel's path may hold a token.
+    private static string ServersOf(CondaRequest request) => request.Channels.Count == 0
+        ? $"the channels of conda environment {request.Key[..8]}"
+        : "conda channel " + Printable.Of(string.Join(" or ", request.Channels.Select(
+            channel => Uri.TryCreate(channel, UriKind.Absolute, out Uri? url) ? url.Authority : channel)), 100);
+
+    [GeneratedRegex(@"(CondaHTTPError: HTTP|Transfer finalized, status:) (429|50[0234]) ")]
+    private static partial Regex BusyChannel();
+
+    // The numbers are libcurl's for a failed lookup, and for a connection that is refused, broken or too slow.
+    [GeneratedRegex(@"CondaHTTPError: HTTP 000 |Download error \((5|6|7|18|28|52|55|56)\)")]
+    private static partial Regex SilentChannel();
 
     // The time of the mark is that of the last use.
     private bool TryUse(string folder)
@@ -84,9 +101,12 @@ internal sealed class CondaBuilder(ProcessRunner runner, AgentFolders folders) :
             };
             bool isConda = await HasCondasCommandsAsync(build, cancellationToken);
             build = build with { Arguments = request.ArgumentsFor(isConda, folder) };
+            ProcessResult built = await RunInScratchAsync(build, cancellationToken);
             EnvironmentTools.Require(
-                await RunInScratchAsync(build, cancellationToken),
-                $"{Path.GetFileName(tool)} cannot build its environment; check the packages and their channels");
+                built,
+                $"{Path.GetFileName(tool)} cannot build its environment; check the packages and their channels",
+                BusyChannel().IsMatch(built.ErrorTail) ? Outage.BusyServer
+                    : SilentChannel().IsMatch(built.ErrorTail) ? Outage.SilentServer : null);
             CondaPrefix.Read(folder).RequireUsable();
 
             // The mark must not reach the disk before the files do.

@@ -15,7 +15,7 @@ internal sealed class EnvironmentResolver(ProcessRunner runner, DataFabric fabri
 {
     private const int MaxFileBytes = 16 << 20;
 
-    private readonly CondaBuilder _conda = new(runner, fabric.Folders);
+    private readonly CondaBuilder _conda = new(runner, fabric.Folders, fabric.Servers);
     private readonly RegistryImages _images = new(runner, fabric);
 
     /// <inheritdoc/>
