@@ -1,4 +1,3 @@
-using Swarm.Agent.Workers.Node;
 using Swarm.Agent.Workers.Pool;
 using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Agents;
