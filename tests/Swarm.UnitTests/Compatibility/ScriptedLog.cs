@@ -101,6 +101,7 @@ internal sealed class ScriptedLog
         if (protocol >= ProtocolVersion.Leases)
         {
             script.AddLease();
+            script.AddWaits();
         }
 
         script.AddMembership();
@@ -442,6 +443,21 @@ internal sealed class ScriptedLog
         Append("away", new LogEntry.Running(away, [new(activity, attempt, ActivityState.Running, "job 8")]));
         Append("away", new LogEntry.Leaving(away.Incarnation) { IsRestart = true });
         _log.Install([_a, away, _b], _a, _b);
+        TakeSnapshot();
+    }
+
+    private void AddWaits()
+    {
+        ActivitySpec fetch = Step("fetch") with { Placement = Placement.Parse("b"), WaitLimit = TimeSpan.FromDays(9) };
+        CampaignGraph graph = Submit("waits", null, [fetch, Step("timed") with { ExpectedTime = new(0, 0, 5) }]).Graph;
+        (ActivityId, Attempt) timed = _log.Assign(graph, 1, _b);
+        _log.Wait(7_000_000);
+        _log.End(timed, _b, new ActivityOutcome.Succeeded(Files(3), Figures(3)));
+        _log.Run(graph, 0, _b, new ActivityOutcome.Released(ErrorCode.TransferFailed, "busy")
+        {
+            Outage = Outage.BusyServer with { Name = "https://archive" },
+        });
+        Assert.True(_log.State.Ledger.Outages.Find(new ActivityId(graph.Id, 0))?.IsHeld);
         TakeSnapshot();
     }
 
