@@ -127,6 +127,13 @@ public sealed class WaitingTests
         Assert.Matches("waiting until .* for agent 'holder'", await ShowAsync());
         Assert.Matches("needs outputs of holder", string.Concat(await alpha.ExplainAsync(graph.Id, "use")));
 
+        CampaignGraph late = Orders.Graph([], Orders.Sh("late", "cat x").On("alpha").Reads("holder://x"));
+        await alpha.SubmitAsync(late);
+        await AssertWaitsAsync(alpha, late, "agent 'holder'");
+        Exception refusal = await Assert.ThrowsAnyAsync<Exception>(
+            () => alpha.SubmitAsync(Orders.Graph([], Orders.Sh("there", "true").On("holder"))));
+        Assert.Matches("'holder' is stopped or unreachable", refusal.Message);
+
         async Task<string> ShowAsync() =>
             Assert.Single((await alpha.Client.ShowCampaignAsync(new() { Campaign = graph.Id.Text })).Waits).Reason;
 

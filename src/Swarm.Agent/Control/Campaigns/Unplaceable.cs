@@ -1,6 +1,7 @@
 using Swarm.Agent.Staging.Inputs;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Local.Sites;
+using Swarm.Core.Primitives;
 using Swarm.Core.Queries;
 using Swarm.Core.Views;
 
@@ -66,13 +67,14 @@ internal static class Unplaceable
             "; ",
             reasons.Concat(
                 sites.Links.Select(link => $"site {link.Site}: {sites.GetRefusalReason(link, graph, owner, spec)}"))
-                .Take(MaxProblems)) + RemedyFor(spec, members);
+                .Take(MaxProblems)) + RemedyFor(spec, queries);
     }
 
-    private static string RemedyFor(ActivitySpec spec, IReadOnlyList<Member> members)
+    private static string RemedyFor(ActivitySpec spec, CoreQueries queries)
     {
+        IReadOnlyList<Member> members = queries.View.Members;
         Member[] placed = [.. members.Where(one => one.Capabilities.MatchesPlacement(one.Agent, spec.Placement))];
-        return placed.Length == 0 ? Hint(spec.Placement, members)
+        return placed.Length == 0 ? Hint(spec.Placement, queries)
             : spec.Plugin is "shell" or "transfer" && !placed.Any(one => one.Capabilities.Plugins.Contains(spec.Plugin))
                 ? $"; an agent with a 'plugins' list has only those, so add '{spec.Plugin}' or 'built-in' to it" : "";
     }
@@ -90,6 +92,8 @@ internal static class Unplaceable
         DataRef.At? lost = spec.Inputs.Select(input => input.Ref).OfType<DataRef.At>().FirstOrDefault(at =>
             !members.Any(member => member.Capabilities.MatchesPlacement(member.Agent, at.Place))
             && FtpReferences.UrlOf(at, queries) is null
+            && !(queries.Protocol >= ProtocolVersion.Waits
+                && SourceAgents.AbsentAt(at.Place, queries).Any(agent => queries.GetEvictionReason(agent) is null))
             && (at.Place.Site is null || queries.Sites.Find(at.Place.Site) is null));
         if (lost is null)
         {
@@ -98,12 +102,16 @@ internal static class Unplaceable
 
         string reads = $"it reads '{Printable.Of(lost.ToString(), 100)}', but ";
         return lost.Place.Site is { } site ? reads + DescribeUnknown(site, queries.Sites)
-            : $"{reads}no agent in the swarm matches '{lost.Place}'{Hint(lost.Place, members)}";
+            : $"{reads}no agent in the swarm matches '{lost.Place}'{Hint(lost.Place, queries)}";
     }
 
     private static string DescribeUnknown(string site, SiteQueries sites) =>
         $"no site '{site}' is linked ('swarm site list' shows the links)"
         + Hint(site, [.. sites.Links.Select(link => link.Site)]);
+
+    private static string Hint(Placement place, CoreQueries queries) =>
+        SourceAgents.AbsentAt(place, queries).ToArray() is not [var absent, ..] ? Hint(place, queries.View.Members)
+        : $"; '{absent}' {(queries.GetEvictionReason(absent) is null ? "is stopped or unreachable" : "was evicted")}";
 
     private static string Hint(Placement place, IReadOnlyList<Member> members) => Hint(
         place.Agent ?? place.Tag,

@@ -29,6 +29,11 @@ internal sealed class SourceAgents(ICoreReader reader)
             ? throw NotOffered(at, reader.Now.Since(start) >= ReadingMicros) : outcome;
     }
 
+    /// <summary>The former and the joining agents at a place, also the evicted ones.</summary>
+    internal static IEnumerable<AgentId> AbsentAt(Placement place, CoreQueries queries) =>
+        queries.Departures.Select(gone => gone.Member).Concat(queries.Candidates)
+            .Where(one => one.Capabilities.MatchesPlacement(one.Agent, place)).Select(one => one.Agent);
+
     private static StagingEndedException? FindAbsence(DataRef.At at, CoreQueries queries)
     {
         if (queries.Protocol < ProtocolVersion.Waits
@@ -37,11 +42,7 @@ internal sealed class SourceAgents(ICoreReader reader)
             return null;
         }
 
-        AgentId[] known =
-        [
-            .. queries.Departures.Select(gone => gone.Member).Concat(queries.Candidates)
-                .Where(one => one.Capabilities.MatchesPlacement(one.Agent, at.Place)).Select(one => one.Agent),
-        ];
+        AgentId[] known = [.. AbsentAt(at.Place, queries)];
         string path = Printable.Of(at.ToString());
         return known.Length == 0 ? NotOffered(at, isConfirmed: false)
             : known.All(agent => queries.GetEvictionReason(agent) is not null) ? StagingEndedException.Failed(
