@@ -55,9 +55,13 @@ internal static class LostAgentRule
             .. affected.OrderByDescending(agent => interrupted[agent].Count() + redone[agent].Count())
                 .ThenBy(agent => agent, StringComparer.Ordinal).Take(MaxFindings)
                 .Select(agent => Describe(
-                    scope, agent, events[agent].FirstOrDefault(), [.. interrupted[agent]], [.. redone[agent]],
-                    [.. starved[agent]])),
+                    scope, agent, CauseAt(agent), [.. interrupted[agent]], [.. redone[agent]], [.. starved[agent]])),
         ];
+
+        // An earlier restart or outage may have cost nothing.
+        SwarmHistory.MemberEvent? CauseAt(string agent) => interrupted[agent].FirstOrDefault() is { } first
+            ? events[agent].MinBy(one => Math.Abs(one.Micros - first.Micros))
+            : events[agent].OrderBy(one => one.Kind == "left").FirstOrDefault();
     }
 
     private static bool IsLost(TracedAttempt attempt, TracedActivity activity) =>

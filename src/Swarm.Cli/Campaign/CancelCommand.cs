@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Swarm.Cli.Output;
 using Swarm.Sdk;
+using Swarm.Sdk.Views;
 
 namespace Swarm.Cli.Campaign;
 
@@ -28,7 +29,13 @@ internal static class CancelCommand
     {
         using SwarmClient client = context.Connect();
         string id = await client.IdToChangeAsync(options.Campaign, cancellationToken);
+        IReadOnlyList<CampaignWait> waits = await client.ListWaitsAsync(id, cancellationToken);
         bool canceled = await client.CancelCampaignAsync(id, options.Reason, cancellationToken);
+        context.Terminal.Warn(
+        [
+            .. waits.Where(wait => canceled && wait.IsLease)
+                .Select(wait => $"{wait.Subject} may run on until the unreachable host is back"),
+        ]);
         context.Output.Write(new Report()
             .Field("campaign", "campaign", id)
             .Field("canceled", "canceled", canceled ? Cell.Of(true) : new Cell(false, "no, it had already ended"))

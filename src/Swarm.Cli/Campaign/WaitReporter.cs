@@ -12,15 +12,20 @@ internal sealed class WaitReporter(SwarmClient client, CommandContext context, s
     /// <summary>Asks the agent at an interval. It returns normally when it is canceled.</summary>
     internal async Task RunAsync(CancellationToken cancellationToken)
     {
-        HashSet<string> shown = [];
+        IReadOnlyList<CampaignWait> shown = [];
         while (!cancellationToken.IsCancellationRequested)
         {
             try
             {
                 await Task.Delay(s_interval, context.Time, cancellationToken);
                 IReadOnlyList<CampaignWait> waits = await client.ListWaitsAsync(campaign, cancellationToken);
-                context.Terminal.WriteMessage(waits.ExceptBy(shown, KeyOf).SelectMany(wait => wait.Lines));
-                shown = [.. waits.Select(KeyOf)];
+                if (shown.Any(IsStall) && !waits.Any(IsStall))
+                {
+                    context.Terminal.WriteMessage("The wait is over.");
+                }
+
+                context.Terminal.WriteMessage(waits.ExceptBy(shown.Select(KeyOf), KeyOf).SelectMany(one => one.Lines));
+                shown = waits;
             }
             catch (Exception failure) when (failure is SwarmException or OperationCanceledException)
             {
@@ -29,7 +34,9 @@ internal sealed class WaitReporter(SwarmClient client, CommandContext context, s
         }
     }
 
+    private static bool IsStall(CampaignWait wait) => wait.Remedy.Length > 0;
+
     // The explanation of a queue has counts and times that keep changing.
     private static string KeyOf(CampaignWait wait) =>
-        wait.Remedy.Length > 0 ? wait.Remedy : string.Concat(wait.Reason.Where(char.IsLetter));
+        IsStall(wait) ? wait.Remedy : string.Concat(wait.Reason.Where(char.IsLetter));
 }

@@ -159,13 +159,22 @@ public sealed class StallQueries
         ActivityId id = new(campaign.Graph.Id, index);
         AgentId holder = campaign.Activities[index].Holder.Agent;
         string note = campaign.NoteOf(index).Split("; publishing ")[0];
+        bool isLease = note.Contains(LeaseNote.Prefix, StringComparison.Ordinal);
+        if (isLease && _state.View.Find(holder) is not null && !_state.Ledger.IsSilent(holder))
+        {
+            string worker = LeaseNote.Reported(note).Split(' ', ',') is ["worker", var name, ..] ? name : "NAME";
+            return Create(
+                campaign, index, cause, $"at a worker of {holder}: {note}",
+                $"repair the worker's network; if it is gone for good, run 'swarm worker revoke {worker}' at {holder}");
+        }
+
         string reason = campaign.NoteOf(index).Length == 0 ? _state.Ledger.Outages.Find(id)!.Note
             : campaign.Activities[index].State.IsOpen() ? $"at {holder}: {note}" : note;
-        string remedy = !note.Contains(LeaseNote.Prefix, StringComparison.Ordinal) ? RemedyFor(cause)
+        string remedy = !isLease ? RemedyFor(cause)
             : holder.IsSite && LeaseNote.Reported(note) == note ? "ask that site's operator to bring the host back"
             : holder.IsSite ? "repair the link, or run 'swarm site unlink' if that site is gone for good"
-            : _state.View.Find(holder) is null || _state.Ledger.IsSilent(holder) ? RemedyFor(holder)
-            : $"repair the worker's network; if it is gone for good, run 'swarm worker revoke NAME' at {holder}";
+            : _state.Ledger.IsRestarting(campaign.Activities[index].Holder)
+                ? $"{holder} is being restarted; if it is not back in a minute, see its log" : RemedyFor(holder);
         return Create(campaign, index, cause, reason, remedy);
     }
 

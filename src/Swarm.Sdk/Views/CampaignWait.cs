@@ -9,6 +9,9 @@ internal sealed record CampaignWait(string Activity, int Count, string Reason, s
 {
     internal string Subject => $"'{Printable.Of(Activity, 60)}'{(Count > 1 ? $" and {Count - 1} more" : "")}";
 
+    /// <summary>Whether they have started at a place that is now unreachable.</summary>
+    internal bool IsLease => Reason.Contains("unreachable, waiting until", StringComparison.Ordinal);
+
     /// <summary>The reason and the remedy, for a terminal.</summary>
     internal IEnumerable<string> Lines =>
         new[] { $"{Subject}: {Printable.Of(Reason, 600)}", $"  -> {Printable.Of(Remedy, 600)}" }

@@ -90,7 +90,8 @@ public sealed class WorkerOutageTests
         await LendingAgent.UntilAsync(() => time.GetElapsedTime(cut).TotalSeconds > 8);
         Protocol.V1.ListWorkersReply awaited = await lender.Agent.Client.ListWorkersAsync(new());
         Assert.Equal(Assert.Single(awaited.Workers).Token, Assert.Single(awaited.Allocations).Name);
-        await AwaitedViews.AssertAsync(lender.Agent, id, "a", awaited.Workers[0].Note, "swarm worker revoke");
+        await AwaitedViews.AssertAsync(
+            lender.Agent, id, "a", awaited.Workers[0].Note, $"swarm worker revoke {awaited.Workers[0].Name}");
         time.Jump = TimeSpan.FromHours(1);
         await lender.Agent.Client.WorkerTokenAsync(new() { Revoke = awaited.Workers[0].Name });
         await lender.AddAsync();

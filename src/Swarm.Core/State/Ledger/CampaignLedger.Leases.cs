@@ -40,6 +40,9 @@ internal sealed partial class CampaignLedger
         }
     }
 
+    /// <summary>Whether a process has announced that another follows it.</summary>
+    internal bool IsRestarting(MemberKey process) => _restarts.ContainsValue(process);
+
     /// <summary>Adapts the leases after an eviction, or a change of the places where work can run.</summary>
     internal void ReviewLeases()
     {
@@ -95,7 +98,7 @@ internal sealed partial class CampaignLedger
         AttemptLease lease = _leases.GetValueOrDefault(IdOf(campaign, index));
         if (!lease.IsAbsent)
         {
-            lease = new(lease.EarlierMicros, sinceMicros, long.MaxValue, _restarts.ContainsValue(holder));
+            lease = new(lease.EarlierMicros, sinceMicros, long.MaxValue, IsRestarting(holder));
         }
 
         // A pilot ends with its allocation, and another one takes its place.
