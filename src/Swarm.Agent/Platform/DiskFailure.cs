@@ -9,6 +9,9 @@ internal static class DiskFailure
     private const int OverQuota = 122;
     private const long MinFreeBytes = 1 << 20;
 
+    private static readonly EnumerationOptions s_all =
+        new() { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
+
     /// <summary>Whether the error is ENOSPC or EDQUOT.</summary>
     internal static bool IsFull(IOException failure) => failure.HResult is NoSpace or OverQuota;
 
@@ -26,11 +29,10 @@ internal static class DiskFailure
     /// </summary>
     internal static Outage OutageOf(string folder)
     {
-        EnumerationOptions all = new() { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
         try
         {
             return !IsNearlyFull(folder) ? Outage.FullDisk with { IsConfirmed = false }
-                : new DirectoryInfo(folder).EnumerateFiles("*", all).Sum(file => (double)file.Length)
+                : new DirectoryInfo(folder).EnumerateFiles("*", s_all).Sum(file => (double)file.Length)
                     > 0.9 * new DriveInfo(folder).TotalSize ? Outage.Permanent : Outage.FullDisk;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
@@ -38,6 +40,10 @@ internal static class DiskFailure
             return Outage.FullDisk;
         }
     }
+
+    /// <summary>The size of the files below a folder that have no other link.</summary>
+    internal static long OwnBytesOf(string folder) => Directory.EnumerateFiles(folder, "*", s_all)
+        .Sum(path => FileCalls.Stat(path, follow: false) is { Links: 1 } facts ? facts.SizeBytes : 0);
 
     /// <summary>Creates an exception that names the path and the remedy.</summary>
     internal static SwarmException Of(IOException failure, string path) =>

@@ -557,6 +557,24 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
         await site.Succeed(Orders.Single(big));
     }
 
+    [SkippableFact]
+    public async Task A_program_that_filled_the_disk_starts_again_only_when_there_is_more_room()
+    {
+        using TinyDisk disk = TinyDisk.Mount(_site.WriteOutside("tiny/.keep", "")[..^6], megabytes: 8);
+        TestSite site = _net.Add("beta", fabric: new FabricOptions { Root = disk.Path });
+        File.WriteAllBytes($"{disk.Path}/ballast", new byte[5 << 20]);
+        string starts = _site.WriteOutside("starts", "");
+        RunOrder order =
+            Orders.Single(Orders.Sh("big", $"echo $SWARM_ATTEMPT >> {starts}; head -c 4M /dev/zero > x", "x"));
+
+        await site.Fail(order);
+        Assert.Equal(ErrorCode.DiskFull, (await site.Fail(order with { Attempt = new Attempt(2) })).Code);
+        File.Delete($"{disk.Path}/ballast");
+        await site.Succeed(order with { Attempt = new Attempt(3) });
+
+        Assert.Equal(["1", "3"], File.ReadAllLines(starts));
+    }
+
     /// <summary>A plugin that ignores time limits.</summary>
     private sealed class HangingPlugin : IActivityPlugin
     {

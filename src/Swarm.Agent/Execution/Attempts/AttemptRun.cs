@@ -79,6 +79,7 @@ internal sealed class AttemptRun(
         ProgramResult? ran = await _run.ReattachAsync(interruption);
         if (ran is null)
         {
+            attempt.Services.DiskNeeds.RequireRoom(attempt.Workspace);
             InputStage inputs = new(attempt, session.Plugin, executor, prefetched);
             StagedAttempt staged = await TraceAsync("materialise", () => inputs.StageAsync(interruption));
             staged = await executor.NarrowReuseAsync(staged, cancellationToken);

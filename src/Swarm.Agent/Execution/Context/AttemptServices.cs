@@ -41,6 +41,8 @@ internal sealed record AttemptServices(
     TimeProvider Time,
     ILogger Logger)
 {
+    internal DiskNeeds DiskNeeds { get; } = new(Time);
+
     internal DataFabric Fabric => Staging.Fabric;
 
     internal ExecutionOptions Options => Processes.Options;

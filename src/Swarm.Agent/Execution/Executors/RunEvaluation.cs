@@ -66,12 +66,19 @@ internal static class RunEvaluation
     {
         string message = AttemptLimits.Explain(
             AttemptLimits.ForJob(attempt.Order), outcome.Code, outcome.Message, attempt.Meter.Figures.Usage);
-        return IsDiskFull(outcome, attempt.Workspace)
-            ? attempt.Failed(ErrorCode.DiskFull, $"the disk is full, or the program said so: {message}") with
-            {
-                Outage = DiskFailure.OutageOf(attempt.Workspace.Root),
-            }
-            : attempt.Failed(outcome.Code, message);
+        if (!IsDiskFull(outcome, attempt.Workspace))
+        {
+            return attempt.Failed(outcome.Code, message);
+        }
+
+        Outage outage = DiskFailure.OutageOf(attempt.Workspace.Root);
+        if (outage == Outage.FullDisk)
+        {
+            attempt.Services.DiskNeeds.Add(attempt.Workspace, message);
+        }
+
+        message = $"the disk is full, or the program said so: {message}";
+        return attempt.Failed(ErrorCode.DiskFull, message) with { Outage = outage };
     }
 
     // A full disk is not the program's fault, and may not recur on another agent. If space has been freed since, only
