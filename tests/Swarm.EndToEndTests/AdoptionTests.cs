@@ -194,6 +194,17 @@ public sealed class AdoptionTests(TestPrograms programs, ITestOutputHelper outpu
         Assert.Matches("not restarted: it would end 'job'", (await swarm.RunAsync("agent", "restart", "a")).Error);
     }
 
+    [RequiresTool("nats-server")]
+    public async Task An_agent_that_cannot_reach_the_log_refuses_to_restart()
+    {
+        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a", "b");
+        (await swarm.RunAsync("agent", "stop", "a", "--with-broker")).AssertSuccess();
+        await swarm["b"].WaitForLogAsync("to reach the broker failed");
+
+        Assert.Matches("not restarted: it cannot reach the log", (await swarm.RunAsync("agent", "restart", "b")).Error);
+        Assert.False(swarm["b"].HasExited);
+    }
+
     // Returns the number of the record's sections.
     private static int MoveToAnotherBoot(RecordSlot slot)
     {

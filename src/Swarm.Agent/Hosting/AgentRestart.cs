@@ -19,6 +19,7 @@ namespace Swarm.Agent.Hosting;
 internal sealed class AgentRestart(
     AgentOptions options,
     ICoreReader reader,
+    IEventLog eventLog,
     AgentMailbox mailbox,
     Keepers keepers,
     PluginCatalog plugins,
@@ -48,6 +49,11 @@ internal sealed class AgentRestart(
         if (error is null && await FindUnadoptableAsync(cancellationToken) is { } lost)
         {
             error = $"it would end '{Printable.Of(lost.Name)}', which plugin '{lost.Plugin}' cannot continue; {Drain}";
+        }
+
+        if (error is null && !eventLog.IsConnected)
+        {
+            error = "it cannot reach the log, so a new process could not start; it rejoins by itself when that is back";
         }
 
         if (error is not null || lifetime.Ended.IsCompleted)
