@@ -26,6 +26,7 @@ public static class LeaseCommand
         ["reboot"] = (70, (at, agent) => new AgentFaults.DiskLoss(at, 20 * Second, agent), 90..95),
         ["early death"] = (5, (at, agent) => new AgentFaults.Death(at, Second, agent), 7..10),
         ["death"] = (70, (at, agent) => new AgentFaults.Death(at, Second, agent), 140..160),
+        ["later views"] = (70, (at, agent) => new DeathBeforeViews(at, Second, agent), 140..160),
         ["back too late"] = (70, (at, agent) => new AgentFaults.Pause(at, 100 * Second, agent), 140..160),
         ["byzantine"] = (70, (at, agent) => new LeaseHoarder(at, 150 * Second, agent), 140..160),
     };
@@ -92,6 +93,16 @@ public static class LeaseCommand
             IsUserSteady = true,
             HasLeases = true,
         });
+    }
+
+    /// <summary>An agent dies, and during its lease another one leaves and joins.</summary>
+    private sealed record DeathBeforeViews(long AtMicros, long ForMicros, int Agent) : Fault(AtMicros, ForMicros)
+    {
+        internal override void Begin(SimWorld world) =>
+            new AgentFaults.Death(AtMicros, ForMicros, Agent).Plan(world);
+
+        internal override void End(SimWorld world) =>
+            new AgentFaults.Departure(AtMicros + (40 * Second), 5 * Second, (Agent + 1) % 4).Plan(world);
     }
 
     /// <summary>An agent that answers no peer, but keeps reporting its attempt and announcing a restart.</summary>

@@ -279,14 +279,18 @@ internal static class ScenarioList
         ];
         return new(
             "equal-agents",
-            [Agent(3), Agent(3)],
-            [(0, Campaign("a", first)), (25, Campaign("b", Many(18, Task("fit-", 3))))])
+            [Agent(3), Agent(3, speed: 1100)],
+            [
+                (0, Campaign("a", first)), (25, Campaign("b", Many(1, Task("alone-", 10)))),
+                (40, Campaign("c", Many(18, Task("fit-", 3)))),
+            ])
         {
             Undeclared = spec => (spec.Placement == s_first ? 1_000_000 : 20_000_000, 0),
             Expects =
             [
                 ("an agent that had the long steps is not taken for slow", runs =>
                     Enumerable.Range(0, 18).Count(i => runs[$"fit-{i}"].Agent == "agent-1") == 9),
+                ("it is still the first choice, being slightly faster", runs => runs["alone-0"].Agent == "agent-1"),
             ],
         };
     }
