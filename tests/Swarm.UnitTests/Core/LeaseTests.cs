@@ -63,19 +63,23 @@ public sealed class LeaseTests
         Assert.Equal(ActivityState.Queued, _campaign.Activities[0].State);
     }
 
-    [Fact]
-    public void Work_on_the_holders_files_is_awaited_for_days_and_then_for_its_lease_once_it_could_move()
+    [Theory]
+    [InlineData(10, 30, 10)]
+    [InlineData(0, 30, 1)]
+    [InlineData(0, 0, 0)]
+    public void Work_on_the_holders_files_is_awaited_for_days_and_then_for_its_lease_once_it_could_move(
+        int ran, int absent, int minutes)
     {
         Start(s_job with { Inputs = [new ActivityInput(DataRef.Parse("b://raw"), "raw")] });
-        Work(ActivityState.Running, 10);
+        Work(ActivityState.Running, ran);
         Remove();
         Assert.Equal(72 * 60, MinutesLeft);
 
-        Pass(30);
+        Pass(absent);
         MemberKey mirror = _log.Join("c", _log.Settings.Capabilities with { Aliases = ["b"] });
         _log.Install([_other], _other, mirror);
 
-        Assert.Equal(10, MinutesLeft);
+        Assert.Equal(minutes, MinutesLeft);
     }
 
     [Fact]

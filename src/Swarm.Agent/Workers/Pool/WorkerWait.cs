@@ -61,7 +61,8 @@ internal sealed class WorkerWait(WorkerPool pool, WorkerRun run, Workspace works
             run.Session is null or { IsReplaced: true } ? _since + RedialTime : _since,
 
             // When a network comes back, the first worker that returns must not take the work of the others.
-            _movableSince is { } movable && lease > TimeSpan.Zero ? movable + RedialTime : _since,
+            _movableSince is { } movable && (lost + (movable - _since)).TotalMicroseconds >= LeaseRule.MinMicros
+                ? movable + RedialTime : _since,
         ];
         DateTimeOffset exit = DateTimeOffset.FromUnixTimeMilliseconds(run.Place.EndsMillis)
             + (run.Shape.IsShared ? LinkCodec.LeavingTime : TimeSpan.Zero);

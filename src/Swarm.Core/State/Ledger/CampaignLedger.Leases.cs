@@ -96,6 +96,10 @@ internal sealed partial class CampaignLedger
     {
         MemberKey holder = campaign.Activities[index].Holder;
         AttemptLease lease = _leases.GetValueOrDefault(IdOf(campaign, index));
+
+        // Work that has run on through an absence is no longer short. Its host may be dead, so that earns the minimum.
+        long leastLost = lease.IsAbsent && campaign.Activities[index].State != ActivityState.Assigned
+            ? Math.Min(LeaseRule.MinMicros, _micros - campaign.Activities[index].BeganMicros) : 0;
         if (!lease.IsAbsent)
         {
             lease = new(lease.EarlierMicros, sinceMicros, long.MaxValue, IsRestarting(holder));
@@ -105,7 +109,7 @@ internal sealed partial class CampaignLedger
         long pilotEnd = _capabilitiesOf(holder.Agent)?.EndsMicros ?? 0;
         bool canMove = pilotEnd > 0 || CanMove(campaign, index);
         long length = Math.Max(
-            LeaseRule.Micros(campaign.Spec(index), LostMicros(campaign, index, lease), canMove),
+            LeaseRule.Micros(campaign.Spec(index), Math.Max(leastLost, LostMicros(campaign, index, lease)), canMove),
             lease.IsRestart ? LeaseRule.RestartMicros : 0);
 
         // A lease counts from when the work could move, or the first agent back from an outage would end all others'.
