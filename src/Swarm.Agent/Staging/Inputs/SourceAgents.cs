@@ -17,8 +17,7 @@ internal sealed class SourceAgents(ICoreReader reader)
     internal async Task<FetchOutcome> FetchAsync(
         DataRef.At at, Func<Task<FetchOutcome>> fetch, CancellationToken cancellationToken)
     {
-        if (reader.IsRunning
-            && await reader.QueryAsync((core, _) => FindAbsence(at, core.Queries), cancellationToken) is { } absence)
+        if (await FindAbsenceAsync() is { } absence)
         {
             throw absence;
         }
@@ -26,7 +25,10 @@ internal sealed class SourceAgents(ICoreReader reader)
         Instant start = reader.Now;
         FetchOutcome outcome = await fetch();
         return outcome is { Code: ErrorCode.InputMissing, IsDenied: false }
-            ? throw NotOffered(at, reader.Now.Since(start) >= ReadingMicros) : outcome;
+            ? throw (await FindAbsenceAsync() ?? NotOffered(at, reader.Now.Since(start) >= ReadingMicros)) : outcome;
+
+        async Task<StagingEndedException?> FindAbsenceAsync() => !reader.IsRunning ? null
+            : await reader.QueryAsync((core, _) => FindAbsence(at, core.Queries), cancellationToken);
     }
 
     /// <summary>The former and the joining agents at a place, also the evicted ones.</summary>
