@@ -409,7 +409,7 @@ public sealed class CoreQueries
 
         if (eligible.Length == 0)
         {
-            yield return "no current member can run it: "
+            yield return $"no current member can run it{Stalls.WhileAway(campaign.Owner, spec)}: "
                 + string.Join(
                     "; ", _state.View.Members.Select(member => $"{member.Agent}: {GetRefusalReason(member)}"));
             yield break;

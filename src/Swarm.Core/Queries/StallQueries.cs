@@ -50,8 +50,23 @@ public sealed class StallQueries
         ];
     }
 
+    /// <summary>The note of an activity that waits for the absent holder of an earlier output; else null.</summary>
+    public string? HolderNoteOf(ActivityId activity, Instant now) =>
+        _state.Ledger.Find(activity.Campaign) is { } campaign && _core.EstimateBrokerMicros(now) is var micros
+        && AwaitedHolder(campaign, activity.Index, micros) is not null
+            ? NoteOf(campaign, activity.Index, micros) : null;
+
+    /// <summary>A clause that names an absent agent which could run an activity; empty if there is none.</summary>
+    internal string WhileAway(CampaignOwner owner, ActivitySpec spec) =>
+        AbsentFor(owner, spec).FirstOrDefault() is { } agent ? $" while agent '{agent}' is away"
+        : AbsentFor(owner, spec, isEvicted: true).FirstOrDefault() is { } gone ? $" since agent '{gone}' was evicted"
+        : "";
+
     private static Stall Create(CampaignRecord campaign, int index, string cause, string reason, string remedy) =>
-        new(cause, new ActivityId(campaign.Graph.Id, index), campaign.Graph.Activities[index].Name, reason, remedy);
+        new(cause, new ActivityId(campaign.Graph.Id, index), campaign.Graph.Activities[index].Name, reason, remedy)
+        {
+            CampaignName = campaign.Graph.Name,
+        };
 
     private static string RemedyFor(string subject) => subject == Outage.FullDisk.Subject
         ? "free some space; the work then goes on by itself" : $"bring {subject} back; the work then goes on by itself";
@@ -59,11 +74,17 @@ public sealed class StallQueries
     private static string RemedyFor(AgentId absent) =>
         $"start {absent} or repair its network; if it is gone for good, run 'swarm agent evict {absent}'";
 
+    // In an open attempt, only a result or the submission of a batch job waits for an outage.
+    private static bool HasResult(CampaignRecord campaign, int index) =>
+        campaign.Activities[index] is var record && record.State.IsOpen() && !record.Holder.Agent.IsSite
+        && campaign.NoteOf(index) is var note && !note.Contains(LeaseNote.Prefix, StringComparison.Ordinal)
+        && Outage.SubjectIn(note) is { } subject && !note.Contains($"{subject}: it is not ", StringComparison.Ordinal);
+
     private Stall[] Find(CampaignRecord campaign, long micros, IReadOnlyList<AgentId> draining)
     {
-        OrderedDictionary<string, (int First, int Count)> found = new(StringComparer.Ordinal);
-        Dictionary<(string, Placement, Resources), bool> runnable = [];
-        ((string, Placement, Resources) Needs, bool CanRun) last = default;
+        OrderedDictionary<(string Cause, bool HasResult), List<int>> found = [];
+        Dictionary<(string, Placement, Resources), string?> unplaced = [];
+        ((string, Placement, Resources) Needs, string? Cause) last = default;
         for (int i = 0; i < campaign.Activities.Length; i++)
         {
             ActivityState state = campaign.Activities[i].State;
@@ -74,25 +95,47 @@ public sealed class StallQueries
                 (string, Placement, Resources) needs = (spec.Plugin, spec.Placement, spec.Resources);
                 if (needs != last.Needs)
                 {
-                    last = (needs, runnable.TryGetValue(needs, out bool can) ? can : CanRun(campaign, spec, draining));
-                    runnable[needs] = last.CanRun;
+                    last = (needs, unplaced.TryGetValue(needs, out string? known) ? known
+                        : CanRun(campaign, spec, draining) ? null : NoAgent + WhileAway(campaign.Owner, spec));
+                    unplaced[needs] = last.Cause;
                 }
 
-                cause = last.CanRun ? cause : NoAgent;
+                cause = last.Cause ?? cause;
             }
 
             if (cause is not null)
             {
-                found[cause] = found.TryGetValue(cause, out var same) ? (same.First, same.Count + 1) : (i, 1);
+                (string, bool) key = (cause, HasResult(campaign, i));
+                (found.TryGetValue(key, out List<int>? same) ? same : found[key] = []).Add(i);
             }
         }
 
         return
-        [
-            .. found.Take(MaxPerCampaign).Select(
-                one => Describe(campaign, one.Value.First, one.Key, micros, draining) with { Count = one.Value.Count }),
-        ];
+            [.. found.Take(MaxPerCampaign).Select(one => Sum(campaign, one.Value, one.Key.Cause, micros, draining))];
     }
+
+    private Stall Sum(
+        CampaignRecord campaign, List<int> group, string cause, long micros, IReadOnlyList<AgentId> draining)
+    {
+        if (cause.StartsWith(NoAgent, StringComparison.Ordinal)
+            && campaign.Activities[group[0]].State == ActivityState.Queued)
+        {
+            return DescribeUnplaced(campaign, group[0], cause, draining) with { Count = group.Count };
+        }
+
+        (int Index, string Until)[] ends = [.. group.Select(i => (i, Stall.UntilIn(LastNoteOf(campaign, i, micros))))];
+        return Describe(campaign, ends.MinBy(one => one.Until, StringComparer.Ordinal).Index, cause, micros) with
+        {
+            Count = group.Count,
+            LastUntil = ends.MaxBy(one => one.Until, StringComparer.Ordinal).Until,
+        };
+    }
+
+    private IEnumerable<string> AbsentFor(CampaignOwner owner, ActivitySpec spec, bool isEvicted = false) =>
+        _core.Departures.Select(gone => gone.Member)
+            .Where(one => one.Capabilities.EndsMicros == 0 && one.Capabilities.CanRun(one.Agent, owner, spec)
+                && isEvicted == (_core.GetEvictionReason(one.Agent) is not null))
+            .Take(MaxNamed).Select(one => one.Agent.Text);
 
     // The remedy is for a member that is able, but starts nothing until somebody acts. Allocations come by themselves.
     private (string Reason, string? Remedy)? RefusalOf(
@@ -124,6 +167,11 @@ public sealed class StallQueries
             ? new Outage(OutageKind.Agent, wait.Holder.Text, true).Note(wait.UntilMicros, "it holds an earlier output")
             : campaign.NoteOf(index);
 
+    // An activity has no note during a try.
+    private string LastNoteOf(CampaignRecord campaign, int index, long micros) =>
+        NoteOf(campaign, index, micros) is { Length: > 0 } note ? note
+            : _state.Ledger.Outages.Find(new ActivityId(campaign.Graph.Id, index))!.Note;
+
     private HolderWait? AwaitedHolder(CampaignRecord campaign, int index, long micros) =>
         campaign.Activities[index] is { State: ActivityState.Queued, DelayMillis: > 0 }
         && _state.Ledger.WaitOf(campaign, index) is { } wait && wait.UntilMicros > micros ? wait : null;
@@ -143,22 +191,15 @@ public sealed class StallQueries
                 ? wait.Outage.Subject : null;
     }
 
-    private Stall Describe(
-        CampaignRecord campaign, int index, string cause, long micros, IReadOnlyList<AgentId> draining)
+    private Stall Describe(CampaignRecord campaign, int index, string cause, long micros)
     {
-        if (cause == NoAgent && campaign.Activities[index].State == ActivityState.Queued)
-        {
-            return DescribeUnplaced(campaign, index, draining);
-        }
-
         if (AwaitedHolder(campaign, index, micros) is { } wait)
         {
             return Create(campaign, index, cause, NoteOf(campaign, index, micros), RemedyFor(wait.Holder));
         }
 
-        ActivityId id = new(campaign.Graph.Id, index);
         AgentId holder = campaign.Activities[index].Holder.Agent;
-        string note = campaign.NoteOf(index).Split("; publishing ")[0];
+        string note = LastNoteOf(campaign, index, micros).Split("; publishing ")[0];
         bool isLease = note.Contains(LeaseNote.Prefix, StringComparison.Ordinal);
         if (isLease && _state.View.Find(holder) is not null && !_state.Ledger.IsSilent(holder))
         {
@@ -168,8 +209,19 @@ public sealed class StallQueries
                 $"repair the worker's network; if it is gone for good, run 'swarm worker revoke {worker}' at {holder}");
         }
 
-        string reason = campaign.NoteOf(index).Length == 0 ? _state.Ledger.Outages.Find(id)!.Note
-            : campaign.Activities[index].State.IsOpen() ? $"at {holder}: {note}" : note;
+        if (HasResult(campaign, index))
+        {
+            return Create(
+                campaign, index, $"{cause}, for a result", $"finished at {holder}, and the result is kept: {note}",
+                RemedyFor(cause));
+        }
+
+        string tried = string.Join(
+            ", ",
+            _state.View.Members.Select(one => one.Agent).Where(one => campaign.HasFailedAt(index, one)).Take(MaxNamed));
+        string reason =
+            campaign.NoteOf(index).Length > 0 && campaign.Activities[index].State.IsOpen() ? $"at {holder}: {note}"
+            : cause == Outage.FullDisk.Subject && tried.Length > 0 ? $"tried at {tried}: {note}" : note;
         string remedy = !isLease ? RemedyFor(cause)
             : holder.IsSite && LeaseNote.Reported(note) == note ? "ask that site's operator to bring the host back"
             : holder.IsSite ? "repair the link, or run 'swarm site unlink' if that site is gone for good"
@@ -178,7 +230,7 @@ public sealed class StallQueries
         return Create(campaign, index, cause, reason, remedy);
     }
 
-    private Stall DescribeUnplaced(CampaignRecord campaign, int index, IReadOnlyList<AgentId> draining)
+    private Stall DescribeUnplaced(CampaignRecord campaign, int index, string cause, IReadOnlyList<AgentId> draining)
     {
         ActivitySpec spec = campaign.Spec(index);
         (string Reason, string? Remedy)[] refusals =
@@ -188,11 +240,11 @@ public sealed class StallQueries
                orderby refusal?.Remedy is null
                select ($"{member.Agent}: {refusal?.Reason}", refusal?.Remedy),
         ];
-        IEnumerable<string> absent = _core.Departures.Select(gone => gone.Member)
-            .Where(one => one.Capabilities.EndsMicros == 0 && one.Capabilities.CanRun(one.Agent, campaign.Owner, spec))
-            .Take(MaxNamed).Select(one => one.Agent.Text).DefaultIfEmpty("an agent that can");
+        string other = AbsentFor(campaign.Owner, spec, isEvicted: true).FirstOrDefault() is { } evicted
+            ? $"{evicted} after 'swarm agent pardon {evicted}'" : "an agent that can";
+        IEnumerable<string> absent = AbsentFor(campaign.Owner, spec).DefaultIfEmpty(other);
         string remedy = refusals.FirstOrDefault().Remedy ?? $"start {string.Join(" or ", absent)}";
         string reasons = string.Join("; ", refusals.Take(MaxNamed).Select(one => one.Reason));
-        return Create(campaign, index, remedy, $"{NoAgent} ({reasons})", $"{remedy}, or cancel the work");
+        return Create(campaign, index, remedy, $"{cause} ({reasons})", $"{remedy}, or cancel the work");
     }
 }

@@ -64,10 +64,10 @@ public sealed class WaitingTests
             [], Orders.Sh("make", "head -c 2M /dev/urandom | tee x > y", host.Ref("small/x"), "alpha://small/y"));
 
         await agent.SubmitAsync(graph);
-        await AssertWaitsAsync(agent, graph, $"rsync://127.0.0.1:{host.Port}");
+        await AssertWaitsAsync(agent, graph, $"rsync://127.0.0.1:{host.Port}", hasResult: true);
         Assert.Equal(0, await agent.QueryAsync(core => core.Queries.Used.MilliCores));
         File.Delete(ballast[0]);
-        await AssertWaitsAsync(agent, graph, "disk space");
+        await AssertWaitsAsync(agent, graph, "disk space", hasResult: true);
         File.Delete(ballast[1]);
 
         ActivitySnapshot done = (await agent.WaitForEndAsync(graph.Id)).Activity(0);
@@ -89,7 +89,7 @@ public sealed class WaitingTests
         CampaignGraph graph = Orders.Graph([], [.. Enumerable.Range(0, 8).Select(Make)]);
 
         await agent.SubmitAsync(graph);
-        await AssertWaitsAsync(agent, graph, "disk space");
+        await AssertWaitsAsync(agent, graph, "disk space", hasResult: true);
         File.Delete($"{records.Path}/ballast");
 
         ActivitySnapshot done = (await agent.WaitForEndAsync(graph.Id)).Activity(0);
@@ -126,13 +126,26 @@ public sealed class WaitingTests
         await SaysAsync("'use' .*waiting until .* for agent 'holder'.*evict holder");
         Assert.Matches("waiting until .* for agent 'holder'", await ShowAsync());
         Assert.Matches("needs outputs of holder", string.Concat(await alpha.ExplainAsync(graph.Id, "use")));
+        Assert.Matches(
+            "^waiting until",
+            (await alpha.Client.ShowCampaignAsync(new() { Campaign = graph.Id.Text })).Activities[1].Note);
 
-        CampaignGraph late = Orders.Graph([], Orders.Sh("late", "cat x").On("alpha").Reads("holder://x"));
+        CampaignGraph placed = Orders.Graph([], Orders.Sh("placed", "true").On("holder"));
+        await alpha.SubmitAsync(placed, allowUnplaceable: true);
+        await SaysAsync("'placed' .* while agent 'holder' is away.*start holder");
+        Assert.Matches("while agent 'holder' is away", string.Concat(await alpha.ExplainAsync(placed.Id, "placed")));
+
+        ActivitySpec reader = Orders.Sh("late", "cat x").On("alpha").Reads("holder://x");
+        CampaignGraph late = Orders.Graph([], reader, reader with { Name = "soon", WaitLimit = TimeSpan.FromHours(1) });
         await alpha.SubmitAsync(late);
         await AssertWaitsAsync(alpha, late, "agent 'holder'");
+        await SaysAsync("'soon' .* and 2 more: .*the last of them waits until");
         Exception refusal = await Assert.ThrowsAnyAsync<Exception>(
             () => alpha.SubmitAsync(Orders.Graph([], Orders.Sh("there", "true").On("holder"))));
         Assert.Matches("'holder' is stopped or unreachable", refusal.Message);
+
+        await head.Client.EvictAsync(new() { Agent = "holder" });
+        await SaysAsync("since agent 'holder' was evicted.*'swarm agent pardon holder', or cancel");
 
         async Task<string> ShowAsync() =>
             Assert.Single((await alpha.Client.ShowCampaignAsync(new() { Campaign = graph.Id.Text })).Waits).Reason;
@@ -144,7 +157,8 @@ public sealed class WaitingTests
             $"status says: {pattern}");
     }
 
-    private static async Task AssertWaitsAsync(LiveAgent agent, CampaignGraph graph, string subject)
+    private static async Task AssertWaitsAsync(
+        LiveAgent agent, CampaignGraph graph, string subject, bool hasResult = false)
     {
         Assert.True(await agent.Get<ICoreReader>().WaitAsync(
             core => Outage.SubjectIn(core.Queries.Find(graph.Id)!.Activity(0).Note) == subject,
@@ -152,6 +166,7 @@ public sealed class WaitingTests
             default));
         Assert.Contains(
             (await agent.Get<SwarmHealth>().CheckAsync(asksPeers: false, default)).Findings,
-            one => one.Check == "work" && one.What.Contains($"UTC for {subject}: ", StringComparison.Ordinal));
+            one => one.Check == "work" && one.What.Contains($"UTC for {subject}: ", StringComparison.Ordinal)
+                && one.What.Contains("the result is kept", StringComparison.Ordinal) == hasResult);
     }
 }

@@ -63,7 +63,14 @@ public sealed class HealthCheckTests
     [InlineData("lost", true)]
     [InlineData("barred", true)]
     public void A_member_may_go_only_on_purpose(string state, bool isProblem) =>
-        Assert.Equal(isProblem, StateChecks.Of(new AgentEntry { Agent = "a", State = state }) is { IsNote: false });
+        Assert.Equal(
+            isProblem, StateChecks.Of(new AgentEntry { Agent = "a", State = state }, true) is { IsNote: false });
+
+    [Theory]
+    [InlineData(true, "evict a'$")]
+    [InlineData(false, "^this host may be the one that is cut off(?!.*evict)")]
+    public void Only_an_agent_that_reaches_the_log_suggests_an_eviction(bool hasLog, string remedy) =>
+        Assert.Matches(remedy, StateChecks.Of(new AgentEntry { Agent = "a", State = "suspected" }, hasLog)!.Remedy);
 
     [Theory]
     [InlineData(30, 19, false)]

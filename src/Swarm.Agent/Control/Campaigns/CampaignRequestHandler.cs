@@ -201,6 +201,11 @@ internal sealed class CampaignRequestHandler(
         }
 
         CampaignGraph graph = campaign.Graph;
+        foreach (V1.ActivitySummary activity in reply.Activities)
+        {
+            activity.Note = queries.Stalls.HolderNoteOf(new ActivityId(graph.Id, activity.Index), now) ?? activity.Note;
+        }
+
         reply.Warnings.AddRange(request.SkipPublished == 0 ? SummaryMapper.WarningsOf(graph, watch) : []);
         reply.Waits.AddRange(request.SkipPublished > 0 ? []
             : queries.Stalls.Of(graph.Id, now, core.IsDraining ? [core.Self.Agent] : []).Select(SummaryMapper.Of));

@@ -35,6 +35,8 @@ internal sealed class HostHealth(
 {
     private readonly string _name = options.Name;
 
+    internal bool HasLog => log.IsConnected;
+
     internal async Task<SwarmHealthReply> CheckAsync(CancellationToken cancellationToken)
     {
         TriggerRecord[] active = await reader.QueryAsync(

@@ -12,13 +12,14 @@ internal static class StateChecks
     private const int MaxCauses = 20;
     private const int MaxLength = 600;
 
-    internal static V1.HealthFinding? Of(V1.AgentEntry agent) => (agent.Agent, agent.State) switch
+    internal static V1.HealthFinding? Of(V1.AgentEntry agent, bool hasLog) => (agent.Agent, agent.State) switch
     {
         (var name, "suspected" or "lost") => Problem(
             Member,
             name,
             $"{name} does not answer at {agent.Endpoint}",
-            $"start it or repair its network; if it is gone for good, run 'swarm agent evict {name}'"),
+            hasLog ? $"start it or repair its network; if it is gone for good, run 'swarm agent evict {name}'"
+                : $"this host may be the one that is cut off: check its network, and then whether {name} runs"),
         (var name, "barred") => Problem(
             Member,
             name,
@@ -66,13 +67,13 @@ internal static class StateChecks
     internal static IEnumerable<V1.HealthFinding> OfStalls(IEnumerable<(string Owner, Stall Stall)> stalls) =>
         from owner in stalls.GroupBy(one => one.Owner, one => one.Stall)
         from same in owner.GroupBy(stall => stall.Cause).Take(MaxCauses)
-        let first = same.First()
-        let more = same.Sum(stall => stall.Count) - 1
+        let first = same.Aggregate(Stall.Merge)
+        let more = first.Count > 1 ? $" and {first.Count - 1} more" : ""
         select Problem(
             Work,
             owner.Key,
-            $"'{Printable.Of(first.Name, 60)}' of {first.First.Campaign}{(more > 0 ? $" and {more} more" : "")}: "
-            + Printable.Of(first.Reason, MaxLength),
+            $"'{Printable.Of(first.Name, 60)}' of {Printable.Of(first.CampaignName, 60)} ({first.First.Campaign})"
+            + $"{more}: {Printable.Of(first.Reason, MaxLength)}",
             Printable.Of(first.Remedy, MaxLength));
 
     private static DateTimeOffset TimeOf(long micros) =>

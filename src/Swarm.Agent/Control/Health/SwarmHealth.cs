@@ -82,7 +82,7 @@ internal sealed class SwarmHealth(
             await retention,
             seen.IsMember ? null : HealthFindings.Problem(
                 HealthFindings.Member, self, $"{self} is not a member", $"see 'swarm agent logs {self}' on its host"),
-            .. seen.Agents.Select(StateChecks.Of),
+            .. seen.Agents.Select(agent => StateChecks.Of(agent, host.HasLog)),
             .. CertificateChecks.OfAuthority(identity.Credentials.Trust.Bundle, time.GetUtcNow()),
             .. seen.Triggers.Select(one => StateChecks.Of(
                 one.Trigger, users.GetVerificationError(one.Trigger) ?? one.Obstacle, time.GetUtcNow())),

@@ -150,6 +150,10 @@ internal sealed class BlobReceiver
             {
                 // Free the space rather than keep the partial download.
                 File.Delete(path);
+                throw new SwarmException(
+                    ErrorCode.DiskFull,
+                    $"a file of {sizeBytes} bytes does not fit: {DiskFailure.Of(failure, _folder).Message}",
+                    failure);
             }
 
             throw DiskFailure.Of(failure, path);
