@@ -20,6 +20,9 @@ public sealed record AnalysisContext
     /// <summary>What the campaign's activities wait for.</summary>
     internal IReadOnlyList<CampaignWait> Waits { get; init; } = [];
 
+    /// <summary>Whether some work waits for more than its turn, so that the campaign's end is unknown.</summary>
+    public bool IsStalled => Waits.Any(wait => wait.Remedy.Length > 0);
+
     /// <summary>Whether the agent that was asked reaches the log.</summary>
     public bool IsLogConnected { get; init; } = true;
 

@@ -23,6 +23,7 @@ internal static class BadAgentRule
         [
             .. setbacks.Where(one => !one.IsExplained && one.Attempt is not null
                 && one.Activity.Code != ErrorCode.Quarantined && one.Cause.Rule != FailureRule.WorkerLost
+                && one.Code != ErrorCode.WaitExpired
                 && (one.Activity.State == ActivityState.Completed
                     ? one.Activity.Latest!.Agent != one.Agent : !HasFailedElsewhere(one))),
         ];

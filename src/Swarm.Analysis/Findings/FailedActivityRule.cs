@@ -74,6 +74,12 @@ internal sealed class FailedActivityRule(AnalysisScope scope, OutcomeTable succe
             ? FailureClassifier.Refine(first.Diagnosis, tail) : first.Diagnosis;
         FailureRule rule = diagnosis.Rule.WordedFor(
             group.All(one => one.Activity.Definition.Kind.IsBatchJob), first.Attempt?.Site);
+        if (rule == FailureRule.WaitExpired
+            && group.Select(one => WaitText.ExpiredIn(one.Message)).Distinct().ToArray() is [{ } awaited])
+        {
+            rule = FailureRule.ExpiredFor(AnalysisScope.Line(awaited));
+        }
+
         int[] activities = Setback.ActivitiesOf(group.Prepend(first));
         (FaultOrigin origin, string verdict) = Locate(rule, group, open);
         string verb = first.IsFinal ? "failed"

@@ -32,6 +32,7 @@ internal static partial class FailureClassifier
             ErrorCode.OutOfMemory => FailureRule.OutOfMemory,
             ErrorCode.TimedOut => FailureRule.TimedOut,
             ErrorCode.DiskFull => FailureRule.DiskFull,
+            ErrorCode.WaitExpired => FailureRule.WaitExpired,
             ErrorCode.OutputMissing => FailureRule.MissingOutput,
             ErrorCode.CampaignInvalid => FailureRule.NotGenerated,
             ErrorCode.OutputRejected => FailureRule.RejectedOutput,

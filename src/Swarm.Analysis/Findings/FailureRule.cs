@@ -160,12 +160,25 @@ internal sealed record FailureRule(
         "worker-lost", "its worker was lost or ran out of time",
         "Use .Within(…) so that it gets a worker with enough time, or .Checkpoint(…)", FaultOrigin.Swarm);
 
+    internal static readonly FailureRule WaitExpired = new(
+        "wait-expired", "an outage lasted longer than its wait",
+        "Bring back what it waited for; .WaitsUpTo(…) allows a longer wait", FaultOrigin.Swarm);
+
     internal static readonly FailureRule CrashesAgents = new(
         "crashes-agents", "several agents were lost while they ran it",
         "Check whether it exhausts or crashes its host, and request the memory that it needs", FaultOrigin.Activity);
 
     internal static readonly FailureRule Infrastructure = new(
         "infrastructure", "the swarm could not run it", "Check the agents and the broker", FaultOrigin.Swarm);
+
+    /// <summary>The rule for an expired wait, in words that name what was awaited.</summary>
+    internal static FailureRule ExpiredFor(string subject) => WaitExpired with
+    {
+        Problem = $"the wait for {subject} expired",
+        Advice = (subject == Outage.FullDisk.Subject ? "Free some space"
+            : subject.Contains("://", StringComparison.Ordinal) ? $"Check the address, or bring {subject} back"
+            : $"Bring {subject} back") + "; .WaitsUpTo(…) allows a longer wait",
+    };
 
     /// <summary>The same rule in words that name the batch system or the linked site, if one took part.</summary>
     internal FailureRule WordedFor(bool isBatchJob, string? site)

@@ -1,3 +1,5 @@
+using Swarm.Analysis.Traces;
+
 namespace Swarm.Analysis.Findings;
 
 /// <summary>Reports the activities that wait for an unreachable host, a server or disk space.</summary>
@@ -11,7 +13,9 @@ internal static class OutageRule
         where wait.Remedy.Length > 0 && wait.Reason.Contains("waiting until", StringComparison.Ordinal)
         from first in scope.Trace.Activities.Where(one => one.Name == wait.Activity).Take(1)
         where !first.State.IsFinal()
-        let title = $"{wait.Subject} {(wait.Count == 1 ? "waits" : "wait")} for an outage to end"
+        let what = AnalysisScope.Line(WaitText.Describe(wait.Reason))
+        let title = wait.Count == 1 ? $"{wait.Subject} waits {what}"
+            : $"{wait.Subject} wait {what.Replace(" until ", ", the first until ", StringComparison.Ordinal)}"
         select scope.WithBlocked(
             new Finding(Waiting, Severity.Warning, title)
             {

@@ -16,7 +16,10 @@ internal sealed class Setback
     {
         (Activity, Attempt, IsFinal, _causes) = (activity, attempt, isFinal, causes);
         (Code, Message) = attempt is null ? (activity.Code, activity.Message) : (attempt.Code, attempt.Message);
-        if (Code is ErrorCode.TooManyReleases or ErrorCode.WaitExpired)
+
+        // The wait for an absent output counts only towards the loss of its holder.
+        IsExplained = attempt?.Outcome() == AttemptOutcome.Requeued && WaitText.SubjectIn(Message) is not null;
+        if (Code == ErrorCode.TooManyReleases)
         {
             // The ledger keeps only the message of the last requeue, whose code is that of an earlier one.
             string last = Message = Message.IndexOf(RequeuedPrefix, StringComparison.Ordinal) is >= 0 and int at

@@ -58,14 +58,19 @@ internal static class StallRule
             .AggregateBy(one => one.Definition.Kind, 0L, (last, one) => Math.Max(last, one.Latest?.AssignedMicros ?? 0))
             .ToDictionary();
         List<(TracedActivity Activity, WaitRule Rule, string Evidence, bool IsStalled)> waits = [];
-        foreach (var group in scope.Trace.Activities.Where(one => one.State == ActivityState.Queued).GroupBy(KeyOf))
+
+        // OutageRule reports the readers of an absent agent's outputs.
+        HashSet<string?> awaited = [.. scope.Context.Waits.Select(wait => Outage.SubjectIn(wait.Reason))];
+        IEnumerable<TracedActivity> queued = scope.Trace.Activities.Where(one => one.State == ActivityState.Queued
+            && !(one.AwaitsOutage && awaited.Contains(WaitText.SubjectIn(one.Latest!.Message))));
+        foreach (var group in queued.GroupBy(KeyOf))
         {
             Dictionary<int, (WaitRule Rule, string Evidence)> explained = group
                 .Where(one => scope.Context.Explanations.ContainsKey(one.Index))
                 .ToDictionary(one => one.Index, one => WaitRule.Of(scope.Context.Explanations[one.Index]));
 
             // The rest of a group is assumed to wait for the same reason only if all that were examined agree.
-            WaitRule common = explained.Values.DistinctBy(one => (one.Rule.Id, one.Rule.Site)).ToArray() is [var only]
+            WaitRule common = explained.Values.DistinctBy(one => one.Rule.Key).ToArray() is [var only]
                 ? only.Rule : WaitRule.Unexplained;
             foreach (TracedActivity activity in group)
             {
@@ -80,7 +85,7 @@ internal static class StallRule
             }
         }
 
-        foreach (var group in waits.GroupBy(wait => (wait.Rule.Id, wait.Rule.Site)))
+        foreach (var group in waits.GroupBy(wait => wait.Rule.Key))
         {
             var ordered = group.OrderBy(wait => wait.Evidence.Length == 0).ThenBy(wait => wait.Activity.SinceMicros)
                 .ToArray();

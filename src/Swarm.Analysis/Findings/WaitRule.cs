@@ -1,3 +1,5 @@
+using Swarm.Analysis.Traces;
+
 namespace Swarm.Analysis.Findings;
 
 /// <summary>A reason for which ready activities do not start.</summary>
@@ -47,6 +49,12 @@ internal sealed record WaitRule(string Id, string Phrase, string Problem, string
     /// <summary>The linked site for which they wait; null if they wait for this site's agents.</summary>
     internal string? Site { get; init; }
 
+    /// <summary>The absent agent for which they wait, if any.</summary>
+    internal string? Absent { get; init; }
+
+    /// <summary>What the waits of one finding have in common.</summary>
+    internal (string, string?, string?) Key => (Id, Site, Absent);
+
     /// <summary>Whether the wait is a warning from its start, although it may end by itself.</summary>
     internal bool IsWarning { get; init; }
 
@@ -60,9 +68,25 @@ internal sealed record WaitRule(string Id, string Phrase, string Problem, string
             { } remote when local.Rule == Unexplained => remote,
             { Rule.Id: not SiteWaitRule.Refuses } remote when local.Rule == s_noAgent =>
                 (remote.Rule, $"{remote.Evidence}; {local.Evidence}"),
+            _ when WaitText.AbsentIn(local.Evidence) is { } agent => (Awaiting(agent), local.Evidence),
+            _ when WaitText.EvictedIn(local.Evidence) is { } name => (Evicted(name), local.Evidence),
             _ => local,
         };
     }
+
+    private static WaitRule Evicted(string name) => s_noAgent with
+    {
+        Problem = $"agent '{name}' was evicted",
+        Advice = $"Start it after 'swarm agent pardon {name}', or cancel the work",
+        Absent = name,
+    };
+
+    private static WaitRule Awaiting(string agent) =>
+        new(OutageRule.Waiting, "", $"{agent} is away", $"Bring {agent} back; the work then goes on by itself")
+        {
+            IsWarning = true,
+            Absent = agent,
+        };
 
     private static (WaitRule Rule, string Evidence) OfAgents(IReadOnlyList<string> reasons)
     {

@@ -14,6 +14,12 @@ public readonly record struct ActivityCounts(
     /// <summary>How many of the running ones still fetch their inputs, or wait in a batch queue.</summary>
     public int Staging { get; init; }
 
+    /// <summary>How many of the created ones wait for an outage to end.</summary>
+    public int CreatedInOutage { get; init; }
+
+    /// <summary>How many of the queued ones wait for an outage to end.</summary>
+    public int QueuedInOutage { get; init; }
+
     public int Total => Completed + Reused + Failed + Canceled + Skipped + Running + Queued + Waiting;
 
     /// <summary>The counts in words, such as "25 completed (21 reused), 1 failed".</summary>
@@ -24,7 +30,8 @@ public readonly record struct ActivityCounts(
         (int Count, string State)[] parts =
         [
             (Completed + Reused, $"completed{reused}"), (Failed, "failed"), (Canceled, "canceled"),
-            (Skipped, "skipped"), (Running, $"running{staging}"), (Queued, "queued"), (Waiting, "created"),
+            (Skipped, "skipped"), (Running, $"running{staging}"), (Queued - QueuedInOutage, "queued"),
+            (CreatedInOutage + QueuedInOutage, "waiting"), (Waiting - CreatedInOutage, "created"),
         ];
         return string.Join(
             ", ",
@@ -32,11 +39,15 @@ public readonly record struct ActivityCounts(
     }
 
     /// <summary>The counts with one more activity.</summary>
-    public ActivityCounts Plus(Traces.TracedActivity activity) => Plus(activity.State, activity.IsReused);
+    public ActivityCounts Plus(Traces.TracedActivity activity) =>
+        Plus(activity.State, activity.IsReused, activity.AwaitsOutage);
 
     /// <summary>The counts with one more activity in a state.</summary>
-    public ActivityCounts Plus(ActivityState state, bool isReused) => state switch
+    public ActivityCounts Plus(ActivityState state, bool isReused, bool inOutage = false) => state switch
     {
+        ActivityState.Queued when inOutage => this with { Queued = Queued + 1, QueuedInOutage = QueuedInOutage + 1 },
+        ActivityState.Created when inOutage =>
+            this with { Waiting = Waiting + 1, CreatedInOutage = CreatedInOutage + 1 },
         ActivityState.Completed when isReused => this with { Reused = Reused + 1 },
         ActivityState.Completed => this with { Completed = Completed + 1 },
         ActivityState.Failed => this with { Failed = Failed + 1 },

@@ -37,6 +37,10 @@ public sealed class TracedActivity
     /// <summary>Whether it waits for its owner to approve or reject it.</summary>
     public bool AwaitsApproval => Code == ErrorCode.AwaitsApproval;
 
+    /// <summary>Whether it waits between two attempts for an agent, a server or disk space.</summary>
+    public bool AwaitsOutage =>
+        Latest is { State: ActivityState.Created } last && WaitText.IsWaiting(State, last.Message);
+
     internal TracedActivity Copy() => (TracedActivity)MemberwiseClone();
 
     internal void Apply(in TraceChange change)

@@ -35,6 +35,15 @@ public sealed class EndEstimateTests
     }
 
     [Fact]
+    public void There_is_none_during_an_outage()
+    {
+        TraceChange assigned = new(Start, 0, ActivityState.Assigned, 1, "a");
+        TraceChange released = new(Start, 0, ActivityState.Created) { Message = Outage.FullDisk.Note(0, "full") };
+
+        Assert.Null(Learned(1).EstimateEnd(FanIn(4).With([assigned, released])));
+    }
+
+    [Fact]
     public void The_own_runs_of_a_campaign_replace_its_history()
     {
         CampaignTrace trace = FanIn(5).With([.. Ran(0, 2), .. Ran(1, 2), .. Ran(2, 2)]);
