@@ -1,3 +1,4 @@
+using Swarm.Analysis.Traces;
 using Swarm.Model;
 using Swarm.Sdk;
 
@@ -9,6 +10,7 @@ internal sealed class ActivityDisplayState(string name)
     private DateTimeOffset? _ready;
     private DateTimeOffset? _begun;
     private DateTimeOffset? _running;
+    private string _released = "";
 
     internal string Name { get; } = name;
 
@@ -27,6 +29,8 @@ internal sealed class ActivityDisplayState(string name)
     internal RunFigures Cost { get; private set; } = RunFigures.None;
 
     internal bool IsReused => State == ActivityState.Completed && Cost.IsReused;
+
+    internal bool AwaitsOutage => WaitText.IsWaiting(State, _released);
 
     /// <summary>The time from ready to started, excluding staging once that is known.</summary>
     internal TimeSpan Waited
@@ -52,6 +56,7 @@ internal sealed class ActivityDisplayState(string name)
         Agent = change.Agent.Length > 0 || change.State == ActivityState.Queued ? change.Agent : Agent;
         Message = change.Message;
         Code = change.Code;
+        _released = change.State == ActivityState.Queued ? _released : change.Message;
         switch (change.State)
         {
             case ActivityState.Queued:

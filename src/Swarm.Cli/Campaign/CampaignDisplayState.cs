@@ -90,7 +90,7 @@ internal sealed class CampaignDisplayState
     private static ActivityCounts Count(IEnumerable<ActivityDisplayState> known, int total)
     {
         ActivityCounts counts =
-            known.Aggregate(default(ActivityCounts), (sum, one) => sum.Plus(one.State, one.IsReused));
+            known.Aggregate(default(ActivityCounts), (sum, one) => sum.Plus(one.State, one.IsReused, one.AwaitsOutage));
         return counts with { Waiting = counts.Waiting + Math.Max(0, total - counts.Total) };
     }
 

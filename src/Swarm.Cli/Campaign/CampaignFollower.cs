@@ -58,9 +58,13 @@ internal sealed class CampaignFollower(SwarmClient client, CommandContext contex
 
     private async Task PrintEventsAsync(string id, long after, CancellationToken cancellationToken)
     {
+        RepeatedTries tries = new();
         await foreach (CampaignEvent change in client.WatchAsync(id, after, cancellationToken))
         {
-            PrintEvent(change, id);
+            if (context.Form != Output.OutputForm.Table || tries.IsNews(change))
+            {
+                PrintEvent(change, id);
+            }
         }
     }
 

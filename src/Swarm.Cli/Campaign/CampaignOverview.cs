@@ -39,7 +39,9 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
     {
         CampaignSummary summary = report.Summary;
         string id = summary.Id;
-        Report overview = CampaignReports.Head(summary, context.Time);
+        bool isWhole = report.Activities.Count == summary.Activities;
+        Report overview = CampaignReports.Head(
+            summary, context.Time, isWhole ? report.Activities.Count(CampaignReports.AwaitsOutage) : 0);
         await RemainingTime.AddToAsync(overview, client, summary, context.Time, cancellationToken);
         if (!IsSummary || summary.Activities <= (context.Terminal.IsInteractive ? MaxGroups : MaxRows))
         {
@@ -47,7 +49,7 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
         }
         else
         {
-            IReadOnlyList<ActivitySummary> all = report.Activities.Count == summary.Activities ? report.Activities
+            IReadOnlyList<ActivitySummary> all = isWhole ? report.Activities
                 : summary.Activities <= MaxFetched
                 ? await ListAsync(id, new ActivityFilter(), MaxFetched, cancellationToken)
                 : [];

@@ -37,14 +37,14 @@ internal static class CampaignReports
             ? client.ShowPublishedAsync(campaign, page, ct) : client.ShowCampaignAsync(campaign, page, ct);
 
     /// <summary>The fields with which every report of a campaign begins.</summary>
-    internal static Report Head(CampaignSummary summary, TimeProvider time) => new Report()
+    internal static Report Head(CampaignSummary summary, TimeProvider time, int waiting = 0) => new Report()
         .Field("id", "id", summary.Id)
         .Field("name", "name", summary.Name)
         .Field("owner", "owner", summary.Owner)
         .Field("resumedFrom", "resumes", summary.ResumedFrom)
         .Field("state", "state", StateOf(summary))
         .Field("pinned", "", new Cell(summary.IsPinned, ""))
-        .Field("counts", "activities", Counts(summary))
+        .Field("counts", "activities", Counts(summary, waiting))
         .Field("remote", "other sites", summary.Remote)
         .Field("reused", "", new Cell((long)summary.Reused, ""))
         .Field("submittedMicros", "submitted", Cell.Of((DateTimeOffset?)summary.Submitted))
@@ -71,11 +71,22 @@ internal static class CampaignReports
         ? Cell.Of(campaign.State) with { Text = $"{campaign.State} (pinned)" } : Cell.Of(campaign.State);
 
     /// <summary>Formats a state, marking an activity that reused an earlier result or waits for approval.</summary>
-    internal static Cell StateOf(ActivityState state, bool isReused, ErrorCode code) =>
+    internal static Cell StateOf(ActivityState state, bool isReused, ErrorCode code, bool awaitsOutage) =>
         isReused ? Cell.Of(state) with { Text = $"{state} (reused)", Short = "Reused" }
         : code == ErrorCode.AwaitsApproval ? Cell.Of(state) with { Text = "Needs approval" }
-        : state == ActivityState.Created && code != ErrorCode.None ? Cell.Of(state) with { Text = "Waiting" }
+        : awaitsOutage ? Cell.Of(state) with { Text = "Waiting" }
         : Cell.Of(state);
+
+    /// <summary>Whether an activity waits between two attempts. Only its owner sees its note.</summary>
+    internal static bool AwaitsOutage(ActivitySummary activity) =>
+        activity is { State: ActivityState.Created, Code: not (ErrorCode.None or ErrorCode.AwaitsApproval) }
+        || (activity.State is ActivityState.Created or ActivityState.Queued
+            && Outage.SubjectIn(activity.Note) is not null);
+
+    internal static Cell StateOf(ActivitySummary activity) =>
+        activity.State == ActivityState.Running && Outage.SubjectIn(activity.Note) is not null
+            ? Cell.Of(activity.State) with { Text = "Result waits" }
+            : StateOf(activity.State, activity.IsReused, activity.Code, AwaitsOutage(activity));
 
     /// <summary>The attempts that were assigned. JSON has a number, which may be the next attempt's.</summary>
     internal static Cell AttemptsOf(ActivitySummary activity) =>
@@ -92,14 +103,14 @@ internal static class CampaignReports
         activities,
         new Column<ActivitySummary>("activity", "activity", a => Cell.Of(a.Name)),
         new("index", "#", a => Cell.Of(a.Index), IsNumber: true, Rank: Rank.Low),
-        new("state", "state", a => StateOf(a.State, a.IsReused, a.Code), Rank: Rank.High),
+        new("state", "state", a => StateOf(a), Rank: Rank.High),
         new("reused", "", a => Cell.Of(a.IsReused)),
         new("agent", "agent", a => Cell.Of(a.Agent)),
         new("attempts", "attempts", a => AttemptsOf(a), IsNumber: true),
         new("waitedMicros", "waited", a => Cell.Of(a.Waited), IsNumber: true, Rank: Rank.Low),
         new("stagedBytes", "staged", a => Cell.Bytes(a.StagedBytes), IsNumber: true, Rank: Rank.Low),
         new("ranMicros", "ran", a => Cell.Of(a.Ran), IsNumber: true, Rank: Rank.High),
-        new("code", "error", a => a.Code == ErrorCode.AwaitsApproval
+        new("code", "error", a => a.Code == ErrorCode.AwaitsApproval || (a.Code != ErrorCode.None && AwaitsOutage(a))
             ? Cell.Of(a.Code.ToString()) with { Text = "" }
             : Cell.Of(a.Code == ErrorCode.None ? "" : a.Code.ToString(), Tone.Bad)),
         new("message", "", a => Cell.Of(a.Message)),
@@ -134,7 +145,7 @@ internal static class CampaignReports
         [.. text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(
             line => Printable.Of(line.TrimEnd('\r'), 2000))];
 
-    private static Cell Counts(CampaignSummary summary)
+    private static Cell Counts(CampaignSummary summary, int waiting)
     {
         // The keys are those of a list of campaigns.
         (string Key, int Count, string Word)[] counts =
@@ -145,7 +156,8 @@ internal static class CampaignReports
         ];
         IEnumerable<string> words = counts.Where((part, i) => i == 0 || part.Count > 0)
             .Select(part => $"{part.Count} {part.Word}"
-                + (part.Key == "completed" && summary.Reused > 0 ? $" ({summary.Reused} reused)" : ""));
+                + (part.Key == "completed" && summary.Reused > 0 ? $" ({summary.Reused} reused)" : ""))
+            .Concat(waiting > 0 ? [$"{waiting} waiting"] : []);
         return new Cell(counts.ToDictionary(part => part.Key, part => (long)part.Count), string.Join(", ", words));
     }
 

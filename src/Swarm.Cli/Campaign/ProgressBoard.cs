@@ -107,7 +107,8 @@ internal sealed class ProgressBoard : Renderable
     private static Grid Activities(IReadOnlyList<ActivityDisplayState> shown, DateTimeOffset now) => Grid.Of(
         shown,
         new Column<ActivityDisplayState>("activity", "activity", a => Cell.Of(a.Name)),
-        new("state", "state", a => CampaignReports.StateOf(a.State, a.IsReused, a.Code), Rank: Rank.High),
+        new("state", "state", a => CampaignReports.StateOf(a.State, a.IsReused, a.Code, a.AwaitsOutage),
+            Rank: Rank.High),
         new("agent", "agent", a => Cell.Of(a.Agent)),
         new("attempts", "attempts", a => Cell.Count(a.Attempt), true, Rank.Low),
         new("waited", "waited", a => Cell.Of(a.Waited), true, Rank.Low),

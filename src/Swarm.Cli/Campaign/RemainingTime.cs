@@ -73,6 +73,12 @@ internal sealed class RemainingTime(SwarmClient client, string campaign, TimePro
     {
         try
         {
+            // Nobody knows when an outage ends, and the trace does not show every wait.
+            if ((await client.ListWaitsAsync(campaign, cancellationToken)).Any(wait => wait.Remedy.Length > 0))
+            {
+                return null;
+            }
+
             _trace = _trace is null
                 ? await client.ReadTraceAsync(campaign, cancellationToken)
                 : await client.RefreshAsync(_trace, cancellationToken);

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Views;
 
@@ -50,6 +51,25 @@ internal static class ShowCommand
         }
 
         context.Output.Write(shown);
+        if (context.Form == Output.OutputForm.Table && !report.Summary.State.IsFinal()
+            && await IsCutOffAsync(client, cancellationToken))
+        {
+            context.Terminal.Warn(["the agent cannot reach the log, so this view may be out of date"]);
+        }
+
         return ExitCode.Done;
+    }
+
+    private static async Task<bool> IsCutOffAsync(SwarmClient client, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return !(await client.StatusAsync(cancellationToken)).Broker.IsConnected;
+        }
+        catch (SwarmException)
+        {
+            // The report is complete without it.
+            return false;
+        }
     }
 }
