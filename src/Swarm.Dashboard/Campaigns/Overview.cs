@@ -44,7 +44,7 @@ public sealed record Overview(
             : await client.ReadPredictionsAsync(view.Trace, cancellationToken);
         return new Overview(view, options, analysis, context.MemberEvents)
         {
-            End = predictions.EstimateEnd(view.Trace),
+            End = context.IsStalled ? null : predictions.EstimateEnd(view.Trace),
         };
     }
 

@@ -18,7 +18,11 @@ public readonly record struct AttemptSpan(TracedActivity Activity, TracedAttempt
     public long EndMicros => Attempt.IsOpen ? Math.Max(NowMicros, Attempt.AssignedMicros) : Attempt.EndedMicros;
 
     /// <summary>Whether it ended without a result, or with one that had to be computed again.</summary>
-    public bool IsWasted => Attempt.IsWasted(Activity);
+    public bool IsWasted => Attempt.IsWasted(Activity) && !IsProbe;
+
+    /// <summary>Whether it met an outage before its program started, and so is a part of a wait.</summary>
+    public bool IsProbe => Attempt.State == ActivityState.Created && Attempt.RunMicros(NowMicros) == 0
+        && WaitText.SubjectIn(Attempt.Message) is not null;
 
     /// <summary>Whether it only looked for an earlier result, and ran nothing.</summary>
     public bool IsReuseCheck => Attempt.Outcome() == AttemptOutcome.ReuseCheck;

@@ -10,8 +10,8 @@ public sealed class StateCounts
     // A group of activities is shown in the first of these states that one of them has.
     private static readonly StateStyle[] s_precedence =
     [
-        StateStyle.Failed, StateStyle.Running, StateStyle.Queued, StateStyle.Pending, StateStyle.Canceled,
-        StateStyle.Skipped, StateStyle.Completed, StateStyle.Reused,
+        StateStyle.Failed, StateStyle.Running, StateStyle.Queued, StateStyle.Waiting, StateStyle.Pending,
+        StateStyle.Canceled, StateStyle.Skipped, StateStyle.Completed, StateStyle.Reused,
     ];
 
     private readonly ActivityCounts _counts;
@@ -24,7 +24,9 @@ public sealed class StateCounts
             (StateStyle.Reused, counts.Reused), (StateStyle.Completed, counts.Completed),
             (StateStyle.Failed, counts.Failed), (StateStyle.Canceled, counts.Canceled),
             (StateStyle.Skipped, counts.Skipped), (StateStyle.Running, counts.Running),
-            (StateStyle.Queued, counts.Queued), (StateStyle.Pending, counts.Waiting),
+            (StateStyle.Queued, counts.Queued - counts.QueuedInOutage),
+            (StateStyle.Waiting, counts.CreatedInOutage + counts.QueuedInOutage),
+            (StateStyle.Pending, counts.Waiting - counts.CreatedInOutage),
         ];
         Parts = [.. parts.Where(part => part.Count > 0)];
     }

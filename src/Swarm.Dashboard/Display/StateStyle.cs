@@ -25,11 +25,13 @@ public sealed record StateStyle(string Label, string Symbol, string Fill, string
 
     public static StateStyle Queued { get; } = new("Queued", "○", "#efeafd", "#8668e0");
 
+    public static StateStyle Waiting { get; } = new("Waiting", "…", "#fdf1dc", "#d98a0b") { Key = "outage" };
+
     public static StateStyle Pending { get; } = new("Created", "·", "#ffffff", "#aab1bf") { Key = "pending" };
 
     /// <summary>All styles, in the order of a progress bar.</summary>
     public static IReadOnlyList<StateStyle> All { get; } =
-        [Reused, Completed, Failed, Canceled, Skipped, Running, Staging, Queued, Pending];
+        [Reused, Completed, Failed, Canceled, Skipped, Running, Staging, Queued, Waiting, Pending];
 
     /// <summary>Its CSS class, and its value in a URL and in exported graphs.</summary>
     public string Key { get; private init; } = Label.ToLowerInvariant();
@@ -37,12 +39,13 @@ public sealed record StateStyle(string Label, string Symbol, string Fill, string
     /// <summary>Its name after a count.</summary>
     public string Word => Label.ToLowerInvariant();
 
-    /// <summary>The state of an activity, or that it was reused.</summary>
-    public static StateStyle Of(TracedActivity activity) => activity.IsReused ? Reused : Of(activity.State);
+    /// <summary>The state of an activity, or that it was reused or waits for an outage to end.</summary>
+    public static StateStyle Of(TracedActivity activity) =>
+        activity.IsReused ? Reused : activity.AwaitsOutage ? Waiting : Of(activity.State);
 
     /// <summary>Whether a filter's value selects an activity, either by its state or by how it is counted.</summary>
     public static bool Selects(string key, TracedActivity activity) =>
-        Of(activity).Key == key || Of(activity.State).Key == key
+        Of(activity).Key == key || (Of(activity.State).Key == key && !activity.AwaitsOutage)
         || (key == Running.Key && activity.State == ActivityState.StagingIn);
 
     public static StateStyle Of(ActivityState state) => state switch
@@ -67,6 +70,7 @@ public sealed record StateStyle(string Label, string Symbol, string Fill, string
     {
         { Code: ErrorCode.AgentLost } => "Lost with its agent",
         { State: ActivityState.Created or ActivityState.Queued, Code: ErrorCode.None } => "Checked for reuse",
+        { State: ActivityState.Created } when WaitText.SubjectIn(attempt.Message) is not null => "Met an outage",
         { State: ActivityState.Created or ActivityState.Queued } => "Requeued",
         { State: ActivityState.Assigned } => "Assigned",
         { Figures.IsReused: true } => "Reused",

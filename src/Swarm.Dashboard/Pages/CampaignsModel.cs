@@ -16,9 +16,12 @@ public sealed record CampaignsModel(
 
     public MetadataFilter Where { get; init; } = MetadataFilter.None;
 
-    /// <summary>The metadata of the candidates that have been read, by id; empty without a condition.</summary>
+    /// <summary>The metadata that has been read, by id: for a condition, or of failed sets.</summary>
     public IReadOnlyDictionary<string, Fetched<CampaignMetadata>> Metadata { get; init; } =
         new Dictionary<string, Fetched<CampaignMetadata>>();
+
+    /// <summary>How many activities of a campaign are stalled, by id; empty while no work is.</summary>
+    public IReadOnlyDictionary<string, int> Stalled { get; init; } = new Dictionary<string, int>();
 
     public string Url => "/".With("q", Search).With("where", Where.Text).With("state", State).With("owner", Owner);
 

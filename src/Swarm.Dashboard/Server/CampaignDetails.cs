@@ -4,6 +4,7 @@ using Swarm.Dashboard.Campaigns;
 using Swarm.Dashboard.Display;
 using Swarm.Dashboard.Pages;
 using Swarm.Sdk;
+using Swarm.Sdk.Views;
 
 namespace Swarm.Dashboard.Server;
 
@@ -13,6 +14,7 @@ internal sealed class CampaignDetails(SwarmClient client, TimeProvider time, Can
     private const int MaxRecords = 200_000;
     private const int MaxSearched = 4;
     private const int MaxCounted = 256;
+    private const int StallSeconds = 10;
 
     // A campaign's own metadata never changes.
     private readonly BackgroundCache<CampaignMetadata> _own =
@@ -28,8 +30,15 @@ internal sealed class CampaignDetails(SwarmClient client, TimeProvider time, Can
         time,
         stopping);
 
+    private readonly BackgroundCache<int> _stalled = new(
+        MaxCounted,
+        async (id, token) => (await client.ListWaitsAsync(id, token)).Sum(one => one.Remedy.Length > 0 ? one.Count : 0),
+        time,
+        stopping);
+
     /// <summary>Waits for the reads in progress, which end once the server is stopping.</summary>
-    internal Task JoinAsync() => Task.WhenAll(_own.JoinAsync(), _metadata.JoinAsync(), _counts.JoinAsync());
+    internal Task JoinAsync() =>
+        Task.WhenAll(_own.JoinAsync(), _stalled.JoinAsync(), _metadata.JoinAsync(), _counts.JoinAsync());
 
     internal async Task<CampaignContext> ContextOfAsync(CampaignView view, CancellationToken cancellationToken) => new(
         await client.ListCampaignsAsync(CampaignContext.MaxCampaigns, cancellationToken),
@@ -43,11 +52,20 @@ internal sealed class CampaignDetails(SwarmClient client, TimeProvider time, Can
         list.Where.Condition is null ? list
             : list with { Metadata = await MetadataOfAsync(list.View, cancellationToken) };
 
-    internal async Task<CampaignsModel> CompleteAsync(CampaignsModel list, CancellationToken cancellationToken) =>
-        list.Where.Condition is null ? list : list with
-        {
-            Metadata = await _own.GetAsync(list.Candidates().Select(one => (one.Id, 0L)), cancellationToken),
-        };
+    internal async Task<CampaignsModel> CompleteAsync(CampaignsModel list, CancellationToken cancellationToken)
+    {
+        // The metadata of a trigger's campaign names its data set.
+        IEnumerable<CampaignSummary> tagged = list.Where.Condition is not null ? list.Candidates()
+            : ShownFor(list, "dataset").Where(one => one.State == ActivityState.Failed);
+        list = list with { Metadata = await _own.GetAsync(tagged.Select(one => (one.Id, 0L)), cancellationToken) };
+
+        // A wait can begin and end without a change of its campaign.
+        long period = list.Now.ToUnixTimeSeconds() / StallSeconds;
+        IReadOnlyDictionary<string, Fetched<int>> stalled = await _stalled.GetAsync(
+            ShownFor(list, "work").Where(one => !one.State.IsFinal()).Select(one => (one.Id, period)),
+            cancellationToken);
+        return list with { Stalled = stalled.ToDictionary(one => one.Key, one => one.Value.Value) };
+    }
 
     internal async Task<RunsModel> RunsOfAsync(CampaignView view, CancellationToken cancellationToken)
     {
@@ -55,6 +73,13 @@ internal sealed class CampaignDetails(SwarmClient client, TimeProvider time, Can
         IEnumerable<(string, long)> others =
             grid.Runs.Where(run => run.Id != view.Trace.Id).Select(run => (run.Id, run.LastChange));
         return grid with { Others = await _counts.GetAsync(others, cancellationToken) };
+    }
+
+    // The campaigns on the page, if a health check reports a problem. A healthy swarm's list costs no further calls.
+    private static IEnumerable<CampaignSummary> ShownFor(CampaignsModel list, string check)
+    {
+        IReadOnlyList<CampaignSummary> all = list.Problems.Any(one => one.Check == check) ? list.Matching() : [];
+        return all.Skip(Paged.Nearest(list.Page, all.Count).Skipped).Take(Paged.Size);
     }
 
     private static async Task<CampaignMetadata> ReadOwnAsync(
