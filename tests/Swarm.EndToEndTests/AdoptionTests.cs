@@ -205,6 +205,20 @@ public sealed class AdoptionTests(TestPrograms programs, ITestOutputHelper outpu
         Assert.False(swarm["b"].HasExited);
     }
 
+    [RequiresTool("nats-server")]
+    public async Task A_program_that_a_stop_has_to_kill_is_not_awaited()
+    {
+        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a", "b");
+        string id = await swarm.DispatchAsync("a", "c", "--bash", "x", $"trap '' TERM; {Waiting(swarm)}", "--on", "b");
+        await Until.HoldsAsync(() => swarm.Executions().Count == 1, s_limit, "it runs");
+
+        (await swarm.RunAsync("agent", "stop", "b", "--grace", "0")).AssertSuccess();
+
+        await Until.HoldsAsync(async () => (await swarm.GetMembersAsync("a")).Count == 1, s_limit, "b is gone");
+        Assert.Matches(@"(?m)^b +left", (await swarm.RunAsync("agent", "list", "--all", "--agent", "a")).Output);
+        Assert.Matches(@"(?m)^x .* Queued", (await swarm.RunAsync("campaign", "show", id, "--agent", "a")).Output);
+    }
+
     // Returns the number of the record's sections.
     private static int MoveToAnotherBoot(RecordSlot slot)
     {

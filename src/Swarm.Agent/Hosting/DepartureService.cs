@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Configuration;
+using Swarm.Agent.Execution.Attempts;
 using Swarm.Agent.Pilots;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Staging;
@@ -16,6 +17,7 @@ namespace Swarm.Agent.Hosting;
 internal sealed class DepartureService(
     AgentOptions options,
     CoreService core,
+    ActivityRunner runner,
     PilotService pilots,
     ICoreReader reader,
     AgentMailbox mailbox,
@@ -85,16 +87,30 @@ internal sealed class DepartureService(
     private async Task LeaveAsync(TimeSpan grace)
     {
         await mailbox.PostAsync(new AgentInput.Operator(OperatorCommand.Leave), CancellationToken.None);
+        if (!await TryLeaveAsync(grace))
+        {
+            // Without their releases in the log, the others would await the ended attempts for their leases.
+            await runner.StopAsync();
+            await TryLeaveAsync(TimeSpan.Zero);
+        }
+    }
+
+    // Returns whether all runs have ended. If the log misses the departure, the others detect the missing heartbeats.
+    private async Task<bool> TryLeaveAsync(TimeSpan grace)
+    {
         using CancellationTokenSource timeout = new(grace + s_leaveTimeout, time);
+        bool haveEnded = false;
         try
         {
             await reader.WaitAsync(state => state.Queries.Running + state.Queries.Queued == 0, grace, timeout.Token);
-            await reader.WaitAsync(state => state.HasLeft, s_leaveTimeout, timeout.Token);
+            haveEnded = await reader.QueryAsync((state, _) => state.Queries.IsIdle, timeout.Token);
+            haveEnded |= await reader.WaitAsync(state => state.HasLeft, s_leaveTimeout, timeout.Token);
             await reader.WaitAsync(state => !state.Queries.NeedsVoteOf(state.Self), s_voteTimeout, timeout.Token);
+            return haveEnded;
         }
         catch (OperationCanceledException)
         {
-            // The runner ends what still runs, and the other members detect the missing heartbeats.
+            return haveEnded;
         }
     }
 }

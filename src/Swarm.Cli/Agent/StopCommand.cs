@@ -76,7 +76,9 @@ internal static class StopCommand
             bool hadPrograms = await KeeperFiles.EndAllAsync(state, context.Time, cancellationToken);
             if (hadPrograms)
             {
-                context.Terminal.WriteMessage($"Agent '{address}' was not running. Its programs have been ended.");
+                context.Terminal.WriteMessage(
+                    $"Agent '{address}' was not running. Its programs have been ended. Batch jobs and workers go on; "
+                    + "to end those too, start the agent and stop it.");
             }
 
             if (options.WithBroker && OrphanedBroker.Find(state) is { } broker)

@@ -312,6 +312,12 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
     /// <summary>
     /// Stops and releases all attempts (SIGTERM, then SIGKILL after the grace period), and waits for all tasks.
     /// </summary>
+    internal async Task StopAsync()
+    {
+        await _stopping.CancelAsync();
+        await _tasks.WhenAllAsync();
+    }
+
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _stopped, 1) != 0)
@@ -319,8 +325,7 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
             return;
         }
 
-        await _stopping.CancelAsync();
-        await _tasks.WhenAllAsync();
+        await StopAsync();
         _checker.Dispose();
         _software.Dispose();
         _stopping.Dispose();
