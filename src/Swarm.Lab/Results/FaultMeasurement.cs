@@ -7,6 +7,9 @@ internal sealed class FaultMeasurement(RunPlan plan, RunRecord run, JobAttempt[]
     // A change that follows the end of a fault so soon dates the recovery well enough.
     private const double PromptSeconds = 1;
 
+    // An attempt that is open this long after a fault has survived it, whatever ends it later.
+    private const double SurvivalSeconds = 60;
+
     private readonly JobEvent[] _events = [.. run.Events, .. run.Hosted];
     private readonly ILookup<(string, string), JobEvent> _jobs = run.Events.Concat(run.Hosted).ToLookup(JobOf);
     private readonly ILookup<(string, string), JobAttempt> _attempts = attempts.ToLookup(one => JobOf(one.Assignment));
@@ -82,7 +85,10 @@ internal sealed class FaultMeasurement(RunPlan plan, RunRecord run, JobAttempt[]
                 return fault.Kind == FaultKind.Pause ? new Resumption(end) : seen;
             }
 
-            return RestartOf(attempt) is { } restart ? new Resumption(restart) : null;
+            return fault.Kind != FaultKind.Kill && attempt.Ended > end + SurvivalSeconds
+                ? (fault.Kind == FaultKind.Pause ? new Resumption(end)
+                    : new Resumption(end + SurvivalSeconds, IsBound: true))
+                : RestartOf(attempt) is { } restart ? new Resumption(restart) : null;
         }
     }
 
