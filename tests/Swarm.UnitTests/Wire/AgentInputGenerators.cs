@@ -34,6 +34,11 @@ internal static class AgentInputGenerators
         ValueGenerators.WorkerOffers.Select(offer => (AgentInput)new AgentInput.WorkersConfigured(offer)),
         ValueGenerators.WorkerOffers.Select(offer => (AgentInput)new AgentInput.WorkerJoined("w", offer.Shapes[0], 9)),
         ValueGenerators.Texts.Select(name => (AgentInput)new AgentInput.WorkerLeft(name)),
+        ValueGenerators.Activities.Select(activity => (AgentInput)new AgentInput.RunStoring(activity, new(2))),
+        ValueGenerators.Activities.Select(activity => (AgentInput)new AgentInput.RunParked(activity, new(3))),
+        from activity in ValueGenerators.Activities
+        from offer in ValueGenerators.WorkerOffers
+        select (AgentInput)new AgentInput.WorkerRunFound(activity, new(4), "w", offer.Shapes[0]),
         ValueGenerators.Activities.Select(activity => (AgentInput)new AgentInput.OutputsHeld(activity)));
 
     private static Gen<AgentInput> Peer =>
