@@ -19,6 +19,7 @@ public sealed class FaultMeasurementTests : IDisposable
     [InlineData("9 Assigned 2, 10.1 Queued, 10.2 Assigned 2, 13 Queued, 14 Assigned 1, 15 Running 1", 1, 5.0)]
     [InlineData("9 Assigned 2, 13 Queued, 14 Assigned 1", 1, null)]
     [InlineData("9 Assigned 2, 90 Completed 2; 31 Assigned 2", 1, 21.0)]
+    [InlineData("9 Assigned 2, 95 Queued, 96 Assigned 1, 97 Running 1", 1, null)]
     [InlineData("9 Assigned 2, 10.1 Completed 2; 9 Assigned 1, 50 Completed 1", 0, null)]
     [InlineData("9 Assigned 2, 13 Queued, 14 Assigned 1, 15 Running 1; 9 Assigned 2, 13 Queued", 2, null)]
     public async Task Recovery_ends_when_the_last_interrupted_job_goes_on(string history, int jobs, double? seconds)
