@@ -159,7 +159,11 @@ public sealed class SoloTests(SoloSwarm solo, ITestOutputHelper output) : IClass
         (await swarm.RunAsync("campaign", "cancel", id)).AssertSuccess();
         Assert.Equal(5, (await watcher.WaitForExitAsync(s_limit)).ExitCode);
 
-        HashSet<int> daemons = [swarm.Founder.ProcessId, swarm.Founder.BrokerProcessId];
+        HashSet<int> daemons =
+        [
+            swarm.Founder.ProcessId, swarm.Founder.BrokerProcessId,
+            .. Processes.Naming(Path.Combine(swarm.Founder.StateFolder, "keepers")),
+        ];
         await Until.HoldsAsync(
             () => swarm.Home.ProcessIds().All(daemons.Contains), s_limit,
                 "the program of the canceled activity is gone");
