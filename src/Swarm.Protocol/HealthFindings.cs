@@ -8,6 +8,7 @@ internal static class HealthFindings
     internal const string Log = "log";
     internal const string Replica = "replica";
     internal const string Member = "member";
+    internal const string Link = "link";
     internal const string Certificate = "certificate";
     internal const string Disk = "disk";
     internal const string Copies = "copies";
@@ -23,7 +24,9 @@ internal static class HealthFindings
     private const int FullPermille = 990;
 
     internal static IReadOnlyList<string> Checks { get; } =
-        [Log, Replica, Member, Certificate, Disk, Copies, Backup, Retention, Trigger, Site, Worker, DataSet, Work];
+    [
+        Log, Replica, Member, Link, Certificate, Disk, Copies, Backup, Retention, Trigger, Site, Worker, DataSet, Work,
+    ];
 
     internal static HealthFinding Problem(string check, string subject, string what, string remedy) =>
         new() { Check = check, Subject = subject, What = what, Remedy = remedy };
