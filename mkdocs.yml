@@ -87,6 +87,7 @@ nav:
       - operators/troubleshooting.md
       - operators/lab.md
       - operators/experiments.md
+      - operators/fabric.md
       - operators/llm-experiments.md
   - Reference:
       - reference/cli.md

@@ -17,7 +17,7 @@ declare -A PROOF=(
   [imagemagick]=convert [montage]=mProjectPP [parallel]=parallel [snakemake]=snakemake
   [python3-distributed]=py:distributed [etcd-server]=etcd [faketime]=faketime [time]=/usr/bin/time
   [python3-pip]=/usr/bin/pip3 [curl]=curl [python3]=/usr/bin/python3
-  [podman]=podman [runc]=runc [bubblewrap]=bwrap [cwltool]=cwltool
+  [podman]=podman [runc]=runc [bubblewrap]=bwrap [cwltool]=cwltool [patchelf]=patchelf
   [environment-modules]=/etc/profile.d/modules.sh [shellcheck]=shellcheck [git]=git [debootstrap]=debootstrap
   [skopeo]=skopeo [lua5.3]=lua5.3 [lua-filesystem]=/usr/share/doc/lua-filesystem [lua-json]=/usr/share/doc/lua-json
   [lua-posix]=/usr/share/doc/lua-posix [lua-term]=/usr/share/doc/lua-term
@@ -37,7 +37,7 @@ LMOD="lua5.3 lua-filesystem lua-json lua-posix lua-term"
 DEFAULT="$RUN $SLURM openssh-server podman runc bubblewrap environment-modules iptables iproute2 xfsprogs curl python3"
 DEFAULT="$DEFAULT shellcheck prometheus tmux"
 TEST="$DEFAULT $CAMPAIGNS $ACCOUNTS $FLOWS $LMOD skopeo strace gcc time python3-grpcio python3-grpc-tools git debootstrap"
-TEST="$TEST python3-pip chromium socat mpich libmpich-dev openmpi-bin libopenmpi-dev bindfs sqlite3"
+TEST="$TEST python3-pip chromium socat mpich libmpich-dev openmpi-bin libopenmpi-dev bindfs sqlite3 patchelf"
 FAULTS="$RUN strace iptables iproute2 faketime socat"
 BENCH="$RUN $SLURM bubblewrap time iproute2 openssh-server gcc parallel snakemake python3-distributed etcd-server"
 
