@@ -46,7 +46,8 @@ internal static class StatusCommand
                 .. health.Findings.Where(one => one.IsNote == notes)
                     .SelectMany(one => new[] { $"{one.Check}: {one.What}", $"  -> {one.Remedy}" }),
             ];
-            return report.Lines("problems", "problems", Lines(false), Tone.Bad).Lines("notes", "notes", Lines(true));
+            return report.Lines("problems", "problems", Lines(false), Tone.Bad)
+                .Lines("notes", "notes", Lines(true), Tone.Faint);
         }
 
         return report.Table("findings", "", Grid.Of(

@@ -3,6 +3,7 @@ using Swarm.Agent.Configuration;
 using Swarm.Agent.Control.Administration;
 using Swarm.Agent.Control.Health;
 using Swarm.Agent.Peers.Contracts;
+using Swarm.Agent.Peers.Routing;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Storage.Content;
@@ -19,6 +20,7 @@ internal sealed class AgentGauges(
     IEventLog eventLog,
     AgentProcessState state,
     DiskContentStore store,
+    RouteTable routes,
     PeerIdentity identity)
 {
     internal void Publish(Func<CoreSample> core, Func<TimeSpan> loopDelay, Func<ProblemCounts> problems)
@@ -76,6 +78,13 @@ internal sealed class AgentGauges(
                 .Append((Reason: "overflow", Count: state.Mailbox.Dropped))
                 .Select(one => Tagged(one.Count, "reason", one.Reason)),
             description: "Dropped peer messages.");
+        meter.CreateObservableGauge(
+            "swarm.paths",
+            () => PathReports.CountByKind(routes).Select(one => Tagged(one.Count, "kind", one.Kind)),
+            description: "This agent's paths to the members and the log.");
+        meter.CreateObservableCounter(
+            "swarm.forwarded", () => routes.ForwardedBytes, "By", "What this agent has forwarded for other members.");
+        Gauge("swarm.forwarded.connections", () => routes.Forwarded, "Open connections that this agent forwards.");
         telemetry.ExportZeros();
     }
 

@@ -14,9 +14,9 @@ internal sealed class BrokerClockCheck(ResolvedAgentConfig config, CommandContex
 
     internal async Task<DoctorFinding> RunAsync(CancellationToken cancellationToken)
     {
+        bool isRunning = PidFile.Read(config.StateFolder) is { } pid && pid.IsAlive();
         try
         {
-            bool isRunning = PidFile.Read(config.StateFolder) is { } pid && pid.IsAlive();
             return Evaluate(isRunning
                 ? await AskAgentAsync(cancellationToken)
                 : await BrokerClock.AheadAsync(
@@ -24,7 +24,9 @@ internal sealed class BrokerClockCheck(ResolvedAgentConfig config, CommandContex
         }
         catch (Exception unknown) when (unknown is SwarmException or HostConfigurationException)
         {
-            return DoctorFinding.Note(Name, $"cannot be checked: {unknown.Message}");
+            string hint = isRunning || unknown is not SwarmException ? ""
+                : " (only a running agent can reach the broker through a member)";
+            return DoctorFinding.Note(Name, $"cannot be checked: {unknown.Message}{hint}");
         }
     }
 

@@ -1,5 +1,3 @@
-using Swarm.Protocol;
-
 namespace Swarm.Sdk.Views;
 
 /// <summary>How agents reach each other and the log, as in health.proto.</summary>
@@ -25,9 +23,9 @@ internal sealed record NetworkReport(IReadOnlyList<NetworkReport.Agent> Agents, 
 
     private (string Kind, int Count)[] Counts =>
     [
-        (PathKinds.Direct, Agents.Sum(agent => agent.Direct)),
-        (PathKinds.Reversed, Agents.Sum(agent => agent.Reversed)),
-        (PathKinds.Relayed, Agents.Sum(agent => agent.Relayed)),
+        ("direct", Agents.Sum(agent => agent.Direct)),
+        ("reversed", Agents.Sum(agent => agent.Reversed)),
+        ("relayed", Agents.Sum(agent => agent.Relayed)),
         ("missing", Agents.Sum(agent => agent.Missing)),
     ];
 
@@ -44,9 +42,9 @@ internal sealed record NetworkReport(IReadOnlyList<NetworkReport.Agent> Agents, 
         string From, string To, string Kind, IReadOnlyList<string> Via, TimeSpan RoundTrip, TimeSpan Age,
         bool WasDirect, string DirectFailure, long SentBytes, long ReceivedBytes)
     {
-        internal bool IsDirect => Kind == PathKinds.Direct;
+        internal bool IsDirect => Kind == "direct";
 
-        internal bool IsMissing => Kind == PathKinds.None;
+        internal bool IsMissing => Kind == "none";
 
         /// <summary>The kind, or the forwarders if there are any.</summary>
         internal string Description => Via.Count > 0 ? $"via {string.Join(", ", Via)}" : Kind;

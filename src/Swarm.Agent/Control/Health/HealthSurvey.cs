@@ -7,7 +7,7 @@ using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Control.Health;
 
-/// <summary>Asks other members for their own findings. One that gives none is a finding itself.</summary>
+/// <summary>Asks other members for their own findings and paths. One that gives none is a finding itself.</summary>
 internal sealed class HealthSurvey(GrpcPeerTransport peers, TimeProvider time)
 {
     private const int CallsAtOnce = 16;
@@ -24,13 +24,20 @@ internal sealed class HealthSurvey(GrpcPeerTransport peers, TimeProvider time)
         ConcurrentQueue<V1.HealthFinding[]> answers = [];
         ConcurrentQueue<V1.WorkerGroupStatus> workers = [];
         ConcurrentQueue<AgentId> draining = [];
+        ConcurrentQueue<V1.NetworkPaths> paths = [];
         await Parallel.ForEachAsync(
             members,
             new ParallelOptions { MaxDegreeOfParallelism = CallsAtOnce, CancellationToken = cancellationToken },
             async (member, token) => answers.Enqueue(time.GetElapsedTime(began) < s_limit
-                ? await AskAsync(member, workers, draining, token)
+                ? await AskAsync(member, workers, draining, paths, token)
                 : [Unchecked(member.Agent, "others took too long")]));
-        return (new() { Findings = { answers.SelectMany(found => found) }, Workers = { workers } }, [.. draining]);
+        V1.SwarmHealthReply all = new()
+        {
+            Findings = { answers.SelectMany(found => found) },
+            Workers = { workers },
+            Network = PathReports.Merge(paths),
+        };
+        return (all, [.. draining]);
     }
 
     private static V1.HealthFinding Unchecked(string name, string why) =>
@@ -40,6 +47,7 @@ internal sealed class HealthSurvey(GrpcPeerTransport peers, TimeProvider time)
         V1.AgentEntry member,
         ConcurrentQueue<V1.WorkerGroupStatus> workers,
         ConcurrentQueue<AgentId> draining,
+        ConcurrentQueue<V1.NetworkPaths> paths,
         CancellationToken cancellationToken)
     {
         string name = member.Agent;
@@ -56,6 +64,7 @@ internal sealed class HealthSurvey(GrpcPeerTransport peers, TimeProvider time)
                 workers.Enqueue(group);
             }
 
+            paths.Enqueue(PathReports.Validate(name, reply.Network));
             if (reply.IsDraining)
             {
                 draining.Enqueue(AgentId.Parse(name));

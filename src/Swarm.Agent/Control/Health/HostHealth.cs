@@ -4,6 +4,7 @@ using Swarm.Agent.Control.Campaigns;
 using Swarm.Agent.Control.Data;
 using Swarm.Agent.Copies;
 using Swarm.Agent.Peers.Contracts;
+using Swarm.Agent.Peers.Routing;
 using Swarm.Agent.Replication;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Security.Administration;
@@ -31,11 +32,14 @@ internal sealed class HostHealth(
     TriggerOverwrites overwrites,
     OrphanedCampaigns orphans,
     WorkerRequestHandler workers,
+    RouteTable routes,
     TimeProvider time)
 {
     private readonly string _name = options.Name;
 
     internal bool HasLog => log.IsConnected;
+
+    internal Protocol.V1.NetworkPaths ReadPaths() => PathReports.Of(_name, routes);
 
     internal async Task<SwarmHealthReply> CheckAsync(CancellationToken cancellationToken)
     {
@@ -63,6 +67,7 @@ internal sealed class HostHealth(
             },
             Backlogs = { watched },
             Workers = { workers.Groups },
+            Network = ReadPaths(),
             IsDraining = await reader.QueryAsync((core, _) => core.IsDraining, cancellationToken),
         };
     }

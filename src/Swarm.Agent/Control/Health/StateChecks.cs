@@ -12,13 +12,13 @@ internal static class StateChecks
     private const int MaxCauses = 20;
     private const int MaxLength = 600;
 
-    internal static V1.HealthFinding? Of(V1.AgentEntry agent, bool hasLog) => (agent.Agent, agent.State) switch
+    internal static V1.HealthFinding? Of(V1.AgentEntry agent, bool isConnected) => (agent.Agent, agent.State) switch
     {
         (var name, "suspected" or "lost") => Problem(
             Member,
             name,
             $"{name} does not answer at {agent.Endpoint}",
-            hasLog ? $"start it or repair its network; if it is gone for good, run 'swarm agent evict {name}'"
+            isConnected ? $"start it or repair its network; if it is gone for good, run 'swarm agent evict {name}'"
                 : $"this host may be the one that is cut off: check its network, and then whether {name} runs"),
         (var name, "barred") => Problem(
             Member,

@@ -39,7 +39,17 @@ internal sealed class SwarmHealth(
     internal async Task<V1.SwarmHealthReply> AnswerAsync(
         V1.SwarmHealthRequest request, CampaignOwner caller, CancellationToken cancellationToken)
     {
-        V1.SwarmHealthReply all = request is { AllowRecent: true, SkipPeers: false }
+        bool isRecent = request is { AllowRecent: true, SkipPeers: false };
+        if (request.OnlyPaths)
+        {
+            return new V1.SwarmHealthReply
+            {
+                Network = isRecent ? (await RecentAsync(cancellationToken)).Network
+                    : await ReadPathsAsync(!request.SkipPeers, cancellationToken),
+            };
+        }
+
+        V1.SwarmHealthReply all = isRecent
             ? await RecentAsync(cancellationToken) : await CheckAsync(!request.SkipPeers, cancellationToken);
         HashSet<string> visible = await reader.QueryAsync(
             (core, _) => core.Queries.Triggers.All.Where(one => TriggerQueries.GetRefusalReason(caller, one) is null)
@@ -65,8 +75,7 @@ internal sealed class SwarmHealth(
     internal async Task<V1.SwarmHealthReply> CheckAsync(bool asksPeers, CancellationToken cancellationToken)
     {
         Seen seen = await reader.QueryAsync(Read, cancellationToken);
-        Task<(V1.SwarmHealthReply, AgentId[])> asked =
-            survey.RunAsync(seen.Agents.Where(agent => asksPeers && agent.State == "member"), cancellationToken);
+        Task<(V1.SwarmHealthReply, AgentId[])> asked = SurveyAsync(seen, asksPeers, cancellationToken);
         Task<V1.HealthFinding?> retention = CheckRetentionAsync(cancellationToken);
         V1.SwarmHealthReply own = await host.CheckAsync(cancellationToken);
         V1.PoolStatusReply log = await pool.StatusAsync(cancellationToken);
@@ -76,13 +85,15 @@ internal sealed class SwarmHealth(
                 .ToArray(),
             cancellationToken);
         string self = identity.Self.Text;
+        V1.NetworkPaths network = PathReports.Merge(own.Network, others.Network);
         V1.HealthFinding?[] findings =
         [
             .. HealthFindings.OfLog(log),
             await retention,
             seen.IsMember ? null : HealthFindings.Problem(
                 HealthFindings.Member, self, $"{self} is not a member", $"see 'swarm agent logs {self}' on its host"),
-            .. seen.Agents.Select(agent => StateChecks.Of(agent, host.HasLog)),
+            .. seen.Agents.Select(agent => StateChecks.Of(agent, host.HasLog && seen.IsMember)),
+            .. LinkChecks.Of(network, LivenessOf(seen)),
             .. CertificateChecks.OfAuthority(identity.Credentials.Trust.Bundle, time.GetUtcNow()),
             .. seen.Triggers.Select(one => StateChecks.Of(
                 one.Trigger, users.GetVerificationError(one.Trigger) ?? one.Obstacle, time.GetUtcNow())),
@@ -95,6 +106,7 @@ internal sealed class SwarmHealth(
         return new V1.SwarmHealthReply
         {
             Members = Math.Max(1, seen.Members),
+            Network = PathReports.Truncate(network),
             Workers = { own.Workers.Concat(others.Workers).OrderBy(one => one.Agent, StringComparer.Ordinal) },
             Findings =
             {
@@ -104,6 +116,24 @@ internal sealed class SwarmHealth(
             },
         };
     }
+
+    private Task<(V1.SwarmHealthReply Reply, AgentId[] Draining)> SurveyAsync(
+        Seen seen, bool asksPeers, CancellationToken cancellationToken) =>
+        survey.RunAsync(seen.Agents.Where(agent => asksPeers && agent.State == "member"), cancellationToken);
+
+    // Unlike the checks, this does not wait for the log.
+    private async Task<V1.NetworkPaths> ReadPathsAsync(bool asksPeers, CancellationToken cancellationToken)
+    {
+        Seen seen = await reader.QueryAsync(Read, cancellationToken);
+        V1.SwarmHealthReply others = (await SurveyAsync(seen, asksPeers, cancellationToken)).Reply;
+        return PathReports.Truncate(PathReports.Merge(host.ReadPaths(), others.Network));
+    }
+
+    // A joiner that hears nothing from a member is more likely cut off than the member is down.
+    private Dictionary<string, bool> LivenessOf(Seen seen) => seen.Agents
+        .Where(agent => agent.State is "member" or "joining" or "suspected" or "lost")
+        .Select(agent => (agent.Agent, agent.State == "suspected" ? !seen.IsMember : agent.State != "lost"))
+        .DistinctBy(one => one.Agent).Append((identity.Self.Text, true)).ToDictionary();
 
     private async Task<V1.HealthFinding?> CheckRetentionAsync(CancellationToken cancellationToken)
     {
