@@ -16,6 +16,8 @@ public sealed record SwarmModel(
 
     internal IReadOnlyList<WorkerReport.Group> Workers { get; init; } = [];
 
+    internal NetworkReport Network { get; init; } = NetworkReport.Empty;
+
     internal static async Task<SwarmModel> ReadAsync(
         SwarmClient client, TimeProvider time, CancellationToken cancellationToken) => new(
         await client.StatusAsync(cancellationToken),
@@ -27,6 +29,7 @@ public sealed record SwarmModel(
         await TriggerRow.ReadAsync(client, time, cancellationToken))
         {
             Workers = (await client.Health.RecentAsync(cancellationToken))?.Workers ?? [],
+            Network = await client.Health.RecentPathsAsync(cancellationToken),
         };
 
     /// <summary>The cores for an agent's programs: its workers', and its own unless it runs none.</summary>
