@@ -8,6 +8,18 @@ internal interface INode
     /// <summary>The host's wall clock.</summary>
     Task<DateTimeOffset> GetTimeAsync();
 
+    /// <summary>The host's load since the node started.</summary>
+    Task<HostLoad> GetLoadAsync();
+
+    /// <summary>The host's IP addresses, except loopback and link-local ones.</summary>
+    Task<string[]> ListAddressesAsync();
+
+    /// <summary>Opens a port until the next reset; null if the host does not have the address.</summary>
+    Task<int?> ListenAsync(string address);
+
+    /// <summary>Why the host cannot connect to such a port of another; null if it can.</summary>
+    Task<string?> GetDialErrorAsync(string address, int port);
+
     /// <summary>Why the host cannot inject a fault, with a remedy; null if it can.</summary>
     Task<string?> GetRefusalReasonAsync(FaultKind kind);
 

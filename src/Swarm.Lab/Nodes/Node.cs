@@ -14,9 +14,19 @@ internal sealed class Node : INode, IAsyncDisposable
 
     private readonly string _folder = Directory.CreateTempSubdirectory("swarm-lab-").FullName;
     private readonly ConcurrentDictionary<string, (NodeAgent Agent, HostFaults Faults)> _agents = [];
+    private readonly LoadMonitor _monitor = new();
+    private readonly AddressProbe _probe = new();
     private int _created;
 
     public Task<DateTimeOffset> GetTimeAsync() => Task.FromResult(TimeProvider.System.GetUtcNow());
+
+    public Task<HostLoad> GetLoadAsync() => Task.FromResult(_monitor.Load);
+
+    public Task<string[]> ListAddressesAsync() => Task.FromResult(AddressProbe.ListAddresses());
+
+    public Task<int?> ListenAsync(string address) => Task.FromResult(_probe.Listen(address));
+
+    public Task<string?> GetDialErrorAsync(string address, int port) => AddressProbe.GetDialErrorAsync(address, port);
 
     public Task<string?> GetRefusalReasonAsync(FaultKind kind) => HostFaults.GetRefusalReasonAsync(kind, _folder);
 
@@ -117,6 +127,7 @@ internal sealed class Node : INode, IAsyncDisposable
 
     public async Task ResetAsync()
     {
+        _probe.Dispose();
         await Processes.EndAsync($"{_folder}/");
         foreach (string name in _agents.Keys)
         {
@@ -138,6 +149,7 @@ internal sealed class Node : INode, IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        await _monitor.DisposeAsync();
         await ResetAsync();
         Directory.Delete(_folder, recursive: true);
     }

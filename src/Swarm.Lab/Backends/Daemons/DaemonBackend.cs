@@ -17,7 +17,7 @@ internal sealed class DaemonBackend(IHosts hosts) : IBackend
         Setup[] setups = [.. plans.Select(plan => plan.Setup).Distinct()];
         List<string> refusals =
         [
-            .. plans.SelectMany(DaemonLimits.RefusalReasonsOf)
+            .. plans.SelectMany(plan => DaemonLimits.RefusalReasonsOf(plan, hosts))
                 .Concat(plans.SelectMany(plan => SiteLinker.GetRefusalReasons(plan, hosts)))
                 .Concat(setups.SelectMany(setup => DaemonAdvice.GetRefusalReasons(setup, hosts)))
                 .Concat(setups.SelectMany(hosts.GetRefusalReasons)).Distinct(),
@@ -28,6 +28,7 @@ internal sealed class DaemonBackend(IHosts hosts) : IBackend
         }
 
         await hosts.ConnectAsync(setups, cancellationToken);
+        refusals.AddRange(await hosts.CheckNetworkAsync().WaitAsync(cancellationToken));
 
         // A founder needs a broker in any case.
         foreach (((INode node, string host), FaultKind kind) in plans.SelectMany(plan => plan.Faults
@@ -65,7 +66,7 @@ internal sealed class DaemonBackend(IHosts hosts) : IBackend
                 swarms.Where(other => other != swarm).Select(other => plan.Setup.SiteOf(other[0].Index)),
                 cancellationToken)));
             await advice.BeginAsync().WaitAsync(cancellationToken);
-            RunRecord run = await new DaemonRun(plan, agents, network, progress).RunAsync(cancellationToken);
+            RunRecord run = await MeasureAsync(plan, new DaemonRun(plan, agents, network, progress), cancellationToken);
             return await advice.AddToAsync(run).WaitAsync(cancellationToken);
         }
         finally
@@ -77,6 +78,21 @@ internal sealed class DaemonBackend(IHosts hosts) : IBackend
     }
 
     public ValueTask DisposeAsync() => hosts.DisposeAsync();
+
+    private async Task<RunRecord> MeasureAsync(RunPlan plan, DaemonRun run, CancellationToken cancellationToken)
+    {
+        (INode Node, string Host)[] used =
+            [.. plan.Setup.Agents.Select((_, agent) => hosts.Find(plan.Setup, agent)).Distinct()];
+        Task<HostLoad[]> ReadLoadsAsync() =>
+            Task.WhenAll(used.Select(one => one.Node.GetLoadAsync())).WaitAsync(cancellationToken);
+        HostLoad[] before = await ReadLoadsAsync();
+        RunRecord record = await run.RunAsync(cancellationToken);
+        HostLoad[] after = await ReadLoadsAsync();
+        return record with
+        {
+            Warnings = [.. OverloadWarning.Of(used.Select(one => one.Host).Zip(before, after)), .. record.Warnings],
+        };
+    }
 
     private static AgentLaunch LaunchOf(RunPlan plan, INetwork network, int index)
     {

@@ -23,6 +23,9 @@ internal interface IHosts : IAsyncDisposable
     /// <summary>Starts the nodes that these set-ups need.</summary>
     Task ConnectAsync(IReadOnlyList<Setup> setups, CancellationToken cancellationToken);
 
+    /// <summary>Why the connected hosts cannot reach each other.</summary>
+    Task<IEnumerable<string>> CheckNetworkAsync() => Task.FromResult<IEnumerable<string>>([]);
+
     /// <summary>The node of an agent, and its host's name.</summary>
     (INode Node, string Host) Find(Setup setup, int agent);
 

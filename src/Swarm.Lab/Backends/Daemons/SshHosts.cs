@@ -37,6 +37,9 @@ internal sealed class SshHosts(Inventory inventory) : IHosts
                 host.Ssh, SshCommand.Of(inventory, host, package?.Length ?? 0), package?.Name, token));
     }
 
+    public Task<IEnumerable<string>> CheckNetworkAsync() => AddressCheck.GetRefusalReasonsAsync(
+        [.. inventory.Hosts.Where(_nodes.ContainsKey).Select(host => (host, _nodes[host].Node))]);
+
     public (INode Node, string Host) Find(Setup setup, int agent) =>
         (_nodes[HostOf(setup, agent)].Node, HostOf(setup, agent).Ssh);
 
