@@ -8,6 +8,9 @@ namespace Swarm.Agent.Staging;
 /// <summary>Finds all results of a campaign that were lost together with an input of an attempt.</summary>
 internal sealed class LostInputFinder(LocalAgentInfo self, ICoreReader reader, DataFabric fabric, CopyFinder copies)
 {
+    // Enough for a swarm of two, which has to claim the loss of its quorum.
+    private static readonly TimeSpan s_removalTimeout = TimeSpan.FromSeconds(15);
+
     /// <summary>The lost results; null if the attempt's inputs exist.</summary>
     /// <param name="order">The attempt.</param>
     /// <param name="missed">The producer whose output it failed to fetch; -1 before it has tried.</param>
@@ -21,6 +24,7 @@ internal sealed class LostInputFinder(LocalAgentInfo self, ICoreReader reader, D
         }
 
         LossSearch search = new(order, missed);
+        HashSet<AgentId> silent = [];
         while (await NextAsync() is { Count: > 0 } level)
         {
             HashSet<AgentId> holders = [.. level.Select(one => one.Holder)];
@@ -39,9 +43,19 @@ internal sealed class LostInputFinder(LocalAgentInfo self, ICoreReader reader, D
                 bool isHeld = digests.All(Exists);
                 if (!isHeld || output.WasMissed)
                 {
-                    search.Add(output, !isHeld && (output.Holder == self.Agent || survey.Answers(output.Holder)));
+                    bool answers = output.Holder == self.Agent || survey.Answers(output.Holder);
+                    search.Add(output, !isHeld && answers);
+                    silent.UnionWith(isHeld || answers ? [] : [output.Holder]);
                 }
             }
+        }
+
+        // The log awaits an irreplaceable result only if its holder has left the view, so the report must come second.
+        if (silent.Count > 0)
+        {
+            await reader.WaitAsync(
+                core => silent.All(holder => core.Queries.View.Find(holder) is null), s_removalTimeout,
+                cancellationToken);
         }
 
         return search.Report;
