@@ -59,7 +59,9 @@ public sealed class FaultTests(TestPrograms programs, ITestOutputHelper output) 
     public async Task Fault_2_a_late_result_that_reaches_the_log_is_refused_by_every_agent()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a", "b", "c");
-        string id = await DispatchGatedAsync(swarm, "deaf");
+
+        // The first attempt fails, because a success is not reported before the log has confirmed its attempt.
+        string id = await DispatchGatedAsync(swarm, "deaf", "; test $SWARM_ATTEMPT != 1");
         TestAgent zombie = swarm[await swarm.WaitForRunsAsync("work", 1)];
         TestAgent[] others = [.. swarm.Agents.Where(agent => agent != zombie)];
         await swarm.WaitUntilKnownAsync(id, others[0].Name);
@@ -203,10 +205,10 @@ public sealed class FaultTests(TestPrograms programs, ITestOutputHelper output) 
             watcher.Changes.Select(change => change.Number));
     }
 
-    private static Task<string> DispatchGatedAsync(TestSwarm swarm, string name) => swarm.DispatchAsync(
+    private static Task<string> DispatchGatedAsync(TestSwarm swarm, string name, string end = "") => swarm.DispatchAsync(
         "a", name,
-        "--bash", "work", $"{swarm.RecordExecution}; {swarm.WaitFor("go")}; echo $SWARM_AGENT > by.txt", "--writes",
-        "by.txt",
+        "--bash", "work", $"{swarm.RecordExecution}; {swarm.WaitFor("go")}; echo $SWARM_AGENT > by.txt{end}",
+        "--writes", "by.txt",
         "--bash", "next", $"{swarm.RecordExecution}; cat by.txt", "--reads", "work");
 
     private static async Task AssertZombieLeftNothingAsync(

@@ -18,7 +18,8 @@ public sealed class SiteAnalysisTests(TestPrograms programs, ITestOutputHelper o
         (await lab.Home.RunAsync("ca", "user", "bob", "--to", lab.Home.File("of-bob/swarm/user"))).AssertSuccess();
         (await hpc.RunAsync("site", "set", "lab", "--per-hour", "1")).AssertSuccess();
         string held = await lab.DispatchAsync(
-            "scope", "held", "--bash", "a", $"{hpc.RecordExecution}; {hpc.WaitFor("never")}", "--on", "site:hpc");
+            "scope", "held", "--bash", "a", $"{hpc.RecordExecution}; {hpc.WaitFor("never")}", "--on", "site:hpc",
+            "--lease", "0");
         await hpc.WaitForRunsAsync("a", 1);
 
         // Two, because a new hour may begin and admit one.

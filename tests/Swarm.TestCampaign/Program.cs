@@ -36,6 +36,7 @@ while (arguments.TryDequeue(out string? verb))
         case "--after": activity!.After(activities[value]); break;
         case "--by": activity!.By(value); break;
         case "--on": activity!.On(value); break;
+        case "--lease": activity!.Lease(TimeSpan.FromSeconds(int.Parse(value))); break;
         case "--retry": activity!.Retry(int.Parse(value)); break;
         case "--repeatable" when bool.Parse(value): activity!.Repeatable(); break;
         case "--cores": activity!.Needs(double.Parse(value)); break;

@@ -49,6 +49,8 @@ public sealed class PartitionTests : IAsyncLifetime
         await _lab.WhenAsync(_hpc, LinkState.Reclaimed);
         await _lab.Swarm.CrashAsync("scope");
         await _lab.Swarm.AddAsync("scope");
+        await Until.HoldsAsync(
+            () => _lab.Agent.QueryAsync(core => core.Queries.View.Has(core.Self)), LiveSite.Timeout, "it has rejoined");
         Assert.StartsWith("unreachable, waiting until 2", (await _lab.ActivityAsync(graph, "far")).Note);
         _path.Mend();
 
