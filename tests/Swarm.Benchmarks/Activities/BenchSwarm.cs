@@ -77,7 +77,12 @@ internal sealed class BenchSwarm : IAsyncDisposable
     internal string RootOf(int agent) => Path.Combine(_folder, "state", "swarm", $"a{agent}", "data");
 
     /// <summary>Processor seconds of all daemons, their broker, and the programs they ran.</summary>
-    internal double CpuSeconds() => ProcessTimes.CpuSeconds(_pids);
+    internal double CpuSeconds()
+    {
+        // The keeper, which is the programs' parent, starts with the first of them.
+        FindProcesses();
+        return ProcessTimes.CpuSeconds(_pids);
+    }
 
     /// <summary>Runs a campaign.</summary>
     /// <returns>The seconds from dispatch until its completion was observed.</returns>
