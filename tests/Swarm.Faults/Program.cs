@@ -53,6 +53,7 @@ IFaultTest[] all =
     new SiteGone(),
     new SiteUnlinked(),
     new RogueSite(),
+    new ChangingLinks(),
 ];
 
 IFaultTest[] chosen = [.. all.Where(options.Selects)];

@@ -56,6 +56,13 @@ internal sealed class NamespaceHosts : IAsyncDisposable
     /// <summary>A wrapper command that execs a program on a host.</summary>
     internal string[] Prefix(string host) => [SystemTool.Find("ip")!, "netns", "exec", Namespace(host)];
 
+    /// <summary>Runs shell commands on a host, such as those that set up its firewall.</summary>
+    internal Task RunAsync(string host, string script) =>
+        SystemTool.RunAsync("ip", [.. Prefix(host)[1..], "sh", "-ec", $"PATH=$PATH:/usr/sbin:/sbin\n{script}"]);
+
+    /// <summary>The name of a host's namespace.</summary>
+    internal string Namespace(string host) => $"swf{_mark}-{host}";
+
     /// <summary>Sets the quality of one direction.</summary>
     internal void Set(string from, string to, LinkQuality quality) =>
         Switch.Set(_hosts.IndexOf(from), _hosts.IndexOf(to), quality);
@@ -69,8 +76,6 @@ internal sealed class NamespaceHosts : IAsyncDisposable
             await SystemTool.RunAsync("ip", "netns", "del", Namespace(host));
         }
     }
-
-    private string Namespace(string host) => $"swf{_mark}-{host}";
 
     private async Task AddAsync(string host)
     {

@@ -103,7 +103,8 @@ internal sealed class TestSwarm : IAsyncDisposable
     private Task<TestAgent> AddAsync(TestAgent agent, string[] flags) =>
         AddWithFlagsAsync(agent, _agents.Count == 0 ? flags : [.. JoinFlags, .. flags]);
 
-    private async Task<TestAgent> AddWithFlagsAsync(TestAgent agent, string[] flags)
+    /// <summary>Starts a prepared agent with only these flags.</summary>
+    internal async Task<TestAgent> AddWithFlagsAsync(TestAgent agent, string[] flags)
     {
         _agents.Add(agent);
         await agent.StartAsync(flags);
