@@ -205,7 +205,8 @@ public sealed class FaultTests(TestPrograms programs, ITestOutputHelper output) 
             watcher.Changes.Select(change => change.Number));
     }
 
-    private static Task<string> DispatchGatedAsync(TestSwarm swarm, string name, string end = "") => swarm.DispatchAsync(
+    private static Task<string> DispatchGatedAsync(
+        TestSwarm swarm, string name, string end = "") => swarm.DispatchAsync(
         "a", name,
         "--bash", "work", $"{swarm.RecordExecution}; {swarm.WaitFor("go")}; echo $SWARM_AGENT > by.txt{end}",
         "--writes", "by.txt",
