@@ -10,7 +10,7 @@ internal abstract class ForwardStream : Stream
     public sealed override bool CanSeek => false;
 
     /// <inheritdoc/>
-    public sealed override bool CanWrite => false;
+    public override bool CanWrite => false;
 
     /// <inheritdoc/>
     public sealed override long Length => throw new NotSupportedException();

@@ -1,0 +1,20 @@
+using Microsoft.Extensions.Logging;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Peers.Contracts;
+
+namespace Swarm.Agent.Peers.Routing;
+
+/// <summary>What the parts of an agent's routing share.</summary>
+/// <param name="Identity">This agent.</param>
+/// <param name="Options">The timeouts, the proxy, and whether to forward.</param>
+/// <param name="OwnPort">Returns the address at which this agent reaches its own port.</param>
+/// <param name="Log">The logger.</param>
+/// <param name="Time">The clock.</param>
+internal sealed record RoutingSettings(
+    PeerIdentity Identity, PeerOptions Options, Func<HostPort> OwnPort, ILogger Log, TimeProvider Time)
+{
+    /// <summary>Whether the lab emulates a network above the sockets.</summary>
+    internal bool IsEmulated { get; init; }
+
+    internal string Self => Identity.Self.Text;
+}
