@@ -26,6 +26,9 @@ internal static class TlsMiddleware
     /// <summary>The ALPN protocol of relay connections, through which others reach the caller via this agent.</summary>
     internal static SslApplicationProtocol Relay { get; } = new("swarm-relay");
 
+    /// <summary>The ALPN protocol of hops, which carry another connection towards a member or the log.</summary>
+    internal static SslApplicationProtocol Hop { get; } = new("swarm-hop");
+
     /// <summary>Adds TLS to a listener.</summary>
     /// <param name="listen">The listener.</param>
     /// <param name="identity">Returns the current identity; called for each connection.</param>
