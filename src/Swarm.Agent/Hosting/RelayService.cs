@@ -29,8 +29,8 @@ internal sealed class RelayService(
     {
         if (options.Through is { } relay)
         {
-            _client =
-                new RelayClient(relay, new IPEndPoint(_address, options.Port), identity.Credentials, logger, time);
+            IPEndPoint own = IPEndPoint.Parse($"{HostPort.OfListener(_address, options.Port)}");
+            _client = new RelayClient(relay, own, identity.Credentials, options.Peers.Dialer, logger, time);
         }
 
         return Task.CompletedTask;

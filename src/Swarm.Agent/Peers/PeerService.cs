@@ -9,6 +9,7 @@ using Swarm.Agent.Peers.Blobs;
 using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Peers.Enrolment;
 using Swarm.Agent.Peers.Links;
+using Swarm.Agent.Peers.Routing;
 using Swarm.Agent.Rpc;
 using Swarm.Agent.Security.Certificates;
 using Swarm.Agent.Security.Tls;
@@ -39,6 +40,7 @@ internal sealed class PeerService : Peer.PeerBase
     internal PeerService(
         PeerIdentity identity,
         PeerHandlers handlers,
+        RouteTable routes,
         ILogger<PeerService> log,
         TimeProvider time)
     {
@@ -48,7 +50,7 @@ internal sealed class PeerService : Peer.PeerBase
         _enrolment = new EnrolmentService(identity, _callers, log, time);
         _handshake = new PeerHandshakeHandler(identity, handlers, log);
         _links = new LinkService(
-            identity.Credentials.Callers, _callers, _handshake, new PeerInbox(handlers.Receive, log), log);
+            identity.Credentials.Callers, _callers, _handshake, new PeerInbox(handlers.Receive, log), routes, log);
     }
 
     /// <summary>How many messages of peers could not be read.</summary>
@@ -176,7 +178,7 @@ internal sealed class PeerService : Peer.PeerBase
         {
             using (content)
             {
-                if (content.Length > SmallBlobFetcher.MaxBytes)
+                if (content.Length > SmallBlobFetcher.MaxBatchedBytes)
                 {
                     continue;
                 }

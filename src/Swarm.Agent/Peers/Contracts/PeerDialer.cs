@@ -1,4 +1,3 @@
-using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using Swarm.Agent.Platform;
@@ -11,45 +10,50 @@ internal static class PeerDialer
 {
     private const int KeepAliveSeconds = 20;
 
-    /// <summary>Connects with the given ALPN protocol and client certificate.</summary>
-    internal static async Task<(Socket Socket, SslStream Stream)> OpenAsync(
-        Uri address,
+    /// <summary>Opens a TCP connection.</summary>
+    internal static async Task<(Socket Socket, bool IsProxied)> ConnectAsync(
+        TcpDialer dialer, Uri address, CancellationToken cancellationToken)
+    {
+        (Socket socket, bool isProxied) = await dialer.ConnectAsync(address.IdnHost, address.Port, cancellationToken);
+        Tune(socket);
+        return (socket, isProxied);
+    }
+
+    /// <summary>Runs mutual TLS on a connection, which it takes over.</summary>
+    internal static async Task<SslStream> SecureAsync(
+        Stream connection,
+        string host,
         SslApplicationProtocol protocol,
         SslStreamCertificateContext clientCertificate,
         ServerCertificateValidator validator,
         CancellationToken cancellationToken)
     {
-        Socket socket = new(SocketType.Stream, ProtocolType.Tcp);
-        SslStream? stream = null;
+        SslStream stream = new(connection);
         try
         {
-            TcpTuning.Apply(socket);
-            KeepAlive(socket);
-            await socket.ConnectAsync(new DnsEndPoint(address.IdnHost, address.Port), cancellationToken);
-            stream = new SslStream(new NetworkStream(socket, ownsSocket: true));
             await stream.AuthenticateAsClientAsync(
                 new SslClientAuthenticationOptions
                 {
-                    TargetHost = address.IdnHost,
+                    TargetHost = host,
                     ClientCertificateContext = clientCertificate,
                     RemoteCertificateValidationCallback = validator.Accepts,
                     ApplicationProtocols = [protocol],
                     AllowTlsResume = false,
                 },
                 cancellationToken);
-            return (socket, stream);
+            return stream;
         }
         catch
         {
-            stream?.Dispose();
-            socket.Dispose();
+            await stream.DisposeAsync();
             throw;
         }
     }
 
-    // Some connections idle for long, and NAT gateways drop silent ones.
-    private static void KeepAlive(Socket socket)
+    /// <summary>Sets a socket's options. Some connections idle for long, and NAT gateways drop silent ones.</summary>
+    internal static void Tune(Socket socket)
     {
+        TcpTuning.Apply(socket);
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, KeepAliveSeconds);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, KeepAliveSeconds);

@@ -6,6 +6,7 @@ using System.Security.Authentication;
 using Google.Protobuf;
 using Grpc.Core;
 using Swarm.Agent.Peers.Contracts;
+using Swarm.Agent.Peers.Routing;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Security.Certificates;
 using Swarm.Agent.Security.Tls;
@@ -19,7 +20,7 @@ namespace Swarm.Agent.Peers.Links;
 /// </summary>
 internal sealed class LinkConnection : IAsyncDisposable
 {
-    private readonly Socket _socket;
+    private readonly Socket? _socket;
     private readonly SslStream _stream;
     private readonly PipeWriter _writer;
     private readonly PipeReader _reader;
@@ -27,9 +28,10 @@ internal sealed class LinkConnection : IAsyncDisposable
     private LinkDatagrams? _datagrams;
     private long _lastAcknowledged;
 
-    private LinkConnection(Socket socket, SslStream stream, CertificateVerdict? peer)
+    private LinkConnection(PathStream path, SslStream stream, CertificateVerdict? peer)
     {
-        _socket = socket;
+        Path = path;
+        _socket = path.IsProxied ? null : path.Socket;
         _stream = stream;
         Peer = peer;
         _writer = PipeWriter.Create(stream, new StreamPipeWriterOptions(leaveOpen: true));
@@ -39,20 +41,29 @@ internal sealed class LinkConnection : IAsyncDisposable
     /// <summary>The server's validated certificate; null if it was not validated.</summary>
     internal CertificateVerdict? Peer { get; }
 
-    /// <summary>The socket's TCP statistics; null if unavailable.</summary>
-    internal TcpCounts? Counts => TcpCounts.Of(_socket);
+    /// <summary>The connection below TLS.</summary>
+    internal PathStream Path { get; }
 
-    /// <summary>Connects with mutual TLS.</summary>
+    /// <summary>Whether the peer serves hops; an older release does not.</summary>
+    internal bool ServesHops { get; private set; }
+
+    /// <summary>Whether datagrams were negotiated.</summary>
+    internal bool HasDatagrams => _datagrams is not null;
+
+    /// <summary>The TCP statistics of the path; null if no single socket spans it.</summary>
+    internal TcpCounts? Counts => _socket is null ? null : TcpCounts.Of(_socket);
+
+    /// <summary>Runs mutual TLS on a connection, which it takes over.</summary>
     /// <exception cref="RpcException">The peer is unreachable, or is not the expected agent.</exception>
     internal static async Task<LinkConnection> OpenAsync(
-        Uri address, SslStreamCertificateContext own, ServerCertificateValidator validator,
+        PathStream path, string host, SslStreamCertificateContext own, ServerCertificateValidator validator,
         CancellationToken cancellationToken)
     {
         try
         {
-            (Socket socket, SslStream stream) =
-                await PeerDialer.OpenAsync(address, TlsMiddleware.Link, own, validator, cancellationToken);
-            return new LinkConnection(socket, stream, validator.Result);
+            SslStream stream =
+                await PeerDialer.SecureAsync(path, host, TlsMiddleware.Link, own, validator, cancellationToken);
+            return new LinkConnection(path, stream, validator.Result);
         }
         catch (Exception error) when (IsNetworkError(error))
         {
@@ -65,16 +76,18 @@ internal sealed class LinkConnection : IAsyncDisposable
     internal async Task<EnterReply> EnterAsync(EnterRequest greeting, CancellationToken cancellationToken)
     {
         byte[] key = RandomBytes.New(DatagramCipher.KeyBytes);
-        LinkDatagrams? datagrams =
-            LinkDatagrams.TryOpen(new IPEndPoint(((IPEndPoint)_socket.LocalEndPoint!).Address, 0), key);
+        greeting.CallsBack = Path.Way.Kind == PathKind.Direct;
+        LinkDatagrams? datagrams = greeting.CallsBack && _socket is { LocalEndPoint: IPEndPoint local }
+            ? LinkDatagrams.TryOpen(new IPEndPoint(local.Address, 0), key) : null;
         _datagrams = datagrams;
         greeting.DatagramPort = datagrams?.Port ?? 0;
         greeting.DatagramKey = UnsafeByteOperations.UnsafeWrap(datagrams is null ? [] : key);
         await WriteAsync(greeting, cancellationToken);
         LinkReply reply = await ReadAsync(cancellationToken);
+        ServesHops = reply.ServesHops;
         if (reply.DatagramPort is > 0 and <= IPEndPoint.MaxPort)
         {
-            datagrams?.Connect(((IPEndPoint)_socket.RemoteEndPoint!).Address, reply.DatagramPort);
+            datagrams?.Connect(((IPEndPoint)_socket!.RemoteEndPoint!).Address, reply.DatagramPort);
         }
         else
         {

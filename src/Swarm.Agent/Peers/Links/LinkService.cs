@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Peers.Contracts;
+using Swarm.Agent.Peers.Routing;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Security.Certificates;
 using Swarm.Agent.Security.Tls;
@@ -20,7 +21,7 @@ namespace Swarm.Agent.Peers.Links;
 /// </summary>
 internal sealed class LinkService(
     CertificateMonitor certificates, CallerAuthenticator callers, PeerHandshakeHandler admission, PeerInbox inbox,
-    ILogger log)
+    RouteTable routes, ILogger log)
 {
     private const int MaxGreetingBytes = 1024;
 
@@ -85,21 +86,24 @@ internal sealed class LinkService(
         {
             EnterReply entered = await admission.EnterAsync(enter, certificate, address, session.Token);
             using LinkDatagrams? datagrams = OpenDatagrams(connection, enter);
-            LinkReply welcome = new() { Entered = entered, DatagramPort = datagrams?.Port ?? 0 };
+            LinkReply welcome = new() { Entered = entered, DatagramPort = datagrams?.Port ?? 0, ServesHops = true };
             await LinkFraming.WriteAsync(connection.Transport.Output, welcome, session.Token);
             Log.PeerLinked(log, caller);
             using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(session.Token);
             Task receiving =
                 ReceiveDatagramsAsync(caller, datagrams, connection.Features.Get<DatagramFilter>(), over.Token);
+            using LinkReplier replier = new(connection.Transport.Output, caller, routes);
+            Task replying = replier.RunAsync(enter.CallsBack, over.Token);
             try
             {
-                IAsyncEnumerable<PeerFrame> frames = FramesAsync(connection.Transport, datagrams, session.Token);
+                IAsyncEnumerable<PeerFrame> frames =
+                    FramesAsync(connection.Transport.Input, replier, datagrams, session.Token);
                 await inbox.ReadAsync(caller, frames, session.Token);
             }
             finally
             {
                 await over.CancelAsync();
-                await receiving;
+                await Task.WhenAll(receiving, replying);
             }
         }
         catch (OperationCanceledException) when (session.Reason is not null)
@@ -153,18 +157,18 @@ internal sealed class LinkService(
     }
 
     private static async IAsyncEnumerable<PeerFrame> FramesAsync(
-        IDuplexPipe transport,
+        PipeReader input,
+        LinkReplier replier,
         LinkDatagrams? datagrams,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        while (await LinkFraming.ReadAsync(transport.Input, PeerFrame.Parser, LinkFraming.MaxBytes, cancellationToken)
+        while (await LinkFraming.ReadAsync(input, PeerFrame.Parser, LinkFraming.MaxBytes, cancellationToken)
             is { } frame)
         {
             yield return frame;
             if (frame.Asks)
             {
-                LinkReply answer = new() { Heard = datagrams?.Number ?? 0 };
-                await LinkFraming.WriteAsync(transport.Output, answer, cancellationToken);
+                await replier.AnswerAsync(frame, datagrams?.Number ?? 0, cancellationToken);
             }
         }
     }

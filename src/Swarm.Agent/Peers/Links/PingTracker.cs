@@ -10,6 +10,7 @@ namespace Swarm.Agent.Peers.Links;
 internal sealed class PingTracker(TimeSpan minTimeout, TimeSpan maxTimeout, TimeProvider time)
 {
     private const int TimeoutFactor = 4;
+    private const int RecentTrips = 8;
     private const double Decay = 7.0 / 8;
 
     // Most links of a large swarm are idle, and a dead idle link does no harm, so they are pinged less often.
@@ -19,6 +20,9 @@ internal sealed class PingTracker(TimeSpan minTimeout, TimeSpan maxTimeout, Time
     private static readonly TimeSpan s_minRetransmit = TimeSpan.FromMilliseconds(200);
 
     private readonly Lock _gate = new();
+    private readonly Queue<TimeSpan> _recent = new();
+    private int _unanswered;
+    private bool _isAlone;
     private TimeSpan _slowest;
     private long? _pingSentAt;
     private long _answeredAt;
@@ -33,6 +37,30 @@ internal sealed class PingTracker(TimeSpan minTimeout, TimeSpan maxTimeout, Time
         {
             TimeSpan limit = TimeoutFactor * _slowest;
             return limit < minTimeout ? minTimeout : limit > maxTimeout ? maxTimeout : limit;
+        }
+    }
+
+    /// <summary>The shortest of the last round trips on this connection; zero before the first.</summary>
+    internal TimeSpan RoundTrip
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _recent.DefaultIfEmpty().Min();
+            }
+        }
+    }
+
+    /// <summary>How long the oldest unanswered ping has waited.</summary>
+    internal TimeSpan Waited
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _pingSentAt is { } sentAt ? time.GetElapsedTime(sentAt) : default;
+            }
         }
     }
 
@@ -59,7 +87,17 @@ internal sealed class PingTracker(TimeSpan minTimeout, TimeSpan maxTimeout, Time
         lock (_gate)
         {
             _hasSent = false;
+            _isAlone = _pingSentAt is null ? _unanswered == 0 : _isAlone;
             _pingSentAt ??= time.GetTimestamp();
+        }
+    }
+
+    /// <summary>Records a written frame that asks for a reply. Pings that were queued together share one.</summary>
+    internal void OnAsked()
+    {
+        lock (_gate)
+        {
+            _unanswered++;
         }
     }
 
@@ -78,12 +116,24 @@ internal sealed class PingTracker(TimeSpan minTimeout, TimeSpan maxTimeout, Time
         {
             _datagramsArrive |= isDatagramAcknowledged;
             _answeredAt = time.GetTimestamp();
+            _unanswered = Math.Max(0, _unanswered - 1);
             if (_pingSentAt is { } sentAt)
             {
                 TimeSpan roundTrip = time.GetElapsedTime(sentAt);
                 _quickest = roundTrip < _quickest ? roundTrip : _quickest;
                 _datagramsArrive &= isDatagramAcknowledged || roundTrip >= _quickest + s_minRetransmit;
                 RecordRoundTrip(roundTrip);
+
+                // Otherwise this may be the reply to an earlier ping.
+                if (_isAlone)
+                {
+                    _recent.Enqueue(roundTrip);
+                }
+
+                if (_recent.Count > RecentTrips)
+                {
+                    _recent.Dequeue();
+                }
             }
         }
     }
@@ -113,6 +163,8 @@ internal sealed class PingTracker(TimeSpan minTimeout, TimeSpan maxTimeout, Time
         lock (_gate)
         {
             _pingSentAt = null;
+            _unanswered = 0;
+            _recent.Clear();
             _hasSent = true;
         }
     }

@@ -24,6 +24,7 @@ internal sealed class RelayClient : IAsyncDisposable
     private readonly Uri _relay;
     private readonly IPEndPoint _own;
     private readonly AgentIdentity _identity;
+    private readonly TcpDialer _dialer;
     private readonly ILogger _log;
     private readonly TimeProvider _time;
     private readonly TaskSet _work = new();
@@ -31,8 +32,10 @@ internal sealed class RelayClient : IAsyncDisposable
     private int _failures;
 
     /// <summary>Starts keeping tunnels open to the <paramref name="relay"/> at <c>host:port</c>.</summary>
-    internal RelayClient(string relay, IPEndPoint own, AgentIdentity identity, ILogger log, TimeProvider time)
+    internal RelayClient(
+        string relay, IPEndPoint own, AgentIdentity identity, TcpDialer dialer, ILogger log, TimeProvider time)
     {
+        _dialer = dialer;
         _relay = PeerAddress.Of(relay);
         _own = own;
         _identity = identity;
@@ -90,8 +93,10 @@ internal sealed class RelayClient : IAsyncDisposable
         {
             using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
             limit.CancelAfter(s_connectTimeout);
-            (_, tunnel) =
-                await PeerDialer.OpenAsync(_relay, TlsMiddleware.Relay, _identity.Context, validator, limit.Token);
+            (Socket socket, _) = await PeerDialer.ConnectAsync(_dialer, _relay, limit.Token);
+            NetworkStream plain = new(socket, ownsSocket: true);
+            tunnel = await PeerDialer.SecureAsync(
+                plain, _relay.IdnHost, TlsMiddleware.Relay, _identity.Context, validator, limit.Token);
             if (await tunnel.ReadAsync(new byte[ConnectSignal.Length], _stopping.Token) > 0)
             {
                 _failures = 0;

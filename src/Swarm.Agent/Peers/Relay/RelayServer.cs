@@ -43,7 +43,8 @@ internal sealed class RelayServer : IAsyncDisposable
         {
             Channel<Tunnel> tunnels = Channel.CreateBounded<Tunnel>(MaxTunnels);
             _tunnels[one.Agent] = tunnels;
-            TcpListener port = new(listen, one.Port);
+            TcpListener port =
+                listen.Equals(IPAddress.IPv6Any) ? TcpListener.Create(one.Port) : new(listen, one.Port);
             try
             {
                 port.Start();
