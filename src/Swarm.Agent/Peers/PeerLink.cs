@@ -2,9 +2,8 @@ using System.Diagnostics.CodeAnalysis;
 using System.Threading.Channels;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
-using Polly;
-using Polly.Retry;
 using Swarm.Agent.Peers.Links;
+using Swarm.Agent.Peers.Routing;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Security.Trust;
 using Swarm.Protocol.V1;
@@ -13,9 +12,9 @@ using Kind = Swarm.Protocol.V1.PeerEnvelope.KindOneofCase;
 namespace Swarm.Agent.Peers;
 
 /// <summary>
-/// The outgoing message queue to one peer, over a connection that is reopened whenever it breaks. Sending never blocks:
-/// a full queue drops its oldest message, because the protocol retransmits what matters. Queued messages are batched
-/// into one frame.
+/// The outgoing message queue to one peer, over a connection that is reopened whenever it breaks or a better path is
+/// found. Sending never blocks: a full queue drops its oldest message, because the protocol retransmits what matters.
+/// Queued messages are batched into one frame.
 /// </summary>
 internal sealed class PeerLink : IAsyncDisposable
 {
@@ -37,6 +36,9 @@ internal sealed class PeerLink : IAsyncDisposable
     // Shorter than the life of a link that times out, so that a link on a poor path is reopened immediately.
     private static readonly TimeSpan ShortLife = TimeSpan.FromSeconds(2);
 
+    // The peer closes the old connection as it accepts the new one, and either may be noticed first.
+    private static readonly TimeSpan s_handover = TimeSpan.FromSeconds(1);
+
     // A queue marker that requests a ping.
     private static readonly PeerEnvelope s_ping = new();
 
@@ -44,19 +46,19 @@ internal sealed class PeerLink : IAsyncDisposable
     private readonly PeerConnection _connection;
     private readonly LinkSettings _settings;
     private readonly Channel<PeerEnvelope> _queue;
-    private readonly ResiliencePipeline _connectRetry;
+    private readonly RouteTable _routes;
+    private readonly Route _route;
     private readonly PingTracker _pings;
-    private readonly TcpLossMonitor _lossMonitor = new();
     private readonly CancellationTokenSource _closing = new();
     private readonly Task _running;
 
     private volatile LinkConnection? _open;
+    private volatile TcpLossMonitor _lossMonitor = new();
+    private Way? _lastWay;
 
     // The message that did not fit into the last frame.
     private PeerEnvelope? _next;
     private long _dropped;
-    private long _unreachableSince;
-    private bool _failureLogged;
 
     internal PeerLink(AgentId peer, PeerConnection peerConnection, LinkSettings settings)
     {
@@ -66,7 +68,8 @@ internal sealed class PeerLink : IAsyncDisposable
         _queue = Channel.CreateBounded<PeerEnvelope>(
             new BoundedChannelOptions(Capacity) { FullMode = BoundedChannelFullMode.DropOldest, SingleReader = true },
             _ => Interlocked.Increment(ref _dropped));
-        _connectRetry = CreateConnectRetry();
+        _routes = settings.Routes;
+        _route = _routes.To(peer.Text);
         _pings = new PingTracker(settings.Options.PingLimit, MaxPingTimeout, settings.Time);
         _running = RunAsync(_closing.Token);
     }
@@ -95,7 +98,7 @@ internal sealed class PeerLink : IAsyncDisposable
             _open?.SendDatagram(new PeerFrame { Incarnation = Incarnation, Messages = { envelope } });
         }
 
-        if (!isHeartbeat || !_pings.DatagramsArrive)
+        if (!isHeartbeat || !_pings.DatagramsArrive || _open is { HasDatagrams: false })
         {
             _queue.Writer.TryWrite(envelope);
         }
@@ -115,17 +118,6 @@ internal sealed class PeerLink : IAsyncDisposable
     // Ballot timeouts derive from datagram round trips, so a message stuck behind a lost TCP segment would be too late.
     private static bool IsUrgent(Kind kind) =>
         kind is Kind.Bid or Kind.Proposal or Kind.Vote or Kind.PreparesCollected or Kind.BallotChanged;
-
-    private ResiliencePipeline CreateConnectRetry() =>
-        new ResiliencePipelineBuilder { TimeProvider = _settings.Time }
-            .AddRetry(new RetryStrategyOptions
-            {
-                ShouldHandle = new PredicateBuilder().Handle<SwarmException>(),
-                MaxRetryAttempts = int.MaxValue,
-                DelayGenerator = _ =>
-                    new(Backoff(_settings.Time.GetElapsedTime(_unreachableSince), _settings.Options.MaxBackoff)),
-            })
-            .Build();
 
     /// <summary>The backoff before the next connection attempt to an unreachable peer.</summary>
     internal static TimeSpan Backoff(TimeSpan unreachableFor, TimeSpan longest)
@@ -147,15 +139,10 @@ internal sealed class PeerLink : IAsyncDisposable
         await _settings.IncarnatedAsync(cancellationToken);
         while (true)
         {
-            _unreachableSince = _settings.Time.GetTimestamp();
-            await using LinkConnection connection = await _connectRetry.ExecuteAsync(
-                async stop => await OpenAsync(stop), cancellationToken);
-            _failureLogged = false;
-            _open = connection;
+            LinkConnection connection = await OpenAsync(cancellationToken);
             long openedAt = _settings.Time.GetTimestamp();
             Log.LinkOpened(_settings.Log, _peer, Endpoint);
-            string reason = await RunConnectionAsync(connection, cancellationToken);
-            _open = null;
+            string reason = await FollowPathsAsync(connection, cancellationToken);
             LogLevel level = CertificateMonitor.LevelOf(reason);
             Log.LinkBroken(_settings.Log, level, _peer, Endpoint, reason);
             pause = BackoffAfter(_settings.Time.GetElapsedTime(openedAt), pause);
@@ -163,36 +150,101 @@ internal sealed class PeerLink : IAsyncDisposable
         }
     }
 
+    // News of another way ends the backoff.
     private async Task<LinkConnection> OpenAsync(CancellationToken cancellationToken)
     {
+        long began = _settings.Time.GetTimestamp();
         try
         {
-            return await _connection.LinkAsync(cancellationToken);
+            for (bool isFirst = true; ; isFirst = false)
+            {
+                Task changed = _route.Changed.Next;
+                try
+                {
+                    return await _connection.LinkAsync(cancellationToken);
+                }
+                catch (SwarmException e)
+                {
+                    if (isFirst)
+                    {
+                        Log.LinkRefused(_settings.Log, _peer, Endpoint, e.Message);
+                    }
+                }
+
+                _routes.Offers.Want(_route, this, true);
+                TimeSpan pause = Backoff(_settings.Time.GetElapsedTime(began), _settings.Options.MaxBackoff);
+                await Task.WhenAll(
+                    Task.Delay(MinBackoff, _settings.Time, cancellationToken),
+                    Signal.WaitAsync([changed], pause, _settings.Time, cancellationToken));
+            }
         }
-        catch (SwarmException e) when (!_failureLogged)
+        finally
         {
-            _failureLogged = true;
-            Log.LinkRefused(_settings.Log, _peer, Endpoint, e.Message);
-            throw;
+            _routes.Offers.Want(_route, this, false);
         }
     }
 
-    private async Task<string> RunConnectionAsync(LinkConnection connection, CancellationToken cancellationToken)
+    // Runs a connection, and each one on a better path that replaces it. Returns why the last one ended.
+    private async Task<string> FollowPathsAsync(LinkConnection first, CancellationToken cancellationToken)
+    {
+        string reason = "";
+        for (LinkConnection? next = first; next is not null;)
+        {
+            await using LinkConnection connection = next;
+            PathInUse path = new(connection.Path, connection.ServesHops, Ping);
+            _lossMonitor = path.Way == _lastWay ? _lossMonitor : new TcpLossMonitor();
+            _lossMonitor.Reset();
+            _pings.Reset();
+            (_open, _lastWay) = (connection, path.Way);
+            _routes.Use(_route, path);
+            try
+            {
+                (reason, next) = await RunConnectionAsync(connection, path, cancellationToken);
+            }
+            finally
+            {
+                _open = null;
+                _routes.End(_route, path);
+            }
+        }
+
+        cancellationToken.ThrowIfCancellationRequested();
+        return reason;
+    }
+
+    private async Task<(string Reason, LinkConnection? Next)> RunConnectionAsync(
+        LinkConnection connection, PathInUse path, CancellationToken cancellationToken)
     {
         using CertificateMonitor.Registration session =
             _settings.Certificates.Register(connection.Peer!, cancellationToken);
         using CancellationTokenSource broken = CancellationTokenSource.CreateLinkedTokenSource(session.Token);
+        using CancellationTokenSource searched = CancellationTokenSource.CreateLinkedTokenSource(session.Token);
+        PathSearch<LinkConnection> search = new(_routes, _route, path, () => _route.NearWays(Endpoint), TryLinkAsync);
+        Task<LinkConnection?> moving = search.RunAsync(searched.Token);
         Task<string>[] all =
         [
-            CatchReasonAsync(() => ReadRepliesAsync(connection, broken.Token)),
+            CatchReasonAsync(() => ReadRepliesAsync(connection, path, broken.Token)),
             CatchReasonAsync(() => WriteFramesAsync(connection, broken.Token)),
-            CatchReasonAsync(() => PingAsync(connection, broken.Token)),
+            CatchReasonAsync(() => PingAsync(connection, path, broken.Token)),
         ];
-        Task<string> first = await Task.WhenAny(all);
+        Task<Task<string>> first = Task.WhenAny(all);
+        await Task.WhenAny(first, moving);
         await broken.CancelAsync();
         await Task.WhenAll(all);
-        cancellationToken.ThrowIfCancellationRequested();
-        return session.Reason ?? await first;
+        searched.CancelAfter(search.IsMoving ? s_handover : TimeSpan.Zero);
+        return (session.Reason ?? await await first, await moving);
+    }
+
+    private async Task<LinkConnection?> TryLinkAsync(PathStream path, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await _connection.LinkAsync(path.Counted(), cancellationToken);
+        }
+        catch (SwarmException)
+        {
+            return null;
+        }
     }
 
     private async Task<string> CatchReasonAsync(Func<Task<string>> part)
@@ -211,31 +263,70 @@ internal sealed class PeerLink : IAsyncDisposable
         }
     }
 
-    // The peer sends messages over its own link. This one carries only its ping replies and refusals.
-    private async Task<string> ReadRepliesAsync(LinkConnection connection, CancellationToken cancellationToken)
+    // The peer sends its messages over its own link.
+    private async Task<string> ReadRepliesAsync(
+        LinkConnection connection, PathInUse path, CancellationToken cancellationToken)
     {
         while (true)
         {
-            _pings.OnReply(connection.IsNewDatagramAcknowledged(await connection.ReadAsync(cancellationToken)));
+            LinkReply reply = await connection.ReadAsync(cancellationToken);
+            if (reply.CallBack.Length > 0 && path.Way.Kind == PathKind.Direct)
+            {
+                _routes.Hops.CallBack(_peer, path.Way.Next, reply.CallBack);
+                continue;
+            }
+
+            if (!reply.IsUpdate)
+            {
+                _pings.OnReply(connection.IsNewDatagramAcknowledged(reply));
+                _routes.Measure(_route, path, new PathHealth(_pings.RoundTrip, IsLossy: _lossMonitor.IsLossy));
+            }
+
+            _routes.Offers.Take(path, reply.Offers);
         }
     }
 
-    private async Task<string> PingAsync(LinkConnection connection, CancellationToken cancellationToken)
+    // All of a member's links may share one detour, so its failure must be noticed before the member is suspected.
+    private async Task<string> PingAsync(LinkConnection connection, PathInUse path, CancellationToken cancellationToken)
     {
-        _lossMonitor.Reset();
-        _pings.Reset();
-        using PeriodicTimer pause = new(_settings.Options.PingDelay, _settings.Time);
+        Ping();
+        TimeSpan interval = _settings.Options.PingDelay / (path.Way.IsRelayed ? 2 : 1);
+        using PeriodicTimer pause = new(interval, _settings.Time);
+        uint? resent = 0;
         while (await pause.WaitForNextTickAsync(cancellationToken) && !_pings.HasTimedOut(_lossMonitor.IsLossy))
         {
-            _lossMonitor.Sample(connection.Counts);
+            // A busy peer's kernel still acknowledges, so without retransmissions the path is not at fault.
+            TcpCounts? counts = connection.Counts;
+            _lossMonitor.Sample(counts);
+            TimeSpan waited = _pings.Waited;
+            if (waited <= _pings.RoundTrip + (interval / 2))
+            {
+                resent = counts?.Resent;
+            }
+            else if (counts is null || counts?.Resent != resent)
+            {
+                _routes.Measure(_route, path, new PathHealth(_pings.RoundTrip, waited, _lossMonitor.IsLossy));
+            }
+            else
+            {
+                // So does a dead tunnel, which takes the timeout. The offers are ready by then.
+                _routes.Offers.Want(_route, path, true);
+            }
+
             if (_pings.IsDue)
             {
-                _pings.OnPing();
-                _queue.Writer.TryWrite(s_ping);
+                Ping();
             }
         }
 
+        _route.Blame(path.Way);
         return "it stopped answering pings";
+    }
+
+    private void Ping()
+    {
+        _pings.OnPing();
+        _queue.Writer.TryWrite(s_ping);
     }
 
     private async Task<string> WriteFramesAsync(LinkConnection connection, CancellationToken cancellationToken)
@@ -243,6 +334,12 @@ internal sealed class PeerLink : IAsyncDisposable
         while (_next is not null || await _queue.Reader.WaitToReadAsync(cancellationToken))
         {
             PeerFrame frame = TakeAll();
+            if (frame.Asks)
+            {
+                frame.Wanted.AddRange(connection.Path.Way.IsRelayed ? [] : _routes.Offers.Wanted);
+                _pings.OnAsked();
+            }
+
             if (frame.Messages.Count > 0 || frame.Asks)
             {
                 await connection.WriteAsync(frame, cancellationToken);
