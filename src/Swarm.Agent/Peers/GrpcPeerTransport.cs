@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Peers.Links;
+using Swarm.Agent.Peers.Routing;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Security.Ca;
 using Swarm.Agent.Wire;
@@ -48,6 +49,7 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
         PeerOptions options,
         PeerIdentity identity,
         AgentMailbox mailbox,
+        RouteTable routes,
         ILogger<GrpcPeerTransport> log,
         TimeProvider time)
     {
@@ -55,7 +57,7 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
         _identity = identity;
         _mailbox = mailbox;
         _settings = new LinkSettings(
-            _incarnated.Task.WaitAsync, () => _self.Key, identity.Credentials.Callers, options, log, time);
+            _incarnated.Task.WaitAsync, () => _self.Key, identity.Credentials.Callers, routes, options, log, time);
         _connectionPool = new PeerConnectionPool((holder, endpoint) => OpenConnection(holder, endpoint));
     }
 
@@ -73,23 +75,33 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
     /// <summary>Whether there is an open link to an agent now.</summary>
     internal bool IsLinked(AgentId peer) => _links.TryGetValue(peer, out PeerLink? link) && link.IsOpen;
 
-    /// <summary>Contacts a member of a swarm.</summary>
+    /// <summary>Contacts whichever member of a swarm has an address.</summary>
     /// <returns>The information needed to join.</returns>
     /// <exception cref="SwarmException">
     /// The agent is unreachable, belongs to another swarm, refuses, or uses another protocol version.
     /// </exception>
-    internal async Task<PeerWelcome> JoinAsync(string endpoint, CancellationToken cancellationToken)
+    internal Task<PeerWelcome> JoinAsync(string endpoint, CancellationToken cancellationToken) =>
+        JoinAsync(null, endpoint, cancellationToken);
+
+    /// <summary>The same, but a named <paramref name="member"/> is also sought through others.</summary>
+    internal async Task<PeerWelcome> JoinAsync(string? member, string endpoint, CancellationToken cancellationToken)
     {
         // Only a starting agent waits longer for a slow seed, because it would otherwise exit.
         int failures = _incarnated.Task.IsCompleted ? 0 : _failedJoins.AddOrUpdate(endpoint, 0, (_, last) => last + 1);
+        PeerRoute? route = AgentId.TryParse(member ?? "", out AgentId peer) ? new(_settings.Routes, peer) : null;
         using PeerConnection connection =
-            new(endpoint, null, _identity, _options.AfterFailures(failures), _settings.Time);
+            new(endpoint, null, _identity, _options.AfterFailures(failures), _settings.Time) { Route = route };
         PeerSession session = await connection.EnterAsync(cancellationToken);
+        if (route is null)
+        {
+            _settings.Routes.AddSeed(session.Welcome.Host, endpoint);
+        }
+
         _failedJoins.TryRemove(endpoint, out _);
         return LastWelcome = session.Welcome;
     }
 
-    /// <summary>The last reply to <see cref="JoinAsync"/>, or null.</summary>
+    /// <summary>The last reply of a member that was contacted, or null.</summary>
     internal PeerWelcome? LastWelcome { get; private set; }
 
     /// <inheritdoc/>
@@ -113,8 +125,11 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
     /// <inheritdoc/>
     public void Link(IReadOnlyList<Member> peers)
     {
+        Member[] others =
+            [.. peers.Reverse().DistinctBy(peer => peer.Agent).Where(peer => peer.Agent != _identity.Self)];
+        _settings.Routes.SetMembers(others.ToDictionary(peer => peer.Agent.Text, peer => peer.Endpoint));
         Dictionary<AgentId, PeerLink> links = [];
-        foreach (Member peer in peers.Where(peer => peer.Agent != _identity.Self))
+        foreach (Member peer in others)
         {
             links[peer.Agent] = _links.TryGetValue(peer.Agent, out PeerLink? kept) && kept.Endpoint == peer.Endpoint
                 ? kept
@@ -133,7 +148,10 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
     {
         // The stream has its own connection, which outlives the lease.
         using PeerConnectionPool.Lease lease = _connectionPool.Acquire(offer.Holder, offer.Endpoint);
-        return await lease.Connection.OpenBlobAsync(offer.Digest, offsetBytes, lengthBytes, cancellationToken);
+        return await PeerCalls.RetryAsync(
+            lease.Connection,
+            token => lease.Connection.OpenBlobAsync(offer.Digest, offsetBytes, lengthBytes, token),
+            cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -146,7 +164,9 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
         SmallRequest request = new();
         request.Digests.AddRange(digests.Select(ModelCodec.Encode));
         await foreach (SmallReply reply in PeerCalls.ReadAsync(
-            lease.Connection, peer => peer.Small(request, cancellationToken: cancellationToken), cancellationToken))
+            lease.Connection,
+            _ => lease.Connection.BulkClient.Small(request, cancellationToken: cancellationToken),
+            cancellationToken))
         {
             for (int i = 0; i < reply.Contents.Count; i++)
             {
@@ -309,8 +329,8 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
         _connectionPool.Dispose();
     }
 
-    private PeerConnection OpenConnection(AgentId? expected, string endpoint) =>
-        new(endpoint, expected, _identity, _options, _settings.Time);
+    private PeerConnection OpenConnection(AgentId peer, string endpoint) =>
+        new(endpoint, peer, _identity, _options, _settings.Time) { Route = new PeerRoute(_settings.Routes, peer) };
 
     private async Task CloseAsync(PeerLink link)
     {

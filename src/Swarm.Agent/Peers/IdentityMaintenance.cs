@@ -98,7 +98,7 @@ internal sealed class IdentityMaintenance(
             if (current != _presented && BrokerHost() is { } host
                 && members().FirstOrDefault(one => one.Key.Agent == host && host != identity.Agent) is { } peer)
             {
-                await peers.JoinAsync(peer.Endpoint, cancellationToken);
+                await peers.JoinAsync(host.Text, peer.Endpoint, cancellationToken);
                 _presented = current;
             }
         }

@@ -1,32 +1,50 @@
 using Grpc.Core;
-using Polly;
-using Polly.Retry;
+using Swarm.Agent.Peers.Routing;
 using Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Peers;
 
 /// <summary>
-/// Calls a peer after the handshake. A call that finds its connection dead is retried once on a new one.
+/// Calls a peer after the handshake. A call that finds its connection dead is retried once on a new one, and again
+/// whenever the link has found another path.
 /// </summary>
 internal static class PeerCalls
 {
-    // The usual cause is a peer that was restarted since the last call.
-    private static readonly ResiliencePipeline s_reconnect = new ResiliencePipelineBuilder()
-        .AddRetry(new RetryStrategyOptions
+    private const int MaxTries = 5;
+
+    /// <summary>Makes a request that can be repeated.</summary>
+    internal static async ValueTask<T> RetryAsync<T>(
+        PeerConnection connection, Func<CancellationToken, Task<T>> request, CancellationToken cancellationToken)
+    {
+        for (int tries = 1; ; tries++)
         {
-            ShouldHandle = new PredicateBuilder().Handle<SwarmException>(
-                failure => failure.InnerException is RpcException { StatusCode: StatusCode.Unavailable }),
-            MaxRetryAttempts = 1,
-            Delay = TimeSpan.Zero,
-        })
-        .Build();
+            PathInUse? path = connection.Route?.InUse;
+            try
+            {
+                return await request(cancellationToken);
+            }
+            catch (SwarmException failure) when (tries < MaxTries
+                && failure.InnerException is RpcException { StatusCode: StatusCode.Unavailable })
+            {
+                // The usual cause of the first failure is a peer that was restarted since the last call.
+                bool isRepeated = tries == 1
+                    || (failure.Code is Model.ErrorCode.PeerUnreachable or Model.ErrorCode.PeerRefused
+                        && connection.Route is { } route && await route.WhenMovedAsync(path, cancellationToken));
+                if (!isRepeated)
+                {
+                    throw;
+                }
+            }
+        }
+    }
 
     /// <summary>Makes a unary call.</summary>
     /// <exception cref="SwarmException">The peer is unreachable, is not the expected agent, or refuses.</exception>
     internal static ValueTask<T> CallAsync<T>(
         PeerConnection connection, Func<Peer.PeerClient, AsyncUnaryCall<T>> invoke,
         CancellationToken cancellationToken) =>
-        s_reconnect.ExecuteAsync(
+        RetryAsync(
+            connection,
             async token =>
             {
                 await connection.EnterAsync(token);
@@ -53,7 +71,8 @@ internal static class PeerCalls
         AsyncServerStreamingCall<T>? call = null;
         try
         {
-            bool hasNext = await s_reconnect.ExecuteAsync(
+            bool hasNext = await RetryAsync(
+                connection,
                 async token =>
                 {
                     call?.Dispose();

@@ -6,6 +6,7 @@ using Swarm.Agent.Peers.Blobs;
 using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Peers.Enrolment;
 using Swarm.Agent.Peers.Links;
+using Swarm.Agent.Peers.Routing;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Security.Ca;
 using Swarm.Agent.Security.Certificates;
@@ -24,6 +25,12 @@ namespace Swarm.Agent.Peers;
 /// <summary>The mutual TLS connections to one peer, and the cached result of the handshake with it.</summary>
 internal sealed class PeerConnection : IDisposable
 {
+    // Connections for calls do not follow the link back from a detour, and each occupies its forwarders.
+    private static readonly TimeSpan s_callsLifetime = TimeSpan.FromMinutes(2);
+
+    // On a slow link the answer to a ping waits behind the data.
+    private static readonly TimeSpan s_bulkPingTimeout = TimeSpan.FromSeconds(20);
+
     private readonly PeerIdentity _identity;
     private readonly PeerOptions _options;
     private readonly TimeProvider _time;
@@ -50,8 +57,14 @@ internal sealed class PeerConnection : IDisposable
     /// <summary>The peer's address, as <c>host:port</c>.</summary>
     internal string Endpoint { get; }
 
+    /// <summary>How to reach the peer if its address does not work; null for a seed, whose name is unknown.</summary>
+    internal PeerRoute? Route { get; init; }
+
     /// <summary>The gRPC client. It uses a new channel after this agent's certificate is renewed.</summary>
     internal Peer.PeerClient Client => new(_newest!.Calls.Invoker);
+
+    /// <summary>The same on a connection of its own, for calls whose content would delay the others.</summary>
+    internal Peer.PeerClient BulkClient => new(_newest!.Bulk.Value.Invoker);
 
     /// <summary>Performs the handshake, or returns its cached result.</summary>
     /// <exception cref="SwarmException">The peer is unreachable, refuses, or is not the expected agent.</exception>
@@ -61,6 +74,7 @@ internal sealed class PeerConnection : IDisposable
         try
         {
             RefreshChannel();
+            using ITimer? overdue = _session is null ? Route?.Expect() : null;
             return _session ??= await CompleteHandshakeAsync(
                 await Client.EnterAsync(Greeting, WithDeadline(cancellationToken)), cancellationToken);
         }
@@ -76,38 +90,38 @@ internal sealed class PeerConnection : IDisposable
 
     /// <summary>Opens a link and performs the handshake on it.</summary>
     /// <exception cref="SwarmException">The peer is unreachable, refuses, or is not the expected agent.</exception>
-    internal async Task<LinkConnection> LinkAsync(CancellationToken cancellationToken)
+    internal async Task<LinkConnection> LinkAsync(CancellationToken cancellationToken) => await LinkAsync(
+        await LimitAsync(token => OpenAsync(Traffic.Messages, token), cancellationToken), cancellationToken);
+
+    /// <summary>Opens a link on a connection, which it takes over.</summary>
+    /// <exception cref="SwarmException">The peer is unreachable, refuses, or is not the expected agent.</exception>
+    internal async Task<LinkConnection> LinkAsync(PathStream path, CancellationToken cancellationToken)
     {
-        using LoadAwareTimeout timeout = new(_options.IntroductionLimit, _time, Environment.ProcessId);
-        using CancellationTokenSource limit =
-            CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
-        await _handshakeLock.WaitAsync(cancellationToken);
         LinkConnection? link = null;
         try
         {
-            RefreshChannel();
-            link = await LinkConnection.OpenAsync(_address, _identity.Credentials.Context, _validator, limit.Token);
+            return await LimitAsync(GreetAsync, cancellationToken);
+        }
+        catch (Exception failure)
+        {
+            // Any other failure is the peer's own answer.
+            if (failure is SwarmException { Code: var code } && (link is null || code == ErrorCode.PeerUnreachable))
+            {
+                Route?.OnMisled(path.Way, _validator.Refusal ?? "the handshake fails");
+            }
+
+            await (link?.DisposeAsync() ?? path.DisposeAsync());
+            throw;
+        }
+
+        async Task<LinkConnection> GreetAsync(CancellationToken token)
+        {
+            await RefreshAsync(token);
+            link = await LinkConnection.OpenAsync(
+                path, _address.IdnHost, _identity.Credentials.Context, _validator, token);
             EnterRequest greeting = new(Greeting) { Endpoint = _identity.Endpoint };
-            await CompleteHandshakeAsync(await link.EnterAsync(greeting, limit.Token), limit.Token);
-            (LinkConnection open, link) = (link, null);
-            return open;
-        }
-        catch (RpcException e)
-        {
-            throw Explain(e);
-        }
-        catch (SocketException e)
-        {
-            throw Explain(new RpcException(new Status(StatusCode.Unavailable, e.Message)));
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            throw Explain(new RpcException(new Status(StatusCode.Unavailable, "the connection timed out")));
-        }
-        finally
-        {
-            _handshakeLock.Release();
-            await (link?.DisposeAsync() ?? ValueTask.CompletedTask);
+            await CompleteHandshakeAsync(await link.EnterAsync(greeting, token), token);
+            return link;
         }
     }
 
@@ -119,7 +133,8 @@ internal sealed class PeerConnection : IDisposable
         await EnterAsync(cancellationToken);
         try
         {
-            return await _newest!.Blobs.OpenAsync(digest, offsetBytes, lengthBytes, cancellationToken);
+            using ITimer? overdue = Route?.Expect();
+            return await _newest!.Blobs.OpenAsync(digest, offsetBytes, lengthBytes, Route, cancellationToken);
         }
         catch (RpcException e)
         {
@@ -191,6 +206,29 @@ internal sealed class PeerConnection : IDisposable
         _handshakeLock.Dispose();
     }
 
+    private async Task<T> LimitAsync<T>(Func<CancellationToken, Task<T>> step, CancellationToken cancellationToken)
+    {
+        using LoadAwareTimeout timeout = new(_options.IntroductionLimit, _time, Environment.ProcessId);
+        using CancellationTokenSource limit =
+            CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
+        try
+        {
+            return await step(limit.Token);
+        }
+        catch (RpcException e)
+        {
+            throw Explain(e);
+        }
+        catch (Exception e) when (e is SocketException or IOException or ObjectDisposedException)
+        {
+            throw Explain(new RpcException(new Status(StatusCode.Unavailable, e.Message)));
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw Explain(new RpcException(new Status(StatusCode.Unavailable, "the connection timed out")));
+        }
+    }
+
     private CallOptions WithDeadline(CancellationToken cancellationToken) =>
         new(deadline: AgentChannel.DeadlineIn(_options.IntroductionLimit), cancellationToken: cancellationToken);
 
@@ -231,24 +269,36 @@ internal sealed class PeerConnection : IDisposable
                 _channels.RemoveAt(0);
             }
 
-            AgentChannel calls = new(_address, new AgentChannelOptions
-            {
-                ConnectTimeout = _options.IntroductionLimit,
-                PingDelay = _options.PingDelay,
-                PingTimeout = _options.PingLimit,
-                Certificate = context,
-                ValidateServer = _validator.Accepts,
-            });
-            _channels.Add(_newest = new Channels(calls, NewBlobs()));
+            _channels.Add(_newest = new Channels(
+                NewChannel(context, Traffic.Calls), new(() => NewChannel(context, Traffic.Data)), NewBlobs()));
             _channelCertificate = context;
             _session = null;
         }
     }
 
+    private AgentChannel NewChannel(SslStreamCertificateContext context, Traffic traffic) => new(_address, new()
+    {
+        ConnectTimeout = _options.IntroductionLimit,
+        Connect = async token => await OpenAsync(traffic, token),
+        Lifetime = s_callsLifetime,
+        PingDelay = _options.PingDelay,
+        PingTimeout = traffic == Traffic.Data ? s_bulkPingTimeout : _options.PingLimit,
+        Certificate = context,
+        ValidateServer = _validator.Accepts,
+    });
+
     private BlobClient NewBlobs() => new(_address, _options.IntroductionLimit, async cancellationToken =>
-        (await PeerDialer.OpenAsync(
-            _address, SslApplicationProtocol.Http11, _identity.Credentials.Context, _validator, cancellationToken))
-                .Stream);
+        await PeerDialer.SecureAsync(
+            await OpenAsync(Traffic.Data, cancellationToken),
+            _address.IdnHost,
+            SslApplicationProtocol.Http11,
+            _identity.Credentials.Context,
+            _validator,
+            cancellationToken));
+
+    private Task<PathStream> OpenAsync(Traffic traffic, CancellationToken cancellationToken) => Route is null
+        ? PathDialer.DirectAsync(_options.Dialer, Endpoint, cancellationToken)
+        : Route.Routes.OpenAsync(Route.Peer, Endpoint, traffic, cancellationToken);
 
     private EnterRequest Greeting => new()
     {
@@ -310,12 +360,16 @@ internal sealed class PeerConnection : IDisposable
     private static SwarmException Refuse(string message) => new(ErrorCode.PeerRefused, message);
 
     /// <summary>The connection pools that present one certificate.</summary>
-    private sealed record Channels(AgentChannel Calls, BlobClient Blobs) : IDisposable
+    private sealed record Channels(AgentChannel Calls, Lazy<AgentChannel> Bulk, BlobClient Blobs) : IDisposable
     {
         public void Dispose()
         {
             Calls.Dispose();
             Blobs.Dispose();
+            if (Bulk.IsValueCreated)
+            {
+                Bulk.Value.Dispose();
+            }
         }
     }
 }

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
 using Grpc.Core;
+using Swarm.Agent.Peers.Routing;
 using Swarm.Protocol;
 
 namespace Swarm.Agent.Peers.Blobs;
@@ -42,7 +43,7 @@ internal sealed class BlobClient : IDisposable
     /// <summary>Opens a byte range of a blob. A <paramref name="lengthBytes"/> of 0 reads to the end.</summary>
     /// <exception cref="RpcException">The agent is unreachable, refuses, or no longer has the blob.</exception>
     internal async Task<Stream> OpenAsync(
-        Digest digest, long offsetBytes, long lengthBytes, CancellationToken cancellationToken)
+        Digest digest, long offsetBytes, long lengthBytes, PeerRoute? route, CancellationToken cancellationToken)
     {
         using HttpRequestMessage request = new(HttpMethod.Get, new Uri(_address, BlobService.PathOf(digest)));
         request.Headers.Range =
@@ -61,7 +62,7 @@ internal sealed class BlobClient : IDisposable
         Stream content = await response.Content.ReadAsStreamAsync(cancellationToken);
         if (response.IsSuccessStatusCode)
         {
-            return new BlobStream(response, content);
+            return new BlobStream(response, content, route);
         }
 
         using (response)

@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Swarm.Agent.Peers.Contracts;
+using Swarm.Agent.Rpc;
 using Swarm.Agent.Security.Certificates;
 using Swarm.Agent.Security.Tls;
 using Swarm.Protocol;
@@ -30,7 +31,7 @@ internal sealed class BlobService(PeerHandlers serving, CallerAuthenticator call
     {
         IDictionary<object, object?> connection =
             http.Features.Get<IConnectionItemsFeature>()?.Items ?? new Dictionary<object, object?>();
-        string caller = $"{http.Connection.RemoteIpAddress}:{http.Connection.RemotePort}";
+        string caller = http.CallerAddress();
         if (!callers.TryAuthenticate(
             new IncomingRequest(connection, caller, http.Request.Path), PrincipalKind.Agent, out _,
             out string? refusal))
