@@ -10,6 +10,7 @@ using Swarm.Agent.Lab;
 using Swarm.Agent.Peers;
 using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Peers.Enrolment;
+using Swarm.Agent.Peers.Routing;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Replication;
 using Swarm.Agent.Security.Identity;
@@ -27,6 +28,7 @@ internal sealed class EventLogService(
     AgentFolders folders,
     PeerIdentity identity,
     GrpcPeerTransport peers,
+    RouteTable routes,
     ReplicaDirectory replicas,
     ReplicaRegistration registration,
     ReplicaOffers offers,
@@ -48,6 +50,7 @@ internal sealed class EventLogService(
     private JetStreamEventLog? _eventLog;
     private LogLocation? _location;
     private LabRelay? _labRelay;
+    private LogPath? _path;
     private long _recoveredMicros;
     private bool _hasReportedWait;
 
@@ -96,7 +99,7 @@ internal sealed class EventLogService(
                 cancellationToken);
         _location = location;
         hosting.LogName = location.Swarm;
-        _eventLog = new JetStreamEventLog(options.Pool, WithLabLatency(location), loggers, time)
+        _eventLog = new JetStreamEventLog(options.Pool, WithPaths(WithLabLatency(location)), loggers, time)
         {
             TemporaryFolder = folders.Scratch,
         };
@@ -138,6 +141,7 @@ internal sealed class EventLogService(
     public async ValueTask DisposeAsync()
     {
         await (_eventLog?.DisposeAsync() ?? default);
+        await (_path?.DisposeAsync() ?? default);
         await (Interlocked.Exchange(ref _labRelay, null)?.DisposeAsync() ?? default);
     }
 
@@ -202,6 +206,13 @@ internal sealed class EventLogService(
         return location with { Broker = location.Broker with { Url = _labRelay.Url, CurrentUrls = null } };
     }
 
+    private LogLocation WithPaths(LogLocation location)
+    {
+        BrokerAddresses addresses = new(location.Broker.Url, null) { Moving = location.Broker.CurrentUrls };
+        _path = new LogPath(routes, () => addresses.All) { IsEmulated = _labRelay is not null };
+        return location with { Broker = location.Broker with { Dialer = _path } };
+    }
+
     private LogLocation LocationAt(BrokerAccess access) =>
         new(access, OwnLogName, options.Id)
         {
@@ -214,7 +225,7 @@ internal sealed class EventLogService(
     {
         BrokerOptions broker =
             options.Broker with { AcceptDataLoss = options.AcceptDataLoss, Executable = hosting.Executable };
-        string host = options.Endpoint[..options.Endpoint.LastIndexOf(':')];
+        string host = HostPort.HostOf(options.Endpoint);
         BrokerEndpoint endpoint = new(identity.Credentials, IPAddress.Parse(options.Listen), host, OwnLogName);
         hosting.Standalone =
             new BrokerProcess(broker, options.State, endpoint, loggers.CreateLogger<BrokerProcess>(), time);
@@ -261,9 +272,9 @@ internal sealed class EventLogService(
     }
 
     // The first seed that answers reports the broker. The members that it lists are the seeds after a restart.
-    private Task<LogLocation> AskSeedsAsync(IReadOnlyList<string> seeds, CancellationToken cancellationToken) =>
-        SeedRetry.TryAsync(
-            seeds,
+    private async Task<LogLocation> AskSeedsAsync(IReadOnlyList<string> seeds, CancellationToken cancellationToken) =>
+        await SeedRetry.TryAsync(
+            await SeedOrder.AnsweringFirstAsync(seeds, peers.JoinAsync, time, cancellationToken),
             async seed =>
             {
                 if (hosting.Replica is { IsOpen: true }
@@ -328,7 +339,7 @@ internal sealed class EventLogService(
                 ErrorCode.PeerUnreachable,
                 $"agent {host} runs the broker and is not currently in the swarm, so new agents cannot get access: "
                 + "start it");
-        PeerWelcome own = await peers.JoinAsync(known.Endpoint, cancellationToken);
+        PeerWelcome own = await peers.JoinAsync(host.Text, known.Endpoint, cancellationToken);
         await registration.FollowSeedAsync(own, cancellationToken);
         return own.BrokerHost == host ? own.BrokerUrl : welcome.BrokerUrl;
     }

@@ -79,7 +79,8 @@ internal sealed class LogLocatorService(
 
     private async Task AskHostAsync(string host, string endpoint, CancellationToken cancellationToken)
     {
-        if (IsOtherHost(host) && await AskAsync(endpoint, cancellationToken) is { } reply && reply.Host.Text == host)
+        if (IsOtherHost(host) && await AskAsync(host, endpoint, cancellationToken) is { } reply
+            && reply.Host.Text == host)
         {
             _pending.TryRemove(KeyValuePair.Create(host, endpoint));
             log.Follow(reply);
@@ -88,19 +89,19 @@ internal sealed class LogLocatorService(
 
     private async Task AskMemberAsync(long turn, CancellationToken cancellationToken)
     {
-        if (OthersIn(swarm.Current) is { Length: > 0 } members
-            && await AskAsync(members[turn % members.Length].Endpoint, cancellationToken) is { } welcome)
+        if (OthersIn(swarm.Current) is { Length: > 0 } members && members[turn % members.Length] is var asked
+            && await AskAsync(asked.Key.Agent.Text, asked.Endpoint, cancellationToken) is { } welcome)
         {
             await Task.WhenAll(welcome.Members.DistinctBy(one => one.Key.Agent)
                 .Select(one => AskHostAsync(one.Key.Agent.Text, one.Endpoint, cancellationToken)));
         }
     }
 
-    private async Task<PeerWelcome?> AskAsync(string endpoint, CancellationToken cancellationToken)
+    private async Task<PeerWelcome?> AskAsync(string member, string endpoint, CancellationToken cancellationToken)
     {
         try
         {
-            PeerWelcome welcome = await peers.JoinAsync(endpoint, cancellationToken);
+            PeerWelcome welcome = await peers.JoinAsync(member, endpoint, cancellationToken);
             gossip.Learn(endpoint, welcome);
             return welcome;
         }

@@ -16,7 +16,11 @@ internal readonly record struct TcpCounts(uint Sent, uint Resent, long AckedByte
     private const int TotalRetrans = 100;
     private const int BytesAcked = 120;
     private const int BytesReceived = 128;
+    private const int MinRtt = 148;
     private const int DataSegsOut = 156;
+
+    /// <summary>The shortest recent round trip.</summary>
+    internal TimeSpan RoundTrip { get; init; }
 
     /// <summary>Reads the statistics; null if they are unavailable or the socket is closed.</summary>
     internal static TcpCounts? Of(Socket socket)
@@ -38,6 +42,9 @@ internal readonly record struct TcpCounts(uint Sent, uint Resent, long AckedByte
             BitConverter.ToUInt32(info[DataSegsOut..]),
             BitConverter.ToUInt32(info[TotalRetrans..]),
             BitConverter.ToInt64(info[BytesAcked..]),
-            BitConverter.ToInt64(info[BytesReceived..]));
+            BitConverter.ToInt64(info[BytesReceived..]))
+        {
+            RoundTrip = TimeSpan.FromMicroseconds(Math.Max(0, BitConverter.ToInt32(info[MinRtt..]))),
+        };
     }
 }

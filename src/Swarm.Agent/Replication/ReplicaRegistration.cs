@@ -50,7 +50,7 @@ internal sealed class ReplicaRegistration(PeerIdentity identity, GrpcPeerTranspo
         Model.Digest certificate = identity.Credentials.Fingerprint;
         try
         {
-            PeerWelcome welcome = await peers.JoinAsync(replica.Endpoint, cancellationToken);
+            PeerWelcome welcome = await peers.JoinAsync(replica.Agent, replica.Endpoint, cancellationToken);
             if (welcome.Host.Text != replica.Agent)
             {
                 return false;

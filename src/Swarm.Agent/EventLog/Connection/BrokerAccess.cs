@@ -1,5 +1,6 @@
 using System.Net.Security;
 using System.Text.RegularExpressions;
+using Swarm.Agent.Runtime;
 
 namespace Swarm.Agent.EventLog.Connection;
 
@@ -21,6 +22,9 @@ internal sealed partial record BrokerAccess(string Url, string? Token, BrokerDur
     /// The current <c>tls://</c> addresses of a broker that can move; null if <see cref="Url"/> is final.
     /// </summary>
     internal Func<IReadOnlyList<string>>? CurrentUrls { get; init; }
+
+    /// <summary>Opens the connections; null for plain TCP.</summary>
+    internal IBrokerDialer? Dialer { get; init; }
 
     /// <summary>Configures the client certificate and server validation on each connection attempt.</summary>
     internal Func<SslClientAuthenticationOptions, ValueTask>? Secure { get; init; }

@@ -39,6 +39,10 @@ internal sealed class BrokerAddresses
     /// <summary>The list without credentials.</summary>
     internal string Url => string.Join(',', _addresses.Select(one => $"{one.Scheme}://{one.Host}:{one.Port}"));
 
+    /// <summary>The current addresses, as <c>host:port</c>.</summary>
+    internal IEnumerable<string> All => (Moving?.Invoke() is { Count: > 0 } urls ? urls.Select(Parse) : _addresses)
+        .Select(one => $"{one.Host}:{one.Port}");
+
     /// <summary>The credentials for each attempt.</summary>
     internal NatsAuthOpts Auth => _addresses.All(one => one.UserInfo.Length == 0)
         ? new NatsAuthOpts { Token = _token }

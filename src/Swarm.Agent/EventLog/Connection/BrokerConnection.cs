@@ -28,7 +28,7 @@ internal sealed class BrokerConnection : IAsyncDisposable
         new() { RetryAttempts = 1, RetryWaitBetweenAttempts = TimeSpan.Zero };
 
     private readonly BrokerAddresses _addresses;
-    private readonly BrokerSockets _sockets = new();
+    private readonly BrokerSockets _sockets;
     private readonly ClientErrors _errors = new();
     private readonly SemaphoreSlim _order = new(1);
     private readonly Lock _gate = new();
@@ -51,6 +51,7 @@ internal sealed class BrokerConnection : IAsyncDisposable
         Logger = log;
         Time = time;
         _addresses = new BrokerAddresses(broker.Url, broker.Token) { Moving = broker.CurrentUrls };
+        _sockets = new BrokerSockets(broker.Dialer);
         NatsOpts opts = OptionsOf(broker, self);
         Client = new NatsConnection(adjust?.Invoke(opts) ?? opts)
         {
@@ -288,6 +289,7 @@ internal sealed class BrokerConnection : IAsyncDisposable
     private void OnOpened()
     {
         _failedAttempts = 0;
+        _sockets.OnOpened();
         _errors.Take();
         Log.Connected(Logger, Client.ServerInfo?.Name, Client.ServerInfo?.Version);
         if (BrokerAdvisory.For(Client.ServerInfo?.Version) is { } advisory)

@@ -1,33 +1,29 @@
 using System.Net.Sockets;
 using NATS.Client.Core;
 using Swarm.Agent.Platform;
+using Swarm.Agent.Runtime;
 
 namespace Swarm.Agent.EventLog.Connection;
 
 /// <summary>Opens the client's sockets with a capped retransmission timeout, and exposes the newest one.</summary>
-internal sealed class BrokerSockets : INatsSocketConnectionFactory
+internal sealed class BrokerSockets(IBrokerDialer? dialer) : INatsSocketConnectionFactory
 {
     private volatile Socket? _newest;
 
     /// <summary>The socket of the current or last connection; null before the first.</summary>
     internal Socket? Newest => _newest;
 
+    /// <summary>Reports that the broker has accepted the newest connection.</summary>
+    internal void OnOpened() => dialer?.OnOpened();
+
     /// <inheritdoc/>
     public async ValueTask<INatsSocketConnection> ConnectAsync(
         Uri uri, NatsOpts opts, CancellationToken cancellationToken)
     {
-        Socket socket = new(SocketType.Stream, ProtocolType.Tcp);
-        try
-        {
-            TcpTuning.Apply(socket);
-            await socket.ConnectAsync(uri.IdnHost, uri.Port, cancellationToken);
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
-
+        Socket socket = dialer is null
+            ? (await TcpDialer.Direct.ConnectAsync(uri.IdnHost, uri.Port, cancellationToken)).Socket
+            : await dialer.ConnectAsync(uri, cancellationToken);
+        TcpTuning.Apply(socket);
         _newest = socket;
         return new Connected(socket);
     }
