@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Diagnostics.Metrics;
+using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Configuration;
@@ -22,6 +23,7 @@ using Swarm.Agent.Loop;
 using Swarm.Agent.Peers;
 using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Peers.Enrolment;
+using Swarm.Agent.Peers.Routing;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Programs;
 using Swarm.Agent.Replication;
@@ -122,15 +124,18 @@ internal static class AgentComponents
             .AddSingleton<PoolRequestHandler>()
             .AddSingleton(provider => provider.Get<EventLogService>().EventLog)
             .AddAlias<IEventLog, JetStreamEventLog>()
+            .AddSingleton(provider => CreateRoutes(provider, options))
             .AddSingleton(provider => new GrpcPeerTransport(
                 options.Peers,
                 provider.Get<PeerIdentity>(),
                 provider.Get<AgentMailbox>(),
+                provider.Get<RouteTable>(),
                 provider.Logger<GrpcPeerTransport>(),
                 provider.Time()))
             .AddAlias<IPeerTransport, GrpcPeerTransport>()
             .AddAlias<IBlobSource, GrpcPeerTransport>()
             .AddSingleton(CreatePeerVerifier)
+            .AddSingleton(CreateEnrolmentTunnel)
             .AddSingleton(CreatePeerService);
     }
 
@@ -277,6 +282,16 @@ internal static class AgentComponents
             provider.Logger<ControlService>()))
         .AddSingleton<ControlService>();
 
+    private static RouteTable CreateRoutes(IServiceProvider provider, AgentOptions options) => new(new RoutingSettings(
+        provider.Get<PeerIdentity>(),
+        options.Peers,
+        () => HostPort.OfListener(IPAddress.Parse(options.Listen), options.Port),
+        provider.Logger<RouteTable>(),
+        provider.Time())
+    {
+        IsEmulated = options.Lab.Latencies is not null,
+    });
+
     private static PeerMessageFilter CreatePeerVerifier(IServiceProvider provider)
     {
         AgentEventObserver observer = provider.Get<AgentEventObserver>();
@@ -295,6 +310,18 @@ internal static class AgentComponents
             (agent, token) => agent.State == "self"
                 ? meter.MeasureAsync(token) : peers.UsageAsync(AgentId.Parse(agent.Agent), agent.Endpoint, token),
             provider.Get<TimeProvider>());
+    }
+
+    private static EnrolmentTunnel CreateEnrolmentTunnel(IServiceProvider provider)
+    {
+        AgentOptions options = provider.Get<AgentOptions>();
+        SwarmDirectory directory = provider.Get<SwarmDirectory>();
+        RouteTable routes = provider.Get<RouteTable>();
+        return new EnrolmentTunnel(
+            options.Peers,
+            () => directory.Current?.Members.Where(member => member.Key.Agent != options.Id) ?? [],
+            async (member, token) => await routes.OpenAsync(member.Key.Agent, member.Endpoint, Traffic.Calls, token),
+            provider.Time());
     }
 
     private static PeerService CreatePeerService(IServiceProvider provider)
@@ -321,7 +348,9 @@ internal static class AgentComponents
             Import = provider.Get<SiteContent>().ServeAsync,
             OpenLogs = provider.Get<ActivityRequestHandler>().Pieces,
         };
-        return new PeerService(provider.Get<PeerIdentity>(), handlers, provider.Logger<PeerService>(), provider.Time());
+        return new PeerService(
+            provider.Get<PeerIdentity>(), handlers, provider.Get<RouteTable>(), provider.Logger<PeerService>(),
+            provider.Time());
     }
 
     private static PluginCatalog CreatePlugins(AgentOptions options) => new(ProviderPlugin.AddTo(
@@ -373,6 +402,7 @@ internal static class AgentComponents
             [
                 Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), options.State, options.Socket,
                 .. options.Adviser.KeyFile is { } key ? (string[])[key] : [],
+                .. options.Peers.ProxyPasswordFile is { Length: > 0 } file ? (string[])[Path.GetFullPath(file)] : [],
             ],
             CheckpointPeers = (order, token) =>
                 reader.QueryAsync((core, now) => CheckpointReplicator.PeersFor(core, now, order), token),

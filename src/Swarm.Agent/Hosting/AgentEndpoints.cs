@@ -11,6 +11,9 @@ using Swarm.Agent.Control;
 using Swarm.Agent.Lab;
 using Swarm.Agent.Peers;
 using Swarm.Agent.Peers.Contracts;
+using Swarm.Agent.Peers.Enrolment;
+using Swarm.Agent.Peers.Routing;
+using Swarm.Agent.Rpc;
 using Swarm.Agent.Security.Tls;
 using Swarm.Agent.Security.Workers;
 using Swarm.Agent.Sites;
@@ -26,6 +29,11 @@ internal sealed class AgentEndpoints(
     AgentOptions options, IServiceProvider provider, TimeProvider time, ILogger<AgentEndpoints> logger)
     : IConfigureOptions<KestrelServerOptions>, IStartupFilter
 {
+    // The server returns credit when half of a window is used, so this allows at least 80 MiB/s at 100 ms.
+    private const int StreamWindowBytes = 16 << 20;
+
+    private HopServer Hops => provider.GetRequiredService<RouteTable>().Hops;
+
     public void Configure(KestrelServerOptions kestrel)
     {
         kestrel.AddServerHeader = false;
@@ -33,6 +41,8 @@ internal sealed class AgentEndpoints(
         kestrel.Limits.MinRequestBodyDataRate = null;
         kestrel.Limits.MinResponseDataRate = null;
         kestrel.Limits.Http2.MaxStreamsPerConnection = 1024;
+        kestrel.Limits.Http2.InitialStreamWindowSize = StreamWindowBytes;
+        kestrel.Limits.Http2.InitialConnectionWindowSize = 2 * StreamWindowBytes;
         kestrel.ConfigureEndpointDefaults(listen => listen.Protocols = HttpProtocols.Http2);
         kestrel.Listen(IPAddress.Parse(options.Listen), options.Port, listen =>
         {
@@ -41,11 +51,17 @@ internal sealed class AgentEndpoints(
                 () => provider.GetRequiredService<PeerIdentity>().Credentials,
                 logger,
                 name => provider.GetRequiredService<WorkerAuthority>().CertificateFor(name),
+                (EnrolmentTunnel.Protocol, link => provider.GetRequiredService<EnrolmentTunnel>().ServeAsync(link)),
                 (TlsMiddleware.Link,
                     WithLabLatency(link => provider.GetRequiredService<PeerService>().LinkAsync(link))),
+                (TlsMiddleware.Hop, WithLabLatency(hop => Hops.ServeAsync(hop))),
                 (TlsMiddleware.Relay,
                     WithLabLatency(link => provider.GetRequiredService<RelayService>().ServeAsync(link))));
             listen.Use(WithLabLatency);
+
+            // Members and users are few. Workers are many, and anybody else may be hostile.
+            listen.Use(next => connection => ConnectionAuthState.In(connection.Items) is { Verdict: { Reason: null } }
+                ? next(connection) : ReceiveLimit.ServeAsync(next, connection, time));
         });
         kestrel.ListenUnixSocket(options.Socket);
     }
@@ -62,6 +78,10 @@ internal sealed class AgentEndpoints(
         next(app);
     };
 
-    private ConnectionDelegate WithLabLatency(ConnectionDelegate next) =>
-        options.Lab.Latencies is null ? next : LatencyInjector.Wrap(next, provider.GetService<LabNetwork>, time);
+    // A connection that came over hops has had their latencies.
+    private ConnectionDelegate WithLabLatency(ConnectionDelegate next)
+    {
+        ConnectionDelegate delayed = LatencyInjector.Wrap(next, provider.GetService<LabNetwork>, time);
+        return options.Lab.Latencies is null ? next : one => (Hops.HasDelivered(one) ? next : delayed)(one);
+    }
 }

@@ -1,8 +1,10 @@
+using System.Net;
 using Google.Protobuf;
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.EventLog.Broker;
 using Swarm.Agent.Peers.Contracts;
+using Swarm.Agent.Peers.Routing;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Security.Administration;
 using Swarm.Agent.Security.Tls;
@@ -14,10 +16,14 @@ namespace Swarm.Agent.Replication;
 
 /// <summary>Checks whether this host can be a replica, and describes its server.</summary>
 internal sealed class ReplicaOffers(
-    AgentOptions options, PeerIdentity identity, ReplicaDirectory directory, ILogger<ReplicaOffers> logger)
+    AgentOptions options, PeerIdentity identity, ReplicaDirectory directory, RouteTable routes,
+    ILogger<ReplicaOffers> logger)
 {
     // The oldest release on which the steps of replication were verified.
     private static readonly Version s_minimumVersion = BrokerExecutable.ReplicaVersion;
+
+    // The links of an agent that has just started take a moment.
+    private static readonly TimeSpan s_linkTimeout = TimeSpan.FromSeconds(10);
 
     private readonly Lock _gate = new();
     private (DateTime KeyWritten, ByteString? Request) _checked;
@@ -75,6 +81,7 @@ internal sealed class ReplicaOffers(
             throw Refuse("a pilot, a lab agent or an agent behind a relay cannot be a replica: name another agent");
         }
 
+        await RequireDirectLinksAsync(cancellationToken);
         BrokerExecutable executable = await BrokerExecutable.FindAsync(
             BrokerExecutable.OfReplica(options.Broker), options.Broker.StartLimit, cancellationToken);
         if (executable.Version < s_minimumVersion)
@@ -106,6 +113,25 @@ internal sealed class ReplicaOffers(
             : throw Refuse($"'{Printable.Of(options.Endpoint)}' cannot be the address of a replica: set 'advertise'");
     }
 
+    // The servers connect to each other by themselves, without the agents' paths.
+    private async Task RequireDirectLinksAsync(CancellationToken cancellationToken)
+    {
+        TimeProvider time = routes.Settings.Time;
+        long began = time.GetTimestamp();
+        while (directory.Current.Change?.Agents.FirstOrDefault(name => routes.Find(name) is { IsIndirect: true })
+            is { } other)
+        {
+            if (time.GetElapsedTime(began) > s_linkTimeout)
+            {
+                throw Refuse(
+                    $"replicas must dial each other, which {options.Name} and {other} cannot: open their ports and "
+                    + "set 'listen', or name another agent");
+            }
+
+            await Task.Delay(s_linkTimeout / 50, time, cancellationToken);
+        }
+    }
+
     private Replica WithGrantRequest(Replica own)
     {
         (byte[] request, Core.Authorisation.OwnerProof proof) =
@@ -113,11 +139,12 @@ internal sealed class ReplicaOffers(
         return new(own) { DelegationRequest = ByteString.CopyFrom(request), DelegationProof = OwnerCodec.Write(proof) };
     }
 
-    private static int PortOf(int? configured, string key, int taken)
+    private int PortOf(int? configured, string key, int taken)
     {
         if (configured is { } port)
         {
-            return port is > 0 and <= ushort.MaxValue && port != taken && FreePort.IsFree(port)
+            return port is > 0 and <= ushort.MaxValue && port != taken
+                && FreePort.IsFree(IPAddress.Parse(options.Listen), port)
                 ? port : throw Refuse($"port {port} is in use or invalid: choose another for {key}");
         }
 
