@@ -9,6 +9,7 @@ using Swarm.Agent.Configuration;
 using Swarm.Agent.Peers;
 using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Peers.Relay;
+using Swarm.Agent.Peers.Routing;
 using Swarm.Agent.Rpc;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Security.Signing;
@@ -27,14 +28,16 @@ internal sealed class PeerNode : IAsyncDisposable
     private readonly WebApplication _app;
     private readonly AgentKey _key = AgentKey.New();
 
-    private PeerNode(
-        WebApplication app, PeerOptions options, PeerIdentity identity, AgentMailbox mailbox, ILoggerFactory loggers)
+    private PeerNode(WebApplication app, RouteTable routes, AgentMailbox mailbox, ILoggerFactory loggers)
     {
         _app = app;
-        Identity = identity;
+        Identity = routes.Settings.Identity;
+        Routes = routes;
+        Hop = routes.Hops.ServeAsync;
         Mailbox = mailbox;
         Transport = new GrpcPeerTransport(
-            options, identity, mailbox, loggers.CreateLogger<GrpcPeerTransport>(), TimeProvider.System);
+            routes.Settings.Options, Identity, mailbox, routes, loggers.CreateLogger<GrpcPeerTransport>(),
+            TimeProvider.System);
     }
 
     public PeerIdentity Identity { get; }
@@ -44,6 +47,11 @@ internal sealed class PeerNode : IAsyncDisposable
     public AgentMailbox Mailbox { get; }
 
     public GrpcPeerTransport Transport { get; }
+
+    public RouteTable Routes { get; }
+
+    /// <summary>Serves hops; a test may replace it.</summary>
+    public ConnectionDelegate Hop { get; set; }
 
     public required PeerService Service { get; init; }
 
@@ -94,16 +102,19 @@ internal sealed class PeerNode : IAsyncDisposable
             Import = (_, _) => throw new NotSupportedException(),
             Collect = (_, _) => throw new NotSupportedException(),
         };
+        PeerNode? node = null;
+        ILogger logger = loggers.CreateLogger<PeerNode>();
+        RouteTable routes = new(new RoutingSettings(
+            identity, options ?? new(), () => new("127.0.0.1", node!.Port), logger, TimeProvider.System));
         PeerService service = new(
             identity,
             change?.Invoke(serving) ?? serving,
+            routes,
             loggers.CreateLogger<PeerService>(),
             TimeProvider.System);
-        ILogger logger = loggers.CreateLogger<PeerNode>();
         RelayServer relay = new(
             IPAddress.Loopback, relayed, new CallerAuthenticator(identity.Credentials, logger), logger,
             TimeProvider.System);
-        PeerNode? node = null;
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.WebHost.UseKestrelHttpsConfiguration();
@@ -114,11 +125,12 @@ internal sealed class PeerNode : IAsyncDisposable
             logger,
             certificateFor: null,
             (TlsMiddleware.Link, connection => node!.Link(connection)),
+            (TlsMiddleware.Hop, connection => node!.Hop(connection)),
             (TlsMiddleware.Relay, relay.ServeAsync))));
         builder.Services.AddSingleton(service).AddGuardedGrpc();
         WebApplication app = builder.Build();
         service.Map(app);
-        node = new PeerNode(app, options ?? new PeerOptions(), identity, mailbox, loggers)
+        node = new PeerNode(app, routes, mailbox, loggers)
         {
             Service = service,
             Relay = relay,
@@ -135,6 +147,7 @@ internal sealed class PeerNode : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await Transport.DisposeAsync();
+        await Routes.DisposeAsync();
         await Relay.DisposeAsync();
         using CancellationTokenSource now = new();
         await now.CancelAsync();

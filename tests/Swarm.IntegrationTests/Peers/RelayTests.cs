@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Peers.Relay;
+using Swarm.Agent.Platform;
 using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Broker;
 using Swarm.IntegrationTests.Security;
@@ -84,6 +85,7 @@ public sealed class RelayTests : TlsTestBase
         hub.Endpoint,
         new IPEndPoint(IPAddress.Loopback, of.Port),
         of.Identity.Credentials,
+        TcpDialer.Direct,
         _log.CreateLogger("relay"),
         TimeProvider.System);
 
