@@ -133,6 +133,9 @@ internal static class InputCodec
             WorkerCodec.Read(WireCheck.Required(wire.WorkerRun.Shape, "a worker's shape"))),
         Kind.Storing => new InputCase.RunStoring(ReadActivity(wire.Storing), ReadAttempt(wire.Storing)),
         Kind.Parked => new InputCase.RunParked(ReadActivity(wire.Parked), ReadAttempt(wire.Parked)),
+        Kind.PathChanged => new InputCase.PathChanged(
+            AgentId.Parse(wire.PathChanged.To),
+            wire.PathChanged.IsUnreachable ? null : [.. wire.PathChanged.Via.Select(AgentId.Parse)]),
         Kind.Held => new InputCase.OutputsHeld(ReadActivity(wire.Held)),
         _ => throw new FormatException("a step is of a kind that this version does not know"),
     };
@@ -189,6 +192,15 @@ internal static class InputCodec
         },
         InputCase.RunStoring run => new V1.RecordedStep { Storing = Write(run.Activity, run.Attempt) },
         InputCase.RunParked run => new V1.RecordedStep { Parked = Write(run.Activity, run.Attempt) },
+        InputCase.PathChanged path => new V1.RecordedStep
+        {
+            PathChanged = new Raw.PathChanged
+            {
+                To = path.To.Text,
+                Via = { path.Via?.Select(agent => agent.Text) ?? [] },
+                IsUnreachable = path.Via is null,
+            },
+        },
         InputCase.OutputsHeld held => new V1.RecordedStep { Held = Write(held.Activity, default) },
         _ => throw Invariant.Unreachable(input),
     };

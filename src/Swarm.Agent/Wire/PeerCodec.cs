@@ -23,6 +23,7 @@ internal static class PeerCodec
             Heartbeat = new Raw.Heartbeat { Number = beat.Number, Folded = beat.AppliedSequence, Echo = beat.Echo },
         },
         MessageCase.Suspected suspected => new PeerEnvelope { Suspected = Write(suspected) },
+        MessageCase.MembershipNews news => new PeerEnvelope { MembershipNews = Write(news) },
         MessageCase.BidSubmitted made => new PeerEnvelope { Bid = BidCodec.Write(made) },
         MessageCase.Proposal proposal => new PeerEnvelope { Proposal = Write(proposal) },
         MessageCase.VoteCast cast => new PeerEnvelope
@@ -65,7 +66,14 @@ internal static class PeerCodec
             WireCheck.NonNegative(envelope.Heartbeat.Echo, "a heartbeat's echo")),
         Kind.Suspected => new MessageCase.Suspected(
             WireCheck.NonNegative(envelope.Suspected.Epoch, "an epoch"),
-            [.. envelope.Suspected.Silent.Select(AgentId.Parse)]),
+            [.. envelope.Suspected.Silent.Select(AgentId.Parse)])
+        {
+            Replaces = WireCheck.NonNegative(envelope.Suspected.Replaces, "a report's number"),
+        },
+        Kind.MembershipNews => new MessageCase.MembershipNews(
+            WireCheck.NonNegative(envelope.MembershipNews.Epoch, "an epoch"),
+            [.. envelope.MembershipNews.Reports.Select(Read)],
+            [.. envelope.MembershipNews.Votes.Select(MembershipCodec.Read)]),
         Kind.Bid => BidCodec.Read(envelope.Bid),
         Kind.Proposal => Read(envelope.Proposal),
         Kind.Vote => new MessageCase.VoteCast(
@@ -88,10 +96,31 @@ internal static class PeerCodec
 
     private static Raw.Suspected Write(MessageCase.Suspected suspected)
     {
-        Raw.Suspected wire = new() { Epoch = suspected.Epoch };
+        Raw.Suspected wire = new() { Epoch = suspected.Epoch, Replaces = suspected.Replaces };
         wire.Silent.AddRange(suspected.Silent.Select(agent => agent.Text));
         return wire;
     }
+
+    private static Raw.MembershipNews Write(MessageCase.MembershipNews news) => new()
+    {
+        Epoch = news.Epoch,
+        Reports = { news.Reports.Select(Write) },
+        Votes = { news.Votes.Select(MembershipCodec.Write) },
+    };
+
+    private static Raw.SignedSuspicion Write(SignedSuspicion report) => new()
+    {
+        Observer = MembershipCodec.Write(report.Observer),
+        Number = report.Number,
+        Silent = { report.Silent.Select(agent => agent.Text) },
+        Signature = UnsafeByteOperations.UnsafeWrap(report.Signature),
+    };
+
+    private static SignedSuspicion Read(Raw.SignedSuspicion wire) => new(
+        MembershipCodec.Read(wire.Observer),
+        WireCheck.NonNegative(wire.Number, "a report's number"),
+        [.. wire.Silent.Select(AgentId.Parse)],
+        WireCheck.Signature(wire.Signature));
 
     private static Raw.Proposal Write(MessageCase.Proposal proposal)
     {

@@ -41,6 +41,8 @@ public abstract record AgentInput
                 changed with { Change = changed.Change with { Signature = Signature } },
             PeerMessage.ViewProposed cut => cut with { Vote = cut.Vote with { Signature = Signature } },
             PeerMessage.RingsVoted rings => rings with { Vote = rings.Vote with { Signature = Signature } },
+            PeerMessage.MembershipNews { Reports: [var own] } news =>
+                news with { Reports = [own with { Signature = Signature }] },
             _ => throw Invariant.Unreachable(Draft),
         };
     }
@@ -95,6 +97,11 @@ public abstract record AgentInput
     /// <param name="Bytes">The bytes transferred.</param>
     /// <param name="Micros">The duration.</param>
     public sealed record TransferMeasured(AgentId Holder, long Bytes, long Micros) : AgentInput;
+
+    /// <summary>The path to a peer has changed. Until the first such input, it is direct.</summary>
+    /// <param name="To">The peer.</param>
+    /// <param name="Via">The forwarders, nearest first; empty if either end dials the other; null for no path.</param>
+    public sealed record PathChanged(AgentId To, IReadOnlyList<AgentId>? Via) : AgentInput;
 
     /// <summary>This agent now holds all outputs of an activity's attempt.</summary>
     public sealed record OutputsHeld(ActivityId Activity) : AgentInput;

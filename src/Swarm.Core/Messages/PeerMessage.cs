@@ -23,7 +23,18 @@ public abstract record PeerMessage
     /// <param name="Silent">
     /// All its silent subjects, sorted by name. Subjects that are not listed are reachable.
     /// </param>
-    public sealed record Suspected(long Epoch, IReadOnlyList<AgentId> Silent) : PeerMessage;
+    public sealed record Suspected(long Epoch, IReadOnlyList<AgentId> Silent) : PeerMessage
+    {
+        /// <summary>The number of the sender's last signed report, which this one replaces; 0 for none.</summary>
+        public long Replaces { get; init; }
+    }
+
+    /// <summary>Signed reports and votes of any members, forwarded together over one link of the rings.</summary>
+    /// <param name="Epoch">The view whose members signed them.</param>
+    /// <param name="Reports">The suspicion reports.</param>
+    /// <param name="Votes">The votes for the next view.</param>
+    public sealed record MembershipNews(
+        long Epoch, IReadOnlyList<SignedSuspicion> Reports, IReadOnlyList<ViewVote> Votes) : PeerMessage;
 
     /// <summary>A bid; see <see cref="Bid"/>.</summary>
     /// <param name="Bid">The bid.</param>

@@ -12,6 +12,7 @@ internal static class Statement
     private const string ChangePurpose = "swarm new ballot";
     private const string CutPurpose = "swarm cut";
     private const string RingPurpose = "swarm rings";
+    private const string SuspicionPurpose = "swarm suspicion";
 
     /// <summary>The digest of a vote. A proposal is signed as its proposer's vote in the first phase.</summary>
     internal static Digest Of(SignedVote vote, Digest swarm) =>
@@ -44,6 +45,19 @@ internal static class Statement
     /// <summary>The digest of a ring vote.</summary>
     internal static Digest Of(RingVote vote, Digest swarm) =>
         new CanonicalBytes(RingPurpose).Add(swarm).Add(vote.Epoch).Add(vote.Rings).Add(vote.Voter).Digest();
+
+    /// <summary>The digest of a suspicion report.</summary>
+    internal static Digest Of(SignedSuspicion report, long epoch, Digest swarm)
+    {
+        CanonicalBytes bytes = new(SuspicionPurpose);
+        bytes.Add(swarm).Add(epoch).Add(report.Number).Add(report.Silent.Count);
+        foreach (AgentId subject in report.Silent)
+        {
+            bytes.Add(subject.Text);
+        }
+
+        return bytes.Add(report.Observer).Digest();
+    }
 
     private static CanonicalBytes Begin(string purpose, Digest swarm, Slot slot) =>
         new CanonicalBytes(purpose).Add(swarm).Add(slot.Epoch).Add(slot.Bucket).Add(slot.Number);

@@ -119,6 +119,15 @@ public static class ProtocolVersion
     /// <summary>An agent's speed is measured only against other agents' runs of the same kind.</summary>
     public const int LikeWork = 20;
 
+    /// <summary>Suspicions and view votes travel over the rings, which avoid pairs without a link.</summary>
+    public const int RingMembership = 21;
+
+    /// <summary>
+    /// Joiners, reported members and silent holders of data are probed. An agent does so whatever version is active,
+    /// except in the replay of an older build's recording.
+    /// </summary>
+    public const int Probes = 21;
+
     /// <summary>The highest version that this build supports.</summary>
-    public const int Latest = 20;
+    public const int Latest = 21;
 }

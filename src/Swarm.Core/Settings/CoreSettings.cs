@@ -174,6 +174,11 @@ public sealed record CoreSettings
     public int RingSteps { get; init; } = 10_000;
 
     /// <summary>
+    /// Whether suspicions and view votes use the rings of a large swarm. Default true; experiments compare with false.
+    /// </summary>
+    public bool GossipsMembership { get; init; } = true;
+
+    /// <summary>
     /// The CA-signed trust list, used if this agent founds the swarm. Default none, in which case user requests need no
     /// signature.
     /// </summary>

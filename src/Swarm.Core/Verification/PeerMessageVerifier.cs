@@ -5,8 +5,8 @@ using Swarm.Core.Views;
 namespace Swarm.Core.Verification;
 
 /// <summary>
-/// Verifies the signatures in a peer message, with the keys of its epoch, before the core sees it. Only votes are
-/// signed; bids, heartbeats and offers are authenticated by their connection.
+/// Verifies the signatures in a peer message, with the keys of its epoch, before the core sees it. Only votes and
+/// forwarded suspicions are signed; bids, heartbeats and offers are authenticated by their connection.
 /// </summary>
 public sealed class PeerMessageVerifier(KeyTable keys, ISignatureVerifier signatures)
 {
@@ -23,8 +23,24 @@ public sealed class PeerMessageVerifier(KeyTable keys, ISignatureVerifier signat
             changed.Change.Slot, _ => changed.Change.Voter == input.From && Verify(changed.Change)),
         PeerMessage.ViewProposed cut => Check(input.From, cut),
         PeerMessage.RingsVoted voted => Check(input.From, voted.Vote),
+        PeerMessage.MembershipNews news => news.Epoch > keys.Epoch ? PeerVerdict.Early
+            : news.Epoch < keys.Epoch ? PeerVerdict.Late
+            : Verify(news) ? PeerVerdict.Pass : PeerVerdict.Forged,
         _ => PeerVerdict.Pass,
     };
+
+    // A correct member forwards only what it has verified, so one invalid item condemns the message. One item of each
+    // kind for each member bounds the work.
+    private bool Verify(PeerMessage.MembershipNews news) =>
+        news.Reports.DistinctBy(report => report.Observer).Count() == news.Reports.Count
+        && news.Votes.DistinctBy(vote => vote.Voter).Count() == news.Votes.Count
+        && news.Reports.All(report => report.Silent.Count <= ObserverRings.Count
+            && IsSignedBy(report.Observer, Statement.Of(report, news.Epoch, keys.Swarm), report.Signature))
+        && news.Votes.All(vote => vote.Epoch == news.Epoch + 1
+            && IsSignedBy(vote.Voter, Statement.Of(vote, keys.Swarm), vote.Signature));
+
+    private bool IsSignedBy(MemberKey member, Digest statement, ReadOnlyMemory<byte> signature) =>
+        keys.KeyOf(member, keys.Epoch) is { } key && signatures.Verify(new SignatureClaim(key, statement, signature));
 
     private PeerVerdict Check(Slot slot, Func<Committee, bool> verify) =>
         slot.Epoch > keys.Epoch ? PeerVerdict.Early

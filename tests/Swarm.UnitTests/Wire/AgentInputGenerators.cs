@@ -30,6 +30,9 @@ internal static class AgentInputGenerators
         LookupCompleted,
         Measured,
         RingsComputed,
+        from peer in ValueGenerators.Agents
+        from via in ValueGenerators.Agents.ArrayOf()
+        select (AgentInput)new AgentInput.PathChanged(peer, via.Length % 3 == 2 ? null : via),
         ValueGenerators.Ints.Select(n => (AgentInput)new AgentInput.PolicyAnswered([n / 3.0, double.NaN], n - 1)),
         ValueGenerators.WorkerOffers.Select(offer => (AgentInput)new AgentInput.WorkersConfigured(offer)),
         ValueGenerators.WorkerOffers.Select(offer => (AgentInput)new AgentInput.WorkerJoined("w", offer.Shapes[0], 9)),

@@ -11,11 +11,11 @@ internal static class PeerMessageGenerators
     internal static Gen<PeerMessage> All { get; } =
         Gen.OneOf(
             Heartbeat, Suspected, BidSubmitted, Proposal, VoteCast, PreparesCollected, BallotChanged, ViewProposed,
-            DataQuery,
-            DataReply, LatencyReport, RingsProposed, RingsVoted, Gossiped);
+            DataQuery, DataReply, LatencyReport, RingsProposed, RingsVoted, Gossiped, MembershipNews);
 
     /// <summary>The messages that carry their sender's signature.</summary>
-    internal static Gen<PeerMessage> Signed => Gen.OneOf(Proposal, VoteCast, BallotChanged, ViewProposed, RingsVoted);
+    internal static Gen<PeerMessage> Signed =>
+        Gen.OneOf(Proposal, VoteCast, BallotChanged, ViewProposed, RingsVoted, MembershipNews);
 
     private static Gen<PeerMessage> Heartbeat =>
         from number in ValueGenerators.Longs
@@ -26,7 +26,16 @@ internal static class PeerMessageGenerators
     private static Gen<PeerMessage> Suspected =>
         from epoch in ValueGenerators.Longs
         from silent in ValueGenerators.Agents.ArrayOf()
-        select (PeerMessage)new PeerMessage.Suspected(epoch, silent);
+        select (PeerMessage)new PeerMessage.Suspected(epoch, silent) { Replaces = epoch / 2 };
+
+    private static Gen<PeerMessage> MembershipNews =>
+        from epoch in ValueGenerators.Longs
+        from observer in ValueGenerators.Keys
+        from silent in ValueGenerators.Agents.ArrayOf()
+        from signature in ValueGenerators.Signatures
+        from votes in ValueGenerators.ViewVotes.ArrayOf()
+        let report = new SignedSuspicion(observer, epoch / 2, silent, signature)
+        select (PeerMessage)new PeerMessage.MembershipNews(epoch, [report], votes);
 
     private static Gen<PeerMessage> BidSubmitted =>
         from slot in ValueGenerators.Slots
