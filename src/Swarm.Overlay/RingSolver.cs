@@ -13,7 +13,10 @@ namespace Swarm.Overlay;
 public static class RingSolver
 {
     /// <summary>Searches for rings, or checks the proposed ones.</summary>
-    public static RingTaskResult Solve(RingTask task)
+    public static RingTaskResult Solve(RingTask task) => Solve(task, null);
+
+    /// <summary>The same, with a builder in place of the search if one is given.</summary>
+    public static RingTaskResult Solve(RingTask task, IOverlayBuilder? builder)
     {
         int rings = RingSet.DefaultCount(task.Rows.Count);
         if (task.Proposal?.ValidateShape(task.Epoch, task.Rows.Count, rings) is { } malformed)
@@ -24,7 +27,7 @@ public static class RingSolver
 
         LatencyMatrix latencies = task.Rows.ToMatrix();
         int bound = LatencyBound.Of(latencies, 2 * rings);
-        RingProposal proposal = task.Proposal ?? Search(task, latencies, rings, bound);
+        RingProposal proposal = task.Proposal ?? Propose(task, builder, latencies, rings, bound);
         int diameter = proposal.Diameter;
         string? problem = task.Proposal is null ? null : Validate(task, task.Proposal, latencies, bound, out diameter);
         return new RingTaskResult(
@@ -48,12 +51,17 @@ public static class RingSolver
         return problem ?? proposal.ValidateClaims(latencies, bound, diameter);
     }
 
-    private static RingProposal Search(RingTask task, LatencyMatrix latencies, int rings, int bound)
+    private static RingProposal Propose(
+        RingTask task, IOverlayBuilder? builder, LatencyMatrix latencies, int rings, int bound)
     {
         Rng rng = new(task.Seed);
-        RingSearch search = task.Start is { } start && start.Count == rings
-            ? new RingSearch(latencies, start, bound, rng) : SearchBuilder.Begin(latencies, rings, rng, bound);
-        search.Run(task.Steps);
+        RingSet start = builder?.BuildRings(latencies, rings, rng)
+            ?? (task.Start?.Count == rings ? task.Start : SearchBuilder.DrawStart(latencies, rings, rng));
+        RingSearch search = new(latencies, RingRepair.Of(start, latencies, task.Rows.IsBroken), bound, rng)
+        {
+            IsBroken = task.Rows.IsBroken,
+        };
+        search.Run(builder is null ? task.Steps : 0);
         return RingProposal.Of(task.Epoch, search.Best, latencies, bound) with { Generation = task.Generation };
     }
 

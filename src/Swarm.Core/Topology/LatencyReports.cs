@@ -14,6 +14,9 @@ public sealed class LatencyReports(IReadOnlyList<int[]?> rows)
     /// <summary>The largest plausible latency: half a second.</summary>
     public const int MaxMicros = 500_000;
 
+    /// <summary>Stands for the latency of a pair in which neither can dial the other.</summary>
+    internal const int NoLink = MaxMicros + 1;
+
     // Two measurements of a path agree if they are within a factor of two or within two milliseconds.
     private const int NearMicros = 2_000;
 
@@ -25,6 +28,13 @@ public sealed class LatencyReports(IReadOnlyList<int[]?> rows)
 
     /// <summary>A member's row; null if it reported none.</summary>
     internal ReadOnlyMemory<int>? Row(int member) => rows[member];
+
+    /// <summary>Whether either member of a pair reports that they have no link.</summary>
+    internal bool IsBroken(int one, int other) => Cell(one, other) == NoLink || Cell(other, one) == NoLink;
+
+    /// <summary>The number of such pairs that are neighbours in some rings.</summary>
+    internal int CountBroken(IReadOnlyList<IReadOnlyList<int>> rings) =>
+        rings.Sum(order => order.Where((node, at) => IsBroken(node, order[(at + 1) % order.Count])).Count());
 
     /// <summary>The indexes of the members whose rows contradict most other measurements of the same paths.</summary>
     public IReadOnlyList<int> Outliers() =>
@@ -114,11 +124,14 @@ public sealed class LatencyReports(IReadOnlyList<int[]?> rows)
         ];
 
         int max = Math.Min(MaxMicros, LatencyMatrix.MaxLatency(Count));
-        return new LatencyMatrix(Count, (a, b) => Math.Clamp(
+        return new LatencyMatrix(Count, (a, b) => IsBroken(a, b) ? max : Math.Clamp(
             known[a, b] > 0 ? known[a, b] : Estimate(known, measured[a], mean, (a, b)), 1, max));
     }
 
-    private int Reported(int from, int to) => rows[from] is { } row && to < row.Length ? row[to] : 0;
+    // A missing link is no measurement, so it neither contradicts one nor makes a forwarder look like a shortcut.
+    private int Reported(int from, int to) => Cell(from, to) is not NoLink and var micros ? micros : 0;
+
+    private int Cell(int from, int to) => rows[from] is { } row && to < row.Length ? row[to] : 0;
 
     private static bool IsNear(int one, int other) =>
         Math.Max(one, other) <= Math.Max(2L * Math.Min(one, other), Math.Min(one, other) + NearMicros);

@@ -1,3 +1,4 @@
+using System.Numerics;
 using Swarm.Core.Primitives;
 using Swarm.Core.Topology;
 
@@ -21,6 +22,22 @@ internal sealed class ChordBuilder : IOverlayBuilder
         OverlayGraph graph = new(latencies, isDirected: false);
         Link(graph, Rings.Random(latencies.Count, rng), rings);
         return new BuiltOverlay(graph, null);
+    }
+
+    /// <summary>
+    /// Makes a ring of each finger. That is exact for an odd number of nodes. Otherwise a finger forms several cycles,
+    /// and one link of each leads to the next cycle instead.
+    /// </summary>
+    public RingSet BuildRings(LatencyMatrix latencies, int rings, Rng rng)
+    {
+        int[] order = Rings.Random(latencies.Count, rng);
+        return new RingSet([.. Enumerable.Range(0, rings).Select(finger => RingOf(1 << finger))]);
+
+        int[] RingOf(int step)
+        {
+            int cycle = order.Length / (int)BigInteger.GreatestCommonDivisor(order.Length, step);
+            return [.. order.Select((_, at) => order[((at * step) + (at / cycle)) % order.Length])];
+        }
     }
 
     /// <summary>Adds the given number of fingers to every node.</summary>

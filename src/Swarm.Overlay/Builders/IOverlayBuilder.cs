@@ -17,4 +17,7 @@ public interface IOverlayBuilder
     /// <param name="rings">The number of rings. A node gets up to twice as many links.</param>
     /// <param name="rng">The source of randomness.</param>
     BuiltOverlay Build(LatencyMatrix latencies, int rings, Rng rng);
+
+    /// <summary>Builds the overlay as rings, which a swarm can install; null if it has no such form.</summary>
+    RingSet? BuildRings(LatencyMatrix latencies, int rings, Rng rng) => Build(latencies, rings, rng).Rings;
 }

@@ -29,7 +29,11 @@ internal sealed class SearchBuilder(int steps) : IOverlayBuilder
     /// </summary>
     internal static RingSearch Begin(LatencyMatrix latencies, int rings, Rng rng, int? bound = null)
     {
-        RingSet start = RingMixBuilder.Draw(latencies, rings, (rings + 1) / 2, rng);
+        RingSet start = DrawStart(latencies, rings, rng);
         return new RingSearch(latencies, start, bound ?? LatencyBound.Of(latencies, 2 * rings), rng);
     }
+
+    /// <summary>Draws the default initial rings.</summary>
+    internal static RingSet DrawStart(LatencyMatrix latencies, int rings, Rng rng) =>
+        RingMixBuilder.Draw(latencies, rings, (rings + 1) / 2, rng);
 }

@@ -38,6 +38,9 @@ public sealed class RingSearch
         UpdateThreshold();
     }
 
+    /// <summary>Whether a pair has no link. No move makes such a pair neighbours.</summary>
+    internal Func<int, int, bool> IsBroken { get; init; } = (_, _) => false;
+
     /// <summary>The best rings so far.</summary>
     public RingSet Best { get; private set; }
 
@@ -134,7 +137,8 @@ public sealed class RingSearch
         {
             ulong bits = _rng.Next();
             int ring = (int)((bits >> 1) % (ulong)_links.Rings);
-            if (_links.MoveAt(ring, x, y, (int)(bits & 1)) is { } move && _links.CostOf(move) < min)
+            if (_links.MoveAt(ring, x, y, (int)(bits & 1)) is { } move && _links.CostOf(move) < min
+                && !IsBroken(move.A, move.C) && !IsBroken(move.B, move.D))
             {
                 (best, min) = (move, _links.CostOf(move));
             }

@@ -21,7 +21,12 @@ internal sealed class LatencySurvey(CoreSettings settings, ReplicatedState state
     private const long ResendMicros = 2_000_000;
     private const long UpdateMicros = 60_000_000;
 
+    // A failed member loses its links too, and has left the view by then.
+    private const long LinkSettleMicros = 5_000_000;
+
     private readonly PeerLatencies _row = new();
+    private readonly HashSet<AgentId> _unlinked = [];
+    private Instant? _linksChangedAt;
     private int[] _targets = [];
     private int[] _reported = [];
     private int _next;
@@ -65,6 +70,15 @@ internal sealed class LatencySurvey(CoreSettings settings, ReplicatedState state
 
     internal void Add(AgentId peer, long roundTripMicros) => _row.Add(peer, roundTripMicros);
 
+    /// <summary>Records whether a peer is reached without a forwarder.</summary>
+    internal void OnPath(AgentId peer, bool isLinked, Instant now)
+    {
+        if (isLinked ? _unlinked.Remove(peer) : _unlinked.Add(peer))
+        {
+            _linksChangedAt ??= now;
+        }
+    }
+
     /// <summary>Sends a report to the committee if one is due.</summary>
     /// <returns>The report, for this agent's own use if it is on the committee; null if none was sent.</returns>
     internal PeerMessage.LatencyReport? Report(Committee committee, MemberKey self, Instant now, Outbox outbox)
@@ -73,7 +87,7 @@ internal sealed class LatencySurvey(CoreSettings settings, ReplicatedState state
         bool isDue = isFirst
             ? Array.TrueForAll(_targets, place => MicrosTo(place) > 0)
                 || now.Since(_beganAt) >= settings.RowsWaitMicros
-            : now.Since(_reportedAt) >= _pauseMicros;
+            : now.Since(_reportedAt) >= _pauseMicros || now.Since(_linksChangedAt ?? now) >= LinkSettleMicros;
         if (!isDue || _targets.Length == 0)
         {
             return null;
@@ -83,8 +97,14 @@ internal sealed class LatencySurvey(CoreSettings settings, ReplicatedState state
         bool isWhole = isFirst || _pauseMicros < UpdateMicros;
         _pauseMicros = isFirst ? ResendMicros : UpdateMicros;
         _reportedAt = now;
+        _linksChangedAt = null;
         _reported = isFirst ? new int[state.View.Members.Count] : _reported;
-        int[] places = [.. _targets.Where(place => MicrosTo(place) > 0 && (isWhole || HasChanged(place)))];
+        int[] places =
+        [
+            .. _targets.Where(place => MicrosTo(place) > 0 && (isWhole || HasChanged(place))).Union(
+                Enumerable.Range(0, _reported.Length).Where(place =>
+                    IsUnlinked(place) ? isWhole || !WasUnlinked(place) : WasUnlinked(place))),
+        ];
         if (places.Length == 0)
         {
             return null;
@@ -104,7 +124,13 @@ internal sealed class LatencySurvey(CoreSettings settings, ReplicatedState state
         return report;
     }
 
-    private int MicrosTo(int place) => _row.MicrosTo(state.View.Members[place].Agent);
+    private int MicrosTo(int place) =>
+        IsUnlinked(place) ? LatencyReports.NoLink : _row.MicrosTo(state.View.Members[place].Agent);
+
+    private bool IsUnlinked(int place) =>
+        state.Views.Protocol >= ProtocolVersion.RingMembership && _unlinked.Contains(state.View.Members[place].Agent);
+
+    private bool WasUnlinked(int place) => _reported[place] == LatencyReports.NoLink;
 
     private bool HasChanged(int place) =>
         Math.Abs(MicrosTo(place) - _reported[place]) > Math.Max(500, _reported[place] / 10);

@@ -30,6 +30,9 @@ internal sealed class OverlayAgreement(CoreSettings settings, ReplicatedState st
     // The timeout after which a choice restarts. It doubles each time.
     private const long FirstTimeoutMicros = 10_000_000;
 
+    // How soon rings with a broken link are searched again. Links that break together then cost one search.
+    private const long RepairMicros = 10_000_000;
+
     // A member that has just started replies slowly, so first measurements disagree. By this time each has been
     // reported twice more.
     internal const long ConfirmMicros = 125_000_000;
@@ -49,6 +52,7 @@ internal sealed class OverlayAgreement(CoreSettings settings, ReplicatedState st
     private Instant? _choiceAt;
     private Instant? _chosenAt;
     private bool _isSearching;
+    private bool _mayBeBroken;
     private int _tries;
 
     /// <summary>The ring committee of the current view.</summary>
@@ -71,6 +75,7 @@ internal sealed class OverlayAgreement(CoreSettings settings, ReplicatedState st
     internal void OnInstalled(Instant now)
     {
         _timeoutMicros = FirstTimeoutMicros;
+        _mayBeBroken = true;
         Restart(now, settings.RingsAgainMicros);
     }
 
@@ -85,9 +90,12 @@ internal sealed class OverlayAgreement(CoreSettings settings, ReplicatedState st
         int[] row = _rows[place] is { } known ? [.. known] : new int[_rows.Length];
         for (int i = 0; i < report.Indexes.Count; i++)
         {
-            if (_measured.Contains(report.Indexes[i]))
+            (int other, int micros) = (report.Indexes[i], report.Micros[i]);
+            if (other >= 0 && other < row.Length)
             {
-                row[report.Indexes[i]] = Math.Clamp(report.Micros[i], 0, LatencyReports.MaxMicros);
+                _mayBeBroken |= micros == LatencyReports.NoLink;
+                row[other] = micros == LatencyReports.NoLink ? micros
+                    : _measured.Contains(other) ? Math.Clamp(micros, 0, LatencyReports.MaxMicros) : 0;
             }
         }
 
@@ -128,7 +136,7 @@ internal sealed class OverlayAgreement(CoreSettings settings, ReplicatedState st
             ReportMisbehaviour(result.By, $"its rings are refused: {result.Problem}", outbox);
         }
 
-        bool isAcceptable = result.Problem.Length == 0 && IsGain(result, isOwn ? 1 : 2);
+        bool isAcceptable = result.Problem.Length == 0 && IsBetter(result, isOwn ? 1 : 2);
         _ballot.Add(result, isAcceptable);
         _choiceAt ??= isAcceptable ? now : null;
         _dueAt = isOwn ? now.Plus(settings.RingsAgainMicros) : _dueAt;
@@ -172,6 +180,13 @@ internal sealed class OverlayAgreement(CoreSettings settings, ReplicatedState st
             Restart(now, NextGeneration == 1 ? 0 : settings.RingsAgainMicros);
         }
 
+        if (_mayBeBroken && _dueAt > now.Plus(RepairMicros) && BrokenLinksInUse > 0)
+        {
+            _dueAt = now.Plus(RepairMicros);
+        }
+
+        // The end of a search sets the time of the next one.
+        _mayBeBroken &= _isSearching;
         if (Rank < Proposers && _own is null && !_isSearching && IsDue(now))
         {
             _isSearching = true;
@@ -230,6 +245,16 @@ internal sealed class OverlayAgreement(CoreSettings settings, ReplicatedState st
         Seed = Rng.Mix(
             state.Views.Swarm.Prefix + ((ulong)state.View.Epoch << 16) + ((ulong)NextGeneration << 4) + (ulong)Rank),
     };
+
+    private int BrokenLinksInUse =>
+        NextGeneration > 1 ? new LatencyReports(_rows).CountBroken(state.Rings.In(state.View).Installed!.Rings) : 0;
+
+    private bool IsBetter(RingTaskResult result, int divisor)
+    {
+        int repaired =
+            NextGeneration > 1 ? BrokenLinksInUse - new LatencyReports(_rows).CountBroken(result.Proposal.Rings) : 0;
+        return repaired > 0 || (repaired == 0 && IsGain(result, divisor));
+    }
 
     private static bool IsGain(RingTaskResult result, int divisor)
     {
