@@ -24,17 +24,21 @@ internal sealed class OverlayManager
         _agreement = new OverlayAgreement(settings, state, appends);
         Survey = new LatencySurvey(settings, state);
         Gossip = new GossipRouter(state, rng);
+        Membership = new MembershipGossip(settings, state);
     }
 
     internal LatencySurvey Survey { get; }
 
     internal GossipRouter Gossip { get; }
 
+    internal MembershipGossip Membership { get; }
+
     /// <summary>Starts a new view.</summary>
     internal void Begin(MemberKey self, Instant now)
     {
         _self = self;
         Gossip.Begin(self);
+        Membership.Begin(self);
         Survey.Begin(self, now);
         _agreement.Begin(self, now);
     }

@@ -105,15 +105,19 @@ public sealed class RingMap
     {
         if (!_parents.TryGetValue(origin, out int[]? parents))
         {
-            _parents[origin] = parents = ShortestPathTree(origin);
+            _parents[origin] = parents = ShortestPathTree(origin, new bool[Rings.Nodes]);
         }
 
         return NeighboursOf(node).Where(next => parents[next] == node && next != origin);
     }
 
-    // Each node's parent in the shortest-path tree, by Bellman-Ford. It takes as many passes as the longest path has
-    // links, and needs no all-pairs matrix.
-    private int[] ShortestPathTree(int origin)
+    /// <summary>
+    /// Each node's parent in the shortest-path tree, by Bellman-Ford. It takes as many passes as the longest path has
+    /// links, and needs no all-pairs matrix.
+    /// </summary>
+    /// <param name="origin">The root. It is its own parent, and that of any node that no path reaches.</param>
+    /// <param name="isAvoided">For each node, whether no path may pass through it.</param>
+    internal int[] ShortestPathTree(int origin, bool[] isAvoided)
     {
         int[] parents = new int[Rings.Nodes];
         int[] distances = new int[Rings.Nodes];
@@ -139,7 +143,8 @@ public sealed class RingMap
 
         bool Relax(int node, int from, int micros)
         {
-            bool isShorter = distances[from] != int.MaxValue && distances[from] + micros < distances[node];
+            bool isShorter =
+                !isAvoided[from] && distances[from] != int.MaxValue && distances[from] + micros < distances[node];
             (distances[node], parents[node]) =
                 isShorter ? (distances[from] + micros, from) : (distances[node], parents[node]);
             return isShorter;
