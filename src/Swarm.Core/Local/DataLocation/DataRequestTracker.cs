@@ -25,6 +25,9 @@ internal sealed class DataRequestTracker(
     // Each of these waits doubles, for 38 s in total, which exceeds the fetcher's own timeout.
     private const int ReadingRounds = 6;
 
+    // Longer than a path takes to move, so that a broken link does not make a result count as lost.
+    private const long RerouteMicros = 8_000_000;
+
     private readonly LikelyHolders _likely = new(state, detector);
     private readonly SortedDictionary<long, PendingRequest> _open = [];
 
@@ -35,7 +38,7 @@ internal sealed class DataRequestTracker(
     internal void Start(DataRequest request, AgentId self, Instant now, Outbox outbox)
     {
         PendingRequest open =
-            new(request) { AskedAt = now, Likely = gossip.IsEnabled ? _likely.Of(request, self, now) : [] };
+            new(request, now) { AskedAt = now, Likely = gossip.IsEnabled ? _likely.Of(request, self, now) : [] };
         _open[request.Number] = open;
         Ask(open, self, outbox);
         Decide(open, self, now, outbox);
@@ -84,7 +87,18 @@ internal sealed class DataRequestTracker(
             if (any || (open.Rounds >= settings.OfferRounds
                 && (reading == ReadingRounds || !IsBeingRead(open, self, now))))
             {
-                Fetch(open, self, outbox);
+                AgentId[] awaited = any ? [] : AwaitedSources(open, self, now);
+                open.AskedAt = now;
+                foreach (AgentId source in awaited)
+                {
+                    outbox.Send(source, new PeerMessage.DataQuery(open.Request with { Producer = null }));
+                }
+
+                if (awaited.Length == 0)
+                {
+                    Fetch(open, self, outbox);
+                }
+
                 continue;
             }
 
@@ -130,7 +144,7 @@ internal sealed class DataRequestTracker(
         bool all = state.View.Members.All(member =>
             member.Agent == self || open.Replies.ContainsKey(member.Agent) || detector.IsLost(member.Agent, now));
         bool any = open.Replies.Values.Any(offer => offer is not null);
-        if (all && (any || open.Rounds >= settings.OfferRounds - 1))
+        if (all && (any || (open.Rounds >= settings.OfferRounds - 1 && AwaitedSources(open, self, now).Length == 0)))
         {
             Fetch(open, self, outbox);
         }
@@ -142,7 +156,8 @@ internal sealed class DataRequestTracker(
         DataOffer[] ranked =
         [
             .. open.Replies.Values.OfType<DataOffer>()
-                .OrderBy(offer => links.MicrosFor(offer.Holder, offer.SizeBytes) * (1 + offer.ActiveTransfers))
+                .OrderBy(offer => links.IsRelayed(offer.Holder))
+                .ThenBy(offer => links.MicrosFor(offer.Holder, offer.SizeBytes) * (1 + offer.ActiveTransfers))
                 .ThenBy(offer => offer.Holder),
         ];
         outbox.Add(new Effect.Fetch(open.Request.Number, ranked) { IsDenied = IsDenied(open, self) });
@@ -152,6 +167,11 @@ internal sealed class DataRequestTracker(
     private bool IsBeingRead(PendingRequest open, AgentId self, Instant now) =>
         !gossip.IsEnabled && NamedAgentsOf(open).Any(
             place => place != self && !open.Replies.ContainsKey(place) && !detector.IsLost(place, now));
+
+    // Only the view shows that a source is gone. This agent's own suspicion may be due to one broken link.
+    private AgentId[] AwaitedSources(PendingRequest open, AgentId self, Instant now) =>
+        settings.Protocol < ProtocolVersion.Probes || now.Since(open.StartedAt) > RerouteMicros ? []
+            : [.. _likely.SourcesOf(open.Request).Where(source => source != self && !open.Replies.ContainsKey(source))];
 
     private AgentId[] NamedAgentsOf(PendingRequest open) => open.Request.At is not { } at ? []
         : [.. state.View.MembersAt(at.Place).Select(one => one.Agent)];
@@ -165,11 +185,13 @@ internal sealed class DataRequestTracker(
     }
 
     /// <summary>A request that is waiting for offers.</summary>
-    private sealed class PendingRequest(DataRequest request)
+    private sealed class PendingRequest(DataRequest request, Instant startedAt)
     {
         internal DataRequest Request { get; } = request;
 
         internal SortedDictionary<AgentId, DataOffer?> Replies { get; } = [];
+
+        internal Instant StartedAt { get; } = startedAt;
 
         internal Instant AskedAt { get; set; }
 

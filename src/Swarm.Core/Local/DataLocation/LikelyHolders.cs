@@ -32,6 +32,12 @@ internal sealed class LikelyHolders(ReplicatedState state, FailureDetector detec
         ];
     }
 
+    /// <summary>The members that the reference names, or the producer's agent if it is a member.</summary>
+    internal IEnumerable<AgentId> SourcesOf(DataRequest need) =>
+        need.At is { } at ? state.View.MembersAt(at.Place).Select(member => member.Agent)
+        : need.Producer is { } made && state.Ledger.Find(made.Campaign) is { } campaign
+            && state.View.Find(campaign.Activities[made.Index].Holder.Agent) is { } holder ? [holder.Agent] : [];
+
     private static List<AgentId> HoldersOf(CampaignRecord campaign, int producer)
     {
         List<AgentId> holders = [campaign.Activities[producer].Holder.Agent];

@@ -17,6 +17,7 @@ internal sealed class LinkTable(long unknownBytesPerSecond)
     private const long MaxMicros = 1L << 40;
 
     private readonly Dictionary<AgentId, LinkEstimate> _from = [];
+    private readonly Dictionary<AgentId, IReadOnlyList<AgentId>> _forwarders = [];
     private readonly LinkEstimate _own = new();
     private long? _slowest;
     private Instant _now;
@@ -43,6 +44,25 @@ internal sealed class LinkTable(long unknownBytesPerSecond)
         link.Add(transfer.Bytes, transfer.Micros, _now);
         _slowest = null;
     }
+
+    /// <summary>Records the forwarders to an agent, and forgets what was measured on another path.</summary>
+    internal void OnPath(AgentId holder, IReadOnlyList<AgentId> via)
+    {
+        _forwarders.Remove(holder, out IReadOnlyList<AgentId>? before);
+        if (via.Count > 0)
+        {
+            _forwarders[holder] = via;
+        }
+
+        if (!via.SequenceEqual(before ?? []))
+        {
+            _from.Remove(holder);
+            _slowest = null;
+        }
+    }
+
+    /// <summary>Whether data from an agent passes through other members.</summary>
+    internal bool IsRelayed(AgentId holder) => _forwarders.ContainsKey(holder);
 
     /// <summary>Advances the time and forgets old samples.</summary>
     internal void Expire(Instant now)
@@ -80,9 +100,9 @@ internal sealed class LinkTable(long unknownBytesPerSecond)
     internal long FlowMicros(AgentId holder, long bytes, bool isOptimistic = false)
     {
         LinkEstimate? link = _from.GetValueOrDefault(holder);
-        long rate = link?.BytesPerSecond ?? unknownBytesPerSecond;
-        return MicrosAt(
-            isOptimistic && link is not { IsConclusive: true } ? Math.Max(rate, unknownBytesPerSecond) : rate, bytes);
+        long assumed = AssumedRate(holder);
+        long rate = link?.BytesPerSecond ?? assumed;
+        return MicrosAt(isOptimistic && link is not { IsConclusive: true } ? Math.Max(rate, assumed) : rate, bytes);
     }
 
     /// <summary>How long some bytes take from here to others, in microseconds; 0 when that is not known.</summary>
@@ -94,6 +114,12 @@ internal sealed class LinkTable(long unknownBytesPerSecond)
         _slowest ??= _from.Values.Min(link => link.BytesPerSecond) ?? long.MaxValue;
         return MicrosAt(Math.Min(_slowest.Value, unknownBytesPerSecond), bytes);
     }
+
+    // Relayed bytes cross one more link for each forwarder, and come no faster than the nearest forwarder's own.
+    private long AssumedRate(AgentId holder) =>
+        !_forwarders.TryGetValue(holder, out IReadOnlyList<AgentId>? via) ? unknownBytesPerSecond : Math.Min(
+            unknownBytesPerSecond / (1 + via.Count),
+            _from.GetValueOrDefault(via[0]) is { IsConclusive: true, BytesPerSecond: { } rate } ? rate : long.MaxValue);
 
     private static long MicrosAt(long bytesPerSecond, long bytes) =>
         (long)Math.Clamp(bytes * 1e6 / Math.Max(1, bytesPerSecond), 0, MaxMicros);

@@ -161,13 +161,16 @@ public sealed class DataRequestTrackerTests
     [InlineData(10, 0, "c")]
     [InlineData(10, 8, "c")]
     [InlineData(10, 10, "b")]
-    public void The_fastest_holder_comes_first(int timesFaster, int transfers, string best)
+    [InlineData(10, 0, "b", true)]
+    public void The_fastest_direct_holder_comes_first(
+        int timesFaster, int transfers, string best, bool isRelayed = false)
     {
         LogBuilder log = new();
         MemberKey[] few = [log.Found("a"), log.Join("b"), log.Join("c")];
         log.Install([few[0]], few);
         AgentId self = few[0].Agent;
         LinkTable links = new(1);
+        links.OnPath(few[2].Agent, isRelayed ? [few[1].Agent] : []);
         links.Add(new AgentInput.TransferMeasured(few[1].Agent, 1 << 20, 1_000_000), self);
         links.Add(new AgentInput.TransferMeasured(few[2].Agent, 1 << 20, 1_000_000 / timesFaster), self);
         DataRequestTracker tracker = CreateTracker(log, links);

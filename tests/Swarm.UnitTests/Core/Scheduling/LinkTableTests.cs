@@ -25,6 +25,26 @@ public sealed class LinkTableTests
     }
 
     [Fact]
+    public void A_relayed_path_costs_more_and_has_its_own_measurements()
+    {
+        AgentId hub = AgentId.Parse("hub");
+        Measure(1000 * Megabyte, 1_000_000);
+
+        _links.OnPath(s_holder, [hub]);
+        Assert.Equal(2_000_000, _links.FlowMicros(s_holder, 100 * Megabyte, isOptimistic: true));
+
+        _links.Add(new AgentInput.TransferMeasured(hub, 10 * Megabyte, 1_000_000), default);
+        Assert.Equal(10_000_000, _links.MicrosFor(s_holder, 100 * Megabyte));
+
+        Measure(5 * Megabyte, 1_000_000);
+        _links.OnPath(s_holder, [hub]);
+        Assert.Equal(20_000_000, _links.MicrosFor(s_holder, 100 * Megabyte));
+
+        _links.OnPath(s_holder, []);
+        Assert.Equal(1_000_000, _links.MicrosFor(s_holder, 100 * Megabyte));
+    }
+
+    [Fact]
     public void A_cold_first_transfer_is_replaced_by_the_next_sample()
     {
         Measure(Megabyte, 1_000_000);
