@@ -40,6 +40,7 @@ public sealed class AgentCore
     private readonly Takeover _takeover;
     private readonly ConsensusReplica _consensus;
     private readonly LinkTable _links;
+    private readonly UnreachableHolders _unreachable;
     private readonly HeldOutputs _held = new();
     private readonly WorkerTable _workers;
     private readonly LocalRunQueue _runs;
@@ -81,11 +82,13 @@ public sealed class AgentCore
         _appends = new AppendTracker(settings);
         _membership = new LocalMembership(settings, self, new Rng(seed), _state, _appends);
         _detector = new FailureDetector(settings);
-        _views = new ViewChanger(settings, _state, _detector, _appends);
+        _overlay = new OverlayManager(settings, _state, _appends, new Rng(~seed));
+        _views = new ViewChanger(settings, _state, _detector, _appends, _overlay.Membership);
         _takeover = new Takeover(settings, _state, _detector, _appends);
         _consensus = new ConsensusReplica(
             _state, new BallotTimeout(settings, _state, _detector), new EvidencePool(settings, _state, _appends));
         _links = new LinkTable(settings.UnknownBytesPerSecond);
+        _unreachable = new UnreachableHolders(_state);
         WorkAuthorizer permit = new(settings, _state);
         _workers = new WorkerTable(settings, _state, _appends, KeptData.Marked);
         _runs = new LocalRunQueue(settings, _state, _appends, permit, _workers);
@@ -95,9 +98,8 @@ public sealed class AgentCore
         _questions = settings.HasCustomPolicy ? new PolicyQuestions(_state) : null;
         _scheduler = new AuctionScheduler(settings, _state, bids, _consensus, _appends, _questions);
         _runUpdater = new RunUpdater(_runs, _orphans, _held, _scheduler);
-        _overlay = new OverlayManager(settings, _state, _appends, new Rng(~seed));
         _dataRequests = new DataRequestTracker(settings, _state, _detector, _links, _overlay.Gossip);
-        _heartbeats = new HeartbeatSender(settings, _detector, _overlay.Survey);
+        _heartbeats = new HeartbeatSender(settings, _detector, _overlay.Survey, _overlay.Membership);
         _noOps = new NoOpEntryWriter(settings, _state, _appends);
         _upgrader = new ProtocolUpgrader(settings, _state, _appends);
         _snapshots = new SnapshotRequester(settings, _state, _appends);
@@ -120,7 +122,7 @@ public sealed class AgentCore
 
     /// <summary>Whether decisions are pending, so that the host should tick more often.</summary>
     public bool IsDeciding =>
-        _dataRequests.IsWaiting || _scheduler.IsActive(_now)
+        _dataRequests.IsWaiting || _scheduler.IsActive(_now) || _overlay.Membership.IsPending
         || _consensus.Open.Any(round => round.WaitingSince is not null);
 
     /// <summary>Whether the agent has finished leaving and the log records it.</summary>
@@ -190,7 +192,7 @@ public sealed class AgentCore
                 _scheduler.Invalidate();
                 break;
             case AgentInput.RunEnded run:
-                _runs.OnEnded(run.Result, now, outbox);
+                _runs.OnEnded(_unreachable.Amend(run.Result, _agent), now, outbox);
                 _scheduler.Invalidate();
                 break;
             case AgentInput.PolicyAnswered answer:
@@ -248,11 +250,27 @@ public sealed class AgentCore
             case AgentInput.TransferMeasured transfer:
                 _links.Add(transfer, _agent);
                 break;
+            case AgentInput.PathChanged path:
+                OnPath(path);
+                break;
             case AgentInput.OutputsHeld outputs:
                 _held.Add(outputs.Activity);
                 break;
             default:
                 throw Invariant.Unreachable(input);
+        }
+    }
+
+    // While a peer has no path, its timeout and its rate remain those of the last one.
+    private void OnPath(AgentInput.PathChanged path)
+    {
+        _overlay.Survey.OnPath(path.To, isLinked: path.Via is [], _now);
+        _unreachable.OnPath(path);
+        if (path.Via is { } via)
+        {
+            _detector.OnPath(path.To, via.Count);
+            _links.OnPath(path.To, via);
+            _scheduler.Invalidate();
         }
     }
 
@@ -283,6 +301,11 @@ public sealed class AgentCore
         if (!_isCaughtUp)
         {
             return;
+        }
+
+        if (_overlay.Membership.IsPending)
+        {
+            _overlay.Membership.Forward(_detector.Reported(_now), _now, outbox);
         }
 
         _membership.StopIfEvicted(outbox);
@@ -339,6 +362,11 @@ public sealed class AgentCore
             case PeerMessage.ViewProposed proposed:
                 _views.OnProposed(peer.From, proposed, _now, outbox);
                 break;
+            case PeerMessage.MembershipNews news:
+                PeerMessage.MembershipNews fresh = _overlay.Membership.Accept(peer.From.Agent, news, _now);
+                _heartbeats.OnForwarded(fresh.Reports, _state, _now);
+                _views.OnForwarded(fresh.Votes, _now);
+                break;
             case PeerMessage.DataQuery needed:
                 outbox.Add(new Effect.LookUpData(peer.From, needed.Request));
                 break;
@@ -387,6 +415,10 @@ public sealed class AgentCore
         if (message is PeerMessage.ViewProposed cut)
         {
             _views.OnSigned(cut, _now, outbox);
+        }
+        else if (message is PeerMessage.MembershipNews own)
+        {
+            _overlay.Membership.Accept(_agent, own, _now);
         }
         else if (message is PeerMessage.RingsVoted voted)
         {

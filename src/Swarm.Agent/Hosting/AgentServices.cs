@@ -66,6 +66,7 @@ public static class AgentServices
         services.AddDeferred<CoreService>();
         services.AddDeferred<CertificateService>();
         services.AddDeferred<RelayService>();
+        services.AddDeferred<PathService>();
         services.AddDeferred<DepartureService>();
         services.AddDeferred<TriggerService>();
         services.AddDeferred<CopyService>();

@@ -1,3 +1,4 @@
+using Swarm.Core.Local.Overlay;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.Settings;
@@ -12,7 +13,12 @@ namespace Swarm.Core.Local.Membership;
 /// </summary>
 internal sealed class FailureDetector(CoreSettings settings)
 {
+    // Each forwarder may have to move its own connection before it can offer a new path.
+    private const long RerouteMicros = 2_500_000;
+    private const int MaxReroutes = 3;
+
     private readonly Dictionary<AgentId, Peer> _peers = [];
+    private readonly Dictionary<AgentId, int> _forwarders = [];
     private readonly SuspicionTracker _suspicions = new(settings);
 
     // One heartbeat interval, plus a margin for differing path latencies.
@@ -92,8 +98,36 @@ internal sealed class FailureDetector(CoreSettings settings)
         _suspicions.OnReport(from.Agent, suspected.Silent, now);
 
     /// <summary>Reports which of this agent's subjects are silent.</summary>
-    internal void SendSuspicions(MemberView view, MemberKey self, Instant now, Outbox outbox) =>
-        _suspicions.SendReport(view, self, agent => IsMissed(agent, now), now, outbox);
+    internal void SendSuspicions(
+        MemberView view, MemberKey self, MembershipGossip gossip, Instant now, Outbox outbox) =>
+        _suspicions.SendReport(view, self, agent => IsMissed(agent, now), now, outbox, gossip);
+
+    /// <inheritdoc cref="SuspicionTracker.Reported"/>
+    internal IEnumerable<AgentId> Reported(Instant now) => _suspicions.Reported(now);
+
+    /// <summary>
+    /// The members that have left a report unanswered for half the timeout. It may not have reached them, so they are
+    /// probed before they count as failed.
+    /// </summary>
+    internal IEnumerable<AgentId> Unanswered(Instant now) => Reported(now).Where(agent =>
+        Math.Min(now.Since(_suspicions.ReportedSince(agent, now) ?? now), SilentMicros(agent, now))
+            > settings.DeadAfterMicros / 2
+        && !_suspicions.IsLost(agent, now));
+
+    /// <summary>Records a new path to a peer. What the old one lost says nothing about it.</summary>
+    internal void OnPath(AgentId agent, int forwarders)
+    {
+        bool wasRelayed = _forwarders.Remove(agent);
+        if (forwarders > 0)
+        {
+            _forwarders[agent] = forwarders;
+        }
+
+        if ((wasRelayed || forwarders > 0) && _peers.TryGetValue(agent, out Peer? relayed))
+        {
+            relayed.Window = new HeartbeatWindow();
+        }
+    }
 
     /// <summary>The observers that need this agent's heartbeats; null if all members do.</summary>
     internal IReadOnlySet<AgentId>? Listeners => _suspicions.Observers.Count == 0 ? null : _suspicions.Observers;
@@ -124,6 +158,7 @@ internal sealed class FailureDetector(CoreSettings settings)
 
             _lastReceivedAt = peer.LastSeen = now;
             peer.IsKnownAlive = true;
+            peer.GraceMicros = Math.Min(MaxReroutes, _forwarders.GetValueOrDefault(from.Agent)) * RerouteMicros;
         }
     }
 
@@ -147,7 +182,10 @@ internal sealed class FailureDetector(CoreSettings settings)
     /// Whether this member has received nothing for the failure timeout. It cannot participate, even if its own
     /// messages arrive. This does not apply to a view of two, in which neither member can remove the other.
     /// </summary>
-    internal bool IsIsolated(Instant now) => _others > 1 && now.Since(_lastReceivedAt) > Health.TimeoutMicros;
+    internal bool IsIsolated(Instant now) =>
+        _others > 1 && now.Since(_lastReceivedAt) - Health.TimeoutMicros is > 0 and var late && IsBeyondGrace(late);
+
+    private bool IsBeyondGrace(long lateMicros) => _peers.Values.All(peer => lateMicros > peer.GraceMicros);
 
     /// <summary>Records a heartbeat. Gaps in the numbers measure message loss from that peer.</summary>
     internal void OnHeartbeat(MemberKey from, long number, Instant now)
@@ -166,6 +204,32 @@ internal sealed class FailureDetector(CoreSettings settings)
             HasInboundLoss = senders > 1 && sparse * 2 > senders;
         }
     }
+
+    /// <summary>Whether this incarnation has answered a heartbeat, which shows that it hears this agent.</summary>
+    internal bool HasAnswered(MemberKey key) => Find(key) is { HasAnswered: true };
+
+    /// <summary>Records a probe; false if the peer has answered already, or was probed with this number.</summary>
+    internal bool TryProbe(MemberKey key, long number)
+    {
+        if (Find(key) is not { HasAnswered: false } peer || peer.LastProbe == number)
+        {
+            return false;
+        }
+
+        peer.LastProbe = number;
+        return true;
+    }
+
+    /// <summary>Records the answer to a heartbeat.</summary>
+    /// <returns>Whether it measures a round trip, which the answer to a repeated heartbeat does not.</returns>
+    internal bool OnAnswer(MemberKey from, long number)
+    {
+        Peer? peer = Find(from);
+        peer?.HasAnswered = true;
+        return number > (peer?.LastProbe ?? 0);
+    }
+
+    private Peer? Find(MemberKey key) => _peers.TryGetValue(key.Agent, out Peer? peer) && peer.Key == key ? peer : null;
 
     /// <summary>Records the round-trip time of a heartbeat.</summary>
     internal void OnRoundTrip(AgentId agent, long micros)
@@ -190,8 +254,9 @@ internal sealed class FailureDetector(CoreSettings settings)
     // own observations.
     private bool IsUnrefuted(AgentId agent, Instant now) =>
         _suspicions.ReportedSince(agent, now) is { } since
-        && now.Since(since) > Health.TimeoutMicros
-        && SilentMicros(agent, now) > Health.TimeoutMicros;
+        && Math.Min(now.Since(since), SilentMicros(agent, now)) - GraceMicros(agent) > Health.TimeoutMicros;
+
+    private long GraceMicros(AgentId agent) => _peers.GetValueOrDefault(agent)?.GraceMicros ?? 0;
 
     // The peers that send this agent heartbeats, which are few in a large swarm; this runs on every heartbeat. An agent
     // that has not yet read the view that admitted it does not know its subjects, and uses the members whose heartbeats
@@ -216,12 +281,12 @@ internal sealed class FailureDetector(CoreSettings settings)
     // Members that fail together were last seen at different times. Once one is missed, those that have been silent for
     // nearly as long are missed too, so that one view removes them all.
     private bool IsSilent(AgentId agent, Instant now) =>
-        SilentMicros(agent, now) is var silent
+        SilentMicros(agent, now) - GraceMicros(agent) is var silent
         && (silent > Health.TimeoutMicros
             || (silent > Health.TimeoutMicros - _correlationMicros && IsAnyPeerMissed(now)));
 
     private bool IsAnyPeerMissed(Instant now) => _suspicions.IsMesh
-        ? _peers.Values.Any(peer => peer.IsMember && now.Since(peer.LastSeen) > Health.TimeoutMicros)
+        ? _peers.Values.Any(peer => peer.IsMember && now.Since(peer.LastSeen) - peer.GraceMicros > Health.TimeoutMicros)
         : !_suspicions.IsQuiet(now);
 
     /// <summary>The time since a peer's last message; 0 if it is not monitored.</summary>
@@ -249,6 +314,16 @@ internal sealed class FailureDetector(CoreSettings settings)
         internal bool IsMember { get; set; }
 
         internal bool IsKnownAlive { get; set; }
+
+        internal bool HasAnswered { get; set; }
+
+        internal long LastProbe { get; set; }
+
+        /// <summary>
+        /// The extra time for a reroute. It follows the path at the last message, so that the search for a path to a
+        /// dead neighbour does not delay its removal.
+        /// </summary>
+        internal long GraceMicros { get; set; }
 
         internal HeartbeatWindow Window { get; set; } = new();
 

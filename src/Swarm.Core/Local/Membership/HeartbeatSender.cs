@@ -12,7 +12,8 @@ namespace Swarm.Core.Local.Membership;
 /// members. In a large one they go to this agent's observers, its fellow committee members and the next targets of the
 /// latency survey. When there are many joiners, each sends only to the members, which admit it.
 /// </summary>
-internal sealed class HeartbeatSender(CoreSettings settings, FailureDetector detector, LatencySurvey survey)
+internal sealed class HeartbeatSender(
+    CoreSettings settings, FailureDetector detector, LatencySurvey survey, MembershipGossip gossip)
 {
     private const int MaxOpen = 64;
 
@@ -23,6 +24,9 @@ internal sealed class HeartbeatSender(CoreSettings settings, FailureDetector det
     private Instant _dueAt;
     private Instant _lastSentAt;
     private long _number;
+    private bool _isVoter;
+
+    private bool Probes => settings.Protocol >= ProtocolVersion.Probes;
 
     /// <summary>Sends the next heartbeat at the next tick, because a joiner appeared.</summary>
     internal void SendSoon() => _dueAt = default;
@@ -35,7 +39,8 @@ internal sealed class HeartbeatSender(CoreSettings settings, FailureDetector det
             return;
         }
 
-        detector.SendSuspicions(state.View, self, now, outbox);
+        _isVoter = state.Views.IsVoter(self.Agent);
+        detector.SendSuspicions(state.View, self, gossip, now, outbox);
         if (now < _dueAt)
         {
             return;
@@ -63,7 +68,8 @@ internal sealed class HeartbeatSender(CoreSettings settings, FailureDetector det
         }
 
         PeerMessage.Heartbeat beat = new(_number, state.AppliedSequence, 0);
-        foreach (AgentId agent in RecipientsIn(state, self).Where(agent => agent != self.Agent))
+        IEnumerable<AgentId> probed = Probes ? detector.Unanswered(now) : [];
+        foreach (AgentId agent in RecipientsIn(state, self).Union(probed).Where(agent => agent != self.Agent))
         {
             outbox.Send(agent, beat);
         }
@@ -86,12 +92,26 @@ internal sealed class HeartbeatSender(CoreSettings settings, FailureDetector det
         && suspected.Silent.Count <= ObserverRings.Count
         && suspected.Silent.All(agent => state.View.Find(agent) is not null);
 
+    /// <summary>Handles the new reports that came over the rings. They do not show that an observer is alive.</summary>
+    internal void OnForwarded(IEnumerable<SignedSuspicion> reports, ReplicatedState state, Instant now)
+    {
+        foreach (SignedSuspicion report in reports)
+        {
+            PeerMessage.Suspected suspected = new(state.View.Epoch, report.Silent);
+            if (IsValidReport(report.Observer, suspected, state))
+            {
+                detector.OnSuspected(report.Observer, suspected, now);
+            }
+        }
+    }
+
     /// <summary>Handles a heartbeat, a heartbeat reply or a suspicion report.</summary>
     internal void OnMessage(AgentInput.Peer peer, ReplicatedState state, Instant now, Outbox outbox)
     {
         if (peer.Message is PeerMessage.Suspected suspected)
         {
-            if (suspected.Epoch == state.View.Epoch && IsValidReport(peer.From, suspected, state))
+            if (suspected.Epoch == state.View.Epoch && IsValidReport(peer.From, suspected, state)
+                && gossip.TryReplace(peer.From, suspected))
             {
                 detector.OnSuspected(peer.From, suspected, now);
             }
@@ -102,13 +122,24 @@ internal sealed class HeartbeatSender(CoreSettings settings, FailureDetector det
             if (!detector.HasInboundLoss)
             {
                 outbox.Send(peer.From.Agent, new PeerMessage.Heartbeat(0, state.AppliedSequence, beat.Number));
+                ProbeIfJoining(peer.From, state, outbox);
             }
         }
-        else if (peer.Message is PeerMessage.Heartbeat reply && _sent.TryGetValue(reply.Echo, out Instant sent))
+        else if (peer.Message is PeerMessage.Heartbeat reply && _sent.TryGetValue(reply.Echo, out Instant sent)
+            && detector.OnAnswer(peer.From, reply.Echo))
         {
             long roundTripMicros = Math.Max(1, now.Since(sent));
             detector.OnRoundTrip(peer.From.Agent, roundTripMicros);
             survey.Add(peer.From.Agent, roundTripMicros);
+        }
+    }
+
+    // The probe repeats the last heartbeat, because a new number would look like a loss to the other recipients.
+    private void ProbeIfJoining(MemberKey peer, ReplicatedState state, Outbox outbox)
+    {
+        if (Probes && _isVoter && !state.Views.IsVoter(peer.Agent) && detector.TryProbe(peer, _number))
+        {
+            outbox.Send(peer.Agent, new PeerMessage.Heartbeat(_number, state.AppliedSequence, 0));
         }
     }
 }

@@ -1,3 +1,4 @@
+using Swarm.Core.Local.Overlay;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.Settings;
@@ -24,6 +25,7 @@ internal sealed class SuspicionTracker(CoreSettings settings)
     private Instant _lastSentAt = new(long.MinValue / 2);
     private AgentId[] _lastReported = [];
     private bool _isSelfReported;
+    private Instant _onRingsUntil;
 
     // Caches the last result, because many members are queried at the same instant and the fixpoint is expensive.
     private HashSet<AgentId>? _suspects;
@@ -85,27 +87,49 @@ internal sealed class SuspicionTracker(CoreSettings settings)
 
     /// <summary>
     /// Broadcasts this agent's silent subjects when they change, and periodically. An agent that was itself reported
-    /// also broadcasts, to show that it is alive.
+    /// also broadcasts, to show that it is alive. New suspicions go over the rings at first. Everything else goes
+    /// directly, so that no forwarder can withhold it.
     /// </summary>
-    internal void SendReport(MemberView view, MemberKey self, Func<AgentId, bool> isSilent, Instant now, Outbox outbox)
+    internal void SendReport(
+        MemberView view, MemberKey self, Func<AgentId, bool> isSilent, Instant now, Outbox outbox,
+        MembershipGossip? gossip = null)
     {
         AgentId[] silent = [.. Subjects.Where(isSilent)];
         bool isSame = silent.SequenceEqual(_lastReported);
-        if (isSame && !_isSelfReported && (silent.Length == 0 || now.Since(_lastSentAt) < settings.RepeatMicros))
+        bool isRepeatDue = silent.Length > 0 && now.Since(_lastSentAt) >= settings.RepeatMicros && now >= _onRingsUntil;
+        if (isSame && !_isSelfReported && !isRepeatDue)
         {
             return;
+        }
+
+        if (gossip is not { IsEnabled: true } || _isSelfReported || _lastReported.Except(silent).Any())
+        {
+            _onRingsUntil = now;
+        }
+        else if (_lastReported.Length == 0)
+        {
+            _onRingsUntil = now.Plus(MembershipGossip.FallbackMicros);
         }
 
         _isSelfReported = false;
         _lastReported = silent;
         _lastSentAt = now;
         OnReport(self.Agent, silent, now);
-        PeerMessage.Suspected suspected = new(view.Epoch, silent);
+        if (now < _onRingsUntil)
+        {
+            gossip!.Spread(silent, outbox);
+            return;
+        }
+
+        PeerMessage.Suspected suspected = new(view.Epoch, silent) { Replaces = gossip?.LastNumber ?? 0 };
         foreach (Member member in view.Members.Where(member => member.Agent != self.Agent))
         {
             outbox.Send(member.Agent, suspected);
         }
     }
+
+    /// <summary>The members that at least one observer reports, sorted by name.</summary>
+    internal IEnumerable<AgentId> Reported(Instant now) => _reports.Keys.Where(subject => ReportsOf(subject, now) > 0);
 
     /// <summary>Whether most of a member's live observers report it.</summary>
     internal bool IsLost(AgentId subject, Instant now) =>

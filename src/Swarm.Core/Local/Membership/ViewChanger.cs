@@ -1,4 +1,5 @@
 using Swarm.Core.Local.Appends;
+using Swarm.Core.Local.Overlay;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.Settings;
@@ -12,7 +13,8 @@ namespace Swarm.Core.Local.Membership;
 /// proposals may circulate; the first valid one in the log wins.
 /// </summary>
 internal sealed class ViewChanger(
-    CoreSettings settings, ReplicatedState state, FailureDetector detector, AppendTracker appends)
+    CoreSettings settings, ReplicatedState state, FailureDetector detector, AppendTracker appends,
+    MembershipGossip gossip)
 {
     private const int KeptVotes = 4;
     private const int InitialFanout = 4;
@@ -30,7 +32,7 @@ internal sealed class ViewChanger(
     private Digest _digest;
     private int _fanout;
     private Instant _evaluatedAt = new(long.MinValue / 2);
-    private Instant _lastSentAt;
+    private Instant _repeatAt;
     private Instant _agreedAt;
     private Instant _claimedAt = new(long.MinValue / 2);
     private Digest _agreed;
@@ -91,13 +93,30 @@ internal sealed class ViewChanger(
         }
     }
 
+    /// <summary>Stores the new votes that came over the rings.</summary>
+    internal void OnForwarded(IEnumerable<ViewVote> votes, Instant now)
+    {
+        foreach (ViewVote vote in votes.Where(vote => state.Views.Roster.IsNewest(vote.Voter)))
+        {
+            AddVote(vote, now);
+        }
+    }
+
     /// <summary>Counts and sends this member's own vote once it is signed.</summary>
     internal void OnSigned(PeerMessage.ViewProposed proposed, Instant now, Outbox outbox)
     {
         if (proposed.Vote.Epoch == state.View.Epoch + 1 && proposed.Vote.Voter == _self)
         {
             AddVote(proposed.Vote, now);
-            SendVote(proposed, outbox);
+            if (gossip.TrySpread(proposed.Vote, now))
+            {
+                _repeatAt = now.Plus(MembershipGossip.FallbackMicros);
+            }
+            else
+            {
+                SendVote(proposed, outbox);
+            }
+
             Work(now, outbox);
         }
     }
@@ -199,12 +218,17 @@ internal sealed class ViewChanger(
         state.Views.Bans.GetEvictionReason(member.Agent) is null
         && (member.Key == _self
             || (state.View.Has(member.Key) ? !detector.IsLost(member.Agent, now)
-                : detector.IsAlive(member.Key, now)));
+                : detector.IsAlive(member.Key, now) && CanHear(member)));
+
+    // A joiner that cannot hear would count towards quorums and never vote. A restarted member counts already.
+    private bool CanHear(Member joiner) =>
+        detector.HasAnswered(joiner.Key) || state.Views.IsVoter(joiner.Agent)
+        || settings.Protocol < ProtocolVersion.Probes;
 
     private void Propose(MemberView wanted, Instant now, Outbox outbox)
     {
         bool isNew = _wanted is null || !IsSame(_wanted, wanted);
-        if (!isNew && now.Since(_lastSentAt) < settings.RepeatMicros)
+        if (!isNew && now < _repeatAt)
         {
             return;
         }
@@ -216,7 +240,7 @@ internal sealed class ViewChanger(
             _fanout = state.View.Members.Count <= ObserverRings.MaxMeshSize ? int.MaxValue : InitialFanout;
         }
 
-        _lastSentAt = now;
+        _repeatAt = now.Plus(settings.RepeatMicros);
         if (OwnVote is { } own)
         {
             _fanout = (int)Math.Min(int.MaxValue, 2L * _fanout);

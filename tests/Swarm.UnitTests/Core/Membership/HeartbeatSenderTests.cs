@@ -23,7 +23,9 @@ public sealed class HeartbeatSenderTests
         _self = _log.Gather(Members)[0];
         _detector = new FailureDetector(_log.Settings);
         _detector.Watch(_log.State.View.Members.Skip(1), _log.State.View, _self, new Instant(0));
-        _heartbeats = new HeartbeatSender(_log.Settings, _detector, new LatencySurvey(_log.Settings, _log.State));
+        _heartbeats = new HeartbeatSender(
+            _log.Settings, _detector, new LatencySurvey(_log.Settings, _log.State),
+            new MembershipGossip(_log.Settings, _log.State));
     }
 
     [Fact]
