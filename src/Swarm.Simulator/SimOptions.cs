@@ -1,6 +1,7 @@
 using Swarm.Core.Messages;
 using Swarm.Core.Policies;
 using Swarm.Core.Views;
+using Swarm.Overlay.Builders;
 using Swarm.Simulation.Faults;
 
 namespace Swarm.Simulation;
@@ -40,6 +41,15 @@ public sealed record SimOptions
 
     /// <summary>The number of moves in a ring search; real agents use ten times as many.</summary>
     public int RingSteps { get; init; } = 1_000;
+
+    /// <summary>Builds the rings in place of that search; may be null.</summary>
+    internal IOverlayBuilder? RingBuilder { get; init; }
+
+    /// <summary>Whether suspicions and view votes use the rings.</summary>
+    internal bool GossipsMembership { get; init; } = true;
+
+    /// <summary>Whether single links break and firewalls appear, beside the other faults.</summary>
+    public bool BreaksLinks { get; init; }
 
     /// <summary>A bag of independent activities instead of random campaigns; may be null.</summary>
     public SimBag? Bag { get; init; }

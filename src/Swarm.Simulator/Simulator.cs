@@ -33,7 +33,8 @@ public sealed class Simulator
             + (options.Protocol != Core.Primitives.ProtocolVersion.Latest ? $" --protocol {options.Protocol}" : "")
             + (options.IsTriggering ? " --triggers" : "") + (options.IsRemaking ? " --remakes" : "")
             + (options.HasSurvivors ? " --survivors" : "") + (options.HasRetention ? " --retention" : "")
-            + (options.Workers > 0 ? " --workers" : "") + (options.HasLeases ? " --leases" : "");
+            + (options.Workers > 0 ? " --workers" : "") + (options.HasLeases ? " --leases" : "")
+            + (options.BreaksLinks ? " --links" : "");
 
         // Failing inputs leave little to reuse, so one agent may have to run every resumed campaign in full.
         _graceMicros = options is { HasSurvivors: true, IsResuming: true } ? 360_000_000 : 120_000_000;
@@ -43,6 +44,7 @@ public sealed class Simulator
         _monitor.Attach(_world);
         Plan = options.Plan ?? FaultPlan.Draw(SimWorld.Stream(seed, 8), _world.Map, options.Scale.MinFaultKinds);
         Plan = options.IsUpgrading ? RollingUpgrade.AddTo(Plan, SimWorld.Stream(seed, 11), Agents) : Plan;
+        Plan = options.BreaksLinks ? RoutedFaults.AddTo(Plan, SimWorld.Stream(seed, 13), Agents) : Plan;
         Plan = options.Keep is { } keep ? Plan.Keeping(keep) : Plan;
     }
 

@@ -49,6 +49,7 @@ internal static class TraceFormat
         PeerMessage.Heartbeat { Echo: 0 } beat => $"heartbeat {beat.Number}, applied up to {beat.AppliedSequence}",
         PeerMessage.Heartbeat beat => $"reply to heartbeat {beat.Echo}, applied up to {beat.AppliedSequence}",
         PeerMessage.Suspected { Silent: var silent } => $"suspect {string.Join(", ", silent)}",
+        PeerMessage.MembershipNews news => $"forward {news.Reports.Count} suspicions and {news.Votes.Count} view votes",
         PeerMessage.BidSubmitted { Bid: var bid, IsPassedOver: var isPassedOver } =>
             $"{(isPassedOver ? "passed over: " : "")}bid {bid.Number} for {bid.Items.Count} in bucket "
             + $"{bid.Epoch}.{bid.Bucket}, room for {bid.BudgetMilliCores} millicores, basis {bid.Basis}",

@@ -79,6 +79,13 @@ internal sealed class SimFetches(SimRuns runs, SimClock clock, SimNetwork networ
                 Transfer(holder, process, need.Staging, need.Producer);
                 return;
             }
+
+            // The path broke after the offer, which counts as a broken transfer.
+            if (holder.IsUp && network.Routes.Find(process.Agent.Index, holder.Index) is not null)
+            {
+                Request(process, need.Staging, need.Producer);
+                return;
+            }
         }
 
         ErrorCode code = need.Staging.Order.Inputs[need.Producer].Holder.IsSite

@@ -6,6 +6,9 @@ internal sealed class SimLink
     /// <summary>How many faults cut it.</summary>
     internal int Cuts { get; set; }
 
+    /// <summary>How many faults keep its sender from dialing, which <see cref="SimRoutes"/> works around.</summary>
+    internal int Blocks { get; set; }
+
     /// <summary>Its loss rate in permille, on top of the network's.</summary>
     internal int LossPermille { get; set; }
 

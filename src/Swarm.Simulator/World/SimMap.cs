@@ -59,6 +59,9 @@ internal sealed class SimMap
     /// <summary>How long one message takes from one agent to another.</summary>
     internal long LatencyMicros(int from, int to, Rng rng) => Between(_sites[from], _sites[to], rng);
 
+    /// <summary>The same without jitter.</summary>
+    internal long LeastMicros(int from, int to) => 50 + (IsWide ? SiteMicros(_sites[from], _sites[to]) : 0);
+
     /// <summary>How long one message takes from an agent to the broker, or back.</summary>
     internal long BrokerMicros(int agent, Rng rng) =>
         Between(_sites[agent], BrokerSite, rng) + ExtraBrokerMicros[agent];

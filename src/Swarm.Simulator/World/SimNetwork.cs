@@ -25,6 +25,9 @@ internal sealed class SimNetwork
         }
     }
 
+    /// <summary>The paths of the pairs that cannot dial each other.</summary>
+    internal required SimRoutes Routes { get; init; }
+
     /// <summary>How many of a thousand messages are lost on every link.</summary>
     internal int LossPermille { get; set; }
 
@@ -48,10 +51,10 @@ internal sealed class SimNetwork
 
     /// <summary>Whether messages can pass in both directions.</summary>
     internal bool IsOpen(int one, int other) =>
-        one == other || (_links[one, other].Cuts == 0 && _links[other, one].Cuts == 0);
+        one == other || (!IsCut(one, other) && !IsCut(other, one));
 
     internal long RoundTripMicros(int one, int other) =>
-        LatencyMicros(one, other, _links[one, other]) + LatencyMicros(other, one, _links[other, one]);
+        PathMicros(one, other) + PathMicros(other, one);
 
     /// <summary>Delivers a message, subject to the active faults.</summary>
     internal void Send(int from, int to, PeerMessage message, Action arrive)
@@ -61,8 +64,8 @@ internal sealed class SimNetwork
             or PeerMessage.PreparesCollected or PeerMessage.BallotChanged ? 1 : 0;
         SimLink link = _links[from, to];
         link.Sent++;
-        int loss = Math.Min(MostLossPermille, LossPermille + link.LossPermille);
-        if (link.Cuts > 0 || _rng.Below(1000) < loss)
+        int loss = Math.Min(MostLossPermille, LossPermille + PathLossPermille(from, to));
+        if (IsCut(from, to) || _rng.Below(1000) < loss)
         {
             link.Dropped++;
             return;
@@ -71,11 +74,22 @@ internal sealed class SimNetwork
         int copies = _rng.Below(1000) < DuplicatePermille ? 2 : 1;
         for (int i = 0; i < copies; i++)
         {
-            long delay = LatencyMicros(from, to, link);
+            long delay = PathMicros(from, to);
             long held = Math.Max(0, link.HeldUntil - _clock.Now);
             _clock.After(Math.Max(delay, held), arrive);
         }
     }
+
+    private bool IsCut(int from, int to) =>
+        _links[from, to].Cuts > 0 || (Routes.Find(from, to) is { } route && !Routes.Works(route));
+
+    private int PathLossPermille(int from, int to) => Routes.Find(from, to)?.Hops is { } hops
+        ? hops.Zip(hops.Skip(1), (one, next) => _links[one, next].LossPermille).Sum()
+        : _links[from, to].LossPermille;
+
+    private long PathMicros(int from, int to) => Routes.Find(from, to)?.Hops is { } hops
+        ? hops.Zip(hops.Skip(1), (one, next) => LatencyMicros(one, next, _links[one, next])).Sum()
+        : LatencyMicros(from, to, _links[from, to]);
 
     private long LatencyMicros(int from, int to, SimLink link) =>
         _map.LatencyMicros(from, to, _rng) + ExtraMicros + link.ExtraMicros

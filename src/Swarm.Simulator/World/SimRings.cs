@@ -1,5 +1,6 @@
 using Swarm.Core.Messages;
 using Swarm.Overlay;
+using Swarm.Overlay.Builders;
 
 namespace Swarm.Simulation.World;
 
@@ -7,14 +8,28 @@ namespace Swarm.Simulation.World;
 /// Computes ring tasks for the agents. Committee members mostly evaluate a proposal on the same latencies, so results
 /// are cached.
 /// </summary>
-internal sealed class SimRings
+/// <param name="builder">Replaces the search; null for none. All proposers then get the same rings.</param>
+internal sealed class SimRings(IOverlayBuilder? builder)
 {
     private const int CacheSize = 3;
 
     private readonly Queue<(RingTask Task, RingTaskResult Finding)> _cache = [];
+    private (RingTask Task, RingProposal Rings)? _built;
 
     internal RingTaskResult Finish(RingTask task)
     {
+        if (builder is not null && task.Proposal is null)
+        {
+            // A proposer that asks again has started another search.
+            if (_built is not ({ } first, _) || first.By == task.By
+                || (first.Epoch, first.Generation) != (task.Epoch, task.Generation))
+            {
+                _built = (task, RingSolver.Solve(task, builder).Proposal);
+            }
+
+            task = task with { Proposal = _built.Value.Rings };
+        }
+
         foreach ((RingTask other, RingTaskResult known) in _cache)
         {
             if (IsSame(task, other))

@@ -46,7 +46,8 @@ internal sealed class SimWorld
 
     // Shared, since processes step one at a time and separate outboxes would each keep their peak capacity.
     private readonly Outbox _outbox = new();
-    private readonly SimRings _rings = new();
+    private readonly SimRings _rings;
+    private readonly bool _gossipsMembership;
     private SharedVerifier? _verifier;
 
     internal SimWorld(ulong seed, SimOptions options, InvariantMonitor monitor)
@@ -76,6 +77,8 @@ internal sealed class SimWorld
         _busyTickMicros = options.BusyTickMicros ?? drawn;
         _maxBatch = options.Bag?.MaxBatch ?? Batch.MaxItems;
         _ringSteps = options.RingSteps;
+        _rings = new SimRings(options.RingBuilder);
+        _gossipsMembership = options.GossipsMembership;
         _hasRealId = options.HasRealId;
         HasLeases = options.HasLeases;
         _policy = options.Policy;
@@ -102,7 +105,7 @@ internal sealed class SimWorld
                 MaxReleases = options.MaxReleases,
             },
         };
-        Network = new SimNetwork(Clock, Map, Stream(seed, 3));
+        Network = new SimNetwork(Clock, Map, Stream(seed, 3)) { Routes = new SimRoutes(this, Stream(seed, 12)) };
         EventLog = new SimEventLog(Clock, Map, Stream(seed, 4))
         {
             OnStored = OnStored,
@@ -143,6 +146,9 @@ internal sealed class SimWorld
     internal SimTriggers? Triggers { get; }
 
     internal InvariantMonitor Monitor { get; }
+
+    /// <summary>Measures view changes from when it is set; may be null.</summary>
+    internal MembershipTraffic? Traffic { get; set; }
 
     internal ISimSigner Signer { get; }
 
@@ -200,6 +206,7 @@ internal sealed class SimWorld
             MaxBatch = _maxBatch,
             Protocol = agent.Protocol,
             RingSteps = _ringSteps,
+            GossipsMembership = _gossipsMembership,
             SnapshotWork = Snapshots?.Work ?? 0,
             SnapshotIdleMicros = 500_000,
         };
@@ -224,6 +231,7 @@ internal sealed class SimWorld
             process.Post(new AgentInput.SnapshotLoaded(start));
         }
 
+        Network.Routes.OnStarted(process);
         EventLog.Read(process);
     }
 
@@ -351,6 +359,7 @@ internal sealed class SimWorld
     private void Do(SimProcess process, Effect effect)
     {
         Monitor.Overlay.OnEffect(process, effect, Clock.Now);
+        Traffic?.OnEffect(process, effect, Clock.Now);
         switch (effect)
         {
             case Effect.Send send:
