@@ -23,6 +23,7 @@ using Swarm.Simulation.Sites;
 //   --retention                                                                pins, and a changing retention
 //   --workers                                                                  workers that come and go
 //   --leases                                                                   leases, and programs that survive
+//   --links                                                                    broken links and firewalls
 //   --survivors                                                                optional inputs, failures and retries
 //   --triggers                                                                 triggers, fired carelessly by all agents
 //   --policy NAME                                                              use another scheduling policy
@@ -38,6 +39,7 @@ using Swarm.Simulation.Sites;
 //   leases                                                                     long work through each kind of outage
 //   waits                                                                      many activities, and a server is down
 //   healing [--seeds N]                                                        the end of a total partition
+//   network [--only NAME] [--seeds N]                                          reroutes, and membership on the rings
 //   takeover [--seeds N]                                                       joiners without any live member
 //   membership [--agents N] [--seed S] [--only FAULT] [--trace]                joins and removals
 //   rival [--from N] [--schedules M] [--calm]                                  live-majority baseline, same networks
@@ -60,6 +62,7 @@ try
         ["leases"] => LeaseCommand.Run(Console.WriteLine),
         ["waits"] => WaitCommand.Run(Console.WriteLine),
         ["healing", .. string[] rest] => HealingCommand.Run(rest, Console.WriteLine),
+        ["network", .. string[] rest] => NetworkCommand.Run(rest, Console.WriteLine),
         ["takeover", .. string[] rest] => TakeoverCommand.Run(rest, Console.WriteLine),
         ["membership", .. string[] rest] => MembershipCommand.Run(rest, Console.WriteLine),
         ["rival", .. string[] rest] => BaselineCommand.Run(rest, Console.WriteLine),

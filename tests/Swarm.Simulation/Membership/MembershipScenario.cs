@@ -28,7 +28,40 @@ public sealed class MembershipScenario(ulong seed, int agents)
     /// <summary>The number of loss claims in the log.</summary>
     public int LossClaims => World.EventLog.Entries.Count(entry => entry.Event is LogEntry.LossClaimed);
 
-    private SimWorld World => _swarm.World;
+    internal SimWorld World => _swarm.World;
+
+    /// <summary>Starts the first agents, and waits until they are members and have agreed on rings.</summary>
+    internal static MembershipScenario Formed(ulong seed, int members, int joiners = 0)
+    {
+        MembershipScenario scenario = new(seed, members + joiners);
+        scenario.Start(..members);
+        scenario.Settle();
+        scenario.Rest(7_000_000);
+        return scenario;
+    }
+
+    /// <exception cref="SimulationException">The condition does not hold.</exception>
+    internal void Require(bool condition, string otherwise)
+    {
+        if (!condition)
+        {
+            throw World.Monitor.Violation(otherwise);
+        }
+    }
+
+    /// <summary>Requires that the view stays as it is for some time.</summary>
+    internal void RequireNoView(long micros)
+    {
+        Rest(micros);
+        Require(_swarm.Views.Count == _views, $"{_swarm.Views.Count - _views} needless views were installed");
+    }
+
+    /// <summary>Requires that one view settles the membership in time.</summary>
+    internal void RequireOneView(long withinMicros)
+    {
+        int views = Settle();
+        Require(views == 1 && TookMicros <= withinMicros, $"it took {views} views and {TookMicros / 1000} ms");
+    }
 
     /// <summary>Starts agents, all in one moment.</summary>
     public void Start(Range which)

@@ -9,6 +9,7 @@ internal static class RunCommand
     [
         "--small", "--trace", "--words", "--shrink", "--first", "--real", "--upgrade", "--resume", "--checkpoints",
         "--policies", "--dynamic", "--triggers", "--remakes", "--survivors", "--retention", "--workers", "--leases",
+        "--links",
     ];
 
     private static readonly string[] s_options =
@@ -34,6 +35,7 @@ internal static class RunCommand
             HasRetention = arguments.Has("--retention"),
             Workers = arguments.Has("--workers") ? 3 : 0,
             HasLeases = arguments.Has("--leases"),
+            BreaksLinks = arguments.Has("--links"),
             HasSurvivors = arguments.Has("--survivors"),
             IsDynamic = arguments.Has("--dynamic"),
             TracesMessages = arguments.Has("--words"),
