@@ -20,6 +20,8 @@ internal static class ResultReports
         [Metric.LostWork] = "lost %",
         [Metric.Diameter] = "diameter ms",
         [Metric.DiameterRatio] = "to bound",
+        [Metric.AgreedView] = "agreed view s",
+        [Metric.MembershipMessages] = "messages/agent",
     };
 
     internal static Report Of(ExperimentResult result, ResultFolder folder)

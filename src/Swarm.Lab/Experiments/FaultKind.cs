@@ -16,4 +16,6 @@ internal enum FaultKind
     FailingJobs,
     Byzantine,
     Crash,
+    CutLink,
+    Firewall,
 }

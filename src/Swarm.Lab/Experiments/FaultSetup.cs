@@ -25,7 +25,10 @@ internal sealed record FaultSetup(FaultKind Kind, TimeSpan At, TimeSpan? For)
     public Behaviour Behaviour { get; init; }
 
     /// <summary>Whether it acts on links rather than on hosts.</summary>
-    internal bool IsOfNetwork => Kind is FaultKind.Partition or FaultKind.Loss or FaultKind.Delay;
+    internal bool IsOfNetwork => IsRouted || Kind is FaultKind.Partition or FaultKind.Loss or FaultKind.Delay;
+
+    /// <summary>Whether it leaves paths that the agents can use instead.</summary>
+    internal bool IsRouted => Kind is FaultKind.CutLink or FaultKind.Firewall;
 
     /// <summary>Whether its amount is zero, as in the control case of a sweep.</summary>
     internal bool IsEmpty => Count == 0 || Kind switch

@@ -22,6 +22,9 @@ internal sealed record Setup(SiteMap Sites, IReadOnlyList<AgentSetup> Agents, Wo
     /// <summary>The overlay to build instead of running a workload; null for a workload.</summary>
     public OverlaySetup? Overlay { get; init; }
 
+    /// <summary>The overlay of a run with a workload; null for the default, which is not measured.</summary>
+    public RingSetup? Rings { get; init; }
+
     /// <summary>The names of the sites that have agents.</summary>
     internal IEnumerable<string> UsedSites => Agents.Select(agent => Sites.Names[agent.Site]).Distinct();
 

@@ -64,6 +64,14 @@ internal static class FaultReader
         {
             section.Error("agents", "the fault needs agents on both sides", "name one side with 'agents' or 'site'");
         }
+        else if (affected == setup.Agents.Count && fault.IsRouted)
+        {
+            section.Error("agents", "no link would be left", "choose some with 'agents' or 'site', or use a partition");
+        }
+        else if (affected == 1 && kind == FaultKind.CutLink)
+        {
+            section.Error("agents", "a link has two ends", "write 'agents: 2', or a list of two names");
+        }
         else if (affected == setup.Agents.Count && fault.For is null
             && kind is FaultKind.Kill or FaultKind.Crash or FaultKind.Pause)
         {

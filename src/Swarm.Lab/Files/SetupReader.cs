@@ -25,11 +25,12 @@ internal static class SetupReader
     {
         root.Allow([.. Keys, "name", "description", "backend", "seeds", "sweep", "cases", "published", "differences"]);
         SiteMap sites = SitesReader.Read(root);
-        if (root.Section("overlay") is { } overlay)
+        YamlSection? overlay = root.Section("overlay");
+        if (overlay is not null && !root.Has("agents"))
         {
             foreach (string key in Keys.Except(["sites", "overlay"]).Where(root.Has))
             {
-                root.Error(key, $"'{key}' has no effect on an overlay", "remove it, or remove 'overlay'");
+                root.Error(key, $"'{key}' has no effect on an overlay without agents", "remove it, or add 'agents'");
             }
 
             return (new Setup(sites, [], new()) { Overlay = OverlayOf(overlay) }, null);
@@ -43,6 +44,7 @@ internal static class SetupReader
         Setup setup = new(sites, agents, workload)
         {
             Agreement = AgreementReader.Read(root),
+            Rings = overlay is null ? null : RingsOf(overlay),
             Model = ModelReader.Read(root),
             Settings = [.. SettingsOf(root.Section("settings"))],
         };
@@ -144,6 +146,20 @@ internal static class SetupReader
             : [$"{key}={section.Text(entry.Key)}"];
     }
 
+    private static RingSetup RingsOf(YamlSection section)
+    {
+        string[] derived = ["nodes", "rings", "uniform"];
+        section.Allow(["builder", "steps", .. derived]);
+        foreach (string key in derived.Where(section.Has))
+        {
+            section.Error(key, $"'{key}' follows from 'agents' and 'sites'", "remove it");
+        }
+
+        return new RingSetup(section.Choice("builder", RingSetup.Builders) ?? "search", StepsOf(section));
+    }
+
+    private static int StepsOf(YamlSection section) => section.Whole("steps", 0, 10_000_000) ?? 10_000;
+
     private static OverlaySetup OverlayOf(YamlSection section)
     {
         section.Allow("builder", "nodes", "rings", "steps", "uniform");
@@ -157,6 +173,6 @@ internal static class SetupReader
                 ?? default;
         return new OverlaySetup(
             section.Choice("builder", OverlaySetup.Builders) ?? "search", section.Whole("nodes", 3, 2000) ?? 3,
-            section.Whole("rings", 1, 16) ?? 1, section.Whole("steps", 0, 10_000_000) ?? 10_000, least, most);
+            section.Whole("rings", 1, 16) ?? 1, StepsOf(section), least, most);
     }
 }

@@ -10,13 +10,21 @@ internal sealed record PlannedFault(FaultSetup Setup, IReadOnlyList<int> Targets
     /// <summary>The index of each agent's founder; null if the first agent founds the only swarm.</summary>
     internal IReadOnlyList<int>? Founders { get; init; }
 
-    /// <summary>The links of a network fault: between its targets and the others, or all if all are targets.</summary>
+    /// <summary>
+    /// The links of a network fault: between its targets and the others, or all if all are targets. A cut link is
+    /// between two targets, and a firewall affects all links to them.
+    /// </summary>
     internal IEnumerable<(int From, int To)> Links
     {
         get
         {
             int[] others = [.. Enumerable.Range(0, Agents).Except(Targets)];
-            return others.Length == 0
+            if (Setup.Kind == FaultKind.Firewall)
+            {
+                return Targets.SelectMany(to => Enumerable.Range(0, Agents).Except([to]).Select(from => (from, to)));
+            }
+
+            return others.Length == 0 || Setup.Kind == FaultKind.CutLink
                 ? Targets.SelectMany(from => Targets.Where(to => to != from).Select(to => (from, to)))
                 : Targets.SelectMany(target => others.SelectMany(other => Setup.Direction switch
                 {
@@ -45,6 +53,7 @@ internal sealed record PlannedFault(FaultSetup Setup, IReadOnlyList<int> Targets
         FaultKind.KillBroker => "kill broker",
         FaultKind.Partition when Setup.Direction != Direction.Both => $"one-way partition of {Targets.Count}",
         FaultKind.Partition => $"partition of {Targets.Count}",
+        FaultKind.CutLink => $"no link between {Targets.Count}",
         FaultKind.Loss => $"{Setup.Share * 100:0.###} % loss",
         FaultKind.Delay => $"{Setup.By.TotalMilliseconds:0.###} ms delay",
         FaultKind.Kill or FaultKind.Crash or FaultKind.Pause => $"{Spelling.Of(Setup.Kind)} {Targets.Count}",

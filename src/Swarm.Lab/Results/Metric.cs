@@ -106,12 +106,28 @@ internal sealed record Metric(string Key, string Title, string Unit, string Defi
     internal static Metric DiameterRatio { get; } = new(
         "diameter_ratio", "Diameter relative to its lower bound", "", "1 is optimal for this number of rings.");
 
+    internal static Metric AgreedView { get; } = new(
+        "agreed_view_s", "Time to an agreed view", "s",
+        "From a fault until all remaining members use the view without its agents; the longest of a run's faults.");
+
+    internal static Metric MembershipMessages { get; } = new(
+        "membership_messages_per_agent", "Membership messages per agent", "",
+        "The messages with suspicions and view votes that an agent sent, on average.");
+
+    internal static Metric MembershipPeak { get; } = new(
+        "membership_messages_max", "Membership messages at the busiest agent", "",
+        "The most of them that one agent sent and received.");
+
+    internal static Metric MembershipBytes { get; } = new(
+        "membership_per_agent_kb", "Membership traffic per agent", "kB",
+        "The size of those that an agent sent, on average, without the headers of TLS, TCP and IP.");
+
     internal static IReadOnlyList<Metric> All { get; } =
     [
         Completed, Makespan, Throughput, SelectionMean, SelectionMedian, SelectionP95, Wait, Start, PartitionRate,
         CutOffOwnRate, CutOffAgentsRate, Detection, Recovery, Idle, IdleCores, Messages, ConsensusMessages,
         WideAreaBytes, Fairness, Reruns, Diameter, DiameterRatio, MovedBytes, PolicyFallbacks, Turnaround,
-        PolicyChoices, LostWork, LostToOutages,
+        PolicyChoices, LostWork, LostToOutages, AgreedView, MembershipMessages, MembershipPeak, MembershipBytes,
     ];
 
     /// <summary>The title with the unit.</summary>

@@ -9,4 +9,7 @@ internal readonly record struct LinkQuality(TimeSpan Delay, TimeSpan Jitter, dou
     internal static LinkQuality Clean { get; } = new(TimeSpan.Zero, TimeSpan.Zero, 0);
 
     internal static LinkQuality Cut { get; } = new(TimeSpan.Zero, TimeSpan.Zero, 1);
+
+    /// <summary>Whether the receiver gets only the frames of the TCP connections that it dialed.</summary>
+    internal bool IsFirewalled { get; init; }
 }

@@ -9,7 +9,7 @@ namespace Swarm.Testbed;
 /// </summary>
 internal sealed partial class NetSwitch : IDisposable
 {
-    private const int FrameBytes = 2048;
+    private const int FrameBytes = 9216;
     private const int MaxWaiting = 20_000;
     private const short Readable = 1;
     private const int PollMillis = 20;
@@ -19,6 +19,7 @@ internal sealed partial class NetSwitch : IDisposable
     private readonly LinkTotals[,] _totals;
     private readonly Random _random;
     private readonly PriorityQueue<(int Port, byte[] Frame), (long Due, long Number)> _waiting = new();
+    private readonly ConnectionTracker _connections = new();
     private readonly Thread _thread;
     private readonly Lock _gate = new();
 
@@ -109,10 +110,12 @@ internal sealed partial class NetSwitch : IDisposable
     {
         LinkQuality link;
         bool isLost;
+        bool isUnsolicited = _connections.IsUnsolicited(from, to, frame);
         lock (_gate)
         {
             link = _links[from, to];
-            isLost = _random.NextDouble() < link.Loss || _waiting.Count >= MaxWaiting;
+            isLost = _random.NextDouble() < link.Loss || _waiting.Count >= MaxWaiting
+                || (link.IsFirewalled && isUnsolicited);
             (long carried, long bytes, long lost) = _totals[from, to];
             _totals[from, to] = isLost ? new(carried, bytes, lost + 1) : new(carried + 1, bytes + frame.Length, lost);
         }

@@ -25,6 +25,8 @@ public sealed class SimulatedExperimentTests : IDisposable
     [InlineData("partition, agents: 1, for: 6s", "dropped", true)]
     [InlineData("partition, agents: 1, direction: out, for: 6s", "dropped", true)]
     [InlineData("kill-broker, for: 2s", "stored no entry", false)]
+    [InlineData("cut-link, agents: [oslo-1, lima-1]", "2 direct connections broke", false)]
+    [InlineData("firewall, site: lima, for: 8s", "6 direct connections broke", false)]
     [InlineData("loss, share: 5%", "dropped", false)]
     [InlineData("delay, by: 20ms, jitter: 10ms", "delayed", false)]
     [InlineData("disk-full, agents: 1", "disk full", false)]

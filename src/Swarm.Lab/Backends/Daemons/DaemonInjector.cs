@@ -36,7 +36,7 @@ internal sealed class DaemonInjector(
         FaultKind.SlowDisk => $"{count} disk operations were delayed",
         FaultKind.FailingJobs => $"{count} attempts failed",
         FaultKind.Delay => $"{count} packets were delayed",
-        FaultKind.Loss or FaultKind.Partition => $"{count} packets were dropped",
+        _ when fault.Setup.IsOfNetwork => $"{count} packets were dropped",
         _ when count < fault.Targets.Count => null,
         FaultKind.Kill or FaultKind.Crash => $"{count} processes ended",
         FaultKind.KillBroker => "the broker's process ended",

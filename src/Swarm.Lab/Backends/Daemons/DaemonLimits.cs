@@ -2,18 +2,28 @@ using Swarm.Lab.Nodes;
 
 namespace Swarm.Lab.Backends.Daemons;
 
-/// <summary>What real agents cannot run, on any host.</summary>
+/// <summary>What real agents cannot run.</summary>
 internal static class DaemonLimits
 {
     private const int MaxBundledMib = 64;
     private const int MaxOutputMib = 64;
 
-    internal static IEnumerable<string> RefusalReasonsOf(RunPlan plan)
+    internal static IEnumerable<string> RefusalReasonsOf(RunPlan plan, IHosts hosts)
     {
         CampaignGraph? graph = plan.Setup.Workload.Campaign?.Graph;
         if (plan.Setup.Overlay is not null)
         {
             yield return "an overlay is built from a matrix, without agents; use the backend sim";
+        }
+
+        if (plan.Setup.Rings is not null)
+        {
+            yield return "real agents always search for their rings; remove 'overlay', or use the backend sim";
+        }
+
+        if (hosts.EmulatesFaults && plan.Faults.Any(fault => fault.Setup.Kind == FaultKind.Firewall))
+        {
+            yield return "agents cannot emulate a firewall; use the backend netns or sim, or the fault cut-link";
         }
 
         if (plan.Setup.Model is { } model)

@@ -27,7 +27,7 @@ internal sealed class EmulatedNetwork(
     public async Task<long> CountAsync(PlannedFault fault)
     {
         string counter =
-            fault.Setup.Kind switch { FaultKind.Partition => "cut", FaultKind.Loss => "lost", _ => "delayed" };
+            fault.Setup.Kind switch { FaultKind.Delay => "delayed", FaultKind.Loss => "lost", _ => "cut" };
         return (await Task.WhenAll(Agents.Select(agent => nodeOf(agent).CountAsync(plan.NameOf(agent)))))
             .Sum(counters => counters.GetValueOrDefault(counter));
     }

@@ -32,7 +32,10 @@ internal sealed class PacketNetwork(RunPlan plan, NamespaceHosts hosts) : INetwo
                 plan.Setup.Sites.Micros[plan.Setup.Agents[from].Site][plan.Setup.Agents[to].Site]);
             hosts.Switch.Set(from, to, link.IsCut
                 ? LinkQuality.Cut
-                : new LinkQuality(latency + link.Delay + (link.Jitter / 2), link.Jitter / 2, link.Loss));
+                : new LinkQuality(latency + link.Delay + (link.Jitter / 2), link.Jitter / 2, link.Loss)
+                {
+                    IsFirewalled = link.IsFirewalled,
+                });
         }
 
         return Task.CompletedTask;

@@ -17,6 +17,7 @@ internal static class ModelLimits
             (setup.Agents.Count is < MinAgents or > MaxAgents,
                 $"models {MinAgents} to {MaxAgents} agents; change 'agents'"),
             (setup.UsedSites.Count() > 1, "has no network between sites; put all agents at one site"),
+            (setup.Rings is not null, "has no overlay; remove 'overlay'"),
             (plan.Faults.Count > 0, "models no faults; remove 'faults'"),
             (setup.Workload.Campaign is not null || setup.Workload.Shape != WorkloadShape.Bag,
                 "runs only generated jobs without dependencies; write 'generator: bag' in 'workload'"),

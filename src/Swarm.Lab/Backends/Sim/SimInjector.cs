@@ -74,6 +74,10 @@ internal sealed class SimInjector(SimWorld world, PlannedFault fault)
             FaultKind.KillBroker => () => world.EventLog.Entries.Count == entries ? "the log stored no entry" : null,
             FaultKind.Partition or FaultKind.Loss =>
                 () => Counted(links.Sum(link => link.Dropped) - dropped, "messages were dropped"),
+            FaultKind.CutLink or FaultKind.Firewall => () => Counted(
+                fault.Links.Count(link =>
+                    world.Network.Routes.Find(link.From, link.To) is { IsDialed: false } or { BrokenAt: not null }),
+                "direct connections broke"),
             FaultKind.Delay => () => Counted(links.Sum(link => link.Sent) - sent, "messages were delayed"),
             FaultKind.DiskFull => () => Counted(_affectedRuns, "attempts found the disk full"),
             FaultKind.SlowDisk => () => Counted(_affectedRuns, "attempts stored their outputs late"),
@@ -93,6 +97,13 @@ internal sealed class SimInjector(SimWorld world, PlannedFault fault)
         {
             world.EventLog.Outages += sign;
             Excuse(world.EventLog.Faults, sign);
+        }
+        else if (_setup.IsRouted)
+        {
+            foreach ((int from, int to) in fault.Links)
+            {
+                world.Network.Routes.Block(from, to, sign);
+            }
         }
         else if (_setup.IsOfNetwork)
         {

@@ -29,6 +29,7 @@ internal sealed class SimRun
     private readonly List<ExecutionRecord> _witness = [];
     private readonly SimInjector[] _injectors;
     private readonly SimAdvice _advice;
+    private readonly SimOverlay? _overlay;
     private long _startMicros;
     private (long All, long Consensus) _sentBefore;
     private (long All, long Consensus)? _sentAtEnd;
@@ -38,7 +39,8 @@ internal sealed class SimRun
         (_plan, _progress, _cancellationToken) = (plan, progress, cancellationToken);
         Setup setup = plan.Setup;
         _advice = new SimAdvice(plan, cancellationToken);
-        _simulator = new Simulator((ulong)plan.Seed, new SimOptions
+        _overlay = setup.Rings is { } rings ? new SimOverlay(rings) : null;
+        SimOptions options = new()
         {
             Scale = new SimScale(setup.Agents.Count, setup.Agents.Count, 0, 0, 0),
             Map = SimMap.Of([.. setup.Agents.Select(agent => agent.Site)], (from, to) => setup.Sites.Micros[from][to]),
@@ -52,7 +54,8 @@ internal sealed class SimRun
             IsUserSteady = true,
             HasRealId = true,
             BusyTickMicros = 10_000,
-        });
+        };
+        _simulator = new Simulator((ulong)plan.Seed, _overlay?.AddTo(options) ?? options);
         _workload = SimWorkload.Load(plan, World);
         _names = World.Agents.ToDictionary(agent => agent.Id, agent => plan.NameOf(agent.Index));
         _members = new MembershipLog(_names.Values);
@@ -100,8 +103,8 @@ internal sealed class SimRun
             Events = _events,
             Witness = _witness,
         };
-        return _advice.AddTo(
-            RunMeasurement.Measure(_plan, _workload, RunAudit.Check(run, [.. _accepted.Values], _ => true)));
+        run = RunMeasurement.Measure(_plan, _workload, RunAudit.Check(run, [.. _accepted.Values], _ => true));
+        return _advice.AddTo(_overlay?.AddTo(run) ?? run);
     }
 
     private Capabilities CapabilitiesOf(AgentSetup agent) => new(
@@ -127,11 +130,21 @@ internal sealed class SimRun
         {
             Advance("warming up");
         }
+
+        while (_overlay is not null && !SimOverlay.IsInstalled(World))
+        {
+            Advance("agreeing on rings");
+            if (World.Clock.Now > FormLimitMicros)
+            {
+                throw World.Monitor.Violation("the swarm did not agree on rings");
+            }
+        }
     }
 
     private void Play()
     {
         (_startMicros, _sentBefore) = (World.Clock.Now, Sent);
+        _overlay?.Begin(World);
         World.Monitor.OnEntry = OnEntry;
         World.Runs.Witness = OnExecution;
         foreach ((TimeSpan at, CampaignGraph graph, _) in _workload)
@@ -152,7 +165,7 @@ internal sealed class SimRun
 
     private bool IsSettled() => Now > _plan.LastFaultEvent + _plan.SettleLimit
         || (Now > _plan.LastFaultEvent && _injectors.All(injector => injector.Evidence is not null)
-            && _plan.IsFinalView(_members.IsMember));
+            && _plan.IsFinalView(_members.IsMember) && (_overlay is null || SimOverlay.IsViewSpread(World)));
 
     private void Advance(string state)
     {
@@ -170,6 +183,7 @@ internal sealed class SimRun
             switch (seen)
             {
                 case AgentEvent.ViewChanged changed:
+                    _overlay?.OnView(seconds, changed.View.Epoch);
                     _members.OnView(seconds, changed.View.Members.Select(member => _names[member.Agent]));
                     break;
                 case AgentEvent.CampaignAccepted accepted:
