@@ -14,8 +14,12 @@ internal sealed class PathPicture
     private const int MaxLines = 150;
     private const int MaxNames = 24;
     private const int MaxLabeledLines = 10;
+    private const int LabelWidth = 56;
     private const int LabelHeight = 14;
     private const float Radius = 170;
+
+    // Where along a hop its label may stand. Lines cross in their middles.
+    private static readonly float[] s_labelPlaces = [0.4f, 0.6f, 0.25f, 0.75f];
 
     // From the best kind to the worst.
     private static readonly (string Kind, string Stroke)[] s_kinds =
@@ -76,7 +80,7 @@ internal sealed class PathPicture
     {
         double most = _lines.Select(line => line.Bytes).Append(1).Max();
         bool isLabeled = _lines.Length <= MaxLabeledLines;
-        List<string> labels = [];
+        List<(long Bytes, Vector2[] Places)> labels = [];
         int detours = 0;
         foreach ((NetworkReport.Path path, long bytes, _) in
             _lines.OrderBy(line => RankOf(line.Path)).ThenBy(line => KeyOf(line.Path), StringComparer.Ordinal))
@@ -91,15 +95,31 @@ internal sealed class PathPicture
             yield return $"<path d='M{stops[0].X:0} {stops[0].Y:0}{curve}' fill='none' {s_kinds[RankOf(path)].Stroke} "
                 + $"stroke-width='{width:0.0}' opacity='{(path.IsDirect && !isLabeled ? 0.35 : 0.9)}'>"
                 + $"<title>{Escape(title)}</title></path>";
-
-            // Off the middle, where lines cross.
-            Vector2 at = (0.16f * stops[^2]) + (0.48f * bends[^1]) + (0.36f * stops[^1]);
-            labels.AddRange(isLabeled && bytes > 0 ? [Text(at, "middle", Quantities.Bytes(bytes))] : []);
+            labels.Add((bytes, [.. bends.SelectMany((bend, hop) => PlacesOn(stops[hop], bend, stops[hop + 1]))]));
         }
 
         yield return "<g class='traffic' font-size='11' stroke='white' stroke-width='4' stroke-linejoin='round' "
-            + $"paint-order='stroke'>{string.Concat(labels)}</g>";
+            + $"paint-order='stroke'>{string.Concat(DrawTraffic(isLabeled ? labels : []))}</g>";
     }
+
+    // The busiest lines choose first, and one without a free place gets no label.
+    private static IEnumerable<string> DrawTraffic(List<(long Bytes, Vector2[] Places)> labels)
+    {
+        List<Vector2> taken = [];
+        foreach ((long bytes, Vector2[] places) in labels.OrderByDescending(label => label.Bytes))
+        {
+            int free = Array.FindIndex(
+                places, at => !taken.Any(other => Vector2.Abs(other - at) is { X: < LabelWidth, Y: < LabelHeight }));
+            if (free >= 0 && bytes > 0)
+            {
+                taken.Add(places[free]);
+                yield return Text(places[free], "middle", Quantities.Bytes(bytes));
+            }
+        }
+    }
+
+    private static IEnumerable<Vector2> PlacesOn(Vector2 from, Vector2 bend, Vector2 to) =>
+        s_labelPlaces.Select(part => Vector2.Lerp(Vector2.Lerp(from, bend, part), Vector2.Lerp(bend, to, part), part));
 
     private static Vector2 BendOf(Vector2 from, Vector2 to, float arch)
     {
