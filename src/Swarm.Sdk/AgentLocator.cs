@@ -115,7 +115,7 @@ public sealed class AgentLocator(Func<string, string?> variable)
             : throw new SwarmException(
                 ErrorCode.BadReference,
                 $"'{Printable.Of(text)}' is not an agent address: give the agent's name, the path of its socket, "
-                    + "or host:port.");
+                    + "or host:port. An IPv6 address needs brackets, as in [fd00::1]:7411.");
     }
 
     private AgentAddress OfSocket(string name, string path) =>

@@ -25,8 +25,8 @@ public sealed record AgentOptions
     public string Socket { get; init; } = "";
 
     /// <summary>
-    /// The address on which the agent accepts TLS connections from peers. Default 127.0.0.1. Listening beyond loopback
-    /// requires an operator's CA ('swarm ca init').
+    /// The IPv4 or IPv6 address on which the agent accepts TLS connections from peers; '::' is all of both kinds.
+    /// Default 127.0.0.1. Listening beyond loopback requires an operator's CA ('swarm ca init').
     /// </summary>
     public string Listen { get; init; } = "127.0.0.1";
 
@@ -169,7 +169,7 @@ public sealed record AgentOptions
     internal AgentId Id => AgentId.Parse(Name);
 
     /// <summary>The address that peers are told, as <c>host:port</c>.</summary>
-    internal string Endpoint => Advertise ?? $"{Listen}:{Port}";
+    internal string Endpoint => Advertise ?? new HostPort(Listen, Port).ToString();
 
     internal IEnumerable<RelayedAgent> Relayed => Relays.Select(RelayedAgent.Read).OfType<RelayedAgent>();
 

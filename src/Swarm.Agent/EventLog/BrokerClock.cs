@@ -103,7 +103,8 @@ public static class BrokerClock
 
         BrokerFiles files = new(options.State);
         using ServerProcess? left = ServerProcess.TryAdopt(files);
-        return left is null ? null : $"tls://127.0.0.1:{options.Broker.Port ?? files.Port()}";
+        return left is null || HostPort.ReadAddress(options.Listen) is not { } listen ? null
+            : $"tls://{HostPort.OfListener(listen, options.Broker.Port ?? files.Port())}";
     }
 
     // An agent that never ran has no identity, which is fine for a broker that requires no certificate.

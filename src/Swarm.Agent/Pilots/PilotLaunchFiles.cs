@@ -110,7 +110,7 @@ internal sealed class PilotLaunchFiles(AgentOptions options, string folder, stri
     private IEnumerable<KeyValuePair<string, string>> Settings(bool isPermanent)
     {
         bool isLocal = IPAddress.IsLoopback(IPAddress.Parse(options.Listen));
-        yield return new("Listen", isLocal ? options.Listen : "0.0.0.0");
+        yield return new("Listen", isLocal ? options.Listen : options.Listen.Contains(':') ? "::" : "0.0.0.0");
         yield return new("Port", "0");
         yield return new("Cores", _pilots.Cores.ToString(CultureInfo.InvariantCulture));
         yield return new("MemoryMib", _pilots.MemoryMib.ToString(CultureInfo.InvariantCulture));

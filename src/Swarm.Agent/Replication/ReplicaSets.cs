@@ -33,7 +33,7 @@ internal static class ReplicaSets
     internal static bool HasReplica(this ReplicaSet set, string agent) =>
         set.Replicas.Any(replica => replica.Agent == agent);
 
-    internal static string Host(this Replica replica) => replica.Endpoint[..replica.Endpoint.LastIndexOf(':')];
+    internal static string Host(this Replica replica) => HostPort.HostOf(replica.Endpoint);
 
     internal static string Url(this Replica replica) => $"tls://{replica.Host()}:{replica.ClientPort}";
 

@@ -152,11 +152,11 @@ internal static class AgentHost
             throw new HostConfigurationException(string.Join('\n', problems));
         }
 
-        if (!IPAddress.TryParse(options.Listen, out IPAddress? address))
+        if (HostPort.ReadAddress(options.Listen) is not { } address)
         {
             throw new HostConfigurationException(
                 $"The setting 'listen' is '{options.Listen}', which is not an IP address: use an address of this host, "
-                + "0.0.0.0 for all interfaces, or 127.0.0.1 for loopback only.");
+                + "0.0.0.0 for all interfaces, :: for those with IPv6 too, or 127.0.0.1 for loopback only.");
         }
 
         return address;
@@ -184,8 +184,7 @@ internal static class AgentHost
 
     /// <summary>The address that peers are given; null if it is the one that the agent listens at.</summary>
     internal static string? AdvertisedBy(AgentOptions options, IPAddress listen, int port) => options.Advertise
-        ?? (listen.Equals(IPAddress.Any) || listen.Equals(IPAddress.IPv6Any) ? $"{Environment.MachineName}:{port}"
-            : null);
+        ?? (HostPort.IsWildcard(listen) ? $"{Environment.MachineName}:{port}" : null);
 
     internal static string RootOf(AgentOptions options) =>
         options.Fabric.Root.Length > 0 ? options.Fabric.Root : Path.Combine(options.State, "data");
@@ -270,9 +269,14 @@ internal static class AgentHost
     /// <summary>The error from binding the port; null if it is free.</summary>
     internal static SocketException? ProbePort(IPAddress address, int port)
     {
-        using Socket probe = new(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
         {
+            using Socket probe = new(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+            if (address.Equals(IPAddress.IPv6Any))
+            {
+                probe.DualMode = true;
+            }
+
             // As the server itself does: a port whose last connections are still closing counts as free.
             probe.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, true);
             probe.Bind(new IPEndPoint(address, port));

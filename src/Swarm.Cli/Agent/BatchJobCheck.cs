@@ -94,9 +94,8 @@ internal sealed record BatchJobCheck(string System, IReadOnlyList<string> With, 
 
     private static string ScriptFor(string endpoint)
     {
-        int colon = endpoint.LastIndexOf(':');
-        string target = colon < 0 ? throw new FormatException($"'advertise' must be HOST:PORT, not '{endpoint}'")
-            : ShellWords.Join([endpoint[..colon].Trim('[', ']'), endpoint[(colon + 1)..]]);
+        HostPort agent = HostPort.Parse(endpoint, "'advertise'");
+        string target = ShellWords.Join([agent.Host, $"{agent.Port}"]);
         string runtime = Environment.GetEnvironmentVariable("DOTNET_ROOT") is { Length: > 0 } root
             ? $"DOTNET_ROOT={ShellWords.Quote(root)} " : "";
         return $"""
@@ -119,12 +118,12 @@ internal sealed record BatchJobCheck(string System, IReadOnlyList<string> With, 
 
         if (port == 0 || AgentHost.ProbePort(address, port) is null)
         {
-            listener = new TcpListener(address, port);
+            listener = address.Equals(IPAddress.IPv6Any) ? TcpListener.Create(port) : new TcpListener(address, port);
             listener.Start();
             port = ((IPEndPoint)listener.LocalEndpoint).Port;
         }
 
-        endpoint = AgentHost.AdvertisedBy(options, address, port) ?? $"{options.Listen}:{port}";
+        endpoint = AgentHost.AdvertisedBy(options, address, port) ?? new HostPort(options.Listen, port).ToString();
         return listener;
     }
 

@@ -8,6 +8,7 @@ using Swarm.Agent.EventLog.Connection;
 using Swarm.Agent.Execution.Cgroups;
 using Swarm.Agent.Platform;
 using Swarm.Analysis.Statistics;
+using Swarm.Model;
 using Swarm.Plugins;
 
 namespace Swarm.Cli.Agent;
@@ -43,6 +44,8 @@ internal sealed class HostChecks(ResolvedAgentConfig config, CommandContext cont
         Versions(SystemVersions.OfThisHost()),
         await new BrokerClockCheck(config, context).RunAsync(cancellationToken),
         .. File.Exists(config.Socket) ? await RunningAgentChecks.RunAsync(config, context, cancellationToken) : [],
+        .. File.Exists(config.Socket) && Sdk.AgentLocator.IsListening(config.Socket) ? []
+            : await SeedsAsync(cancellationToken),
         .. PidFile.Read(config.StateFolder)?.IsAlive() == true ? [] : Certificate(),
         Memory(HostLimits.MemoryGroups, HostLimits.HasVersion2Alone),
         .. await new ExecutionChecks(Options.Execution, context.Time).RunAsync(cancellationToken),
@@ -138,6 +141,10 @@ internal sealed class HostChecks(ResolvedAgentConfig config, CommandContext cont
         }
     }
 
+    private async Task<DoctorFinding[]> SeedsAsync(CancellationToken cancellationToken) =>
+        await SeedCheck.RunAsync(Options, config.StateFolder, context.Time, cancellationToken) is var (isReached, what)
+            ? [isReached ? DoctorFinding.Ok("link", what) : DoctorFinding.Problem("link", what)] : [];
+
     private DoctorFinding Socket() => config.SocketPathError is { } reason
         ? DoctorFinding.Error("socket", reason) : DoctorFinding.Ok("socket", config.Socket);
 
@@ -155,7 +162,7 @@ internal sealed class HostChecks(ResolvedAgentConfig config, CommandContext cont
             return DoctorFinding.Error("port", $"'{text}' is not a valid port; use 0 to 65535");
         }
 
-        if (!IPAddress.TryParse(Options.Listen, out IPAddress? address))
+        if (HostPort.ReadAddress(Options.Listen) is not IPAddress address)
         {
             return DoctorFinding.Error("port", $"'listen' is '{Options.Listen}', which is not an IP address");
         }

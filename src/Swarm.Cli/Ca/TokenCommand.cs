@@ -156,7 +156,7 @@ internal static class TokenCommand
     {
         if (options.At is { } at)
         {
-            return at;
+            return HostPort.Parse(at, "--at").ToString();
         }
 
         string socket = context.Locator.SocketOf(agent, context.Locator.StateFolderOf(agent));

@@ -26,6 +26,7 @@ internal static partial class YamlTypos
     /// <summary>The likely cause of a parser error at or before a line; null if none is recognized.</summary>
     internal static string? Explain(string file, string text, long lastLine) => First(file, text, lastLine, line =>
         TabIndent().IsMatch(line) ? "the line is indented with a tab. YAML allows only spaces"
+        : BareIPv6().IsMatch(line) ? "an IPv6 address needs quotes in YAML, as in '::' or '[fd00::1]:7411'"
         : NoSpace().IsMatch(line) ? "write 'key: value', with a colon and a space after the key"
         : null);
 
@@ -39,6 +40,9 @@ internal static partial class YamlTypos
 
     [GeneratedRegex(@"^(?>[ -]*)((?>[\w.-]+): +\[?)?[\u2018\u201C\u201E]")]
     private static partial Regex CurlyQuote();
+
+    [GeneratedRegex(@"^[^#'""]*?[ \[,](\[(?>[0-9A-Fa-f:.]+)\]:[0-9]|::(\s|$))")]
+    private static partial Regex BareIPv6();
 
     [GeneratedRegex(@"^ *\t(?>\s*)[^#]")]
     private static partial Regex TabIndent();

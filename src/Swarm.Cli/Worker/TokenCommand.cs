@@ -69,7 +69,7 @@ internal static class TokenCommand
         context.Terminal.WriteMessage(
             $"Token {id} is for {address}. Keep it secret, and run 'swarm worker start --token-file "
             + $"{Printable.Of(options.File ?? "FILE", 200)}' on each node.");
-        if (address.Split('.', ':')[0] is "127" or "0" or "localhost")
+        if (HostPort.Read(address) is { IsLocal: true })
         {
             context.Terminal.WriteMessage("For workers on other hosts, set the agent's 'listen' and 'advertise'.");
         }

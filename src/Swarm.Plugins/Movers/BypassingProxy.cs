@@ -1,4 +1,5 @@
 using System.Net;
+using Swarm.Model;
 
 namespace Swarm.Plugins.Movers;
 
@@ -13,5 +14,6 @@ internal sealed class BypassingProxy(IWebProxy proxy, IReadOnlyList<string> exce
 
     /// <inheritdoc/>
     public bool IsBypassed(Uri host) => proxy.IsBypassed(host) || exceptions.Any(one => one == "*"
+        || (IPAddress.TryParse(host.Host, out IPAddress? address) && address.Equals(HostPort.ReadAddress(one)))
         || $".{host.Host}".EndsWith($".{one.TrimStart('*', '.')}", StringComparison.OrdinalIgnoreCase));
 }

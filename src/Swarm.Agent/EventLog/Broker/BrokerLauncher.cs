@@ -84,13 +84,13 @@ internal sealed class BrokerLauncher(
         IReadOnlyList<BrokerUser> users, CancellationToken cancellationToken)
     {
         int port = Port;
-        if (!FreePort.IsFree(port))
+        if (!FreePort.IsFree(endpoint.Listen, port))
         {
             string key = endpoint.Cluster is null ? "broker.port" : "broker.replicaPort";
             string remedy = options.Port is null ? $"delete '{Path.Combine(files.Folder, "port")}'" : $"set {key}";
             throw new SwarmException(
                 ErrorCode.BrokerUnavailable,
-                $"port {port} of 127.0.0.1, the broker's saved port, is in use by another "
+                $"port {port} of {endpoint.Listen}, the broker's saved port, is in use by another "
                 + $"process: stop that process, or {remedy} to choose a new port");
         }
 

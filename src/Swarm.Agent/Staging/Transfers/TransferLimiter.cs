@@ -47,7 +47,7 @@ internal sealed class TransferLimiter(FabricOptions options, TimeProvider time)
     {
         // Omit the user and port, because all logins at one host share its network path.
         string host = location.Rest.Split('/', '?', '#')[0];
-        return $"{location.Scheme}://{host[(host.LastIndexOf('@') + 1)..].Split(':')[0]}";
+        return $"{location.Scheme}://{HostPort.HostOf(host[(host.LastIndexOf('@') + 1)..])}";
     }
 
     /// <summary>
