@@ -1,4 +1,3 @@
-using System.Net;
 using Microsoft.Extensions.Options;
 
 namespace Swarm.Agent.Configuration;
@@ -14,7 +13,7 @@ public sealed class AgentOptionsValidator : IValidateOptions<AgentOptions>
             ("port", "0 to 65535", options.Port is < 0 or > ushort.MaxValue),
             ("metrics.port", "1 to 65535, other than 'port',",
                 options.Metrics.Port is < 1 or > ushort.MaxValue || options.Metrics.Port == options.Port),
-            ("metrics.listen", "an IP address", !IPAddress.TryParse(options.Metrics.Listen, out _)),
+            ("metrics.listen", "an IP address", HostPort.ReadAddress(options.Metrics.Listen) is null),
             ("cores", "more than 0, up to 100000", options.Cores is not (> 0 and <= 100_000)),
             ("memoryMib", "0 or more", options.MemoryMib is < 0 or > long.MaxValue >> 20),
             ("gpus", "0 or more", options.Gpus < 0),
@@ -42,6 +41,7 @@ public sealed class AgentOptionsValidator : IValidateOptions<AgentOptions>
                 .Concat(options.Lab.GetProblems(options.Name))
                 .Concat(options.Webhooks.GetProblems())
                 .Concat(options.Execution.GetProblems())
+                .Concat(options.Peers.GetProblems())
                 .Concat(options.Workers.GetProblems())
                 .Concat(options.Adviser.GetProblems())
                 .Concat(options.Pool.GetProblems()).Select(problem => $"The setting {problem}."),

@@ -1,8 +1,14 @@
+using Swarm.Agent.Platform;
+
 namespace Swarm.Agent.Configuration;
 
-/// <summary>Timeouts of the links to other agents.</summary>
+/// <summary>The connections to other agents.</summary>
 public sealed record PeerOptions
 {
+    private const string ProxyVariable = "SWARM_PEERS__PROXY";
+    private const string UserVariable = "SWARM_PEERS__PROXYUSER";
+    private const string PasswordFileVariable = "SWARM_PEERS__PROXYPASSWORDFILE";
+
     /// <summary>The timeout for connecting to another agent and completing the handshake. Default 5 s.</summary>
     public TimeSpan IntroductionLimit { get; init; } = TimeSpan.FromSeconds(5);
 
@@ -24,6 +30,69 @@ public sealed record PeerOptions
     /// attempts.
     /// </summary>
     public TimeSpan MaxBackoff { get; init; } = TimeSpan.FromSeconds(60);
+
+    /// <summary>
+    /// Whether this agent forwards connections for members that have no direct path to another member or to the log.
+    /// Default true.
+    /// </summary>
+    public bool Forward { get; init; } = true;
+
+    /// <summary>
+    /// An HTTP proxy, as <c>http://host:port</c>, for the agents, brokers and sites that cannot be reached directly.
+    /// Pilots and the workers that this agent starts inherit it. Default none; <c>https_proxy</c> is not read.
+    /// </summary>
+    public string? Proxy { get; init; }
+
+    /// <summary>The user name for <see cref="Proxy"/>. Default none.</summary>
+    public string? ProxyUser { get; init; }
+
+    /// <summary>The file with that user's password, readable by its owner only. Default none.</summary>
+    public string? ProxyPasswordFile { get; init; }
+
+    /// <summary>Opens outgoing connections.</summary>
+    internal TcpDialer Dialer => ProxyAddress is not { } address ? TcpDialer.Direct
+        : new(new HttpProxy(address, string.IsNullOrEmpty(ProxyUser) ? null : ProxyUser, ProxyPasswordFile));
+
+    /// <summary>The variables that give the proxy's settings to a worker.</summary>
+    internal IEnumerable<KeyValuePair<string, string>> ProxyVariables => new Dictionary<string, string>
+    {
+        [ProxyVariable] = Proxy ?? "",
+        [UserVariable] = ProxyUser ?? "",
+        [PasswordFileVariable] = string.IsNullOrEmpty(ProxyPasswordFile) ? "" : Path.GetFullPath(ProxyPasswordFile),
+    }.Where(variable => variable.Value.Length > 0);
+
+    private HostPort? ProxyAddress =>
+        Proxy?.Split("://") is ["http", var rest] ? HostPort.Read(rest.TrimEnd('/')) : null;
+
+    /// <summary>The proxy's settings for a command without a configuration file, from an agent's variables.</summary>
+    /// <exception cref="FormatException">They are unusable.</exception>
+    internal static PeerOptions FromVariables(Func<string, string?> variable)
+    {
+        PeerOptions options = new()
+        {
+            Proxy = variable(ProxyVariable),
+            ProxyUser = variable(UserVariable),
+            ProxyPasswordFile = variable(PasswordFileVariable),
+        };
+        return options.GetProblems().FirstOrDefault() is not { } problem ? options
+            : throw new FormatException($"The setting {problem}. It comes from the variables {ProxyVariable}*.");
+    }
+
+    // No message repeats a value, which may hold a password.
+    internal IEnumerable<string> GetProblems()
+    {
+        if (ProxyAddress is null && $"{Proxy}{ProxyUser}{ProxyPasswordFile}".Length > 0)
+        {
+            yield return "'peers.proxy' must have the form http://HOST:PORT; put a login into 'peers.proxyUser' and "
+                + "'peers.proxyPasswordFile'";
+        }
+
+        if (string.IsNullOrEmpty(ProxyUser) != string.IsNullOrEmpty(ProxyPasswordFile) || $"{ProxyUser}".Contains(':'))
+        {
+            yield return "'peers.proxyUser' must be a name without ':', and be set together with "
+                + "'peers.proxyPasswordFile'";
+        }
+    }
 
     /// <summary>The options for a handshake after failed ones: its timeout doubles twice.</summary>
     internal PeerOptions AfterFailures(int failures) =>

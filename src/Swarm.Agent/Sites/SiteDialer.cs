@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Swarm.Agent.Configuration;
 using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Security.Sites;
 using Swarm.Agent.Security.Tls;
@@ -13,7 +14,7 @@ using V1 = Swarm.Protocol.V1;
 namespace Swarm.Agent.Sites;
 
 /// <summary>Opens connections to the sites whose invitation this one used.</summary>
-internal sealed class SiteDialer(SiteContext context, SiteSessions sessions)
+internal sealed class SiteDialer(SiteContext context, SiteSessions sessions, AgentOptions agent)
 {
     /// <summary>The metadata in which a caller names its site.</summary>
     internal const string SiteHeader = "swarm-site";
@@ -106,6 +107,7 @@ internal sealed class SiteDialer(SiteContext context, SiteSessions sessions)
         new AgentChannelOptions
         {
             ConnectTimeout = s_connectTimeout,
+            Connect = token => agent.Peers.Dialer.OpenAsync(PeerAddress.Of(address), token),
             Certificate = context.Identity.Credentials.Context,
             ValidateServer = validator.Accepts,
         });

@@ -85,6 +85,9 @@ internal static class DoctorCommand
         HashSet<string> set = new(settings.Effective.Select(setting => setting.Key), StringComparer.OrdinalIgnoreCase);
         DefaultValues defaults = new(AgentHost.Options);
         return settings.Effective
+            .Select(one => one.Key.EndsWith(":Proxy", StringComparison.Ordinal)
+                && one.Value?.Split('@') is [_, .., var at]
+                ? one with { Value = $"{Model.ExportRedactor.Hidden}@{at}" } : one)
             .Concat(settings.Keys.Where(key => !key.Contains('*') && !set.Contains(key))
                 .Select(key => new Setting(key, defaults.Of(key), SettingSource.File, Default)))
             .OrderBy(setting => setting.Key, StringComparer.OrdinalIgnoreCase);

@@ -32,7 +32,8 @@ internal sealed class AgentChannel : IDisposable
             ConnectTimeout = options.ConnectTimeout,
             EnableMultipleHttp2Connections = true,
             InitialHttp2StreamWindowSize = StreamWindowBytes,
-            PooledConnectionIdleTimeout = Timeout.InfiniteTimeSpan,
+            PooledConnectionIdleTimeout = options.Lifetime,
+            PooledConnectionLifetime = options.Lifetime,
             KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
             KeepAlivePingDelay = options.PingDelay,
             KeepAlivePingTimeout = options.PingTimeout,
@@ -46,6 +47,7 @@ internal sealed class AgentChannel : IDisposable
         else if (address.Scheme is "https" or "http")
         {
             authority = new Uri(address.GetLeftPart(UriPartial.Authority));
+            handler.ConnectCallback = options.Connect is { } connect ? (_, token) => connect(token) : null;
             handler.SslOptions = new SslClientAuthenticationOptions
             {
                 ClientCertificateContext = options.Certificate,

@@ -16,6 +16,9 @@ internal sealed class BatchAllocator(WorkerGroupOptions group, IPilotHost host, 
 
     private static readonly TimeSpan s_endLimit = TimeSpan.FromSeconds(20);
 
+    /// <summary>The environment variables that the job sets for its workers.</summary>
+    internal IEnumerable<KeyValuePair<string, string>> Variables { get; init; } = [];
+
     /// <summary>What the batch system's plugin objects to in the group's settings.</summary>
     internal IReadOnlyList<string> Problems => host.CheckPilot(new PilotOrder(Prefix, "/", Needs));
 
@@ -52,7 +55,9 @@ internal sealed class BatchAllocator(WorkerGroupOptions group, IPilotHost host, 
         ];
         string runtime = Environment.GetEnvironmentVariable("DOTNET_ROOT") is { Length: > 0 } root
             ? $"export DOTNET_ROOT={JobEnclosure.Quote(root)}\n" : "";
-        DurableFile.Replace(script, $"#!/bin/sh\n#SBATCH --no-kill\n{runtime}exec {JobEnclosure.Quote(words)}\n");
+        string exports = string.Concat(Variables.Select(one => $"export {one.Key}={JobEnclosure.Quote(one.Value)}\n"));
+        DurableFile.Replace(
+            script, $"#!/bin/sh\n#SBATCH --no-kill\n{runtime}{exports}exec {JobEnclosure.Quote(words)}\n");
 
         // LSF executes the file itself, where other systems copy it.
         FileCalls.SetMode(script, FileStat.PrivateFolder);

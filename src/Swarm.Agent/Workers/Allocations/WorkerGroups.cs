@@ -72,11 +72,13 @@ internal sealed class WorkerGroups(
     {
         if (!group.IsBatch)
         {
-            return new CommandAllocator(group, processes, new RunEnvironment(options.Execution, options.Id).ForTools);
+            IReadOnlyDictionary<string, string> tools = new RunEnvironment(options.Execution, options.Id).ForTools;
+            return new CommandAllocator(
+                group, processes, options.Peers.ProxyVariables.UnionBy(tools, one => one.Key).ToDictionary());
         }
 
         BatchAllocator batch = plugins.Find(group.By!) is IPilotHost host
-            ? new BatchAllocator(group, host, program?.Command ?? ["swarm"])
+            ? new BatchAllocator(group, host, program?.Command ?? ["swarm"]) { Variables = options.Peers.ProxyVariables }
             : throw Refused($"'{Printable.Of(group.By, 60)}' is not a batch system that this agent offers; write "
                 + "slurm, lsf, pbs, flux or htcondor, and list it in 'plugins'");
         return batch.Problems is { Count: > 0 } problems ? throw Refused(string.Join("; ", problems)) : batch;
