@@ -27,6 +27,12 @@ internal sealed class WideAreaLink : IAsyncDisposable
     /// <summary>A connection breaks when it has carried this much in one direction.</summary>
     internal long MaxBytes { get; init; } = long.MaxValue;
 
+    /// <summary>A connection that has carried a mebibyte in one direction waits for this.</summary>
+    internal Task Congestion { get; init; } = Task.CompletedTask;
+
+    /// <summary>Whether it refuses all connections after the first.</summary>
+    internal bool IsForOne { get; init; }
+
     /// <summary>What all connections have carried.</summary>
     internal long Bytes => Interlocked.Read(ref _bytes);
 
@@ -48,11 +54,13 @@ internal sealed class WideAreaLink : IAsyncDisposable
 
     private async Task AcceptAsync()
     {
-        while (true)
+        do
         {
             Socket caller = await _listener.AcceptSocketAsync(_stop.Token);
             _tasks.Start(() => ForwardAsync(caller));
         }
+        while (!IsForOne);
+        _listener.Stop();
     }
 
     private async Task ForwardAsync(Socket caller)
@@ -74,6 +82,7 @@ internal sealed class WideAreaLink : IAsyncDisposable
             await to.WriteAsync(buffer.AsMemory(0, count), cancellationToken);
             sum += count;
             Interlocked.Add(ref _bytes, count);
+            await (sum >= 1 << 20 ? Congestion.WaitAsync(cancellationToken) : Task.CompletedTask);
         }
     }
 }

@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Swarm.Agent.Platform;
 using Swarm.Agent.Security.Workers;
 using Swarm.Agent.Workers.Node;
 using Swarm.Model;
@@ -68,7 +69,7 @@ public sealed class WorkerAccessTests
             Assert.Equal((ErrorCode.NotAllowed, true), (refusal.Code, refusal.Message.Contains(says)));
         }
 
-        using var channel = AgentDialer.Open(AgentDialer.Parse(token.Address), token);
+        using var channel = new AgentDialer(token.Address, token, TcpDialer.Direct).Open();
         RpcException control = await Assert.ThrowsAsync<RpcException>(
             async () => await new Protocol.V1.Control.ControlClient(channel).ListCampaignsAsync(new()));
         Assert.Equal(StatusCode.PermissionDenied, control.StatusCode);
@@ -80,7 +81,7 @@ public sealed class WorkerAccessTests
         await using LendingAgent lender = await LendingAgent.StartAsync(
             (_, options) => options with { Workers = options.Workers with { Timeout = TimeSpan.FromSeconds(8) } });
         WorkerToken token = WorkerToken.Read(await lender.NewTokenAsync());
-        using var channel = AgentDialer.Open(AgentDialer.Parse(token.Address), token);
+        using var channel = new AgentDialer(token.Address, token, TcpDialer.Direct).Open();
         Link.LinkClient link = new(channel);
         string[] paths = ["view/link/evil", "view/../../../../../evil", "evil", ""];
         using var session = link.Connect();

@@ -1,23 +1,28 @@
-using System.Net;
 using System.Net.Sockets;
 using Grpc.Net.Client;
+using Swarm.Agent.Platform;
 using Swarm.Agent.Security.Workers;
+using Swarm.Protocol.Rpc;
 
 namespace Swarm.Agent.Workers.Node;
 
-/// <summary>Opens a worker's one connection.</summary>
-internal static class AgentDialer
+/// <summary>Opens a worker's connections. A channel connects on its first call.</summary>
+/// <exception cref="FormatException">The address is no <c>host:port</c>.</exception>
+internal sealed class AgentDialer(string address, WorkerToken token, TcpDialer dialer)
 {
     private const int MaxMessageBytes = 32 << 20;
 
-    /// <exception cref="FormatException">It is no <c>host:port</c>.</exception>
-    internal static DnsEndPoint Parse(string address) =>
-        Uri.TryCreate($"tcp://{address}", UriKind.Absolute, out Uri? uri) && uri is { Port: > 0, PathAndQuery: "/" }
-            ? new DnsEndPoint(uri.IdnHost, uri.Port)
-            : throw new FormatException("The agent's address must be HOST:PORT, such as login1:7411.");
+    private readonly HostPort _agent = HostPort.Parse(address, "The agent's address");
+
+    /// <summary>The channel of a session, which has heartbeats.</summary>
+    internal GrpcChannel Open() => Open(Timeout.InfiniteTimeSpan, null);
+
+    /// <summary>A channel for files, so that they cannot delay those heartbeats. Pings keep it open.</summary>
+    /// <param name="lost">Is completed when its connection has ended.</param>
+    internal GrpcChannel OpenForFiles(TaskCompletionSource lost) => Open(AgentChannelOptions.Bulk.PingDelay, lost);
 
     // With a bare handler, the channel would manage connections and back off by itself.
-    internal static GrpcChannel Open(DnsEndPoint agent, WorkerToken token) => GrpcChannel.ForAddress(
+    private GrpcChannel Open(TimeSpan pingDelay, TaskCompletionSource? lost) => GrpcChannel.ForAddress(
         $"https://{WorkerToken.ServerName}",
         new GrpcChannelOptions
         {
@@ -27,9 +32,14 @@ internal static class AgentDialer
                 UseCookies = false,
                 AllowAutoRedirect = false,
                 EnableMultipleHttp2Connections = true,
+
+                // It grows with the path's bandwidth-delay product, up to 16 MiB.
                 InitialHttp2StreamWindowSize = 1 << 20,
+                PooledConnectionIdleTimeout = Timeout.InfiniteTimeSpan,
+                KeepAlivePingDelay = pingDelay,
+                KeepAlivePingTimeout = AgentChannelOptions.Bulk.PingTimeout,
                 SslOptions = token.ClientOptions(),
-                ConnectCallback = (_, cancellationToken) => ConnectAsync(agent, cancellationToken),
+                ConnectCallback = (_, cancellationToken) => ConnectAsync(lost, cancellationToken),
             })
             {
                 Timeout = Timeout.InfiniteTimeSpan,
@@ -39,18 +49,16 @@ internal static class AgentDialer
             CompressionProviders = [],
         });
 
-    private static async ValueTask<Stream> ConnectAsync(DnsEndPoint agent, CancellationToken cancellationToken)
+    private async ValueTask<Stream> ConnectAsync(TaskCompletionSource? lost, CancellationToken cancellationToken) =>
+        new WatchedStream((await dialer.ConnectAsync(_agent.Host, _agent.Port, cancellationToken)).Socket, lost);
+
+    private sealed class WatchedStream(Socket socket, TaskCompletionSource? closed)
+        : NetworkStream(socket, ownsSocket: true)
     {
-        Socket socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        try
+        protected override void Dispose(bool disposing)
         {
-            await socket.ConnectAsync(agent, cancellationToken);
-            return new NetworkStream(socket, ownsSocket: true);
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
+            closed?.TrySetResult();
+            base.Dispose(disposing);
         }
     }
 }

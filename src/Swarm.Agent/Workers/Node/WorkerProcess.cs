@@ -1,6 +1,6 @@
-using System.Net;
 using Grpc.Core;
 using Grpc.Net.Client;
+using Swarm.Agent.Configuration;
 using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Programs;
@@ -26,7 +26,8 @@ public sealed class WorkerProcess : IDisposable
     private readonly Action<string> _say;
     private readonly TimeProvider _time;
     private readonly WorkerToken _token;
-    private readonly DnsEndPoint _agent;
+    private readonly PeerOptions _peers = PeerOptions.FromVariables(Environment.GetEnvironmentVariable);
+    private readonly AgentDialer _dialer;
     private readonly NodeProbe _probe;
     private readonly string _name;
     private readonly Resources _resources;
@@ -46,7 +47,7 @@ public sealed class WorkerProcess : IDisposable
         (_settings, _say, _time) = (settings, say, time);
         _began = _connectedAt = time.GetTimestamp();
         _token = WorkerToken.Read(settings.TokenFile);
-        _agent = AgentDialer.Parse(Address);
+        _dialer = new AgentDialer(Address, _token, _peers.Dialer);
         _probe = new NodeProbe(Environment.GetEnvironmentVariable, time);
         _name = $"{_probe.Host}-{Convert.ToHexStringLower(RandomBytes.New(4))}";
         _resources = new Resources(
@@ -138,7 +139,7 @@ public sealed class WorkerProcess : IDisposable
 
     private async Task<(string? Dismissal, Status? Failure)> ConnectAsync(NodeRunners runners, NodeRuns runs)
     {
-        using GrpcChannel channel = AgentDialer.Open(_agent, _token);
+        using GrpcChannel channel = _dialer.Open();
         using CancellationTokenSource closing = new(s_greetingLimit, _time);
         Link.LinkClient agent = new(channel);
         using AsyncDuplexStreamingCall<FromWorker, ToWorker> call = agent.Connect(cancellationToken: closing.Token);
@@ -164,6 +165,9 @@ public sealed class WorkerProcess : IDisposable
                 ? 0 : Math.Max(1, (long)(_lifetime - _time.GetElapsedTime(_began)).TotalMicroseconds),
         };
         ProcessRunner runner = runners.For(welcome.Execution);
+        TimeSpan timeout = TimeSpan.FromMicroseconds(welcome.TimeoutMicros);
+        using FileConnection files = new(_dialer, _time);
+        await (ready.Probe.Length == 0 ? files.TryOpenAsync(timeout) : Task.CompletedTask);
         await pipe.TrySendAsync(new FromWorker { Ready = ready });
         if (await pipe.ReadAsync() is null)
         {
@@ -174,8 +178,10 @@ public sealed class WorkerProcess : IDisposable
         _say($"Worker {_name} lends {_resources.Cores} core(s), {_resources.MemoryBytes >> 20} MiB and "
             + $"{_resources.Gpus} GPU(s) to agent '{welcome.Agent}', and "
             + (node.Own is null ? "shares its files." : "gets copies of files."));
-        string? dismissal = await new NodeSession(
-            node, runs, agent, pipe, TimeSpan.FromMicroseconds(welcome.TimeoutMicros), closing).RunAsync();
+        Task<string?> session = new NodeSession(node, runs, files.Client ?? agent, pipe, timeout, closing).RunAsync();
+        await files.WatchAsync(session);
+        await closing.CancelAsync();
+        string? dismissal = await session;
         _connectedAt = _time.GetTimestamp();
         return (dismissal, pipe.Failure);
     }
@@ -211,6 +217,7 @@ public sealed class WorkerProcess : IDisposable
         [
             Path.GetFullPath(_settings.TokenFile), _folder.Folders.Root,
             Environment.GetFolderPath(Environment.SpecialFolder.UserProfile),
+            .. _peers.ProxyPasswordFile is { Length: > 0 } password ? new[] { Path.GetFullPath(password) } : [],
         ],
         () => _whyLeaving,
         _leaving.Token);
