@@ -16,7 +16,8 @@ internal static class JoinCommand
     /// <param name="Token">The token, or '-' for standard input.</param>
     /// <param name="Name">The name, if the token does not fix one.</param>
     /// <param name="State">The agent's state folder, or null.</param>
-    internal sealed record Options(string Token, string? Name, string? State);
+    /// <param name="Address">A member to use instead of the token's address, or null.</param>
+    internal sealed record Options(string Token, string? Name, string? State, string? Address = null);
 
     internal static Command Create(CommandBinder binder)
     {
@@ -30,6 +31,11 @@ internal static class JoinCommand
             HelpName = "NAME",
         };
         Option<string?> state = new("--state") { Description = "The agent's state folder", HelpName = "DIR" };
+        Option<string?> address = new("--address")
+        {
+            Description = "Where this host reaches any member (default: the issuer's address in the token)",
+            HelpName = "HOST:PORT",
+        };
         return binder.Bind(
             new Command(
                 "join",
@@ -38,8 +44,10 @@ internal static class JoinCommand
                 token,
                 name,
                 state,
+                address,
             },
-            parsed => new Options(parsed.GetRequiredValue(token), parsed.GetValue(name), parsed.GetValue(state)),
+            parsed => new Options(
+                parsed.GetRequiredValue(token), parsed.GetValue(name), parsed.GetValue(state), parsed.GetValue(address)),
             RunAsync);
     }
 
@@ -60,7 +68,9 @@ internal static class JoinCommand
         string folder = options.State
             ?? (isUser ? context.Locator.UserFolder : context.Locator.StateFolderOf(name));
         EnrolmentReport done = await HostEnrolment.JoinAsync(
-            new HostEnrolmentRequest(token, name, Path.GetFullPath(folder)), context.Time, cancellationToken);
+            new HostEnrolmentRequest(token, name, Path.GetFullPath(folder)) { Address = options.Address },
+            context.Time,
+            cancellationToken);
         context.Output.Write(new Report()
             .Field("name", "enrolled", done.Name)
             .Field("kind", "kind", CaOptions.Of(done.Kind))

@@ -27,16 +27,48 @@ internal sealed class EnrolmentClient : IDisposable
     private readonly AgentChannel _channel;
     private readonly Peer.PeerClient _client;
 
-    internal EnrolmentClient(string endpoint, PeerOptions options, TimeProvider time)
+    /// <param name="through">A member that forwards the connection; null for none.</param>
+    /// <param name="index">Which of the members with that endpoint it forwards to.</param>
+    internal EnrolmentClient(
+        string endpoint, PeerOptions options, TimeProvider time, string? through = null, byte index = 0)
     {
-        _endpoint = endpoint;
+        Uri address = PeerAddress.Of(through ?? endpoint);
+        _endpoint = through is null ? endpoint : $"{endpoint} (through {through})";
         _time = time;
         _timeout = options.IntroductionLimit;
-        _channel = new AgentChannel(
-            PeerAddress.Of(endpoint),
-            new AgentChannelOptions { ConnectTimeout = _timeout, ValidateServer = _validator.Accepts });
+        _channel = new AgentChannel(address, new AgentChannelOptions
+        {
+            ConnectTimeout = _timeout,
+            ValidateServer = _validator.Accepts,
+            Connect = async token =>
+            {
+                Stream open = await options.Dialer.OpenAsync(address, token);
+                return through is null ? open : await EnrolmentTunnel.EnterAsync(open, endpoint, index, token);
+            },
+        });
         _client = new Peer.PeerClient(_channel.Invoker);
     }
+
+    /// <summary>Whether the server proves that it issued a token. It learns nothing with which to use one.</summary>
+    /// <exception cref="SwarmException">The server is unreachable, or belongs to another CA.</exception>
+    internal Task<bool> IsIssuerAsync(EnrolmentToken token, CancellationToken cancellationToken) =>
+        TranslateErrorsAsync(async () =>
+        {
+            await RequireAuthorityAsync(token, cancellationToken);
+            TokenProof proof = new(Digest.Of(token.Secret.Span));
+            try
+            {
+                HelloReply reply = await _client.HelloAsync(
+                    new HelloRequest { TokenId = ByteString.CopyFrom(proof.Id) }, WithDeadline(cancellationToken));
+                return proof.Accepts(reply.ProofB.Span, _validator.Fingerprint);
+            }
+            catch (RpcException old) when (old.StatusCode == StatusCode.FailedPrecondition)
+            {
+                throw Refuse(
+                    $"the agent at {_endpoint} is too old for --address: upgrade it, or put the issuer's address into "
+                    + "the token with 'swarm ca token --at'");
+            }
+        });
 
     /// <summary>Enrols with a token.</summary>
     /// <exception cref="SwarmException">
@@ -46,14 +78,7 @@ internal sealed class EnrolmentClient : IDisposable
         EnrolmentToken token, EnrolmentRequest request, CancellationToken cancellationToken) =>
         TranslateErrorsAsync(async () =>
         {
-            TrustList offered = await _client.TrustAsync(new TrustList(), WithDeadline(cancellationToken));
-            TrustStore trust = EnrolmentValidator.Pin(offered.Text, token.Authority, _time);
-            if (trust.Validate(_validator.Presented[0], [.. _validator.Presented.Skip(1)]).Reason is { } reason)
-            {
-                throw Refuse(
-                    $"the server at {_endpoint} does not belong to the authority that the token names: {reason}");
-            }
-
+            await RequireAuthorityAsync(token, cancellationToken);
             EnrolRequest wire = EnrolmentWire.Write(request);
             wire.Token = ByteString.CopyFrom(token.Secret.Span);
             return EnrolmentWire.Read(await _client.EnrolAsync(wire, WithDeadline(cancellationToken)));
@@ -98,7 +123,17 @@ internal sealed class EnrolmentClient : IDisposable
     private CallOptions WithDeadline(CancellationToken cancellationToken) =>
         new(deadline: AgentChannel.DeadlineIn(_timeout), cancellationToken: cancellationToken);
 
-    private async Task<EnrolmentResult> TranslateErrorsAsync(Func<Task<EnrolmentResult>> call)
+    private async Task RequireAuthorityAsync(EnrolmentToken token, CancellationToken cancellationToken)
+    {
+        TrustList offered = await _client.TrustAsync(new TrustList(), WithDeadline(cancellationToken));
+        TrustStore trust = EnrolmentValidator.Pin(offered.Text, token.Authority, _time);
+        if (trust.Validate(_validator.Presented[0], [.. _validator.Presented.Skip(1)]).Reason is { } reason)
+        {
+            throw Refuse($"the server at {_endpoint} does not belong to the authority that the token names: {reason}");
+        }
+    }
+
+    private async Task<T> TranslateErrorsAsync<T>(Func<Task<T>> call)
     {
         try
         {
@@ -106,7 +141,7 @@ internal sealed class EnrolmentClient : IDisposable
         }
         catch (RpcException e)
         {
-            throw PeerErrors.Explain(_endpoint, e);
+            throw e.Status.DebugException?.GetBaseException() as SwarmException ?? PeerErrors.Explain(_endpoint, e);
         }
     }
 

@@ -32,6 +32,11 @@ internal sealed class EnrolmentService(
 
     internal Task<HelloReply> HelloAsync(HelloRequest hello, ServerCallContext call)
     {
+        if (!hello.TokenId.IsEmpty)
+        {
+            return Task.FromResult(ProveIssuer(hello.TokenId));
+        }
+
         if (PeerVersion.GetMismatch(hello.Agent, hello.Version, hello.Protocol) is { } other)
         {
             throw Refuse(call, other);
@@ -118,6 +123,19 @@ internal sealed class EnrolmentService(
         catch (SwarmException refused)
         {
             throw PeerErrors.Refusal(StatusCode.PermissionDenied, refused.Code, refused.Message);
+        }
+    }
+
+    private HelloReply ProveIssuer(ByteString tokenId)
+    {
+        try
+        {
+            TokenProof? token = identity.Credentials.Issuer?.FindToken(tokenId.Memory);
+            return new() { ProofB = ByteString.CopyFrom(token?.Prove(identity.Credentials.Fingerprint) ?? []) };
+        }
+        catch (SwarmException unreadable)
+        {
+            throw PeerErrors.Refusal(StatusCode.Aborted, unreadable.Code, unreadable.Message);
         }
     }
 

@@ -40,6 +40,9 @@ public static class HostEnrolment
         HostEnrolmentRequest request, TimeProvider time, CancellationToken cancellationToken)
     {
         EnrolmentToken token = EnrolmentToken.Parse(request.Token);
+        string? member = request.Address is null ? null
+            : !token.IsFolder ? HostPort.Parse(request.Address, "--address").ToString()
+            : throw new FormatException("The token is redeemed in the CA's folder, on its host: omit --address.");
         IdentityFolder folder = token.Kind == PrincipalKind.User
             ? IdentityFolder.OfUser(request.Folder) : IdentityFolder.OfAgent(request.Folder);
         RequireSameSwarm(folder, token, time);
@@ -52,9 +55,10 @@ public static class HostEnrolment
         }
 
         using EnrolmentKeys keys = new(folder, token.Kind == PrincipalKind.Issuer, NullLogger.Instance, time);
-        EnrolmentResult enrolled = await RequestAsync(token, keys.Request(request.Name), time, cancellationToken);
+        EnrolmentResult enrolled =
+            await RequestAsync(token, member, keys.Request(request.Name), time, cancellationToken);
         CertificateVerdict verdict = keys.Save(enrolled, token.Authority);
-        SaveSeed(token, request.Folder);
+        SaveSeed(token, member ?? token.Place, request.Folder);
         return new EnrolmentReport(
             token.Kind,
             request.Name,
@@ -65,22 +69,34 @@ public static class HostEnrolment
     }
 
     private static async Task<EnrolmentResult> RequestAsync(
-        EnrolmentToken token, EnrolmentRequest request, TimeProvider time, CancellationToken cancellationToken)
+        EnrolmentToken token,
+        string? member,
+        EnrolmentRequest request,
+        TimeProvider time,
+        CancellationToken cancellationToken)
     {
         if (!token.IsFolder)
         {
+            PeerOptions peers = PeerOptions.FromVariables(Environment.GetEnvironmentVariable);
+
             // Either host may be overloaded. The same key may redeem a token again.
             for (int tries = 1; ; tries++)
             {
                 try
                 {
-                    using EnrolmentClient caller =
-                        new(token.Place, new PeerOptions { IntroductionLimit = s_firstLimit * tries }, time);
+                    peers = peers with { IntroductionLimit = s_firstLimit * tries };
+                    using EnrolmentClient caller = member is null ? new(token.Place, peers, time)
+                        : await FindIssuerAsync(token, member, peers, time, cancellationToken);
                     return await caller.EnrolAsync(token, request, cancellationToken);
                 }
                 catch (SwarmException slow) when (slow.Code == ErrorCode.PeerUnreachable && tries < MaxTries)
                 {
                     await Task.Delay(s_pause, time, cancellationToken);
+                }
+                catch (SwarmException down) when (down.Code == ErrorCode.PeerUnreachable && member is null)
+                {
+                    throw new SwarmException(
+                        down.Code, $"{down.Message}; or name any member that this host reaches with --address", down);
                 }
             }
         }
@@ -90,13 +106,39 @@ public static class HostEnrolment
         return await issuer.EnrolAsync(token.Secret, request, cancellationToken);
     }
 
-    // The agent that issued the certificate is a member of the swarm, so save it as a seed.
-    private static void SaveSeed(EnrolmentToken token, string stateFolder)
+    // Asks the member itself, and then through it each member that advertises the token's address.
+    private static async Task<EnrolmentClient> FindIssuerAsync(
+        EnrolmentToken token, string member, PeerOptions peers, TimeProvider time, CancellationToken cancellationToken)
+    {
+        for (int index = -1; index <= byte.MaxValue; index++)
+        {
+            EnrolmentClient? client =
+                index < 0 ? new(member, peers, time) : new(token.Place, peers, time, member, (byte)index);
+            try
+            {
+                if (await client.IsIssuerAsync(token, cancellationToken))
+                {
+                    (EnrolmentClient issuer, client) = (client, null);
+                    return issuer;
+                }
+            }
+            finally
+            {
+                client?.Dispose();
+            }
+        }
+
+        throw new SwarmException(
+            ErrorCode.PeerRefused, $"the agent at {member} does not lead to the token's issuer: use another member");
+    }
+
+    // The agent that this host has reached is a member of the swarm, so save it as a seed.
+    private static void SaveSeed(EnrolmentToken token, string member, string stateFolder)
     {
         SeedFile seeds = new(stateFolder);
         if (token is { IsFolder: false, Kind: not PrincipalKind.User })
         {
-            seeds.Write([.. seeds.Read(), token.Place]);
+            seeds.Write([.. seeds.Read(), member]);
         }
     }
 

@@ -6,6 +6,9 @@ namespace Swarm.Agent.Peers.Enrolment;
 /// <param name="Folder">The agent's state folder, or the user's folder.</param>
 public sealed record HostEnrolmentRequest(string Token, string Name, string Folder)
 {
+    /// <summary>Where this host reaches any member, as <c>host:port</c>; null for the issuer in the token.</summary>
+    public string? Address { get; init; }
+
     /// <summary>Omits the token.</summary>
     public override string ToString() => $"enrolment of {Name}";
 }

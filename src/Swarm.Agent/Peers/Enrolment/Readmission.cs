@@ -62,7 +62,7 @@ internal sealed class Readmission(
 
         using EnrolmentKeys keys = new(_folder, isIssuer: false, log, time);
         EnrolmentRequest request = keys.Request(options.Name);
-        async Task<EnrolmentResult> AskAsync(string? endpoint)
+        async Task<EnrolmentResult> AskAsync(string? endpoint, string? through)
         {
             if (endpoint is null)
             {
@@ -70,19 +70,18 @@ internal sealed class Readmission(
                 return await own.ReissueAsync(expired, request.Request, cancellationToken);
             }
 
-            using EnrolmentClient client = new(endpoint, options.Peers, time);
+            using EnrolmentClient client = new(endpoint, options.Peers, time, through);
             return await client.ReadmitAsync(pem, request, cancellationToken);
         }
 
         List<string> reasons = [];
-        IEnumerable<string?> peers =
-            options.Join.Union(new SeedFile(options.State).Read().Reverse()).Union(members).Except([options.Endpoint]);
-        foreach (string? endpoint in _folder.HasIssuerGrant ? peers.Prepend(null) : peers)
+        List<string?> reached = [];
+        foreach ((string? endpoint, string? through) in WaysToAsk(members, reached))
         {
             try
             {
                 // The reply's trust list is adopted only if it is newer, so that it cannot undo a revocation.
-                EnrolmentResult enrolled = await AskAsync(endpoint);
+                EnrolmentResult enrolled = await AskAsync(endpoint, through);
                 trust.TryAdopt(enrolled.Trust);
                 keys.Save(enrolled with { Trust = trust.Text }, TrustBundle.FingerprintOf(trust.Bundle.Roots[^1]));
                 return null;
@@ -90,9 +89,28 @@ internal sealed class Readmission(
             catch (SwarmException refused)
             {
                 reasons.Add(refused.Message);
+                reached.Add(refused.Code == ErrorCode.PeerUnreachable ? null : endpoint);
             }
         }
 
         return problem + (reasons.Count == 0 ? "" : $" ({string.Join("; ", reasons.Take(3))})");
+    }
+
+    // This agent itself, each peer, and then the unreachable peers through the first that has answered meanwhile.
+    private IEnumerable<(string? Endpoint, string? Through)> WaysToAsk(
+        IEnumerable<string> members, List<string?> reached)
+    {
+        IEnumerable<string?> peers =
+            options.Join.Union(new SeedFile(options.State).Read().Reverse()).Union(members).Except([options.Endpoint]);
+        foreach (string? endpoint in _folder.HasIssuerGrant ? peers.Prepend(null) : peers)
+        {
+            yield return (endpoint, null);
+        }
+
+        string? member = reached.Find(endpoint => endpoint is not null);
+        foreach (string? endpoint in member is null ? [] : peers.Except(reached).ToArray())
+        {
+            yield return (endpoint, member);
+        }
     }
 }

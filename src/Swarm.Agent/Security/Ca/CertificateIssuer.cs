@@ -34,6 +34,12 @@ internal sealed class CertificateIssuer(
         (authority.Certificate.NotBefore.ToUniversalTime(), NotAfter.UtcDateTime)
             .CompareTo((grant.NotBefore.ToUniversalTime(), grant.NotAfter.ToUniversalTime())) < 0;
 
+    /// <summary>The proof for an unexpired token of this issuer; null if it has none with that id.</summary>
+    /// <exception cref="SwarmException">Its records cannot be read.</exception>
+    internal TokenProof? FindToken(ReadOnlyMemory<byte> id) => issuances.ReadTokens()
+        .Select(token => Digest.TryParse(token.Hash, out Digest hash) ? new TokenProof(hash) : null)
+        .FirstOrDefault(proof => proof is not null && id.Span.SequenceEqual(proof.Id));
+
     /// <summary>Enrols the bearer of a token.</summary>
     /// <exception cref="SwarmException">The token is invalid or does not cover the request.</exception>
     internal async Task<EnrolmentResult> EnrolAsync(
