@@ -83,6 +83,7 @@ internal sealed class SiteService(SiteContext agent, SiteSessions sessions) : V1
             }
 
             CertificateVerdict caller = Require(agent.Authority.Authenticate(ConnectionOf(context), link.Trust));
+            ReceiveLimit.Lift(context.GetHttpContext());
             using SiteChannel channel = new(requestStream, responseStream, agent.Time);
             CalledTransport transport = new(channel, agent.Time, either.Token);
             using SiteSession session = new(agent, link, channel, transport, () => caller, either.Token);
@@ -196,6 +197,7 @@ internal sealed class SiteService(SiteContext agent, SiteSessions sessions) : V1
         SiteTrust trust =
             await agent.Log.QueryAsync(session.Reader.Link, (_, link, _) => link.Trust, context.CancellationToken);
         Require(agent.Authority.Authenticate(ConnectionOf(context), trust));
+        ReceiveLimit.Lift(context.GetHttpContext());
         return session;
     }
 }

@@ -26,6 +26,9 @@ internal sealed class WorkerLinkService(
     private const int MaxProcessLength = 256;
     private const string Unknown = "its token was revoked or has ended; make one with 'swarm worker token'";
 
+    // Room for a message of files that has partly arrived.
+    private const int CallBytes = 512 << 10;
+
     private static readonly Resources s_largest = new(10_000_000, 1L << 46, 64);
 
     // Each process has its own, so that a copy of the root, or a stale cache, does not pass for the root.
@@ -43,6 +46,7 @@ internal sealed class WorkerLinkService(
         IServerStreamWriter<ToWorker> responseStream,
         ServerCallContext context)
     {
+        ReceiveLimit.Extend(context.GetHttpContext(), CallBytes);
         using CancellationTokenSource closing = new(options.Workers.Timeout, time);
         await using MessagePipe<FromWorker, ToWorker> pipe = new(requestStream, responseStream, closing.Token);
         if (await AdmitAsync(context, pipe, closing.Token) is not { } session)
@@ -79,6 +83,7 @@ internal sealed class WorkerLinkService(
     public override async Task Run(
         IAsyncStreamReader<Report> requestStream, IServerStreamWriter<Order> responseStream, ServerCallContext context)
     {
+        ReceiveLimit.Extend(context.GetHttpContext(), CallBytes);
         using CancellationTokenSource limit = new(options.Workers.Timeout, time);
         await using MessagePipe<Report, Order> first = new(requestStream, responseStream, limit.Token);
         if (await first.ReadAsync() is { } report && _calls.TryGetValue(report.Ticket, out AttemptCall? call)
