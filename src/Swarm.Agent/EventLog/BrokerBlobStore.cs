@@ -14,7 +14,11 @@ internal sealed class BrokerBlobStore(
     BrokerConnection broker, LogStreams streams, LogSubjects subjects, string temporaryFolder)
 {
     private const int ChunkBytes = 128 * 1024;
-    private const int ChunksInFlight = 8;
+    private const int MinChunksInFlight = 8;
+    private const int MaxChunksInFlight = 48;
+
+    // Chunks share the connection with the log's entries, so more are sent ahead only while they do not queue up.
+    private static readonly TimeSpan s_promptAck = TimeSpan.FromMilliseconds(400);
 
     /// <summary>Uploads a blob unless the broker already has it.</summary>
     /// <exception cref="SwarmException">The broker is unreachable or refuses, or the digest does not match.</exception>
@@ -144,18 +148,22 @@ internal sealed class BrokerBlobStore(
     {
         string nuid = Guid.NewGuid().ToString("N");
         using DigestBuilder hash = new();
-        Queue<Task<ulong>> acks = new(ChunksInFlight);
-        byte[][] buffers = new byte[ChunksInFlight][];
+        Queue<(Task Ack, byte[] Buffer, long SentAt)> open = [];
+        int window = MinChunksInFlight;
         long sizeBytes = 0;
         int chunks = 0;
         while (true)
         {
-            if (acks.Count == ChunksInFlight)
+            byte[]? buffer = null;
+            while (open.Count >= window)
             {
-                await acks.Dequeue();
+                (Task ack, buffer, long sentAt) = open.Dequeue();
+                await ack;
+                window += TimeProvider.System.GetElapsedTime(sentAt) < s_promptAck ? 1 : -1;
+                window = Math.Clamp(window, MinChunksInFlight, MaxChunksInFlight);
             }
 
-            byte[] buffer = buffers[chunks % ChunksInFlight] ??= new byte[ChunkBytes];
+            buffer ??= new byte[ChunkBytes];
             int read = await content.ReadAtLeastAsync(buffer, ChunkBytes, throwOnEndOfStream: false, cancellationToken);
             if (read == 0)
             {
@@ -165,10 +173,11 @@ internal sealed class BrokerBlobStore(
             hash.Append(buffer.AsSpan(0, read));
             sizeBytes += read;
             chunks++;
-            acks.Enqueue(PublishAsync(ChunkSubject(nuid), buffer.AsMemory(0, read), cancellationToken));
+            Task published = PublishAsync(ChunkSubject(nuid), buffer.AsMemory(0, read), cancellationToken);
+            open.Enqueue((published, buffer, TimeProvider.System.GetTimestamp()));
         }
 
-        await Task.WhenAll(acks);
+        await Task.WhenAll(open.Select(chunk => chunk.Ack));
         Digest actual = hash.Finish();
         if (actual != digest)
         {

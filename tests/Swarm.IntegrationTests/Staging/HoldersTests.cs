@@ -95,6 +95,21 @@ public sealed class HoldersTests : IAsyncLifetime
         Assert.Single(_net.Opened);
     }
 
+    [Fact]
+    public async Task The_small_outputs_of_many_producers_come_in_one_request()
+    {
+        ActivitySpec[] makers =
+            [.. Enumerable.Range(0, 8).Select(i => Orders.Sh($"m{i}", $"echo {i} > f{i}", $"f{i}"))];
+        CampaignGraph graph = Orders.Graph(
+            [], [.. makers, Orders.Sh("use", "grep 7 f7").Reads([.. makers.Select(one => $"activity://{one.Name}")])]);
+        (string, AgentId, OutputManifest)[] made = await Task.WhenAll(
+            makers.Select(async one => (one.Name, _a.Agent, await _a.Succeed(Orders.Of(graph, one.Name)))));
+
+        await _b.Succeed(Orders.Of(graph, "use", 1, made));
+
+        Assert.Equal((1, 0), (_net.SmallBatches, _net.Opened.Count));
+    }
+
     [Theory]
     [InlineData(VerifyContent.Changed, false, true)]
     [InlineData(VerifyContent.Always, true, true)]

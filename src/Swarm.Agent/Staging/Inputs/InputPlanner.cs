@@ -36,6 +36,7 @@ internal sealed class InputPlanner(
     private readonly CampaignGraph _graph = order.Graph;
     private readonly string _campaign = order.Activity.Campaign.Text;
     private readonly TransferTracker _transfers = travel;
+    private readonly HashSet<int> _gatheredProducers = [];
 
     /// <summary>Whether it plans for a campaign that is not submitted, and so records nothing.</summary>
     internal bool IsForecast { get; set; }
@@ -64,8 +65,18 @@ internal sealed class InputPlanner(
     {
         IReadOnlyList<PlannedFile>[] plans = new IReadOnlyList<PlannedFile>[inputs.Count];
         ILookup<bool, int> isOutput = Enumerable.Range(0, inputs.Count).ToLookup(i => inputs[i].Ref is DataRef.Output);
-        await Task.WhenAll([.. isOutput[false].Select(PlanOneAsync), ForEachAsync([.. isOutput[true]], PlanOneAsync)]);
+        await Task.WhenAll([.. isOutput[false].Select(PlanOneAsync), PlanOutputsAsync([.. isOutput[true]])]);
         return plans;
+
+        async Task PlanOutputsAsync(List<int> outputs)
+        {
+            if (outputs.Count >= SmallBlobFetcher.MinBatchSize && !IsForecast)
+            {
+                await GatherAsync(outputs.Select(i => inputs[i]), cancellationToken);
+            }
+
+            await ForEachAsync(outputs, PlanOneAsync);
+        }
 
         async Task PlanOneAsync(int i) => plans[i] = await PlanAsync(inputs[i], cancellationToken);
     }
@@ -261,6 +272,27 @@ internal sealed class InputPlanner(
                 ErrorCode.InputMissing, $"'{Printable.Of(output.Activity)}' produced no outputs", producer);
     }
 
+    // The small outputs of many producers come in batches from each agent, and not with two round trips each.
+    private Task GatherAsync(IEnumerable<ActivityInput> inputs, CancellationToken cancellationToken)
+    {
+        (AgentId Holder, int Producer, Digest Digest, long SizeBytes)[] missing =
+        [
+            .. from input in inputs.Where(input => input.Mirrors.Count == 0)
+               let output = (DataRef.Output)input.Ref
+               let made = ProducerOf(output)
+               where made.Outputs is { Holder.IsSite: false, Manifest.Files: not null }
+               from file in SelectFiles(output, input, made.Outputs.Manifest.Files!, _graph.Activities[made.Index])
+               where file.SizeBytes is > 0 and <= SmallBlobFetcher.MaxBatchedBytes
+                   && store.SizeOf(file.Digest!.Value) is null
+               select (made.Outputs.Holder, made.Index, file.Digest!.Value, file.SizeBytes),
+        ];
+        _gatheredProducers.UnionWith(missing.Select(file => file.Producer));
+        return Task.WhenAll(missing.GroupBy(file => file.Holder).Select(held => FetchSmallAsync(
+            held.Select(file => (file.Digest, file.SizeBytes)),
+            order.Activity with { Index = held.First().Producer },
+            cancellationToken)));
+    }
+
     private async Task<IReadOnlyList<PlannedFile>> PlanOutputAsync(
         DataRef.Output output, ActivityInput input, CancellationToken cancellationToken)
     {
@@ -276,7 +308,7 @@ internal sealed class InputPlanner(
             order.Activity with { Index = producer },
             cancellationToken);
         await ForEachAsync(missing, file => EnsureOutputAsync(file, produced, producer, cancellationToken));
-        if ((missing.Count > 0 || produced.Manifest.Files is null)
+        if ((missing.Count > 0 || _gatheredProducers.Contains(producer) || produced.Manifest.Files is null)
             && (planned.Count == all.Files.Count || all.WereAllHeld(digest => store.SizeOf(digest) is not null)))
         {
             await mailbox.PostAsync(

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Storage.Content;
@@ -29,6 +30,7 @@ internal sealed class HolderTransfer(
     private const long MinProgressBytes = 1 << 20;
 
     private readonly MovedBytes _moved = new();
+    private readonly ConcurrentDictionary<AgentId, long> _stripedBytes = [];
     private long _reachedBytes;
 
     internal async Task<FetchOutcome> RunAsync(IReadOnlyList<DataOffer> offers)
@@ -69,6 +71,7 @@ internal sealed class HolderTransfer(
     // and reuses the received bytes.
     private async Task<bool> TryStripedAsync(DataOffer[] offers)
     {
+        long start = time.GetTimestamp();
         try
         {
             await store.ReceiveAsync(
@@ -77,6 +80,13 @@ internal sealed class HolderTransfer(
                 (offset, _) => ValueTask.FromResult<Stream>(new StripedStream(offers, offset, OpenPartAsync)),
                 () => offers.Aggregate(0, (mask, offer) => mask | offer.ModeMask),
                 stopping);
+
+            // A holder's segments share its link, so only their sum shows its rate.
+            foreach ((AgentId holder, long bytes) in _stripedBytes)
+            {
+                ReportRate(holder, bytes, start);
+            }
+
             return true;
         }
         catch (SwarmException failure) when (failure.Code != ErrorCode.DiskFull)
@@ -114,11 +124,19 @@ internal sealed class HolderTransfer(
         {
             flow.Dispose();
             _moved.Add(flow.Bytes);
-            _reachedBytes = lengthBytes == 0 ? Math.Max(_reachedBytes, offsetBytes + flow.Bytes) : _reachedBytes;
-            long micros = (long)time.GetElapsedTime(start).TotalMicroseconds;
-            mailbox.PostOrDrop(new AgentInput.TransferMeasured(offer.Holder, flow.Bytes, micros));
+            if (lengthBytes > 0)
+            {
+                _stripedBytes.AddOrUpdate(offer.Holder, flow.Bytes, (_, bytes) => bytes + flow.Bytes);
+                return;
+            }
+
+            _reachedBytes = Math.Max(_reachedBytes, offsetBytes + flow.Bytes);
+            ReportRate(offer.Holder, flow.Bytes, start);
         });
     }
+
+    private void ReportRate(AgentId holder, long bytes, long start) => mailbox.PostOrDrop(
+        new AgentInput.TransferMeasured(holder, bytes, (long)time.GetElapsedTime(start).TotalMicroseconds));
 
     // Acquire the link first, so that waiting for a busy link does not count towards the stall timeout.
     private async ValueTask ReceiveAsync(DataOffer offer)

@@ -16,6 +16,7 @@ internal sealed class ManifestFetcher(
     ActivityId? madeBy)
 {
     private const int MaxListBytes = 256 << 20;
+    private const int MaxOpenFetches = 8;
 
     /// <summary>The files of the manifest, all in the store.</summary>
     /// <exception cref="SwarmException">
@@ -37,7 +38,9 @@ internal sealed class ManifestFetcher(
             campaign.Text,
             cancellationToken);
         await Parallel.ForEachAsync(
-            files, cancellationToken, (file, token) => EnsureAsync(file.Digest, file.SizeBytes, token));
+            files,
+            new ParallelOptions { MaxDegreeOfParallelism = MaxOpenFetches, CancellationToken = cancellationToken },
+            (file, token) => EnsureAsync(file.Digest, file.SizeBytes, token));
         return files;
     }
 

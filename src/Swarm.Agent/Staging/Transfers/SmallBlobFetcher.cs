@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Swarm.Agent.Platform;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Storage.Content;
 using Swarm.Core.Messages;
@@ -15,11 +16,19 @@ internal sealed class SmallBlobFetcher(
     /// <summary>The size limit of a small blob.</summary>
     internal const int MaxBytes = 64 * 1024;
 
+    /// <summary>The size limit of a blob in a batch. Holders before 0.4.0 send only small ones.</summary>
+    internal const int MaxBatchedBytes = 1 << 20;
+
     /// <summary>The maximum batch size.</summary>
     internal const int MaxBatchSize = 1024;
 
-    private const int MinBatchSize = 8;
+    /// <summary>Fewer blobs are fetched individually.</summary>
+    internal const int MinBatchSize = 8;
+
     private const int MaxHolders = 3;
+    private const int MaxOpenBatches = 4;
+
+    private readonly BatchFlight<Digest> _flights = new();
 
     /// <summary>Fetches the missing small blobs.</summary>
     /// <param name="contents">The needed blobs and their lengths.</param>
@@ -36,7 +45,7 @@ internal sealed class SmallBlobFetcher(
     {
         Digest[] missing =
         [
-            .. contents.Where(one => one.SizeBytes <= MaxBytes && store.SizeOf(one.Digest) is null)
+            .. contents.Where(one => one.SizeBytes <= MaxBatchedBytes && store.SizeOf(one.Digest) is null)
                 .Select(one => one.Digest).Distinct(),
         ];
         if (missing.Length < MinBatchSize)
@@ -45,6 +54,17 @@ internal sealed class SmallBlobFetcher(
         }
 
         await transfers.BeginAsync();
+        await _flights.RunAsync(
+            missing, own => FetchOwnAsync(own, madeBy, transfers, campaign, cancellationToken), cancellationToken);
+    }
+
+    private async Task FetchOwnAsync(
+        Digest[] missing,
+        ActivityId? madeBy,
+        TransferTracker transfers,
+        string campaign,
+        CancellationToken cancellationToken)
+    {
         using IDisposable slot = await locator.EnterAsync(cancellationToken);
         IReadOnlyList<DataOffer> offers = (await locator.LocateAsync(
             new DataRequest(0, missing[0], null, 0) { Producer = madeBy }, cancellationToken)).Offers;
@@ -53,7 +73,7 @@ internal sealed class SmallBlobFetcher(
             using TransferLimiter.Flow flow = await traffic.BeginAsync(offer.Holder.Text, campaign, cancellationToken);
             await Parallel.ForEachAsync(
                 missing.Chunk(MaxBatchSize),
-                cancellationToken,
+                new ParallelOptions { MaxDegreeOfParallelism = MaxOpenBatches, CancellationToken = cancellationToken },
                 (batch, token) => FetchBatchAsync(offer, batch, flow, token));
             transfers.Add(flow.Bytes);
             missing = [.. missing.Where(digest => store.SizeOf(digest) is null)];

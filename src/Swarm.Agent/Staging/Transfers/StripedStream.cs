@@ -14,7 +14,10 @@ internal sealed class StripedStream : ForwardStream
     private const long MinSegmentBytes = 1L << 20;
     private const long MaxSegmentBytes = 64L << 20;
     private const long MaxSegments = 65_536;
-    private const int SegmentsAhead = 4;
+    private const int SegmentsAhead = 2;
+
+    // Each request waits for a round trip, so each holder has several at a time.
+    private const int MinRequests = 8;
 
     private readonly Func<DataOffer, long, long, CancellationToken, ValueTask<Stream>> _open;
     private readonly int _segmentBytes;
@@ -49,9 +52,10 @@ internal sealed class StripedStream : ForwardStream
             .. Enumerable.Range(0, (int)((_end - _begin + _segmentBytes - 1) / _segmentBytes))
                 .Select(_ => new TaskCompletionSource<byte[]>(TaskCreationOptions.RunContinuationsAsynchronously)),
         ];
-        _window = new SemaphoreSlim(offers.Count * SegmentsAhead);
-        _sending = offers.Count;
-        _senders = [.. offers.Select(SendAsync)];
+        int requests = Math.Max(MinRequests, offers.Count);
+        _window = new SemaphoreSlim(requests * SegmentsAhead);
+        _sending = requests;
+        _senders = [.. Enumerable.Range(0, requests).Select(i => SendAsync(offers[i % offers.Count]))];
     }
 
     /// <inheritdoc/>
@@ -108,6 +112,8 @@ internal sealed class StripedStream : ForwardStream
             await _window.WaitAsync(_stop.Token);
             while (Take() is { } segment)
             {
+                // A holder that answers at once must not use up the window before the others have begun.
+                await Task.Yield();
                 await FillAsync(holder, segment);
                 await _window.WaitAsync(_stop.Token);
             }
