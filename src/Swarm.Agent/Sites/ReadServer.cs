@@ -24,7 +24,8 @@ internal sealed class ReadServer(SiteContext context, SiteLink link, DelegatingS
     /// <summary>The most reads at a time, which a correct site stays below.</summary>
     internal const int MaxReads = 8 * SiteReader.MaxReads;
 
-    private const int ChunkBytes = 256 << 10;
+    // A read counts as stalled until a whole chunk has arrived, and all reads may share a slow link.
+    private const int ChunkBytes = 64 << 10;
     private const int MaxListedFiles = 1_000_000;
     private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(200);
 
@@ -89,6 +90,12 @@ internal sealed class ReadServer(SiteContext context, SiteLink link, DelegatingS
             return;
         }
 
+        if (read.Content is { Batch.Count: > 0 })
+        {
+            await SendBatchAsync(read, write, token);
+            return;
+        }
+
         await using Stream content = read.WhatCase switch
         {
             What.Campaign => new MemoryStream(
@@ -103,6 +110,31 @@ internal sealed class ReadServer(SiteContext context, SiteLink link, DelegatingS
         if (read.Content is not { PrepareOnly: true })
         {
             await SendAsync(content, write, token);
+        }
+    }
+
+    // This gateway may have to fetch each file first, so it opens several at a time.
+    private async Task SendBatchAsync(V1.SiteRead read, Func<V1.SiteChunk, Task> write, CancellationToken token)
+    {
+        foreach (V1.Digest[] some in read.Content.Batch.Take(SiteReader.MaxBatchSize).Chunk(SiteReader.MaxReads))
+        {
+            foreach (V1.SiteChunk chunk in await Task.WhenAll(some.Select(ReadAsync)))
+            {
+                await write(chunk);
+            }
+        }
+
+        async Task<V1.SiteChunk> ReadAsync(V1.Digest digest)
+        {
+            await using Stream content = await OpenAsync(read.Delegation, new() { Digest = digest }, token);
+            byte[] bytes = content.Length <= SiteReader.MaxBatchedBytes ? new byte[content.Length]
+                : throw new FormatException("a file is too large for a batch");
+            int count = await content.ReadAtLeastAsync(bytes, bytes.Length, throwOnEndOfStream: false, token);
+            return new V1.SiteChunk
+            {
+                Content = UnsafeByteOperations.UnsafeWrap(bytes.AsMemory(0, count)),
+                ModeMask = (content as ServedStream)?.ModeMask ?? 0,
+            };
         }
     }
 

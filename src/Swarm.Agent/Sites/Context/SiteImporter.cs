@@ -23,9 +23,13 @@ internal sealed class SiteImporter(DataFabric fabric, TimeProvider time, ILogger
     private const long PreparedBytes = 16 << 20;
 
     private const long MeasuredBytes = 4 << 20;
+    private const int MaxOpenBatches = 4;
+
+    private static readonly TimeSpan s_batchStall = TimeSpan.FromSeconds(30);
 
     private readonly ConcurrentDictionary<(ulong Link, Digest Digest), bool> _proven = [];
     private readonly SingleFlight<(ulong Link, Digest Digest), long> _flights = new();
+    private readonly BatchFlight<(ulong Link, Digest Digest)> _batches = new();
 
     /// <summary>Records that a site has some content, because it delivered it or was sent it.</summary>
     internal void MarkProven(SiteLink link, Digest digest)
@@ -57,15 +61,63 @@ internal sealed class SiteImporter(DataFabric fabric, TimeProvider time, ILogger
         string campaign,
         CancellationToken cancellationToken)
     {
+        (Digest Digest, long SizeBytes)[] distinct = [.. files.DistinctBy(file => file.Digest)];
+        Dictionary<Digest, long> small = distinct
+            .Where(file => file.SizeBytes is > 0 and <= SiteReader.MaxBatchedBytes && !Has(reader.Link, file.Digest))
+            .ToDictionary();
         long movedBytes = 0;
+        await _batches.RunAsync(
+            small.Count > SiteReader.MaxReads ? small.Keys.Select(digest => (reader.Link.Since, digest)) : [],
+            own => Parallel.ForEachAsync(
+                own.Select(key => (key.Digest, small[key.Digest])).Chunk(SiteReader.MaxBatchSize),
+                new ParallelOptions { MaxDegreeOfParallelism = MaxOpenBatches, CancellationToken = cancellationToken },
+                async (batch, token) => Interlocked.Add(
+                    ref movedBytes, await TryBatchAsync(reader, delegation, batch.ToDictionary(), campaign, token))),
+            cancellationToken);
         await Parallel.ForEachAsync(
-            files.DistinctBy(file => file.Digest).Where(file => !Has(reader.Link, file.Digest)),
+            distinct.Where(file => !Has(reader.Link, file.Digest)),
             new ParallelOptions { MaxDegreeOfParallelism = SiteReader.MaxReads, CancellationToken = cancellationToken },
             async (file, token) => Interlocked.Add(
                 ref movedBytes,
                 await _flights.GetAsync(
                     (reader.Link.Since, file.Digest), () => TransferAsync(reader, delegation, file, campaign), token)));
         return movedBytes;
+    }
+
+    // Saves a round trip for each small file.
+    private async Task<long> TryBatchAsync(
+        SiteReader reader, string delegation, Dictionary<Digest, long> sizes, string campaign, CancellationToken token)
+    {
+        V1.Digest[] all = [.. sizes.Keys.Select(ModelCodec.Encode)];
+        V1.SiteRead read =
+            new() { Delegation = delegation, Content = new() { Digest = all[0], PrepareOnly = true, Batch = { all } } };
+        using TransferLimiter.Flow flow =
+            await fabric.Traffic.BeginAsync(reader.Link.Holder.Agent.Text, campaign, token);
+        using CancellationTokenSource stalled = new(s_batchStall, time);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(stalled.Token, token);
+        try
+        {
+            await foreach (V1.SiteChunk chunk in reader.ReadAsync(read, either.Token))
+            {
+                await flow.ThrottleAsync(chunk.Content.Length, token);
+                Digest digest = Digest.Of(chunk.Content.Span);
+                if (!sizes.Remove(digest, out long sizeBytes) || sizeBytes != chunk.Content.Length)
+                {
+                    break;
+                }
+
+                await fabric.Store.AddSmallAsync(digest, chunk.Content.Memory, chunk.ModeMask, token);
+                await fabric.Store.RestrictAsync(digest, chunk.ModeMask, token);
+                MarkProven(reader.Link, digest);
+                stalled.CancelAfter(s_batchStall);
+            }
+        }
+        catch (Exception failure) when (failure is SwarmException or OperationCanceledException)
+        {
+            // What is still missing is read singly, which reports the reason.
+        }
+
+        return flow.Bytes;
     }
 
     // The end of the connection ends a transfer, so it needs no token of its own.

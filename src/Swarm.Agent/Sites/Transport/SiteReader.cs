@@ -16,6 +16,12 @@ internal sealed class SiteReader(
     /// </summary>
     internal const int MaxReads = 16;
 
+    /// <summary>The most files in one read.</summary>
+    internal const int MaxBatchSize = 1024;
+
+    /// <summary>The size limit of each of them.</summary>
+    internal const int MaxBatchedBytes = 256 << 10;
+
     private readonly Dictionary<V1.SiteRead.WhatOneofCase, SemaphoreSlim> _slots =
         Enum.GetValues<V1.SiteRead.WhatOneofCase>().ToDictionary(kind => kind, _ => new SemaphoreSlim(MaxReads));
 
