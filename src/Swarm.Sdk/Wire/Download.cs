@@ -10,6 +10,9 @@ internal sealed class Download(SwarmClient client, string reference)
     private const int MaxBatchFiles = 512;
     private const int MaxBatchedBytes = 1 << 20;
 
+    // Over the network, a batch has to fill a long round trip.
+    private const int RemoteBatchBytes = 32 << 20;
+
     // The sync of a batch also waits for what other programs have written, which a few files do not justify.
     private const int MinFilesPerSync = 64;
 
@@ -88,15 +91,20 @@ internal sealed class Download(SwarmClient client, string reference)
 
         SavedTimes times = new();
         List<Part> batch = [];
+        long batchBytes = 0;
         foreach (OutputFile file in places.Files.OrderBy(file => file.WriteOrder))
         {
             batch.Add(new Part(file, Below(full, file.Path)));
+            batchBytes += file.SizeBytes;
+            bool isLarge =
+                client.Connection.IsRemote ? batchBytes > RemoteBatchBytes : file.SizeBytes > MaxBatchedBytes;
 
             // Where times cannot be set, only the order of saving orders the files.
-            if (batch.Count == MaxBatchFiles || file.SizeBytes > MaxBatchedBytes || !times.CanBeSet)
+            if (batch.Count == MaxBatchFiles || isLarge || !times.CanBeSet)
             {
                 await SaveBatchAsync(batch, times, cancellationToken).ConfigureAwait(false);
                 batch.Clear();
+                batchBytes = 0;
             }
         }
 
@@ -136,10 +144,14 @@ internal sealed class Download(SwarmClient client, string reference)
             }
 
             // After a failure the fetches that have begun go on, and the complete files are saved.
+            int fetches = client.Connection.IsRemote ? FetchSlots.Max : MaxFetches;
             Task fetching = Parallel.ForEachAsync(
                 batch,
-                new ParallelOptions { MaxDegreeOfParallelism = MaxFetches, CancellationToken = cancellationToken },
-                (part, _) => FetchAsync(part, writesThrough: syncs[part.Folder] is null, cancellationToken));
+                new ParallelOptions { MaxDegreeOfParallelism = fetches, CancellationToken = cancellationToken },
+                (part, _) => client.Connection.Fetches.RunAsync(
+                    part.File.SizeBytes,
+                    () => FetchAsync(part, writesThrough: syncs[part.Folder] is null, cancellationToken),
+                    cancellationToken));
             await fetching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             foreach (BatchSync? sync in syncs.Values)
             {

@@ -24,6 +24,7 @@ internal sealed class FailoverConnection : IDisposable
 
     private readonly AgentAddress[] _addresses;
     private readonly AgentChannel?[] _channels;
+    private readonly AgentChannel?[] _uploadChannels;
     private readonly Lazy<UserIdentity?>[] _users;
     private string? _lastFallback;
     private int _current;
@@ -33,6 +34,7 @@ internal sealed class FailoverConnection : IDisposable
     {
         _addresses = [.. addresses];
         _channels = new AgentChannel?[_addresses.Length];
+        _uploadChannels = new AgentChannel?[_addresses.Length];
         _users = [.. _addresses.Select(address => new Lazy<UserIdentity?>(() => UserIdentity.Of(address)))];
         Time = time;
         Features = features;
@@ -41,6 +43,8 @@ internal sealed class FailoverConnection : IDisposable
     internal TimeProvider Time { get; }
 
     internal FeatureCheck Features { get; }
+
+    internal FetchSlots Fetches { get; } = new();
 
     /// <summary>Is told when another user's campaign was selected, or a watch waits for an agent.</summary>
     internal Action<string>? OnNote { get; set; }
@@ -155,6 +159,13 @@ internal sealed class FailoverConnection : IDisposable
     /// <summary>The generated client of the agent in use, for calls that do not fail over.</summary>
     internal ControlClient Current => Client(Volatile.Read(ref _current));
 
+    /// <summary>Whether the agent in use is reached over the network, where a round trip may be long.</summary>
+    internal bool IsRemote => _addresses[CurrentIndex].Socket is null;
+
+    /// <summary>The client for uploads. Over the network they have their own connection, and delay no ping.</summary>
+    internal ControlClient ForUploads => CurrentIndex is var index && _addresses[index].Socket is null
+        ? new ControlClient(Channel(_uploadChannels, index, AgentChannelOptions.Bulk).Invoker) : Client(index);
+
     /// <summary>Signs a campaign as its owner; null if the user has no certificate.</summary>
     internal Protocol.V1.OwnerProof? Prove(Digest campaign) =>
         _users[Volatile.Read(ref _current)].Value?.Prove(campaign);
@@ -178,7 +189,7 @@ internal sealed class FailoverConnection : IDisposable
     /// <inheritdoc/>
     public void Dispose()
     {
-        foreach (AgentChannel? channel in _channels)
+        foreach (AgentChannel? channel in _channels.Concat(_uploadChannels))
         {
             channel?.Dispose();
         }
@@ -251,7 +262,7 @@ internal sealed class FailoverConnection : IDisposable
 
     private ControlClient Client(int index)
     {
-        CallInvoker invoker = Channel(index).Invoker;
+        CallInvoker invoker = Channel(_channels, index, s_options).Invoker;
 
         // Over the network, TLS authenticates the caller.
         return new ControlClient(_addresses[index].Socket is not null && _users[index].Value is { } user
@@ -259,16 +270,16 @@ internal sealed class FailoverConnection : IDisposable
             : invoker);
     }
 
-    private AgentChannel Channel(int index)
+    private AgentChannel Channel(AgentChannel?[] channels, int index, AgentChannelOptions options)
     {
-        if (Volatile.Read(ref _channels[index]) is { } open)
+        if (Volatile.Read(ref channels[index]) is { } open)
         {
             return open;
         }
 
         AgentChannel made = new(
-            _addresses[index].Uri, UserIdentity.Secure(_users[index].Value, _addresses[index], s_options));
-        AgentChannel? first = Interlocked.CompareExchange(ref _channels[index], made, null);
+            _addresses[index].Uri, UserIdentity.Secure(_users[index].Value, _addresses[index], options));
+        AgentChannel? first = Interlocked.CompareExchange(ref channels[index], made, null);
         if (first is not null)
         {
             made.Dispose();

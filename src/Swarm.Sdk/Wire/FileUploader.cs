@@ -10,16 +10,21 @@ internal sealed class FileUploader(FailoverConnection link)
 {
     private const int MaxConcurrentUploads = 4;
 
+    // Over the network, the time of a file of one chunk is that of its round trips.
+    private const int MaxSmallRemoteUploads = 64;
+
     internal async Task PutFilesAsync(FrozenCampaign frozen, CancellationToken cancellationToken)
     {
-        ParallelOptions bound =
-            new() { MaxDegreeOfParallelism = MaxConcurrentUploads, CancellationToken = cancellationToken };
         LocalFile[] files = [.. frozen.Files.DistinctBy(file => file.Carried.Digest)];
         UploadProgress? progress = LaunchRequest.OfProcess.ShowsProgress
             ? new(files.Sum(file => file.Carried.SizeBytes), Console.Error) : null;
-        await Parallel.ForEachAsync(
-            files, bound, (file, token) => PutFileAsync(file, frozen.Graph.Id.Text, progress, token))
-            .ConfigureAwait(false);
+        foreach (IGrouping<int, LocalFile> alike in files.GroupBy(ConcurrencyFor))
+        {
+            ParallelOptions bound = new() { MaxDegreeOfParallelism = alike.Key, CancellationToken = cancellationToken };
+            await Parallel.ForEachAsync(
+                alike, bound, (file, token) => PutFileAsync(file, frozen.Graph.Id.Text, progress, token))
+                .ConfigureAwait(false);
+        }
     }
 
     /// <summary>Sends content for a campaign, or for none if its id is empty.</summary>
@@ -28,6 +33,9 @@ internal sealed class FileUploader(FailoverConnection link)
         CampaignMapper.Of(await CallAsync(
             call => Upload.PutAsync(call, content, campaign, progress, cancellationToken), cancellationToken)
             .ConfigureAwait(false));
+
+    private int ConcurrencyFor(LocalFile file) =>
+        link.IsRemote && file.Carried.SizeBytes <= Upload.ChunkBytes ? MaxSmallRemoteUploads : MaxConcurrentUploads;
 
     private async ValueTask PutFileAsync(
         LocalFile file, string campaign, UploadProgress? progress, CancellationToken cancellationToken)
@@ -59,7 +67,7 @@ internal sealed class FileUploader(FailoverConnection link)
         try
         {
             using AsyncClientStreamingCall<PutChunk, PutReply> call =
-                link.Current.Put(cancellationToken: cancellationToken);
+                link.ForUploads.Put(cancellationToken: cancellationToken);
             return await send(call).ConfigureAwait(false);
         }
         catch (RpcException failure) when (!cancellationToken.IsCancellationRequested)

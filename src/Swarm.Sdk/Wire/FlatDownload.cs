@@ -153,9 +153,10 @@ internal sealed class FlatDownload(SwarmClient client, string campaign, string f
             await _update.BeginAsync(cancellationToken).ConfigureAwait(false);
         }
 
+        int downloads = client.Connection.IsRemote ? FetchSlots.RemoteActivities : MaxDownloads;
         await Parallel.ForEachAsync(
             activities,
-            new ParallelOptions { MaxDegreeOfParallelism = MaxDownloads, CancellationToken = cancellationToken },
+            new ParallelOptions { MaxDegreeOfParallelism = downloads, CancellationToken = cancellationToken },
             (activity, token) => SaveOneAsync(activity.Name, activity.Selector, token)).ConfigureAwait(false);
     }
 

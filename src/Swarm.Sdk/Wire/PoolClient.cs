@@ -71,7 +71,7 @@ internal sealed class PoolClient(FailoverConnection connection)
     {
         await StatusAsync(cancellationToken).ConfigureAwait(false);
         using AsyncClientStreamingCall<BackupChunk, RestoreReply> call =
-            connection.Current.Restore(cancellationToken: cancellationToken);
+            connection.ForUploads.Restore(cancellationToken: cancellationToken);
         try
         {
             RestoreReply reply = await Upload
@@ -100,7 +100,7 @@ internal sealed class PoolClient(FailoverConnection connection)
         string role = !reply.IsAvailable ? "unknown" : reply.Leader == replica.Agent ? "leader"
             : follower is { IsOnline: true } ? "follower" : "offline";
         string address = replica.ClientPort == 0
-            ? "" : $"{replica.Endpoint[..(replica.Endpoint.LastIndexOf(':') + 1)]}{replica.ClientPort}";
+            ? "" : $"{HostPort.HostOf(replica.Endpoint)}:{replica.ClientPort}";
         return new PoolStatus.Copy(replica.Agent, role, follower?.Lag ?? 0, address, replica.RoutePort, replica.Version)
         {
             IssuerGrant = replica.DelegationProof is not { } proof ? null : new(

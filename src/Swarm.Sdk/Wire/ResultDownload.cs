@@ -219,9 +219,10 @@ internal sealed class ResultDownload(SwarmClient client, string folder, Action<I
             _run = campaign;
         }
 
+        int downloads = client.Connection.IsRemote ? FetchSlots.RemoteActivities : MaxDownloads;
         await Parallel.ForEachAsync(
             activities,
-            new ParallelOptions { MaxDegreeOfParallelism = MaxDownloads, CancellationToken = cancellationToken },
+            new ParallelOptions { MaxDegreeOfParallelism = downloads, CancellationToken = cancellationToken },
             (activity, token) => FailureLogs.MayExistFor(activity)
                 ? SaveLogsAsync(campaign.Id, activity, token)
                 : SaveOneAsync(campaign.Id, activity, token)).ConfigureAwait(false);

@@ -1,0 +1,31 @@
+namespace Swarm.Sdk.Wire;
+
+/// <summary>
+/// Bounds the downloads of one client by size: enough small ones to fill a long round trip, and few with large buffers.
+/// </summary>
+internal sealed class FetchSlots
+{
+    /// <summary>The most downloads of any size.</summary>
+    internal const int Max = 256;
+
+    /// <summary>How many activities' results are saved at a time over the network.</summary>
+    internal const int RemoteActivities = 32;
+
+    private readonly (long MaxBytes, SemaphoreSlim Slots)[] _classes =
+        [(64 << 10, new(Max)), (1 << 20, new(32)), (long.MaxValue, new(8))];
+
+    /// <summary>Runs the download of a file when a slot for its size is free.</summary>
+    internal async ValueTask RunAsync(long sizeBytes, Func<ValueTask> fetch, CancellationToken cancellationToken)
+    {
+        SemaphoreSlim slots = _classes.First(one => sizeBytes <= one.MaxBytes).Slots;
+        await slots.WaitAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await fetch().ConfigureAwait(false);
+        }
+        finally
+        {
+            slots.Release();
+        }
+    }
+}
