@@ -25,6 +25,7 @@ declare -A PROOF=(
   [slurm-wlm-basic-plugins]=/usr/share/doc/slurm-wlm-basic-plugins
   [sqlite3]=sqlite3 [bindfs]=bindfs [mpich]=mpicc.mpich [libmpich-dev]=/usr/share/doc/libmpich-dev
   [openmpi-bin]=mpirun.openmpi [libopenmpi-dev]=/usr/share/doc/libopenmpi-dev
+  [tinyproxy-bin]=tinyproxy
   [socat]=socat [tmux]=tmux [chromium]=chromium [prometheus]=promtool [slurmdbd]=slurmdbd [mariadb-server-core]=mariadbd
 )
 RUN="nats-server rsync openssh-client e2fsprogs"
@@ -37,7 +38,7 @@ LMOD="lua5.3 lua-filesystem lua-json lua-posix lua-term"
 DEFAULT="$RUN $SLURM openssh-server podman runc bubblewrap environment-modules iptables iproute2 xfsprogs curl python3"
 DEFAULT="$DEFAULT shellcheck prometheus tmux"
 TEST="$DEFAULT $CAMPAIGNS $ACCOUNTS $FLOWS $LMOD skopeo strace gcc time python3-grpcio python3-grpc-tools git debootstrap"
-TEST="$TEST python3-pip chromium socat mpich libmpich-dev openmpi-bin libopenmpi-dev bindfs sqlite3 patchelf"
+TEST="$TEST python3-pip chromium socat mpich libmpich-dev openmpi-bin libopenmpi-dev bindfs sqlite3 tinyproxy-bin patchelf"
 FAULTS="$RUN strace iptables iproute2 faketime socat"
 BENCH="$RUN $SLURM bubblewrap time iproute2 openssh-server gcc parallel snakemake python3-distributed etcd-server"
 

@@ -71,6 +71,27 @@ public sealed class ExpiryTests(ITestOutputHelper output) : IAsyncLifetime
         Assert.Equal((1, true), (ofAnn.ExitCode, ofAnn.Output.Contains("certificate ann", StringComparison.Ordinal)));
     }
 
+    [RequiresTool("nats-server", "gcc")]
+    public async Task An_agent_that_cannot_reach_the_issuer_enrols_and_is_readmitted_through_a_member()
+    {
+        (await RunAsync($"""
+            swarm ca init
+            swarm ca token --issuer --for a -o quiet | swarm ca join -
+            SWARM_ADVERTISE=127.0.0.1:{LoopbackPort.Reserve()} start a
+            swarm ca token --for b -o quiet | swarm ca join - --address 127.0.0.1:$(cat state/swarm/a/port)
+            start b
+            swarm ca token --for c --good-for 1d -o quiet |
+              swarm ca join - --address 127.0.0.1:$(cat state/swarm/b/port)
+            start c
+            swarm agent stop c
+            """)).AssertSuccess();
+        Advance(2);
+
+        (await RunAsync("swarm ca readmit c; start c")).AssertSuccess();
+
+        Assert.Equal(1, DaysLeft("c"));
+    }
+
     private Task HealthyAsync() => Until.HoldsAsync(
         async () => await RunAsync("swarm status -o json") is { ExitCode: 0 } status
             && status.Json.GetProperty("members").GetInt32() == 2,

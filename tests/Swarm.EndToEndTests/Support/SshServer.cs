@@ -1,3 +1,4 @@
+using System.Net;
 
 namespace Swarm.EndToEndTests.Support;
 
@@ -7,11 +8,11 @@ internal sealed class SshServer : IAsyncDisposable
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(30);
 
     private readonly string _folder;
-    private readonly int _port;
+    private readonly IPEndPoint _endpoint;
     private readonly ChildProgram _daemon;
 
-    private SshServer(string folder, int port, ChildProgram daemon) =>
-        (_folder, _port, _daemon) = (folder, port, daemon);
+    private SshServer(string folder, IPEndPoint endpoint, ChildProgram daemon) =>
+        (_folder, _endpoint, _daemon) = (folder, endpoint, daemon);
 
     /// <summary>The host's data folder.</summary>
     internal string Files => Path.Combine(_folder, "files");
@@ -21,9 +22,9 @@ internal sealed class SshServer : IAsyncDisposable
         [$"movers.ssh.keyFile={_folder}/user", $"movers.ssh.knownHostsFile={_folder}/known_hosts"];
 
     /// <summary>The data folder as an sftp reference.</summary>
-    internal string Ref => $"sftp://{Environment.UserName}@127.0.0.1:{_port}{Files}";
+    internal string Ref => $"sftp://{Environment.UserName}@{_endpoint}{Files}";
 
-    internal static async Task<SshServer> StartAsync(TestHome home)
+    internal static async Task<SshServer> StartAsync(TestHome home, string address = "127.0.0.1")
     {
         string folder = home.File("ssh");
         Directory.CreateDirectory(Path.Combine(folder, "files"));
@@ -43,10 +44,10 @@ internal sealed class SshServer : IAsyncDisposable
 
         int port = LoopbackPort.Reserve();
         string[] host = File.ReadAllText(Path.Combine(folder, "host.pub")).Split(' ');
-        File.WriteAllText(Path.Combine(folder, "known_hosts"), $"[127.0.0.1]:{port} {host[0]} {host[1]}\n");
+        File.WriteAllText(Path.Combine(folder, "known_hosts"), $"[{address}]:{port} {host[0]} {host[1]}\n");
         File.WriteAllText(Path.Combine(folder, "config"), $"""
             Port {port}
-            ListenAddress 127.0.0.1
+            ListenAddress {address}
             HostKey {folder}/host
             AuthorizedKeysFile {folder}/user.pub
             PidFile none
@@ -63,7 +64,7 @@ internal sealed class SshServer : IAsyncDisposable
                 && File.ReadAllText($"{folder}/log").Contains("listening on", StringComparison.Ordinal),
             s_limit,
             "sshd listens");
-        return new SshServer(folder, port, daemon);
+        return new SshServer(folder, new(IPAddress.Parse(address), port), daemon);
     }
 
     public ValueTask DisposeAsync() => _daemon.DisposeAsync();

@@ -45,6 +45,38 @@ public sealed class EnrolmentWireTests : TlsTestBase
     }
 
     [Fact]
+    public async Task The_issuer_is_recognized_at_another_address_which_becomes_the_seed()
+    {
+        await using PeerNode alice = await IssuerAsync();
+        await using WideAreaLink tunnel = new(PeerAddress.Of(alice.Endpoint).Port);
+        string state = _swarm.NewState();
+
+        await HostEnrolment.JoinAsync(
+            new(await TokenAsync(alice, "bob"), "bob", state) { Address = tunnel.Address }, TimeProvider.System, Ct);
+
+        Assert.Equal([tunnel.Address], new SeedFile(state).Read());
+    }
+
+    [Fact]
+    public async Task A_member_that_repeats_the_issuers_proof_is_not_sent_the_token()
+    {
+        await using PeerNode alice = await IssuerAsync();
+        string state = _swarm.NewState();
+        await HostEnrolment.JoinAsync(new(await TokenAsync(alice, "eve"), "eve", state), TimeProvider.System, Ct);
+        using AgentIdentity eve = _swarm.Load("eve", IdentityFolder.OfAgent(state), new());
+        await using ImpostorServer member =
+            await ImpostorServer.StartAsync(new(AgentId.Parse("eve"), eve, null), eve.Trust.Text);
+        string token = await TokenAsync(alice, "bob");
+        member.Proof = new TokenProof(Digest.Of(EnrolmentToken.Parse(token).Secret.Span))
+            .Prove(alice.Identity.Credentials.Fingerprint);
+
+        await Assert.ThrowsAsync<SwarmException>(() => HostEnrolment.JoinAsync(
+            new(token, "bob", _swarm.NewState()) { Address = member.Endpoint }, TimeProvider.System, Ct));
+
+        Assert.Equal(0, member.Enrolments);
+    }
+
+    [Fact]
     public async Task A_token_is_valid_once_and_a_bad_one_is_throttled_and_logged()
     {
         await using PeerNode alice = await IssuerAsync();

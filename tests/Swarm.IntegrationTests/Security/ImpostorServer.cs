@@ -23,6 +23,9 @@ internal sealed class ImpostorServer : Peer.PeerBase, IAsyncDisposable
 
     public string Endpoint => new Uri(_app.Urls.Single()).Authority;
 
+    /// <summary>What it answers when it is asked whether it issued a token.</summary>
+    public byte[] Proof { get; set; } = [];
+
     /// <summary>The number of enrolment requests that it received.</summary>
     public int Enrolments => Volatile.Read(ref _enrolments);
 
@@ -46,6 +49,9 @@ internal sealed class ImpostorServer : Peer.PeerBase, IAsyncDisposable
 
     public override Task<TrustList> Trust(TrustList request, ServerCallContext context) =>
         Task.FromResult(new TrustList { Text = _trust });
+
+    public override Task<HelloReply> Hello(HelloRequest request, ServerCallContext context) =>
+        Task.FromResult(new HelloReply { ProofB = Google.Protobuf.ByteString.CopyFrom(Proof) });
 
     public override Task<EnrolReply> Enrol(EnrolRequest request, ServerCallContext context)
     {
