@@ -3,7 +3,7 @@
 #
 #   ./bench.sh                      lists the groups
 #   ./bench.sh NAME [--json FILE]   runs one, in up to 40 minutes
-#   ./bench.sh activities|archive|objectives|selection|sites|workers --only PART,... [--json FILE]
+#   ./bench.sh activities|archive|distance|objectives|selection|sites|workers --only PART,... [--json FILE]
 #                                   only the parts with such names, such as all4.batch1, references or daemons10
 #   ./bench.sh lab [--agents N] [--only join|sites] [--json FILE]
 #                                   with others than 30; only those that join at once, or only the rest (docs/operators/lab.md)
@@ -22,11 +22,11 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 cd "$root"
 
 case ${1:-} in
-  "" | activities | analysis | archive | core | disasters | expansion | faults | fuzz | histories | lab | objectives | overlay | pegasus | policies | prediction | selection | sites | triggers | workers) ;;
+  "" | activities | analysis | archive | core | disasters | distance | expansion | faults | fuzz | histories | lab | objectives | overlay | pegasus | policies | prediction | selection | sites | triggers | workers) ;;
   *) sed -n '2,19s/^# \{0,1\}//p' bench.sh >&2; exit 2 ;;
 esac
 # What faults, fuzz, histories, lab, overlay, selection and sites are told, their programs check.
-if ! [[ ${1:-} =~ ^(activities|archive|faults|fuzz|histories|lab|objectives|overlay|selection|sites|workers)$ ]] && [ -n "${2:-}" ] && { [ "$2" != --json ] || [ $# -ne 3 ]; }; then
+if ! [[ ${1:-} =~ ^(activities|archive|distance|faults|fuzz|histories|lab|objectives|overlay|selection|sites|workers)$ ]] && [ -n "${2:-}" ] && { [ "$2" != --json ] || [ $# -ne 3 ]; }; then
   sed -n '2,19s/^# \{0,1\}//p' bench.sh >&2; exit 2
 fi
 
@@ -34,6 +34,7 @@ command -v dotnet >/dev/null || { echo "bench.sh: the .NET SDK is missing; globa
 case ${1:-} in
   activities | workers) scripts/install.sh bench peers || exit 2 ;;
   archive | lab | selection | sites) scripts/install.sh bench || exit 2 ;;
+  distance) scripts/install.sh run iproute2 socat || exit 2 ;;
   pegasus) scripts/install.sh run time || exit 2 ;;
   triggers) scripts/install.sh run || exit 2 ;;
   prediction) scripts/install.sh run campaigns || exit 2 ;;

@@ -4,6 +4,7 @@ using Swarm.Benchmarks.Activities;
 using Swarm.Benchmarks.Analysis;
 using Swarm.Benchmarks.Archive;
 using Swarm.Benchmarks.Core;
+using Swarm.Benchmarks.Distance;
 using Swarm.Benchmarks.Lab;
 using Swarm.Benchmarks.Learning;
 using Swarm.Benchmarks.Objectives;
@@ -17,7 +18,7 @@ using Swarm.Benchmarks.Workers;
 using Swarm.Simulation.FaultScenarios;
 
 // NAME [--json FILE]: runs a group of benchmarks, prints its table and writes every metric as flat JSON.
-// activities, archive, lab, objectives, selection, sites and workers --only PART,...: only the parts with such names.
+// activities, archive, distance, lab, objectives, selection, sites and workers --only PART,...: only such parts.
 // lab --agents N: the number of agents (default 30).
 // overlay --data FOLDER: also use the measured latencies in a folder.
 // learn UPDATES: trains the overlay builder dgro-dqn (docs/design/overlay.md).
@@ -44,6 +45,8 @@ SortedDictionary<string, (string Help, Func<BenchmarkReport, CancellationToken, 
         return Task.CompletedTask;
     }
     ),
+    ["distance"] = ("real daemons: every bulk path at round trips of 0 and 100 ms, against plain TCP; needs root",
+        (figures, ct) => DistanceBenchmark.RunAsync(part => only.Any(part.StartsWith), figures, ct)),
     ["expansion"] = ("growing the graph of a dynamic campaign", ExpansionBenchmark.RunAsync),
     ["lab"] = ("30 real daemons at 17 sites on three continents: rings, gossip, crashes, traffic",
         (figures, ct) => LabBenchmark.RunAsync(
@@ -92,7 +95,7 @@ if (args.Length == 0)
 bool AreKnown() => options.All(
     option => option is ["--json", _]
         || (option is ["--only", _] && args[0]
-            is "activities" or "archive" or "lab" or "objectives" or "selection" or "sites" or "workers")
+            is "activities" or "archive" or "distance" or "lab" or "objectives" or "selection" or "sites" or "workers")
         || (option is ["--data", _] && args[0] == "overlay")
         || (option is ["--agents", var count] && args[0] == "lab" && int.TryParse(count, out int wanted)
             && wanted > 3));
@@ -101,7 +104,7 @@ if (!groups.TryGetValue(args[0], out (string Help, Func<BenchmarkReport, Cancell
 {
     Console.Error.WriteLine(
         $"usage: bench.sh {string.Join('|', groups.Keys)} [--json FILE]; "
-        + "activities, archive, lab, objectives, selection, sites and workers have --only PART,..., "
+        + "activities, archive, distance, lab, objectives, selection, sites and workers have --only PART,..., "
         + "overlay --data FOLDER and lab --agents N too");
     return 2;
 }
