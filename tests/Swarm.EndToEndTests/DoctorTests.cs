@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Text.Json;
 using Xunit;
 
@@ -37,6 +39,26 @@ public sealed class DoctorTests
             Assert.Contains(one.Remedy, checks[one.Check].Finding, StringComparison.Ordinal);
         });
         Assert.Equal(78, result.ExitCode);
+    }
+
+    [Theory]
+    [Trait("Tier", "Full")]
+    [InlineData(false, "problem", "reaches no member")]
+    [InlineData(true, "ok", "accepts connections")]
+    public async Task An_enrolled_host_must_reach_one_member(bool isOpen, string verdict, string finding)
+    {
+        await using TestHome home = new();
+        using TcpListener member = new(IPAddress.Loopback, 0);
+        member.Start();
+        home.File("state/seeds", $"127.0.0.1:{LoopbackPort.Reserve()}\n{(isOpen ? member.LocalEndpoint : "")}\n");
+
+        CommandResult result =
+            await home.RunAsync("agent", "doctor", "--port", "0", "--state", home.File("state"), "-o", "json");
+
+        JsonElement link =
+            result.Json.GetProperty("checks").EnumerateArray().Single(one => Text(one, "check") == "link");
+        Assert.Equal(verdict, Text(link, "verdict"));
+        Assert.Contains(finding, Text(link, "finding"), StringComparison.Ordinal);
     }
 
     [RequiresTool("nats-server")]
