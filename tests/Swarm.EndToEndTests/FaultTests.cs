@@ -44,6 +44,9 @@ public sealed class FaultTests(TestPrograms programs, ITestOutputHelper output) 
         Signals.Continue(zombie.ProcessId);
 
         await AssertZombieLeftNothingAsync(swarm, id, watcher, zombie, successor);
+        string runs = Path.Combine(zombie.StateFolder, "data", ".swarm", "runs", id);
+        await Until.HoldsAsync(
+            () => !Directory.Exists(Path.Combine(runs, "0.1")), s_limit, "what the zombie's attempt left is removed");
 
         // It either learns first that its program exited, or that it was removed from the view.
         Assert.Contains(
@@ -230,9 +233,6 @@ public sealed class FaultTests(TestPrograms programs, ITestOutputHelper output) 
         string shown = Path.Combine("data", "campaigns", id);
         Assert.True(Directory.Exists(Path.Combine(swarm[successor].StateFolder, shown)));
         Assert.False(Directory.Exists(Path.Combine(zombie.StateFolder, shown)), "the zombie shows what it made");
-        string runs = Path.Combine(zombie.StateFolder, "data", ".swarm", "runs", id);
-        await Until.HoldsAsync(
-            () => !Directory.Exists(Path.Combine(runs, "0.1")), s_limit, "what the zombie's attempt left is removed");
     }
 
     private static async Task AssertCommittedOnceAsync(
