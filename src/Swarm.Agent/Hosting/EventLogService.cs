@@ -274,7 +274,7 @@ internal sealed class EventLogService(
     // The first seed that answers reports the broker. The members that it lists are the seeds after a restart.
     private async Task<LogLocation> AskSeedsAsync(IReadOnlyList<string> seeds, CancellationToken cancellationToken) =>
         await SeedRetry.TryAsync(
-            await SeedOrder.AnsweringFirstAsync(seeds, peers.JoinAsync, time, cancellationToken),
+            await SeedOrder.AnsweringFirstAsync(seeds, peers.JoinAsync, routes.Settings.Log, time, cancellationToken),
             async seed =>
             {
                 if (hosting.Replica is { IsOpen: true }

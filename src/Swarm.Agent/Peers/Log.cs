@@ -24,6 +24,9 @@ internal static partial class Log
         1310, LogLevel.Warning, "the certificate expires at {NotAfter:u} and could not be renewed: {Reason}")]
     internal static partial void NotRenewed(ILogger log, DateTimeOffset notAfter, string reason);
 
+    [LoggerMessage(1321, LogLevel.Warning, "no member answers, retrying; this host must reach one of {Seeds}")]
+    internal static partial void SeedsSilent(ILogger log, string seeds);
+
     [LoggerMessage(1340, LogLevel.Warning, "waiting for an operator: {Reason}")]
     internal static partial void AwaitsReadmission(ILogger log, string reason);
 }

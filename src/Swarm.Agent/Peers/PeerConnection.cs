@@ -78,6 +78,11 @@ internal sealed class PeerConnection : IDisposable
             return _session ??= await CompleteHandshakeAsync(
                 await Client.EnterAsync(Greeting, WithDeadline(cancellationToken)), cancellationToken);
         }
+        catch (RpcException late) when (late.StatusCode == StatusCode.DeadlineExceeded && Route?.InUse is not null)
+        {
+            // The peer answers on its link, so another connection is worth a try.
+            throw Explain(new RpcException(new Status(StatusCode.Unavailable, late.Status.Detail)));
+        }
         catch (RpcException e)
         {
             throw Explain(e);

@@ -319,7 +319,7 @@ internal sealed class PeerLink : IAsyncDisposable
             }
         }
 
-        _route.Blame(path.Way);
+        _route.Blame(path.Way, misleads: !path.Health.IsStalled);
         return "it stopped answering pings";
     }
 

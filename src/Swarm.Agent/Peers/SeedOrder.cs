@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Logging;
+
 namespace Swarm.Agent.Peers;
 
 /// <summary>Finds a seed that answers. Behind a firewall, each of the others would cost a timeout.</summary>
@@ -9,6 +11,7 @@ internal static class SeedOrder
     internal static async Task<IReadOnlyList<string>> AnsweringFirstAsync(
         IReadOnlyList<string> seeds,
         Func<string, CancellationToken, Task> ask,
+        ILogger log,
         TimeProvider time,
         CancellationToken cancellationToken)
     {
@@ -16,6 +19,12 @@ internal static class SeedOrder
         string? first = null;
         await Task.WhenAll(seeds.Count > 1 ? seeds.Select(AskAsync) : [])
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellationToken.ThrowIfCancellationRequested();
+        if (seeds.Count > 1 && first is null)
+        {
+            Log.SeedsSilent(log, string.Join(", ", seeds));
+        }
+
         return [.. seeds.OrderBy(seed => seed != first)];
 
         async Task AskAsync(string seed, int place)

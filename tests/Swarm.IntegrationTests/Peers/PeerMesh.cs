@@ -67,12 +67,17 @@ internal sealed class PeerMesh : IAsyncDisposable
     public Task UntilPathAsync(char from, string target, string path) => Until.HoldsAsync(
         () => PathOf(from, target) == path, TimeSpan.FromSeconds(25), $"the path from {from} to {target} is '{path}'");
 
+    /// <summary>Downloads the blob, and resumes as an agent does when a change of path interrupts it.</summary>
     public async Task<byte[]> ReadAsync(char from, char holder, CancellationToken cancellationToken)
     {
         DataOffer offer = new(this[holder].Name, this[from, holder].Endpoint, 0, Digest.Of("x"u8), 0);
-        await using Stream stream = await this[from].Transport.OpenAsync(offer, 0, 0, cancellationToken);
         using MemoryStream bytes = new();
-        await stream.CopyToAsync(bytes, cancellationToken);
+        while (bytes.Length < Content.Length)
+        {
+            await using Stream stream = await this[from].Transport.OpenAsync(offer, bytes.Length, 0, cancellationToken);
+            await stream.CopyToAsync(bytes, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
         return bytes.ToArray();
     }
 

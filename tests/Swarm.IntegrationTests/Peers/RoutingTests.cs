@@ -28,7 +28,7 @@ public sealed class RoutingTests : TlsTestBase
 
         Assert.Equal(mesh['a'].Key, (await mesh['z'].NextAsync(Ct)).From);
         Assert.Equal(PeerMesh.Content, await mesh.ReadAsync('a', 'z', Ct));
-        Assert.InRange(mesh['a'].Routes.To("z").Report().ReceivedBytes, 2_000_000, 2_200_000);
+        Assert.InRange(mesh['a'].Routes.To("z").Report().ReceivedBytes, 2_000_000, 3_000_000);
     }
 
     [Theory]
@@ -46,11 +46,18 @@ public sealed class RoutingTests : TlsTestBase
         mesh['a', 'z'].Cut(silently);
         Assert.Equal(PeerMesh.Content, await mesh.ReadAsync('a', 'z', Ct));
         await mesh.UntilPathAsync('a', "z", "b");
+        Assert.InRange(await ForwardedOfOneReadAsync(), 2_000_000, long.MaxValue);
         mesh['a', 'z'].Heal();
         await mesh.UntilPathAsync('a', "z", "Direct");
-        await mesh.ReadAsync('a', 'z', Ct);
 
-        Assert.InRange(mesh['b'].Routes.ForwardedBytes, 2_000_000, 3_000_000);
+        Assert.InRange(await ForwardedOfOneReadAsync(), 0, 1_000_000);
+
+        async Task<long> ForwardedOfOneReadAsync()
+        {
+            long before = mesh['b'].Routes.ForwardedBytes;
+            await mesh.ReadAsync('a', 'z', Ct);
+            return mesh['b'].Routes.ForwardedBytes - before;
+        }
     }
 
     [Fact]

@@ -102,6 +102,7 @@ public sealed class PathChoiceTests : IAsyncLifetime
         Task<IReadOnlyList<string>> ordering = SeedOrder.AnsweringFirstAsync(
             ["a", "b", "c"],
             (seed, token) => seed == "c" ? Task.CompletedTask : new TaskCompletionSource().Task.WaitAsync(token),
+            NullLogger.Instance,
             _time,
             default);
 

@@ -25,7 +25,7 @@ internal sealed class WayFailures(TimeProvider time)
             Failure? last = _failures.GetValueOrDefault(way);
             TimeSpan length = last is null ? s_shortest
                 : IsRecent(last) || last.Length >= s_longest ? last.Length : 2 * last.Length;
-            _failures[way] = new Failure(time.GetTimestamp(), length, (last?.Misled ?? 0) + (misleads ? 1 : 0));
+            _failures[way] = new Failure(time.GetTimestamp(), length, misleads ? 1 + (last?.Misled ?? 0) : 0);
         }
     }
 
@@ -45,7 +45,8 @@ internal sealed class WayFailures(TimeProvider time)
     internal long? FailedAt(Way way) => Find(way) is { } last && IsRecent(last) ? last.At : null;
 
     /// <summary>Whether a connection on this way proves nothing, as when another host has the address.</summary>
-    internal bool Misleads(Way way) => Find(way) is { Misled: > 1 };
+    /// <remarks>A forwarder also closes connections when its own path changes, so once is no proof.</remarks>
+    internal bool Misleads(Way way) => Find(way)?.Misled > (way.IsRelayed ? 1 : 0);
 
     private bool IsRecent(Failure failure) => time.GetElapsedTime(failure.At) < failure.Length;
 
