@@ -192,7 +192,7 @@ public sealed class AgentCore
                 _scheduler.Invalidate();
                 break;
             case AgentInput.RunEnded run:
-                _runs.OnEnded(_unreachable.Amend(run.Result, _agent), now, outbox);
+                _runs.OnEnded(_unreachable.Amend(run.Result, _agent, now), now, outbox);
                 _scheduler.Invalidate();
                 break;
             case AgentInput.PolicyAnswered answer:
@@ -265,7 +265,7 @@ public sealed class AgentCore
     private void OnPath(AgentInput.PathChanged path)
     {
         _overlay.Survey.OnPath(path.To, isLinked: path.Via is [], _now);
-        _unreachable.OnPath(path);
+        _unreachable.OnPath(path, _now);
         if (path.Via is { } via)
         {
             _detector.OnPath(path.To, via.Count);

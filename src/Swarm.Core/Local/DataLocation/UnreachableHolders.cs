@@ -11,14 +11,25 @@ namespace Swarm.Core.Local.DataLocation;
 /// </summary>
 internal sealed class UnreachableHolders(ReplicatedState state)
 {
-    private readonly HashSet<AgentId> _peers = [];
+    // A lookup that began without a path can end after its return, and the peer's own path may return later.
+    private const long AftermathMicros = 10_000_000;
 
-    internal void OnPath(AgentInput.PathChanged path) =>
-        _ = path.Via is null ? _peers.Add(path.To) : _peers.Remove(path.To);
+    // When each one's path returned; null while there is none.
+    private readonly Dictionary<AgentId, Instant?> _peers = [];
+
+    internal void OnPath(AgentInput.PathChanged path, Instant now)
+    {
+        Expire(now);
+        if (path.Via is null || _peers.ContainsKey(path.To))
+        {
+            _peers[path.To] = path.Via is null ? null : _peers[path.To] ?? now;
+        }
+    }
 
     /// <summary>A run's result, with an outage in place of the loss of an input that such a member has.</summary>
-    internal RunResult Amend(RunResult result, AgentId self)
+    internal RunResult Amend(RunResult result, AgentId self, Instant now)
     {
+        Expire(now);
         if (_peers.Count == 0 || state.Views.Protocol < ProtocolVersion.Waits
             || state.Ledger.Find(result.Activity.Campaign) is not { Hosted: not { CanRunAtHome: true } })
         {
@@ -27,17 +38,19 @@ internal sealed class UnreachableHolders(ReplicatedState state)
 
         Member? source = result.Outcome switch
         {
-            ActivityOutcome.Released { Code: ErrorCode.InputMissing, MissingProducer: >= 0 and var producer } =>
+            ActivityOutcome.Released { Code: ErrorCode.InputMissing, MissingProducer: >= 0 and var producer }
+                when result.Lost?.Any(lost => lost.Producer == producer && lost.IsDenied) != true =>
                 HolderOf(result.Activity with { Index = producer }),
             { Outage: { Kind: OutageKind.Agent, Name: var place } } =>
-                state.View.MembersAt(Placement.Parse(place)).FirstOrDefault(member => _peers.Contains(member.Agent)),
+                state.View.MembersAt(Placement.Parse(place)).FirstOrDefault(one => _peers.ContainsKey(one.Agent)),
             _ => null,
         };
         if (source is null)
         {
             return result with
             {
-                Lost = result.Lost?.Where(lost => HolderOf(result.Activity with { Index = lost.Producer }) is null)
+                Lost = result.Lost?.Where(
+                    lost => lost.IsDenied || HolderOf(result.Activity with { Index = lost.Producer }) is null)
                     .ToArray(),
             };
         }
@@ -54,8 +67,19 @@ internal sealed class UnreachableHolders(ReplicatedState state)
         };
     }
 
+    private void Expire(Instant now)
+    {
+        foreach ((AgentId peer, Instant? returned) in _peers)
+        {
+            if (now.Since(returned ?? now) > AftermathMicros)
+            {
+                _peers.Remove(peer);
+            }
+        }
+    }
+
     // Null unless the producer's agent is such a member.
     private Member? HolderOf(ActivityId producer) =>
         state.Ledger.Find(producer.Campaign)?.Activities[producer.Index].Holder.Agent is { } holder
-        && _peers.Contains(holder) ? state.View.Find(holder) : null;
+        && _peers.ContainsKey(holder) ? state.View.Find(holder) : null;
 }
