@@ -47,7 +47,8 @@ internal static class JoinCommand
                 address,
             },
             parsed => new Options(
-                parsed.GetRequiredValue(token), parsed.GetValue(name), parsed.GetValue(state), parsed.GetValue(address)),
+                parsed.GetRequiredValue(token), parsed.GetValue(name), parsed.GetValue(state),
+                parsed.GetValue(address)),
             RunAsync);
     }
 

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Staging;
 
-/// <summary>Requests overlap, so that a long round trip does not limit the rate, and nothing is fetched twice.</summary>
+/// <summary>Requests overlap, so that distance does not limit the rate, and nothing is fetched twice.</summary>
 public sealed class TransferOverlapTests
 {
     [Fact]

@@ -78,7 +78,10 @@ internal sealed class WorkerGroups(
         }
 
         BatchAllocator batch = plugins.Find(group.By!) is IPilotHost host
-            ? new BatchAllocator(group, host, program?.Command ?? ["swarm"]) { Variables = options.Peers.ProxyVariables }
+            ? new BatchAllocator(group, host, program?.Command ?? ["swarm"])
+            {
+                Variables = options.Peers.ProxyVariables,
+            }
             : throw Refused($"'{Printable.Of(group.By, 60)}' is not a batch system that this agent offers; write "
                 + "slurm, lsf, pbs, flux or htcondor, and list it in 'plugins'");
         return batch.Problems is { Count: > 0 } problems ? throw Refused(string.Join("; ", problems)) : batch;

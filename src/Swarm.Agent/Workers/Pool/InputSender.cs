@@ -13,7 +13,11 @@ namespace Swarm.Agent.Workers.Pool;
 /// <summary>Copies a workspace to a worker, which can ask only for the entries that it has been told of.</summary>
 internal sealed class InputSender(ProgramSetup setup, RunLink link, DataFabric fabric)
 {
-    private const int MaxEntries = 1000;
+    // A batch costs two round trips, so it grows beyond the minimum while its files and its message are small.
+    private const int MinEntries = 1000;
+    private const int MaxEntries = 4000;
+    private const int FullContentBytes = 64 << 20;
+    private const int FullMessageBytes = 512 << 10;
     private const int WriteBits = 0x92;
 
     private readonly Workspace _workspace = setup.Workspace;
@@ -31,8 +35,7 @@ internal sealed class InputSender(ProgramSetup setup, RunLink link, DataFabric f
             known[archive] = image.Digest;
         }
 
-        foreach ((Entry Entry, string Source)[] batch in
-            List().Where(one => _sent.Add(one.Entry.Path)).Chunk(MaxEntries))
+        foreach ((Entry Entry, string Source)[] batch in InBatches(List().Where(one => _sent.Add(one.Entry.Path))))
         {
             foreach ((Entry entry, string source) in batch.Where(one => one.Entry.Kind == Entry.Types.Kind.File))
             {
@@ -43,6 +46,28 @@ internal sealed class InputSender(ProgramSetup setup, RunLink link, DataFabric f
             }
 
             await link.CallAsync(call => SendAsync(call, batch, cancellationToken), cancellationToken);
+        }
+    }
+
+    private static IEnumerable<(Entry, string)[]> InBatches(IEnumerable<(Entry, string)> entries)
+    {
+        (Entry Entry, string Source)[] batch = [];
+        foreach ((Entry, string)[] next in entries.Chunk(MinEntries))
+        {
+            (Entry Entry, string Source)[] both = [.. batch, .. next];
+            bool isFull = both.Length > MaxEntries || both.Sum(one => one.Entry.SizeBytes) > FullContentBytes
+                || both.Sum(one => one.Entry.CalculateSize()) > FullMessageBytes;
+            if (isFull && batch.Length > 0)
+            {
+                yield return batch;
+            }
+
+            batch = isFull ? next : both;
+        }
+
+        if (batch.Length > 0)
+        {
+            yield return batch;
         }
     }
 
