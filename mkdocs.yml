@@ -63,6 +63,7 @@ nav:
       - operators/install.md
       - operators/agents.md
       - operators/network.md
+      - operators/proxy.md
       - operators/security.md
       - operators/certificates.md
       - operators/authorisation.md
@@ -120,6 +121,7 @@ nav:
       - design/policies.md
       - design/published-models.md
       - design/overlay.md
+      - design/routing.md
       - design/simulation.md
       - design/fault-testing.md
       - design/histories.md
