@@ -1,5 +1,3 @@
-using Swarm.Agent.Platform;
-
 namespace Swarm.Agent.Peers.Routing;
 
 /// <summary>
