@@ -8,7 +8,7 @@ using Xunit;
 namespace Swarm.UnitTests.Peers;
 
 /// <summary>Which path an agent chooses, and which connections follow it.</summary>
-public sealed class PathChoiceTests : IAsyncLifetime
+public sealed class PathChoiceTests : IAsyncLifetime, IAsyncDisposable
 {
     private static readonly Way s_direct = Way.To("z:1");
 
@@ -26,7 +26,9 @@ public sealed class PathChoiceTests : IAsyncLifetime
 
     public Task InitializeAsync() => Task.CompletedTask;
 
-    public async Task DisposeAsync() => await _routes.DisposeAsync();
+    async Task IAsyncLifetime.DisposeAsync() => await DisposeAsync();
+
+    public ValueTask DisposeAsync() => _routes.DisposeAsync();
 
     [Fact]
     public void Forwarders_are_ordered_by_the_whole_latency_and_one_that_fails_again_is_avoided_longer()
