@@ -321,7 +321,7 @@ public sealed class AgentCore
         }
 
         _views.Work(_now, outbox);
-        _membership.RefuteLossClaims(_now, outbox);
+        _membership.RefuteLossClaims(_detector, _now, outbox);
         if (!IsMember)
         {
             _takeover.Work(_membership.Key, _now, outbox);

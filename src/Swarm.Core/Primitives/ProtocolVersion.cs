@@ -123,8 +123,8 @@ public static class ProtocolVersion
     public const int RingMembership = 21;
 
     /// <summary>
-    /// Joiners, reported members and silent holders of data are probed. An agent does so whatever version is active,
-    /// except in the replay of an older build's recording.
+    /// Joiners, reported members and silent holders of data are probed, and a lone member gives way. An agent does so
+    /// whatever version is active, except in the replay of an older build's recording.
     /// </summary>
     public const int Probes = 21;
 

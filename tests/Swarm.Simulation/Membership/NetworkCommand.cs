@@ -14,6 +14,7 @@ public static class NetworkCommand
         ["dead_forwarder"] = RerouteCases.DeadForwarder,
         ["no_reruns"] = RerouteCases.NoReruns,
         ["no_path"] = RerouteCases.NoPath,
+        ["only_the_log"] = RerouteCases.OnlyTheLog,
         ["ring_repair"] = RerouteCases.RingRepair,
         ["few_messages"] = GossipCases.FewMessages,
         ["dropped_gossip"] = GossipCases.Dropped,

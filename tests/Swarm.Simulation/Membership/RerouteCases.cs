@@ -94,6 +94,20 @@ internal static class RerouteCases
                 && (change.State != ActivityState.Completed || !completed.Add((change.Campaign, change.Activity))));
     }
 
+    /// <summary>So many members reach only the log that the rest has no quorum. They give way, and return.</summary>
+    internal static void OnlyTheLog(ulong seed)
+    {
+        foreach ((int members, int kept) in ((int, int)[])[(2, 1), (4, 2), (5, 3)])
+        {
+            MembershipScenario swarm = MembershipScenario.Formed(seed, members);
+            swarm.Isolate(kept..);
+            swarm.RequireOneView(15 * Second);
+            swarm.RequireNoView(40 * Second);
+            swarm.Reconnect(kept..);
+            swarm.Settle();
+        }
+    }
+
     /// <summary>A third of the agents lose their links to each other, and the rings stop using those.</summary>
     internal static void RingRepair(ulong seed)
     {

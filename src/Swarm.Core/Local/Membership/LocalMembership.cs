@@ -140,17 +140,29 @@ internal sealed class LocalMembership(
         }
     }
 
-    /// <summary>Refutes a claim that this agent has failed.</summary>
-    internal void RefuteLossClaims(Instant now, Outbox outbox)
+    /// <summary>Refutes a claim that this agent has failed, unless it would only block the others.</summary>
+    internal void RefuteLossClaims(FailureDetector detector, Instant now, Outbox outbox)
     {
         foreach ((ulong sequence, IReadOnlyCollection<AgentId> absent) in state.Views.Claims)
         {
-            if (absent.Contains(agent))
+            if (absent.Contains(agent) && !Yields(absent, detector, now))
             {
                 appends.TryAppend(
                     new AppendKey(AppendPurpose.Presence), new LogEntry.LossRefuted(sequence), now, outbox);
                 return;
             }
         }
+    }
+
+    // A member that hears nobody cannot vote. It gives way to a majority, or to the half with the oldest member, so two
+    // sides never give way to each other.
+    private bool Yields(IReadOnlyCollection<AgentId> absent, FailureDetector detector, Instant now)
+    {
+        IReadOnlyList<Member> members = state.View.Members;
+        int lead = members.Count - (2 * absent.Count);
+        return settings.Protocol >= ProtocolVersion.Probes
+            && (lead > 0 || (lead == 0 && !absent.Contains(members.MinBy(one => one.Key.Incarnation.Sequence)!.Agent)))
+            && members.All(one =>
+                one.Agent == agent || detector.SilentMicros(one.Agent, now) > detector.Health.TimeoutMicros / 2);
     }
 }
