@@ -57,8 +57,10 @@ public sealed class EnrolmentWireTests : TlsTestBase
         Assert.Equal([tunnel.Address], new SeedFile(state).Read());
     }
 
-    [Fact]
-    public async Task A_member_that_repeats_the_issuers_proof_is_not_sent_the_token()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_member_that_repeats_the_issuers_proof_is_not_sent_the_token(bool hasTokensAddress)
     {
         await using PeerNode alice = await IssuerAsync();
         string state = _swarm.NewState();
@@ -70,8 +72,11 @@ public sealed class EnrolmentWireTests : TlsTestBase
         member.Proof = new TokenProof(Digest.Of(EnrolmentToken.Parse(token).Secret.Span))
             .Prove(alice.Identity.Credentials.Fingerprint);
 
-        await Assert.ThrowsAsync<SwarmException>(() => HostEnrolment.JoinAsync(
-            new(token, "bob", _swarm.NewState()) { Address = member.Endpoint }, TimeProvider.System, Ct));
+        HostEnrolmentRequest request = hasTokensAddress
+            ? new((EnrolmentToken.Parse(token) with { Place = member.Endpoint }).Text, "bob", _swarm.NewState())
+            : new(token, "bob", _swarm.NewState()) { Address = member.Endpoint };
+
+        await Assert.ThrowsAsync<SwarmException>(() => HostEnrolment.JoinAsync(request, TimeProvider.System, Ct));
 
         Assert.Equal(0, member.Enrolments);
     }
@@ -142,6 +147,12 @@ public sealed class EnrolmentWireTests : TlsTestBase
 
         SwarmException refused = await Assert.ThrowsAsync<SwarmException>(() => HostEnrolment.JoinAsync(
             new HostEnrolmentRequest(token, "bob", _swarm.NewState()), TimeProvider.System, Ct));
+
+        Assert.Contains("one that has an issuer grant", refused.Message, StringComparison.Ordinal);
+
+        string old = (EnrolmentToken.Parse(token) with { Secret = new byte[EnrolmentToken.SecretBytes] }).Text;
+        refused = await Assert.ThrowsAsync<SwarmException>(() => HostEnrolment.JoinAsync(
+            new HostEnrolmentRequest(old, "bob", _swarm.NewState()), TimeProvider.System, Ct));
 
         Assert.Contains("alice cannot issue certificates", refused.Message, StringComparison.Ordinal);
     }

@@ -15,8 +15,8 @@ using ErrorCode = Swarm.Model.ErrorCode;
 namespace Swarm.Agent.Peers.Enrolment;
 
 /// <summary>
-/// Requests a certificate from an agent. Before any credential is sent, the server must chain to the token's CA or
-/// prove that it knows the secret.
+/// Requests a certificate from an agent. Before any credential is sent, the server must prove that it knows the
+/// token or the secret. With a token of an older release, it only has to chain to the token's CA.
 /// </summary>
 internal sealed class EnrolmentClient : IDisposable
 {
@@ -65,8 +65,8 @@ internal sealed class EnrolmentClient : IDisposable
             catch (RpcException old) when (old.StatusCode == StatusCode.FailedPrecondition)
             {
                 throw Refuse(
-                    $"the agent at {_endpoint} is too old for --address: upgrade it, or put the issuer's address into "
-                    + "the token with 'swarm ca token --at'");
+                    $"the agent at {_endpoint} is older than 0.4.0, and cannot prove who issued the token: upgrade "
+                    + "and restart it, or use a token of its release without --address");
             }
         });
 
@@ -78,7 +78,17 @@ internal sealed class EnrolmentClient : IDisposable
         EnrolmentToken token, EnrolmentRequest request, CancellationToken cancellationToken) =>
         TranslateErrorsAsync(async () =>
         {
-            await RequireAuthorityAsync(token, cancellationToken);
+            if (!token.RequiresProof)
+            {
+                await RequireAuthorityAsync(token, cancellationToken);
+            }
+            else if (!await IsIssuerAsync(token, cancellationToken))
+            {
+                throw Refuse(
+                    $"the token has expired, or the agent at {_endpoint} did not issue it: ask for a new one ('swarm "
+                    + "ca token' at the founding agent, or at one that has an issuer grant)");
+            }
+
             EnrolRequest wire = EnrolmentWire.Write(request);
             wire.Token = ByteString.CopyFrom(token.Secret.Span);
             return EnrolmentWire.Read(await _client.EnrolAsync(wire, WithDeadline(cancellationToken)));

@@ -1,6 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging.Abstractions;
-using Swarm.Agent.Platform;
 using Swarm.Agent.Security.Ca;
 using Swarm.Agent.Security.Certificates;
 using Swarm.Agent.Security.Identity;
@@ -110,7 +109,7 @@ public sealed class EnrolmentAdmin
             request.Kind,
             request.Name,
             TrustBundle.FingerprintOf(_trust.Bundle.Roots[^1]),
-            RandomBytes.New(EnrolmentToken.SecretBytes),
+            EnrolmentToken.NewSecret(),
             request.Place);
         await _issuances.AddAsync(
             new IssuedToken(

@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
+using Swarm.Agent.Platform;
 using Swarm.Agent.Security.Certificates;
 
 namespace Swarm.Agent.Security.Ca;
@@ -9,7 +10,7 @@ namespace Swarm.Agent.Security.Ca;
 /// <param name="Kind">The role it enrols.</param>
 /// <param name="Name">The name it is for; null if the bearer may choose any free name.</param>
 /// <param name="Authority">The fingerprint of the root certificate.</param>
-/// <param name="Secret">Sixteen random bytes.</param>
+/// <param name="Secret">Sixteen bytes; see <see cref="NewSecret"/>.</param>
 /// <param name="Place">The issuer: <c>host:port</c>, or a local directory.</param>
 internal sealed record EnrolmentToken(
     PrincipalKind Kind, string? Name, Digest Authority, ReadOnlyMemory<byte> Secret, string Place)
@@ -27,6 +28,12 @@ internal sealed record EnrolmentToken(
     /// <summary>Whether the issuer is a local directory.</summary>
     internal bool IsFolder => Place.StartsWith('/');
 
+    /// <summary>Whether its issuer can give a <see cref="TokenProof"/>, which those before 0.4.0 cannot.</summary>
+    internal bool RequiresProof => Secret.Span.StartsWith(ProofMark);
+
+    // The mark is part of the secret, so that older releases still read the token.
+    private static ReadOnlySpan<byte> ProofMark => "prf"u8;
+
     /// <summary>The encoded token.</summary>
     internal string Text
     {
@@ -41,6 +48,9 @@ internal sealed record EnrolmentToken(
             return Prefix + Base64Url.EncodeToString(bytes);
         }
     }
+
+    /// <summary>A secret of 104 random bits, for a token that <see cref="RequiresProof"/>.</summary>
+    internal static byte[] NewSecret() => [.. ProofMark, .. RandomBytes.New(SecretBytes - ProofMark.Length)];
 
     /// <summary>Parses a token.</summary>
     /// <exception cref="FormatException">It is malformed or truncated.</exception>
