@@ -30,6 +30,7 @@ public sealed class EnvironmentTests
         ["'env.yaml' is not a conda package"] = it => it.Conda("bwa", "env.yaml"),
         ["'/tmp/m' is not the name of a module"] = it => it.Modules("/tmp/m"),
         ["'a/../m' is not the name of a module"] = it => it.Modules("a/../m"),
+        ["take no IPv6 address as HOST"] = it => it.Container("docker://[2001:db8::1]:5000/a"),
         ["'docker://me:***@example.org/a' names no image"] = it => it.Container("docker://me:pw@example.org/a"),
         ["the name of a secret has"] = it => it.Secret("a b"),
         ["'LD_PRELOAD' is invalid or taken"] = it => it.Secret("a", "LD_PRELOAD"),

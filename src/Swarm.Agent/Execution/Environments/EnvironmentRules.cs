@@ -83,7 +83,9 @@ internal static partial class EnvironmentRules
         if (spec.Options.TryGetValue(EnvironmentOptions.Image, out string? image) && ImageName.Parse(image) is null)
         {
             yield return $"'{Show(image)}' names no image; write docker://HOST/NAME:TAG or "
-                + "docker://HOST/NAME@sha256:DIGEST, with NAME in lower case and without a password";
+                + "docker://HOST/NAME@sha256:DIGEST, with NAME in lower case and without a password"
+                + (image.Contains('[', StringComparison.Ordinal)
+                    ? "; container tools take no IPv6 address as HOST, so name it in DNS or /etc/hosts" : "");
         }
 
         foreach ((string variable, string name) in EnvironmentOptions.SecretsOf(spec))
