@@ -94,16 +94,16 @@ internal static class RerouteCases
                 && (change.State != ActivityState.Completed || !completed.Add((change.Campaign, change.Activity))));
     }
 
-    /// <summary>So many members reach only the log that the rest has no quorum. They give way, and return.</summary>
+    /// <summary>A member that reaches only the log is removed, also from a swarm of two, and returns.</summary>
     internal static void OnlyTheLog(ulong seed)
     {
-        foreach ((int members, int kept) in ((int, int)[])[(2, 1), (4, 2), (5, 3)])
+        foreach (int members in (int[])[2, 3])
         {
             MembershipScenario swarm = MembershipScenario.Formed(seed, members);
-            swarm.Isolate(kept..);
+            swarm.Isolate(^1..);
             swarm.RequireOneView(15 * Second);
             swarm.RequireNoView(40 * Second);
-            swarm.Reconnect(kept..);
+            swarm.Reconnect(^1..);
             swarm.Settle();
         }
     }

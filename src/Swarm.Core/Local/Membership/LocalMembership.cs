@@ -154,15 +154,10 @@ internal sealed class LocalMembership(
         }
     }
 
-    // A member that hears nobody cannot vote. It gives way to a majority, or to the half with the oldest member, so two
-    // sides never give way to each other.
-    private bool Yields(IReadOnlyCollection<AgentId> absent, FailureDetector detector, Instant now)
-    {
-        IReadOnlyList<Member> members = state.View.Members;
-        int lead = members.Count - (2 * absent.Count);
-        return settings.Protocol >= ProtocolVersion.Probes
-            && (lead > 0 || (lead == 0 && !absent.Contains(members.MinBy(one => one.Key.Incarnation.Sequence)!.Agent)))
-            && members.All(one =>
-                one.Agent == agent || detector.SilentMicros(one.Agent, now) > detector.Health.TimeoutMicros / 2);
-    }
+    // Two members without a path cannot outvote each other, so the newer one gives way. Half the timeout, because the
+    // other may have noticed the silence first.
+    private bool Yields(IReadOnlyCollection<AgentId> absent, FailureDetector detector, Instant now) =>
+        settings.Protocol >= ProtocolVersion.Probes && state.View.Members.Count == 2
+        && state.View.Members.MinBy(one => one.Key.Incarnation.Sequence)!.Agent is var older
+        && !absent.Contains(older) && detector.SilentMicros(older, now) > detector.Health.TimeoutMicros / 2;
 }
