@@ -5,6 +5,9 @@ namespace Swarm.Plugins;
 /// <param name="Groups">The user's groups.</param>
 public sealed record DataOwner(string Name, IReadOnlyList<string> Groups)
 {
+    /// <summary>The group of the users who get no access to an agent's account.</summary>
+    internal const string Sandboxed = "sandboxed";
+
     /// <summary>An owner who is not verified, and may use no credentials.</summary>
     public static DataOwner Anonymous { get; } = new("", []);
 

@@ -49,6 +49,15 @@ public sealed class GuardedMover : IDataMover
     /// <inheritdoc/>
     public IDataMover ForOwner(DataOwner owner)
     {
+        // These logins are shared by all owners, and may lead back to the files of the agent's account.
+        if (owner.Groups.Contains(DataOwner.Sandboxed) && Schemes.Any(scheme => scheme is "sftp" or "globus"))
+        {
+            throw new SwarmException(
+                ErrorCode.NotAllowed,
+                $"{owner} is in the group '{DataOwner.Sandboxed}', and mover '{Name}' would use the agent's own "
+                + "login; use a file of your own, AGENT://path, HTTPS or S3");
+        }
+
         try
         {
             IDataMover scoped = _mover.ForOwner(owner) ?? throw new InvalidOperationException("it returned null");

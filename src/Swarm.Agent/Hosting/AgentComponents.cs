@@ -401,6 +401,8 @@ internal static class AgentComponents
             HiddenPaths =
             [
                 Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), options.State, options.Socket,
+                .. Environment.GetEnvironmentVariable("XDG_DATA_HOME") is { Length: > 0 } data
+                    ? (string[])[Path.GetFullPath(Path.Combine(data, "swarm"))] : [],
                 .. options.Adviser.KeyFile is { } key ? (string[])[key] : [],
                 .. options.Peers.ProxyPasswordFile is { Length: > 0 } file ? (string[])[Path.GetFullPath(file)] : [],
             ],

@@ -7,6 +7,7 @@ using Swarm.Agent.Execution.PluginCalls;
 using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Runtime;
+using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 
@@ -85,10 +86,11 @@ internal sealed class AgentRestart(
 
     private async Task<ActivitySpec?> FindUnadoptableAsync(CancellationToken cancellationToken)
     {
-        (ActivitySpec? Spec, string Folder)[] running = await reader.QueryAsync(
+        (ActivitySpec? Spec, CampaignOwner? Owner, string Folder)[] running = await reader.QueryAsync(
             (core, _) => core.Queries.Runs.Where(run => run.State == ActivityState.Running)
                 .Select(run => (
                     core.Queries.Find(run.Activity.Campaign)?.Graph.Activities[run.Activity.Index],
+                    core.Queries.Find(run.Activity.Campaign)?.Owner,
                     folders.Run(run.Activity, run.Attempt)))
                 .ToArray(),
             cancellationToken);
@@ -97,7 +99,7 @@ internal sealed class AgentRestart(
         ReadOnlyMounts mounts = new(processes);
         return running.FirstOrDefault(run => run.Spec is { } spec && plugins.Find(spec.Plugin) is GuardedPlugin plugin
             && (SavedJobHandle.IsIn(run.Folder)
-                ? plugin is { IsReplayable: true, EnclosesElsewhere: false } && mounts.IsEnclosed(spec)
+                ? plugin is { IsReplayable: true, EnclosesElsewhere: false } && mounts.IsEnclosed(spec, run.Owner!)
                 : !plugin.IsReplayable)).Spec;
     }
 }

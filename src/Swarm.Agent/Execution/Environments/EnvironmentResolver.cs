@@ -51,6 +51,11 @@ internal sealed class EnvironmentResolver(ProcessRunner runner, DataFabric fabri
             return new ResolvedEnvironment($"image: {name}", manifest.Digest) { Image = (name, manifest) };
         }
 
+        if (EnvironmentOptions.HasConda(spec) && RequiredIsolation.GetReason(order.Owner, runner.Options) is { } reason)
+        {
+            throw new SwarmException(ErrorCode.PluginRefused, $"{reason}, and {EnvironmentTools.CondaEscapes}");
+        }
+
         CondaPrefix? conda = !EnvironmentOptions.HasConda(spec) ? null : await _conda.GetAsync(
             await CondaRequestOfAsync(order, pins, transfers, cancellationToken),
             () => announce("building its conda environment"),

@@ -12,6 +12,10 @@ internal static partial class EnvironmentTools
     /// <summary>The shell that loads modules and activates conda environments.</summary>
     internal const string Bash = "/bin/bash";
 
+    /// <summary>Why work that must be isolated gets no conda environment.</summary>
+    internal const string CondaEscapes =
+        "installing a conda package runs its code outside the sandbox; use a container or modules";
+
     private const string Profiles = "/etc/profile.d";
     private const int MaxLines = 10;
     private const int MaxLineLength = 200;
@@ -76,8 +80,7 @@ internal static partial class EnvironmentTools
     {
         if (options.Sandbox == SandboxUse.Always)
         {
-            return "this agent has execution.sandbox: always, and installing a conda package runs its code outside "
-                + "the sandbox; use a container or modules";
+            return $"this agent has execution.sandbox: always, and {CondaEscapes}";
         }
 
         return FindConda(options) is null

@@ -12,7 +12,7 @@ internal sealed class BatchExecutor(AttemptScope attempt, PluginSession session)
     private AttemptServices Services => attempt.Services;
 
     public ValueTask<InputSharing> GetSharingAsync(CancellationToken cancellationToken) =>
-        new(new InputSharing(MayLink: !Services.Mounts.IsEnclosed(attempt.Spec), MayMount: false));
+        new(new InputSharing(MayLink: !Services.Mounts.IsEnclosed(attempt.Spec, attempt.Order.Owner), MayMount: false));
 
     public async ValueTask<ProgramResult> RunAsync(
         StagedAttempt staged, ProgramSetup setup, CancellationToken cancellationToken)

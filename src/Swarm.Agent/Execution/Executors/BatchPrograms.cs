@@ -81,12 +81,13 @@ internal sealed class BatchPrograms(ProcessRunner runner, ProgramSetup setup, bo
             ? container.ScriptOf(environment)
             : IsSandboxed ? Sandbox.ScriptOf(environment, setup.Hidden, Workspace, setup.SandboxMounts, Options)
             : ("exec \"$@\"", environment);
-        script = (_container is null ? "" : MpiRanks.ScriptOf(Workspace.Order.Spec, Options))
+        bool isRequired = setup.GetIsolationReason(Options) is not null;
+        script = (_container is null ? "" : MpiRanks.ScriptOf(Workspace.Order.Spec, isRequired))
             + (setup.Secrets.IsEmpty ? "" : AttemptSecrets.ScriptOf(Workspace))
             + (_container is null ? "" : EnclosedWriters.ForJob(Workspace)) + script;
         Enclosure enclosure = new(JobEnclosure.Write(Workspace, script), _container is { IsOutsideProcessTree: true })
         {
-            IsRequired = Options.Sandbox == SandboxUse.Always,
+            IsRequired = isRequired,
         };
         return (enclosure, _container is null ? seen : JobEnvironment.Of(seen, Workspace.Order.Spec, Options, null));
     }
@@ -151,9 +152,9 @@ internal sealed class BatchPrograms(ProcessRunner runner, ProgramSetup setup, bo
                 ErrorCode.PluginRefused,
                 $"plugin '{Printable.Of(spec.Plugin)}' supports neither sandboxes nor containers; start one in the "
                 + "command")
-            : Options.Sandbox == SandboxUse.Always
+            : setup.GetIsolationReason(Options) is { } reason
                 ? new PluginOutcome(
                     ErrorCode.CannotStart,
-                    $"this agent has execution.sandbox: always, and plugin '{Printable.Of(spec.Plugin)}' has none")
+                    $"{reason}, and plugin '{Printable.Of(spec.Plugin)}' has no sandbox")
                 : null;
 }

@@ -13,8 +13,8 @@ internal sealed class LocalExecutor(AttemptScope attempt, PluginSession session)
     private AttemptServices Services => attempt.Services;
 
     public async ValueTask<InputSharing> GetSharingAsync(CancellationToken cancellationToken) => new(
-        MayLink: !Services.Mounts.IsEnclosed(attempt.Spec),
-        MayMount: await Services.Mounts.MayMountAsync(attempt.Spec, cancellationToken));
+        MayLink: !Services.Mounts.IsEnclosed(attempt.Spec, attempt.Order.Owner),
+        MayMount: await Services.Mounts.MayMountAsync(attempt.Order, cancellationToken));
 
     public async ValueTask<ProgramResult> RunAsync(
         StagedAttempt staged, ProgramSetup setup, CancellationToken cancellationToken)

@@ -2,6 +2,7 @@ using Swarm.Agent.Configuration;
 using Swarm.Agent.Execution.Environments;
 using Swarm.Agent.Execution.Isolation;
 using Swarm.Agent.Platform;
+using Swarm.Agent.Programs;
 using Swarm.Agent.Staging.Inputs;
 using Swarm.Agent.Storage.Workspaces;
 using Swarm.Plugins;
@@ -91,11 +92,17 @@ internal sealed record ProgramSetup(InputLayout Layout, IReadOnlyList<string> Hi
 
         return options.Sandbox == SandboxUse.Never && NeedsSandbox(options)
             ? new PluginOutcome(
-                ErrorCode.CannotStart, "it asks for a sandbox, and this agent has execution.sandbox: never")
+                ErrorCode.CannotStart,
+                $"{GetIsolationReason(options) ?? "it asks for a sandbox"}, and this agent has execution.sandbox: "
+                + "never")
             : null;
     }
 
     /// <summary>Whether they get a sandbox unless they have a container.</summary>
     internal bool NeedsSandbox(ExecutionOptions options) =>
-        options.Sandbox == SandboxUse.Always || Workspace.Order.Spec.Options.ContainsKey(CommonOptions.Sandbox);
+        GetIsolationReason(options) is not null || Workspace.Order.Spec.Options.ContainsKey(CommonOptions.Sandbox);
+
+    /// <summary>Why they must be isolated whatever they ask for; null if they need not.</summary>
+    internal string? GetIsolationReason(ExecutionOptions options) =>
+        RequiredIsolation.GetReason(Workspace.Order.Owner, options);
 }

@@ -33,7 +33,7 @@ internal sealed class WorkerExecutor(
 
     // Nothing is mounted for a copy. The worker gets the files from the mount's source, which saves a copy here.
     public ValueTask<InputSharing> GetSharingAsync(CancellationToken cancellationToken) => new(worker.IsShared
-        ? new InputSharing(MayLink: !Services.Mounts.IsEnclosed(attempt.Spec), MayMount: false)
+        ? new InputSharing(MayLink: !Services.Mounts.IsEnclosed(attempt.Spec, attempt.Order.Owner), MayMount: false)
         : new InputSharing(MayLink: false, MayMount: true));
 
     public async ValueTask<StagedAttempt> NarrowReuseAsync(StagedAttempt staged, CancellationToken cancellationToken)

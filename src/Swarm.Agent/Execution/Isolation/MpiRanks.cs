@@ -1,4 +1,3 @@
-using Swarm.Agent.Configuration;
 using Swarm.Plugins.Batch;
 
 namespace Swarm.Agent.Execution.Isolation;
@@ -70,9 +69,9 @@ internal static class MpiRanks
 
     /// <summary>The lines that begin the enclosure script of a job in a container.</summary>
     /// <remarks>An agent that requires isolation shares nothing, so its ranks must talk over TCP.</remarks>
-    internal static string ScriptOf(ActivitySpec spec, ExecutionOptions options) => !HasLauncher(spec) ? ""
+    internal static string ScriptOf(ActivitySpec spec, bool requiresIsolation) => !HasLauncher(spec) ? ""
         : MoveDescriptor + (MpiLaunch.IsEnabled(spec.Options) ? RequirePmix : "")
-            + (options.Sandbox == SandboxUse.Always ? AvoidSharedMemory : ShareNode + HideTerminal);
+            + (requiresIsolation ? AvoidSharedMemory : ShareNode + HideTerminal);
 
     /// <summary>The same for a sandbox, which has no network to reach a PMIx server.</summary>
     internal static string SandboxScriptOf(ActivitySpec spec) => HasLauncher(spec) && MpiLaunch.IsEnabled(spec.Options)

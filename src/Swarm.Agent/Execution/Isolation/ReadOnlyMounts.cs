@@ -2,6 +2,8 @@ using Swarm.Agent.Configuration;
 using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Programs;
 using Swarm.Agent.Storage.Workspaces;
+using Swarm.Core.Authorisation;
+using Swarm.Core.Messages;
 using Swarm.Plugins;
 
 namespace Swarm.Agent.Execution.Isolation;
@@ -25,12 +27,14 @@ internal sealed class ReadOnlyMounts(ProcessRunner runner)
         mounts.SelectMany(mount => new[] { "--ro-bind", mount.Source, mount.Target });
 
     /// <summary>Whether the programs of an activity run in a sandbox or container, and so see only its files.</summary>
-    internal bool IsEnclosed(ActivitySpec spec) => runner.Options.Sandbox == SandboxUse.Always
+    internal bool IsEnclosed(ActivitySpec spec, CampaignOwner owner) =>
+        RequiredIsolation.GetReason(owner, runner.Options) is not null
         || EnvironmentOptions.HasContainer(spec) || spec.Options.ContainsKey(CommonOptions.Sandbox);
 
     /// <summary>Whether the programs of an activity can get mounts on this host.</summary>
-    internal async ValueTask<bool> MayMountAsync(ActivitySpec spec, CancellationToken cancellationToken) =>
-        IsEnclosed(spec) || (runner.Options.Sandbox != SandboxUse.Never && await WorksAsync(cancellationToken));
+    internal async ValueTask<bool> MayMountAsync(RunOrder order, CancellationToken cancellationToken) =>
+        IsEnclosed(order.Spec, order.Owner)
+        || (runner.Options.Sandbox != SandboxUse.Never && await WorksAsync(cancellationToken));
 
     /// <summary>The same program with some mounts.</summary>
     internal ProcessSpec Wrap(ProcessSpec process, IReadOnlyList<InputMount> mounts) => mounts.Count == 0 ? process

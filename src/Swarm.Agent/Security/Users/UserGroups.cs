@@ -10,4 +10,7 @@ public static class UserGroups
 
     /// <summary>Users who may cancel, retry and read other users' campaigns.</summary>
     public const string Operators = CampaignOwner.Operators;
+
+    /// <summary>Users whose programs run only in a sandbox or container.</summary>
+    public const string Sandboxed = Plugins.DataOwner.Sandboxed;
 }

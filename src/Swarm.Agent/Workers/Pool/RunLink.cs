@@ -1,4 +1,5 @@
 using Swarm.Agent.Execution.Executors;
+using Swarm.Agent.Programs;
 using Swarm.Agent.Workers.Transport;
 using Swarm.Core.Messages;
 using Swarm.Protocol.WorkerLink;
@@ -91,7 +92,7 @@ internal sealed class RunLink(
             AttemptCall call = _call = new AttemptCall(session, outputs);
             try
             {
-                Begin begin = LinkCodec.Write(order);
+                Begin begin = LinkCodec.Write(RequiredIsolation.ForWorker(order));
                 begin.IsResumed = _wasAnswered;
                 await call.OpenAsync(run.Place.Run, pool.Options.Workers.Timeout, givenUp);
                 await call.SendAsync(new Order { Begin = begin });
