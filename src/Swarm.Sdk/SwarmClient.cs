@@ -47,6 +47,8 @@ public sealed class SwarmClient : IDisposable
 
     internal CopiesClient Copies => new(_link);
 
+    internal InvitationClient Invitations => new(_link);
+
     /// <summary>The calls about workers.</summary>
     internal WorkerClient Workers => new(_link);
 

@@ -26,6 +26,7 @@ internal sealed class ControlService(
     MemberRequestHandler members,
     PolicyRequestHandler policy,
     CopiesRequestHandler copies,
+    InvitationRequestHandler invitations,
     RetirementHandler retirement,
     WorkerRequestHandler workers,
     TriggerRequestHandler triggers,
@@ -243,6 +244,10 @@ internal sealed class ControlService(
 
     public override Task<V1.ReplicaSet> ChangeReplicas(V1.ChangeReplicasRequest request, ServerCallContext context) =>
         OperateAsync(context, affectsSwarm: true, token => pool.ChangeAsync(request, token));
+
+    public override Task<V1.KeepInvitationReply> KeepInvitation(
+        V1.KeepInvitationRequest request, ServerCallContext context) =>
+        OperateAsync(context, affectsSwarm: true, token => invitations.KeepAsync(request, token));
 
     public override Task<V1.GrantDelegationReply> GrantDelegation(
         V1.GrantDelegationRequest request, ServerCallContext context) =>

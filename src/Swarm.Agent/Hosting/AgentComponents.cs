@@ -265,6 +265,7 @@ internal static class AgentComponents
         .AddSingleton<MemberRequestHandler>()
         .AddSingleton<PolicyRequestHandler>()
         .AddSingleton<CopiesRequestHandler>()
+        .AddSingleton<InvitationRequestHandler>()
         .AddSingleton<RetirementHandler>()
         .AddSingleton<LostResultFinder>()
         .AddSingleton<TriggerRunner>()

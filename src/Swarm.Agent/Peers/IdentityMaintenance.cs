@@ -20,10 +20,12 @@ internal sealed class IdentityMaintenance(
     private const int GossipFanout = 8;
     private static readonly TimeSpan s_checkInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_compareInterval = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_sweepInterval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan s_maxRetryPause = TimeSpan.FromMinutes(5);
 
     private long _sharedVersion = identity.Trust.Bundle.Version;
     private long _compared = time.GetTimestamp();
+    private long _swept = time.GetTimestamp();
     private long _tried;
     private TimeSpan _retryPause;
     private Digest _presented = identity.Fingerprint;
@@ -49,6 +51,23 @@ internal sealed class IdentityMaintenance(
             await AfterCheck(cancellationToken);
             await RenewIfDueAsync(cancellationToken);
             await PresentAsync(cancellationToken);
+            await SweepAsync(cancellationToken);
+        }
+    }
+
+    private async Task SweepAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (identity.Issuer is { } issuer && time.GetElapsedTime(_swept) >= s_sweepInterval)
+            {
+                _swept = time.GetTimestamp();
+                await issuer.Issuances.DeleteExpiredParcelsAsync(cancellationToken);
+            }
+        }
+        catch (Exception e) when (e is SwarmException or UnauthorizedAccessException)
+        {
+            // The next sweep tries again, and an enrolment reports the cause.
         }
     }
 

@@ -86,7 +86,7 @@ internal sealed class EnrolmentClient : IDisposable
             {
                 throw Refuse(
                     $"the token has expired, or the agent at {_endpoint} did not issue it: ask for a new one ('swarm "
-                    + "ca token' at the founding agent, or at one that has an issuer grant)");
+                    + "invite', or 'swarm ca token' at the founding agent, or at one that has an issuer grant)");
             }
 
             EnrolRequest wire = EnrolmentWire.Write(request);

@@ -10,4 +10,8 @@ namespace Swarm.Agent.Peers.Enrolment;
 /// <param name="NotAfter">When the certificate expires.</param>
 /// <param name="Place">The issuer: <c>host:port</c>, or the CA directory.</param>
 public sealed record EnrolmentReport(
-    PrincipalKind Kind, string Name, string Title, string Folder, DateTimeOffset NotAfter, string Place);
+    PrincipalKind Kind, string Name, string Title, string Folder, DateTimeOffset NotAfter, string Place)
+{
+    /// <summary>The campaign that an inviter has signed to test this host; empty if there is none.</summary>
+    public ReadOnlyMemory<byte> Check { get; init; }
+}

@@ -24,8 +24,12 @@ internal static class EnrolmentWire
         Certificates = enrolled.Certificates,
         Delegation = enrolled.IssuerGrant ?? "",
         Trust = new TrustList { Text = enrolled.Trust },
+        Parcel = ByteString.CopyFrom(enrolled.Parcel ?? []),
     };
 
     internal static EnrolmentResult Read(EnrolReply wire) => new(
-        wire.Certificates, wire.Delegation.Length == 0 ? null : wire.Delegation, wire.Trust?.Text ?? "");
+        wire.Certificates, wire.Delegation.Length == 0 ? null : wire.Delegation, wire.Trust?.Text ?? "")
+    {
+        Parcel = wire.Parcel.IsEmpty ? null : wire.Parcel.ToByteArray(),
+    };
 }

@@ -22,7 +22,7 @@ public static class HostEnrolment
     /// <exception cref="FormatException">It is malformed or truncated.</exception>
     public static TokenInfo Read(string token)
     {
-        EnrolmentToken read = EnrolmentToken.Parse(token);
+        EnrolmentToken read = Invitation.Read(token)?.Token ?? EnrolmentToken.Parse(token);
         return new TokenInfo(read.Kind, read.Name, read.Place);
     }
 
@@ -33,13 +33,20 @@ public static class HostEnrolment
         return user.Exists && user.Principal() is { Kind: PrincipalKind.User } who ? who.Name : null;
     }
 
-    /// <summary>Enrols.</summary>
+    /// <summary>Whether an agent has a certificate.</summary>
+    public static bool IsEnrolled(string stateFolder) => IdentityFolder.OfAgent(stateFolder).Exists;
+
+    /// <summary>Whether an agent would look for other members at its start, and not found a swarm.</summary>
+    public static bool HasSeeds(string stateFolder) => new SeedFile(stateFolder).Read().Count > 0;
+
+    /// <summary>Enrols with a token or an invitation.</summary>
     /// <exception cref="FormatException">The token is malformed.</exception>
     /// <exception cref="SwarmException">The token is invalid, or its issuer is unreachable.</exception>
     public static async Task<EnrolmentReport> JoinAsync(
         HostEnrolmentRequest request, TimeProvider time, CancellationToken cancellationToken)
     {
-        EnrolmentToken token = EnrolmentToken.Parse(request.Token);
+        Invitation? invitation = Invitation.Read(request.Token);
+        EnrolmentToken token = invitation?.Token ?? EnrolmentToken.Parse(request.Token);
         string? member = request.Address is null ? null
             : !token.IsFolder ? HostPort.Parse(request.Address, "--address").ToString()
             : throw new FormatException("The token is redeemed in the CA's folder, on its host: omit --address.");
@@ -57,7 +64,9 @@ public static class HostEnrolment
         using EnrolmentKeys keys = new(folder, token.Kind == PrincipalKind.Issuer, NullLogger.Instance, time);
         EnrolmentResult enrolled =
             await RequestAsync(token, member, keys.Request(request.Name), time, cancellationToken);
-        CertificateVerdict verdict = keys.Save(enrolled, token.Authority);
+        InvitationParcel? parcel = invitation?.Open(enrolled.Parcel);
+        CertificateVerdict verdict =
+            parcel is null ? keys.Save(enrolled, token.Authority) : keys.Save(enrolled, token, parcel);
         SaveSeed(token, member ?? token.Place, request.Folder);
         return new EnrolmentReport(
             token.Kind,
@@ -65,7 +74,10 @@ public static class HostEnrolment
             SignedTrust.Parse(enrolled.Trust).Bundle.Title,
             folder.Folder,
             verdict.Chain[0].NotAfter,
-            token.Place);
+            token.Place)
+        {
+            Check = parcel?.Check,
+        };
     }
 
     private static async Task<EnrolmentResult> RequestAsync(

@@ -24,6 +24,8 @@ internal sealed class CertificateIssuer(
     /// <summary>The certificate validity unless the token specifies one. Agents renew automatically.</summary>
     internal static readonly TimeSpan DefaultValidity = TimeSpan.FromDays(30);
 
+    internal IssuanceStore Issuances => issuances;
+
     internal bool CanGrant => authority.IsRoot;
 
     /// <summary>When the signing certificate expires.</summary>
@@ -51,8 +53,13 @@ internal sealed class CertificateIssuer(
                 Digest.Of(secret.Span), digest, request.Name, one => Require(one, request, digest), cancellationToken)
             ?? throw Refuse(
                 "the token is unknown here, is for another name, has expired or was already used: ask for a new one "
-                + "('swarm ca token')");
-        return await SignAsync(token, key, request, cancellationToken);
+                + "('swarm invite' or 'swarm ca token')");
+
+        // The root has signed for an invited user or issuer. A user's certificate from here would lack the groups.
+        EnrolmentResult enrolled = token is { Parcel: not null, Kind: not PrincipalKind.Agent }
+            ? new EnrolmentResult("", IssuerGrant: null, trust())
+            : await SignAsync(token, key, request, cancellationToken);
+        return enrolled with { Parcel = token.Parcel };
     }
 
     /// <summary>Enrols an agent that has proven its membership by other means.</summary>
@@ -171,7 +178,8 @@ internal sealed class CertificateIssuer(
         return new EnrolmentResult(certificate, issuerGrant, trust());
     }
 
-    private async Task<string> IssueAsync(
+    /// <summary>Issues and records a certificate, and returns its chain in PEM.</summary>
+    internal async Task<string> IssueAsync(
         Principal who,
         PublicKey key,
         TimeSpan valid,
@@ -209,9 +217,9 @@ internal sealed class CertificateIssuer(
     private void Require(IssuedToken token, EnrolmentRequest request, Digest key)
     {
         string? problem =
-            token.Kind == PrincipalKind.Issuer && !CanGrant
+            token is { Kind: PrincipalKind.Issuer, Parcel: null } && !CanGrant
                 ? "only the authority itself can give an issuer grant: ask its operator for the token"
-            : token.Kind == PrincipalKind.Issuer && request.IssuerGrantRequest is null
+            : token is { Kind: PrincipalKind.Issuer, Parcel: null } && request.IssuerGrantRequest is null
                 ? "an issuer grant needs a request for a key of its own"
             : !AgentId.TryParse(request.Name, out _)
                 ? $"'{Printable.Of(request.Name, 60)}' is not a valid name: use a-z, 0-9, '-' and '_'"

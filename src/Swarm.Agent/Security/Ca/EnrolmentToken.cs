@@ -50,7 +50,11 @@ internal sealed record EnrolmentToken(
     }
 
     /// <summary>A secret of 104 random bits, for a token that <see cref="RequiresProof"/>.</summary>
-    internal static byte[] NewSecret() => [.. ProofMark, .. RandomBytes.New(SecretBytes - ProofMark.Length)];
+    internal static byte[] NewSecret() => SecretOf(RandomBytes.New(SecretBytes));
+
+    /// <summary>The same from given random bytes.</summary>
+    internal static byte[] SecretOf(ReadOnlySpan<byte> random) =>
+        [.. ProofMark, .. random[..(SecretBytes - ProofMark.Length)]];
 
     /// <summary>Parses a token.</summary>
     /// <exception cref="FormatException">It is malformed or truncated.</exception>

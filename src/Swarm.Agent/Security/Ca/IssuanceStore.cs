@@ -41,6 +41,18 @@ internal sealed class IssuanceStore(string folder, TimeProvider time)
             },
             cancellationToken);
 
+    /// <summary>Deletes expired invitations, whose parcels would stay valuable to whoever finds their text.</summary>
+    internal Task DeleteExpiredParcelsAsync(CancellationToken cancellationToken) =>
+        !Read<IssuedToken>(Tokens).Exists(token => token.Parcel is not null && token.Until <= time.GetUtcNow())
+            ? Task.CompletedTask
+            : ChangeAsync(
+                () =>
+                {
+                    Write(Tokens, ReadTokens());
+                    return true;
+                },
+                cancellationToken);
+
     /// <summary>Records a certificate.</summary>
     internal Task AddAsync(IssuedCertificate certificate, CancellationToken cancellationToken) =>
         ChangeAsync(
@@ -147,6 +159,7 @@ internal sealed class IssuanceStore(string folder, TimeProvider time)
 }
 
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
+[JsonSerializable(typeof(InvitationParcel))]
 [JsonSerializable(typeof(IssuedToken))]
 [JsonSerializable(typeof(IssuedCertificate))]
 internal sealed partial class IssuanceJson : JsonSerializerContext;

@@ -17,6 +17,9 @@ internal sealed record IssuedToken(
     /// <summary>The groups of the user that it enrols.</summary>
     public IReadOnlyList<string> Groups { get; set; } = [];
 
+    /// <summary>The sealed parcel of an <see cref="Invitation"/>; null for a plain token.</summary>
+    public byte[]? Parcel { get; init; }
+
     /// <summary>How many enrolments it allows.</summary>
     public int Uses { get; set; } = 1;
 

@@ -1,5 +1,7 @@
 using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
+using Swarm.Agent.Platform;
 using Swarm.Agent.Security.Ca;
 using Swarm.Agent.Security.Certificates;
 using Swarm.Agent.Security.Signing;
@@ -41,9 +43,47 @@ internal sealed class EnrolmentKeys : IDisposable
         return verdict;
     }
 
+    /// <summary>Stores the identity that an invitation yields, after the same validation.</summary>
+    /// <exception cref="SwarmException">Validation failed, or the directory cannot be written.</exception>
+    internal CertificateVerdict Save(EnrolmentResult enrolled, EnrolmentToken token, InvitationParcel parcel)
+    {
+        if (parcel is not { Certificate: { } certificate, Key: { } pem })
+        {
+            CertificateVerdict ordinary = Save(enrolled, token.Authority);
+            File.Delete(_folder.IssuerGrantFile);
+            return ordinary;
+        }
+
+        using ECDsa given = ECDsa.Create();
+        given.ImportFromPem(pem);
+        bool isUser = token.Kind == PrincipalKind.User;
+        enrolled = isUser ? new(certificate, null, enrolled.Trust)
+            : new(IssueOwn(certificate, given), certificate, enrolled.Trust);
+        CertificateVerdict verdict = EnrolmentValidator.Accept(enrolled, token.Authority, isUser ? given : _key, _time);
+        if (isUser)
+        {
+            DurableFile.Replace(_folder.KeyFile, pem + "\n");
+        }
+
+        _folder.Save(enrolled, given);
+        return verdict;
+    }
+
     public void Dispose()
     {
         _key.Dispose();
         _issuerGrant?.Dispose();
+    }
+
+    // A trusted host certifies its own key, so that it depends on no other issuer.
+    private string IssueOwn(string grant, ECDsa grantKey)
+    {
+        using X509Certificate2 bare = X509Certificate2.CreateFromPem(grant);
+        Invariant.That(CertificateNames.TryRead(bare, out Principal? issuer), "an issuer grant names its agent");
+        using CertificateAuthority authority =
+            new(issuer!.Swarm, bare.CopyWithPrivateKey(grantKey), isRoot: false, _time);
+        using X509Certificate2 own = authority.Issue(
+            issuer with { Kind = PrincipalKind.Agent }, new PublicKey(_key), CertificateIssuer.DefaultValidity, []);
+        return $"{own.ExportCertificatePem()}\n{grant}";
     }
 }
