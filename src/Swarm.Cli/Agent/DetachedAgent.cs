@@ -25,9 +25,9 @@ internal sealed class DetachedAgent(ResolvedAgentConfig config, CommandContext c
         long began = context.Time.GetTimestamp();
         try
         {
-            if (await ReadyAsync(process, cancellationToken) is { } status)
+            if (await ReadyAsync(process.Id, () => !process.HasExited, cancellationToken) is { } status)
             {
-                ReportReady(status);
+                ReportReady(status, config.LogFile);
                 await StartNotices.WriteAsync(status, config, context, CancellationToken.None);
                 return ExitCode.Done;
             }
@@ -56,13 +56,29 @@ internal sealed class DetachedAgent(ResolvedAgentConfig config, CommandContext c
         return ExitCode.Unreachable;
     }
 
-    // The agent's status once it is ready; null if it exits or times out.
-    private async Task<AgentStatus?> ReadyAsync(Process process, CancellationToken cancellationToken)
+    /// <summary>Starts the agent's service instead. Returns 0 once it is ready.</summary>
+    internal async Task<int> StartAsync(AgentService service, CancellationToken cancellationToken)
     {
-        using LoadAwareTimeout timeout = new(ReadyTimeout, context.Time, process.Id);
-        while (!process.HasExited && !timeout.Token.IsCancellationRequested)
+        await service.StartAsync(cancellationToken);
+        if (PidFile.Read(config.StateFolder) is { } process
+            && await ReadyAsync(process.ProcessId, process.IsAlive, cancellationToken) is { } status)
         {
-            if (await StatusAsync(process.Id, cancellationToken) is { State: "ready" } status)
+            ReportReady(status, service.LogCommand);
+            await StartNotices.WriteAsync(status, config, context, cancellationToken);
+            return ExitCode.Done;
+        }
+
+        context.Terminal.WriteMessage($"The service of '{config.Name}' is not ready. See '{service.LogCommand}'.");
+        return ExitCode.Unreachable;
+    }
+
+    // The agent's status once it is ready; null if it exits or times out.
+    private async Task<AgentStatus?> ReadyAsync(int processId, Func<bool> isAlive, CancellationToken cancellationToken)
+    {
+        using LoadAwareTimeout timeout = new(ReadyTimeout, context.Time, processId);
+        while (isAlive() && !timeout.Token.IsCancellationRequested)
+        {
+            if (await StatusAsync(processId, cancellationToken) is { State: "ready" } status)
             {
                 return status;
             }
@@ -73,17 +89,17 @@ internal sealed class DetachedAgent(ResolvedAgentConfig config, CommandContext c
         return null;
     }
 
-    private void ReportReady(AgentStatus status)
+    private void ReportReady(AgentStatus status, string log)
     {
         context.Terminal.WriteMessage(
-            $"Agent '{status.Agent}' is ready: process {status.ProcessId}, {status.Endpoint}, log {config.LogFile}");
+            $"Agent '{status.Agent}' is ready: process {status.ProcessId}, {status.Endpoint}, log {log}");
         context.Output.Write(new Report()
             .Field("agent", "agent", status.Agent)
             .Field("processId", "process", Cell.Of(status.ProcessId))
             .Field("endpoint", "endpoint", status.Endpoint)
             .Field("socket", "socket", config.Socket)
             .Field("state", "state", config.StateFolder)
-            .Field("log", "log", config.LogFile)
+            .Field("log", "log", log)
             .WithQuiet(status.Agent));
     }
 

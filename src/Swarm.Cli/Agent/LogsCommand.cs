@@ -45,6 +45,11 @@ internal static class LogsCommand
 
         string folder = context.Local?.Path ?? options.State ?? FolderOf(options.Name ?? context.Agent, context);
         string file = Path.Combine(folder, ResolvedAgentConfig.LogFileName);
+        if (context.Local is null && new AgentService(Path.GetFileName(folder), context) is { IsInstalled: true } unit)
+        {
+            context.Terminal.WriteMessage($"This agent has a service, whose log '{unit.LogCommand}' shows.");
+        }
+
         if (!File.Exists(file))
         {
             throw new SwarmException(
@@ -70,7 +75,7 @@ internal static class LogsCommand
     {
         // A stopped agent has a log too, so a name suffices. Only without one is a running agent looked up.
         string name = wanted ?? context.Variable(AgentLocator.AgentVariable) ?? context.Locate(null).Text;
-        return AgentId.TryParse(name, out AgentId id) ? context.Locator.StateFolderOf(id.Text)
+        return AgentId.TryParse(name, out AgentId id) ? RememberedSettings.StateOf(id.Text, context.Locator)
             : Path.GetDirectoryName(Path.GetFullPath(name)) ?? name;
     }
 }

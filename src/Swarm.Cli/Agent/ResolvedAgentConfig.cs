@@ -13,9 +13,15 @@ namespace Swarm.Cli.Agent;
 /// <param name="Settings">All settings, including these three.</param>
 internal sealed record ResolvedAgentConfig(string Name, string StateFolder, string Socket, AgentSettings Settings)
 {
+    /// <summary>The place of a setting that no source gives.</summary>
+    internal const string ByDefault = "by default";
+
     private const string NameKey = "Name";
     private const string StateKey = "State";
     private const string SocketKey = "Socket";
+
+    /// <summary>Whether it has <see cref="RememberedSettings"/>.</summary>
+    internal bool IsRemembered { get; init; }
 
     /// <summary>The log file of a detached agent.</summary>
     internal string LogFile => Path.Combine(StateFolder, LogFileName);
@@ -41,6 +47,10 @@ internal sealed record ResolvedAgentConfig(string Name, string StateFolder, stri
         KeyValuePair<string, string>[] variables = Variables();
         AgentSettings read =
             AgentSettings.Read(AgentHost.Options, commandLine.ConfigFile, variables, commandLine.Flags);
+        string? remembered = RememberedSettings.Find(read.Get(NameKey), read.Get(StateKey), context.Locator);
+        AgentSettings ReadAll(IEnumerable<Setting> flags) =>
+            AgentSettings.Read(AgentHost.Options, commandLine.ConfigFile, variables, flags, remembered);
+        read = remembered is null ? read : ReadAll(commandLine.Flags);
         string name = read.Get(NameKey) ?? NameOfHost();
         if (!AgentId.TryParse(name, out _))
         {
@@ -58,8 +68,7 @@ internal sealed record ResolvedAgentConfig(string Name, string StateFolder, stri
             new(StateKey, state, SettingSource.Flag, OriginOf(read, StateKey)),
             new(SocketKey, socket, SettingSource.Flag, OriginOf(read, SocketKey)),
         ];
-        return new ResolvedAgentConfig(
-            name, state, socket, AgentSettings.Read(AgentHost.Options, commandLine.ConfigFile, variables, resolved));
+        return new(name, state, socket, ReadAll(resolved)) { IsRemembered = remembered is not null };
     }
 
     /// <summary>Locks the state folder for this process until the result is disposed.</summary>
@@ -86,7 +95,7 @@ internal sealed record ResolvedAgentConfig(string Name, string StateFolder, stri
     }
 
     private static string OriginOf(AgentSettings settings, string key) =>
-        settings.Effective.FirstOrDefault(setting => setting.Key == key)?.Place ?? "by default";
+        settings.Effective.FirstOrDefault(setting => setting.Key == key)?.Place ?? ByDefault;
 
     /// <summary>The default agent name: the host name, reduced to valid characters.</summary>
     internal static string NameOfHost()

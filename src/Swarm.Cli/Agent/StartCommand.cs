@@ -24,6 +24,9 @@ internal static class StartCommand
 
         /// <summary>The running agent for which the settings are only checked; null to start one.</summary>
         internal string? Replaces { get; init; }
+
+        /// <summary>Whether to install a service, and start that.</summary>
+        internal bool AsService { get; init; }
     }
 
     internal static Command Create(CommandBinder binder)
@@ -34,19 +37,28 @@ internal static class StartCommand
             Description = "Run in the background; return once the agent is ready",
         };
         Option<string?> check = new(RestartCheck.Flag) { Hidden = true };
-        Command command = new("start", "Start an agent (in the foreground by default)") { detach, check };
+        Option<bool> service = AgentService.CreateOption();
+        Command command = new("start", "Start an agent (in the foreground by default)") { detach, service, check };
         flags.AddTo(command);
         return binder.Bind(
             command,
             parsed => new Options(
                 flags.Read(parsed),
-                parsed.GetValue(detach),
+                parsed.GetValue(detach) || parsed.GetValue(service),
                 [.. parsed.Tokens.Select(token => token.Value).Where(word => word is not ("--detach" or "-d"))])
             {
                 Replaces = parsed.GetValue(check),
+                AsService = parsed.GetValue(service),
             },
             RunAsync);
     }
+
+    /// <summary>Starts an agent with its remembered settings: as its service if it has one, or detached.</summary>
+    internal static Task<int> StartRememberedAsync(
+        string name, CommandContext context, CancellationToken cancellationToken) => RunAsync(
+        new(AgentCommandLine.OfName(name), Detach: true, ["agent", "start", "--name", name]),
+        context,
+        cancellationToken);
 
     internal static async Task<int> RunAsync(
         Options options, CommandContext context, CancellationToken cancellationToken)
@@ -70,7 +82,7 @@ internal static class StartCommand
             context = context with { Terminal = new Terminal(context.Terminal.Output, messages, false, false) };
         }
 
-        foreach (string note in config.Settings.Notes)
+        foreach (string note in config.Settings.Notes.Concat(RememberedSettings.NotesOn(config.Settings)))
         {
             context.Terminal.WriteMessage(note);
         }
@@ -80,8 +92,7 @@ internal static class StartCommand
         {
             config.AcquireLock().Dispose();
             (await AgentLeases.AcquireAsync(settings, context, cancellationToken)).Dispose();
-            return await new DetachedAgent(config, context) { ReadyTimeout = options.ReadyTimeout }
-                .StartAsync(options.Arguments, cancellationToken);
+            return await DetachAsync(options, config, context, cancellationToken);
         }
 
         using FileStream taken = config.AcquireLock();
@@ -98,6 +109,26 @@ internal static class StartCommand
         {
             PidFile.Remove(config.StateFolder);
         }
+    }
+
+    private static async Task<int> DetachAsync(
+        Options options, ResolvedAgentConfig config, CommandContext context, CancellationToken cancellationToken)
+    {
+        AgentService service = new(config.Name, context);
+        if (options.AsService)
+        {
+            RememberedSettings.Validate(config);
+            await AgentService.PrepareAsync(cancellationToken);
+            await service.InstallAsync(options.CommandLine, cancellationToken);
+            return await StartRememberedAsync(config.Name, context, cancellationToken);
+        }
+
+        // A service would not get further settings.
+        DetachedAgent agent = new(config, context) { ReadyTimeout = options.ReadyTimeout };
+        return config.IsRemembered && service.IsInstalled
+            && options.CommandLine is { ConfigFile: null, Flags: [] or [{ Key: "Name" }] }
+                ? await agent.StartAsync(service, cancellationToken)
+                : await agent.StartAsync(options.Arguments, cancellationToken);
     }
 
     private static async Task HostAsync(

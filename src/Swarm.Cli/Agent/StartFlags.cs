@@ -53,6 +53,19 @@ internal sealed class StartFlags
         command.Add(_set);
     }
 
+    /// <summary>Adds the flags that can be remembered for an agent with a certificate.</summary>
+    internal void AddLastingTo(Command command)
+    {
+        command.Add(_config);
+        foreach ((Option<string?> option, _) in _values.Where(value => value.Key is not ("SecretFile" or "Record")))
+        {
+            command.Add(option);
+        }
+
+        command.Add(_acceptDataLoss);
+        command.Add(_set);
+    }
+
     /// <exception cref="FormatException">A <c>--set</c> has no '='.</exception>
     internal AgentCommandLine Read(ParseResult parsed)
     {

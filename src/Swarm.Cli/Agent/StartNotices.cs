@@ -11,7 +11,7 @@ internal static class StartNotices
         AgentStatus status, ResolvedAgentConfig config, CommandContext context, CancellationToken cancellationToken)
     {
         // An incarnation is the position of the agent's entry in the log.
-        if (status.Incarnation == 1)
+        if (status.Incarnation == 1 && !config.IsRemembered)
         {
             context.Terminal.WriteMessage(
                 $"Agent '{config.Name}' has founded a new swarm. If it was meant to join one: stop it, move "

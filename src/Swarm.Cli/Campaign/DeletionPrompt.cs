@@ -20,10 +20,7 @@ internal static class DeletionPrompt
         }
 
         await terminal.Error.WriteAsync("Continue? [y/N] ");
-
-        // A read from the console blocks, and ignores Ctrl-C.
-        string? answer = await Task.Run(terminal.Input.ReadLine, cancellationToken).WaitAsync(cancellationToken);
-        if (answer?.Trim().ToUpperInvariant() is "Y" or "YES")
+        if ((await terminal.ReadLineAsync(cancellationToken)).ToUpperInvariant() is "Y" or "YES")
         {
             return true;
         }

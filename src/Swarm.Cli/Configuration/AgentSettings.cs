@@ -51,13 +51,20 @@ internal sealed class AgentSettings
     /// <param name="file">The YAML file, or null.</param>
     /// <param name="variables">The environment.</param>
     /// <param name="flags">The settings from the command line.</param>
+    /// <param name="remembered">A YAML file that all other sources override, or null.</param>
     /// <exception cref="HostConfigurationException">
     /// A setting is invalid; all problems are listed with their locations.
     /// </exception>
     internal static AgentSettings Read(
-        Type options, string? file, IEnumerable<KeyValuePair<string, string>> variables, IEnumerable<Setting> flags)
+        Type options,
+        string? file,
+        IEnumerable<KeyValuePair<string, string>> variables,
+        IEnumerable<Setting> flags,
+        string? remembered = null)
     {
         AgentSettings settings = new(options, variables);
+        settings.Add(remembered is null ? [] : settings.Prepare(YamlSettings.Read(remembered))
+            .Select(setting => setting with { Source = SettingSource.Remembered }));
         settings.Add(file is null ? [] : settings.Prepare(YamlSettings.Read(file)));
         settings.Add(variables.Where(IsSetting).Select(OfVariable));
         settings.Add(flags);
@@ -66,6 +73,9 @@ internal sealed class AgentSettings
 
     /// <summary>The effective value of a key, or null.</summary>
     internal string? Get(string key) => Configuration[key];
+
+    /// <summary>Where the value of a key comes from; null if it has its default.</summary>
+    internal SettingSource? SourceOf(string key) => Effective.FirstOrDefault(setting => setting.Key == key)?.Source;
 
     private AgentSettings Build()
     {
@@ -145,7 +155,7 @@ internal sealed class AgentSettings
 
         try
         {
-            string template = setting.Source == SettingSource.File || isOfPilot ? path : path.Replace("$", "$$");
+            string template = setting.Source <= SettingSource.File || isOfPilot ? path : path.Replace("$", "$$");
             string expanded = isOfPilot ? PathTemplate.ForShell(template) : PathTemplate.Expand(template, _variable);
             return isOfPilot ? setting : setting with { Value = expanded, Template = template };
         }

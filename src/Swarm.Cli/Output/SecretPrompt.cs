@@ -19,6 +19,6 @@ internal static class SecretPrompt
             terminal.WriteMessage(prompt);
         }
 
-        return (await terminal.Input.ReadLineAsync(cancellationToken))?.Trim() ?? "";
+        return await terminal.ReadLineAsync(cancellationToken);
     }
 }

@@ -63,6 +63,10 @@ internal sealed class Terminal
         _ => Style.Plain,
     };
 
+    /// <summary>Reads and trims a line of standard input. The console's own read would ignore Ctrl-C.</summary>
+    internal async Task<string> ReadLineAsync(CancellationToken cancellationToken) =>
+        (await Task.Run(Input.ReadLine, cancellationToken).WaitAsync(cancellationToken))?.Trim() ?? "";
+
     /// <summary>Writes one line to standard error.</summary>
     internal void WriteMessage(string line)
     {
