@@ -69,7 +69,18 @@ internal sealed class CommandBinder(Terminal terminal, Func<string, string?> var
                 Task<int> WorkAsync() => _local.TryGetValue(command, out var local) && parsed.GetValue(local.Flag)
                     ? LocalOption.RunAsync(
                         local.Use, context, (inner, token) => run(options, inner, token), cancellationToken)
-                    : run(options, context, cancellationToken);
+                    : RunAtSwarmAsync();
+
+                async Task<int> RunAtSwarmAsync()
+                {
+                    int code = await run(options, context, cancellationToken);
+                    if (_local.TryGetValue(command, out var known) && known.Use != LocalUse.Manage)
+                    {
+                        await MemberMemory.KeepCurrentAsync(context, cancellationToken);
+                    }
+
+                    return code;
+                }
             }
             catch (Exception failure) when (variable("SWARM_DEBUG") != "1")
             {

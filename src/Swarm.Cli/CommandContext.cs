@@ -45,8 +45,13 @@ internal sealed record CommandContext
     internal string AgentFlag =>
         Local is not null ? $" {LocalOption.Name}" : Agent is null ? "" : $" --agent {ShellWords.Quote(Agent)}";
 
-    /// <summary>Whether an agent was named, by a flag or a variable, or one runs on this machine.</summary>
-    internal bool HasAgent =>
+    /// <summary>Whether an agent was named, runs on this machine, or is remembered.</summary>
+    internal bool HasAgent => HasOwnAgent || Locator.Members().Count > 0;
+
+    /// <summary>Whether commands go to the members that this user remembers.</summary>
+    internal bool UsesMembers => File.Exists(Locator.MembersFile) && !HasOwnAgent;
+
+    private bool HasOwnAgent =>
         Local is not null || !string.IsNullOrWhiteSpace(Agent)
         || !string.IsNullOrEmpty(Variable(AgentLocator.AgentVariable)) || Locator.Local().Count > 0;
 
@@ -68,7 +73,12 @@ internal sealed record CommandContext
     internal SwarmClient ConnectTo(string? name) => SwarmClient.Connect([Locate(name)]);
 
     /// <summary>The address of one specific agent.</summary>
-    internal AgentAddress Locate(string? name) => LocateAll(name)[0];
+    internal AgentAddress Locate(string? name) => name is null && UsesMembers
+        ? throw new SwarmException(
+            ErrorCode.PeerUnreachable,
+            "No agent runs on this machine, and this command is for one agent. Name it with --agent HOST:PORT; "
+            + "'swarm agent list' shows the addresses.")
+        : LocateAll(name)[0];
 
     /// <summary>The addresses of the selected agents, which are interchangeable.</summary>
     internal IReadOnlyList<AgentAddress> LocateAll(string? name = null)

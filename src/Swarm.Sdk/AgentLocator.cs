@@ -36,6 +36,9 @@ public sealed class AgentLocator(Func<string, string?> variable)
         GetNonEmptyVariable("XDG_DATA_HOME")
             ?? Path.Combine(GetNonEmptyVariable("HOME") ?? Path.GetTempPath(), ".local", "share"), "swarm");
 
+    /// <summary>The file with the addresses of some members, for a user without an agent.</summary>
+    internal string MembersFile => Path.Combine(UserFolder, "members");
+
     /// <summary>The default state folder of an agent.</summary>
     public string StateFolderOf(string name) => Path.Combine(StateRoot, name);
 
@@ -48,7 +51,7 @@ public sealed class AgentLocator(Func<string, string?> variable)
     /// <summary>Resolves the agents to use.</summary>
     /// <param name="wanted">
     /// Comma-separated names, sockets or <c>host:port</c>. Null selects <see cref="AgentVariable"/>, or else the first
-    /// running local agent in name order.
+    /// running local agent in name order, or else the members that <c>swarm join</c> has remembered.
     /// </param>
     /// <param name="note">Receives a message for the user if there were several local agents to choose from.</param>
     /// <exception cref="SwarmException">
@@ -64,6 +67,11 @@ public sealed class AgentLocator(Func<string, string?> variable)
         }
 
         IReadOnlyList<AgentAddress> local = Local();
+        if (local.Count == 0 && Members() is [_, ..] members)
+        {
+            return members;
+        }
+
         if (local.Count == 0)
         {
             throw new SwarmException(
@@ -89,6 +97,10 @@ public sealed class AgentLocator(Func<string, string?> variable)
         .OrderBy(found => found.Name, StringComparer.Ordinal)
         .Where(found => IsListening(found.Path))
         .Select(found => OfSocket(found.Name, found.Path))];
+
+    /// <summary>The members in <see cref="MembersFile"/>.</summary>
+    internal IReadOnlyList<AgentAddress> Members() => !File.Exists(MembersFile) ? []
+        : [.. File.ReadAllLines(MembersFile).Select(line => line.Trim()).Where(line => line.Length > 0).Select(Parse)];
 
     /// <summary>Says where to find an agent of a host that shares this home folder; null if there is none.</summary>
     /// <param name="name">The agent's name; null for any.</param>
