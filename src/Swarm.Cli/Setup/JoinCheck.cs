@@ -1,0 +1,60 @@
+using Swarm.Model;
+using Swarm.Sdk;
+using Swarm.Sdk.Views;
+
+namespace Swarm.Cli.Setup;
+
+/// <summary>
+/// The campaign that sends a file to a new host and back. The inviter signs it, because that host has no user.
+/// </summary>
+internal static class JoinCheck
+{
+    private const double Cores = 0.01;
+
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(100);
+
+    internal static async Task<byte[]> SignAsync(
+        SwarmClient client, string issuer, string host, CancellationToken cancellationToken)
+    {
+        // Content that no agent has yet, so that it must be transferred.
+        string word = Guid.NewGuid().ToString("N");
+        Sdk.Campaign campaign = new($"join-{host}", file: "");
+        Sdk.Activity Step(string name, string agent, string script) =>
+            campaign.Bash(name, script).On(agent).Needs(Cores);
+        Sdk.Activity send = Step("send", issuer, $"seq -f '{word} %g' 10000 > sent").Writes("sent");
+        Sdk.Activity answer = Step("answer", host, "tac sent > answer").Reads(send.Output).Writes("answer");
+        Step("compare", issuer, "[ \"$(tac answer)\" = \"$(cat sent)\" ]").Reads(send.Output, answer.Output);
+        return client.Invitations.Sign((await campaign.FreezeAsync(client, cancellationToken)).Bytes.Span);
+    }
+
+    /// <summary>Runs it, and says how it went. Returns whether it has passed; null if that is unknown.</summary>
+    internal static async Task<bool?> RunAsync(
+        SwarmClient client, ReadOnlyMemory<byte> signed, CommandContext context, CancellationToken cancellationToken)
+    {
+        try
+        {
+            string id = await client.Invitations.SubmitAsync(signed, cancellationToken);
+            long began = context.Time.GetTimestamp();
+            CampaignSummary summary;
+            while (!(summary = await client.SummaryOfAsync(id, cancellationToken)).State.IsFinal()
+                && context.Time.GetElapsedTime(began) < s_timeout)
+            {
+                await Task.Delay(s_pollInterval, context.Time, cancellationToken);
+            }
+
+            bool? hasPassed = summary.State.IsFinal() ? summary.State == ActivityState.Completed : null;
+            string outcome = hasPassed is null ? "not ended" : "failed";
+            context.Terminal.WriteMessage(hasPassed == true
+                ? "Checked: this host ran an activity, and data went both ways."
+                : $"Warning: this host has joined, but its test campaign has {outcome}. "
+                    + $"User {summary.Owner} sees why with 'swarm campaign show {id}'.");
+            return hasPassed;
+        }
+        catch (SwarmException refused)
+        {
+            context.Terminal.WriteMessage($"Warning: this host has joined, but was not tested: {refused.Message}");
+            return null;
+        }
+    }
+}
