@@ -24,6 +24,9 @@ internal static class SwarmCommands
         };
         AddAll(
             root,
+            ManagedRuntime.IsPresent ? Setup.InitCommand.Create(binder) : null,
+            ManagedRuntime.IsPresent ? Setup.InviteCommand.Create(binder) : null,
+            ManagedRuntime.IsPresent ? Setup.JoinCommand.Create(binder) : null,
             binder.WithLocal(StatusCommand.Create(binder)),
             Group(
                 "agent", "Start, stop and inspect agents",

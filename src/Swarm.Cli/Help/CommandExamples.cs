@@ -7,6 +7,12 @@ internal static class CommandExamples
 {
     private static readonly string[] s_all =
     [
+        "swarm init",
+        "swarm init --name instrument --service --set fabric.root=/data",
+        "swarm invite hpc --trusted",
+        "swarm invite ann --user --valid 1d",
+        "swarm join",
+        "swarm join --service --address hub.example.org:7411",
         "swarm campaign new first",
         "swarm campaign run first/campaign.cs --local --results out",
         "swarm campaign run campaign.cs --resume",

@@ -33,6 +33,10 @@ public static class HostEnrolment
         return user.Exists && user.Principal() is { Kind: PrincipalKind.User } who ? who.Name : null;
     }
 
+    /// <summary>Whether a text is an invitation, and not a plain token.</summary>
+    /// <exception cref="FormatException">It is one, but malformed or truncated.</exception>
+    public static bool IsInvitation(string text) => Invitation.Read(text) is not null;
+
     /// <summary>Whether an agent has a certificate.</summary>
     public static bool IsEnrolled(string stateFolder) => IdentityFolder.OfAgent(stateFolder).Exists;
 

@@ -1,0 +1,148 @@
+using System.CommandLine;
+using Swarm.Agent.Peers.Enrolment;
+using Swarm.Agent.Security.Administration;
+using Swarm.Agent.Security.Certificates;
+using Swarm.Agent.Security.Users;
+using Swarm.Cli.Ca;
+using Swarm.Cli.Output;
+using Swarm.Model;
+using Swarm.Sdk;
+using Swarm.Sdk.Views;
+
+namespace Swarm.Cli.Setup;
+
+/// <summary><c>swarm invite</c>: prints an invitation, which it leaves with an issuer.</summary>
+internal static class InviteCommand
+{
+    private const int MaxAsked = 16;
+
+    private static readonly TimeSpan s_defaultValid = TimeSpan.FromMinutes(15);
+    private static readonly TimeSpan s_maxValid = TimeSpan.FromDays(7);
+    private static readonly TimeSpan s_userLifetime = TimeSpan.FromDays(365);
+
+    /// <summary>The command's options.</summary>
+    internal sealed record Options(string Name, bool IsUser, bool IsTrusted, TimeSpan Valid, string? Folder)
+    {
+        internal PrincipalKind Kind =>
+            IsUser ? PrincipalKind.User : IsTrusted ? PrincipalKind.Issuer : PrincipalKind.Agent;
+    }
+
+    internal static Command Create(CommandBinder binder)
+    {
+        Argument<string> name = new("NAME") { Description = "Name of the new agent or user" };
+        Option<bool> user = new("--user") { Description = "Invite a colleague, whose programs run in a sandbox" };
+        Option<bool> trusted = new("--trusted")
+        {
+            Description = "The host may hold the log and enrol others. A user gets no sandbox, and can read your keys",
+        };
+        Option<TimeSpan> valid = CaOptions.Span("--valid", "Lifetime of the invitation, up to 7d", s_defaultValid);
+        Option<string?> folder = CaOptions.Folder();
+        return binder.Bind(
+            new Command("invite", "Print a single-use invitation for 'swarm join'; send it over a secure channel")
+            {
+                name, trusted, user, valid, folder,
+            },
+            parsed => new Options(
+                parsed.GetRequiredValue(name),
+                parsed.GetValue(user),
+                parsed.GetValue(trusted),
+                parsed.GetValue(valid) <= s_maxValid ? parsed.GetValue(valid)
+                    : throw new FormatException("An invitation lasts at most seven days. Shorten --valid."),
+                parsed.GetValue(folder)),
+            RunAsync);
+    }
+
+    internal static async Task<int> RunAsync(
+        Options options, CommandContext context, CancellationToken cancellationToken)
+    {
+        CaOptions.RequireNames(options.Name);
+        (AgentAddress address, string issuer, string endpoint) =
+            await FindIssuerAsync(options, context, cancellationToken);
+        string authority = Path.GetFullPath(options.Folder ?? new CaFolders(context).Authority);
+        if (options.Kind != PrincipalKind.Agent && Directory.Exists(authority))
+        {
+            await TrustListPublisher.CatchUpAsync(authority, context, cancellationToken);
+        }
+
+        using SwarmClient client = SwarmClient.Connect([address]);
+        TimeSpan lifetime = options.IsUser ? s_userLifetime : EnrolmentAdmin.LongestValidity;
+        TokenRequest request = new(options.Kind, options.Name, options.Valid, lifetime, endpoint)
+        {
+            Groups = options.IsUser ? [options.IsTrusted ? UserGroups.Founders : UserGroups.Sandboxed] : [],
+        };
+        byte[] check = options.IsUser ? [] : await JoinCheck.SignAsync(client, issuer, options.Name, cancellationToken);
+        Inviter inviter = new(context.Locator.UserFolder, authority, context.Time);
+        (string text, Digest hash, byte[] parcel) = await inviter.InviteAsync(request, check, cancellationToken);
+        await client.Invitations.KeepAsync(
+            CaOptions.Of(options.Kind).Text, options.Name, hash, parcel, options.Valid, cancellationToken);
+        Print(text, issuer, options, context);
+        return ExitCode.Done;
+    }
+
+    // The invitation is the only line of output, so that it can be piped or copied.
+    private static void Print(string text, string issuer, Options options, CommandContext context)
+    {
+        if (options is { IsUser: true, IsTrusted: true })
+        {
+            context.Terminal.Warn([$"the programs of {options.Name} can read all keys of the agents' accounts"]);
+        }
+
+        context.Terminal.WriteMessage(
+            $"Within {Quantities.Duration(options.Valid)}, run 'swarm join' on "
+            + $"{(options.IsUser ? $"the computer of {options.Name}" : "the new host")}, and paste this:");
+        context.Output.WriteEvent(
+            new Report().Field("invitation", "", text).Field("kind", "", CaOptions.Of(options.Kind))
+                .Field("name", "", options.Name).Field("issuer", "", issuer)
+                .Field("untilMicros", "", Cell.Of(context.Time.GetUtcNow() + options.Valid)).WithQuiet(text),
+            text);
+    }
+
+    // Asks the agent in use, then the hosts of the log, then the oldest members.
+    private static async Task<(AgentAddress Address, string Name, string Endpoint)> FindIssuerAsync(
+        Options options, CommandContext context, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<AgentAddress> selected = context.LocateAll();
+        using SwarmClient client = SwarmClient.Connect(selected);
+        AgentEntry[] members = [.. (await client.AgentsAsync(all: false, cancellationToken)).Agents
+            .Where(agent => agent.State is "self" or "member")];
+        string[] hosts = [.. (await client.Pool.StatusAsync(cancellationToken)).Copies.Select(copy => copy.Agent)];
+        RequireUnused(options, members, hosts, context);
+        foreach (AgentAddress address in members.Where(agent => HostPort.Read(agent.Endpoint) is not null)
+            .OrderBy(agent => !hosts.Contains(agent.Agent)).ThenBy(agent => agent.Incarnation).Take(MaxAsked)
+            .Select(agent => context.Locator.Locate(agent.Endpoint)[0])
+            .Prepend(selected[client.Connection.CurrentIndex]))
+        {
+            try
+            {
+                using SwarmClient asked = SwarmClient.Connect([address]);
+                if (await asked.Invitations.AskIssuerAsync(cancellationToken) is var (name, endpoint))
+                {
+                    return (address, name, endpoint);
+                }
+            }
+            catch (SwarmException down) when (down.Code == ErrorCode.PeerUnreachable)
+            {
+                // Any other issuer will do.
+            }
+        }
+
+        throw new SwarmException(
+            ErrorCode.PeerUnreachable,
+            "No trusted host answers. Start one or name it with --agent, or make an agent on the CA's host one with "
+            + "'swarm ca delegate NAME'.");
+    }
+
+    private static void RequireUnused(Options options, AgentEntry[] members, string[] hosts, CommandContext context)
+    {
+        string name = options.Name;
+        string? problem = options.IsUser
+            ? HostEnrolment.UserIn(context.Locator.UserFolder) == name ? "is your own user. Choose another name" : null
+            : hosts.Contains(name) ? $"holds the log. Choose another name, then run 'swarm pool replace {name} NEW'"
+            : members.Any(agent => agent.Agent == name) ? "is a running member. Choose another name, or stop it first"
+            : null;
+        if (problem is not null)
+        {
+            throw new SwarmException(ErrorCode.BadReference, $"'{name}' {problem}.");
+        }
+    }
+}
