@@ -128,6 +128,12 @@ public static class ProtocolVersion
     /// </summary>
     public const int Probes = 21;
 
+    /// <summary>On an operator's standing order, the broker's host chooses a standby and the replicas.</summary>
+    public const int AutomaticReplication = 22;
+
+    /// <summary>The revocation of an issuer can spare the agents that it enrolled.</summary>
+    public const int SparedAgents = 22;
+
     /// <summary>The highest version that this build supports.</summary>
-    public const int Latest = 21;
+    public const int Latest = 22;
 }

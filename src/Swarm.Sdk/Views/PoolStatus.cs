@@ -30,6 +30,15 @@ internal sealed record PoolStatus(
     /// <summary>Whether the swarm has an operator's CA, so that replicas need issuer grants from it.</summary>
     internal bool HasOperatorCa { get; init; }
 
+    /// <summary>Whether the log is replicated as soon as three trusted hosts are members.</summary>
+    internal bool IsAutomatic { get; init; }
+
+    /// <summary>Until then, the trusted members that the broker's host has found.</summary>
+    internal IReadOnlyList<string> Trusted { get; init; } = [];
+
+    /// <summary>Until then, the member that keeps a backup; empty if there is none.</summary>
+    internal string Standby { get; init; } = "";
+
     /// <summary>One server. Its role is "single", "leader", "follower", "offline" or "unknown".</summary>
     internal sealed record Copy(string Agent, string Role, long Lag, string Address, int RoutePort, string Version)
     {

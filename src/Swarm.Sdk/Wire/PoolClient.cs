@@ -22,6 +22,9 @@ internal sealed class PoolClient(FailoverConnection connection)
             Pending = ChangeOf(reply.Replicas),
             Offers = [.. reply.Replicas.Change?.Offers.Select(offer => CopyOf(reply, offer)) ?? []],
             IsReplicated = reply.Replicas.Replicas.Count > 0,
+            IsAutomatic = reply.Replicas.Planner.Length > 0,
+            Trusted = reply.Replicas.Plan?.Trusted ?? [],
+            Standby = reply.Replicas.Plan?.Standby?.Agent ?? "",
             HasOperatorCa = reply.HasOperatorCa,
             FirstSequence = reply.FirstSequence,
             Checkpoint = reply.Checkpoint is { } newest ? CheckpointOf(newest) : null,
@@ -37,6 +40,27 @@ internal sealed class PoolClient(FailoverConnection connection)
         return ChangeOf(
             await connection.CallAsync((c, r, o) => c.ChangeReplicasAsync(r, o), request, cancellationToken)
                 .ConfigureAwait(false));
+    }
+
+    /// <summary>Orders the broker's host to replicate the log when three trusted hosts are members.</summary>
+    internal async Task AutomateAsync(string host, CancellationToken cancellationToken)
+    {
+        if (!(await StatusAsync(cancellationToken).ConfigureAwait(false)).IsAutomatic)
+        {
+            ChangeReplicasRequest request =
+                new() { Agents = { host }, IsAutomatic = true, Order = connection.ProveRequest($"replicate {host}") };
+            await connection.CallAsync((c, r, o) => c.ChangeReplicasAsync(r, o), request, cancellationToken)
+                .ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Offers the agent a trust list, unless it is empty, and returns the agent's.</summary>
+    internal async Task<SwarmTrust> ExchangeTrustAsync(string list, CancellationToken cancellationToken)
+    {
+        ExchangeTrustReply reply = await connection.CallAsync(
+            (c, r, o) => c.ExchangeTrustAsync(r, o), new ExchangeTrustRequest { List = list }, cancellationToken)
+            .ConfigureAwait(false);
+        return new SwarmTrust(reply.List, reply.Holders, reply.AgentKeys);
     }
 
     /// <summary>Takes a checkpoint, and returns when it is stable.</summary>
