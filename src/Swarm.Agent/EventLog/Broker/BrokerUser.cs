@@ -14,6 +14,6 @@ internal sealed record BrokerUser(string Agent, string Key, IReadOnlyList<Certif
         new(verdict.Who!.Name, verdict.Key.ToString(), verdict.Chain);
 
     /// <summary>Whether the user's certificate is still valid.</summary>
-    internal bool IsValid(TrustStore trust) =>
-        trust.GetRejectionReason(new CertificateVerdict(Chain, default, null)) is null;
+    internal bool IsValid(TrustStore trust) => trust.GetRejectionReason(
+        new CertificateVerdict(Chain, Digest.TryParse(Key, out Digest key) ? key : default, null)) is null;
 }

@@ -19,10 +19,12 @@ public static class Authority
 
     /// <summary>
     /// Revokes one certificate by serial number, or all certificates issued to a name so far. Refused callers are shown
-    /// <paramref name="reason"/>.
+    /// <paramref name="reason"/>. The <paramref name="spared"/> agents, by name and key, keep what that name issued.
     /// </summary>
     /// <exception cref="SwarmException">There is no CA, or the text is neither a name nor a serial number.</exception>
-    public static void Revoke(string folder, PrincipalKind kind, string nameOrSerial, string reason, TimeProvider time)
+    public static void Revoke(
+        string folder, PrincipalKind kind, string nameOrSerial, string reason, TimeProvider time,
+        IReadOnlyDictionary<string, string>? spared = null)
     {
         using AuthorityFolder opened = AuthorityFolder.OpenToChange(folder, NullLogger.Instance, time);
         bool isSerial = nameOrSerial.Length == CertificateAuthority.SerialLength
@@ -36,7 +38,37 @@ public static class Authority
         }
 
         opened.Revoke(new Revocation(
-            kind, isSerial ? "" : nameOrSerial, isSerial ? nameOrSerial : null, time.GetUtcNow(), reason));
+            kind, isSerial ? "" : nameOrSerial, isSerial ? nameOrSerial : null, time.GetUtcNow(), reason,
+            spared?.Select(agent => $"{agent.Key} {agent.Value}").ToArray()));
+    }
+
+    /// <summary>The CA's signed trust list.</summary>
+    /// <exception cref="SwarmException">There is no CA.</exception>
+    public static string ReadTrustList(string folder, TimeProvider time)
+    {
+        using AuthorityFolder opened = AuthorityFolder.Open(folder, NullLogger.Instance, time);
+        return opened.TrustText;
+    }
+
+    /// <summary>The readable trust lists of the agents with these state folders, and of a user.</summary>
+    public static IReadOnlyList<string> FindTrustLists(IEnumerable<string> stateFolders, string userFolder) =>
+    [
+        .. stateFolders.Select(IdentityFolder.OfAgent).Append(IdentityFolder.OfUser(userFolder))
+            .Select(identity => TryRead(identity.TrustFile)).OfType<string>(),
+    ];
+
+    /// <summary>Adds what another copy of the CA has signed, and returns whether the list is of its swarm.</summary>
+    /// <exception cref="SwarmException">There is no CA, or the other copy has a newer key.</exception>
+    public static bool Merge(string folder, string list, TimeProvider time)
+    {
+        using AuthorityFolder opened = AuthorityFolder.OpenToChange(folder, NullLogger.Instance, time);
+        if (SignedTrust.TryParse(list) is not { } other || other.Bundle.Swarm != opened.Bundle.Swarm)
+        {
+            return false;
+        }
+
+        opened.Merge(other);
+        return true;
     }
 
     /// <summary>
@@ -78,6 +110,18 @@ public static class Authority
     {
         using AuthorityFolder opened = AuthorityFolder.Open(folder, NullLogger.Instance, time);
         TryCopyTrustList(IdentityFolder.OfUser(userFolder), opened, time);
+    }
+
+    private static string? TryRead(string path)
+    {
+        try
+        {
+            return File.ReadAllText(path);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
     }
 
     private static bool TryCopyTrustList(IdentityFolder identity, AuthorityFolder authority, TimeProvider time)

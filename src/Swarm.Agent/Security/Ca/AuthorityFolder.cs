@@ -8,8 +8,8 @@ using Swarm.Agent.Security.Trust;
 namespace Swarm.Agent.Security.Ca;
 
 /// <summary>
-/// A swarm's CA directory: the private key, which never leaves it, the trust list and the issuance records. Operator
-/// commands open it; agents do not need it.
+/// A swarm's CA directory: the private key, which leaves it only encrypted, the trust list and the issuance records.
+/// Operator commands open it; agents do not need it.
 /// </summary>
 internal sealed class AuthorityFolder : IDisposable
 {
@@ -86,6 +86,30 @@ internal sealed class AuthorityFolder : IDisposable
         return made;
     }
 
+    /// <summary>Writes a CA from its trust list and the keys of that list's roots. It can be repeated.</summary>
+    /// <exception cref="SwarmException">The folder has another CA, or cannot be written.</exception>
+    internal static void Restore(string folder, SignedTrust trust, IReadOnlyList<ECDsa> keys)
+    {
+        bool hasList = File.Exists(Path.Combine(folder, TrustName));
+        if (hasList ? !ReadTrust(folder).Bundle.Roots.SequenceEqual(trust.Bundle.Roots) : Exists(folder))
+        {
+            throw new SwarmException(
+                ErrorCode.PeerRefused,
+                $"'{folder}' holds another CA, or other keys of this one: move it away, or name another --folder");
+        }
+
+        RequirePrivate(folder);
+        if (!hasList)
+        {
+            DurableFile.Replace(Path.Combine(folder, TrustName), trust.Text);
+        }
+
+        foreach ((ECDsa key, string name) in keys.Zip([KeyName, NextKeyName]))
+        {
+            DurableFile.Replace(Path.Combine(folder, name), key.ExportPkcs8PrivateKeyPem() + "\n");
+        }
+    }
+
     /// <summary>Opens a CA.</summary>
     /// <exception cref="SwarmException">It is missing or unreadable.</exception>
     internal static AuthorityFolder Open(string folder, ILogger log, TimeProvider time)
@@ -94,7 +118,8 @@ internal sealed class AuthorityFolder : IDisposable
         {
             throw new SwarmException(
                 ErrorCode.PeerRefused,
-                $"there is no authority in '{folder}': create one with 'swarm ca init', or name its --folder");
+                $"there is no authority in '{folder}': create one with 'swarm ca init', or name its --folder; if its "
+                + "host is lost, run 'swarm ca restore'");
         }
 
         SignedTrust trust = ReadTrust(folder);
@@ -151,6 +176,24 @@ internal sealed class AuthorityFolder : IDisposable
         Sign(Bundle with { Revocations = kept });
     }
 
+    /// <summary>Adds what another copy of this CA has signed. A list of any other signer is ignored.</summary>
+    /// <exception cref="SwarmException">That copy has a newer key.</exception>
+    internal void Merge(SignedTrust other)
+    {
+        SignedTrust merged = TrustMerge.Of(_trust, other, bundle => SignedTrust.Sign(bundle, _keys));
+        if (merged != _trust)
+        {
+            _trust = merged;
+            DurableFile.Replace(Path.Combine(_folder, TrustName), TrustText);
+        }
+    }
+
+    /// <summary>Adds the keys to the trust list, as <paramref name="encrypt"/> returns them.</summary>
+    internal void Save(Func<IReadOnlyList<ECDsa>, string> encrypt) => Sign(Bundle with
+    {
+        Saved = new(TrustBundle.FingerprintOf(Bundle.Roots[^1]).ToString(), _time.GetUtcNow(), encrypt(_keys)),
+    });
+
     /// <summary>Generates a second key. It signs from now on, and both keys are trusted.</summary>
     internal void BeginRotation()
     {
@@ -184,8 +227,8 @@ internal sealed class AuthorityFolder : IDisposable
 
         X509Certificate2 next = Bundle.Roots[^1];
         DateTimeOffset since = CertificateAuthority.CreatedAt(next);
-        TrustBundle last =
-            Bundle with { Revocations = [.. Bundle.Revocations.TakeLast(RetiredTrust.MaxRevocations)], Retired = [] };
+        Revocation[] newest = [.. Bundle.Revocations.TakeLast(RetiredTrust.MaxRevocations)];
+        TrustBundle last = Bundle with { Revocations = newest, Retired = [], Saved = null };
         RetiredTrust retired = new(SignedTrust.Sign(last, _keys), _time.GetUtcNow());
 
         // Signed with both keys, so that an agent that trusts only the old one can still adopt it.
@@ -264,7 +307,8 @@ internal sealed class AuthorityFolder : IDisposable
             }
         }
 
-        Dictionary<Digest, ECDsa> byDigest = found.ToDictionary(CertificateKeys.DigestOf);
+        Dictionary<Digest, ECDsa> byDigest =
+            found.DistinctBy(CertificateKeys.DigestOf).ToDictionary(CertificateKeys.DigestOf);
         List<ECDsa> keys = [];
         foreach (X509Certificate2 root in bundle.Roots)
         {

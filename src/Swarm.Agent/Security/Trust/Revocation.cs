@@ -13,8 +13,9 @@ namespace Swarm.Agent.Security.Trust;
 /// </param>
 /// <param name="At">The time of revocation.</param>
 /// <param name="Why">The reason, for display.</param>
+/// <param name="Spared">The agents whose certificates from a revoked issuer grant stay valid, as "NAME KEY".</param>
 internal sealed record Revocation(
-    PrincipalKind Kind, string Name, string? Serial, DateTimeOffset At, string Why)
+    PrincipalKind Kind, string Name, string? Serial, DateTimeOffset At, string Why, IReadOnlyList<string>? Spared = null)
 {
     /// <summary>Whether this revokes a certificate.</summary>
     internal bool Covers(CertificateFacts certificate) =>
@@ -22,6 +23,14 @@ internal sealed record Revocation(
             ? certificate.Serial == Serial
             : certificate.Who.Name == Name && KindOf(certificate.Who) == Kind
                 && (certificate.EnrolledAt ?? certificate.IssuedAt) <= At;
+
+    /// <summary>
+    /// Whether a chain stays valid although this revokes its issuer grant. Whoever has stolen the grant can sign any
+    /// name and date, but does not have the spared keys.
+    /// </summary>
+    internal bool Spares(CertificateVerdict verdict) =>
+        Spared is not null && verdict.Chain is [{ Who.Kind: PrincipalKind.Agent } own, _] && !Covers(own)
+        && (own.EnrolledAt ?? own.IssuedAt) <= At && Spared.Contains($"{own.Who.Name} {verdict.Key}");
 
     private static PrincipalKind KindOf(Principal who) =>
         who.Kind == PrincipalKind.Issuer ? PrincipalKind.Agent : who.Kind;

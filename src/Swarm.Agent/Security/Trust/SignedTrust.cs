@@ -69,6 +69,19 @@ internal sealed class SignedTrust
         }
     }
 
+    /// <summary>The same, but null if it is malformed.</summary>
+    internal static SignedTrust? TryParse(string text)
+    {
+        try
+        {
+            return Parse(text);
+        }
+        catch (FormatException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Whether one of these roots signed the list.</summary>
     internal bool IsSignedBy(IEnumerable<X509Certificate2> roots) => roots.Any(IsSignedBy);
 

@@ -1,4 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
+using Swarm.Agent.Security.Certificates;
 
 namespace Swarm.Agent.Security.Trust;
 
@@ -33,6 +34,16 @@ internal sealed record TrustBundle
 
     /// <summary>The finished key rotations, newest last. Releases up to 0.2.0 neither write nor read them.</summary>
     internal IReadOnlyList<RetiredTrust> Retired { get; init; } = [];
+
+    /// <summary>What <c>swarm ca save</c> left, or null. Releases up to 0.3.0 pass it on without reading it.</summary>
+    internal SavedAuthority? Saved { get; init; }
+
+    /// <summary>Whether <see cref="Saved"/> has the key that signs now.</summary>
+    internal bool IsSaved => Saved?.Root == FingerprintOf(Roots[^1]).ToString();
+
+    /// <summary>Whether an agent's name was revoked at some time. It may have enrolled again since.</summary>
+    internal bool HasRevoked(string agent) =>
+        Revocations.Any(one => one.Kind == PrincipalKind.Agent && one.Name == agent);
 
     /// <summary>A certificate's digest, which tokens use to pin the CA.</summary>
     internal static Digest FingerprintOf(X509Certificate2 certificate) => Digest.Of(certificate.RawDataMemory.Span);

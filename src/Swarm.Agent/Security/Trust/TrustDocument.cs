@@ -18,7 +18,8 @@ internal static class TrustDocument
             bundle.IsThrowaway,
             [.. bundle.Roots.Select(root => root.ExportCertificatePem())],
             [.. bundle.Revocations.Select(Write)],
-            bundle.Retired.Count == 0 ? null : [.. bundle.Retired.Select(one => new Former(one.List.Text, one.At))]),
+            bundle.Retired.Count == 0 ? null : [.. bundle.Retired.Select(one => new Former(one.List.Text, one.At))],
+            bundle.Saved),
         TrustJson.Default.Document);
 
     /// <summary>Parses a trust list.</summary>
@@ -39,6 +40,7 @@ internal static class TrustDocument
                     Roots = [.. read.Roots.Select(pem => X509Certificate2.CreateFromPem(pem))],
                     Revocations = [.. read.Revocations.Select(Read)],
                     Retired = [.. (read.Retired ?? []).TakeLast(RetiredTrust.MaxCount).Select(Read)],
+                    Saved = read.Saved,
                 }
                 : throw new FormatException("it names no authority, or has too many revocations");
         }
@@ -50,14 +52,16 @@ internal static class TrustDocument
     }
 
     private static Line Write(Revocation one) => new(
-        Principal.NameOf(one.Kind), one.Name, one.Serial, one.At.ToString("O", CultureInfo.InvariantCulture), one.Why);
+        Principal.NameOf(one.Kind), one.Name, one.Serial, one.At.ToString("O", CultureInfo.InvariantCulture), one.Why,
+        one.Spared?.ToArray());
 
     private static Revocation Read(Line line) => new(
         Principal.KindOf(line.Kind) ?? throw new FormatException($"'{line.Kind}' is not a certificate kind"),
         line.Name,
         line.Serial,
         DateTimeOffset.Parse(line.At, CultureInfo.InvariantCulture),
-        line.Why);
+        line.Why,
+        line.Spared);
 
     private static RetiredTrust Read(Former former) => new(SignedTrust.Parse(former.List), former.At);
 
@@ -68,11 +72,18 @@ internal static class TrustDocument
         bool Throwaway,
         string[] Roots,
         Line[] Revocations,
-        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] Former[]? Retired);
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] Former[]? Retired,
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] SavedAuthority? Saved);
 
     internal sealed record Former(string List, DateTimeOffset At);
 
-    internal sealed record Line(string Kind, string Name, string? Serial, string At, string Why);
+    internal sealed record Line(
+        string Kind,
+        string Name,
+        string? Serial,
+        string At,
+        string Why,
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string[]? Spared);
 }
 
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]

@@ -116,7 +116,8 @@ internal sealed class TrustStore
 
         foreach (CertificateFacts one in verdict.Chain)
         {
-            if (Bundle.Revocations.FirstOrDefault(revoked => revoked.Covers(one) && !(revoked.At > asOf)) is { } found)
+            if (Bundle.Revocations.FirstOrDefault(
+                revoked => revoked.Covers(one) && !(revoked.At > asOf) && !revoked.Spares(verdict)) is { } found)
             {
                 return $"the certificate of {one.Who} was revoked at {found.At:u} ({Printable.Of(found.Why, 100)}): "
                     + "ask the swarm's operator for a new token";
