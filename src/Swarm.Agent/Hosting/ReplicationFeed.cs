@@ -39,6 +39,11 @@ internal sealed class ReplicationFeed(
         {
             controller.GrantCount = 0;
         }
+        else if (report is { Plan.Chosen.Count: > 0 and int chosen })
+        {
+            // The planner chooses only agents that have their grants.
+            controller.GrantCount = chosen;
+        }
         else if (report is { Completed: true })
         {
             // The grants are appended while the change is in progress.

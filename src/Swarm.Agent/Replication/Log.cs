@@ -33,6 +33,12 @@ internal static partial class Log
         "the log was recovered from the copy on {Survivor}, so this agent is no longer a replica. {Remedy}")]
     internal static partial void RetiredByRecovery(ILogger log, string survivor, string remedy);
 
+    [LoggerMessage(3208, LogLevel.Information, "three trusted hosts are members: replicating the log to {Agents}")]
+    internal static partial void ReplicasChosen(ILogger log, IEnumerable<string> agents);
+
+    [LoggerMessage(3209, LogLevel.Warning, "this standby cannot fetch a backup of the log: {Reason}")]
+    internal static partial void StandbyFailed(ILogger log, string reason);
+
     [LoggerMessage(3220, LogLevel.Information, "the log is backed up to entry {Last} in {File}, which was verified")]
     internal static partial void BackedUp(ILogger log, long last, string file);
 

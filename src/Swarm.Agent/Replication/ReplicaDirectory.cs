@@ -92,7 +92,8 @@ internal sealed class ReplicaDirectory
 
     private static ReplicaSet Merge(ReplicaSet set, ReplicaSet? reported) =>
         reported is not null && reported.Replicas.Concat(reported.Change?.Offers ?? []).Append(reported.Survivor)
-            .Concat(reported.Retired).OfType<Replica>().All(ReplicaSets.IsWellFormed) ? set.Merge(reported) : set;
+            .Concat(reported.Retired).Concat([reported.Plan?.Host, reported.Plan?.Standby]).OfType<Replica>()
+            .All(ReplicaSets.IsWellFormed) ? set.Merge(reported) : set;
 
     private void Update(Func<ReplicaSet, ReplicaSet> change)
     {

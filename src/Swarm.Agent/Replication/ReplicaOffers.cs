@@ -7,6 +7,7 @@ using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Peers.Routing;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Security.Administration;
+using Swarm.Agent.Security.Identity;
 using Swarm.Agent.Security.Tls;
 using Swarm.Agent.Wire;
 using Swarm.Protocol.V1;
@@ -62,16 +63,35 @@ internal sealed class ReplicaOffers(
     {
         try
         {
-            return new ReplicaReport
-            {
-                RequestMicros = requestMicros,
-                Offer = await DescribeAsync(requestMicros, cancellationToken)
-            };
+            Replica offer = await DescribeAsync(requestMicros, cancellationToken);
+            await RequireDirectLinksAsync(cancellationToken);
+            return new ReplicaReport { RequestMicros = requestMicros, Offer = WithGrantRequest(offer) };
         }
         catch (SwarmException refused)
         {
             return new ReplicaReport { RequestMicros = requestMicros, Problem = refused.Message };
         }
+    }
+
+    /// <summary>Tells the planner whether this agent is trusted, and whether its offer would succeed.</summary>
+    internal async Task<CandidacyReply> DescribeCandidacyAsync(CancellationToken cancellationToken)
+    {
+        CandidacyReply reply = new() { GrantProof = GrantProof.Create(identity.Credentials, routes.Settings.Time) };
+        if (reply.GrantProof.Length > 0 || directory.Current.Planner == options.Name)
+        {
+            reply.Indirect.AddRange(
+                routes.Report().Select(path => path.Target).Where(name => routes.Find(name) is { IsIndirect: true }));
+            try
+            {
+                await DescribeAsync(0, cancellationToken);
+            }
+            catch (SwarmException unsuitable)
+            {
+                reply.Problem = unsuitable.Message;
+            }
+        }
+
+        return reply;
     }
 
     private async Task<Replica> DescribeAsync(long requestMicros, CancellationToken cancellationToken)
@@ -81,7 +101,6 @@ internal sealed class ReplicaOffers(
             throw Refuse("a pilot, a lab agent or an agent behind a relay cannot be a replica: name another agent");
         }
 
-        await RequireDirectLinksAsync(cancellationToken);
         BrokerExecutable executable = await BrokerExecutable.FindAsync(
             BrokerExecutable.OfReplica(options.Broker), options.Broker.StartLimit, cancellationToken);
         if (executable.Version < s_minimumVersion)
@@ -109,7 +128,7 @@ internal sealed class ReplicaOffers(
             SinceMicros = requestMicros,
             Version = executable.Version.ToString(),
         };
-        return ReplicaSets.IsWellFormed(offer) ? WithGrantRequest(offer)
+        return ReplicaSets.IsWellFormed(offer) ? offer
             : throw Refuse($"'{Printable.Of(options.Endpoint)}' cannot be the address of a replica: set 'advertise'");
     }
 

@@ -26,9 +26,17 @@ internal static class ReplicaSets
     internal static IReadOnlyList<Replica> Servers(this ReplicaSet set) =>
         [.. set.Replicas.Concat(set.Agreed()?.Offers ?? []).DistinctBy(replica => replica.Agent)];
 
-    /// <summary>The agents that are believed about the log: its servers, and the host of a recovered one.</summary>
+    /// <summary>The agents that are believed about the log: its servers, a recovered one's host, a standby.</summary>
     internal static IEnumerable<Replica> Hosts(this ReplicaSet set) =>
-        set.Servers().Append(set.RecoveredHost()).OfType<Replica>();
+        set.Servers().Concat([set.RecoveredHost(), set.Plan?.Standby]).OfType<Replica>();
+
+    /// <summary>The servers that a recovery retires: those of the cluster, or a single broker with a standby.</summary>
+    internal static IEnumerable<Replica> Recoverable(this ReplicaSet set) =>
+        set.Servers().Append(set.Plan?.Host).OfType<Replica>();
+
+    /// <summary>Whether this agent is to choose the first replicas now.</summary>
+    internal static bool IsPlannedBy(this ReplicaSet set, string agent) =>
+        set.Planner == agent && set.Replicas.Count == 0 && set.Change is not { Problem: "" };
 
     internal static bool HasReplica(this ReplicaSet set, string agent) =>
         set.Replicas.Any(replica => replica.Agent == agent);
@@ -56,7 +64,8 @@ internal static class ReplicaSets
         {
             LogEntry.ReplicasRequested requested => Apply(set, requested, entry.BrokerMicros),
             LogEntry.ReplicaReported reported when Parse(reported) is { } report =>
-                Apply(set, report, entry.Author.Text),
+                report.Plan is { } plan ? Apply(set, plan, entry.Author.Text, entry.BrokerMicros)
+                    : Apply(set, report, entry.Author.Text),
             _ => null,
         };
         next?.AsOfMicros = entry.BrokerMicros;
@@ -97,11 +106,12 @@ internal static class ReplicaSets
             AsOfMicros = micros,
             OrderMicros = set.OrderMicros,
             Former = { set.Former.Union(set.Replicas.Select(replica => replica.Agent)).TakeLast(MaxFormer) },
+            Planner = set.Planner.Length > 0 ? survivor.Agent : "",
             RecoveredMicros = micros,
             Survivor = WithoutRequest(survivor),
             Retired =
             {
-                set.Servers().Concat(set.Retired).DistinctBy(server => server.Agent)
+                set.Recoverable().Concat(set.Retired).DistinctBy(server => server.Agent)
                     .Where(server => server.Agent != survivor.Agent).Take(MaxRetired).Select(WithoutRequest),
             },
         };
@@ -137,22 +147,50 @@ internal static class ReplicaSets
     private static ReplicaSet? Apply(ReplicaSet set, LogEntry.ReplicasRequested requested, long micros)
     {
         string[] agents = [.. requested.Agents.Select(agent => agent.Text)];
+        bool isStandingOrder = agents.Length == 1 && set.Replicas.Count == 0;
         if (requested.Requester is not { User.VerificationError: null } requester
             || !(requester == Requester.Local || requester.User.IsInGroup(Core.Authorisation.CampaignOwner.Operators))
             || (requester.AtMicros != 0 && requester.AtMicros <= set.OrderMicros)
-            || set.GetRefusalReason(agents) is not null)
+            || (!isStandingOrder && set.GetRefusalReason(agents) is not null))
         {
             return null;
         }
 
         ReplicaSet next = set.Clone();
         next.OrderMicros = requester.AtMicros;
+        if (isStandingOrder)
+        {
+            next.Planner = agents[0];
+            return next;
+        }
+
         next.Change = agents.All(set.HasReplica) ? null : new ReplicaChange
         {
             RequestMicros = micros,
             Agents = { agents },
             Offers = { set.Replicas.Where(replica => agents.Contains(replica.Agent)) },
         };
+        return next;
+    }
+
+    // The planner is believed about who is trusted, as it is about everything in the log that it hosts.
+    private static ReplicaSet? Apply(ReplicaSet set, ReplicaPlan plan, string author, long micros)
+    {
+        if (!set.IsPlannedBy(author) || plan.Host?.Agent != author || !IsWellFormed(plan.Host)
+            || (plan.Standby is not null && !IsWellFormed(plan.Standby))
+            || !plan.Chosen.Concat(plan.Trusted).All(name => AgentId.TryParse(name, out _))
+            || (plan.Chosen.Count > 0 && set.GetRefusalReason(plan.Chosen) is not null))
+        {
+            return null;
+        }
+
+        ReplicaSet next = new(set) { Plan = plan.Clone() };
+        next.Plan.Chosen.Clear();
+        if (plan.Chosen.Count > 0)
+        {
+            next.Change = new ReplicaChange { RequestMicros = micros, Agents = { plan.Chosen } };
+        }
+
         return next;
     }
 
@@ -181,7 +219,7 @@ internal static class ReplicaSets
                     .Except(change.Agents).TakeLast(MaxFormer));
                 next.Replicas.Clear();
                 next.Replicas.AddRange(change.Offers.OrderBy(offer => offer.Agent, StringComparer.Ordinal));
-                next.Change = null;
+                (next.Change, next.Plan) = (null, null);
                 return next;
             default:
                 return null;

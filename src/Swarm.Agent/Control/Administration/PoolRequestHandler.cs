@@ -29,7 +29,6 @@ internal sealed class PoolRequestHandler(
     AgentProcessState process,
     TimeProvider time)
 {
-    private const int ChunkBytes = 256 << 10;
     private const int MaxIssuerGrantLength = 8192;
 
     private static readonly TimeSpan s_snapshotTimeout = TimeSpan.FromSeconds(50);
@@ -80,8 +79,9 @@ internal sealed class PoolRequestHandler(
             !before.HasReplica(name) && !(AgentId.TryParse(name, out AgentId agent) && view.Find(agent) is not null));
         string? problem = options.Pool.Url is not null || (log.Host is null && !hosting.IsReplicated)
                 ? "the log is on an external broker: replicate it there and set pool.replicas"
-            : protocol < ProtocolVersion.CampaignControls
+            : protocol < (request.IsAutomatic ? ProtocolVersion.AutomaticReplication : ProtocolVersion.CampaignControls)
                 ? $"the swarm uses protocol {protocol}: upgrade every agent, and remove agreement.maxProtocol"
+            : request.IsAutomatic ? GetStandingOrderError(request.Agents)
             : before.GetRefusalReason(request.Agents) ?? (absent is not null
                 ? $"'{Printable.Of(absent, 60)}' is not a running member; 'swarm agent list' shows them"
             : before.Replicas.Count == 0 && !request.Agents.Contains(log.Host?.Text)
@@ -109,7 +109,7 @@ internal sealed class PoolRequestHandler(
             cancellationToken);
         V1.ReplicaSet set = directory.Current;
         bool isNew = set.AsOfMicros > before.AsOfMicros
-            && (set.Change is null || set.Change.RequestMicros != before.Change?.RequestMicros);
+            && (request.IsAutomatic || set.Change is null || set.Change.RequestMicros != before.Change?.RequestMicros);
         return isNew ? set
             : throw Ignored(set.GetRefusalReason(request.Agents) ?? "a newer request was already applied");
 
@@ -173,10 +173,9 @@ internal sealed class PoolRequestHandler(
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         await using Stream file = await backups.TakeAsync(log, cancellationToken);
-        byte[] buffer = new byte[ChunkBytes];
-        while (await file.ReadAsync(buffer, cancellationToken) is > 0 and int length)
+        await foreach (V1.BackupChunk chunk in BackupChunks.ReadAsync(file, cancellationToken))
         {
-            yield return new V1.BackupChunk { Content = ByteString.CopyFrom(buffer, 0, length) };
+            yield return chunk;
         }
     }
 
@@ -209,6 +208,12 @@ internal sealed class PoolRequestHandler(
             PreviousLog = backups.SafetyFile
         };
     }
+
+    private string? GetStandingOrderError(IReadOnlyList<string> agents) =>
+        hosting.IsReplicated ? "the log is replicated already; 'swarm pool status' shows where"
+        : !process.HasOperatorCa ? "without a CA no host is marked as trusted: run 'swarm pool replicate A B C'"
+        : agents is not [var host] || host != log.Host?.Text ? $"the order must name {log.Host}, which runs the broker"
+        : null;
 
     // Returns the position of a later snapshot, which another agent may have requested first.
     private async Task<ulong> RequestSnapshotAsync(ulong previous, CancellationToken cancellationToken)
