@@ -119,6 +119,8 @@ internal static class AgentComponents
             .AddSingleton<LogHosting>()
             .AddSingleton<LogBackups>()
             .AddSingleton<BackupSchedule>()
+            .AddSingleton<StandbyBackup>()
+            .AddSingleton<ReplicationPlanner>()
             .AddSingleton<ReplicationController>()
             .AddSingleton<ReplicationFeed>()
             .AddSingleton<PoolRequestHandler>()
@@ -263,6 +265,7 @@ internal static class AgentComponents
         .AddSingleton<SwarmHealth>()
         .AddSingleton<AgentRequestHandler>()
         .AddSingleton<MemberRequestHandler>()
+        .AddSingleton<TrustRequestHandler>()
         .AddSingleton<PolicyRequestHandler>()
         .AddSingleton<CopiesRequestHandler>()
         .AddSingleton<InvitationRequestHandler>()
@@ -345,6 +348,8 @@ internal static class AgentComponents
             ReadBids = provider.Get<HistoryRequestHandler>().ReadBidsAsync,
             MeasureUsage = provider.Get<HostUsageMeter>().MeasureAsync,
             CheckHealth = token => provider.Get<HostHealth>().CheckAsync(token),
+            DescribeCandidacy = provider.Get<ReplicaOffers>().DescribeCandidacyAsync,
+            ServeBackup = provider.Get<StandbyBackup>().ServeAsync,
             Collect = provider.Get<DeletionRequestHandler>().CollectHereAsync,
             Import = provider.Get<SiteContent>().ServeAsync,
             OpenLogs = provider.Get<ActivityRequestHandler>().Pieces,

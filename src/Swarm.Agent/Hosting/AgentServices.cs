@@ -72,6 +72,8 @@ public static class AgentServices
         services.AddDeferred<CopyService>();
         services.AddDeferred<LogLocatorService>();
         services.AddDeferred<BackupService>();
+        services.AddDeferred<PlannerService>();
+        services.AddDeferred<StandbyService>();
         services.AddDeferred<HousekeepingService>();
         if (options.Adviser.Endpoint is not null)
         {

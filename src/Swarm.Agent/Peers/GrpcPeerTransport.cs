@@ -282,6 +282,35 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
             cancellationToken);
     }
 
+    /// <summary>Asks a peer whether it can be a replica of the log.</summary>
+    /// <exception cref="SwarmException">The agent is unreachable.</exception>
+    internal async Task<CandidacyReply> CandidacyAsync(
+        AgentId peer, string endpoint, CancellationToken cancellationToken)
+    {
+        using PeerConnectionPool.Lease lease = _connectionPool.Acquire(peer, endpoint);
+        return await PeerCalls.CallAsync(
+            lease.Connection,
+            client => client.CandidacyAsync(
+                new(), deadline: AgentChannel.DeadlineIn(s_surveyTimeout), cancellationToken: cancellationToken),
+            cancellationToken);
+    }
+
+    /// <summary>Downloads a backup of the log from its host.</summary>
+    /// <exception cref="SwarmException">The agent is unreachable or refuses.</exception>
+    internal async Task BackupAsync(
+        AgentId host, string endpoint, Stream destination, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        using PeerConnectionPool.Lease lease = _connectionPool.Acquire(host, endpoint);
+        await foreach (BackupChunk chunk in PeerCalls.ReadAsync(
+            lease.Connection,
+            _ => lease.Connection.BulkClient.Backup(
+                new(), deadline: AgentChannel.DeadlineIn(timeout), cancellationToken: cancellationToken),
+            cancellationToken))
+        {
+            await destination.WriteAsync(chunk.Content.Memory, cancellationToken);
+        }
+    }
+
     /// <summary>Passes on a user's request to collect garbage.</summary>
     /// <exception cref="SwarmException">The agent is unreachable or refuses.</exception>
     internal async Task<CollectGarbageReply.Types.Agent> CollectAsync(

@@ -152,6 +152,24 @@ internal sealed class PeerService : Peer.PeerBase
         }
     }
 
+    public override Task<CandidacyReply> Candidacy(CandidacyRequest request, ServerCallContext context) =>
+        _handlers.DescribeCandidacy(context.CancellationToken);
+
+    public override async Task Backup(
+        BackupRequest request, IServerStreamWriter<BackupChunk> responseStream, ServerCallContext context)
+    {
+        try
+        {
+            AgentId caller = CallerAuthenticator.AgentOf(CallerOf(context.GetHttpContext()));
+            await responseStream.WriteAllAsync(
+                _handlers.ServeBackup(caller, context.CancellationToken), context.CancellationToken);
+        }
+        catch (SwarmException refusal)
+        {
+            throw PeerErrors.Refusal(StatusCode.Aborted, refusal.Code, refusal.Message);
+        }
+    }
+
     private Status? Authorize(HttpContext call)
     {
         ConnectionAuthState.In(call.ConnectionItems())?.HasRequests = true;

@@ -63,19 +63,24 @@ internal sealed class LogBackups(
     /// <summary>Takes a backup, reads it back, and restores it on a temporary server.</summary>
     internal Task<LogBackup> TakeVerifiedAsync(
         JetStreamEventLog log, string path, CancellationToken cancellationToken) => ExclusivelyAsync(
+        "the backup failed", () => CreateVerifiedAsync(log, path, cancellationToken), cancellationToken);
+
+    /// <summary>The same, in a file that is deleted when the result is disposed.</summary>
+    internal Task<Stream> OpenVerifiedAsync(JetStreamEventLog log, CancellationToken cancellationToken) =>
+        ExclusivelyAsync<Stream>(
         "the backup failed",
         async () =>
         {
-            JetStreamAdmin admin = AdminOf(log);
-            LogState state = await log.DescribeAsync(cancellationToken)
-                ?? throw new NatsException("the log is unavailable; see 'swarm pool status'");
-            DiskSpaceGuard.RequireRoom(Path.GetDirectoryName(path)!, 2 * state.SizeBytes);
-            await LogBackup.CreateAsync(path, admin, log.Subjects, Swarm, time, cancellationToken);
-            LogBackup backup = await LogBackup.OpenAsync(path, cancellationToken);
-            DiskSpaceGuard.RequireRoom(options.State, 2 * state.SizeBytes);
-            await using ScratchBroker scratch = NewScratch();
-            await scratch.LoadAsync(backup, cancellationToken);
-            return backup;
+            string path = Path.Combine(options.State, "backup.tar");
+            try
+            {
+                await CreateVerifiedAsync(log, path, cancellationToken);
+                return File.OpenRead(path);
+            }
+            finally
+            {
+                File.Delete(path);
+            }
         },
         cancellationToken);
 
@@ -174,6 +179,21 @@ internal sealed class LogBackups(
             throw new SwarmException(
                 ErrorCode.BrokerUnavailable, $"the log in '{_stagedFile}' cannot be put back: {e.Message}", e);
         }
+    }
+
+    private async Task<LogBackup> CreateVerifiedAsync(
+        JetStreamEventLog log, string path, CancellationToken cancellationToken)
+    {
+        JetStreamAdmin admin = AdminOf(log);
+        LogState state = await log.DescribeAsync(cancellationToken)
+            ?? throw new NatsException("the log is unavailable; see 'swarm pool status'");
+        DiskSpaceGuard.RequireRoom(Path.GetDirectoryName(path)!, 2 * state.SizeBytes);
+        await LogBackup.CreateAsync(path, admin, log.Subjects, Swarm, time, cancellationToken);
+        LogBackup backup = await LogBackup.OpenAsync(path, cancellationToken);
+        DiskSpaceGuard.RequireRoom(options.State, 2 * state.SizeBytes);
+        await using ScratchBroker scratch = NewScratch();
+        await scratch.LoadAsync(backup, cancellationToken);
+        return backup;
     }
 
     private async Task ReplaceOrUndoAsync(JetStreamEventLog log, LogBackup backup)

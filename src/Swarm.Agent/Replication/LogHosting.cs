@@ -61,6 +61,8 @@ internal sealed class LogHosting(
         Path.Combine(options.State, NameFile) is var path && File.Exists(path)
             ? File.ReadAllText(path) : options.Pool.Name;
 
+    internal void SaveLogName() => DurableFile.Replace(Path.Combine(options.State, NameFile), LogName);
+
     /// <summary>The connection on which this agent may purge; null if it has no copy of the log.</summary>
     internal JetStreamAdmin? AdminOf(JetStreamEventLog log)
     {
@@ -98,7 +100,7 @@ internal sealed class LogHosting(
 
         if (LogName.Length > 0)
         {
-            DurableFile.Replace(Path.Combine(options.State, NameFile), LogName);
+            SaveLogName();
         }
 
         LogName = ReadLogName(options);
@@ -150,10 +152,11 @@ internal sealed class LogHosting(
         string[] others =
             [.. state.Followers.Where(one => one.IsOnline).Select(one => one.Name).Append(state.Leader)
                 .Except([options.Name])];
-        return others.Length > (state.Followers.Count + 1) / 2 ? null
+
+        // With fewer, the quorum is lost already.
+        return others.Length != (state.Followers.Count + 1) / 2 ? null
             : "without this agent's replica the log loses its quorum, and the swarm pauses: start the replicas that "
-                + "are "
-                + "down, or pass --with-broker";
+                + "are down, or pass --with-broker";
     }
 
     /// <summary>Stops the single broker for good, after <see cref="CommitMove"/>.</summary>

@@ -12,12 +12,22 @@ using ErrorCode = Swarm.Model.ErrorCode;
 namespace Swarm.Agent.Replication;
 
 /// <summary>
-/// Turns a stopped replica's copy of the log into a single broker, when a majority of the replicas is gone for good
-/// (docs/design/replication.md).
+/// Turns a stopped agent's copy of the log into a single broker: a replica's store when a majority of the replicas is
+/// gone for good, or the standby's backup when the broker's host is (docs/design/replication.md).
 /// </summary>
 public static class LogRecovery
 {
     private static readonly TimeSpan s_connectTimeout = TimeSpan.FromSeconds(5);
+
+    /// <summary>Checks what can be checked while the agent runs, and returns the hosts that would be retired.</summary>
+    /// <exception cref="SwarmException">The agent has no copy, or the log is not lost.</exception>
+    public static async Task<IReadOnlyList<string>> CheckAsync(
+        AgentOptions options, TimeProvider time, CancellationToken cancellationToken)
+    {
+        (_, Replica[] others, BrokerFiles? files) = FindCopy(options, new ReplicaDirectory(options).Current);
+        await RequireMinorityAsync(others, files is null, time, cancellationToken);
+        return [.. others.Select(server => server.Agent)];
+    }
 
     /// <summary>Checks the copy, and recovers from it. The caller holds the lock of the state folder.</summary>
     /// <param name="options">The survivor's configuration.</param>
@@ -31,21 +41,9 @@ public static class LogRecovery
     {
         ReplicaDirectory directory = new(options);
         ReplicaSet set = directory.Current;
-
-        // The copy of a server that is still replacing another may be incomplete.
-        IReadOnlyList<Replica> servers = set.Replicas.Count > 0 ? set.Replicas : set.Servers();
-        Replica? own = servers.FirstOrDefault(server => server.Agent == options.Name);
-        BrokerFiles files = BrokerFiles.OfReplica(options.State, own?.SinceMicros ?? 0);
-        if (own is null || !File.Exists(files.OpenMarker))
-        {
-            throw new SwarmException(
-                ErrorCode.BadReference,
-                $"agent {options.Name} has no replica of the log in '{options.State}': run this on the host of a "
-                + "surviving replica, with its --name or --config");
-        }
-
-        Replica[] others = [.. servers.Where(server => server.Agent != own.Agent)];
-        await RequireMinorityAsync(others, time, cancellationToken);
+        (Replica own, Replica[] others, BrokerFiles? files) = FindCopy(options, set);
+        await RequireMinorityAsync(others, files is null, time, cancellationToken);
+        string source = files?.Folder ?? StandbyBackup.PathIn(options.State);
         try
         {
             await OrphanedBroker.EndAsync(options.State, time, cancellationToken);
@@ -53,7 +51,9 @@ public static class LogRecovery
                 IdentityFolder.OfAgent(options.State), options.Id, OfflineIssuance.Rules, NullLogger.Instance, time);
             await using ScratchBroker scratch = new(
                 options, BrokerExecutable.OfReplica(options.Broker), identity, LogHosting.ReadLogName(options), time);
-            (long sequence, DateTimeOffset last) = await scratch.LoadAsync(files, cancellationToken);
+            (long sequence, DateTimeOffset last) = files is null
+                ? await LoadBackupAsync(scratch, source, cancellationToken)
+                : await scratch.LoadAsync(files, cancellationToken);
             if (commit)
             {
                 await scratch.StopAsync();
@@ -71,9 +71,37 @@ public static class LogRecovery
         {
             throw new SwarmException(
                 ErrorCode.BrokerRefused,
-                $"the copy in '{files.Folder}' cannot be recovered ({e.Message}): use another replica, or a backup",
+                $"the copy in '{source}' cannot be recovered ({e.Message}): use another replica, or a backup",
                 e);
         }
+    }
+
+    // The standby has no store, only its backup.
+    private static (Replica Own, Replica[] Others, BrokerFiles? Store) FindCopy(AgentOptions options, ReplicaSet set)
+    {
+        // The copy of a server that is still replacing another may be incomplete.
+        IReadOnlyList<Replica> servers = set.Replicas.Count > 0 ? set.Replicas : set.Servers();
+        if (servers.FirstOrDefault(server => server.Agent == options.Name) is { } own
+            && BrokerFiles.OfReplica(options.State, own.SinceMicros) is var files && File.Exists(files.OpenMarker))
+        {
+            return (own, [.. servers.Where(server => server.Agent != own.Agent)], files);
+        }
+
+        return set.Plan is { Host: { } host, Standby: { } standby } && standby.Agent == options.Name
+            && File.Exists(StandbyBackup.PathIn(options.State))
+            ? (standby, [host], null)
+            : throw new SwarmException(
+                ErrorCode.BadReference,
+                $"agent {options.Name} has no replica of the log in '{options.State}', and no standby's backup: run "
+                + "this on the host of a surviving replica or of the standby, with its --name or --config");
+    }
+
+    private static async Task<(long Sequence, DateTimeOffset Time)> LoadBackupAsync(
+        ScratchBroker scratch, string path, CancellationToken cancellationToken)
+    {
+        LogBackup backup = await LogBackup.OpenAsync(path, cancellationToken);
+        await scratch.LoadAsync(backup, cancellationToken);
+        return (backup.Streams[0].LastSequence, backup.Created);
     }
 
     // Any store of a single broker here is from before the replication. Firewalls admit the replica's port already.
@@ -92,15 +120,16 @@ public static class LogRecovery
     }
 
     private static async Task RequireMinorityAsync(
-        Replica[] others, TimeProvider time, CancellationToken cancellationToken)
+        Replica[] others, bool isStandby, TimeProvider time, CancellationToken cancellationToken)
     {
         string[] running = [.. (await Task.WhenAll(others.Select(NameIfRunningAsync))).OfType<string>()];
         if (running.Length + 1 > (others.Length + 1) / 2)
         {
             throw new SwarmException(
                 ErrorCode.BadReference,
-                $"this replica still has a majority with {string.Join(", ", running)}: start this agent and use "
-                + "'swarm pool replace', which loses nothing, or stop the others first");
+                isStandby ? $"the broker on {running[0]} still answers: start its agent, or stop it with --with-broker"
+                : $"this replica still has a majority with {string.Join(", ", running)}: start this agent and use "
+                    + "'swarm pool replace', which loses nothing, or stop the others first");
         }
 
         async Task<string?> NameIfRunningAsync(Replica server)

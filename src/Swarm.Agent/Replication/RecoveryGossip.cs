@@ -33,7 +33,7 @@ internal sealed class RecoveryGossip(
     private readonly ConcurrentDictionary<AgentId, string> _callers = new();
     private readonly ConcurrentDictionary<string, long> _recoveryKnownTo = new();
 
-    private bool IsServer => directory.Current.Servers().Any(server => server.Agent == options.Name);
+    private bool IsServer => directory.Current.Recoverable().Any(server => server.Agent == options.Name);
 
     /// <summary>Notes a peer that has opened a link, to ask it at the next turn.</summary>
     internal void OnLinked(AgentId peer, string endpoint)
@@ -88,7 +88,7 @@ internal sealed class RecoveryGossip(
     }
 
     private IEnumerable<string> Contacts() => !IsServer ? []
-        : directory.Current.Servers().Where(server => server.Agent != options.Name).Select(server => server.Endpoint)
+        : directory.Current.Hosts().Where(server => server.Agent != options.Name).Select(server => server.Endpoint)
             .Union(options.Join).Union(_seeds.Read().Take(MaxSeeds)).Except([options.Endpoint]);
 
     private Task AskAsync(IEnumerable<string> endpoints, CancellationToken cancellationToken) =>

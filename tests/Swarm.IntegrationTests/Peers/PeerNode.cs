@@ -98,6 +98,8 @@ internal sealed class PeerNode : IAsyncDisposable
             AdmitAsync = (_, _) => Task.CompletedTask,
             ReadBids = (_, _) => throw new NotSupportedException(),
             CheckHealth = _ => throw new NotSupportedException(),
+            DescribeCandidacy = _ => throw new NotSupportedException(),
+            ServeBackup = (_, _) => throw new NotSupportedException(),
             MeasureUsage = _ => throw new NotSupportedException(),
             Import = (_, _) => throw new NotSupportedException(),
             Collect = (_, _) => throw new NotSupportedException(),

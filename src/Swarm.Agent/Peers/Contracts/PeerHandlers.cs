@@ -52,6 +52,12 @@ internal sealed record PeerHandlers
     /// <summary>Checks this agent's host.</summary>
     internal required Func<CancellationToken, Task<V1.SwarmHealthReply>> CheckHealth { get; init; }
 
+    /// <summary>Says whether this agent can be a replica of the log.</summary>
+    internal required Func<CancellationToken, Task<V1.CandidacyReply>> DescribeCandidacy { get; init; }
+
+    /// <summary>Takes a backup of the log, if the caller is its standby.</summary>
+    internal required Func<AgentId, CancellationToken, IAsyncEnumerable<V1.BackupChunk>> ServeBackup { get; init; }
+
     /// <summary>Brings content from a linked site to this agent, as its gateway.</summary>
     internal required Func<V1.SiteImportRequest, CancellationToken, Task<V1.SiteImportReply>> Import { get; init; }
 

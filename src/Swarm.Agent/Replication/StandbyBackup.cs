@@ -1,0 +1,133 @@
+using System.Runtime.CompilerServices;
+using Microsoft.Extensions.Logging;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.EventLog;
+using Swarm.Agent.Peers;
+using Swarm.Agent.Platform;
+using Swarm.Protocol.V1;
+using ErrorCode = Swarm.Model.ErrorCode;
+
+namespace Swarm.Agent.Replication;
+
+/// <summary>
+/// Keeps a backup at the standby until the log is replicated. The broker's host tests each backup on a temporary
+/// server, and the standby compares its checksums before it replaces the previous one.
+/// </summary>
+internal sealed class StandbyBackup(
+    AgentOptions options,
+    ReplicaDirectory directory,
+    LogHosting hosting,
+    LogBackups backups,
+    JetStreamEventLog log,
+    GrpcPeerTransport peers,
+    TimeProvider time,
+    ILogger<StandbyBackup> logger)
+{
+    // Backups of a large log take at most 5 % of the time.
+    private const int PauseFactor = 20;
+    private const long SlowestBytesPerSecond = 64 << 10;
+
+    private static readonly TimeSpan s_interval = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan s_minTimeout = TimeSpan.FromMinutes(3);
+
+    private readonly string _path = PathIn(options.State);
+    private long _lastSequence;
+
+    internal bool IsStandby => directory.Current.Plan?.Standby?.Agent == options.Name;
+
+    /// <summary>When the backup arrived; null if there is none.</summary>
+    internal DateTimeOffset? ReceivedAt => File.Exists(_path) ? File.GetLastWriteTimeUtc(_path) : null;
+
+    /// <summary>Why the latest attempt failed; null if it succeeded.</summary>
+    internal string? Failure { get; private set; }
+
+    private Replica? Source =>
+        directory.Current is { Change: not { Problem: "" }, Plan: { } plan } && plan.Standby?.Agent == options.Name
+            ? plan.Host : null;
+
+    internal static string PathIn(string stateFolder) => Path.Combine(stateFolder, "standby.tar");
+
+    /// <summary>Fetches backups while this agent is the standby, until canceled.</summary>
+    internal async Task RunAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            Task changed = directory.Changed;
+            TimeSpan pause = s_interval;
+            try
+            {
+                if (directory.Current.Replicas.Count > 0)
+                {
+                    File.Delete(_path);
+                }
+                else if (Source is { } host && await log.DescribeAsync(cancellationToken) is { } state
+                    && (state.LastSequence != _lastSequence || ReceivedAt is null))
+                {
+                    long began = time.GetTimestamp();
+                    await FetchAsync(host, state.SizeBytes, cancellationToken);
+                    pause = new[] { s_interval, time.GetElapsedTime(began) * PauseFactor }.Max();
+                }
+            }
+            catch (Exception e) when (e is SwarmException or IOException or UnauthorizedAccessException
+                || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
+            {
+                // A replication that has begun meanwhile ends the backups.
+                if (Source is not null && Failure != e.Message)
+                {
+                    Log.StandbyFailed(logger, Failure = e.Message);
+                }
+            }
+
+            await Signal.WaitAsync([changed], IsStandby ? pause : Timeout.InfiniteTimeSpan, time, cancellationToken);
+        }
+    }
+
+    /// <summary>Takes a backup for the standby.</summary>
+    /// <exception cref="SwarmException">The caller is not the standby, or the backup failed.</exception>
+    internal async IAsyncEnumerable<BackupChunk> ServeAsync(
+        AgentId caller, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        // The standby may have read the plan before its author.
+        Task changed = directory.Changed;
+        if (directory.Current.Plan?.Standby?.Agent != caller.Text)
+        {
+            await Signal.WaitAsync([changed], TimeSpan.FromSeconds(2), time, cancellationToken);
+        }
+
+        await using Stream file = directory.Current.Plan?.Standby?.Agent == caller.Text
+            ? await backups.OpenVerifiedAsync(log, cancellationToken)
+            : throw new SwarmException(ErrorCode.NotAllowed, $"{caller} is not the standby of the log");
+        await foreach (BackupChunk chunk in BackupChunks.ReadAsync(file, cancellationToken))
+        {
+            yield return chunk;
+        }
+    }
+
+    private async Task FetchAsync(Replica host, long sizeBytes, CancellationToken cancellationToken)
+    {
+        string unverified = _path + ".unverified";
+        TimeSpan timeout = s_minTimeout + TimeSpan.FromSeconds(sizeBytes / SlowestBytesPerSecond);
+        try
+        {
+            DurableFile.DeleteDrafts(unverified);
+            DiskSpaceGuard.RequireRoom(options.State, sizeBytes);
+            await DurableFile.ReplaceAsync(
+                unverified,
+                file => peers.BackupAsync(AgentId.Parse(host.Agent), host.Endpoint, file, timeout, cancellationToken));
+            LogBackup backup = await LogBackup.OpenAsync(unverified, cancellationToken);
+            hosting.SaveLogName();
+            directory.Save();
+            DurableFile.Rename(unverified, _path);
+            bool isNews = _lastSequence == 0 || Failure is not null;
+            (_lastSequence, Failure) = (backup.Streams[0].LastSequence, null);
+            if (isNews)
+            {
+                Log.BackedUp(logger, _lastSequence, _path);
+            }
+        }
+        finally
+        {
+            File.Delete(unverified);
+        }
+    }
+}
