@@ -52,7 +52,7 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
         _connection = new BrokerConnection(
             location.Broker,
             location.Self,
-            loggers.CreateLogger<BrokerConnection>(),
+            new MoveAwareLogger(loggers.CreateLogger<BrokerConnection>(), location.Broker),
             time,
             location.Broker.StoreFolder is null ? StallGuard.WithFrequentPings : null);
         _streams = new LogStreams(_connection, options, location, _subjects, _log);
@@ -288,6 +288,13 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
         catch (NatsException e)
         {
             AppendOutcome outcome = BrokerErrors.OutcomeOf(e);
+            if (_location.Broker.IsMoving?.Invoke() == true
+                && outcome is AppendOutcome.Unknown or AppendOutcome.Refused { Code: ErrorCode.PoolFull })
+            {
+                // The caller repeats it until the replicas take it.
+                return new AppendOutcome.Unknown("the log is being copied to its replicas");
+            }
+
             bool hasReplicas = _location.Broker.CurrentUrls?.Invoke().Count > 1;
             return TrackOutcome(hasReplicas && outcome is AppendOutcome.Unknown lost
                 ? new AppendOutcome.Unknown($"{lost.Message}; {BrokerErrors.MajorityRemedy}") : outcome);

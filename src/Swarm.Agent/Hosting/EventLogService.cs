@@ -256,6 +256,7 @@ internal sealed class EventLogService(
         {
             Url = single.Host is null ? string.Join(',', Urls()) : single.Url,
             CurrentUrls = Urls,
+            IsMoving = () => replicas.Current is { Replicas.Count: 0 } set && set.Agreed() is not null,
             Secure = BrokerTls.Secure(
                 identity.Credentials,
                 name => name == single.Host?.Text || replicas.Current.Servers().Any(server => server.Agent == name)),

@@ -23,6 +23,9 @@ internal sealed partial record BrokerAccess(string Url, string? Token, BrokerDur
     /// </summary>
     internal Func<IReadOnlyList<string>>? CurrentUrls { get; init; }
 
+    /// <summary>Whether the log is moving to its first replicas, which pauses writes and ends connections.</summary>
+    internal Func<bool>? IsMoving { get; init; }
+
     /// <summary>Opens the connections; null for plain TCP.</summary>
     internal IBrokerDialer? Dialer { get; init; }
 
