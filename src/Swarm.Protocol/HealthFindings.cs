@@ -50,26 +50,18 @@ internal static class HealthFindings
     /// <summary>The findings about the log and its replicas.</summary>
     internal static IEnumerable<HealthFinding> OfLog(PoolStatusReply log)
     {
-        if (log is { IsExternal: false, Replicas.Replicas.Count: 0 })
+        if (log is { IsExternal: false, IsAvailable: true, Replicas.Replicas.Count: 0 })
         {
-            yield return Problem(
-                Replica,
-                "",
-                "the log has one copy: the swarm pauses while its host is down, and loses it with that disk",
-                "see 'swarm pool replicate --help'").AsNote();
+            yield return OfSingleCopy(log.Replicas).AsNote();
         }
 
         if (!log.IsAvailable)
         {
-            yield return Problem(
-                Log,
-                "",
-                "the log does not answer",
-                "start the broker's host, or a majority of the replicas" + (log.Replicas.Replicas.Count == 0
-                    ? "" : "; if those are gone for good, see 'swarm pool recover --help'"));
+            yield return Problem(Log, "", "the log does not answer", GetOutageRemedy(log));
         }
 
-        if (log.IsClosed)
+        // The first replication pauses writes, and has a note of its own.
+        if (log is { IsClosed: true, Replicas: not { Replicas.Count: 0, Change.Problem: "" } })
         {
             yield return Problem(Log, "", "the log refuses writes", "free space on the disks that hold it");
         }
@@ -83,13 +75,13 @@ internal static class HealthFindings
                 "raise that, or set pool.retention");
         }
 
-        foreach (string name in log.Evicted)
+        foreach (string name in log.Evicted.Where(_ => log.IsAvailable))
         {
             yield return Problem(
                 Replica,
                 name,
                 $"{name} is evicted, but is still a replica of the log",
-                $"run 'swarm pool replace {name} NEW', or 'swarm agent pardon {name}' and start it");
+                $"{GetReplaceRemedy(log.Replicas, name)}, or 'swarm agent pardon {name}' and start it");
         }
 
         IEnumerable<string> others = log.Replicas.Replicas.Select(replica => replica.Agent).Except(log.Evicted);
@@ -97,19 +89,53 @@ internal static class HealthFindings
             && name != log.Leader && !log.Followers.Any(one => one.Server == name && one.IsOnline)))
         {
             // A replacement removes the old server from the cluster before the new one has its copy.
-            string replace = $"run 'swarm pool replace {name} NEW'";
+            string replace = GetReplaceRemedy(log.Replicas, name);
             yield return log.Followers.Count > 0 && log.Followers.All(one => one.Server != name)
                 && log.Replicas.Change is not { Problem.Length: 0 }
                 ? Problem(Replica, name, $"{name} is offline, and the cluster no longer lists it", replace)
                 : Problem(Replica, name, $"{name} is offline", $"start it, or {replace}");
         }
 
-        if (log.Replicas.Change is { } change)
+        if (log is { IsAvailable: true, Replicas.Change: { } change })
         {
             string what = $"the change to {string.Join(", ", change.Agents)}";
+            string repeat = $"correct that, and run 'swarm pool replicate {string.Join(' ', change.Agents)}'";
             yield return change.Problem.Length > 0
-                ? Problem(Replica, "", $"{what} failed: {change.Problem}", "repeat the command").AsNote()
+                ? Problem(Replica, "", $"{what} failed: {change.Problem}", repeat).AsNote()
                 : Problem(Replica, "", $"{what} is in progress", "keep those agents running").AsNote();
         }
     }
+
+    private static HealthFinding OfSingleCopy(ReplicaSet set)
+    {
+        const string Pauses = "the log has one copy: the swarm pauses while its host is down";
+        const string Invite = "'swarm invite NEW --trusted'";
+        ReplicaPlan plan = set.Plan ?? new ReplicaPlan();
+        return Problem(
+            Replica,
+            "",
+            plan.Standby is null ? $"{Pauses}, and loses it with that disk" : Pauses,
+            set.Planner.Length == 0 ? "run 'swarm pool replicate A B C' with its host and two other agents"
+            : plan.Problem.Length > 0 ? $"it is replicated when three trusted hosts are suitable; {plan.Problem}"
+            : plan.Trusted.Count == 0 ? $"add hosts with {Invite}: the first keeps a backup, and with two it replicates"
+            : plan.Trusted.Count == 1 ? $"it is replicated when one more trusted host has joined: run {Invite}"
+            : "'swarm pool status' shows how its replication goes");
+    }
+
+    private static string GetOutageRemedy(PoolStatusReply log) => log.Replicas switch
+    {
+        { Replicas: { Count: > 0 } replicas } =>
+            $"start a majority of {string.Join(", ", replicas.Select(one => one.Agent))}; if those are gone for good, "
+            + "keep them switched off and run 'swarm pool recover --name NAME --force' on the host of one that is "
+            + "left, which loses the entries that its copy lacks",
+        { Plan: { Host.Agent: var host, Standby.Agent: var standby } } =>
+            $"start {host}; if it is gone for good, run 'swarm pool recover --name {standby} --force' on the host of "
+            + $"{standby}, which continues from its backup and loses what was logged since",
+        _ => log.IsExternal ? "start the broker" : "start the broker's host; if it is gone for good, restore a backup "
+            + "on a new host as 'swarm pool restore --help' says",
+    };
+
+    private static string GetReplaceRemedy(ReplicaSet set, string name) =>
+        (set.Planner.Length == 0 ? "" : "add a host with 'swarm invite NEW --trusted' and ")
+        + $"run 'swarm pool replace {name} NEW'";
 }

@@ -56,7 +56,8 @@ internal sealed class ControlAuthenticator(CallerAuthenticator check, UserAuthen
         throw new SwarmException(
             ErrorCode.NotAllowed,
             $"{caller} may not do that: it needs a user of the group '{CampaignOwner.Operators}' ('swarm ca user "
-            + $"--operator'){(affectsSwarm ? "" : ", or run it on the agent's own host")}");
+            + "--operator')" + (affectsSwarm
+                ? "; if the CA's host is lost, run 'swarm ca restore'" : ", or run it on the agent's own host"));
     }
 
     /// <summary>Logs a call that was denied permission.</summary>

@@ -57,5 +57,31 @@ internal static class CertificateChecks
                 .AsNote(end - now > s_urgent * 3),
         ];
 
+    /// <summary>Checks that the CA survives its host. Swarm cannot know of other backups, so this is a note.</summary>
+    internal static HealthFinding? OfCopies(TrustBundle trust, int members) => trust switch
+    {
+        { IsThrowaway: true } => null,
+        { IsSaved: true } => members > 1 ? null : Problem(
+            Certificate,
+            "",
+            "the saved CA may have only one copy, because there is no other member",
+            "add one with 'swarm invite NEW', or keep the file of 'swarm ca save --to FILE' elsewhere").AsNote(),
+        _ => Problem(
+            Certificate,
+            "",
+            $"the CA has one copy{(trust.Saved is null ? "" : " since its key was rotated")}: if its host is lost, "
+                + "nobody can operate the swarm",
+            "run 'swarm ca save' on that host").AsNote(),
+    };
+
+    /// <summary>Tells a caller without a certificate how the owner gets the rights that repairs need.</summary>
+    internal static HealthFinding OfMissingOperator(TrustBundle trust) => Problem(
+        Certificate,
+        "",
+        "inviting, replacing and evicting hosts needs an operator, which this account is not",
+        "use an operator's account; if the CA's host is lost, first " + (trust.IsSaved
+            ? "run 'swarm ca restore' here, with the recovery key"
+            : "run 'swarm ca user NAME --operator --group founder --folder DIR' with a backup of its folder")).AsNote();
+
     private static DateTimeOffset EndOf(TrustBundle trust) => trust.Roots[^1].NotAfter.ToUniversalTime();
 }

@@ -26,6 +26,7 @@ internal sealed class HostHealth(
     IEventLog log,
     ReplicaDirectory replicas,
     BackupSchedule backups,
+    StandbyBackup standby,
     ResultCopier copier,
     TriggerRunner triggers,
     TriggerBacklogs backlogs,
@@ -36,8 +37,6 @@ internal sealed class HostHealth(
     TimeProvider time)
 {
     private readonly string _name = options.Name;
-
-    internal bool HasLog => log.IsConnected;
 
     internal Protocol.V1.NetworkPaths ReadPaths() => PathReports.Of(_name, routes);
 
@@ -60,6 +59,7 @@ internal sealed class HostHealth(
                 options.Shift.For is null
                     ? CertificateChecks.OfAgent(identity.Credentials, replicaNames, time.GetUtcNow()) : [],
                 CheckDisks(),
+                standby.IsStandby ? CheckStandby() : [],
                 CheckServices(active),
                 workers.Check(await reader.QueryAsync((core, _) => core.Queries.Protocol, cancellationToken)),
                 watched.SelectMany(one => TriggerBacklogs.Check(one.Key, one.Value)),
@@ -120,6 +120,23 @@ internal sealed class HostHealth(
                     $"trigger '{name}' cannot fire at {_name}: {problem}",
                     $"correct that, or run 'swarm trigger pause {name}'");
             }
+        }
+    }
+
+    private IEnumerable<HealthFinding> CheckStandby()
+    {
+        if (standby.Failure is { } failure && log.IsConnected)
+        {
+            yield return Problem(Backup, _name, $"the standby {_name} cannot fetch a backup of the log", failure);
+        }
+
+        if (standby.ReceivedAt is { } at)
+        {
+            yield return Problem(
+                Backup,
+                _name,
+                $"{_name} keeps a verified backup of the log, of {at:u}",
+                $"'swarm pool recover' continues from it if {replicas.Current.Planner} is lost").AsNote();
         }
     }
 

@@ -55,11 +55,15 @@ internal sealed class SwarmHealth(
             (core, _) => core.Queries.Triggers.All.Where(one => TriggerQueries.GetRefusalReason(caller, one) is null)
                 .Select(one => one.Terms.Name).ToHashSet(),
             cancellationToken);
+        bool needsOperator = !users.IsLocal && !caller.IsNamed && all.Findings.Any(
+            one => one is { IsNote: false, Check: HealthFindings.Replica or HealthFindings.Member });
+        V1.HealthFinding[] rights =
+            needsOperator ? [CertificateChecks.OfMissingOperator(identity.Credentials.Trust.Bundle)] : [];
         return new V1.SwarmHealthReply
         {
             Members = all.Members,
             Workers = { all.Workers },
-            Findings = { all.Findings.Where(IsVisible) },
+            Findings = { all.Findings.Where(IsVisible), rights },
         };
 
         bool IsVisible(V1.HealthFinding finding) => finding.Check switch
@@ -92,14 +96,17 @@ internal sealed class SwarmHealth(
             await retention,
             seen.IsMember ? null : HealthFindings.Problem(
                 HealthFindings.Member, self, $"{self} is not a member", $"see 'swarm agent logs {self}' on its host"),
-            .. seen.Agents.Select(agent => StateChecks.Of(agent, host.HasLog && seen.IsMember)),
+            .. seen.Agents.Select(agent => StateChecks.Of(agent, log.IsAvailable && seen.IsMember)),
             .. LinkChecks.Of(network, LivenessOf(seen)),
             .. CertificateChecks.OfAuthority(identity.Credentials.Trust.Bundle, time.GetUtcNow()),
+            CertificateChecks.OfCopies(identity.Credentials.Trust.Bundle, seen.Members),
             .. seen.Triggers.Select(one => StateChecks.Of(
                 one.Trigger, users.GetVerificationError(one.Trigger) ?? one.Obstacle, time.GetUtcNow())),
             .. (await sites.ListAsync(cancellationToken)).Sites.Select(StateChecks.Of),
             .. seen.Headers is null ? [] : _failedSets.Run(seen.Triggers.Select(one => one.Trigger), seen.Headers),
-            .. StateChecks.OfStalls(stalls),
+
+            // Without the log all work waits, and the remedies for that need the log.
+            .. StateChecks.OfStalls(log.IsAvailable ? stalls : []),
             .. own.Findings,
             .. others.Findings,
         ];
