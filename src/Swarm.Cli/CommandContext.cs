@@ -60,6 +60,10 @@ internal sealed record CommandContext
     /// </summary>
     internal CommandContext ForStep => this with { Output = new QuietOutput(TextWriter.Null) };
 
+    /// <summary>A context whose messages are discarded.</summary>
+    internal CommandContext Silent =>
+        this with { Terminal = new(TextWriter.Null, TextWriter.Null, false, false), Notices = null };
+
     /// <summary>Creates a client that fails over among the selected agents.</summary>
     internal SwarmClient Connect()
     {

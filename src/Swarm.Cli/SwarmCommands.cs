@@ -122,7 +122,8 @@ internal static class SwarmCommands
                 "ca", "Manage the certificate authority and the certificates of agents and users",
                 Ca.InitCommand.Create(binder), Ca.UserCommand.Create(binder), Ca.TokenCommand.Create(binder),
                 Ca.JoinCommand.Create(binder), Ca.DelegateCommand.Create(binder), Ca.ReadmitCommand.Create(binder),
-                Ca.ListCommand.Create(binder), Ca.RevokeCommand.Create(binder), Ca.RotateCommand.Create(binder)),
+                Ca.ListCommand.Create(binder), Ca.RevokeCommand.Create(binder), Ca.RotateCommand.Create(binder),
+                Ca.SaveCommand.Create(binder), Ca.RestoreCommand.Create(binder)),
             !ManagedRuntime.IsPresent ? null : Group(
                 "pegasus", "Provide the commands of Pegasus, for its scripts and notebooks",
                 Pegasus.Commands.SetupCommand.Create(binder), Pegasus.Commands.ExecCommand.Create(binder)),

@@ -36,6 +36,7 @@ internal sealed class ControlService(
     ApprovalRequestHandler approvals,
     HistoryRequestHandler history,
     PoolRequestHandler pool,
+    TrustRequestHandler trust,
     DeletionRequestHandler deletions,
     RetentionRequestHandler retention,
     ReadBarrier barrier,
@@ -252,6 +253,10 @@ internal sealed class ControlService(
     public override Task<V1.GrantDelegationReply> GrantDelegation(
         V1.GrantDelegationRequest request, ServerCallContext context) =>
         OperateAsync(context, affectsSwarm: true, token => pool.GrantAsync(request, token));
+
+    public override Task<V1.ExchangeTrustReply> ExchangeTrust(
+        V1.ExchangeTrustRequest request, ServerCallContext context) =>
+        HandleAsync(context, (_, token) => trust.ExchangeAsync(request, token));
 
     public override Task Backup(
         V1.BackupRequest request, IServerStreamWriter<V1.BackupChunk> responseStream, ServerCallContext context) =>

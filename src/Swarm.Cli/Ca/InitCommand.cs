@@ -34,7 +34,7 @@ internal static class InitCommand
             new Command(
                 "init",
                 "Create a swarm's certificate authority (CA). Its key is stored in a folder that only you can read; "
-                + "keep a secure backup. Then enrol the first agent: 'swarm ca token "
+                + "'swarm ca save' gives it a second copy. Then enrol the first agent: 'swarm ca token "
                 + "--issuer --for NAME'")
             {
                 folder,
@@ -77,7 +77,7 @@ internal static class InitCommand
         return ExitCode.Done;
     }
 
-    private static UserCommand.Options Founder(string name, string folder) => new(
+    internal static UserCommand.Options Founder(string name, string folder) => new(
         name,
         [UserGroups.Founders, UserGroups.Operators],
         EnrolmentAdmin.LongestValidity,

@@ -2,7 +2,9 @@ using System.CommandLine;
 using Swarm.Agent.Security.Administration;
 using Swarm.Agent.Security.Certificates;
 using Swarm.Cli.Output;
+using Swarm.Model;
 using Swarm.Sdk;
+using Swarm.Sdk.Views;
 
 namespace Swarm.Cli.Ca;
 
@@ -10,7 +12,7 @@ namespace Swarm.Cli.Ca;
 internal static class RevokeCommand
 {
     /// <summary>The command's options.</summary>
-    internal sealed record Options(string NameOrSerial, bool IsUser, string Why, string? Folder);
+    internal sealed record Options(string NameOrSerial, bool IsUser, string Why, string? Folder, bool KeepEnrolled);
 
     internal static Command Create(CommandBinder binder)
     {
@@ -25,33 +27,53 @@ internal static class RevokeCommand
             HelpName = "TEXT",
             DefaultValueFactory = _ => "no reason given",
         };
+        Option<bool> keep = new("--keep-enrolled")
+        {
+            Description = "NAME is an issuer: keep the agents that it enrolled and that have joined the swarm",
+        };
         Option<string?> folder = CaOptions.Folder();
         return binder.Bind(
             new Command(
                 "revoke",
-                "Revoke certificates. Agents on this host are notified at once and propagate the revocation; "
+                "Revoke certificates. The selected agent and those on this host propagate the revocation; "
                 + "connections that use a revoked certificate are closed. The name can enrol again with a new token")
             {
                 which,
                 user,
                 why,
+                keep,
                 folder,
             },
             parsed => new Options(
-                parsed.GetRequiredValue(which), parsed.GetValue(user), parsed.GetValue(why)!, parsed.GetValue(folder)),
+                parsed.GetRequiredValue(which), parsed.GetValue(user), parsed.GetValue(why)!, parsed.GetValue(folder),
+                parsed.GetValue(keep)),
             RunAsync);
     }
 
-    internal static Task<int> RunAsync(Options options, CommandContext context, CancellationToken cancellationToken)
+    internal static async Task<int> RunAsync(
+        Options options, CommandContext context, CancellationToken cancellationToken)
     {
-        cancellationToken.ThrowIfCancellationRequested();
-        CaFolders folders = new(context);
-        string folder = Path.GetFullPath(options.Folder ?? folders.Authority);
+        string folder = Path.GetFullPath(options.Folder ?? new CaFolders(context).Authority);
         PrincipalKind kind = options.IsUser ? PrincipalKind.User : PrincipalKind.Agent;
-        Authority.Revoke(folder, kind, options.NameOrSerial, options.Why, context.Time);
-        TrustListPublisher.Publish(folder, folders, context, new Report()
+        SwarmTrust? swarm = await TrustListPublisher.CatchUpAsync(folder, context, cancellationToken);
+        Dictionary<string, string>? spared = options.KeepEnrolled ? FindSpared(options, swarm) : null;
+        Authority.Revoke(folder, kind, options.NameOrSerial, options.Why, context.Time, spared);
+        string[] told = await TrustListPublisher.PublishAsync(folder, swarm is not null, context, cancellationToken);
+        Report report = new Report()
             .Field("revoked", "revoked", options.NameOrSerial)
-            .WithQuiet(options.NameOrSerial));
-        return Task.FromResult(ExitCode.Done);
+            .Field("told", "notified", Cell.Of(told))
+            .WithQuiet(options.NameOrSerial);
+        context.Output.Write(spared is null ? report
+            : report.Field("kept", "still trusted", Cell.Of([.. spared.Keys.Order(StringComparer.Ordinal)])));
+        return ExitCode.Done;
     }
+
+    private static Dictionary<string, string> FindSpared(Options options, SwarmTrust? swarm) =>
+        options.IsUser ? throw new FormatException("A user enrols nobody: omit --keep-enrolled.")
+        : swarm is null ? throw new SwarmException(
+            ErrorCode.PeerUnreachable,
+            "Nothing was revoked: --keep-enrolled needs a running agent of this release. Name one with --agent.")
+        : swarm.AgentKeys.Count == 0 ? throw new SwarmException(
+            ErrorCode.PeerRefused, "Nothing was revoked: older agents ignore --keep-enrolled. Upgrade every agent.")
+        : swarm.AgentKeys.Where(agent => agent.Key != options.NameOrSerial).ToDictionary();
 }

@@ -33,17 +33,24 @@ internal static class RotateCommand
             RunAsync);
     }
 
-    internal static Task<int> RunAsync(Options options, CommandContext context, CancellationToken cancellationToken)
+    internal static async Task<int> RunAsync(
+        Options options, CommandContext context, CancellationToken cancellationToken)
     {
-        cancellationToken.ThrowIfCancellationRequested();
-        CaFolders folders = new(context);
-        string folder = Path.GetFullPath(options.Folder ?? folders.Authority);
+        string folder = Path.GetFullPath(options.Folder ?? new CaFolders(context).Authority);
+        bool isReachable = await TrustListPublisher.CatchUpAsync(folder, context, cancellationToken) is not null;
         Authority.Rotate(folder, options.Finish, context.Time);
         AuthorityReport report = EnrolmentAdmin.OfAuthority(folder, context.Time).Report;
-        TrustListPublisher.Publish(folder, folders, context, new Report()
+        string[] told = await TrustListPublisher.PublishAsync(folder, isReachable, context, cancellationToken);
+        context.Output.Write(new Report()
             .Field("fingerprint", "fingerprint", report.Fingerprint)
             .Field("rotating", "rotating key", Cell.Of(report.IsRotating))
+            .Field("told", "notified", Cell.Of(told))
             .WithQuiet(report.Fingerprint));
-        return Task.FromResult(ExitCode.Done);
+        if (!options.Finish)
+        {
+            context.Terminal.WriteMessage("The new key has one copy, on this host: run 'swarm ca save'.");
+        }
+
+        return ExitCode.Done;
     }
 }
