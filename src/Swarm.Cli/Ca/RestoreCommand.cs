@@ -48,7 +48,7 @@ internal static class RestoreCommand
         }
 
         folder = Path.GetFullPath(folder ?? new CaFolders(context).Authority);
-        string key = await SecretPrompt.ReadAsync(context.Terminal, "Recovery key: ", cancellationToken);
+        string key = await SecretPrompt.ReadAsync(context.Terminal, "Recovery key:", cancellationToken);
         string owner = AuthorityRecovery.Restore(folder, key, lists, context.Time);
         string user = HostEnrolment.UserIn(context.Locator.UserFolder) ?? owner;
         if (user == owner)

@@ -27,7 +27,10 @@ internal static class BackupCommand
             Description = "Discard everything that has happened since the backup; without it the file is only verified",
         };
         return binder.Bind(
-            new Command("restore", "Replace the log with a backup. Every agent then exits, and must be started again")
+            new Command(
+                "restore",
+                "Replace the log with a backup. Every agent then exits, and must be started again. On a new host, "
+                + "first run 'swarm ca restore --from FILE', and 'swarm init --name NAME' with the lost host's name")
             {
                 file, force,
             },

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Replication;
 using Swarm.Cli.Agent;
@@ -20,19 +21,24 @@ internal static class RecoverCommand
         };
         Command command = new(
             "recover",
-            "Continue from one replica's copy of the log when a majority is gone for good. Stop its agent, and run "
-            + "this on its host with the flags that start it") { force };
+            "Continue from this host's copy of the log: a replica's when a majority is gone for good, or the standby's "
+            + "backup when the broker's host is. With --force this stops the agent, and starts it again if 'swarm "
+            + "init' or 'swarm join' set it up; for another agent, add the flags that start it") { force };
         flags.AddTo(command);
         return binder.Bind(
             command,
-            parsed => (Agent: flags.Read(parsed), Force: parsed.GetValue(force)),
-            (options, context, token) => RunAsync(options.Agent, options.Force, context, token));
+            parsed => new Options(
+                flags.Read(parsed),
+                parsed.GetValue(force),
+                [.. parsed.Tokens.Where(token => token.Type != TokenType.Command && token.Value != force.Name)
+                    .Select(token => token.Value)]),
+            RunAsync);
     }
 
     private static async Task<int> RunAsync(
-        AgentCommandLine agent, bool force, CommandContext context, CancellationToken cancellationToken)
+        Options options, CommandContext context, CancellationToken cancellationToken)
     {
-        ResolvedAgentConfig config = ResolvedAgentConfig.Resolve(agent, context);
+        ResolvedAgentConfig config = ResolvedAgentConfig.Resolve(options.Agent, context);
         if (!Directory.Exists(config.StateFolder))
         {
             throw new SwarmException(
@@ -40,21 +46,46 @@ internal static class RecoverCommand
                 $"'{config.StateFolder}' does not exist. Name a replica on this host with --name or --config.");
         }
 
+        AgentOptions settings = AgentHost.OptionsOf(config.Settings.Configuration);
+        if (PidFile.Read(config.StateFolder)?.IsAlive() == true)
+        {
+            IReadOnlyList<string> lost = await LogRecovery.CheckAsync(settings, context.Time, cancellationToken);
+            if (!options.Force)
+            {
+                throw Unconfirmed($"Agent '{config.Name}' has a copy, and will be stopped.", lost);
+            }
+
+            await StopCommand.StopAsync(
+                new(config.Name, TimeSpan.Zero, Now: true, WithBroker: true),
+                AgentAddress.OfSocket(config.Name, config.Socket),
+                context,
+                cancellationToken);
+        }
+
+        await RecoverAsync(config, settings, options.Force, context, cancellationToken);
+        if (config.IsRemembered)
+        {
+            return await StartCommand.RunAsync(
+                new(options.Agent, Detach: true, ["agent", "start", .. options.Flags]),
+                context.ForStep,
+                cancellationToken);
+        }
+
+        context.Terminal.WriteMessage($"Start {config.Name} now, with its usual flags.");
+        return ExitCode.Done;
+    }
+
+    private static async Task RecoverAsync(
+        ResolvedAgentConfig config, AgentOptions settings, bool force, CommandContext context,
+        CancellationToken cancellationToken)
+    {
         using FileStream taken = config.AcquireLock();
-        AgentOptions options = AgentHost.OptionsOf(config.Settings.Configuration);
-        using AgentLeases leases = await AgentLeases.AcquireAsync(options, context, cancellationToken);
+        using AgentLeases leases = await AgentLeases.AcquireAsync(settings, context, cancellationToken);
         (long sequence, DateTimeOffset time, IReadOnlyList<string> retired) =
-            await LogRecovery.RunAsync(options, force, context.Time, cancellationToken);
-        string others = string.Join(", ", retired);
+            await LogRecovery.RunAsync(settings, force, context.Time, cancellationToken);
         if (!force)
         {
-            throw new SwarmException(
-                ErrorCode.BadReference,
-                $"The copy on {config.Name} ends at entry {sequence}, of {time:u}. Recovering from it loses any "
-                + $"campaigns and results that were logged later, suspends a retention, and retires the replicas on "
-                + $"{others} for ever. They stop at their first contact with the recovered swarm. While they reach "
-                + "only each other, they can still run the old log: activities may run twice, and the work that they "
-                + "accept is lost. Switch those hosts off or disable their agents, then repeat with --force.");
+            throw Unconfirmed($"The copy on {config.Name} ends at entry {sequence}, of {time:u}.", retired);
         }
 
         context.Output.Write(new Report()
@@ -62,8 +93,16 @@ internal static class RecoverCommand
             .Field("lastSequence", "entries", Cell.Of(sequence))
             .WithQuiet($"{sequence}"));
         context.Terminal.WriteMessage(
-            $"The replicas on {others} are retired. Start {config.Name}. The other agents then exit: start them again, "
-            + "unless systemd does. The log has one copy until you run 'swarm pool replicate'.");
-        return ExitCode.Done;
+            $"The log continues from {time:u}, and no longer on {string.Join(", ", retired)}. The other agents exit "
+            + "when they learn of that: start them again, unless systemd does. 'swarm status' names the next steps.");
     }
+
+    private static SwarmException Unconfirmed(string copy, IReadOnlyList<string> retired) => new(
+        ErrorCode.BadReference,
+        $"{copy} Recovering loses the campaigns and results that this copy lacks, suspends a retention, and retires "
+        + $"the copies on {string.Join(", ", retired)} for ever. They stop at their first contact with the recovered "
+        + "swarm. While they reach only each other, they can still run the old log: activities may run twice, and the "
+        + "work that they accept is lost. Switch those hosts off or disable their agents, then repeat with --force.");
+
+    private sealed record Options(AgentCommandLine Agent, bool Force, IReadOnlyList<string> Flags);
 }

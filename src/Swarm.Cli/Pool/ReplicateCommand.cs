@@ -25,15 +25,25 @@ internal static class ReplicateCommand
         Argument<string[]> agents = new("AGENT")
         {
             Description = "Three or five running agents, including the one that runs the broker",
-            Arity = ArgumentArity.OneOrMore,
+            Arity = ArgumentArity.ZeroOrMore,
         };
-        return Bind(
-            binder,
-            new Command(
-                "replicate",
-                "Keep the log on three or five agents, so that the swarm survives the loss of any host. Writes pause "
-                + "while the log is copied. Run it again to renew the replicas' issuer grants") { agents },
-            parsed => _ => parsed.GetRequiredValue(agents));
+        Option<bool> automatic = new("--auto")
+        {
+            Description = "Instead of naming them: replicate when two more members have issuer grants, and keep a "
+                + "backup at the first until then",
+        };
+        Command command = new(
+            "replicate",
+            "Keep the log on three or five agents, so that the swarm survives the loss of any host. Writes pause "
+            + "while the log is copied. Run it again to renew the replicas' issuer grants") { agents, automatic };
+        command.Validators.Add(result =>
+        {
+            if (result.GetValue(automatic) == (result.GetValue(agents) is { Length: > 0 }))
+            {
+                result.AddError("Either name three or five agents, or pass --auto.");
+            }
+        });
+        return Bind(binder, command, parsed => _ => parsed.GetValue(agents) ?? []);
     }
 
     internal static Command CreateReplace(CommandBinder binder)
@@ -79,6 +89,14 @@ internal static class ReplicateCommand
         using SwarmClient client = context.Connect();
         PoolStatus status = await client.Pool.StatusAsync(cancellationToken);
         string[] agents = options.Agents(status);
+        if (agents.Length == 0)
+        {
+            await client.Pool.AutomateAsync(status.Copies is [var host, ..] ? host.Agent : "", cancellationToken);
+            context.Output.Write(StatusCommand.ReportOf(await client.Pool.StatusAsync(cancellationToken)));
+            return ExitCode.Done;
+        }
+
+        string[] retired = [.. status.Copies.Select(copy => copy.Agent).Except(agents)];
         PoolStatus.Change? change =
             status.Pending is { Problem: "" } running && running.Agents.Order().SequenceEqual(agents.Order())
             ? running : await client.Pool.ChangeAsync(agents, cancellationToken);
@@ -103,6 +121,8 @@ internal static class ReplicateCommand
         if (status.HasOperatorCa)
         {
             await GrantAsync(client, status, options, context, cancellationToken);
+            context.Terminal.WriteMessage(retired.Select(name => $"If {name} is gone for good, run 'swarm agent evict "
+                + $"{name}' and 'swarm ca revoke {name} --keep-enrolled'."));
         }
 
         context.Output.Write(StatusCommand.ReportOf(status));
@@ -116,8 +136,8 @@ internal static class ReplicateCommand
     {
         try
         {
-            CommandContext quiet = context with { Terminal = new(TextWriter.Null, TextWriter.Null, false, false) };
-            await GrantAsync(client, status with { Copies = status.Offers }, options, quiet, cancellationToken);
+            await GrantAsync(
+                client, status with { Copies = status.Offers }, options, context.Silent, cancellationToken);
         }
         catch (SwarmException)
         {
@@ -184,11 +204,12 @@ internal static class ReplicateCommand
         if (options.Authority is null && !Directory.Exists(authority))
         {
             context.Terminal.WriteMessage(
-                "Warning: the CA is not on this host, so the replicas cannot enrol agents or renew their certificates "
-                + $"yet. Run 'swarm pool replicate {names}' where it is, or add --folder DIR.");
+                "Warning: the CA is not on this host, so replicas without an issuer grant cannot enrol or renew "
+                + $"agents. Run 'swarm pool replicate {names}' where it is, or add --folder DIR.");
             return;
         }
 
+        await TrustListPublisher.CatchUpAsync(authority, context, cancellationToken);
         foreach (PoolStatus.Copy copy in status.Copies)
         {
             if (copy.IssuerGrant is { } wanted)

@@ -26,6 +26,7 @@ internal static class StatusCommand
         .Field("kind", "log", status.IsExternal ? "external" : status.IsReplicated ? "replicated" : "single")
         .Field("available", "available", status.IsAvailable ? Cell.Of(true) : new Cell(false, "no", Tone.Bad))
         .Field("leader", "leader", status.Copies.FirstOrDefault(copy => copy.Role is "leader" or "single")?.Agent ?? "")
+        .Field("standby", "backup at", status.Standby)
         .Field("lastSequence", "last entry", Cell.Of(status.LastSequence))
         .Field("firstSequence", "first entry", Cell.Of(status.FirstSequence))
         .Field("checkpoint", "checkpoint", status.Checkpoint is { } newest
