@@ -22,8 +22,9 @@ internal static class JoinCheck
         Sdk.Campaign campaign = new($"join-{host}", file: "");
         Sdk.Activity Step(string name, string agent, string script) =>
             campaign.Bash(name, script).On(agent).Needs(Cores);
-        Sdk.Activity send = Step("send", issuer, $"seq -f '{word} %g' 10000 > sent").Writes("sent");
-        Sdk.Activity answer = Step("answer", host, "tac sent > answer").Reads(send.Output).Writes("answer");
+        Sdk.Activity send = Step("send", issuer, $"seq -f '{word} %g' 10000 > sent").Writes("sent").Intermediate();
+        Sdk.Activity answer =
+            Step("answer", host, "tac sent > answer").Reads(send.Output).Writes("answer").Intermediate();
         Step("compare", issuer, "[ \"$(tac answer)\" = \"$(cat sent)\" ]").Reads(send.Output, answer.Output);
         return client.Invitations.Sign((await campaign.FreezeAsync(client, cancellationToken)).Bytes.Span);
     }
