@@ -62,6 +62,7 @@ nav:
   - Operators:
       - operators/install.md
       - operators/agents.md
+      - operators/manual-setup.md
       - operators/network.md
       - operators/proxy.md
       - operators/security.md

@@ -8,8 +8,8 @@ public sealed class NetworkTutorialTests
     [RequiresTool(RequiresToolAttribute.ReplicatingNats)]
     [Trait("Tier", "Full")]
     [Trait("Run", "CI")]
-    public Task Three_hosts() => Tutorial.FollowAsync(
-        "three-hosts",
+    public Task Three_agents_step_by_step() => Tutorial.FollowAsync(
+        "../operators/manual-setup",
         new KeyValuePair<string, string?>(
             "PATH",
             $"{SwarmBinary.Folder}:{Path.GetDirectoryName(Replicas.Server)}:"
