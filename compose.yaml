@@ -4,10 +4,10 @@
 #   docker compose run --rm --no-deps operator pool status --agent a:7411
 #
 # Without --no-deps, Compose builds the image again and may restart all agents at once.
-# The volume "operator" holds the CA and the operator's certificate; no agent mounts it.
+# The volume "operator" holds the CA and the operator's certificate; of the agents, only the founder mounts it.
 name: swarm
 
-# Only "enrol" builds the image. It is never pulled: on Docker Hub, "swarm" is another product.
+# Only "a" builds the image. It is never pulled: on Docker Hub, "swarm" is another product.
 x-image: &image
   image: localhost/swarm-agent
   pull_policy: never
@@ -16,46 +16,65 @@ x-agent: &agent
   <<: *image
   restart: unless-stopped
   stop_grace_period: 60s
-  depends_on:
-    enrol: { condition: service_completed_successfully }
+  entrypoint: [tini, --, sh, -ec]
+  # The first start leaves the agent in the background, and follows its log.
+  command:
+    - |
+      if [ -f state/identity/certificate.pem ]; then
+        exec swarm agent start --name $$NAME --state state --set listen=0.0.0.0 --set advertise=$$NAME:7411
+      elif [ $$NAME = a ]; then
+        swarm init --name a --state state --set advertise=a:7411
+      else
+        swarm join --state state --set advertise=$$NAME:7411 <invitation
+        rm invitation
+      fi
+      read -r agent _ <state/agent.pid
+      trap 'kill $$agent; wait' TERM
+      tail --pid $$agent --lines +1 -F state/agent.log &
+      wait
 
 services:
-  # Creates the CA and a certificate for each agent, unless they exist.
-  enrol:
-    <<: *image
-    build: .
-    pull_policy: build
-    entrypoint: [sh, -ec]
-    command:
-      - |
-        test -d .local/share/swarm/ca || swarm ca init
-        test -d /mnt/a/state/identity || swarm ca token --issuer --for a -o quiet | swarm ca join - --state /mnt/a/state
-        test -d /mnt/b/state/identity || swarm ca token --folder .local/share/swarm/ca --for b -o quiet | swarm ca join - --state /mnt/b/state
-        test -d /mnt/c/state/identity || swarm ca token --folder .local/share/swarm/ca --for c -o quiet | swarm ca join - --state /mnt/c/state
-    volumes: ["operator:/var/lib/swarm", "state-a:/mnt/a", "state-b:/mnt/b", "state-c:/mnt/c"]
-
   a:
     <<: *agent
-    command: [agent, start, --name, a, --state, state, --set, listen=0.0.0.0, --set, "advertise=a:7411"]
-    volumes: ["state-a:/var/lib/swarm"]
+    build: .
+    pull_policy: build
+    environment: { NAME: a, XDG_DATA_HOME: /mnt/a/.local/share }
+    volumes: ["state-a:/var/lib/swarm", "operator:/mnt/a"]
+
+  # Invites the agents that have no certificate yet.
+  invite:
+    <<: *image
+    entrypoint: [timeout, 5m, sh, -ec]
+    command:
+      - |
+        umask 077
+        for NAME in b c; do
+          test ! -f /mnt/$$NAME/state/identity/certificate.pem || continue
+          until swarm invite $$NAME --trusted --agent a:7411 >/mnt/$$NAME/invitation; do sleep 2; done
+        done
+    volumes: ["operator:/var/lib/swarm", "state-b:/mnt/b", "state-c:/mnt/c"]
+    depends_on: [a]
 
   b:
     <<: *agent
-    command: [agent, start, --name, b, --state, state, --set, listen=0.0.0.0, --set, "advertise=b:7411", --join, "a:7411"]
+    environment: { NAME: b }
     volumes: ["state-b:/var/lib/swarm"]
+    depends_on:
+      invite: { condition: service_completed_successfully }
 
   c:
     <<: *agent
-    command: [agent, start, --name, c, --state, state, --set, listen=0.0.0.0, --set, "advertise=c:7411", --join, "a:7411"]
+    environment: { NAME: c }
     volumes: ["state-c:/var/lib/swarm"]
+    depends_on:
+      invite: { condition: service_completed_successfully }
 
-  # Fails until all three agents are members, and is restarted. On later starts it renews the issuer grants.
+  # Runs the owner's commands.
   operator:
     <<: *image
-    restart: on-failure
-    command: [pool, replicate, a, b, c, --agent, "a:7411"]
+    profiles: [tools]
+    command: [status, --agent, "a:7411,b:7411,c:7411"]
     volumes: ["operator:/var/lib/swarm"]
-    depends_on: [a, b, c]
 
 # Compose would read a name of one letter as a Windows drive.
 volumes:

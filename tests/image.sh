@@ -147,7 +147,7 @@ compose_run() { compose run --rm --no-deps -T --interactive=false --volume "$wor
 # has_leader AGENT PATTERN: reads the output, because with podman `compose run` can exit with 0 after a failure.
 has_leader() { compose_run operator pool status --agent "$1" | grep -E "^leader +$2\$"; }
 
-is_replicated() { [ "$(podman inspect --format '{{.State.Status}} {{.State.ExitCode}}' "$1")" = "exited 0" ]; }
+is_replicated() { [ "$(compose_run operator pool status --agent a:7411 | grep -cw follower)" = 2 ]; }
 
 # The engine has its own network namespace, so its bridge and firewall rules leave the host's network alone.
 test_compose() {
@@ -155,7 +155,7 @@ test_compose() {
   engine=$!
   wait_for test -S "$work/engine.sock"
   compose up --detach --no-build
-  wait_for is_replicated swarm-operator-1
+  wait_for is_replicated
   wait_for has_leader a:7411 '[abc]'
   compose stop a
   wait_for has_leader b:7411 '[bc]'

@@ -22,13 +22,15 @@ public sealed class ComposeFileTests
         YamlNode[] services = [.. ((YamlMappingNode)file["services"]).Children.Values];
         string[] commands =
         [
-            .. services.Select(service => string.Join(' ', (YamlSequenceNode)service["command"]))
+            .. services.Select(service => ((YamlMappingNode)service).Children.ContainsKey("command")
+                    ? service : file["x-agent"])
+                .Select(service => string.Join(' ', (YamlSequenceNode)service["command"]))
                 .SelectMany(command => command.Contains('\n')
-                    ? Regex.Matches(command, @"\| swarm ([^|\n]+)").Select(match => match.Groups[1].Value) : [command]),
+                    ? Regex.Matches(command, @" swarm ([^<>\n]+)").Select(match => match.Groups[1].Value) : [command]),
         ];
 
-        Assert.Equal(3, commands.Count(command => command.StartsWith("agent start", StringComparison.Ordinal)));
-        Assert.Equal(3, commands.Count(command => command.StartsWith("ca join", StringComparison.Ordinal)));
+        Assert.Equal(
+            ["agent", "init", "join", "invite", "status"], commands.Select(line => line.Split(' ')[0]).Distinct());
         Assert.All(commands, command => Assert.Empty(root.Parse(command).Errors));
         Assert.Equal(
             ((YamlMappingNode)file["volumes"]).Children.Keys.Select(key => $"{key}").Order(),
