@@ -99,3 +99,27 @@ journalctl "_SYSTEMD_INVOCATION_ID=$run" | grep 'broker stopped' || fail "the ag
 has Result success || fail "the service did not stop cleanly"
 if pgrep --list-full --uid swarm; then fail "processes outlived the service"; fi
 echo "ok: a clean stop"
+
+unset SWARM_AGENT
+export HOME='/var/lib/a 100% home'
+mkdir "$HOME"
+swarm init --name first --service
+systemctl is-enabled swarm-agent-first
+systemctl reload swarm-agent-first
+systemctl kill --kill-who=main --signal=KILL swarm-agent-first
+await swarm agent list
+echo "ok: swarm init --service"
+
+useradd --create-home ann
+as_ann() { runuser -u ann -- env --chdir=/home/ann HOME=/home/ann XDG_RUNTIME_DIR="/run/user/$(id -u ann)" "$@"; }
+systemctl start dbus systemd-logind systemd-user-sessions
+loginctl enable-linger ann
+await as_ann systemctl --user show-environment
+swarm invite second | as_ann swarm join --service --port 7421
+as_ann swarm agent stop
+as_ann swarm agent start --detach
+as_ann systemctl --user is-active swarm-agent-second
+systemctl restart "user@$(id -u ann)"
+await as_ann systemctl --user is-active swarm-agent-second
+await is_member second
+echo "ok: swarm join --service, which starts with its user's systemd"

@@ -55,7 +55,7 @@ make_root() {
   chmod 1777 "$root/tmp" "$root/var/tmp"
   chmod 700 "$root/root"
 
-  missing=$(apt-get install -s --no-upgrade --no-install-recommends systemd bubblewrap nats-server \
+  missing=$(apt-get install -s --no-upgrade --no-install-recommends systemd libpam-systemd dbus bubblewrap nats-server \
     | awk '$1 == "Inst" { print $2 }')
   for name in $missing; do
     (cd "$work" && apt-get -qq -o APT::Sandbox::User=root download "$name")

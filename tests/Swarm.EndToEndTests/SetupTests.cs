@@ -1,0 +1,44 @@
+using Swarm.Sdk;
+using Xunit;
+
+namespace Swarm.EndToEndTests;
+
+/// <summary><c>swarm init</c>, <c>invite</c> and <c>join</c> on loopback.</summary>
+[Trait("Tier", "Full")]
+[Trait("Run", "CI")]
+public sealed class SetupTests
+{
+    [RequiresTool("nats-server")]
+    public async Task An_ordinary_host_joins_once_and_starts_again_without_flags()
+    {
+        await using TestHome first = new();
+        await using TestHome second = new();
+        await using TestHome third = new();
+        Done(await first.RunAsync(
+            "init", "--name", "first", "--port", "0", "--set", "listen=127.0.0.1", "--accept-data-loss"));
+        (await first.RunAsync("invite", "first")).AssertRefused(ExitCode.Usage, "another name");
+        string invitation = Done(await first.RunAsync("invite", "edge")).Output;
+
+        (await second.RunWithInputAsync(invitation, "join", "--set", $"fabric.root={second.Folder}"))
+            .AssertRefused(ExitCode.HostUnfit, "only data");
+        CommandResult joined = Done(
+            await second.RunWithInputAsync(invitation, "join", "--port", "0", "--set", "tags=kept", "-o", "json"));
+        CommandResult again = await third.RunWithInputAsync(invitation, "join", "--port", "0");
+
+        Assert.True(joined.Json.GetProperty("checked").GetBoolean(), joined.Error);
+        Assert.False(File.Exists($"{second.StateOf("edge")}/identity/issuer.pem"));
+        Assert.Contains("already used", again.Error);
+        (await second.RunAsync("invite", "other")).AssertRefused(ExitCode.NotAllowed, "operator");
+
+        Done(await second.RunAsync("agent", "stop"));
+        (await second.RunAsync("init")).AssertRefused(ExitCode.HostUnfit, "belongs to a swarm");
+        Done(await second.RunAsync("agent", "start", "--detach"));
+        Assert.Contains("kept", Done(await second.RunAsync("agent", "list", "-o", "json")).Output);
+    }
+
+    private static CommandResult Done(CommandResult result)
+    {
+        Assert.True(result.ExitCode == 0, result.Error);
+        return result;
+    }
+}
