@@ -1,0 +1,99 @@
+using System.Net;
+using Swarm.Cli;
+using Swarm.Cli.Agent;
+using Swarm.Cli.Configuration;
+using Swarm.Cli.Setup;
+using Swarm.Model;
+using Swarm.Sdk;
+using Xunit;
+
+namespace Swarm.UnitTests.Cli;
+
+public sealed class SetupTests : IDisposable
+{
+    private readonly DirectoryInfo _home = Directory.CreateTempSubdirectory("swarm-setup-");
+    private readonly CommandContext _context;
+
+    public SetupTests() => _context = new CapturedContext { Variables = { ["HOME"] = _home.FullName } }.Reset();
+
+    [Fact]
+    public async Task Remembered_settings_mean_the_same_later_and_yield_to_flags()
+    {
+        ResolvedAgentConfig saved = await SaveAsync(
+            "name=hpc", "fabric.root=/a $b/\"c\\: #é", "grace=36h", "tags=null,no", "advertise=[fd00::1]:7411",
+            "allow.0.owners=@founder,*", "allow.0.data=raw", "allow.1.owners=ann", "pilots.scratch=$TMPDIR",
+            "plugins=shell");
+
+        Assert.Equal(
+            saved.Settings.Effective.Select(one => (one.Key, one.Value)),
+            Resolve().Settings.Effective.Select(one => (one.Key, one.Value)));
+        Assert.Equal(["other"], AgentHost.OptionsOf(Resolve("tags=other").Settings.Configuration).Tags);
+        Assert.Single(RememberedSettings.NotesOn(Resolve("port=7500").Settings));
+    }
+
+    [Fact]
+    public async Task A_name_or_a_state_folder_selects_the_remembered_agent()
+    {
+        await SaveAsync("name=one", "state=relative", "fabric.root=data");
+        await SaveAsync("name=two");
+
+        Assert.Equal(Path.GetFullPath("data"), Resolve("name=one").Settings.Get("Fabric:Root"));
+        Assert.Equal("one", Resolve("state=relative/").Name);
+        Assert.False(Resolve("name=three").IsRemembered);
+        Assert.False(Resolve("name=two", "state=elsewhere").IsRemembered);
+        Assert.Contains("--name", Assert.Throws<HostConfigurationException>(() => Resolve()).Message);
+    }
+
+    [Theory]
+    [InlineData("192.0.2.7", "tags=a", "7412 7413 7414 192.0.2.7:7411 0.0.0.0 7411")]
+    [InlineData("fd00::7", "broker.port=9000", "7413 7414 [fd00::7]:7411 :: 7411")]
+    [InlineData("127.0.0.1", "advertise=hub:7499", "7412 7413 7414 127.0.0.1 7411")]
+    [InlineData("192.0.2.7", "listen=192.0.2.8", "7412 7413 7414 192.0.2.8:7411 192.0.2.8 7411")]
+    public void Addresses_and_ports_complete_what_the_user_gave(string own, string given, string added) => Assert.Equal(
+        added.Split(' '),
+        NetworkDefaults.For(Resolve(given).Settings, 7411, IPAddress.Parse(own)).Select(one => one.Value));
+
+    [Fact]
+    public async Task Remembered_members_serve_commands_for_the_swarm_but_not_those_for_one_agent()
+    {
+        Directory.CreateDirectory(_context.Locator.UserFolder);
+        await MemberMemory.SaveAsync(["a:7411", "b:7411", "a:7411"], _context.Locator);
+
+        Assert.Equal(["a:7411", "b:7411"], _context.LocateAll().Select(one => one.Text));
+        Assert.Throws<SwarmException>(() => _context.Locate(null));
+    }
+
+    [Fact]
+    public async Task An_invitation_on_the_command_line_is_refused_and_not_repeated()
+    {
+        CliRunner cli = new();
+
+        Assert.Equal(ExitCode.Usage, await cli.RunAsync("join", "swarm-join-invite-abc"));
+        Assert.DoesNotContain("abc", cli.Error);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("hello")]
+    [InlineData("swarm-join-invite-AQ")]
+    public Task Other_text_is_no_invitation(string text) => Assert.ThrowsAsync<FormatException>(
+        () => JoinCommand.RunAsync(
+            new(new(null, []), AsService: false, Address: null),
+            _context with
+            {
+                Terminal = new(TextWriter.Null, TextWriter.Null, false, false) { Input = new StringReader(text) },
+            },
+            CancellationToken.None));
+
+    public void Dispose() => _home.Delete(recursive: true);
+
+    private ResolvedAgentConfig Resolve(params string[] settings) =>
+        ResolvedAgentConfig.Resolve(new(null, [.. settings.Select(Setting.OfFlag)]), _context);
+
+    private async Task<ResolvedAgentConfig> SaveAsync(params string[] settings)
+    {
+        ResolvedAgentConfig config = Resolve(settings);
+        await RememberedSettings.SaveAsync(config, _context.Locator);
+        return config;
+    }
+}
