@@ -18,6 +18,37 @@ public sealed class ReplicaSetTests
     private IEnumerable<string> Names => _set.Replicas.Select(replica => replica.Agent);
 
     [Fact]
+    public void Only_the_agent_that_an_operator_named_chooses_the_first_replicas()
+    {
+        AssertIgnored(() => Plan("a", "a", "b", "c"));
+        AssertIgnored(() => Request("a", new Requester(new CampaignOwner("ann", []), 5)));
+        Request("a");
+        AssertIgnored(() => Plan("b", "a", "b", "c"));
+        AssertIgnored(() => Plan("a", "a", "b"));
+
+        Plan("a", "a", "b", "c");
+
+        AssertIgnored(() => Plan("a", "a", "b", "d"));
+        Array.ForEach(["a", "b", "c"], Offer);
+        Complete("a");
+        Assert.Equal(["a", "b", "c"], Names);
+        Assert.Null(_set.Plan);
+        AssertIgnored(() => Plan("a", "a", "b", "d"));
+    }
+
+    [Fact]
+    public void A_standby_that_recovers_retires_the_host_and_inherits_the_order()
+    {
+        Request("a");
+        Plan("a");
+
+        ReplicaSet recovered = _set.RecoveredBy(Assert.Single(_set.Hosts()), 500);
+
+        Assert.Equal(("b", "a"), (recovered.Planner, Assert.Single(recovered.Retired).Agent));
+        Assert.Null(recovered.Plan);
+    }
+
+    [Fact]
     public void A_move_survives_a_newer_set_and_a_recovery_outranks_every_set_of_the_old_replicas()
     {
         Replica first = new() { Agent = "a", Endpoint = "old:1" };
@@ -171,8 +202,14 @@ public sealed class ReplicaSetTests
         ClientPort = 1,
         RoutePort = 2,
         KeyPin = new string('0', 64),
-        SinceMicros = _set.Change.RequestMicros,
+        SinceMicros = _set.Change?.RequestMicros ?? 0,
     };
+
+    private void Plan(string author, params string[] chosen)
+    {
+        ReplicaPlan plan = new() { Host = OfferOf(author), Standby = OfferOf("b"), Chosen = { chosen } };
+        Apply(author, new LogEntry.ReplicaReported(new ReplicaReport { Plan = plan }.ToByteArray()));
+    }
 
     private void Offer(string agent) => Report(agent, new ReplicaReport { Offer = OfferOf(agent) });
 
