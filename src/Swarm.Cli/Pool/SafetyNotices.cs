@@ -30,6 +30,11 @@ internal static class SafetyNotices
             if (!isBusy || waited > s_timeout)
             {
                 Write(log, findings, context);
+                context.Terminal.WriteMessage(
+                    from lost in log.Copies
+                    where isTrusted && lost.Role == "offline"
+                    select $"{lost.Agent} is offline. If it is gone for good, an operator runs 'swarm pool replace "
+                        + $"{lost.Agent} {agent}'.");
                 return;
             }
 
