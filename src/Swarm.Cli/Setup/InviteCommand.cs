@@ -3,6 +3,7 @@ using Swarm.Agent.Peers.Enrolment;
 using Swarm.Agent.Security.Administration;
 using Swarm.Agent.Security.Certificates;
 using Swarm.Agent.Security.Users;
+using Swarm.Analysis.Statistics;
 using Swarm.Cli.Ca;
 using Swarm.Cli.Output;
 using Swarm.Model;

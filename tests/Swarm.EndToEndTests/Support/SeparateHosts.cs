@@ -1,4 +1,4 @@
-namespace Swarm.EndToEndTests;
+namespace Swarm.EndToEndTests.Support;
 
 /// <summary>Hosts that each have their own name, account, home and network namespace. It needs root.</summary>
 internal sealed class SeparateHosts(NamespaceHosts network) : IAsyncDisposable

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Swarm.EndToEndTests.Support;
 using Xunit;
 using Xunit.Abstractions;
 

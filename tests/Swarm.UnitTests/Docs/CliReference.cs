@@ -33,10 +33,11 @@ internal static class CliReference
 
     private static void AppendUsage(StringBuilder page, Command command, string path)
     {
-        page.Append($"```text\n{string.Join(' ', [path, .. command.Arguments.Select(Usage), "[options]"])}\n```\n\n");
+        Argument[] arguments = [.. command.Arguments.Where(argument => !argument.Hidden)];
+        page.Append($"```text\n{string.Join(' ', [path, .. arguments.Select(Usage), "[options]"])}\n```\n\n");
         AppendTable(
             page,
-            command.Arguments.Select(argument => (argument.Name, argument.Description ?? ""))
+            arguments.Select(argument => (argument.Name, argument.Description ?? ""))
                 .Concat(command.Options.Where(option => !option.Hidden).Select(Row)));
         page.Append($"```console\n{string.Concat(CommandExamples.Of(path, false).Select(one => $"$ {one}\n"))}```\n\n");
     }
