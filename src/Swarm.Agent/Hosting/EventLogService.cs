@@ -93,7 +93,7 @@ internal sealed class EventLogService(
         LogLocation location = options.Pool.Url is { } url ? LocationAt(ConfiguredBroker(url))
             : isReplica ? OwnReplica()
             : isFounder ? LocationAt(Movable(await StartBrokerAsync(cancellationToken)))
-            : await AskSeedsAsync(
+            : await FindLogAsync(
                 [.. seeds.Union(replicas.Current.Servers().Select(server => server.Endpoint))
                     .Union(survivor is null ? [] : [survivor.Endpoint]).Except([options.Endpoint])],
                 cancellationToken);
@@ -270,6 +270,24 @@ internal sealed class EventLogService(
         {
             Secure = BrokerTls.Secure(identity.Credentials, host: null),
         };
+    }
+
+    // An agent that cannot start answers no 'swarm status', so its error names the remedy.
+    private async Task<LogLocation> FindLogAsync(IReadOnlyList<string> seeds, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await AskSeedsAsync(seeds, cancellationToken);
+        }
+        catch (SwarmException down) when (down.Code == ErrorCode.PeerUnreachable
+            && replicas.Current.Plan is { Host.Agent: var host, Standby.Agent: var standby })
+        {
+            throw new SwarmException(
+                down.Code,
+                $"{down.Message}; if {host} is gone for good, run 'swarm pool recover --name {standby} --force' on the "
+                + $"host of {standby}",
+                down);
+        }
     }
 
     // The first seed that answers reports the broker. The members that it lists are the seeds after a restart.

@@ -15,7 +15,8 @@ namespace Swarm.Agent.Security.Trust;
 /// <param name="Why">The reason, for display.</param>
 /// <param name="Spared">The agents whose certificates from a revoked issuer grant stay valid, as "NAME KEY".</param>
 internal sealed record Revocation(
-    PrincipalKind Kind, string Name, string? Serial, DateTimeOffset At, string Why, IReadOnlyList<string>? Spared = null)
+    PrincipalKind Kind, string Name, string? Serial, DateTimeOffset At, string Why,
+    IReadOnlyList<string>? Spared = null)
 {
     /// <summary>Whether this revokes a certificate.</summary>
     internal bool Covers(CertificateFacts certificate) =>
