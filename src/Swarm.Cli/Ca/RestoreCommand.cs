@@ -60,8 +60,9 @@ internal static class RestoreCommand
             .Field("folder", "CA folder", folder)
             .Field("owner", "owner", owner)
             .WithQuiet(folder));
+        string agent = context.HasAgent ? context.AgentFlag : " --agent HOST:PORT";
         context.Terminal.WriteMessage(user == owner
-            ? $"This account is now the operator '{owner}'. 'swarm status' names what is left to repair."
+            ? $"This account is now the operator '{owner}'. 'swarm status{agent}' names what is left to repair."
             : $"This account stays user '{user}'. To give it the owner's rights: swarm ca user {user} --group "
                 + $"{UserGroups.Founders} --operator --folder {ShellWords.Quote(folder)}");
         return ExitCode.Done;

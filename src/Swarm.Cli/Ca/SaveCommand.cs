@@ -53,8 +53,8 @@ internal static class SaveCommand
         string key = AuthorityRecovery.Save(folder, owner, context.Time);
         context.Output.Write(new Report().Field("recoveryKey", "recovery key", key).WithQuiet(key));
         context.Terminal.WriteMessage(
-            "Keep this key off the swarm's hosts, in place of any earlier one. It is not shown again, and whoever has "
-            + "it controls the swarm. If this host is lost, run 'swarm ca restore' on a member.");
+            "Keep this key off the swarm's hosts; it is not shown again. Whoever has it, or an earlier one, controls "
+            + "the swarm until the CA is rotated. If this host is lost, run 'swarm ca restore' on a member.");
         string[] holders = await TrustListPublisher.PublishAsync(folder, isReachable, context, cancellationToken);
         if (to is not null)
         {
