@@ -7,6 +7,9 @@ namespace Swarm.Cli.Agent;
 /// <param name="Flags">The settings given by flags.</param>
 internal sealed record AgentCommandLine(string? ConfigFile, IReadOnlyList<Setting> Flags)
 {
+    /// <summary>Whether it at most selects an agent, and changes no setting.</summary>
+    internal bool IsOnlyName => ConfigFile is null && Flags.All(flag => flag.Key == "Name");
+
     internal static AgentCommandLine OfName(string name) => new AgentCommandLine(null, []).With("Name", name);
 
     /// <summary>The same with one more setting, which overrides the others.</summary>

@@ -125,10 +125,9 @@ internal static class StartCommand
 
         // A service would not get further settings.
         DetachedAgent agent = new(config, context) { ReadyTimeout = options.ReadyTimeout };
-        return config.IsRemembered && service.IsInstalled
-            && options.CommandLine is { ConfigFile: null, Flags: [] or [{ Key: "Name" }] }
-                ? await agent.StartAsync(service, cancellationToken)
-                : await agent.StartAsync(options.Arguments, cancellationToken);
+        return config.IsRemembered && service.IsInstalled && options.CommandLine.IsOnlyName
+            ? await agent.StartAsync(service, cancellationToken)
+            : await agent.StartAsync(options.Arguments, cancellationToken);
     }
 
     private static async Task HostAsync(

@@ -1,5 +1,6 @@
 using Swarm.Agent.Peers.Enrolment;
 using Swarm.Agent.Security.Administration;
+using Swarm.Cli.Agent;
 using Swarm.Model;
 
 namespace Swarm.Cli.Ca;
@@ -14,9 +15,11 @@ internal sealed class CaFolders(CommandContext context)
     internal string Authority => Path.Combine(context.Locator.DataRoot, "ca");
 
     /// <summary>The state folders of the agents of this host.</summary>
-    internal IReadOnlyList<string> Agents => Directory.Exists(context.Locator.StateRoot)
-        ? [.. Directory.EnumerateDirectories(context.Locator.StateRoot).Order(StringComparer.Ordinal)]
-        : [];
+    internal IReadOnlyList<string> Agents => [.. Names.Select(StateOf)];
+
+    private IEnumerable<string> Names => !Directory.Exists(context.Locator.StateRoot) ? []
+        : new DirectoryInfo(context.Locator.StateRoot).EnumerateDirectories().Select(folder => folder.Name)
+            .Order(StringComparer.Ordinal);
 
     /// <summary>
     /// Selects the issuer: the named agent or folder; else the first agent on this host with a valid issuer grant,
@@ -27,7 +30,7 @@ internal sealed class CaFolders(CommandContext context)
     {
         if (choice.Agent is { } name)
         {
-            return (EnrolmentAdmin.OfAgent(context.Locator.StateFolderOf(name), context.Time)
+            return (EnrolmentAdmin.OfAgent(StateOf(name), context.Time)
                 ?? throw new SwarmException(
                     ErrorCode.PeerRefused,
                     $"Agent '{name}' of this host cannot enrol others. Make it an issuer with 'swarm ca token --issuer "
@@ -36,12 +39,12 @@ internal sealed class CaFolders(CommandContext context)
 
         if (choice.Folder is null && !choice.OnlyAuthority)
         {
-            foreach (string state in Agents)
+            foreach (string agent in Names)
             {
-                if (EnrolmentAdmin.OfAgent(state, context.Time) is { } issuer
+                if (EnrolmentAdmin.OfAgent(StateOf(agent), context.Time) is { } issuer
                     && issuer.Report.NotAfter > context.Time.GetUtcNow())
                 {
-                    return (issuer, Path.GetFileName(state));
+                    return (issuer, agent);
                 }
             }
         }
@@ -62,4 +65,6 @@ internal sealed class CaFolders(CommandContext context)
         return await HostEnrolment.JoinAsync(
             new HostEnrolmentRequest(token, request.Name!, into), context.Time, cancellationToken);
     }
+
+    private string StateOf(string agent) => RememberedSettings.StateOf(agent, context.Locator);
 }

@@ -2,7 +2,6 @@ using System.CommandLine;
 using Swarm.Agent.Peers.Enrolment;
 using Swarm.Agent.Security.Administration;
 using Swarm.Agent.Security.Certificates;
-using Swarm.Agent.Security.Users;
 using Swarm.Cli.Agent;
 using Swarm.Cli.Ca;
 using Swarm.Sdk;
@@ -33,10 +32,17 @@ internal static class InitCommand
             throw new HostConfigurationException(refusal);
         }
 
-        await setup.PrepareAsync(member: null, isTrusted: true, cancellationToken);
-        await EnrolAsync(setup.Config, context, cancellationToken);
+        // An interrupted command may have started the agent, and not given its order.
         string name = setup.Config.Name;
-        if (await setup.StartAsync(cancellationToken) is not ExitCode.Done and int code)
+        bool isStarted = setup.Config.IsRemembered && AgentLocator.IsListening(setup.Config.Socket)
+            && options is { AsService: false, CommandLine.IsOnlyName: true };
+        if (!isStarted)
+        {
+            await setup.PrepareAsync(member: null, isTrusted: true, cancellationToken);
+            await EnrolAsync(setup.Config, context, cancellationToken);
+        }
+
+        if (!isStarted && await setup.StartAsync(cancellationToken) is not ExitCode.Done and int code)
         {
             context.Terminal.WriteMessage($"Correct that, and run 'swarm init --name {name}' again.");
             return code;
@@ -100,9 +106,7 @@ internal static class InitCommand
         if (HostEnrolment.UserIn(context.Locator.UserFolder) is null)
         {
             await UserCommand.MakeAsync(
-                new(UserCommand.NameOfAccount(), [UserGroups.Founders, UserGroups.Operators], valid, authority, null),
-                context,
-                cancellationToken);
+                Ca.InitCommand.Founder(UserCommand.NameOfAccount(), authority), context, cancellationToken);
         }
 
         if (!HostEnrolment.IsEnrolled(config.StateFolder))

@@ -138,7 +138,7 @@ internal static class InviteCommand
         string name = options.Name;
         string? problem = options.IsUser
             ? HostEnrolment.UserIn(context.Locator.UserFolder) == name ? "is your own user. Choose another name" : null
-            : hosts.Contains(name) ? $"holds the log. Choose another name, then run 'swarm pool replace {name} NEW'"
+            : hosts.Contains(name) ? "holds the log. Choose another name, also for a host that replaces it"
             : members.Any(agent => agent.Agent == name) ? "is a running member. Choose another name, or stop it first"
             : null;
         if (problem is not null)

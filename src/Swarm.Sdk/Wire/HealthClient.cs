@@ -40,7 +40,7 @@ internal sealed class HealthClient(FailoverConnection connection)
                 name,
                 $"your certificate {HealthFindings.DescribeExpiry(end, now)}",
                 $"an operator renews it with 'swarm ca user {name} --to DIR' or 'swarm ca token --user --for {name}', "
-                    + "and the same groups",
+                    + $"and the same groups; if you were invited, with 'swarm invite {name} --user'",
                 IsNote: false)
             : null;
 
