@@ -64,6 +64,9 @@ internal sealed record CommandContext
     internal CommandContext Silent =>
         this with { Terminal = new(TextWriter.Null, TextWriter.Null, false, false), Notices = null };
 
+    /// <summary>The state folder of an agent of this account: the remembered one, or else the default.</summary>
+    internal string StateOf(string name) => Cli.Agent.RememberedSettings.StateOf(name, Locator);
+
     /// <summary>Creates a client that fails over among the selected agents.</summary>
     internal SwarmClient Connect()
     {

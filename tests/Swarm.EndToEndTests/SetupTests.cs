@@ -15,7 +15,8 @@ public sealed class SetupTests
         await using TestHome second = new();
         await using TestHome third = new();
         Done(await first.RunAsync(
-            "init", "--name", "first", "--port", "0", "--set", "listen=127.0.0.1", "--accept-data-loss"));
+            "init", "--name", "first", "--port", "0", "--set", "listen=127.0.0.1", "--accept-data-loss",
+            "--state", "elsewhere"));
         (await first.RunAsync("invite", "first")).AssertRefused(ExitCode.Usage, "another name");
         string invitation = Done(await first.RunAsync("invite", "edge")).Output;
 

@@ -57,13 +57,8 @@ internal sealed class AgentService(string name, CommandContext context)
     internal async Task InstallAsync(AgentCommandLine commandLine, CancellationToken cancellationToken)
     {
         ResolvedAgentConfig config = ResolvedAgentConfig.Resolve(commandLine, context);
-        if (config.Socket == Path.GetFullPath(context.Locator.SocketOf(name, config.StateFolder)))
-        {
-            // The service and a login may differ in their runtime folders. Commands always look here.
-            string socket = Path.Combine(context.Locator.StateFolderOf(name), AgentLocator.SocketInState);
-            config = ResolvedAgentConfig.Resolve(commandLine.With("Socket", socket), context);
-        }
-
+        config = ResolvedAgentConfig.Resolve(
+            RememberedSettings.WithFixedSocket(commandLine, config, context.Locator), context);
         await RememberedSettings.SaveAsync(config, context.Locator);
         byte[] variables = Encoding.UTF8.GetBytes(ServiceUnit.EnvironmentOf(context.Variable));
         await DurableFile.ReplaceAsync(EnvironmentFile, file => file.WriteAsync(variables, cancellationToken).AsTask());

@@ -75,7 +75,7 @@ internal static class LogsCommand
     {
         // A stopped agent has a log too, so a name suffices. Only without one is a running agent looked up.
         string name = wanted ?? context.Variable(AgentLocator.AgentVariable) ?? context.Locate(null).Text;
-        return AgentId.TryParse(name, out AgentId id) ? RememberedSettings.StateOf(id.Text, context.Locator)
+        return AgentId.TryParse(name, out AgentId id) ? context.StateOf(id.Text)
             : Path.GetDirectoryName(Path.GetFullPath(name)) ?? name;
     }
 }

@@ -17,7 +17,7 @@ internal static class RememberedSettings
         Path.Combine(locator.StateFolderOf(name), FileName);
 
     /// <summary>The file of the agent that a name and a state folder select; null if there is none.</summary>
-    /// <exception cref="HostConfigurationException">Several match, or one is invalid.</exception>
+    /// <exception cref="HostConfigurationException">Several match.</exception>
     internal static string? Find(string? name, string? state, AgentLocator locator)
     {
         IEnumerable<string> names = name is not null ? [name]
@@ -71,12 +71,29 @@ internal static class RememberedSettings
     }
 
     /// <summary>An agent's state folder, unless a command line names another.</summary>
-    internal static string StateOf(string name, AgentLocator locator) =>
-        (!File.Exists(FileOf(name, locator)) ? null : AgentSettings.Read(
-            AgentHost.Options,
-            FileOf(name, locator),
-            ResolvedAgentConfig.Variables().Where(variable => variable.Key != "SWARM_STATE"),
-            []).Get("State")) ?? locator.StateFolderOf(name);
+    internal static string StateOf(string name, AgentLocator locator)
+    {
+        try
+        {
+            string? state = !File.Exists(FileOf(name, locator)) ? null : AgentSettings.Read(
+                AgentHost.Options,
+                FileOf(name, locator),
+                ResolvedAgentConfig.Variables().Where(variable => variable.Key != "SWARM_STATE"),
+                []).Get("State");
+            return state ?? locator.StateFolderOf(name);
+        }
+        catch (HostConfigurationException)
+        {
+            // A start reports the mistake. It must not prevent a stop or a revocation.
+            return locator.StateFolderOf(name);
+        }
+    }
+
+    /// <summary>Moves a default socket to where commands look for it, with any state or runtime folder.</summary>
+    internal static AgentCommandLine WithFixedSocket(
+        AgentCommandLine commandLine, ResolvedAgentConfig config, AgentLocator locator) =>
+        config.Socket != Path.GetFullPath(locator.SocketOf(config.Name, config.StateFolder)) ? commandLine
+            : commandLine.With("Socket", Path.Combine(locator.StateFolderOf(config.Name), AgentLocator.SocketInState));
 
     private static string Normalize(string path) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
 }

@@ -210,7 +210,7 @@ internal static class StopCommand
 
     private static string? StateFolderOf(AgentAddress address, CommandContext context) =>
         context.Local is { } local ? local.Path
-        : AgentId.TryParse(address.Text, out AgentId name) ? context.Locator.StateFolderOf(name.Text)
+        : AgentId.TryParse(address.Text, out AgentId name) ? context.StateOf(name.Text)
         : Path.GetDirectoryName(address.Socket);
 
     private static async Task<bool> IsGoneAsync(

@@ -1,6 +1,5 @@
 using Swarm.Agent.Peers.Enrolment;
 using Swarm.Agent.Security.Administration;
-using Swarm.Cli.Agent;
 using Swarm.Model;
 
 namespace Swarm.Cli.Ca;
@@ -15,7 +14,7 @@ internal sealed class CaFolders(CommandContext context)
     internal string Authority => Path.Combine(context.Locator.DataRoot, "ca");
 
     /// <summary>The state folders of the agents of this host.</summary>
-    internal IReadOnlyList<string> Agents => [.. Names.Select(StateOf)];
+    internal IReadOnlyList<string> Agents => [.. Names.Select(context.StateOf)];
 
     private IEnumerable<string> Names => !Directory.Exists(context.Locator.StateRoot) ? []
         : new DirectoryInfo(context.Locator.StateRoot).EnumerateDirectories().Select(folder => folder.Name)
@@ -30,7 +29,7 @@ internal sealed class CaFolders(CommandContext context)
     {
         if (choice.Agent is { } name)
         {
-            return (EnrolmentAdmin.OfAgent(StateOf(name), context.Time)
+            return (EnrolmentAdmin.OfAgent(context.StateOf(name), context.Time)
                 ?? throw new SwarmException(
                     ErrorCode.PeerRefused,
                     $"Agent '{name}' of this host cannot enrol others. Make it an issuer with 'swarm ca token --issuer "
@@ -41,7 +40,7 @@ internal sealed class CaFolders(CommandContext context)
         {
             foreach (string agent in Names)
             {
-                if (EnrolmentAdmin.OfAgent(StateOf(agent), context.Time) is { } issuer
+                if (EnrolmentAdmin.OfAgent(context.StateOf(agent), context.Time) is { } issuer
                     && issuer.Report.NotAfter > context.Time.GetUtcNow())
                 {
                     return (issuer, agent);
@@ -65,6 +64,4 @@ internal sealed class CaFolders(CommandContext context)
         return await HostEnrolment.JoinAsync(
             new HostEnrolmentRequest(token, request.Name!, into), context.Time, cancellationToken);
     }
-
-    private string StateOf(string agent) => RememberedSettings.StateOf(agent, context.Locator);
 }

@@ -49,7 +49,7 @@ internal static class DelegateCommand
         CaOptions.RequireNames(options.Name);
         CaFolders folders = new(context);
         string folder = Path.GetFullPath(options.Folder ?? folders.Authority);
-        string state = Path.GetFullPath(options.State ?? context.Locator.StateFolderOf(options.Name));
+        string state = Path.GetFullPath(options.State ?? context.StateOf(options.Name));
         EnrolmentReport done = await folders.EnrolLocallyAsync(
             new TokenRequest(
                 PrincipalKind.Issuer, options.Name, CaFolders.LocalTokenLifetime, options.Lifetime, folder),

@@ -67,7 +67,7 @@ internal static class JoinCommand
         bool isUser = read.Kind == PrincipalKind.User;
         string name = read.Name ?? options.Name ?? (isUser ? Environment.UserName : ResolvedAgentConfig.NameOfHost());
         string folder = options.State
-            ?? (isUser ? context.Locator.UserFolder : context.Locator.StateFolderOf(name));
+            ?? (isUser ? context.Locator.UserFolder : context.StateOf(name));
         EnrolmentReport done = await HostEnrolment.JoinAsync(
             new HostEnrolmentRequest(token, name, Path.GetFullPath(folder)) { Address = options.Address },
             context.Time,

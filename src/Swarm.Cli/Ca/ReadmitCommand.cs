@@ -42,7 +42,7 @@ internal static class ReadmitCommand
     {
         CaOptions.RequireNames(options.Agents.Append(options.By));
         IReadOnlyList<string> folders = options.State is { } state ? [Path.GetFullPath(state)]
-            : options.By is { } name ? [context.Locator.StateFolderOf(name)] : new CaFolders(context).Agents;
+            : options.By is { } name ? [context.StateOf(name)] : new CaFolders(context).Agents;
         EnrolmentAdmin[] issuers =
         [
             .. folders.Select(folder => EnrolmentAdmin.OfIssuer(folder, context.Time)).OfType<EnrolmentAdmin>()

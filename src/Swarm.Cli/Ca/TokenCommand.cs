@@ -159,7 +159,7 @@ internal static class TokenCommand
             return HostPort.Parse(at, "--at").ToString();
         }
 
-        string socket = context.Locator.SocketOf(agent, context.Locator.StateFolderOf(agent));
+        string socket = context.Locator.Locate(agent)[0].Socket!;
         using SwarmClient client = SwarmClient.Connect([AgentAddress.OfSocket(agent, socket)]);
         try
         {

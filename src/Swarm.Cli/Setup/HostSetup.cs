@@ -33,6 +33,10 @@ internal sealed class HostSetup(AgentCommandLine commandLine, bool asService, Co
         RequireOwnFolders();
         StateFolder.Prepare(Config.StateFolder);
         await Config.AcquireLock().DisposeAsync();
+        if (Config.StateFolder != context.Locator.StateFolderOf(Config.Name))
+        {
+            _commandLine = RememberedSettings.WithFixedSocket(_commandLine, Config, context.Locator);
+        }
 
         int port = Options.Port > 0 ? Options.Port : AgentHost.ChooseAndSavePort(Config.StateFolder, IPAddress.Any);
         Add(NetworkDefaults.For(Config.Settings, port, OwnAddress.Find(member)));
