@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Swarm.Agent.Security.Certificates;
 
 namespace Swarm.Agent.Security.Ca;
@@ -18,6 +19,8 @@ internal sealed record IssuedToken(
     public IReadOnlyList<string> Groups { get; set; } = [];
 
     /// <summary>The sealed parcel of an <see cref="Invitation"/>; null for a plain token.</summary>
+    /// <remarks>The generated serializer would write null as an empty array.</remarks>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public byte[]? Parcel { get; init; }
 
     /// <summary>How many enrolments it allows.</summary>
