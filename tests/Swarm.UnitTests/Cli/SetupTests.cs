@@ -85,6 +85,36 @@ public sealed class SetupTests : IDisposable
             },
             CancellationToken.None));
 
+    [Fact]
+    public async Task The_campaign_that_tests_a_host_is_valid_and_small()
+    {
+        using SwarmClient client = SwarmClient.Connect([AgentAddress.OfSocket("first", $"{_home}/unused.sock")]);
+
+        Assert.InRange((await JoinCheck.SignAsync(client, "first", "new", CancellationToken.None)).Length, 1, 4096);
+    }
+
+    [Fact]
+    public async Task A_host_that_reaches_its_swarm_on_loopback_listens_only_there()
+    {
+        HostSetup setup = new(AgentCommandLine.OfName("new").With("Port", "0"), asService: false, _context);
+
+        await setup.PrepareAsync(new HostPort("127.0.0.1", 7411), isTrusted: false, CancellationToken.None);
+
+        Assert.Equal(("127.0.0.1", $"127.0.0.1:{setup.Options.Port}"), (setup.Options.Listen, setup.Options.Advertise));
+        Assert.Contains("@founder", Assert.Single(setup.Options.Allow).Owners);
+    }
+
+    [Fact]
+    public async Task A_data_root_that_contains_the_keys_is_refused()
+    {
+        CliRunner cli = new(("HOME", _home.FullName));
+
+        await cli.RunAsync("init", "--set", $"fabric.root={_home}", "--set", "broker.executable=/bin/false");
+
+        Assert.Contains("only data", cli.Error);
+        Assert.Empty(_home.GetFileSystemInfos());
+    }
+
     public void Dispose() => _home.Delete(recursive: true);
 
     private ResolvedAgentConfig Resolve(params string[] settings) =>
