@@ -52,6 +52,7 @@ internal sealed class AgentChannel : IDisposable
             {
                 ClientCertificateContext = options.Certificate,
                 RemoteCertificateValidationCallback = options.ValidateServer,
+                CertificateChainPolicy = options.ValidateServer is null ? null : OfflineChain.NewPolicy(),
                 // A resumed session would skip the certificate checks of both sides.
                 AllowTlsResume = false,
             };

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
@@ -67,6 +68,33 @@ public sealed class PeerTlsTests : TlsTestBase
         Assert.All(
             _log.Of(CallerRefused),
             line => Assert.Contains("presented no certificate", line, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task The_address_of_an_issuer_in_a_callers_certificate_is_not_contacted()
+    {
+        await using PeerNode alice = await AliceAsync();
+        using TcpListener issuer = new(IPAddress.Loopback, 0);
+        issuer.Start();
+        using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        CertificateRequest request = new("CN=stranger", key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(
+            new X509AuthorityInformationAccessExtension(null, [$"http://{issuer.LocalEndpoint}/ca.cer"]));
+        DateTimeOffset now = TimeProvider.System.GetUtcNow();
+        using X509Certificate2 issued = request.Create(
+            new("CN=unknown"), X509SignatureGenerator.CreateForECDsa(key), now.AddHours(-1), now.AddHours(1), [1]);
+        using X509Certificate2 stranger = issued.CopyWithPrivateKey(key);
+        using AgentChannel channel = new(new Uri($"https://{alice.Endpoint}"), new AgentChannelOptions
+        {
+            Certificate = SslStreamCertificateContext.Create(stranger, [], offline: true),
+            ValidateServer = ServerCertificateValidator.PinFirst().Accepts,
+        });
+
+        RpcException refused = await Assert.ThrowsAsync<RpcException>(
+            async () => await channel.Peer().EnterAsync(new EnterRequest(), cancellationToken: Ct));
+
+        Assert.False(issuer.Pending());
+        Assert.Contains("stranger", refused.Status.Detail, StringComparison.Ordinal);
     }
 
     // Found by fuzzing the port: an alert, application data and a handshake message other than ClientHello, as the

@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Security.Tls;
+using Swarm.Protocol.Rpc;
 
 namespace Swarm.Agent.Peers.Contracts;
 
@@ -39,6 +40,7 @@ internal static class PeerDialer
                     RemoteCertificateValidationCallback = validator.Accepts,
                     ApplicationProtocols = [protocol],
                     AllowTlsResume = false,
+                    CertificateChainPolicy = OfflineChain.NewPolicy(),
                 },
                 cancellationToken);
             return stream;

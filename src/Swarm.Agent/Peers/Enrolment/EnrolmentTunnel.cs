@@ -6,6 +6,7 @@ using Swarm.Agent.Configuration;
 using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Peers.Routing;
 using Swarm.Agent.Security.Tls;
+using Swarm.Protocol.Rpc;
 
 namespace Swarm.Agent.Peers.Enrolment;
 
@@ -65,6 +66,7 @@ internal sealed class EnrolmentTunnel(
                     ApplicationProtocols = [Protocol],
                     RemoteCertificateValidationCallback = ServerCertificateValidator.PinFirst().Accepts,
                     AllowTlsResume = false,
+                    CertificateChainPolicy = OfflineChain.NewPolicy(),
                 },
                 cancellationToken);
             await tunnel.WriteAsync((byte[])[.. NameOf(endpoint).ToArray(), index], cancellationToken);

@@ -1,5 +1,6 @@
 using System.Net.Security;
 using Swarm.Agent.Security.Identity;
+using Swarm.Protocol.Rpc;
 
 namespace Swarm.Agent.Security.Tls;
 
@@ -18,7 +19,7 @@ internal static class BrokerTls
             ServerCertificateValidator check = ServerCertificateValidator.OfMember(identity.Trust, host);
             options.ClientCertificateContext = identity.Context;
             options.AllowTlsResume = false;
-            options.CertificateChainPolicy = null;
+            options.CertificateChainPolicy = host is null ? null : OfflineChain.NewPolicy();
             options.RemoteCertificateValidationCallback = (sender, certificate, chain, errors) =>
                 (host is null && errors == SslPolicyErrors.None) || check.Accepts(sender, certificate, chain, errors);
             return ValueTask.CompletedTask;

@@ -9,6 +9,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Security.Identity;
 using Swarm.Agent.Security.Trust;
+using Swarm.Protocol.Rpc;
 
 namespace Swarm.Agent.Security.Tls;
 
@@ -75,6 +76,7 @@ internal static class TlsMiddleware
             EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
             CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
             AllowTlsResume = false,
+            CertificateChainPolicy = OfflineChain.NewPolicy(),
             RemoteCertificateValidationCallback = (_, certificate, chain, _) =>
                 RecordClientCertificate(
                     connection, identity.Trust, ServerCertificateValidator.CopyOf(certificate, chain)),
