@@ -290,6 +290,7 @@ internal sealed class PeerConnection : IDisposable
         PingTimeout = traffic == Traffic.Data ? s_bulkPingTimeout : _options.PingLimit,
         Certificate = context,
         ValidateServer = _validator.Accepts,
+        AdjustTls = OfflineChain.Apply,
     });
 
     private BlobClient NewBlobs() => new(_address, _options.IntroductionLimit, async cancellationToken =>

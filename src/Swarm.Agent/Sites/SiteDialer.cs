@@ -110,5 +110,6 @@ internal sealed class SiteDialer(SiteContext context, SiteSessions sessions, Age
             Connect = token => agent.Peers.Dialer.OpenAsync(PeerAddress.Of(address), token),
             Certificate = context.Identity.Credentials.Context,
             ValidateServer = validator.Accepts,
+            AdjustTls = OfflineChain.Apply,
         });
 }

@@ -52,10 +52,10 @@ internal sealed class AgentChannel : IDisposable
             {
                 ClientCertificateContext = options.Certificate,
                 RemoteCertificateValidationCallback = options.ValidateServer,
-                CertificateChainPolicy = options.ValidateServer is null ? null : OfflineChain.NewPolicy(),
                 // A resumed session would skip the certificate checks of both sides.
                 AllowTlsResume = false,
             };
+            options.AdjustTls?.Invoke(handler.SslOptions);
         }
         else
         {

@@ -29,4 +29,7 @@ internal sealed record AgentChannelOptions
 
     /// <summary>Validates the server's certificate; null for the system's trust store and the host name.</summary>
     internal RemoteCertificateValidationCallback? ValidateServer { get; init; }
+
+    /// <summary>Changes further options of the handshake.</summary>
+    internal Action<SslClientAuthenticationOptions>? AdjustTls { get; init; }
 }

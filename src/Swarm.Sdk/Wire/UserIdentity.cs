@@ -92,6 +92,7 @@ internal sealed class UserIdentity
             Certificate = SslStreamCertificateContext.Create(
                 user._certificate, [.. user._chain.Skip(1)], offline: true),
             ValidateServer = user.IsIssuedByOwnCa,
+            AdjustTls = tls => tls.CertificateChainPolicy = NewOfflinePolicy(),
         };
 
     /// <summary>Signs a campaign as its owner.</summary>
@@ -144,10 +145,7 @@ internal sealed class UserIdentity
     // The host name is not checked: the certificates of a swarm name agents, not hosts.
     private bool IsIssuedByOwnCa(object sender, X509Certificate? server, X509Chain? sent, SslPolicyErrors errors)
     {
-        using X509Chain chain = new();
-        chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
-        chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
-        chain.ChainPolicy.DisableCertificateDownloads = true;
+        using X509Chain chain = new() { ChainPolicy = NewOfflinePolicy() };
         chain.ChainPolicy.ApplicationPolicy.Add(new Oid(ServerAuthentication));
         chain.ChainPolicy.CustomTrustStore.AddRange(_roots);
         if (sent is not null)
@@ -157,6 +155,13 @@ internal sealed class UserIdentity
 
         return server is X509Certificate2 certificate && chain.Build(certificate);
     }
+
+    private static X509ChainPolicy NewOfflinePolicy() => new()
+    {
+        TrustMode = X509ChainTrustMode.CustomRootTrust,
+        RevocationMode = X509RevocationMode.NoCheck,
+        DisableCertificateDownloads = true,
+    };
 
     private static SwarmException Missing(AgentAddress address, string folder, Exception e) => new(
         Model.ErrorCode.PeerRefused,

@@ -2,7 +2,6 @@ using System.Net.Security;
 using System.Net.Sockets;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Security.Tls;
-using Swarm.Protocol.Rpc;
 
 namespace Swarm.Agent.Peers.Contracts;
 

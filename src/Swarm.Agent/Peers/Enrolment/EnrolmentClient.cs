@@ -40,6 +40,7 @@ internal sealed class EnrolmentClient : IDisposable
         {
             ConnectTimeout = _timeout,
             ValidateServer = _validator.Accepts,
+            AdjustTls = OfflineChain.Apply,
             Connect = async token =>
             {
                 Stream open = await options.Dialer.OpenAsync(address, token);

@@ -6,7 +6,6 @@ using Swarm.Agent.Configuration;
 using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Peers.Routing;
 using Swarm.Agent.Security.Tls;
-using Swarm.Protocol.Rpc;
 
 namespace Swarm.Agent.Peers.Enrolment;
 

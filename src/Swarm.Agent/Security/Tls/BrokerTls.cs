@@ -1,6 +1,5 @@
 using System.Net.Security;
 using Swarm.Agent.Security.Identity;
-using Swarm.Protocol.Rpc;
 
 namespace Swarm.Agent.Security.Tls;
 

@@ -9,7 +9,6 @@ using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Security.Identity;
 using Swarm.Agent.Security.Trust;
-using Swarm.Protocol.Rpc;
 
 namespace Swarm.Agent.Security.Tls;
 

@@ -1,6 +1,7 @@
+using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 
-namespace Swarm.Protocol.Rpc;
+namespace Swarm.Agent.Security.Tls;
 
 /// <summary>
 /// The chain policy of a TLS handshake whose callback validates the peer. Without it, .NET searches the system's roots,
@@ -8,6 +9,8 @@ namespace Swarm.Protocol.Rpc;
 /// </summary>
 internal static class OfflineChain
 {
+    internal static void Apply(SslClientAuthenticationOptions options) => options.CertificateChainPolicy = NewPolicy();
+
     internal static X509ChainPolicy NewPolicy() => new()
     {
         TrustMode = X509ChainTrustMode.CustomRootTrust,
