@@ -36,6 +36,17 @@ public sealed class EnclosureTests : IAsyncLifetime
         Assert.Contains("Read-only file system", output, StringComparison.Ordinal);
     }
 
+    [RequiresTool("bwrap", AsRoot = true)]
+    public async Task A_program_in_the_sandbox_of_a_root_agent_has_no_capabilities()
+    {
+        TestSite site = _net.Add("alpha");
+        RunOrder order = Orders.Single(SpecWith(CommonOptions.Sandbox, "yes", "grep CapPrm /proc/self/status > x"));
+
+        await site.Succeed(order);
+
+        Assert.Equal("CapPrm:\t0000000000000000\n", site.Read($"campaigns/{order.Activity.Campaign}/make/x"));
+    }
+
     // After a restart the agent cancels jobs and publishes files according to these records, so a program that could
     // write them would control the agent.
     [RequiresTool("bwrap")]

@@ -22,7 +22,9 @@ internal static class Sandbox
 
     private const string Env = "/usr/bin/env";
 
-    private static readonly string[] s_system = ["--ro-bind", "/", "/", "--dev", "/dev", "--proc", "/proc"];
+    // Under root a program would keep the capabilities with which it can remove the mounts.
+    private static readonly string[] s_system =
+        ["--cap-drop", "ALL", "--ro-bind", "/", "/", "--dev", "/dev", "--proc", "/proc"];
 
     // These make the C library load code, so they are set only inside the sandbox and not for bubblewrap itself.
     private static readonly string[] s_loaderVariables =
