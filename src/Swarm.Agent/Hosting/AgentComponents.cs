@@ -290,6 +290,7 @@ internal static class AgentComponents
         provider.Time())
     {
         IsEmulated = options.Lab.Latencies is not null,
+        IsDualStack = IPAddress.Parse(options.Listen).Equals(IPAddress.IPv6Any),
     });
 
     private static PeerMessageFilter CreatePeerVerifier(IServiceProvider provider)

@@ -31,6 +31,17 @@ public sealed class RoutingTests : TlsTestBase
         Assert.InRange(mesh['a'].Routes.To("z").Report().ReceivedBytes, 2_000_000, 3_000_000);
     }
 
+    [Fact]
+    public async Task An_agent_does_not_dial_itself_for_a_member_with_the_same_loopback_address()
+    {
+        await using PeerNode alice = await PeerNode.StartAsync("alice", _swarm);
+
+        IOException refused = await Assert.ThrowsAsync<IOException>(
+            () => alice.Routes.OpenAsync(Model.AgentId.Parse("bob"), alice.Endpoint, Traffic.Calls, Ct));
+
+        Assert.Contains("listens only on its own host", refused.Message, StringComparison.Ordinal);
+    }
+
     [Theory]
     [Trait("Tier", "Full")]
     [Trait("Run", "CI")]

@@ -73,7 +73,7 @@ internal sealed class PathDialer(RouteTable routes)
         RoutingSettings settings = routes.Settings;
         ServerCertificateValidator validator =
             ServerCertificateValidator.OfMember(settings.Identity.Credentials.Trust, AgentId.Parse(member));
-        PathStream plain = await DirectAsync(settings.Options.Dialer, address, cancellationToken);
+        PathStream plain = await DialAsync(address, cancellationToken);
         try
         {
             SslStream secured = await PeerDialer.SecureAsync(
@@ -94,9 +94,13 @@ internal sealed class PathDialer(RouteTable routes)
     private Task<PathStream> OpenOwnAsync(Route route, Way way, Traffic traffic, CancellationToken token)
     {
         HopRequest request = new() { Target = route.Target, Traffic = (int)traffic, Passed = { routes.Settings.Self } };
-        return way.Kind == PathKind.Direct
-            ? DirectAsync(routes.Settings.Options.Dialer, way.Next, token) : RequestAsync(route, way, request, token);
+        return way.Kind == PathKind.Direct ? DialAsync(way.Next, token) : RequestAsync(route, way, request, token);
     }
+
+    private async Task<PathStream> DialAsync(string address, CancellationToken cancellationToken) =>
+        routes.Settings.IsOwn(address)
+            ? throw new IOException("it listens only on its own host, so it must dial this agent or a forwarder")
+            : await DirectAsync(routes.Settings.Options.Dialer, address, cancellationToken);
 
     private async Task<PathStream> RequestAsync(
         Route route, Way way, HopRequest request, CancellationToken cancellationToken)

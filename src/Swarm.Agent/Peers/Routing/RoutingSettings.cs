@@ -16,5 +16,12 @@ internal sealed record RoutingSettings(
     /// <summary>Whether the lab emulates a network above the sockets.</summary>
     internal bool IsEmulated { get; init; }
 
+    /// <summary>Whether the agent's port takes both IPv4 and IPv6.</summary>
+    internal bool IsDualStack { get; init; }
+
     internal string Self => Identity.Self.Text;
+
+    /// <summary>Whether an address leads to this agent, as the loopback address of another host's member may.</summary>
+    internal bool IsOwn(string address) =>
+        OwnPort() is var own && (address == $"{own}" || (IsDualStack && address == $"127.0.0.1:{own.Port}"));
 }
