@@ -120,6 +120,7 @@ public sealed class BadAgentTests : IAsyncLifetime, IAsyncDisposable
     {
         (await StartAsync("--name", "a", "--port", "0", "--set", "listen=0.0.0.0"))
             .AssertRefused(HostConfiguration, "0.0.0.0", "ssh tunnel");
+        Assert.Empty(Directory.GetFiles(_home.Folder, "trust.json", SearchOption.AllDirectories));
     }
 
     [Fact]

@@ -53,6 +53,8 @@ internal sealed class IdentityService(
 
     private async Task<PeerIdentity> LoadAsync(IReadOnlyList<string> seeds, CancellationToken cancellationToken)
     {
+        // Before a throwaway identity exists, which would be in the way of the advised enrolment.
+        RequireCaBeyondLoopback(isThrowaway: !_folder.Exists);
         bool isOwnFounder = AuthorityFolder.Exists(AuthorityPath) || (!_folder.Exists && seeds.Count == 0);
         AuthorityFolder? authority = isOwnFounder ? OpenAuthority() : null;
         if (!_folder.Exists || IsThrowawayExpired())
