@@ -158,7 +158,7 @@ internal sealed class PathPicture
 
         int drawn = _lines.Sum(line => line.Paths);
         string part = drawn < _network.Count ? $"{drawn} of {_network.Count} paths are drawn. " : "";
-        yield return Text(new(0, 248), "middle", $"{part}A wider line has carried more bytes.");
+        yield return Text(new(0, 248), "middle", $"{part}Widths show a pair's bytes on any path.");
     }
 
     private sealed record Line(NetworkReport.Path Path, long Bytes, int Paths);

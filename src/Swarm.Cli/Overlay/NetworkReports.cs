@@ -6,6 +6,7 @@ namespace Swarm.Cli.Overlay;
 /// <summary>Formats the paths between agents as parts of a report.</summary>
 internal static class NetworkReports
 {
+    private const int MaxSilentNames = 4;
     private const int MaxPathRows = 25;
     private const int MaxForwarderRows = 5;
 
@@ -18,8 +19,9 @@ internal static class NetworkReports
         string shown = network.Count > MaxPathRows ? $"\n{MaxPathRows} are listed: the broken, then the busiest" : "";
         return report
             .Field("pathCount", "paths", new Cell((long)network.Count, network.Summary + shown))
-            .Field("notReporting", "no report from", new Cell(silent, silent.Length == 0 ? ""
-                : Cell.Of(silent[0]).Text + (silent.Length > 1 ? $" and {silent.Length - 1} more" : "")))
+            .Field("notReporting", "no report from", new Cell(silent, silent.Length <= MaxSilentNames
+                ? string.Join(", ", silent.Select(name => Cell.Of(name).Text))
+                : $"{Cell.Of(silent[0]).Text} and {silent.Length - 1} more"))
             .Table("paths", "", GridOf(network.First(isWhole ? int.MaxValue : MaxPathRows)))
             .Table("agents", "", GridOf(isWhole ? network.Agents : network.Forwarders.Take(MaxForwarderRows)));
     }

@@ -17,14 +17,14 @@ internal sealed class HealthSurvey(GrpcPeerTransport peers, TimeProvider time)
     private static readonly TimeSpan s_callLimit = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(30);
 
-    internal async Task<(V1.SwarmHealthReply Reply, AgentId[] Draining)> RunAsync(
+    internal async Task<(V1.SwarmHealthReply Reply, AgentId[] Draining, string[] Unrouted)> RunAsync(
         IEnumerable<V1.AgentEntry> members, CancellationToken cancellationToken)
     {
         long began = time.GetTimestamp();
         ConcurrentQueue<V1.HealthFinding[]> answers = [];
         ConcurrentQueue<V1.WorkerGroupStatus> workers = [];
         ConcurrentQueue<AgentId> draining = [];
-        ConcurrentQueue<V1.NetworkPaths> paths = [];
+        ConcurrentDictionary<string, V1.NetworkPaths> paths = [];
         await Parallel.ForEachAsync(
             members,
             new ParallelOptions { MaxDegreeOfParallelism = CallsAtOnce, CancellationToken = cancellationToken },
@@ -35,9 +35,11 @@ internal sealed class HealthSurvey(GrpcPeerTransport peers, TimeProvider time)
         {
             Findings = { answers.SelectMany(found => found) },
             Workers = { workers },
-            Network = PathReports.Merge(paths),
+            Network = PathReports.Merge([.. paths.Values]),
         };
-        return (all, [.. draining]);
+
+        // A member that answers without paths is too old to route.
+        return (all, [.. draining], [.. paths.Where(one => one.Value.Agents.Count == 0).Select(one => one.Key)]);
     }
 
     private static V1.HealthFinding Unchecked(string name, string why) =>
@@ -47,7 +49,7 @@ internal sealed class HealthSurvey(GrpcPeerTransport peers, TimeProvider time)
         V1.AgentEntry member,
         ConcurrentQueue<V1.WorkerGroupStatus> workers,
         ConcurrentQueue<AgentId> draining,
-        ConcurrentQueue<V1.NetworkPaths> paths,
+        ConcurrentDictionary<string, V1.NetworkPaths> paths,
         CancellationToken cancellationToken)
     {
         string name = member.Agent;
@@ -64,7 +66,7 @@ internal sealed class HealthSurvey(GrpcPeerTransport peers, TimeProvider time)
                 workers.Enqueue(group);
             }
 
-            paths.Enqueue(PathReports.Validate(name, reply.Network));
+            paths[name] = PathReports.Validate(name, reply.Network);
             if (reply.IsDraining)
             {
                 draining.Enqueue(AgentId.Parse(name));
@@ -83,6 +85,7 @@ internal sealed class HealthSurvey(GrpcPeerTransport peers, TimeProvider time)
         }
         catch (SwarmException old) when (old.InnerException is RpcException { StatusCode: StatusCode.Unimplemented })
         {
+            paths[name] = new();
             return [Problem(Member, name, $"{name} is too old to check its host", "upgrade it").AsNote()];
         }
         catch (Exception failure) when (failure is SwarmException or OperationCanceledException

@@ -75,11 +75,11 @@ internal sealed class SwarmHealth(
     internal async Task<V1.SwarmHealthReply> CheckAsync(bool asksPeers, CancellationToken cancellationToken)
     {
         Seen seen = await reader.QueryAsync(Read, cancellationToken);
-        Task<(V1.SwarmHealthReply, AgentId[])> asked = SurveyAsync(seen, asksPeers, cancellationToken);
+        Task<(V1.SwarmHealthReply, AgentId[], string[])> asked = SurveyAsync(seen, asksPeers, cancellationToken);
         Task<V1.HealthFinding?> retention = CheckRetentionAsync(cancellationToken);
         V1.SwarmHealthReply own = await host.CheckAsync(cancellationToken);
         V1.PoolStatusReply log = await pool.StatusAsync(cancellationToken);
-        (V1.SwarmHealthReply others, AgentId[] draining) = await asked;
+        (V1.SwarmHealthReply others, AgentId[] draining, string[] unrouted) = await asked;
         (string, Stall)[] stalls = await reader.QueryAsync(
             (core, now) => core.Queries.Stalls.All(now, own.IsDraining ? [.. draining, identity.Self] : draining)
                 .ToArray(),
@@ -93,7 +93,7 @@ internal sealed class SwarmHealth(
             seen.IsMember ? null : HealthFindings.Problem(
                 HealthFindings.Member, self, $"{self} is not a member", $"see 'swarm agent logs {self}' on its host"),
             .. seen.Agents.Select(agent => StateChecks.Of(agent, host.HasLog && seen.IsMember)),
-            .. LinkChecks.Of(network, LivenessOf(seen)),
+            .. LinkChecks.Of(network, LivenessOf(seen), unrouted),
             .. CertificateChecks.OfAuthority(identity.Credentials.Trust.Bundle, time.GetUtcNow()),
             .. seen.Triggers.Select(one => StateChecks.Of(
                 one.Trigger, users.GetVerificationError(one.Trigger) ?? one.Obstacle, time.GetUtcNow())),
@@ -117,7 +117,7 @@ internal sealed class SwarmHealth(
         };
     }
 
-    private Task<(V1.SwarmHealthReply Reply, AgentId[] Draining)> SurveyAsync(
+    private Task<(V1.SwarmHealthReply Reply, AgentId[] Draining, string[] Unrouted)> SurveyAsync(
         Seen seen, bool asksPeers, CancellationToken cancellationToken) =>
         survey.RunAsync(seen.Agents.Where(agent => asksPeers && agent.State == "member"), cancellationToken);
 

@@ -96,7 +96,10 @@ public static class HostEnrolment
                 catch (SwarmException down) when (down.Code == ErrorCode.PeerUnreachable && member is null)
                 {
                     throw new SwarmException(
-                        down.Code, $"{down.Message}; or name any member that this host reaches with --address", down);
+                        down.Code,
+                        $"{down.Message}; correct its 'advertise', or name any member that this host reaches with "
+                        + "--address",
+                        down);
                 }
             }
         }
