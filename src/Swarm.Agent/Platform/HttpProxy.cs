@@ -28,7 +28,8 @@ internal sealed record HttpProxy(HostPort Address, string? User, string? Passwor
             {
                 null => "does not answer in HTTP: check 'peers.proxy'",
                 401 or 407 when User is null =>
-                    $"requires a login (HTTP {status}): set 'peers.proxyUser' and 'peers.proxyPasswordFile'",
+                    $"requires a login (HTTP {status}): set 'peers.proxyUser' and 'peers.proxyPasswordFile', or "
+                    + "SWARM_PEERS__PROXYUSER and SWARM_PEERS__PROXYPASSWORDFILE",
                 401 or 407 => $"rejects the Basic login (HTTP {status}): check 'peers.proxyUser' and its password",
                 403 or 405 => $"forbids a tunnel to {target} (HTTP {status}): ask its administrator to allow CONNECT "
                     + "to that host and port, or use a port that it allows, usually 443",

@@ -49,6 +49,11 @@ internal sealed class DetachedAgent(ResolvedAgentConfig config, CommandContext c
             return isOrderly ? ExitCode.Failed : process.ExitCode;
         }
 
+        if (LogTail.LastLineSince(config.LogFile, logBegins, " warn: ") is { } warning)
+        {
+            context.Terminal.WriteMessage(warning);
+        }
+
         context.Terminal.WriteMessage(
             $"Agent '{config.Name}' runs as process {process.Id} but is not ready after "
             + $"{Quantities.Duration(context.Time.GetElapsedTime(began))}. "

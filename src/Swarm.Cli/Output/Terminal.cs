@@ -118,7 +118,7 @@ internal sealed class Terminal
     /// <param name="tone">Its tone.</param>
     /// <param name="indent">The column at which it begins.</param>
     internal void WriteWrapped(string text, Tone tone, int indent = 0) => WriteLine(
-        !IsInteractive || text.Contains("swarm ", StringComparison.Ordinal) ? text
+        !IsInteractive || text.AsSpan().Count("swarm ") > text.AsSpan().Count("the swarm ") ? text
             : string.Join("\n".PadRight(indent + 1), TextWidth.Wrap(text, Console.Profile.Width - indent)),
         tone);
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net.Sockets;
 using Grpc.Core;
 using Swarm.Protocol;
 using Swarm.Protocol.V1;
@@ -36,7 +37,11 @@ internal static class PeerErrors
     internal static SwarmException Explain(string endpoint, RpcException failed)
     {
         ErrorCode? reported = CodeOf(failed);
-        string detail = Printable.Of(failed.Status.Detail, 400);
+
+        // The channel's text for a failed dial repeats the address and the advice.
+        string? dial = failed.Status.DebugException is HttpRequestException { InnerException: SocketException cause }
+            ? cause.Message : null;
+        string detail = Printable.Of(dial ?? failed.Status.Detail, 400);
         return (reported, failed.StatusCode) switch
         {
             (_, StatusCode.Unauthenticated) => new SwarmException(
@@ -50,6 +55,7 @@ internal static class PeerErrors
                 failed),
         };
     }
+
     private static ErrorCode? CodeOf(RpcException failed) =>
         int.TryParse(failed.Trailers.GetValue(WireProtocol.CodeTrailer), NumberStyles.None, null, out int number)
         && Enum.IsDefined((ErrorCode)number)

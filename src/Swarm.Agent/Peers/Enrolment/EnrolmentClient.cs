@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Google.Protobuf;
 using Grpc.Core;
 using Swarm.Agent.Configuration;
@@ -20,6 +21,8 @@ namespace Swarm.Agent.Peers.Enrolment;
 /// </summary>
 internal sealed class EnrolmentClient : IDisposable
 {
+    private static readonly TimeSpan s_dialTimeout = TimeSpan.FromSeconds(5);
+
     private readonly string _endpoint;
     private readonly TimeProvider _time;
     private readonly TimeSpan _timeout;
@@ -43,7 +46,7 @@ internal sealed class EnrolmentClient : IDisposable
             AdjustTls = OfflineChain.Apply,
             Connect = async token =>
             {
-                Stream open = await options.Dialer.OpenAsync(address, token);
+                Stream open = await DialAsync(options.Dialer, address, token);
                 return through is null ? open : await EnrolmentTunnel.EnterAsync(open, endpoint, index, token);
             },
         });
@@ -130,6 +133,22 @@ internal sealed class EnrolmentClient : IDisposable
         });
 
     public void Dispose() => _channel.Dispose();
+
+    // A busy host's kernel still accepts, so a firewall need not cost the time that a slow handshake may take.
+    private async Task<Stream> DialAsync(TcpDialer dialer, Uri address, CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource late = new(s_dialTimeout, _time);
+        using CancellationTokenSource either =
+            CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
+        try
+        {
+            return await dialer.OpenAsync(address, either.Token);
+        }
+        catch (OperationCanceledException) when (late.IsCancellationRequested)
+        {
+            throw new SocketException((int)SocketError.TimedOut);
+        }
+    }
 
     private CallOptions WithDeadline(CancellationToken cancellationToken) =>
         new(deadline: AgentChannel.DeadlineIn(_timeout), cancellationToken: cancellationToken);

@@ -118,8 +118,8 @@ internal sealed class EnrolmentTunnel(
             "that member is not the issuer, and its 'peers.forward' is false: use another member's address"),
         Answer.Unknown => new(
             ErrorCode.PeerRefused,
-            $"neither that member nor one that advertises {endpoint} knows the token: it may have expired, so start "
-            + "its issuer, and ask for a new one ('swarm ca token', without --at)"),
+            $"neither that member nor one that advertises {endpoint} knows the token: it may have expired, or its "
+            + "issuer may be down; ask for a new one ('swarm ca token', without --at)"),
         Answer.Busy => new(ErrorCode.PeerUnreachable, "that member forwards too many enrolments now: try again"),
         _ => new(ErrorCode.PeerUnreachable, $"that member cannot reach the issuer at {endpoint}: start the issuer"),
     };
