@@ -72,6 +72,11 @@ public sealed class HealthCheckTests
     public void Only_an_agent_that_reaches_the_log_suggests_an_eviction(bool hasLog, string remedy) =>
         Assert.Matches(remedy, StateChecks.Of(new AgentEntry { Agent = "a", State = "suspected" }, hasLog)!.Remedy);
 
+    [Fact]
+    public void A_silent_agent_that_reaches_the_log_is_not_to_be_started() => Assert.Matches(
+        "^run 'swarm status' on its host",
+        StateChecks.Of(new AgentEntry { Agent = "a", State = "lost" }, true, asksToJoin: true)!.Remedy);
+
     [Theory]
     [InlineData(30, 19, false)]
     [InlineData(30, 20, true)]

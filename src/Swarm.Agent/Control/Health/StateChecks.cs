@@ -12,21 +12,28 @@ internal static class StateChecks
     private const int MaxCauses = 20;
     private const int MaxLength = 600;
 
-    internal static V1.HealthFinding? Of(V1.AgentEntry agent, bool isConnected) => (agent.Agent, agent.State) switch
-    {
-        (var name, "suspected" or "lost") => Problem(
-            Member,
-            name,
-            $"{name} does not answer at {agent.Endpoint}",
-            isConnected ? $"start it or repair its network; if it is gone for good, run 'swarm agent evict {name}'"
-                : $"this host may be the one that is cut off: check its network, and then whether {name} runs"),
-        (var name, "barred") => Problem(
-            Member,
-            name,
-            $"{name} is barred: it {agent.Why}",
-            $"examine its host, then run 'swarm agent pardon {name}' or 'swarm agent evict {name}'"),
-        _ => null,
-    };
+    internal static V1.HealthFinding? Of(V1.AgentEntry agent, bool isConnected, bool asksToJoin = false) =>
+        (agent.Agent, agent.State) switch
+        {
+            (var name, "lost") when asksToJoin && isConnected => Problem(
+                Member,
+                name,
+                $"{name} has asked to join through the log, but does not answer at {agent.Endpoint} or on any path",
+                $"run 'swarm status' on its host; if it is gone for good, run 'swarm agent evict {name}'"),
+            (var name, "suspected" or "lost") => Problem(
+                Member,
+                name,
+                $"{name} does not answer at {agent.Endpoint}",
+                isConnected
+                    ? $"start it or repair its network; if it is gone for good, run 'swarm agent evict {name}'"
+                    : $"this host may be the one that is cut off: check its network, and then whether {name} runs"),
+            (var name, "barred") => Problem(
+                Member,
+                name,
+                $"{name} is barred: it {agent.Why}",
+                $"examine its host, then run 'swarm agent pardon {name}' or 'swarm agent evict {name}'"),
+            _ => null,
+        };
 
     internal static V1.HealthFinding? Of(V1.SiteEntry site) => site.State switch
     {

@@ -92,7 +92,8 @@ internal sealed class SwarmHealth(
             await retention,
             seen.IsMember ? null : HealthFindings.Problem(
                 HealthFindings.Member, self, $"{self} is not a member", $"see 'swarm agent logs {self}' on its host"),
-            .. seen.Agents.Select(agent => StateChecks.Of(agent, host.HasLog && seen.IsMember)),
+            .. seen.Agents.Select(agent =>
+                StateChecks.Of(agent, host.HasLog && seen.IsMember, seen.Candidates.Contains(agent.Agent))),
             .. LinkChecks.Of(network, LivenessOf(seen), unrouted),
             .. CertificateChecks.OfAuthority(identity.Credentials.Trust.Bundle, time.GetUtcNow()),
             .. seen.Triggers.Select(one => StateChecks.Of(
@@ -171,7 +172,8 @@ internal sealed class SwarmHealth(
                     .Where(agent => !pilots.Contains(agent.Agent) && agent.Agent != identity.Self.Text),
             ],
             [.. queries.Triggers.All.Select(one => (one, queries.Triggers.GetFolderRefusalReason(one)))],
-            queries.Triggers.All.Any() ? queries.Headers : null);
+            queries.Triggers.All.Any() ? queries.Headers : null,
+            [.. queries.Candidates.Select(member => member.Agent.Text)]);
     }
 
     private async Task<V1.SwarmHealthReply> RecentAsync(CancellationToken cancellationToken)
@@ -199,5 +201,5 @@ internal sealed class SwarmHealth(
 
     private sealed record Seen(
         bool IsMember, int Members, V1.AgentEntry[] Agents, (TriggerRecord Trigger, string? Obstacle)[] Triggers,
-        HeaderList? Headers);
+        HeaderList? Headers, HashSet<string> Candidates);
 }
