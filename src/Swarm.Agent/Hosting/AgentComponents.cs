@@ -15,6 +15,7 @@ using Swarm.Agent.EventLog;
 using Swarm.Agent.Execution.Attempts;
 using Swarm.Agent.Execution.Context;
 using Swarm.Agent.Execution.Environments;
+using Swarm.Agent.Execution.Isolation;
 using Swarm.Agent.Execution.Keeping;
 using Swarm.Agent.Execution.PluginCalls;
 using Swarm.Agent.Execution.Processes;
@@ -401,7 +402,7 @@ internal static class AgentComponents
             AllocationEnding = options.Shift.For is null ? default : provider.Get<AgentLifetime>().Interrupted,
             HiddenPaths =
             [
-                Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), options.State, options.Socket,
+                .. Sandbox.AccountFolders(), options.State, options.Socket,
                 .. options.Adviser.KeyFile is { } key ? (string[])[key] : [],
                 .. options.Peers.ProxyPasswordFile is { Length: > 0 } file ? (string[])[Path.GetFullPath(file)] : [],
             ],

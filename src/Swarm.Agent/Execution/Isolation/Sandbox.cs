@@ -32,6 +32,14 @@ internal static class Sandbox
 
     private static readonly Lazy<bool> s_envCanSetSignals = new(EnvCanSetSignals);
 
+    /// <summary>The account's home, and the folder of its CA and user key, which may lie elsewhere.</summary>
+    internal static string[] AccountFolders() =>
+    [
+        Environment.GetFolderPath(Environment.SpecialFolder.UserProfile),
+        .. Environment.GetEnvironmentVariable("XDG_DATA_HOME") is { Length: > 0 } data
+            ? (string[])[Path.GetFullPath(Path.Combine(data, "swarm"))] : [],
+    ];
+
     /// <summary>The words before a program that show whether this host permits sandboxes.</summary>
     internal static string[] TrialCommand(ExecutionOptions options) =>
         [ProgramFinder.FindOwn(Program, options), "--unshare-all", .. s_system, "--tmpfs", Temporary, "--"];

@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Grpc.Net.Client;
 using Swarm.Agent.Configuration;
+using Swarm.Agent.Execution.Isolation;
 using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Programs;
@@ -216,7 +217,7 @@ public sealed class WorkerProcess : IDisposable
         new Dictionary<string, string>(RunEnvironment.Read(runner.Options, [])) { [NodeFolder.Variable] = _name },
         [
             Path.GetFullPath(_settings.TokenFile), _folder.Folders.Root,
-            Environment.GetFolderPath(Environment.SpecialFolder.UserProfile),
+            .. Sandbox.AccountFolders(),
             .. _peers.ProxyPasswordFile is { Length: > 0 } password ? new[] { Path.GetFullPath(password) } : [],
         ],
         () => _whyLeaving,
