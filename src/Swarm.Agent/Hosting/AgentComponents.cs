@@ -15,6 +15,7 @@ using Swarm.Agent.EventLog;
 using Swarm.Agent.Execution.Attempts;
 using Swarm.Agent.Execution.Context;
 using Swarm.Agent.Execution.Environments;
+using Swarm.Agent.Execution.Isolation;
 using Swarm.Agent.Execution.Keeping;
 using Swarm.Agent.Execution.PluginCalls;
 using Swarm.Agent.Execution.Processes;
@@ -294,6 +295,7 @@ internal static class AgentComponents
         provider.Time())
     {
         IsEmulated = options.Lab.Latencies is not null,
+        IsDualStack = IPAddress.Parse(options.Listen).Equals(IPAddress.IPv6Any),
     });
 
     private static PeerMessageFilter CreatePeerVerifier(IServiceProvider provider)
@@ -406,9 +408,7 @@ internal static class AgentComponents
             AllocationEnding = options.Shift.For is null ? default : provider.Get<AgentLifetime>().Interrupted,
             HiddenPaths =
             [
-                Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), options.State, options.Socket,
-                .. Environment.GetEnvironmentVariable("XDG_DATA_HOME") is { Length: > 0 } data
-                    ? (string[])[Path.GetFullPath(Path.Combine(data, "swarm"))] : [],
+                .. Sandbox.AccountFolders(), options.State, options.Socket,
                 .. options.Adviser.KeyFile is { } key ? (string[])[key] : [],
                 .. options.Peers.ProxyPasswordFile is { Length: > 0 } file ? (string[])[Path.GetFullPath(file)] : [],
             ],

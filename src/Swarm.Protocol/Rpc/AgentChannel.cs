@@ -55,6 +55,7 @@ internal sealed class AgentChannel : IDisposable
                 // A resumed session would skip the certificate checks of both sides.
                 AllowTlsResume = false,
             };
+            options.AdjustTls?.Invoke(handler.SslOptions);
         }
         else
         {

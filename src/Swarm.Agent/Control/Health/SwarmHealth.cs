@@ -79,11 +79,11 @@ internal sealed class SwarmHealth(
     internal async Task<V1.SwarmHealthReply> CheckAsync(bool asksPeers, CancellationToken cancellationToken)
     {
         Seen seen = await reader.QueryAsync(Read, cancellationToken);
-        Task<(V1.SwarmHealthReply, AgentId[])> asked = SurveyAsync(seen, asksPeers, cancellationToken);
+        Task<(V1.SwarmHealthReply, AgentId[], string[])> asked = SurveyAsync(seen, asksPeers, cancellationToken);
         Task<V1.HealthFinding?> retention = CheckRetentionAsync(cancellationToken);
         V1.SwarmHealthReply own = await host.CheckAsync(cancellationToken);
         V1.PoolStatusReply log = await pool.StatusAsync(cancellationToken);
-        (V1.SwarmHealthReply others, AgentId[] draining) = await asked;
+        (V1.SwarmHealthReply others, AgentId[] draining, string[] unrouted) = await asked;
         (string, Stall)[] stalls = await reader.QueryAsync(
             (core, now) => core.Queries.Stalls.All(now, own.IsDraining ? [.. draining, identity.Self] : draining)
                 .ToArray(),
@@ -96,8 +96,9 @@ internal sealed class SwarmHealth(
             await retention,
             seen.IsMember ? null : HealthFindings.Problem(
                 HealthFindings.Member, self, $"{self} is not a member", $"see 'swarm agent logs {self}' on its host"),
-            .. seen.Agents.Select(agent => StateChecks.Of(agent, log.IsAvailable && seen.IsMember)),
-            .. LinkChecks.Of(network, LivenessOf(seen)),
+            .. seen.Agents.Select(agent =>
+                StateChecks.Of(agent, log.IsAvailable && seen.IsMember, seen.Candidates.Contains(agent.Agent))),
+            .. LinkChecks.Of(network, LivenessOf(seen), unrouted),
             .. CertificateChecks.OfAuthority(identity.Credentials.Trust.Bundle, time.GetUtcNow()),
             CertificateChecks.OfCopies(identity.Credentials.Trust.Bundle, seen.Members),
             .. seen.Triggers.Select(one => StateChecks.Of(
@@ -124,7 +125,7 @@ internal sealed class SwarmHealth(
         };
     }
 
-    private Task<(V1.SwarmHealthReply Reply, AgentId[] Draining)> SurveyAsync(
+    private Task<(V1.SwarmHealthReply Reply, AgentId[] Draining, string[] Unrouted)> SurveyAsync(
         Seen seen, bool asksPeers, CancellationToken cancellationToken) =>
         survey.RunAsync(seen.Agents.Where(agent => asksPeers && agent.State == "member"), cancellationToken);
 
@@ -178,7 +179,8 @@ internal sealed class SwarmHealth(
                     .Where(agent => !pilots.Contains(agent.Agent) && agent.Agent != identity.Self.Text),
             ],
             [.. queries.Triggers.All.Select(one => (one, queries.Triggers.GetFolderRefusalReason(one)))],
-            queries.Triggers.All.Any() ? queries.Headers : null);
+            queries.Triggers.All.Any() ? queries.Headers : null,
+            [.. queries.Candidates.Select(member => member.Agent.Text)]);
     }
 
     private async Task<V1.SwarmHealthReply> RecentAsync(CancellationToken cancellationToken)
@@ -206,5 +208,5 @@ internal sealed class SwarmHealth(
 
     private sealed record Seen(
         bool IsMember, int Members, V1.AgentEntry[] Agents, (TriggerRecord Trigger, string? Obstacle)[] Triggers,
-        HeaderList? Headers);
+        HeaderList? Headers, HashSet<string> Candidates);
 }

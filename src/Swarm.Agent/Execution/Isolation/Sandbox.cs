@@ -22,13 +22,23 @@ internal static class Sandbox
 
     private const string Env = "/usr/bin/env";
 
-    private static readonly string[] s_system = ["--ro-bind", "/", "/", "--dev", "/dev", "--proc", "/proc"];
+    // Under root a program would keep the capabilities with which it can remove the mounts.
+    private static readonly string[] s_system =
+        ["--cap-drop", "ALL", "--ro-bind", "/", "/", "--dev", "/dev", "--proc", "/proc"];
 
     // These make the C library load code, so they are set only inside the sandbox and not for bubblewrap itself.
     private static readonly string[] s_loaderVariables =
         ["GCONV_PATH", "GLIBC_TUNABLES", "LOCPATH", "MALLOC_TRACE", "NLSPATH"];
 
     private static readonly Lazy<bool> s_envCanSetSignals = new(EnvCanSetSignals);
+
+    /// <summary>The account's home, and the folder of its CA and user key, which may lie elsewhere.</summary>
+    internal static string[] AccountFolders() =>
+    [
+        Environment.GetFolderPath(Environment.SpecialFolder.UserProfile),
+        .. Environment.GetEnvironmentVariable("XDG_DATA_HOME") is { Length: > 0 } data
+            ? (string[])[Path.GetFullPath(Path.Combine(data, "swarm"))] : [],
+    ];
 
     /// <summary>The words before a program that show whether this host permits sandboxes.</summary>
     internal static string[] TrialCommand(ExecutionOptions options) =>

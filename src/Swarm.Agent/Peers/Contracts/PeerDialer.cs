@@ -39,6 +39,7 @@ internal static class PeerDialer
                     RemoteCertificateValidationCallback = validator.Accepts,
                     ApplicationProtocols = [protocol],
                     AllowTlsResume = false,
+                    CertificateChainPolicy = OfflineChain.NewPolicy(),
                 },
                 cancellationToken);
             return stream;

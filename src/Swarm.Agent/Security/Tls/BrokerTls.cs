@@ -18,7 +18,7 @@ internal static class BrokerTls
             ServerCertificateValidator check = ServerCertificateValidator.OfMember(identity.Trust, host);
             options.ClientCertificateContext = identity.Context;
             options.AllowTlsResume = false;
-            options.CertificateChainPolicy = null;
+            options.CertificateChainPolicy = host is null ? null : OfflineChain.NewPolicy();
             options.RemoteCertificateValidationCallback = (sender, certificate, chain, errors) =>
                 (host is null && errors == SslPolicyErrors.None) || check.Accepts(sender, certificate, chain, errors);
             return ValueTask.CompletedTask;

@@ -75,6 +75,7 @@ internal static class TlsMiddleware
             EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
             CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
             AllowTlsResume = false,
+            CertificateChainPolicy = OfflineChain.NewPolicy(),
             RemoteCertificateValidationCallback = (_, certificate, chain, _) =>
                 RecordClientCertificate(
                     connection, identity.Trust, ServerCertificateValidator.CopyOf(certificate, chain)),
