@@ -46,8 +46,13 @@ public sealed class LostFounderTests(TestPrograms programs) : IClassFixture<Test
         await InitAsync(first);
         await JoinAsync(first, hpc, "hpc --trusted");
 
-        Assert.Matches("replicated on first, hpc, repo", await JoinAsync(first, repo, "repo --trusted"));
+        Task<string> joined = JoinAsync(first, repo, "repo --trusted");
+        for (int i = 0; !joined.IsCompleted; i++)
+        {
+            await RunAsync(first, $"data put {first.File("upload", $"{i}")}");
+        }
 
+        Assert.Matches("replicated on first, hpc, repo", await joined);
         Assert.All(
             new[] { first.StateOf("first"), hpc.StateOf("hpc"), repo.StateOf("repo") }
                 .SelectMany(state => File.ReadAllLines($"{state}/agent.log")),

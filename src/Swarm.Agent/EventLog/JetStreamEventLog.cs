@@ -79,6 +79,8 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
 
     internal StateBlobStore StateBlobs { get; }
 
+    internal MoveRetry DespiteMove => new(() => _location.Broker.IsMoving?.Invoke() == true, _time);
+
     internal UploadLeases Leases { get; }
 
     internal BrokerBlobStore Blobs => _blobs ?? throw NotStarted();

@@ -213,8 +213,13 @@ internal sealed class DataRequestHandler(
             ? await ReceiptForAsync(digest, sizeBytes, campaign, cancellationToken) : new V1.PutReply();
     }
 
+    private ValueTask<V1.PutReply> ReceiptForAsync(
+        Digest digest, long sizeBytes, CampaignId? campaign, CancellationToken cancellationToken) =>
+        eventLog.DespiteMove.RunAsync(
+            () => LeaseAndStoreAsync(digest, sizeBytes, campaign, cancellationToken), cancellationToken);
+
     // The lease comes first, so that a garbage collection that does not see it has already hidden the broker's copy.
-    private async Task<V1.PutReply> ReceiptForAsync(
+    private async Task<V1.PutReply> LeaseAndStoreAsync(
         Digest digest, long sizeBytes, CampaignId? campaign, CancellationToken cancellationToken)
     {
         await BrokerErrors.ExplainAsync(
