@@ -92,6 +92,29 @@ public sealed class ExpiryTests(ITestOutputHelper output) : IAsyncLifetime
         Assert.Equal(1, DaysLeft("c"));
     }
 
+    [RequiresTool("nats-server", "gcc")]
+    public async Task An_existing_swarm_gets_a_standby_which_renews_certificates_after_the_founders_loss()
+    {
+        (await RunAsync("""
+            swarm ca init
+            swarm ca token --issuer --for first -o quiet | swarm ca join -
+            start first
+            export SWARM_AGENT=first
+            swarm pool replicate --auto
+            swarm invite b | swarm join --port 0
+            swarm invite a --trusted | swarm join --port 0 --set broker.executable=$PWD/nats
+            swarm agent stop b
+            swarm agent stop first --with-broker
+            rm -r state/swarm/first data/swarm/ca
+            swarm pool recover --name a --force
+            swarm agent start --name b --detach
+            """)).AssertSuccess();
+
+        Advance(21);
+
+        await Until.HoldsAsync(() => DaysLeft("a") == 30 && DaysLeft("b") == 30, s_limit, "both have renewed");
+    }
+
     private Task HealthyAsync() => Until.HoldsAsync(
         async () => await RunAsync("swarm status -o json") is { ExitCode: 0 } status
             && status.Json.GetProperty("members").GetInt32() == 2,
