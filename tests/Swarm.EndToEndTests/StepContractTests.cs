@@ -136,30 +136,59 @@ public sealed class StepContractTests(TestPrograms programs, ITestOutputHelper o
     }
 
     [RequiresTool("nats-server", AsOrdinaryUser = true)]
-    public async Task Of_a_marked_and_protected_folder_only_the_huge_files_are_links()
+    public async Task A_huge_protected_file_that_a_step_could_unlock_is_a_link_only_if_the_operator_says_so()
     {
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
         TestHome home = swarm.Home;
         await RunAsync(home, "sh", "-ec", "mkdir d; echo 1 > d/small; truncate -s 1025M d/large; chmod a-w d/*");
-        await swarm.AddAsync(
-            "a", "--set", "execution.sandbox=never", "--set", $"fabric.allowedFileRoots={home.File("d")}");
-        home.File("c.cs", $"""
+        string[] flags = ["--set", "execution.sandbox=never", "--set", $"fabric.allowedFileRoots={home.File("d")}"];
+        await swarm.AddAsync("a", flags);
+        await swarm.AddAsync("linking", [.. flags, "--set", "fabric.linkOwnInputs=true"]);
+        await swarm.WaitForCommonViewAsync("a", "linking");
+
+        (await ChangeCopyAsync("a", "large")).AssertSuccess();
+        Assert.Equal(1025 << 20, new FileInfo(home.File("d/large")).Length);
+        Assert.Empty(File.ReadAllText(home.File("a-large/links")));
+
+        (await ChangeCopyAsync("linking", "small")).AssertSuccess();
+        Assert.Equal("1\n", File.ReadAllText(home.File("d/small")));
+        Assert.Equal("d/large\n", File.ReadAllText(home.File("linking-small/links")));
+
+        CommandResult unlocked = await ChangeCopyAsync("linking", "large");
+        Assert.Equal(1, unlocked.ExitCode);
+        Assert.Contains("unlocked", unlocked.Output, StringComparison.Ordinal);
+
+        Task<CommandResult> ChangeCopyAsync(string agent, string file)
+        {
+            home.File("c.cs", $"""
+                using Swarm.Sdk;
+                var c = new Campaign("marked");
+                c.Bash("use", "cp -r d e; chmod 644 e/{file}; echo 2 >> e/{file}; find d -type l > links")
+                    .Reads("file://{home.File("d")}".ReadOnly()).On("{agent}").Saves("links");
+                await c.DispatchAsync();
+                """);
+            return swarm.RunAsync("campaign", "run", "c.cs", "--agent", "a", "--results", $"{agent}-{file}");
+        }
+    }
+
+    [RequiresTool("nats-server", "bwrap", AsOrdinaryUser = true)]
+    public async Task A_huge_file_on_a_read_only_mount_is_not_copied()
+    {
+        await using TestSwarm swarm = TestSwarm.Empty(programs, output);
+        string data = swarm.Home.File("d");
+        await RunAsync(swarm.Home, "sh", "-ec", "mkdir d; truncate -s 1025M d/large");
+        await swarm.AddAsync("a", new AgentLaunchOptions(
+            ["bwrap", "--die-with-parent", "--dev-bind", "/", "/", "--ro-bind", data, data],
+            [new("SWARM_EXECUTION__SANDBOX", "never"), new("SWARM_FABRIC__ALLOWEDFILEROOTS", data)],
+            []));
+        swarm.Home.File("c.cs", $"""
             using Swarm.Sdk;
-            var c = new Campaign("marked");
-            c.Bash("use", "cp -r d e; chmod 644 e/small; echo 2 >> e/small; find d -type l > links")
-                .Reads("file://{home.File("d")}".ReadOnly()).Saves("links");
+            var c = new Campaign("mounted");
+            c.Bash("use", "test -L d/large && ! chmod 600 d/large").Reads("file://{data}".ReadOnly());
             await c.DispatchAsync();
             """);
 
-        await RunAsync(home, [.. SwarmBinary.Command, "campaign", "run", "c.cs", "--results", "out"]);
-
-        Assert.Equal("1\n", File.ReadAllText(home.File("d/small")));
-        Assert.Equal("d/large\n", File.ReadAllText(home.File("out/links")));
-
-        home.File("c.cs", File.ReadAllText(home.File("c.cs")).Replace("e/small", "e/large", StringComparison.Ordinal));
-        CommandResult unlocked = await swarm.RunAsync("campaign", "run", "c.cs");
-        Assert.Equal(1, unlocked.ExitCode);
-        Assert.Contains("unlocked", unlocked.Output, StringComparison.Ordinal);
+        (await swarm.RunAsync("campaign", "run", "c.cs")).AssertSuccess();
     }
 
     private async Task CheckOnWorkerAsync(params string[] flags)

@@ -55,6 +55,12 @@ public sealed record FabricOptions
     public bool CopyInputs { get; init; }
 
     /// <summary>
+    /// Whether a write-protected input above 1 GiB that cannot be mounted is linked even if the agent's user owns it.
+    /// Default false. That saves a copy, but a script that runs <c>chmod</c> on the link can change the original.
+    /// </summary>
+    public bool LinkOwnInputs { get; init; }
+
+    /// <summary>
     /// The maximum number of concurrent downloads and, separately, of concurrent uploads to external locations. Default
     /// 4 each. More use high-latency links better but leave each transfer less bandwidth.
     /// </summary>

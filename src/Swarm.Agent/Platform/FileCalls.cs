@@ -148,6 +148,15 @@ internal static class FileCalls
     /// <summary>Whether this process may write to a file.</summary>
     internal static bool MayWrite(string path) => Libc.Access(path, WriteAccess) == 0;
 
+    /// <summary>Whether a path is on a read-only mount, where not even its owner can change it.</summary>
+    internal static bool IsOnReadOnlyMount(string path)
+    {
+        // The place of f_flags, and ST_RDONLY; see statfs(2).
+        const int Flags = 10, ReadOnly = 1;
+        long[] status = new long[StatusSizeBytes / sizeof(long)];
+        return Libc.FileSystemOf(path, status) == 0 && (status[Flags] & ReadOnly) != 0;
+    }
+
     /// <summary>Whether this process may read a file.</summary>
     internal static bool MayRead(string path) => Libc.Access(path, ReadAccess) == 0;
 

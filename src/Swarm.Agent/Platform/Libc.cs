@@ -99,6 +99,9 @@ internal static class Libc
     [DllImport("libc", EntryPoint = "fstatfs", SetLastError = true)]
     internal static extern int FileSystemOf(int descriptor, [Out] long[] statfs);
 
+    [DllImport("libc", EntryPoint = "statfs")]
+    internal static extern int FileSystemOf([MarshalAs(UnmanagedType.LPUTF8Str)] string path, [Out] long[] statfs);
+
     [DllImport("libc", EntryPoint = "syncfs", SetLastError = true)]
     internal static extern int SyncFileSystem(int descriptor);
 

@@ -87,16 +87,19 @@ public sealed class ReadOnlyInputTests : IAsyncLifetime
         Assert.Equal("original\n", alpha.Read("raw/m.txt"));
     }
 
-    [Fact]
-    public async Task Without_a_mount_an_original_is_linked_if_its_mode_protects_it()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Without_a_mount_a_protected_original_of_the_agents_user_is_linked_only_on_request(bool isAsked)
     {
         _net.SharesLargeInputs = true;
-        TestSite alpha = WithData(_net.Add("alpha", new ExecutionOptions { Sandbox = SandboxUse.Never }));
+        TestSite alpha = WithData(_net.Add(
+            "alpha", new() { Sandbox = SandboxUse.Never }, new() { Root = "unused", LinkOwnInputs = isAsked }));
         FileCalls.SetMode($"{alpha.Root}/raw/m.txt", FileStat.ReadOnly);
 
         ulong seen = await InodeSeenAsync(alpha, Reader("cat m.txt ref/genome.fa > seen; ls -iL m.txt > inode"));
 
-        Assert.Equal(!FileSharing.IgnoresModes, seen == InodeOf($"{alpha.Root}/raw/m.txt"));
+        Assert.Equal(isAsked && !FileSharing.IgnoresModes, seen == InodeOf($"{alpha.Root}/raw/m.txt"));
     }
 
     [Fact]

@@ -107,7 +107,7 @@ internal sealed class InputPlacer(
             throw new SwarmException(
                 full.Code,
                 $"its input '{Printable.Of(file.Target)}' needs a copy of {file.SizeBytes} bytes"
-                + $"{(item.Input.IsReadOnly ? "" : ", which .ReadOnly() can avoid")}, and {full.Message}",
+                + $"{AlternativeTo(item)}, and {full.Message}",
                 full);
         }
 
@@ -116,6 +116,10 @@ internal sealed class InputPlacer(
             && FileCalls.Stat(source, follow: false)?.Permissions == mode
                 ? store.Shared.TryLend(source, content) : null;
     }
+
+    private string AlternativeTo(Item copied) => !copied.Input.IsReadOnly ? ", which .ReadOnly() can avoid"
+        : !store.LinksOwnInputs && _rules.IsLinkable(plans.First(files => files.Contains(copied.File)))
+            ? ", which another owner of the file or the agent's fabric.linkOwnInputs can avoid" : "";
 
     // Files without a known order form one group of one rank, so none looks older than another.
     private List<OrderedFile> Ordered(Func<PlannedFile, string?> pathOf)

@@ -49,6 +49,11 @@ internal sealed class PlacementRules(
         ];
     }
 
+    /// <summary>Whether the files of an input are huge, write-protected, and within the reach of a link.</summary>
+    internal bool IsLinkable(IReadOnlyList<PlannedFile> files) => sharing.MayLink
+        && files.Sum(file => file.SizeBytes) > HugeFactor * store.CheapCopyBytes
+        && files.All(file => file.IsDirectory || (file.LocalPath is { } path && !FileCalls.MayWrite(path)));
+
     private bool IsWritable(ActivityInput input, PlannedFile file) => IsAlwaysCopied(input, file)
         || (!IsMarked(input) && (_unlocks || file.SizeBytes <= (_maxCheapBytes ??= FindMaxCheapBytes())));
 
@@ -98,16 +103,13 @@ internal sealed class PlacementRules(
             return InputForm.WholeMount;
         }
 
-        // Its owner can unlock a file through a link. That needs the author's mark, or a disk too small for a copy.
-        long bytes = rest.Sum(file => file.SizeBytes);
-        return isLocal && sharing.MayLink && bytes > HugeFactor * store.CheapCopyBytes
-            && files.All(file => file.IsDirectory || !FileCalls.MayWrite(file.LocalPath!))
-            && (IsMarked(input) || !rest.Any(IsOwn) || bytes > DiskFailure.FreeBytes(store.Folders.Root) / 2)
-                ? InputForm.SymbolicLink : null;
+        return IsLinkable(files) && (store.LinksOwnInputs || !rest.Any(MayUnlock)) ? InputForm.SymbolicLink : null;
     }
 
-    private bool IsOwn(PlannedFile file) =>
-        FileCalls.OwnerOf(file.LocalPath!)?.User == FileCalls.OwnerOf(store.Folders.Own)?.User;
+    // 'cp -r' copies a link, and 'chmod' follows it, so a script can unlock an original without meaning to.
+    private bool MayUnlock(PlannedFile file) =>
+        FileCalls.OwnerOf(file.LocalPath!)?.User == FileCalls.OwnerOf(store.Folders.Own)?.User
+        && !FileCalls.IsOnReadOnlyMount(file.LocalPath!);
 
     private bool IsWrittenTo(string top) => RefPath.IsWithin(workspace.OutputDir, top)
         || workspace.Outputs.Select(place => place.WorkPath)

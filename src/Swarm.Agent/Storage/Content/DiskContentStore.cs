@@ -40,10 +40,14 @@ internal sealed class DiskContentStore : IContentStore
         WriteOrder = new WriteOrder(_sharing, _blobs.Verified);
         Shared = new SharedCopies(Folders, _blobs, _budget, _sharing, time);
         CopiesInputs = FileSharing.IgnoresModes || options.CopyInputs;
+        LinksOwnInputs = options.LinkOwnInputs;
     }
 
     /// <summary>Whether programs share a file only below a read-only mount.</summary>
     internal bool CopiesInputs { get; init; }
+
+    /// <summary>Whether a link may lead to an original that its readers could unlock.</summary>
+    internal bool LinksOwnInputs { get; }
 
     /// <summary>How much of an attempt's inputs is cheap enough to copy for it alone.</summary>
     internal long CheapCopyBytes { get; init; } = 64L << 20;
