@@ -11,6 +11,7 @@ internal static class SecretPrompt
         if (terminal.CanAsk)
         {
             TextPrompt<string> question = new TextPrompt<string>(Markup.Escape(prompt)).Secret().AllowEmpty();
+            await using var newLine = cancellationToken.Register(() => terminal.WriteMessage(""));
             return (await question.ShowAsync(terminal.Console, cancellationToken)).Trim();
         }
 
@@ -19,6 +20,7 @@ internal static class SecretPrompt
             terminal.WriteMessage(prompt);
         }
 
-        return await terminal.ReadLineAsync(cancellationToken);
+        // An editor may have saved it with a byte order mark.
+        return (await terminal.ReadLineAsync(cancellationToken)).TrimStart('\uFEFF');
     }
 }

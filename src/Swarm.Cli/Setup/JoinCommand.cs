@@ -43,7 +43,7 @@ internal static class JoinCommand
     internal static async Task<int> RunAsync(
         Options options, CommandContext context, CancellationToken cancellationToken)
     {
-        string text = await SecretPrompt.ReadAsync(context.Terminal, "Invitation:", cancellationToken);
+        string text = await ReadInvitationAsync(context.Terminal, cancellationToken);
         if (!HostEnrolment.IsInvitation(text) || HostEnrolment.Read(text) is not { Name: { } name } invitation)
         {
             throw new FormatException(
@@ -82,6 +82,19 @@ internal static class JoinCommand
         bool? hasPassed = await JoinCheck.RunAsync(client, enrolled.Check, context, cancellationToken);
         context.Output.Write(setup.Describe(isTrusted).Field("checked", "checked", Cell.Of(hasPassed == true)));
         return hasPassed == false ? ExitCode.Failed : ExitCode.Done;
+    }
+
+    internal static async Task<string> ReadInvitationAsync(Terminal terminal, CancellationToken cancellationToken)
+    {
+        const int MaxLength = 1024;
+        string text = await SecretPrompt.ReadAsync(terminal, "Invitation:", cancellationToken);
+        while (text.Length < MaxLength && HostEnrolment.IsPartialInvitation(text)
+            && await SecretPrompt.ReadAsync(terminal, "Its next line:", cancellationToken) is { Length: > 0 } next)
+        {
+            text += next;
+        }
+
+        return text;
     }
 
     private static async Task<int> JoinUserAsync(

@@ -26,7 +26,7 @@ public sealed class AuthorityRecoveryTests : IDisposable
 
         Assert.Equal("ann", Restore(typed, "", "{}", saved, ListOf(_swarm.Ca)));
         Revoke(Copy, "late");
-        Restore(key, saved);
+        Restore($"recovery key  {key}", saved);
 
         Assert.True(_swarm.Trust.TryAdopt(ListOf(Copy)));
         Assert.Equal(["early", "late"], RevokedIn(Copy));

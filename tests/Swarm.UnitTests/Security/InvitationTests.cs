@@ -3,6 +3,8 @@ using Swarm.Agent.Security.Administration;
 using Swarm.Agent.Security.Ca;
 using Swarm.Agent.Security.Certificates;
 using Swarm.Agent.Security.Identity;
+using Swarm.Cli.Output;
+using Swarm.Cli.Setup;
 using Swarm.Model;
 using Xunit;
 
@@ -48,6 +50,19 @@ public sealed class InvitationTests : IDisposable
         await Assert.ThrowsAsync<SwarmException>(() => JoinAsync(invitation, "new"));
         await store.DeleteExpiredParcelsAsync(CancellationToken.None);
         Assert.Empty(await File.ReadAllTextAsync(Path.Combine(_first.Folder.Folder, "tokens.jsonl")));
+    }
+
+    [Fact]
+    public async Task Its_wrapped_lines_are_joined_and_any_truncation_is_noticed()
+    {
+        string text = (await InviteAsync(PrincipalKind.Agent)).Text;
+        Terminal terminal = new(TextWriter.Null, TextWriter.Null, false, false)
+        {
+            Input = new StringReader($"\uFEFF{text[..40]}\r\n  {text[40..80]}\n{text[80..]}\nnext command\n"),
+        };
+
+        Assert.Equal(text, await JoinCommand.ReadInvitationAsync(terminal, CancellationToken.None));
+        Assert.All(Enumerable.Range(1, 20), cut => Assert.Throws<FormatException>(() => Invitation.Read(text[..^cut])));
     }
 
     [Fact]

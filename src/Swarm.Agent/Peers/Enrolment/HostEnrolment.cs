@@ -37,6 +37,9 @@ public static class HostEnrolment
     /// <exception cref="FormatException">It is one, but malformed or truncated.</exception>
     public static bool IsInvitation(string text) => Invitation.Read(text) is not null;
 
+    /// <summary>Whether a text may be the first lines of an invitation that a terminal or a mail has wrapped.</summary>
+    public static bool IsPartialInvitation(string text) => Invitation.IsPartial(text);
+
     /// <summary>Whether an agent has a certificate.</summary>
     public static bool IsEnrolled(string stateFolder) => IdentityFolder.OfAgent(stateFolder).Exists;
 

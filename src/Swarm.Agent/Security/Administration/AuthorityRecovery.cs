@@ -97,10 +97,10 @@ public static class AuthorityRecovery
         return key;
     }
 
-    // It may have been typed from paper.
+    // It may have been typed from paper, or copied with its label.
     private static byte[] Parse(string recoveryKey)
     {
-        string digits = string.Concat(recoveryKey.Replace(Prefix, "", StringComparison.OrdinalIgnoreCase)
+        string digits = string.Concat(recoveryKey.ToUpperInvariant().Split(Prefix.ToUpperInvariant())[^1]
             .Where(c => c != '-' && !char.IsWhiteSpace(c)));
         return digits.Length == 2 * KeyBytes && digits.All(char.IsAsciiHexDigit) ? Convert.FromHexString(digits)
             : throw new FormatException(
