@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Swarm.Agent.Peers.Enrolment;
 using Swarm.Agent.Security.Administration;
 using Swarm.Agent.Security.Certificates;
 using Swarm.Cli.Output;
@@ -58,6 +59,14 @@ internal static class RevokeCommand
         SwarmTrust? swarm = await TrustListPublisher.CatchUpAsync(folder, context, cancellationToken);
         Dictionary<string, string>? spared = options.KeepEnrolled ? FindSpared(options, swarm) : null;
         Authority.Revoke(folder, kind, options.NameOrSerial, options.Why, context.Time, spared);
+        if (!options.IsUser && spared is null
+            && await MayMeanUserAsync(options.NameOrSerial, folder, swarm is not null, context, cancellationToken))
+        {
+            Authority.Revoke(folder, PrincipalKind.User, options.NameOrSerial, options.Why, context.Time);
+            context.Terminal.Warn(
+                [$"no agent '{options.NameOrSerial}' is known, so any user of that name is revoked too"]);
+        }
+
         string[] told = await TrustListPublisher.PublishAsync(folder, swarm is not null, context, cancellationToken);
         Report report = new Report()
             .Field("revoked", "revoked", options.NameOrSerial)
@@ -66,6 +75,31 @@ internal static class RevokeCommand
         context.Output.Write(spared is null ? report
             : report.Field("kept", "still trusted", Cell.Of([.. spared.Keys.Order(StringComparer.Ordinal)])));
         return ExitCode.Done;
+    }
+
+    // A forgotten --user must not leave a user's access behind a report of success. A restored CA knows no users.
+    private static async Task<bool> MayMeanUserAsync(
+        string name, string folder, bool isReachable, CommandContext context, CancellationToken cancellationToken)
+    {
+        PrincipalKind[] issued = [.. EnrolmentAdmin.OfAuthority(folder, context.Time).Certificates
+            .Where(one => one.Name == name).Select(one => one.Kind)];
+        if (!AgentId.TryParse(name, out _) || issued.Any(kind => kind != PrincipalKind.User)
+            || HostEnrolment.IsEnrolled(context.StateOf(name))
+            || HostEnrolment.UserIn(context.Locator.UserFolder) == name)
+        {
+            return false;
+        }
+
+        try
+        {
+            using SwarmClient? client = isReachable ? context.Silent.Connect() : null;
+            return client is null ? issued.Length > 0
+                : (await client.AgentsAsync(all: true, cancellationToken)).Agents.All(one => one.Agent != name);
+        }
+        catch (SwarmException)
+        {
+            return issued.Length > 0;
+        }
     }
 
     private static Dictionary<string, string> FindSpared(Options options, SwarmTrust? swarm) =>

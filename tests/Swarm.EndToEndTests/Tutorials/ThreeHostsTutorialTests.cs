@@ -53,6 +53,8 @@ public sealed class ThreeHostsTutorialTests(ITestOutputHelper output)
             read -r url <&"${COPROC[0]}"
             curl --silent --fail --location --cookie-jar jar "$url" | grep -o spare
             """));
+        await RunAsync("hpc", "swarm ca revoke ann");
+        Assert.Contains("revoked", (await hosts.RunAsync("laptop", "swarm campaign list")).Error);
     }
 
     private static string Read(string path) => File.ReadAllText(Path.Combine(SwarmBinary.Repository, path));
