@@ -73,13 +73,12 @@ internal sealed class CommandBinder(Terminal terminal, Func<string, string?> var
 
                 async Task<int> RunAtSwarmAsync()
                 {
-                    int code = await run(options, context, cancellationToken);
                     if (_local.TryGetValue(command, out var known) && known.Use != LocalUse.Manage)
                     {
                         await MemberMemory.KeepCurrentAsync(context, cancellationToken);
                     }
 
-                    return code;
+                    return await run(options, context, cancellationToken);
                 }
             }
             catch (Exception failure) when (variable("SWARM_DEBUG") != "1")

@@ -10,6 +10,7 @@ namespace Swarm.Cli;
 internal static class MemberMemory
 {
     private const int MaxMembers = 8;
+    private const int SafeMembers = 3;
 
     private static readonly TimeSpan s_maxAge = TimeSpan.FromMinutes(1);
 
@@ -32,13 +33,16 @@ internal static class MemberMemory
         await SaveAsync(addresses.Where(address => HostPort.Read(address) is not null), context.Locator);
     }
 
-    /// <summary>Refreshes an old list that a command has just used.</summary>
+    /// <summary>Refreshes the list before a command, if it is old or short, or lacks the member named.</summary>
     internal static async Task KeepCurrentAsync(CommandContext context, CancellationToken cancellationToken)
     {
         try
         {
             if (context.UsesMembers
-                && context.Time.GetUtcNow() - File.GetLastWriteTimeUtc(context.Locator.MembersFile) > s_maxAge)
+                ? context.Time.GetUtcNow() - File.GetLastWriteTimeUtc(context.Locator.MembersFile) > s_maxAge
+                    || context.Locator.Members().Count < SafeMembers
+                : context.Agent is { } named && HostPort.Read(named) is not null
+                    && context.Locator.Members() is [_, ..] known && known.All(member => member.Text != named))
             {
                 using SwarmClient client = context.Connect();
                 await RefreshAsync(client, context, cancellationToken);
@@ -47,7 +51,7 @@ internal static class MemberMemory
         catch (Exception failure) when (
             failure is SwarmException or IOException or UnauthorizedAccessException or OperationCanceledException)
         {
-            // The command has done its work, and the next one tries again.
+            // The command reports what prevents its work, and the next one tries again.
         }
     }
 }

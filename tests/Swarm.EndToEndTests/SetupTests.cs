@@ -18,6 +18,8 @@ public sealed class SetupTests
             "init", "--name", "first", "--port", "0", "--set", "listen=127.0.0.1", "--accept-data-loss",
             "--state", "elsewhere"));
         (await first.RunAsync("invite", "first")).AssertRefused(ExitCode.Usage, "another name");
+        await using TestHome laptop = new();
+        Done(await laptop.RunWithInputAsync(Done(await first.RunAsync("invite", "ann", "--user")).Output, "join"));
         string invitation = Done(await first.RunAsync("invite", "edge")).Output;
 
         (await second.RunWithInputAsync(invitation, "join", "--set", $"fabric.root={second.Folder}"))
@@ -30,6 +32,10 @@ public sealed class SetupTests
         Assert.False(File.Exists($"{second.StateOf("edge")}/identity/issuer.pem"));
         Assert.Contains("already used", again.Error);
         (await second.RunAsync("invite", "other")).AssertRefused(ExitCode.NotAllowed, "operator");
+
+        Done(await laptop.RunAsync("campaign", "list"));
+        Assert.Contains(
+            joined.Json.GetProperty("endpoint").GetString(), File.ReadAllLines(laptop.File("data/swarm/user/members")));
 
         Done(await second.RunAsync("agent", "stop"));
         (await second.RunAsync("init")).AssertRefused(ExitCode.HostUnfit, "belongs to a swarm");

@@ -53,6 +53,10 @@ public sealed class ThreeHostsTutorialTests(ITestOutputHelper output)
             read -r url <&"${COPROC[0]}"
             curl --silent --fail --location --cookie-jar jar "$url" | grep -o spare
             """));
+        await RunAsync("laptop", """
+            known=.local/share/swarm/user/members; member=$(swarm agent list | grep ^spare | grep -o '[0-9.]*:7411')
+            echo 127.0.0.1:1 > $known; swarm campaign list --agent $member; swarm campaign list
+            """);
         await RunAsync("hpc", "swarm ca revoke ann");
         Assert.Contains("revoked", (await hosts.RunAsync("laptop", "swarm campaign list")).Error);
     }
