@@ -141,9 +141,8 @@ finish unit
 
 start_tests end-to-end 0 EndToEndTests $((cores + 4)) scripts/as-user.sh scripts/with-compiler.sh
 start_tests integration 0 IntegrationTests $((cores + 2)) "${frugal[@]}"
-finish integration
 start_tests root 0 EndToEndTests 1 "${frugal[@]}"
-finish root
+finish integration root
 start_tests browser 0 BrowserTests 1 "${frugal[@]}" scripts/as-user.sh
 finish "${parts[@]}"
 
