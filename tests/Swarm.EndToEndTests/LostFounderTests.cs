@@ -34,9 +34,10 @@ public sealed class LostFounderTests(TestPrograms programs) : IClassFixture<Test
         (await hpc.RunAsync("agent", "evict", "first")).AssertRefused(77, "swarm ca restore");
         await RunAsync(hpc, "ca restore", key);
         await RunAsync(hpc, "agent evict first");
+        Assert.Contains("'swarm ca revoke first --keep-enrolled'", (await hpc.RunAsync("status")).Output);
         await RunAsync(hpc, "ca revoke first --keep-enrolled");
         await RunAsync(edge, "agent restart");
-        await RunAsync(hpc, "status");
+        Assert.DoesNotContain("revoke", (await RunAsync(hpc, "status")).Output);
     }
 
     [RequiresTool(RequiresToolAttribute.ReplicatingNats)]

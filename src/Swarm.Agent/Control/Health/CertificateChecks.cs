@@ -74,6 +74,19 @@ internal static class CertificateChecks
             "run 'swarm ca save' on that host").AsNote(),
     };
 
+    /// <summary>Checks that the evicted among the log's former hosts can no longer enrol anybody.</summary>
+    internal static IEnumerable<HealthFinding> OfFormerHosts(
+        TrustBundle trust, Protocol.V1.ReplicaSet set, IEnumerable<Protocol.V1.AgentEntry> agents) =>
+        from name in set.Former.Union(set.Retired.Select(server => server.Agent))
+        where !trust.IsThrowaway && !trust.HasRevoked(name)
+            && agents.Any(agent => agent.Agent == name && agent.State == "evicted")
+        select Problem(
+            Certificate,
+            name,
+            $"{name} has held the log and is evicted, but its keys are still valid",
+            $"run 'swarm ca revoke {name} --keep-enrolled'; if it had the CA and its disk may be in other hands, also "
+                + "see 'swarm ca rotate --help'").AsNote();
+
     /// <summary>Tells a caller without a certificate how the owner gets the rights that repairs need.</summary>
     internal static HealthFinding OfMissingOperator(TrustBundle trust) => Problem(
         Certificate,

@@ -101,6 +101,7 @@ internal sealed class SwarmHealth(
             .. LinkChecks.Of(network, LivenessOf(seen), unrouted),
             .. CertificateChecks.OfAuthority(identity.Credentials.Trust.Bundle, time.GetUtcNow()),
             CertificateChecks.OfCopies(identity.Credentials.Trust.Bundle, seen.Members),
+            .. CertificateChecks.OfFormerHosts(identity.Credentials.Trust.Bundle, log.Replicas, seen.Agents),
             .. seen.Triggers.Select(one => StateChecks.Of(
                 one.Trigger, users.GetVerificationError(one.Trigger) ?? one.Obstacle, time.GetUtcNow())),
             .. (await sites.ListAsync(cancellationToken)).Sites.Select(StateChecks.Of),
