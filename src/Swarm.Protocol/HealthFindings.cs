@@ -125,9 +125,10 @@ internal static class HealthFindings
     private static string GetOutageRemedy(PoolStatusReply log) => log.Replicas switch
     {
         { Replicas: { Count: > 0 } replicas } =>
-            $"start a majority of {string.Join(", ", replicas.Select(one => one.Agent))}; if those are gone for good, "
-            + "keep them switched off and run 'swarm pool recover --name NAME --force' on the host of one that is "
-            + "left, which loses the entries that its copy lacks",
+            "allow half a minute for the election of a leader, or "
+            + $"start a majority of {string.Join(", ", replicas.Select(one => one.Agent))}; if those are gone for good,"
+            + " keep them switched off and run 'swarm pool recover --name NAME --force' on the host of one that is "
+            + "left, which loses the entries that its copy lacks; if none is, see 'swarm pool restore --help'",
         { Plan: { Host.Agent: var host, Standby.Agent: var standby } } =>
             $"start {host}; if it is gone for good, run 'swarm pool recover --name {standby} --force' on the host of "
             + $"{standby}, which continues from its backup and loses what was logged since",
@@ -136,6 +137,6 @@ internal static class HealthFindings
     };
 
     private static string GetReplaceRemedy(ReplicaSet set, string name) =>
-        (set.Planner.Length == 0 ? "" : "add a host with 'swarm invite NEW --trusted' and ")
-        + $"run 'swarm pool replace {name} NEW'";
+        $"run 'swarm pool replace {name} NEW'"
+        + (set.Planner.Length == 0 ? "" : " with another member, or one that 'swarm invite NEW --trusted' adds");
 }

@@ -24,8 +24,8 @@ internal sealed class ControlAuthenticator(CallerAuthenticator check, UserAuthen
             ? null
             : new Status(
                 StatusCode.PermissionDenied,
-                $"{refusal}: remote commands need a user certificate ('swarm ca token --user', then 'swarm ca "
-                + "join'); without one run this on the agent's own host, or forward its socket with 'ssh -L'");
+                $"{refusal}: remote commands need a user certificate ('swarm invite NAME --user', or 'swarm ca token "
+                + "--user'); without one run this on the agent's own host, or forward its socket with 'ssh -L'");
 
     /// <summary>
     /// Identifies the caller. It is anonymous without a proof, and has a verification error with an invalid one.

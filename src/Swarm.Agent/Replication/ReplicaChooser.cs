@@ -50,6 +50,6 @@ internal sealed class ReplicaChooser(TimeProvider time)
                 from one in agents
                 from other in agents
                 where one.Reply.Indirect.Contains(other.Name)
-                select $"{one.Name} and {other.Name} cannot dial each other: open their ports")
+                select $"{one.Name} and {other.Name} cannot dial each other: open their ports, or add a host")
             .FirstOrDefault();
 }

@@ -12,6 +12,7 @@ namespace Swarm.Cli.Agent;
 internal sealed class DetachedAgent(ResolvedAgentConfig config, CommandContext context)
 {
     private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan s_silence = TimeSpan.FromSeconds(20);
 
     /// <summary>The time allowed for the agent to become ready, unless it is starved of CPU.</summary>
     internal TimeSpan ReadyTimeout { get; init; } = TimeSpan.FromSeconds(60);
@@ -81,6 +82,12 @@ internal sealed class DetachedAgent(ResolvedAgentConfig config, CommandContext c
     private async Task<AgentStatus?> ReadyAsync(int processId, Func<bool> isAlive, CancellationToken cancellationToken)
     {
         using LoadAwareTimeout timeout = new(ReadyTimeout, context.Time, processId);
+        using ITimer notice = context.Time.CreateTimer(
+            _ => context.Terminal.WriteMessage(
+                $"Agent '{config.Name}' is still starting. If other hosts are down, start them now: it may need them."),
+            null,
+            s_silence,
+            Timeout.InfiniteTimeSpan);
         while (isAlive() && !timeout.Token.IsCancellationRequested)
         {
             if (await StatusAsync(processId, cancellationToken) is { State: "ready" } status)

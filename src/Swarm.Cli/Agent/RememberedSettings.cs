@@ -43,8 +43,10 @@ internal static class RememberedSettings
         settings.SourceOf("Listen") > SettingSource.Remembered || settings.SourceOf("Port") > SettingSource.Remembered;
 
     internal static IEnumerable<string> NotesOn(AgentSettings settings) =>
-        settings.SourceOf("Advertise") == SettingSource.Remembered && IsMoved(settings)
-            ? [$"Peers are told the remembered address {settings.Get("Advertise")}. Set 'advertise' to change it."]
+        settings.SourceOf("Advertise") == SettingSource.Remembered && settings.Get("Advertise") is { } told
+        && (IsMoved(settings) || Setup.OwnAddress.IsForeign(told))
+            ? [$"Peers are told the remembered address {told}. If it does not lead to this host, change 'advertise' "
+                + $"({settings.Effective.First(one => one.Key == "Advertise").Place})."]
             : [];
 
     /// <exception cref="HostConfigurationException">The settings would not do for every start.</exception>

@@ -36,6 +36,7 @@ internal static class JoinCheck
         try
         {
             string id = await client.Invitations.SubmitAsync(signed, cancellationToken);
+            context.Terminal.WriteMessage("Testing this host with a small campaign, which may wait for a free core.");
             long began = context.Time.GetTimestamp();
             CampaignSummary summary;
             while (!(summary = await client.SummaryOfAsync(id, cancellationToken)).State.IsFinal()

@@ -11,6 +11,12 @@ internal static class OwnAddress
     /// <summary>The source address of the route to a member, or else the address of the main interface.</summary>
     internal static IPAddress Find(HostPort? member) => (member is { } known ? Towards(known) : null) ?? OfInterfaces();
 
+    /// <summary>Whether an endpoint has an IP address that this host lacks, as after a new DHCP lease.</summary>
+    internal static bool IsForeign(string endpoint) => HostPort.Read(endpoint) is { } known
+        && HostPort.ReadAddress(known.Host) is { } address && !IPAddress.IsLoopback(address)
+        && !NetworkInterface.GetAllNetworkInterfaces()
+            .Any(device => device.GetIPProperties().UnicastAddresses.Any(one => one.Address.Equals(address)));
+
     private static IPAddress? Towards(HostPort member)
     {
         try

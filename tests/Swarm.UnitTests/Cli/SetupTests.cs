@@ -29,6 +29,7 @@ public sealed class SetupTests : IDisposable
             Resolve().Settings.Effective.Select(one => (one.Key, one.Value)));
         Assert.Equal(["other"], AgentHost.OptionsOf(Resolve("tags=other").Settings.Configuration).Tags);
         Assert.Single(RememberedSettings.NotesOn(Resolve("port=7500").Settings));
+        Assert.Contains("settings.yaml", Assert.Single(RememberedSettings.NotesOn(Resolve().Settings)));
     }
 
     [Fact]

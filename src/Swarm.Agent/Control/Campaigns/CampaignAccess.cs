@@ -8,6 +8,9 @@ namespace Swarm.Agent.Control.Campaigns;
 /// <summary>Access checks for campaigns and uploads. Only a campaign's owner and operators have full access.</summary>
 internal static class CampaignAccess
 {
+    internal const string Unsigned = "it is not signed: get a certificate with 'swarm invite NAME --user' or 'swarm ca "
+        + "user'; an owner whose host is lost runs 'swarm ca restore'";
+
     /// <summary>Whether the caller has the owner's access to a campaign.</summary>
     internal static bool Has(CampaignOwner caller, CampaignQueries campaign) =>
         CampaignPermissions.GetRefusalReason(caller, campaign.Owner, "") is null;
@@ -40,7 +43,7 @@ internal static class CampaignAccess
             throw new SwarmException(
                 ErrorCode.NotAllowed,
                 "the upload is refused: "
-                + $"{caller.VerificationError ?? "it is not signed: get a certificate with 'swarm ca user'"}");
+                + (caller.VerificationError ?? Unsigned));
         }
 
         return caller.IsInGroup(CampaignOwner.Operators) ? long.MaxValue

@@ -169,7 +169,7 @@ internal sealed class SubmissionHandler(
             ? users.Authenticate(OwnerCodec.Read(proof), campaign)
             : CampaignOwner.Anonymous with
             {
-                VerificationError = "it is not signed: get a certificate with 'swarm ca user', and submit with that",
+                VerificationError = CampaignAccess.Unsigned,
             };
         return owner.VerificationError is null ? owner
             : users.IsLocal && caller == CampaignOwner.Local ? users.Sign(campaign)

@@ -177,7 +177,8 @@ public static class HostEnrolment
             throw new SwarmException(
                 ErrorCode.PeerRefused,
                 $"'{folder.Folder}' belongs to the swarm {Printable.Of(present.Title, 60)}, but the token is for "
-                + "another swarm or a new authority: name another --state folder, or remove this one");
+                + "another swarm or a new authority: move that folder away, or keep both apart with --state for an "
+                + "agent, and with XDG_DATA_HOME for a user");
         }
     }
 }

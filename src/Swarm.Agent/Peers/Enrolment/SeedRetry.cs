@@ -66,6 +66,11 @@ internal static class SeedRetry
             {
                 throw new SwarmException(down.Code, notReady.Message, down);
             }
+            catch (SwarmException down) when (down.Code == ErrorCode.PeerUnreachable && i > 0)
+            {
+                throw new SwarmException(
+                    down.Code, $"{down.Message}; or start one of {string.Join(", ", seeds.Take(Math.Min(i, 5)))}", down);
+            }
         }
     }
 }

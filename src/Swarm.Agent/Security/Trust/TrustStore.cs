@@ -120,7 +120,7 @@ internal sealed class TrustStore
                 revoked => revoked.Covers(one) && !(revoked.At > asOf) && !revoked.Spares(verdict)) is { } found)
             {
                 return $"the certificate of {one.Who} was revoked at {found.At:u} ({Printable.Of(found.Why, 100)}): "
-                    + "ask the swarm's operator for a new token";
+                    + "ask the swarm's operator for a new token or invitation";
             }
         }
 
