@@ -5,11 +5,19 @@
 #   docker run -v swarm-state:/var/lib/swarm -v ./agents:/etc/swarm:ro localhost/swarm-agent \
 #     agent start --config /etc/swarm/hpc.yaml
 
+# It fetches the glibc 2.28 that the native program is linked against.
+FROM docker.io/mambaorg/micromamba:2.3.2 AS micromamba
+
 FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
+# hadolint ignore=DL3008
+RUN apt-get update && apt-get install -y --no-install-recommends gcc libc6-dev && rm -rf /var/lib/apt/lists/*
+COPY --from=micromamba /bin/micromamba /usr/local/bin/
 WORKDIR /source
 COPY . .
-ARG COMPOSITE_IMAGE=true
-RUN dotnet publish src/Swarm.Cli -c Release -o /app
+# Accepted for older build commands; it has no effect.
+ARG COMPOSITE_IMAGE
+ARG NATIVE_AGENT=true
+RUN scripts/publish.sh /app --portable
 
 # Swarm has its own runtime; this one is for the function plugin and other activities.
 # .NET 10 has no image on Debian; its files run there as they are.

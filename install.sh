@@ -5,7 +5,7 @@
 #   ./install.sh [--prefix DIR] --uninstall   removes both; state and results stay
 #
 # It needs the .NET SDK 10. With root it installs missing Debian packages; nats-server needs no root.
-# With COMPOSITE_IMAGE=true the build is minutes longer, and agents and commands start faster.
+# Without gcc or clang, or with NATIVE_AGENT=false, the build is shorter, and agents and commands start more slowly.
 # Exit codes: 0 done · 1 the build or the installation failed · 2 bad usage, or the SDK is missing.
 set -euo pipefail
 source=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
@@ -75,12 +75,15 @@ fi
 build=$(mktemp -d "$lib/build-$(date -u +%Y%m%d-%H%M%S)-XXXX")
 log=$(mktemp)
 trap '[ "$(readlink "$lib/current")" = "${build##*/}" ] || rm -rf "$build"; rm -f "$log"' EXIT
-echo "Building Swarm; this takes a few minutes." >&2
+echo "Building Swarm; this takes several minutes." >&2
 # MSBuild gives ',' and ';' in a path a meaning, so it publishes below the clone.
 published=artifacts/install
 rm -rf "$published"
-scripts/publish.sh "$published" >"$log" 2>&1 9<&- \
-  || { tail -n 20 "$log" >&2; die 1 "the build failed; an earlier installation is unchanged"; }
+scripts/publish.sh "$published" --native >"$log" 2>&1 9<&- || case $? in
+  3) echo "Installing without the native program, so agents and commands start more slowly." >&2 ;;
+  *) tail -n 20 "$log" >&2; die 1 "the build failed; an earlier installation is unchanged" ;;
+esac
+sed -En 's/^(publish|build-native)\.sh:/install.sh:/p' "$log" >&2
 cp -R "$published/." LICENSE "$build"
 
 # nats_version PROGRAM: its version, or 0 if it does not run on this host.

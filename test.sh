@@ -123,8 +123,6 @@ start_tests unit 0 UnitTests "$cores" "${frugal[@]}"
 if has end-to-end root browser; then
   # The tests drive the published command. The demo and the packages copy it.
   if [ -e "$results/native" ]; then
-    # Without micromamba there is no old glibc to link against.
-    command -v micromamba >/dev/null || export WORKER_SYSROOT=${WORKER_SYSROOT:-/}
     build publish scripts/publish.sh artifacts/swarm --native
   else
     build publish scripts/publish.sh artifacts/swarm

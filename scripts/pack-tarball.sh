@@ -4,6 +4,7 @@
 #   scripts/pack-tarball.sh [--runtime RID] [--without-nats] [FOLDER]
 #
 # RID is linux-x64 or linux-arm64; by default that of this machine. FOLDER is artifacts/package by default.
+# The programs are native if RID is this machine's, and scripts/build-native.sh has what it needs.
 # nats-server is the static release (NATS_ARCHIVE names a copy), or else Debian 13's, which needs glibc 2.34.
 # Exit codes: 0 done · 1 the build or the download failed · 2 bad usage, or the SDK is missing.
 set -euo pipefail
@@ -19,7 +20,7 @@ while [ $# -gt 0 ]; do
   case $1 in
     --runtime) runtime=${2:-}; shift $(($# > 1)) ;;
     --without-nats) nats=no ;;
-    -h | --help) sed -n '2,8s/^# \{0,1\}//p' "${BASH_SOURCE[0]}"; exit 0 ;;
+    -h | --help) sed -n '2,9s/^# \{0,1\}//p' "${BASH_SOURCE[0]}"; exit 0 ;;
     -*) die 2 "unknown option '$1'; see --help" ;;
     *) [ -z "$folder" ] || die 2 "name one folder, not '$folder' and '$1'"; folder=$1 ;;
   esac
@@ -28,7 +29,7 @@ done
 [[ $runtime == linux-x64 || $runtime == linux-arm64 ]] || die 2 "--runtime is linux-x64 or linux-arm64, not '$runtime'"
 folder=$(realpath -m -- "${folder:-$root/artifacts/package}")
 
-export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 COMPOSITE_IMAGE=${COMPOSITE_IMAGE:-true}
+export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 cd "$root"
 dotnet --version >/dev/null 2>&1 || die 2 "the .NET SDK 10 is missing; install it and put 'dotnet' on PATH"
 mkdir -p "$folder" artifacts || die 1 "$folder cannot be created; name another folder"
@@ -58,11 +59,11 @@ if [ $nats = yes ]; then
   touch "$lib/nats-server.fallback"
 fi
 
-# Without -r, the build of install.sh is reused.
-target=()
+target=(--portable)
 [ "$runtime" = "$native" ] || target=(-r "$runtime")
-scripts/publish.sh "$lib" "${target[@]}" >"$stage/build.log" 2>&1 \
-  || { tail -n 20 "$stage/build.log" >&2; die 1 "the build failed"; }
+scripts/publish.sh "$lib" "${target[@]}" >&2 || [ $? = 3 ] || die 1 "the build failed"
+[ -e "$lib/swarm-managed" ] \
+  || echo "pack-tarball.sh: there is no native agent in it, so agents and commands start more slowly" >&2
 
 if [ "$runtime" != "$native" ] || ! scripts/build-worker.sh "$lib"; then
   echo "pack-tarball.sh: there is no native worker in it, so each worker needs more memory" >&2

@@ -7,7 +7,7 @@ packages=$PWD/artifacts/test-packages
 rm -rf "$packages"
 export RunAnalyzers=false
 
-# The composite image takes minutes. Without the release's archive, the tarball gets Debian's nats-server.
-COMPOSITE_IMAGE=${COMPOSITE_IMAGE:-false} NATS_ARCHIVE=$packages/no-download scripts/pack-tarball.sh "$packages/tarball"
+# The agent is native only if that of SWARM_PUBLISHED is. Without the release's archive, nats-server is Debian's.
+NATIVE_AGENT=false NATS_ARCHIVE=$packages/no-download scripts/pack-tarball.sh "$packages/tarball"
 dotnet pack -o "$packages/feed" -v quiet
 scripts/pack-sdk.sh "$packages/sdk-feed"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Builds the Dockerfile with podman, starts an agent in the image, and checks the result of a campaign.
 #
-#   tests/image.sh             needs root, podman, runc and debootstrap (scripts/install.sh test)
+#   tests/image.sh             needs root, podman, runc, debootstrap and micromamba (scripts/install.sh test)
 #   tests/image.sh --compose   also runs the services of compose.yaml; needs docker-compose (conda-forge) on PATH
 #
 # No image registry is contacted. The base images are stand-ins, made from Debian's packages and the host's .NET.
@@ -18,6 +18,7 @@ image=localhost/swarm-agent
 debian=docker.io/library/debian:trixie-slim
 sdk=mcr.microsoft.com/dotnet/sdk:10.0
 aspnet=mcr.microsoft.com/dotnet/aspnet:10.0
+micromamba=$(sed -n 's/^FROM \(.*\) AS micromamba$/\1/p' Dockerfile)
 home=$PWD/artifacts/image
 work=$(mktemp -d)
 
@@ -74,6 +75,8 @@ FROM $debian AS aspnet
 COPY dotnet /usr/share/dotnet/
 COPY host /usr/share/dotnet/host
 COPY shared /usr/share/dotnet/shared
+FROM $debian AS micromamba
+RUN cp /bin/false /bin/micromamba
 FROM $debian AS sdk
 COPY . /usr/share/dotnet
 ENV PATH=\$PATH:/usr/share/dotnet RestoreSources=/packages DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 \\
@@ -83,12 +86,18 @@ END
   dotnet=$(dirname "$(readlink -f "$(command -v dotnet)")")
   podman image exists $aspnet || build --file "$work/Dockerfile" --target aspnet --tag $aspnet "$dotnet"
   podman image exists $sdk || build --file "$work/Dockerfile" --target sdk --tag $sdk "$dotnet"
+  podman image exists "$micromamba" || build --file "$work/Dockerfile" --target micromamba --tag "$micromamba" "$dotnet"
 }
 
 # The host restores from its own NuGet sources, and its package folder is the only source inside the build.
+# The host also fetches the old glibc.
 build_image() {
-  nice dotnet restore src/Swarm.Cli -p:_IsPublishing=true --artifacts-path "$home/restore" -v quiet
-  build --volume "${NUGET_PACKAGES:-$HOME/.nuget/packages}:/packages:ro" --tag $image .
+  local sysroot
+  sysroot=$(scripts/find-sysroot.sh) || { echo "image.sh: there is no glibc 2.28; install micromamba" >&2; exit 2; }
+  nice dotnet restore src/Swarm.Native -p:_IsPublishing=true -p:NativeProgram=true \
+    --artifacts-path "$home/restore" -v quiet
+  build --volume "${NUGET_PACKAGES:-$HOME/.nuget/packages}:/packages:ro" \
+    --volume "$sysroot:/source/artifacts/tools/sysroot:ro" --tag $image .
 }
 
 write_campaign() {
@@ -135,6 +144,8 @@ test_agent() {
   podman run --detach --pull=never --name agent --network none --volume "$work/campaign:/campaign:ro" \
     $image agent start --name solo
   wait_for podman exec agent swarm agent status --agent solo
+  podman exec agent test -x /usr/lib/swarm/swarm-managed
+  expect "processes on .NET" "" "$(podman exec agent sh -c 'grep -ls libcoreclr /proc/[0-9]*/maps')"
   check_campaign solo podman exec agent sh
   podman stop --time 60 agent
   expect "the exit code after SIGTERM" 0 "$(podman wait agent)"

@@ -152,6 +152,7 @@ public sealed class BrokerInstallTests : IAsyncLifetime
             [
                 .. Home.Variables, new("PATH", $"{Home.File("bin")}:{Environment.GetEnvironmentVariable("PATH")}"),
                 new("NATS_ARCHIVE", _archive), new("NATS_SHA256", _sum), new("no_proxy", "127.0.0.1"),
+                new("NATIVE_AGENT", "false"),
             ],
             Home.Folder);
         return await program.WaitAsync(TestHome.CommandTimeout);

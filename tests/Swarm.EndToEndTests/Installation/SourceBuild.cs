@@ -107,7 +107,7 @@ public sealed class SourceBuild : IAsyncLifetime
                 .. AmbientEnvironment.Variables, .. Compiler, .. inherited, new("GIT_CONFIG_GLOBAL", "/dev/null"),
                 new("GIT_CONFIG_NOSYSTEM", "1"), new("XDG_STATE_HOME", Home.File("state")),
                 new("NATS_ARCHIVE", Home.File("no-download")),
-                new("SWARM_PUBLISHED", SwarmBinary.Published),
+                new("SWARM_PUBLISHED", SwarmBinary.Published), new("NATIVE_AGENT", "false"),
             ],
             folder);
         return (await program.WaitAsync(s_buildLimit)).AssertSuccess().Output.Trim();

@@ -55,11 +55,12 @@ public sealed class TarballTests(SourceBuild build, Packages packed) : IClassFix
     }
 
     [RequiresTool("nats-server", "bwrap", "gcc", "objdump", RequiresToolAttribute.OldGlibc)]
-    public async Task Its_worker_is_native_and_needs_no_glibc_after_2_28()
+    public async Task Its_worker_is_native_and_no_program_needs_a_glibc_after_2_28()
     {
         const string Script = """
             tar -xzf swarm.tgz --strip-components=1
-            objdump -T lib/swarm/swarm-worker | grep -o 'GLIBC_2[0-9.]*' | cut -d. -f2 | sort -n | tail -1 > glibc
+            objdump -T lib/swarm/swarm lib/swarm/swarm-worker > symbols
+            grep -o 'GLIBC_2[0-9.]*' symbols | cut -d. -f2 | sort -n | tail -1 > glibc
             bin/swarm agent start --detach --name bare --port 0 --accept-data-loss --set workers.only=true
             bin/swarm worker token --to token
             bin/swarm worker start --token-file token --copy --scratch . &
