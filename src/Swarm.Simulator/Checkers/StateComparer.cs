@@ -27,7 +27,7 @@ internal sealed class StateComparer
         "RingState.Previous", "RingMap._parents", "Roster._candidates", "CommitteeCache._committees",
         "KindHistory._added", "KindHistory._found", "KindHistory._tables", "AgentPerformanceTracker._lastStart",
         "AgentPerformanceTracker.settings", "ReadySet._fresh", "ReadySet._isFreshComplete", "ReadySet._added",
-        "ReadySet.Override",
+        "ReadySet.Override", "ReadyQueue._order", "FairShareTable._changes",
         "Group.Sample", "ReuseRecord.BundledDigests", "DeadlineGroup._expected",
 
         // The keys of the ready set and of the deadline table have it, where it is in use.

@@ -12,6 +12,7 @@ internal sealed partial class FairShareTable
     internal void Load(SnapshotReader from)
     {
         (BrokerMicros, _turns) = (from.Int64(), from.Int64());
+        _changes = [];
         from.Each(() =>
         {
             (_, Account own, Account owner) = _campaigns[from.Campaign()];

@@ -13,9 +13,15 @@ internal sealed partial class FairShareTable
     /// <summary>A campaign with ready work and nothing running gains one priority level in this time.</summary>
     internal const long AgeingMicros = 600_000_000;
 
+    private const int MinChanges = 64;
+
     private readonly Dictionary<string, Account> _owners = [];
     private readonly Dictionary<CampaignId, (CampaignRecord Record, Account Own, Account Owner)> _campaigns = [];
+    private List<CampaignId> _changes = [];
     private long _turns;
+
+    /// <summary>The campaigns whose accounts have changed, in order. A new list means that all may have.</summary>
+    internal IReadOnlyList<CampaignId> Changes => _changes;
 
     /// <summary>The broker's time of the current entry.</summary>
     internal long BrokerMicros { get; set; }
@@ -24,8 +30,11 @@ internal sealed partial class FairShareTable
     internal ResourceSum Total { get; private set; }
 
     /// <summary>Starts a new view.</summary>
-    internal void OnViewChanged(MemberView view) =>
+    internal void OnViewChanged(MemberView view)
+    {
         Total = view.Members.Aggregate(default(ResourceSum), (sum, member) => sum.Plus(member.Capabilities.Total));
+        _changes = [];
+    }
 
     /// <summary>A campaign with its account and its owner's; null when it has neither ready nor open work.</summary>
     internal (CampaignRecord Record, Account Own, Account Owner)? Find(CampaignId id) =>
@@ -34,6 +43,10 @@ internal sealed partial class FairShareTable
     /// <summary>The priority of a campaign with what it has gained by ageing.</summary>
     internal long PriorityOf(CampaignRecord campaign, Account account) => campaign.Graph.Settings.Priority
         + (account.Open > 0 ? 0 : (BrokerMicros - account.ServedMicros) / AgeingMicros);
+
+    /// <summary>The broker's time before which an unchanged account gains no priority.</summary>
+    internal long NextAgeingMicros(Account account) =>
+        BrokerMicros + AgeingMicros - ((BrokerMicros - account.ServedMicros) % AgeingMicros);
 
     /// <summary>Counts activities that became ready or stopped being ready.</summary>
     internal void CountReady(CampaignRecord campaign, int change)
@@ -55,6 +68,7 @@ internal sealed partial class FairShareTable
             Serve(account);
         }
 
+        NoteChange(campaign);
         RemoveIfEmpty(campaign, own, owner);
     }
 
@@ -72,7 +86,15 @@ internal sealed partial class FairShareTable
 
         Account own = Serve(new Account());
         _campaigns[campaign.Graph.Id] = (campaign, own, owner);
+        NoteChange(campaign);
         return (own, owner);
+    }
+
+    // Reading a longer list would cost more than sorting all campaigns again.
+    private void NoteChange(CampaignRecord campaign)
+    {
+        _changes = _changes.Count > MinChanges + (2 * _campaigns.Count) ? [] : _changes;
+        _changes.Add(campaign.Graph.Id);
     }
 
     private Account Serve(Account account)
@@ -87,6 +109,7 @@ internal sealed partial class FairShareTable
         if (own.Ready + own.Open == 0)
         {
             _campaigns.Remove(campaign.Graph.Id);
+            NoteChange(campaign);
         }
 
         if (owner.Ready + owner.Open == 0)

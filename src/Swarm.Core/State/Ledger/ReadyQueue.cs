@@ -7,12 +7,16 @@ namespace Swarm.Core.State.Ledger;
 internal sealed class ReadyQueue
 {
     private readonly Dictionary<(CampaignId Campaign, string Limits), Group> _groups = [];
+    private CampaignOrder? _order;
 
     /// <summary>The number of activities.</summary>
     internal int Count { get; private set; }
 
     /// <summary>The groups, in no particular order. None is empty.</summary>
     internal Dictionary<(CampaignId Campaign, string Limits), Group>.ValueCollection Groups => _groups.Values;
+
+    /// <summary>The order of its campaigns, which is kept from its first use until the queue is empty.</summary>
+    internal CampaignOrder Order => _order ??= new CampaignOrder(Groups);
 
     /// <summary>Adds an activity; false if it was there.</summary>
     internal bool Add(CampaignRecord campaign, ReadyActivity ready)
@@ -25,6 +29,7 @@ internal sealed class ReadyQueue
 
         bool isNew = group.Rows.Add(ready);
         Count += isNew ? 1 : 0;
+        _order?.OnChanged(group);
         return isNew;
     }
 
@@ -41,12 +46,14 @@ internal sealed class ReadyQueue
         {
             // Enumerating a dictionary costs as much as its largest size until it is cleared.
             _groups.Clear();
+            _order = null;
         }
         else if (group.Rows.Count == 0)
         {
             _groups.Remove(key);
         }
 
+        _order?.OnChanged(group);
         return true;
     }
 

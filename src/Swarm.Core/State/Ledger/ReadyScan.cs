@@ -14,8 +14,8 @@ namespace Swarm.Core.State.Ledger;
 internal sealed class ReadyScan
 {
     private readonly ReadySet _set;
-    private readonly List<ReadyQueue.Group> _groups = [];
-    private readonly ReadyQueue[] _queues;
+    private readonly List<ReadyQueue> _queues = [];
+    private readonly int _groupCount;
     private Dictionary<FairShareTable.Account, ResourceSum>? _charged;
     private Dictionary<(string Owner, string Name), int>? _placesTaken;
 
@@ -23,15 +23,12 @@ internal sealed class ReadyScan
     internal ReadyScan(ReadySet set, params ReadOnlySpan<ReadyQueue> queues)
     {
         _set = set;
-        _queues = set.Override is null ? [] : [.. queues];
         foreach (ReadyQueue queue in queues)
         {
-            foreach (ReadyQueue.Group group in queue.Groups)
+            if (queue.Count > 0)
             {
-                if (set.Shares.Find(group.Campaign.Graph.Id) is not null && HasRoom(group))
-                {
-                    _groups.Add(group);
-                }
+                _queues.Add(queue);
+                _groupCount += queue.Groups.Count;
             }
         }
     }
@@ -41,17 +38,17 @@ internal sealed class ReadyScan
         : Named(moved.First).Concat(ByPolicy.Where(ready => !moved.Moves(ready.Activity))).Concat(Named(moved.Last));
 
     /// <summary>The same without the <see cref="ReadySet.Override"/>.</summary>
-    internal IEnumerable<ReadyActivity> ByPolicy => _groups.Count switch
+    internal IEnumerable<ReadyActivity> ByPolicy => _groupCount switch
     {
         0 => [],
-        1 => _groups[0].Rows.All.TakeWhile(_ => _placesTaken is null || HasRoom(_groups[0])),
+        1 => Only(_queues[0].Groups.First()),
         _ => Merge(),
     };
 
     /// <summary>Counts an activity towards the shares of its campaign and owner.</summary>
     internal void Charge(CampaignRecord campaign, int index)
     {
-        if (_groups.Count > 1 && _set.Shares.Find(campaign.Graph.Id) is (_, var own, var owner))
+        if (_groupCount > 1 && _set.Shares.Find(campaign.Graph.Id) is (_, var own, var owner))
         {
             Resources needs = campaign.Spec(index).Resources;
             _charged ??= [];
@@ -80,7 +77,7 @@ internal sealed class ReadyScan
             if (_set.Shares.Find(id.Campaign)?.Record is { } campaign
                 && (uint)id.Index < (uint)campaign.Activities.Length
                 && campaign.Activities[id.Index].State == ActivityState.Queued
-                && Array.Exists(_queues, queue => queue.Contains(campaign, campaign.Ready(id.Index)))
+                && _queues.Exists(queue => queue.Contains(campaign, campaign.Ready(id.Index)))
                 && HasRoom(campaign, id.Index))
             {
                 yield return campaign.Ready(id.Index);
@@ -108,6 +105,10 @@ internal sealed class ReadyScan
     private ResourceSum HeldBy(FairShareTable.Account account) =>
         _charged?.GetValueOrDefault(account, account.Held) ?? account.Held;
 
+    private IEnumerable<ReadyActivity> Only(ReadyQueue.Group group) =>
+        _set.Shares.Find(group.Campaign.Graph.Id) is not null && HasRoom(group)
+            ? group.Rows.All.TakeWhile(_ => _placesTaken is null || HasRoom(group)) : [];
+
     private IEnumerable<ReadyActivity> Merge()
     {
         PriorityQueue<OwnerNode, (double Share, long Turn)> owners = Owners();
@@ -126,7 +127,7 @@ internal sealed class ReadyScan
                 owner.Campaigns.Enqueue(campaign, PlaceOf(campaign));
             }
 
-            if (owner.Campaigns.Count > 0)
+            if (FindNext(owner))
             {
                 owners.Enqueue(owner, PlaceOf(owner));
             }
@@ -135,29 +136,55 @@ internal sealed class ReadyScan
 
     private PriorityQueue<OwnerNode, (double Share, long Turn)> Owners()
     {
-        Dictionary<CampaignId, CampaignNode> campaigns = [];
-        foreach (ReadyQueue.Group group in _groups)
+        Dictionary<string, OwnerNode> nodes = [];
+        foreach (ReadyQueue queue in _queues)
         {
-            CampaignId id = group.Campaign.Graph.Id;
-            if (!campaigns.TryGetValue(id, out CampaignNode? campaign))
+            foreach ((string name, SortedSet<CampaignPlace> places) in queue.Order.PlacesIn(_set))
             {
-                (CampaignRecord record, FairShareTable.Account own, FairShareTable.Account owner) =
-                    _set.Shares.Find(id)!.Value;
-                campaigns[id] = campaign = new CampaignNode(own, owner, _set.Shares.PriorityOf(record, own));
+                if (!nodes.TryGetValue(name, out OwnerNode? owner))
+                {
+                    nodes[name] = owner = new OwnerNode(_set.Shares.Find(places.Min.First.Campaign)!.Value.Owner);
+                }
+
+                owner.Advance(places.GetEnumerator());
             }
-
-            campaign.Advance(group, group.Rows.All.GetEnumerator());
         }
 
-        PriorityQueue<OwnerNode, (double Share, long Turn)> owners = new();
-        foreach (IGrouping<FairShareTable.Account, CampaignNode> own in campaigns.Values.GroupBy(node => node.Owner))
+        return new(nodes.Values.Where(FindNext).Select(owner => (owner, PlaceOf(owner))));
+    }
+
+    // Reads an owner's campaigns until no unread one can be its next. False if it has none left.
+    private bool FindNext(OwnerNode owner)
+    {
+        while (owner.Unread.TryPeek(out _, out CampaignPlace unread)
+            && !(owner.Campaigns.TryPeek(out _, out CampaignPlace best) && best.CompareTo(unread) < 0))
         {
-            OwnerNode owner = new(own.Key);
-            owner.Campaigns.EnqueueRange(own.Select(campaign => (campaign, PlaceOf(campaign))));
-            owners.Enqueue(owner, PlaceOf(owner));
+            owner.Advance(owner.Unread.Dequeue());
+            if (owner.Read.Add(unread.First.Campaign) && Read(unread) is { } campaign)
+            {
+                owner.Campaigns.Enqueue(campaign, PlaceOf(campaign));
+            }
         }
 
-        return owners;
+        return owner.Campaigns.Count > 0;
+    }
+
+    private CampaignNode? Read(CampaignPlace place)
+    {
+        CampaignNode? campaign = null;
+        foreach (ReadyQueue queue in _queues)
+        {
+            foreach (ReadyQueue.Group group in queue.Order.GroupsOf(place.First.Campaign) ?? [])
+            {
+                if (HasRoom(group))
+                {
+                    campaign ??= new CampaignNode(_set.Shares.Find(place.First.Campaign)!.Value.Own, place.Priority);
+                    campaign.Advance(group, group.Rows.All.GetEnumerator());
+                }
+            }
+        }
+
+        return campaign;
     }
 
     private (double Share, long Turn) PlaceOf(FairShareTable.Account account) =>
@@ -166,31 +193,35 @@ internal sealed class ReadyScan
     private (double Share, long Turn) PlaceOf(OwnerNode owner)
     {
         (double share, long turn) = PlaceOf(owner.Account);
-        owner.Campaigns.TryPeek(out _, out Place next);
+        owner.Campaigns.TryPeek(out _, out CampaignPlace next);
         return _set.ShareStep > 0 ? (Math.Floor(share / _set.ShareStep), ~next.First.Urgency) : (share, turn);
     }
 
-    private Place PlaceOf(CampaignNode campaign)
+    private CampaignPlace PlaceOf(CampaignNode campaign)
     {
         campaign.Groups.TryPeek(out _, out ReadyActivity first);
-        return new Place(campaign.Priority, _set.SharesFairly ? PlaceOf(campaign.Account) : default, first);
-    }
-
-    /// <summary>The place of a campaign among its owner's.</summary>
-    private readonly record struct Place(long Priority, (double Share, long Turn) Usage, ReadyActivity First)
-        : IComparable<Place>
-    {
-        public int CompareTo(Place other) =>
-            (other.Priority, other.First.Priority).CompareTo((Priority, First.Priority)) is not 0 and int byPriority
-                ? byPriority : (Usage, First).CompareTo((other.Usage, other.First));
+        return new CampaignPlace(campaign.Priority, _set.SharesFairly ? PlaceOf(campaign.Account) : default, first);
     }
 
     private sealed record OwnerNode(FairShareTable.Account Account)
     {
-        internal PriorityQueue<CampaignNode, Place> Campaigns { get; } = new();
+        internal PriorityQueue<CampaignNode, CampaignPlace> Campaigns { get; } = new();
+
+        /// <summary>For each queue, a cursor at the owner's first campaign that the scan has not reached.</summary>
+        internal PriorityQueue<IEnumerator<CampaignPlace>, CampaignPlace> Unread { get; } = new();
+
+        internal HashSet<CampaignId> Read { get; } = [];
+
+        internal void Advance(IEnumerator<CampaignPlace> cursor)
+        {
+            if (cursor.MoveNext())
+            {
+                Unread.Enqueue(cursor, cursor.Current);
+            }
+        }
     }
 
-    private sealed record CampaignNode(FairShareTable.Account Account, FairShareTable.Account Owner, long Priority)
+    private sealed record CampaignNode(FairShareTable.Account Account, long Priority)
     {
         internal PriorityQueue<(ReadyQueue.Group Group, IEnumerator<ReadyActivity> Cursor), ReadyActivity> Groups
         {

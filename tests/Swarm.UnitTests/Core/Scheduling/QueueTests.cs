@@ -141,6 +141,77 @@ public sealed class QueueTests
         Assert.Equal(2000, solo.Core.Queries.GetDemandMilliCores(solo.Settings.Capabilities, 100_000));
     }
 
+    [Fact]
+    public void Reading_the_head_of_the_queue_allocates_no_more_behind_many_campaigns()
+    {
+        MemberKey agent = _log.Found("a");
+        long BytesAfter(int campaigns)
+        {
+            CampaignGraph[] added =
+                [.. Enumerable.Range(0, campaigns).Select(i => Submit($"c{campaigns}-{i}", "ann", 0, Task("t")))];
+            return added.Take(3).Min(graph =>
+            {
+                _log.Assign(graph, 0, agent);
+                long before = GC.GetAllocatedBytesForCurrentThread();
+                Assert.Equal(5, _log.State.Ledger.Ready.ScanAll().Activities.Take(5).Count());
+                return GC.GetAllocatedBytesForCurrentThread() - before;
+            });
+        }
+
+        long few = BytesAfter(10);
+
+        Assert.InRange(BytesAfter(500), 0, 2 * few);
+    }
+
+    [Fact]
+    public void The_kept_order_is_that_of_comparing_all_activities_after_any_changes()
+    {
+        MemberKey agent = _log.Found("a");
+        Random random = new(1);
+        List<CampaignGraph> graphs = [];
+        for (int step = 0; step < 150; step++)
+        {
+            CampaignGraph? graph = step % 4 == 0 ? null : graphs[random.Next(graphs.Count)];
+            if (graph is null)
+            {
+                graphs.Add(Submit(
+                    $"c{step}", $"user{random.Next(2)}", random.Next(2), Task($"a{step}"),
+                    Task($"b{step}", s_one) with { Priority = 1 }, Task($"c{step}") with { Resources = new(500) }));
+            }
+            else if (random.Next(6) == 0)
+            {
+                _log.Read("a", new LogEntry.CampaignCanceled(graph.Id, ""));
+                Wait(agent, FairShareTable.AgeingMicros / 4);
+            }
+            else
+            {
+                _log.Assign(graph, random.Next(3), agent);
+            }
+
+            Assert.Equal(OrderByComparingAll().Take(12), Order().Take(12));
+        }
+    }
+
+    private IEnumerable<string> OrderByComparingAll()
+    {
+        FairShareTable shares = _log.State.Ledger.Ready.Shares;
+        List<ReadyActivity> left = [.. _log.State.Ledger.Ready.AdmittedIn(0)];
+        Dictionary<FairShareTable.Account, ResourceSum> charged = [];
+        ResourceSum Held(FairShareTable.Account account) => charged.GetValueOrDefault(account, account.Held);
+        (double, long) Usage(FairShareTable.Account account) => (Held(account).ShareOf(shares.Total), account.Turn);
+        while (left.Count > 0)
+        {
+            ReadyActivity next = left.MinBy(one => shares.Find(one.Campaign) is var (record, own, owner)
+                ? (Usage(owner), -shares.PriorityOf(record, own), -one.Priority, Usage(own), one) : default);
+            (CampaignRecord campaign, FairShareTable.Account account, FairShareTable.Account user) =
+                shares.Find(next.Campaign)!.Value;
+            ActivitySpec spec = campaign.Spec(next.Index);
+            (charged[account], charged[user]) = (Held(account).Plus(spec.Resources), Held(user).Plus(spec.Resources));
+            left.Remove(next);
+            yield return spec.Name;
+        }
+    }
+
     private static ActivitySpec Task(string name, params ConcurrencyLimit[] limits) =>
         new() { Name = name, Plugin = "noop", Limits = limits };
 
