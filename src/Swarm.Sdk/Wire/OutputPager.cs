@@ -16,11 +16,15 @@ internal sealed class OutputPager(FailoverConnection link)
         while (reply.NextPublished > request.SkipPublished && request.SkipPublished < MaxFiles)
         {
             request.SkipPublished = reply.NextPublished;
-            request.Limit = 1;
+            request.PublishedCursor = reply.PublishedCursor;
+
+            // The activities of these pages are not used, so the agent need not search for any.
+            (request.Skip, request.Limit, request.OnlyUnfinishedOrFailed) = (0, 1, false);
             ShowCampaignReply next = await link.CallAsync(
                 (c, r, o) => c.ShowCampaignAsync(r, o), request, cancellationToken).ConfigureAwait(false);
             reply.Published.AddRange(next.Published);
             reply.NextPublished = next.NextPublished;
+            reply.PublishedCursor = next.PublishedCursor;
         }
 
         return CampaignMapper.Of(reply);

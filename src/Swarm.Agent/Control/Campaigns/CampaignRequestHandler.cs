@@ -56,6 +56,7 @@ internal sealed class CampaignRequestHandler(
             (IReadOnlyList<V1.PublishedOutput> files, reply.NextPublished) =
                 await outputPages.ReadAsync(page, cancellationToken);
             reply.Published.AddRange(files);
+            reply.PublishedCursor = page.Cursor;
         }
 
         return reply;
@@ -210,10 +211,10 @@ internal sealed class CampaignRequestHandler(
         reply.Waits.AddRange(request.SkipPublished > 0 ? []
             : queries.Stalls.Of(graph.Id, now, core.IsDraining ? [core.Self.Agent] : []).Select(SummaryMapper.Of));
         reply.Launch = request.WithLaunch ? LaunchCodec.Encode(graph.Settings.Launch) : null;
-        IEnumerable<int> listed = Enumerable.Range(0, graph.Activities.Count).Where(index => request.WithDestinations
+        bool IsListed(int index) => request.WithDestinations
             ? graph.Activities[index].Outputs.Any(output => output is DataRef.At or DataRef.Uri)
-            : graph.Children(index).ToArray().All(child => graph.Activities[child].Hook is not null));
-        return (reply,
-            request.SkipPublished < 0 ? null : OutputPageReader.Choose(campaign, listed, request.SkipPublished));
+            : graph.Children(index).ToArray().All(child => graph.Activities[child].Hook is not null);
+        return (reply, request.SkipPublished < 0 ? null
+            : OutputPageReader.Choose(campaign, IsListed, request.SkipPublished, request.PublishedCursor));
     }
 }

@@ -25,14 +25,25 @@ internal sealed class OutputPageReader(
     // Clients list files and then fetch them by digest, which does not tell at which site they are.
     private readonly ConcurrentDictionary<Digest, (ActivityId Producer, long SizeBytes)> _atSites = [];
 
+    /// <summary>Selects a page of the files of the listed activities, from where the last page ended.</summary>
+    internal static OutputPage Choose(
+        CampaignQueries campaign, Func<int, bool> isListed, int skip, V1.PublishedCursor? cursor)
+    {
+        (int first, int passed) = cursor is { Activity: >= 0, FilesBefore: >= 0 } && cursor.FilesBefore <= skip
+            ? (cursor.Activity, cursor.FilesBefore) : default;
+        IEnumerable<int> rest = Enumerable.Range(0, campaign.Graph.Activities.Count).Skip(first);
+        return Choose(campaign, rest.Where(isListed), skip, passed);
+    }
+
     /// <summary>Selects the files of a page. Runs on the event loop.</summary>
     /// <param name="campaign">The campaign.</param>
     /// <param name="activities">The activities to include.</param>
     /// <param name="skip">The number of files on earlier pages.</param>
-    internal static OutputPage Choose(CampaignQueries campaign, IEnumerable<int> activities, int skip)
+    /// <param name="passed">How many of them belong to activities before the first of these.</param>
+    internal static OutputPage Choose(CampaignQueries campaign, IEnumerable<int> activities, int skip, int passed = 0)
     {
         List<OutputSlice> all = [];
-        int before = Math.Max(0, skip);
+        skip = Math.Clamp(skip, 0, int.MaxValue - PageSize);
         int remaining = PageSize;
         foreach (int index in activities)
         {
@@ -40,26 +51,23 @@ internal sealed class OutputPageReader(
             ActivitySpec spec = campaign.Graph.Activities[index];
             ActivitySnapshot activity = campaign.Activity(index);
             int count = spec.Outputs.Count + spec.OutputPatterns.Count > 0 ? activity.Outputs?.Count ?? 0 : 0;
-            if (before >= count)
-            {
-                before -= count;
-                continue;
-            }
-
-            if (remaining == 0)
-            {
-                return new OutputPage(campaign.Graph.Id, all, Math.Max(0, skip) + PageSize);
-            }
-
+            int before = Math.Min(count, Math.Max(0, skip - passed));
             int taken = Math.Min(remaining, count - before);
-            all.Add(new OutputSlice(spec, activity, before, taken));
-            remaining -= taken;
+            if (taken > 0)
+            {
+                all.Add(new OutputSlice(spec, activity, before, taken));
+            }
+
             if (before + taken < count)
             {
-                return new OutputPage(campaign.Graph.Id, all, Math.Max(0, skip) + PageSize);
+                return new OutputPage(campaign.Graph.Id, all, skip + PageSize)
+                {
+                    Cursor = new() { Activity = index, FilesBefore = passed },
+                };
             }
 
-            before = 0;
+            remaining -= taken;
+            passed += count;
         }
 
         return new OutputPage(campaign.Graph.Id, all, 0);
