@@ -136,7 +136,17 @@ public sealed class DiskContentStoreTests : IDisposable
         CopySet[] sets = [first, second, first with { List = default, Owner = "bo" }, first with { Bytes = 3 }];
         Assert.Equal([10, 210, 210, 203], Array.ConvertAll(sets, After));
         _store.Copies.Remove([second]);
+
+        // Adding up the sets again would allocate more than looking up the total does.
+        Assert.Equal(AllocatedByTotal(), AllocatedByTotal());
         Assert.Equal(3, _store.Copies.BytesOf("ana"));
+
+        long AllocatedByTotal()
+        {
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            _store.Copies.BytesOf("ana");
+            return GC.GetAllocatedBytesForCurrentThread() - before;
+        }
     }
 
     [Fact]

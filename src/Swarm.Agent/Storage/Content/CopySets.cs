@@ -13,7 +13,7 @@ internal sealed class CopySets(AgentFolders folders)
     private readonly HashSet<Digest> _digests = [];
     private readonly HashSet<Digest> _unread = [];
 
-    // The totals of the owners that were asked for since a set was last removed or replaced.
+    // The totals of the owners that were asked for, which follow every change.
     private readonly Dictionary<string, long> _bytes = new(StringComparer.Ordinal);
 
     /// <summary>All sets.</summary>
@@ -75,11 +75,8 @@ internal sealed class CopySets(AgentFolders folders)
                 throw DiskFailure.Of(failure, path);
             }
 
-            if (Sets.ContainsKey(set.Key))
-            {
-                _bytes.Clear();
-            }
-            else if (_bytes.TryGetValue(set.Owner, out long total))
+            Forget(set);
+            if (_bytes.TryGetValue(set.Owner, out long total))
             {
                 _bytes[set.Owner] = total + set.Bytes;
             }
@@ -93,9 +90,8 @@ internal sealed class CopySets(AgentFolders folders)
     {
         lock (_gate)
         {
-            foreach (CopySet set in sets.Where(set => Sets.Remove(set.Key)))
+            foreach (CopySet set in sets.Where(Forget))
             {
-                _bytes.Clear();
                 _digests.Clear();
                 _unread.Remove(set.List);
                 if (File.Exists(PathOf(set)))
@@ -121,6 +117,16 @@ internal sealed class CopySets(AgentFolders folders)
     /// <summary>The blobs of one set, with its list.</summary>
     internal static IEnumerable<Digest> DigestsOf(Digest list, Func<Digest, Stream?> open) =>
         ContentProtection.DigestsOf(new OutputManifest(list, 0, 0, null), open);
+
+    private bool Forget(CopySet set)
+    {
+        if (Sets.Remove(set.Key, out CopySet? kept) && _bytes.TryGetValue(kept.Owner, out long total))
+        {
+            _bytes[kept.Owner] = total - kept.Bytes;
+        }
+
+        return kept is not null;
+    }
 
     private Dictionary<(CampaignId, Digest), CopySet> Load() =>
         (Directory.Exists(folders.Copies) ? Directory.GetDirectories(folders.Copies) : [])
