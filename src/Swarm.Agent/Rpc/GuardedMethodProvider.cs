@@ -32,30 +32,40 @@ internal sealed class GuardedMethodProvider<
     private sealed class Binder(ServiceMethodProviderContext<TService> context) : ServiceBinderBase
     {
         public override void AddMethod<TRequest, TResponse>(
-            Method<TRequest, TResponse> method, UnaryServerMethod<TRequest, TResponse>? handler) =>
-            context.AddUnaryMethod(
-                GuardedMethod.Of(method), [], Handler<UnaryServerMethod<TService, TRequest, TResponse>>(method));
+            Method<TRequest, TResponse> method, UnaryServerMethod<TRequest, TResponse>? handler)
+        {
+            UnaryServerMethod<TService, TRequest, TResponse> typed =
+                Handler<UnaryServerMethod<TService, TRequest, TResponse>>(method);
+            context.AddUnaryMethod(Untyped.Of(GuardedMethod.Of(method)), [], (service, request, call) =>
+                Untyped.ReplyAsync(typed(service, (TRequest)request, call)));
+        }
 
         public override void AddMethod<TRequest, TResponse>(
-            Method<TRequest, TResponse> method, ServerStreamingServerMethod<TRequest, TResponse>? handler) =>
-            context.AddServerStreamingMethod(
-                GuardedMethod.Of(method),
-                [],
-                Handler<ServerStreamingServerMethod<TService, TRequest, TResponse>>(method));
+            Method<TRequest, TResponse> method, ServerStreamingServerMethod<TRequest, TResponse>? handler)
+        {
+            ServerStreamingServerMethod<TService, TRequest, TResponse> typed =
+                Handler<ServerStreamingServerMethod<TService, TRequest, TResponse>>(method);
+            context.AddServerStreamingMethod(Untyped.Of(GuardedMethod.Of(method)), [], (service, request, to, call) =>
+                typed(service, (TRequest)request, new Untyped.Writer<TResponse>(to), call));
+        }
 
         public override void AddMethod<TRequest, TResponse>(
-            Method<TRequest, TResponse> method, ClientStreamingServerMethod<TRequest, TResponse>? handler) =>
-            context.AddClientStreamingMethod(
-                GuardedMethod.Of(method),
-                [],
-                Handler<ClientStreamingServerMethod<TService, TRequest, TResponse>>(method));
+            Method<TRequest, TResponse> method, ClientStreamingServerMethod<TRequest, TResponse>? handler)
+        {
+            ClientStreamingServerMethod<TService, TRequest, TResponse> typed =
+                Handler<ClientStreamingServerMethod<TService, TRequest, TResponse>>(method);
+            context.AddClientStreamingMethod(Untyped.Of(GuardedMethod.Of(method)), [], (service, from, call) =>
+                Untyped.ReplyAsync(typed(service, new Untyped.Reader<TRequest>(from), call)));
+        }
 
         public override void AddMethod<TRequest, TResponse>(
-            Method<TRequest, TResponse> method, DuplexStreamingServerMethod<TRequest, TResponse>? handler) =>
-            context.AddDuplexStreamingMethod(
-                GuardedMethod.Of(method),
-                [],
-                Handler<DuplexStreamingServerMethod<TService, TRequest, TResponse>>(method));
+            Method<TRequest, TResponse> method, DuplexStreamingServerMethod<TRequest, TResponse>? handler)
+        {
+            DuplexStreamingServerMethod<TService, TRequest, TResponse> typed =
+                Handler<DuplexStreamingServerMethod<TService, TRequest, TResponse>>(method);
+            context.AddDuplexStreamingMethod(Untyped.Of(GuardedMethod.Of(method)), [], (service, from, to, call) =>
+                typed(service, new Untyped.Reader<TRequest>(from), new Untyped.Writer<TResponse>(to), call));
+        }
 
         // An open delegate: its first parameter is the service instance.
         private static TDelegate Handler<TDelegate>(IMethod method)
