@@ -2,7 +2,6 @@ using System.CommandLine;
 using Swarm.Cli.Campaign;
 using Swarm.Cli.Local;
 using Swarm.Cli.Output;
-using Swarm.Plugins;
 using Swarm.Sdk;
 
 namespace Swarm.Cli;
@@ -63,7 +62,7 @@ internal sealed class CommandBinder(Terminal terminal, Func<string, string?> var
             try
             {
                 TOptions options = read(parsed);
-                return await (ManagedRuntime.IsPresent && campaignFile?.Invoke(options) is { } file
+                return await (campaignFile?.Invoke(options) is { } file
                     ? context.Compiler.CompileDuringAsync(file, WorkAsync, cancellationToken) : WorkAsync());
 
                 Task<int> WorkAsync() => _local.TryGetValue(command, out var local) && parsed.GetValue(local.Flag)

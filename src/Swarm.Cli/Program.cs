@@ -9,7 +9,7 @@ using Swarm.Plugins;
 
 namespace Swarm.Cli;
 
-/// <summary>The entry point, which runs a command, a keeper or a compiled campaign.</summary>
+/// <summary>The entry point, which runs a command, a keeper, the compiler or a compiled campaign.</summary>
 internal static class Program
 {
     // It is not asynchronous, because a task would catch a campaign's unhandled exception.
@@ -17,6 +17,7 @@ internal static class Program
     private static int Main(string[] args) =>
         ManagedRuntime.IsPresent && args is [ProgramHost.Verb, var assembly, var source, .. var arguments]
         ? ProgramHost.Run(assembly, source, arguments)
+        : ManagedRuntime.IsPresent && args is [CompilerProcess.Verb] ? CompilerProcess.Serve()
 #pragma warning disable VSTHRD002 // The main thread has nothing else to do.
         : (IsKeeper(args) ? KeepAsync(args) : RunCommandAsync(args)).GetAwaiter().GetResult();
 #pragma warning restore VSTHRD002

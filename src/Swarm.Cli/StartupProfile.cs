@@ -30,7 +30,8 @@ internal sealed class StartupProfile(string own, string shared) : IDisposable
         }
     }
 
-    private static StartupProfile? Start(string name)
+    /// <summary>Starts a named profile; null without a writable cache.</summary>
+    internal static StartupProfile? Start(string name)
     {
         if (CacheFolder() is not { } folder)
         {

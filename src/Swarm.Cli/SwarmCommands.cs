@@ -7,8 +7,8 @@ using Swarm.Plugins;
 namespace Swarm.Cli;
 
 /// <summary>
-/// The command tree: command groups and their subcommands. The native program's tree lacks those that compile or load
-/// code, or use a large library.
+/// The command tree: command groups and their subcommands. The native program's tree lacks those that load code
+/// or use a large library.
 /// </summary>
 internal static class SwarmCommands
 {
@@ -47,8 +47,8 @@ internal static class SwarmCommands
                 "campaign", "Create, run and monitor campaigns",
                 ManagedRuntime.IsPresent ? Campaign.NewCommand.Create(binder) : null,
                 ManagedRuntime.IsPresent ? Pegasus.ConvertCommand.Create(binder) : null,
-                ManagedRuntime.IsPresent ? binder.WithLocal(Campaign.RunCommand.Create(binder), LocalUse.Write) : null,
-                ManagedRuntime.IsPresent ? binder.WithLocal(Campaign.PlanCommand.Create(binder)) : null,
+                binder.WithLocal(Campaign.RunCommand.Create(binder), LocalUse.Write),
+                binder.WithLocal(Campaign.PlanCommand.Create(binder)),
                 binder.WithLocal(Campaign.ListCommand.Create(binder)),
                 binder.WithLocal(Campaign.ShowCommand.Create(binder)),
                 binder.WithLocal(Campaign.SourceCommand.Create(binder)),

@@ -13,4 +13,9 @@ internal static class SelfExecutable
         ManagedName or null => [Path.Combine(AppContext.BaseDirectory, "swarm")],
         _ => [Environment.ProcessPath!],
     };
+
+    /// <summary>The same for work that needs .NET, which the native program would only hand over.</summary>
+    internal static IReadOnlyList<string> ManagedPrefix() =>
+        Path.Combine(AppContext.BaseDirectory, ManagedName) is var managed && File.Exists(managed)
+            ? [managed] : CommandPrefix();
 }

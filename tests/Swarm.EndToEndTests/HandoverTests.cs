@@ -22,6 +22,23 @@ public sealed class HandoverTests(TestPrograms programs, ITestOutputHelper outpu
             File.ReadAllText($"/proc/{agent.ProcessId}/maps").Contains("libcoreclr", StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task The_command_that_starts_a_campaign_needs_no_runtime()
+    {
+        await using TestHome home = new();
+        string file = home.File("campaign.cs", """
+            string parent = File.ReadAllText("/proc/self/stat").Split(' ')[3];
+            Console.WriteLine($"runtime: {File.ReadAllText($"/proc/{parent}/maps").Contains("libcoreclr")}");
+            Swarm.Sdk.Campaign campaign = new("one");
+            campaign.Bash("step", "true");
+            await campaign.DispatchAsync();
+            """);
+
+        CommandResult result = await home.RunAsync("campaign", "plan", file);
+
+        Assert.Contains($"runtime: {!SwarmBinary.IsNative}", result.AssertSuccess().Output, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("--help", "swarm [command]")]
     [InlineData("-o json campaign --help", "run <")]

@@ -1,6 +1,7 @@
 using System.Text;
 using Swarm.Cli.Compilation;
 using Swarm.Model;
+using Swarm.Plugins;
 
 namespace Swarm.Cli.Campaign;
 
@@ -77,7 +78,9 @@ internal sealed class CampaignCompiler(Func<string> dataFolder, Func<string, str
             return new CampaignBuild(null, [], await File.ReadAllTextAsync(reasonFile, cancellationToken));
         }
 
-        CompilerOutput output = BuiltInCompiler.CompileProgram(sources, cancellationToken);
+        CompilerOutput output = ManagedRuntime.IsPresent
+            ? BuiltInCompiler.CompileProgram(sources, cancellationToken)
+            : await CompilerProcess.CompileAsync(sources, cancellationToken);
         if (output.Image is { } image)
         {
             await cache.StoreAsync(assembly, image);

@@ -43,7 +43,8 @@ internal sealed class CampaignProgram : IDisposable
         _listener.Bind(new UnixDomainSocketEndPoint(_pipe));
         OwnerOnly.Restrict(_pipe);
         _listener.Listen();
-        File.WriteAllBytes(RequestPath, JsonSerializer.SerializeToUtf8Bytes(LaunchRequests.For(launch, context)));
+        LaunchRequest request = LaunchRequests.For(launch, context);
+        File.WriteAllBytes(RequestPath, JsonSerializer.SerializeToUtf8Bytes(request, LaunchJson.Default.LaunchRequest));
         _process = new Process { StartInfo = StartOf(launch, build, _pipe, context) };
     }
 
@@ -192,7 +193,7 @@ internal sealed class CampaignProgram : IDisposable
     private ProcessStartInfo StartOf(CampaignLaunch launch, CampaignBuild build, string pipe, CommandContext context)
     {
         string[] command = _folders is null
-            ? [.. SelfExecutable.CommandPrefix(), ProgramHost.Verb, build.Assembly!, launch.File]
+            ? [.. SelfExecutable.ManagedPrefix(), ProgramHost.Verb, build.Assembly!, launch.File]
             : [context.Variable("DOTNET_HOST_PATH") ?? "dotnet", .. CommandFor(launch.File, _folders.Data)];
 
         // The program must not write directly into the live display or into machine-readable output.

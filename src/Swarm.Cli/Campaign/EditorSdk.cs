@@ -1,6 +1,5 @@
-using System.Reflection;
+using Swarm.Cli.Compilation;
 using Swarm.Cli.Output;
-using Swarm.Sdk;
 
 namespace Swarm.Cli.Campaign;
 
@@ -18,10 +17,9 @@ internal static class EditorSdk
 
     private const string Folder = ".swarm/sdk";
     private const string StampFile = "version";
+    private const string Sdk = "Swarm.Sdk";
 
-    private static Assembly Sdk => typeof(CampaignRun).Assembly;
-
-    private static string Stamp => Sdk.ManifestModule.ModuleVersionId.ToString();
+    private static string Stamp => AssemblyFile.BuildOf(Sdk);
 
     /// <summary>Updates the copy beside a campaign file if it is missing or of another version.</summary>
     internal static void RefreshBeside(string campaignFile, Terminal terminal)
@@ -73,17 +71,17 @@ internal static class EditorSdk
     }
 
     // The shared frameworks are left out, also where a self-contained installation has them in the same folder.
-    private static void AddWithReferences(Assembly assembly, HashSet<string> paths)
+    private static void AddWithReferences(string assembly, HashSet<string> paths)
     {
-        if (paths.Add(Path.Combine(SdkReference.Folder, Path.GetFileName(assembly.Location))))
+        if (paths.Add(Path.Combine(SdkReference.Folder, $"{assembly}.dll")))
         {
-            foreach (AssemblyName reference in assembly.GetReferencedAssemblies().Where(name => !IsFramework(name)))
+            foreach (string reference in AssemblyFile.ReferencesOf(assembly).Where(name => !IsFramework(name)))
             {
-                AddWithReferences(Assembly.Load(reference), paths);
+                AddWithReferences(reference, paths);
             }
         }
     }
 
-    private static bool IsFramework(AssemblyName name) =>
-        name.Name!.Split('.')[0] is "System" or "Microsoft" or "netstandard" or "mscorlib";
+    private static bool IsFramework(string name) =>
+        name.Split('.')[0] is "System" or "Microsoft" or "netstandard" or "mscorlib";
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Swarm.Cli.Pegasus;
+using Swarm.Plugins;
 using Swarm.Sdk;
 using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Formats;
@@ -35,7 +36,7 @@ internal static class PlanCommand
 
     internal static Command Create(CommandBinder binder)
     {
-        Argument<FileInfo> file = new("FILE") { Description = WorkflowFileImporter.ArgumentDescription };
+        Argument<FileInfo> file = WorkflowFileImporter.CreateArgument();
         ReplayOptions replay = new();
         PegasusFlags pegasus = new();
         Argument<string[]> arguments = ProgramArguments.Create();
@@ -65,7 +66,7 @@ internal static class PlanCommand
     {
         context.Terminal.WriteMessage(options.Warnings);
         IReadOnlyList<AgentAddress> agents = context.HasAgent ? context.LocateAll() : [];
-        if (WorkflowFileImporter.IsDocument(options.File))
+        if (ManagedRuntime.IsPresent && WorkflowFileImporter.IsDocument(options.File))
         {
             FrozenCampaign frozen = await WorkflowFileImporter.ReadAsync(
                 options.File, options.Replay, options.Pegasus, context, cancellationToken);

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Swarm.Cli.Output;
 using Swarm.Cli.Pegasus;
 using Swarm.Model;
+using Swarm.Plugins;
 using Swarm.Sdk;
 using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Formats;
@@ -43,7 +44,7 @@ internal static class RunCommand
 
     internal static Command Create(CommandBinder binder)
     {
-        Argument<FileInfo> file = new("FILE") { Description = WorkflowFileImporter.ArgumentDescription };
+        Argument<FileInfo> file = WorkflowFileImporter.CreateArgument();
         Option<string?> id = new("--id")
         {
             Description = "Campaign id; submitting the same campaign with the same id again runs it only once",
@@ -142,7 +143,7 @@ internal static class RunCommand
         OpenCampaigns open = new(context);
         try
         {
-            return WorkflowFileImporter.IsDocument(options.File)
+            return ManagedRuntime.IsPresent && WorkflowFileImporter.IsDocument(options.File)
                 ? await RunDocumentAsync(options, open, context, cancellationToken)
                 : await RunProgramAsync(options, open, context, cancellationToken);
         }

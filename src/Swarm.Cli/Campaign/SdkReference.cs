@@ -1,4 +1,4 @@
-using Swarm.Sdk;
+using Swarm.Cli.Compilation;
 
 namespace Swarm.Cli.Campaign;
 
@@ -31,7 +31,7 @@ internal static class SdkReference
             "--property:PublishAot=false",
 
             // Invalidates the cache of 'dotnet run', which reuses its last build unless a property changes.
-            $"--property:SwarmSdk={typeof(CampaignRun).Module.ModuleVersionId}",
+            $"--property:SwarmSdk={AssemblyFile.BuildOf(Sdk)}",
         ];
 
     /// <summary>Whether the directives at the top of a file reference the SDK.</summary>

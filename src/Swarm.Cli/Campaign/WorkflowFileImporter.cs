@@ -1,6 +1,8 @@
+using System.CommandLine;
 using System.Text;
 using Swarm.Cli.Pegasus;
 using Swarm.Model;
+using Swarm.Plugins;
 using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Formats;
 using Swarm.Sdk.Formats.Documents;
@@ -15,6 +17,23 @@ internal static class WorkflowFileImporter
         "Campaign file: a C# program (.cs), a Pegasus workflow (.yml) or a WfFormat instance (.json)";
 
     private const string Extension = ".json";
+
+    /// <summary>
+    /// Creates the campaign file argument. The native program has no importers: its parser refuses a document, so that
+    /// it hands the command over.
+    /// </summary>
+    internal static Argument<FileInfo> CreateArgument()
+    {
+        Argument<FileInfo> file = new("FILE") { Description = ArgumentDescription };
+        file.Validators.Add(given =>
+        {
+            if (!ManagedRuntime.IsPresent && given.Tokens.Any(token => Path.GetExtension(token.Value) != ".cs"))
+            {
+                given.AddError("The native program runs only campaigns in C#.");
+            }
+        });
+        return file;
+    }
 
     /// <summary>Whether a file is a document to import rather than a program to run.</summary>
     internal static bool IsDocument(FileInfo file) =>

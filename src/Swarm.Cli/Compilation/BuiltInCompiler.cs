@@ -4,8 +4,6 @@ using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.Emit;
 using Microsoft.CodeAnalysis.Text;
-using Swarm.Model;
-using Swarm.Sdk;
 
 namespace Swarm.Cli.Compilation;
 
@@ -31,7 +29,7 @@ internal static class BuiltInCompiler
     {
         // A program with the name of a library would look for that library's types in itself.
         string name = Path.GetFileNameWithoutExtension(sources[0].Path);
-        bool isTaken = name.Contains('.') && File.Exists(Path.Combine(AppContext.BaseDirectory, $"{name}.dll"));
+        bool isTaken = name.Contains('.') && File.Exists(AssemblyFile.PathOf(name));
         CompilerOutput output = Compile(
             isTaken ? $"{name}.campaign" : name, sources, OutputKind.ConsoleApplication,
             cancellationToken);
@@ -130,7 +128,7 @@ internal static class BuiltInCompiler
         }
 
         List<MetadataReference> references = [];
-        string[] sdk = [typeof(CampaignRun).Assembly.Location, typeof(ActivitySpec).Assembly.Location];
+        string[] sdk = [AssemblyFile.PathOf("Swarm.Sdk"), AssemblyFile.PathOf("Swarm.Model")];
         foreach (string file in Directory.GetFiles(folder, "*.dll").Order(StringComparer.Ordinal).Concat(sdk))
         {
             opened.Add(AssemblyMetadata.CreateFromFile(file));

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Swarm.Formats.Pegasus.Planning;
 using Swarm.Model;
+using Swarm.Plugins;
 
 namespace Swarm.Cli.Pegasus;
 
@@ -103,7 +104,7 @@ internal sealed class PegasusFlags
                 $"'{Printable.Of(extra, 60)}' is not an option for a Pegasus workflow. --help lists the options.");
         }
 
-        return isWorkflow ? ReadGiven(parsed) : new PegasusImport();
+        return ManagedRuntime.IsPresent && isWorkflow ? ReadGiven(parsed) : new PegasusImport();
     }
 
     private static Option<bool> Switch(string name, string description) =>

@@ -16,19 +16,19 @@ namespace Swarm.Sdk.Authoring;
 internal sealed record CampaignNotice(string Id, string Name, string Agents, int SizeBytes)
 {
     /// <summary>Warnings to show to the user.</summary>
-    public IReadOnlyList<string> Warnings { get; init; } = [];
+    public IReadOnlyList<string> Warnings { get; set; } = [];
 
     /// <summary>Whether the SDK has seen the request to resume. One that predates resuming ignores it.</summary>
-    public bool IsResuming { get; init; }
+    public bool IsResuming { get; set; }
 
     /// <summary>The campaign that the program itself asks to resume; null for none.</summary>
-    public string? Resumes { get; init; }
+    public string? Resumes { get; set; }
 
     /// <summary>Whether the SDK reads the <see cref="LaunchRequest"/>. One that predates it does not.</summary>
-    public bool ReadsLaunch { get; init; }
+    public bool ReadsLaunch { get; set; }
 
     /// <summary>The path of the compiled program; empty from an older SDK.</summary>
-    public string Program { get; init; } = "";
+    public string Program { get; set; } = "";
 
     /// <summary>Selects the program's mode: <c>run</c>, <c>detach</c> or <c>plan</c>.</summary>
     internal const string ModeVariable = "SWARM_CAMPAIGN_MODE";
@@ -102,7 +102,7 @@ internal sealed record CampaignNotice(string Id, string Name, string Agents, int
             return null;
         }
 
-        CampaignNotice notice = JsonSerializer.Deserialize<CampaignNotice>(line.AsSpan(0, length))
+        CampaignNotice notice = JsonSerializer.Deserialize(line.AsSpan(0, length), LaunchJson.Default.CampaignNotice)
             ?? throw new InvalidDataException("the campaign program sent no notice");
         byte[] campaign = new byte[notice.SizeBytes];
         await stream.ReadExactlyAsync(campaign, cancellationToken).ConfigureAwait(false);
@@ -128,7 +128,7 @@ internal sealed record CampaignNotice(string Id, string Name, string Agents, int
         using Socket socket = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         await socket.ConnectAsync(new UnixDomainSocketEndPoint(pipe), cancellationToken).ConfigureAwait(false);
         using NetworkStream stream = new(socket);
-        byte[] line = [.. JsonSerializer.SerializeToUtf8Bytes(notice), (byte)'\n'];
+        byte[] line = [.. JsonSerializer.SerializeToUtf8Bytes(notice, LaunchJson.Default.CampaignNotice), (byte)'\n'];
         await stream.WriteAsync(line, cancellationToken).ConfigureAwait(false);
         await stream.WriteAsync(campaign, cancellationToken).ConfigureAwait(false);
     }

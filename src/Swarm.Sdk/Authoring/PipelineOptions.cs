@@ -9,23 +9,23 @@ namespace Swarm.Sdk.Authoring;
 internal sealed record PipelineOptions
 {
     /// <summary>The names of the options that were given.</summary>
-    public IReadOnlyList<string> Given { get; init; } = [];
+    public IReadOnlyList<string> Given { get; set; } = [];
 
     /// <summary>Whether one of them comes before the file, so that all are meant for Swarm.</summary>
-    public bool AreBeforeFile { get; init; }
+    public bool AreBeforeFile { get; set; }
 
     /// <summary>The values of the file of parameters; a list has several.</summary>
-    public IReadOnlyDictionary<string, string[]> Values { get; init; } = ReadOnlyDictionary<string, string[]>.Empty;
+    public IReadOnlyDictionary<string, string[]> Values { get; set; } = ReadOnlyDictionary<string, string[]>.Empty;
 
     /// <summary>The entries of the profile, in order.</summary>
-    public IReadOnlyList<StepProfile> Profile { get; init; } = [];
+    public IReadOnlyList<StepProfile> Profile { get; set; } = [];
 
     /// <summary>The steps after which the campaign stops.</summary>
-    public IReadOnlyList<string> Until { get; init; } = [];
+    public IReadOnlyList<string> Until { get; set; } = [];
 
     /// <summary>The steps that run again.</summary>
-    public IReadOnlyList<string> Rerun { get; init; } = [];
+    public IReadOnlyList<string> Rerun { get; set; } = [];
 
     /// <summary>What is wrong with the options and their files.</summary>
-    public IReadOnlyList<CampaignProblem> Problems { get; init; } = [];
+    public IReadOnlyList<CampaignProblem> Problems { get; set; } = [];
 }

@@ -7,33 +7,33 @@ namespace Swarm.Sdk.Authoring;
 internal sealed record StepProfile(string Pattern)
 {
     /// <summary>The profile that it is in.</summary>
-    public string File { get; init; } = "";
+    public string File { get; set; } = "";
 
-    public double? Cores { get; init; }
+    public double? Cores { get; set; }
 
-    public string? Memory { get; init; }
+    public string? Memory { get; set; }
 
-    public int? Gpus { get; init; }
+    public int? Gpus { get; set; }
 
-    public TimeSpan? Time { get; init; }
+    public TimeSpan? Time { get; set; }
 
-    public TimeSpan? Lease { get; init; }
+    public TimeSpan? Lease { get; set; }
 
-    public TimeSpan? Wait { get; init; }
+    public TimeSpan? Wait { get; set; }
 
-    public int? Retries { get; init; }
+    public int? Retries { get; set; }
 
-    public string? On { get; init; }
+    public string? On { get; set; }
 
-    public string? By { get; init; }
+    public string? By { get; set; }
 
-    public IReadOnlyDictionary<string, string> Options { get; init; } = ReadOnlyDictionary<string, string>.Empty;
+    public IReadOnlyDictionary<string, string> Options { get; set; } = ReadOnlyDictionary<string, string>.Empty;
 
-    public IReadOnlyDictionary<string, string> Env { get; init; } = ReadOnlyDictionary<string, string>.Empty;
+    public IReadOnlyDictionary<string, string> Env { get; set; } = ReadOnlyDictionary<string, string>.Empty;
 
-    public string[]? Conda { get; init; }
+    public string[]? Conda { get; set; }
 
-    public string[]? Modules { get; init; }
+    public string[]? Modules { get; set; }
 
-    public string? Container { get; init; }
+    public string? Container { get; set; }
 }
