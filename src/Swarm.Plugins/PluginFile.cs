@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.Loader;
 using Swarm.Model;
@@ -55,6 +56,7 @@ public static class PluginFile
     private static string Existing(string path) => Path.GetFullPath(path) is var file && File.Exists(file)
         ? file : throw Refused(file, "there is no such file; write its absolute path");
 
+    [RequiresUnreferencedCode("It loads assemblies.")]
     private static List<T> Make<T>(string file)
         where T : class
     {
@@ -84,6 +86,7 @@ public static class PluginFile
     /// <summary>
     /// Isolates a plugin's dependencies. Only the plugin API and the model are shared with the agent.
     /// </summary>
+    [RequiresUnreferencedCode("It loads assemblies.")]
     private sealed class PluginLoadContext(string file) : AssemblyLoadContext(Path.GetFileName(file))
     {
         private static readonly string[] s_shared =

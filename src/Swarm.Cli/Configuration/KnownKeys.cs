@@ -92,12 +92,20 @@ internal sealed class KnownKeys
             : value;
     }
 
-    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "Primitives have built-in converters.")]
-    [UnconditionalSuppressMessage("Trimming", "IL2067", Justification = "Primitives have built-in converters.")]
     private static bool IsValid(Type type, string value) => type.IsEnum
         ? Array.Exists(Enum.GetNames(type), name => IsSame(name, value))
         : type == typeof(TimeSpan) ? DurationParser.Read(value) is not null
-        : TypeDescriptor.GetConverter(type).IsValid(value);
+        : ConverterOf(type).IsValid(value);
+
+    // Those that the configuration binder uses.
+    private static TypeConverter ConverterOf(Type type) => Type.GetTypeCode(type) switch
+    {
+        TypeCode.Boolean => new BooleanConverter(),
+        TypeCode.Int32 => new Int32Converter(),
+        TypeCode.Int64 => new Int64Converter(),
+        TypeCode.Double => new DoubleConverter(),
+        _ => throw new NotSupportedException($"Settings of the type {type.Name} have no converter."),
+    };
 
     private static string Describe(Type type) =>
         type.IsEnum ? $"one of {string.Join(", ", Enum.GetNames(type))}"

@@ -49,15 +49,11 @@ internal sealed class FunctionPlugin : IActivityPlugin
     public async ValueTask<PluginOutcome> ExecuteAsync(ActivityContext context, CancellationToken cancellationToken)
     {
         // The agent's installation folder is not visible in a sandbox or container.
-        string agentAssembly = ManagedRuntime.IsPresent
-            ? typeof(StartupHook).Assembly.Location : Path.Combine(AppContext.BaseDirectory, "Swarm.Plugins.dll");
-        string hook = Path.Combine(context.Folder, Path.GetFileName(agentAssembly));
-
-        // A published assembly loads only beside the image that has its code, so there is an ordinary copy in sdk/.
-        string standalone = Path.Combine(AppContext.BaseDirectory, "sdk", Path.GetFileName(agentAssembly));
+        const string HookAssembly = "Swarm.Plugins.dll";
+        string hook = Path.Combine(context.Folder, HookAssembly);
         if (!context.HasKept(hook))
         {
-            File.Copy(File.Exists(standalone) ? standalone : agentAssembly, hook, overwrite: true);
+            File.Copy(Path.Combine(AppContext.BaseDirectory, HookAssembly), hook, overwrite: true);
         }
 
         Dictionary<string, string> environment = new(context.Environment, StringComparer.Ordinal)

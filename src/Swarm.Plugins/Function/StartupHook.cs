@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Reflection;
 using System.Runtime.ExceptionServices;
@@ -8,6 +9,8 @@ using Swarm.Plugins.Function;
 /// A .NET startup hook that calls one method of a program instead of its <c>Main</c>. The runtime requires this name
 /// and the global namespace.
 /// </summary>
+[RequiresUnreferencedCode("It loads the program.")]
+[RequiresDynamicCode("It serializes any result.")]
 internal static class StartupHook
 {
     private const string ResultFile = "result.json";

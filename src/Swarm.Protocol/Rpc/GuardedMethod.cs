@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Diagnostics.CodeAnalysis;
 using Google.Protobuf;
 using Grpc.Core;
 
@@ -18,7 +17,9 @@ internal static class GuardedMethod
     internal static Method<TRequest, TResponse> Of<TRequest, TResponse>(Method<TRequest, TResponse> method)
         where TRequest : class
         where TResponse : class =>
-        new(method.Type, method.ServiceName, method.Name, Guarded<TRequest>.Marshaller, Guarded<TResponse>.Marshaller);
+        new(
+            method.Type, method.ServiceName, method.Name, Guarded<TRequest>.Of(method.RequestMarshaller),
+            Guarded<TResponse>.Of(method.ResponseMarshaller));
 
     private static void Serialize(IMessage message, SerializationContext context)
     {
@@ -36,11 +37,12 @@ internal static class GuardedMethod
         context.Complete();
     }
 
-    private static T Deserialize<T>(ReadOnlySequence<byte> payload)
+    private static void RequireShape<T>(ReadOnlySequence<byte> payload)
     {
         if (payload.IsSingleSegment)
         {
-            return Parse<T>(payload.FirstSpan);
+            WireParser.RequireShape<T>(payload.FirstSpan);
+            return;
         }
 
         int size = checked((int)payload.Length);
@@ -48,7 +50,7 @@ internal static class GuardedMethod
         try
         {
             payload.CopyTo(contiguous);
-            return Parse<T>(contiguous.AsSpan(0, size));
+            WireParser.RequireShape<T>(contiguous.AsSpan(0, size));
         }
         finally
         {
@@ -56,15 +58,12 @@ internal static class GuardedMethod
         }
     }
 
-    [UnconditionalSuppressMessage("Trimming", "IL2091", Justification = "Reflected.xml keeps the messages.")]
-    private static T Parse<T>(ReadOnlySpan<byte> bytes)
+    private static T Deserialize<T>(DeserializationContext context, Marshaller<T> generated)
     {
         try
         {
-            WireParser.RequireShape<T>(bytes);
-            T message = Activator.CreateInstance<T>();
-            ((IMessage)message!).MergeFrom(bytes);
-            return message;
+            RequireShape<T>(context.PayloadAsReadOnlySequence());
+            return generated.ContextualDeserializer(context);
         }
         catch (Exception malformed) when (malformed is FormatException or InvalidProtocolBufferException)
         {
@@ -76,8 +75,10 @@ internal static class GuardedMethod
     private static class Guarded<T>
         where T : class
     {
-        internal static Marshaller<T> Marshaller { get; } = Marshallers.Create(
+        private static Marshaller<T>? s_marshaller;
+
+        internal static Marshaller<T> Of(Marshaller<T> generated) => s_marshaller ??= Marshallers.Create(
             (T message, SerializationContext context) => Serialize((IMessage)message, context),
-            context => Deserialize<T>(context.PayloadAsReadOnlySequence()));
+            context => Deserialize(context, generated));
     }
 }

@@ -11,6 +11,10 @@ public sealed class KnownKeysTests
 {
     private readonly KnownKeys _keys = new(typeof(AgentOptions));
 
+    [Fact]
+    public void Every_setting_has_a_type_that_can_be_checked() =>
+        Assert.All(_keys.Patterns, key => Assert.Matches("^$|^'x' is not ", _keys.GetValueError(key, "x") ?? ""));
+
     [Theory]
     [InlineData("failed", true)]
     [InlineData("Failed", true)]
