@@ -5,8 +5,8 @@
 #   ./bench.sh NAME [--json FILE]   runs one, in up to 40 minutes
 #   ./bench.sh activities|archive|distance|objectives|selection|sites|workers --only PART,... [--json FILE]
 #                                   only the parts with such names, such as all4.batch1, references or daemons10
-#   ./bench.sh lab [--agents N] [--only join|sites] [--json FILE]
-#                                   with others than 30; only those that join at once, or only the rest (docs/operators/lab.md)
+#   ./bench.sh lab [--agents N] [--only join|kill|sites] [--json FILE]
+#                                   N agents, not 30, join at once, lose a quarter, or span sites (docs/operators/lab.md)
 #   ./bench.sh overlay [--data FOLDER] [--json FILE]
 #                                   also on the measured latencies of a folder (docs/design/overlay.md)
 #   ./bench.sh faults [--seeds N] [--only NAME,...] [--jobs N] [--within SECONDS] [--again] [--json FILE]
@@ -16,6 +16,7 @@
 #   ./bench.sh histories [--seeds N] [--from N] [--only FEATURE,...] [--open-faults] [--shrink N] [--replay PARTS]
 #                                   compares random campaigns on real daemons with a reference (docs/design/histories.md)
 #
+# SWARM_PUBLISHED names a build to measure instead of compiling one. NATIVE_AGENT=false measures the program on .NET.
 # Exit codes: 0 measured · 1 the build or a measurement failed · 2 wrong usage, or something is missing
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -23,11 +24,11 @@ cd "$root"
 
 case ${1:-} in
   "" | activities | analysis | archive | core | disasters | distance | expansion | faults | fuzz | histories | lab | objectives | overlay | pegasus | policies | prediction | selection | sites | triggers | workers) ;;
-  *) sed -n '2,19s/^# \{0,1\}//p' bench.sh >&2; exit 2 ;;
+  *) sed -n '2,20s/^# \{0,1\}//p' bench.sh >&2; exit 2 ;;
 esac
 # What faults, fuzz, histories, lab, overlay, selection and sites are told, their programs check.
 if ! [[ ${1:-} =~ ^(activities|archive|distance|faults|fuzz|histories|lab|objectives|overlay|selection|sites|workers)$ ]] && [ -n "${2:-}" ] && { [ "$2" != --json ] || [ $# -ne 3 ]; }; then
-  sed -n '2,19s/^# \{0,1\}//p' bench.sh >&2; exit 2
+  sed -n '2,20s/^# \{0,1\}//p' bench.sh >&2; exit 2
 fi
 
 command -v dotnet >/dev/null || { echo "bench.sh: the .NET SDK is missing; global.json names the version" >&2; exit 2; }
@@ -47,14 +48,15 @@ unset MSBUILDDISABLENODEREUSE UseSharedCompilation
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 if [ "${1:-}" = fuzz ]; then shift; exec tests/fuzz.sh "$@"; fi
 if [ "${1:-}" = histories ]; then shift; exec tests/histories.sh "$@"; fi
+# Real daemons are those of ./install.sh. The other groups start none.
+if ! [[ ${1:-} =~ ^(analysis|core|disasters|expansion|objectives|overlay|policies)?$ ]]; then
+  scripts/publish.sh artifacts/swarm --native >&2 || { echo "bench.sh: building swarm failed" >&2; exit 1; }
+fi
+unset SWARM_PUBLISHED
 program=Swarm.Benchmarks
 if [ "${1:-}" = faults ]; then program=Swarm.Faults; export SWARM_PUBLISHED=$root/artifacts/swarm; shift; fi
-[ "${1:-}" != activities ] || export COMPOSITE_IMAGE=${COMPOSITE_IMAGE:-true}
-# Measured and harmed is what people use, which is compiled ahead.
-for order in "publish src/Swarm.Cli -o artifacts/swarm" "build tests/$program -c Release"; do
-  read -ra words <<<"$order"
-  dotnet "${words[@]}" -nologo -v quiet -clp:NoSummary >&2 || { echo "bench.sh: dotnet $order failed" >&2; exit 1; }
-done
+dotnet build tests/$program -c Release -p:RunAnalyzers=false -nologo -v quiet -clp:NoSummary >&2 \
+  || { echo "bench.sh: building $program failed" >&2; exit 1; }
 [ "${1:-}" != workers ] || scripts/build-worker.sh artifacts/swarm
 if [ "${1:-}" = objectives ]; then
   dotnet build tests/Swarm.Optimum -c Release -nologo -v quiet -clp:NoSummary >&2 || { echo "bench.sh: building OR-Tools' solver failed" >&2; exit 1; }

@@ -8,16 +8,23 @@ namespace Swarm.Benchmarks.Activities;
 /// <summary>A swarm of real agents on loopback, from the built <c>swarm</c> command, with a durable broker.</summary>
 internal sealed class BenchSwarm : IAsyncDisposable
 {
+    private const int Stop = 19;
+
+    // The log event id of a view change.
+    private const string View = "[1023] ";
+
     private static readonly TimeSpan s_formTimeout = TimeSpan.FromMinutes(4);
     private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly string _folder = Directory.CreateTempSubdirectory("swb-").FullName;
+    private readonly string _program;
     private readonly (string Name, string Value)[] _variables;
     private readonly List<Process> _daemons = [];
     private readonly List<int> _pids = [];
     private int _port;
 
-    private BenchSwarm((string Name, string Value)[] variables) => _variables = variables;
+    private BenchSwarm(string program, (string Name, string Value)[] variables) =>
+        (_program, _variables) = (program, variables);
 
     /// <summary>The repository's folder for build output.</summary>
     internal static string Artifacts { get; } =
@@ -35,10 +42,15 @@ internal sealed class BenchSwarm : IAsyncDisposable
     internal int LastPid => _daemons[^1].Id;
 
     /// <summary>Starts agents with the given environment variables and waits until all are members.</summary>
+    internal static Task<BenchSwarm> StartAsync(
+        int agents, CancellationToken ct, params (string Name, string Value)[] variables) =>
+        StartAsync(Program(), agents, ct, variables);
+
+    /// <summary>The same with another build of the command.</summary>
     internal static async Task<BenchSwarm> StartAsync(
-        int agents, CancellationToken ct, params (string Name, string Value)[] variables)
+        string program, int agents, CancellationToken ct, params (string Name, string Value)[] variables)
     {
-        BenchSwarm swarm = new(variables);
+        BenchSwarm swarm = new(program, variables);
         try
         {
             await swarm.FormAsync(agents, ct);
@@ -106,7 +118,7 @@ internal sealed class BenchSwarm : IAsyncDisposable
     /// <summary>Runs and times <c>swarm</c>, connected to the first agent.</summary>
     internal Task<Trial> CommandAsync(IEnumerable<string> arguments, CancellationToken ct) => ToolBaselines.ScriptAsync(
         1,
-        $"XDG_RUNTIME_DIR='{_folder}/run' '{Artifacts}/swarm/swarm' '{string.Join("' '", arguments)}' --agent a0 "
+        $"XDG_RUNTIME_DIR='{_folder}/run' '{_program}' '{string.Join("' '", arguments)}' --agent a0 "
         + $">'{_folder}/command.log' 2>&1",
         ct);
 
@@ -173,7 +185,6 @@ internal sealed class BenchSwarm : IAsyncDisposable
     /// <returns>The time from the resumption until all were members.</returns>
     internal async Task<TimeSpan> JoinAtOnceAsync(int agents, CancellationToken ct)
     {
-        const int Stop = 19;
         const int Continue = 18;
         Signal(FirstPid, Stop);
         for (int i = 0; i < agents; i++)
@@ -228,6 +239,22 @@ internal sealed class BenchSwarm : IAsyncDisposable
         }
     }
 
+    /// <summary>Kills the agents that were started last, with their programs, and returns their names.</summary>
+    internal string[] KillLast(int agents)
+    {
+        // Finding the descendants takes time, so all fall silent first.
+        List<Process> victims = _daemons[^agents..];
+        victims.ForEach(victim => Signal(victim.Id, Stop));
+        foreach (Process victim in victims)
+        {
+            victim.Kill(entireProcessTree: true);
+            _daemons.Remove(victim);
+            victim.Dispose();
+        }
+
+        return [.. Enumerable.Range(_daemons.Count, agents).Select(index => $"a{index}")];
+    }
+
     private Process StartJoiner(int index) =>
         Start($"a{index}", LoopbackPort.Reserve(), Path.Combine(_folder, "secret"), $"127.0.0.1:{_port}");
 
@@ -243,6 +270,13 @@ internal sealed class BenchSwarm : IAsyncDisposable
 
     /// <summary>What the first agent logged.</summary>
     internal IEnumerable<string> FirstLog() => File.ReadLines(Path.Combine(_folder, "a0.log"));
+
+    /// <summary>The members of each view that the first agent has logged, as <c>NAME@INCARNATION</c>.</summary>
+    internal List<string[]> ReadViews() =>
+    [
+        .. FirstLog().Where(line => line.Contains(View))
+            .Select(line => Array.FindAll(line.Split(' ', ','), word => word.Contains('@'))),
+    ];
 
     private static void Signal(int pid, int signal)
     {
@@ -294,7 +328,7 @@ internal sealed class BenchSwarm : IAsyncDisposable
             ArgumentList =
             {
                 "-c",
-                $"exec '{Program()}' agent start --name {name} --port {port} "
+                $"exec '{_program}' agent start --name {name} --port {port} "
                 + $"--secret-file '{secret}'{joining} >'{log}' 2>&1",
             },
             Environment =
@@ -318,6 +352,6 @@ internal sealed class BenchSwarm : IAsyncDisposable
     {
         string path = Path.Combine(Artifacts, "swarm", "swarm");
         return File.Exists(path) ? path : throw new FileNotFoundException(
-            $"{path} is missing: dotnet publish src/Swarm.Cli -o artifacts/swarm");
+            $"{path} is missing: scripts/publish.sh artifacts/swarm --native");
     }
 }

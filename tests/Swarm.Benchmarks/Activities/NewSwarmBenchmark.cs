@@ -56,7 +56,7 @@ internal static class NewSwarmBenchmark
         }
     }
 
-    /// <summary>The CPU time of the last of four agents, to start and then while it is idle.</summary>
+    /// <summary>The cost of the last of four agents, to start and then while it is idle.</summary>
     internal static async Task RunIdleAsync(BenchmarkReport figures, CancellationToken ct)
     {
         await using BenchSwarm swarm = await BenchSwarm.StartAsync(4, ct);
@@ -67,6 +67,8 @@ internal static class NewSwarmBenchmark
         (double before, TimeSpan measured) = (Used(), TimeSpan.FromSeconds(20));
         await Task.Delay(measured, ct);
         figures.Add("first.idle.cpu_percent", 100 * (Used() - before) / measured.TotalSeconds, "% of a core");
+        figures.Add("first.idle.memory_mb", ProcessTimes.MemoryBytes(swarm.LastPid, "VmRSS") / 1e6, "MB resident");
+        figures.Add("first.idle.mapped_files_mb", ProcessTimes.MemoryBytes(swarm.LastPid, "RssFile") / 1e6, "MB of it");
     }
 
     private static async Task<List<double>> TimeSwarmAsync(CancellationToken ct)

@@ -27,7 +27,7 @@ internal static class PeersBenchmark
                 {
                     PythonPeer peer = await PythonPeer.StartAsync(name, ct);
                     started.Add(peer);
-                    await AddAsync(new(name, (work, count) => peer.RunAsync(work, count, ct)));
+                    await AddAsync(new(name, (work, count) => peer.RunAsync(work, count, ct)) { IsPeer = true });
                 });
             }
 
@@ -38,7 +38,7 @@ internal static class PeersBenchmark
                     BenchSwarm swarm = await (isReplicated
                         ? BenchSwarm.StartReplicatedAsync(agents, ct) : BenchSwarm.StartAsync(agents, ct));
                     started.Add(swarm);
-                    await AddAsync(new(name, (work, count) => swarm.RunAsync(work.CampaignOf(count), ct), swarm));
+                    await AddAsync(Contender.Of(name, swarm, ct));
                 });
             }
 
@@ -79,6 +79,21 @@ internal static class PeersBenchmark
             : 1 / (await ToolBaselines.XargsAsync(25, 1, ct)).Rate;
     }
 
+    /// <summary>The same turns between two builds of Swarm, of which the one on .NET is the peer.</summary>
+    internal static async Task CompareBuildsAsync(
+        BenchSwarm native, BenchSwarm managed, BenchmarkReport figures, CancellationToken ct)
+    {
+        List<Contender> builds =
+        [
+            Contender.Of("first.warm.native", native, ct),
+            Contender.Of("first.warm.managed", managed, ct) with { IsPeer = true },
+        ];
+        foreach (Case one in new[] { s_noops, s_trues, s_single })
+        {
+            await CompareAsync(one, builds, figures, ct);
+        }
+    }
+
     private static async Task CompareAsync(
         Case one, List<Contender> contenders, BenchmarkReport figures, CancellationToken ct)
     {
@@ -96,12 +111,12 @@ internal static class PeersBenchmark
             }
         }
 
-        List<Turn>? best = contenders.Where(each => s_peers.Contains(each.Name)).Select(peer => turns[peer])
+        List<Turn>? best = contenders.Where(each => each.IsPeer).Select(peer => turns[peer])
             .MinBy(theirs => BenchmarkReport.Median([.. theirs.Select(turn => turn.Median)]));
         foreach (Contender contender in contenders)
         {
-            Report(
-                $"{contender.Name}.{one.Name}", one, turns[contender], contender.Swarm is null ? null : best, figures);
+            bool hasRatio = contender is { Swarm: not null, IsPeer: false };
+            Report($"{contender.Name}.{one.Name}", one, turns[contender], hasRatio ? best : null, figures);
         }
     }
 
@@ -149,7 +164,13 @@ internal static class PeersBenchmark
     private sealed record Case(string Name, Workload Workload, int Count, int Repeats, int WarmUps, int Rounds);
 
     /// <summary>A system that runs a number of tasks, and returns the seconds that they took.</summary>
-    private sealed record Contender(string Name, Func<Workload, int, Task<double>> RunAsync, BenchSwarm? Swarm = null);
+    private sealed record Contender(string Name, Func<Workload, int, Task<double>> RunAsync, BenchSwarm? Swarm = null)
+    {
+        internal bool IsPeer { get; init; }
+
+        internal static Contender Of(string name, BenchSwarm swarm, CancellationToken ct) =>
+            new(name, (work, count) => swarm.RunAsync(work.CampaignOf(count), ct), swarm);
+    }
 
     private sealed record Turn(List<double> Seconds, double? CpuSeconds)
     {

@@ -93,8 +93,7 @@ internal sealed class DistantSwarm(NamespaceHosts hosts) : IAsyncDisposable
     private ChildProgram Start(string host, string[] arguments, string? input = null)
     {
         string home = Path.Combine(Folder, host == "site" ? "site" : "lab");
-        string program = Environment.GetEnvironmentVariable("SWARM_PUBLISHED") is { } other
-            ? Path.Combine(other, "swarm") : BenchSwarm.Program();
+        string program = BenchSwarm.Program();
         return ChildProgram.Start(
             [.. hosts.Prefix(host), program, .. arguments],
             [new("XDG_STATE_HOME", $"{home}/state"), new("XDG_DATA_HOME", home), new("XDG_RUNTIME_DIR", Folder)],

@@ -32,6 +32,11 @@ internal static class LabBenchmark
             await JoinAtOnce.RunAsync(agents, figures, ct);
         }
 
+        if (isWanted("kill"))
+        {
+            await QuarterKilled.RunAsync(agents, figures, ct);
+        }
+
         if (isWanted("sites"))
         {
             await AtSitesAsync(agents, figures, ct);
