@@ -11,7 +11,7 @@ internal static class SdkReference
     private const string Sdk = "Swarm.Sdk";
     private const string Directive = "#:";
 
-    /// <summary>The folder of the assemblies for other programs. Those of the image load only in it.</summary>
+    /// <summary>The folder of the assemblies for other programs.</summary>
     internal static string Folder => Path.Combine(AppContext.BaseDirectory, "sdk") is var copies
         && Directory.Exists(copies) ? copies : AppContext.BaseDirectory;
 
