@@ -58,12 +58,8 @@ internal sealed class PluginCatalog : IAsyncDisposable
     /// <summary>Has each plugin probe this machine. One that throws is reported as unusable.</summary>
     internal async ValueTask<IReadOnlyDictionary<string, PluginReport>> ReportAsync(CancellationToken cancellationToken)
     {
-        Dictionary<string, PluginReport> reports = new(StringComparer.Ordinal);
-        foreach ((string name, IActivityPlugin plugin) in _plugins)
-        {
-            reports[name] = await plugin.ReportAsync(cancellationToken);
-        }
-
-        return reports;
+        (string, PluginReport)[] reports = await Task.WhenAll(
+            _plugins.Select(async plugin => (plugin.Key, await plugin.Value.ReportAsync(cancellationToken))));
+        return reports.ToDictionary(StringComparer.Ordinal);
     }
 }
