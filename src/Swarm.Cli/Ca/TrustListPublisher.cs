@@ -1,5 +1,4 @@
 using Swarm.Agent.Security.Administration;
-using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Views;

@@ -5,7 +5,6 @@ using Swarm.Agent.Security.Users;
 using Swarm.Cli.Agent;
 using Swarm.Cli.Output;
 using Swarm.Model;
-using Swarm.Sdk;
 using Swarm.Sdk.Authoring;
 
 namespace Swarm.Cli.Setup;
