@@ -69,7 +69,9 @@ internal static class SeedRetry
             catch (SwarmException down) when (down.Code == ErrorCode.PeerUnreachable && i > 0)
             {
                 throw new SwarmException(
-                    down.Code, $"{down.Message}; or start one of {string.Join(", ", seeds.Take(Math.Min(i, 5)))}", down);
+                    down.Code,
+                    $"{down.Message}; or start one of {string.Join(", ", seeds.Take(Math.Min(i, 5)))}",
+                    down);
             }
         }
     }
