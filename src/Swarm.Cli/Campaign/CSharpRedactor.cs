@@ -16,11 +16,13 @@ internal sealed partial class CSharpRedactor
     // Shorter numbers are counts and limits.
     private const int MinSecretDigits = 4;
 
-    // The first argument of these is a name, and not the key of the second one.
+    // The first argument of these is a name, and not the key of the second one. Finding those of Campaign by
+    // reflection would compile the whole SDK into the native program.
     private static readonly HashSet<string> s_naming =
     [
-        .. typeof(Sdk.Campaign).GetMethods().Where(method => method.ReturnType != typeof(Sdk.Campaign))
-            .Select(method => method.Name),
+        "Approval", "Bash", "DispatchAsync", "Equals", "Expand", "ForEachFile", "ForEachLine", "Function", "If", "Map",
+        "Noop", "OutputOf", "Parameter", "Plugin", "Python", "ReadSheet", "Repeat", "Run", "Shell", "Step", "ToString",
+        "ToSubCampaign", "Transfer", "Webhook", "Workflow",
         "Secret", "Out", "Result", "Log", "Reads", "Writes", "Saves", "GetEnvironmentVariable", "ReadAllText",
         "ReadAllTextAsync", "Combine",
     ];
@@ -37,6 +39,9 @@ internal sealed partial class CSharpRedactor
     private readonly HashSet<string> _secretVariables = [];
 
     private CSharpRedactor(string source) => _tokens = CSharpToken.Split(source);
+
+    /// <summary>The methods whose first argument is a name.</summary>
+    internal static IReadOnlySet<string> NamingMethods => s_naming;
 
     /// <summary>The source without its secrets.</summary>
     internal static string Redact(string source) => Redact(ExportRedactor.WithoutTokens(source), isSecret: false);

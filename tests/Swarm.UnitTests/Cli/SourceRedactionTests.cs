@@ -7,6 +7,12 @@ namespace Swarm.UnitTests.Cli;
 /// <summary>The recorded source loses its literal secrets, and nothing else. A '§' stands for the secret.</summary>
 public sealed class SourceRedactionTests
 {
+    [Fact]
+    public void Every_method_of_a_campaign_that_makes_something_is_known() => Assert.Empty(
+        typeof(global::Swarm.Sdk.Campaign).GetMethods()
+            .Where(one => !one.IsSpecialName && one.ReturnType != one.DeclaringType && one.GetParameters().Length > 0)
+            .Select(one => one.Name).Except(CSharpRedactor.NamingMethods));
+
     [Theory]
     [InlineData("""var token = c.Parameter("api_token", "Token", "");""")]
     [InlineData("""var token = c.Parameter("api_token", "Token", "§"); var n = c.Parameter("n", "Reads", "many");""")]
