@@ -24,7 +24,7 @@ internal static class SaveCommand
             new Command(
                 "save",
                 "Leave an encrypted copy of the CA with every member, and print the recovery key that 'swarm ca "
-                + "restore' asks for. Whoever has that key controls the swarm") { to, folder },
+                + "restore' asks for. That key gives full control of the swarm") { to, folder },
             parsed => (To: parsed.GetValue(to), Folder: parsed.GetValue(folder)),
             (options, context, token) => RunAsync(options.To, options.Folder, context, token));
     }
@@ -53,7 +53,7 @@ internal static class SaveCommand
         string key = AuthorityRecovery.Save(folder, owner, context.Time);
         context.Output.Write(new Report().Field("recoveryKey", "recovery key", key).WithQuiet(key));
         context.Terminal.WriteMessage(
-            "Keep this key off the swarm's hosts; it is not shown again. Whoever has it, or an earlier one, controls "
+            "Keep this key off the swarm's hosts; it is not shown again. It and earlier keys give full control of "
             + "the swarm until the CA is rotated. If this host is lost, run 'swarm ca restore' on a member.");
         string[] holders = await TrustListPublisher.PublishAsync(folder, isReachable, context, cancellationToken);
         if (to is not null)

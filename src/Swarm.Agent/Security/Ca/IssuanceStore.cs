@@ -41,7 +41,7 @@ internal sealed class IssuanceStore(string folder, TimeProvider time)
             },
             cancellationToken);
 
-    /// <summary>Deletes expired invitations, whose parcels would stay valuable to whoever finds their text.</summary>
+    /// <summary>Deletes expired invitations, because a leaked one could still decrypt its stored key.</summary>
     internal Task DeleteExpiredParcelsAsync(CancellationToken cancellationToken) =>
         !Read<IssuedToken>(Tokens).Exists(token => token.Parcel is not null && token.Until <= time.GetUtcNow())
             ? Task.CompletedTask

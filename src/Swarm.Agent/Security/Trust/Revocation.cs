@@ -26,7 +26,7 @@ internal sealed record Revocation(
                 && (certificate.EnrolledAt ?? certificate.IssuedAt) <= At;
 
     /// <summary>
-    /// Whether a chain stays valid although this revokes its issuer grant. Whoever has stolen the grant can sign any
+    /// Whether a chain stays valid although this revokes its issuer grant. An attacker with the grant can sign any
     /// name and date, but does not have the spared keys.
     /// </summary>
     internal bool Spares(CertificateVerdict verdict) =>
