@@ -40,13 +40,16 @@ internal sealed class FileSharing
             }
 
             // A small file is copied faster than a thread switch.
-            if (new FileInfo(source).Length <= SmallFile.MaxBytes)
+            long sizeBytes = new FileInfo(source).Length;
+            if (sizeBytes <= SmallFile.MaxBytes)
             {
                 File.Copy(source, target);
                 return;
             }
 
-            await Task.Run(() => File.Copy(source, target), cancellationToken);
+            await (sizeBytes <= ChunkedCopy.ChunkBytes
+                ? Task.Run(() => File.Copy(source, target), cancellationToken)
+                : ChunkedCopy.RunAsync(source, target, cancellationToken));
         }
         catch (IOException failure)
         {
