@@ -143,7 +143,10 @@ internal static class FileCalls
 
     /// <summary>Sets a file's modification time in nanoseconds since 1970; false when that is refused.</summary>
     internal static bool TrySetWriteTime(string path, long nanos) =>
-        SetTimes(CurrentFolder, path, [0, UtimeOmit, nanos / 1_000_000_000, nanos % 1_000_000_000], NoFollow) == 0;
+        SetTimes(CurrentFolder, path, WriteTimeOf(nanos), NoFollow) == 0;
+
+    /// <summary>The same for an open file, which spares the lookup of its path.</summary>
+    internal static bool TrySetWriteTime(int descriptor, long nanos) => SetTimes(descriptor, WriteTimeOf(nanos)) == 0;
 
     /// <summary>Whether this process may write to a file.</summary>
     internal static bool MayWrite(string path) => Libc.Access(path, WriteAccess) == 0;
@@ -159,6 +162,8 @@ internal static class FileCalls
 
     /// <summary>Whether this process may read a file.</summary>
     internal static bool MayRead(string path) => Libc.Access(path, ReadAccess) == 0;
+
+    private static long[] WriteTimeOf(long nanos) => [0, UtimeOmit, nanos / 1_000_000_000, nanos % 1_000_000_000];
 
     private static long Nanoseconds(ReadOnlySpan<byte> stamp) =>
         (BinaryPrimitives.ReadInt64LittleEndian(stamp) * 1_000_000_000)
@@ -204,6 +209,9 @@ internal static class FileCalls
     [DllImport("libc", EntryPoint = "utimensat", SetLastError = true)]
     private static extern int SetTimes(
         int folder, [MarshalAs(UnmanagedType.LPUTF8Str)] string path, long[] times, int flags);
+
+    [DllImport("libc", EntryPoint = "futimens")]
+    private static extern int SetTimes(int descriptor, long[] times);
 
     [DllImport("libc", EntryPoint = "ioctl", SetLastError = true)]
     private static extern int CloneFile(SafeFileHandle target, nuint request, SafeFileHandle source);

@@ -40,7 +40,7 @@ internal sealed class SmallFile : IDisposable
 
     /// <summary>Creates a file that does not exist yet. The umask applies to its mode.</summary>
     /// <exception cref="IOException">It cannot be written, and may be left incomplete.</exception>
-    internal static void Create(string path, ReadOnlySpan<byte> content, ushort mode)
+    internal static void Create(string path, ReadOnlySpan<byte> content, ushort mode, long? writtenNanos = null)
     {
         int file = Open(path, CreateNew | Libc.CloseOnExec, mode);
         if (file < 0)
@@ -54,6 +54,11 @@ internal sealed class SmallFile : IDisposable
             nint count = Write(file, in content[0], content.Length);
             failure = count > 0 ? null : Libc.Failure("write");
             content = content[(int)Math.Max(0, count)..];
+        }
+
+        if (writtenNanos is { } nanos)
+        {
+            FileCalls.TrySetWriteTime(file, nanos);
         }
 
         // NFS reports a failed write only here.

@@ -256,7 +256,7 @@ internal sealed class BlobDirectory
     private string PathOf(Digest digest, string suffix)
     {
         string name = digest.ToString();
-        return Path.Combine(_folders.Content, name[..2], name + suffix);
+        return $"{_folders.Content}/{name.AsSpan(0, 2)}/{name}{suffix}";
     }
 
     private bool TryVerify(string path, Digest digest)

@@ -246,8 +246,7 @@ internal sealed class DiskContentStore : IContentStore
             return;
         }
 
-        SmallFile.Create(path, small.Content, mode);
-        FileCalls.TrySetWriteTime(path, stored.WrittenNanos);
+        SmallFile.Create(path, small.Content, mode, stored.WrittenNanos);
     }
 
     /// <inheritdoc cref="BlobDirectory.Verify"/>
@@ -415,13 +414,15 @@ internal sealed class DiskContentStore : IContentStore
             if (Find(digest) is null)
             {
                 using IDisposable? reservation = await _budget.ReserveAsync(sizeBytes, cancellationToken);
-                if (small is null || !TryAddLink(digest, path, small.Value.Facts))
+                if (small is not null && TryAddLink(digest, path, small.Value.Facts))
                 {
-                    await AddAsync(
-                        digest,
-                        executable ? RunnableSuffix : "",
-                        place => PutAsync(path, facts, place, digest, cancellationToken));
+                    return new OutputFile(path, sizeBytes, digest, executable);
                 }
+
+                await AddAsync(
+                    digest,
+                    executable ? RunnableSuffix : "",
+                    place => PutAsync(path, facts, place, digest, cancellationToken));
             }
 
             if (facts is { } file)

@@ -70,8 +70,7 @@ internal sealed class WriteOrder(FileSharing sharing, VerifiedFiles verified)
         if (small is not null)
         {
             File.Delete(path);
-            SmallFile.Create(path, small.Content, mode);
-            FileCalls.TrySetWriteTime(path, nanos);
+            SmallFile.Create(path, small.Content, mode, nanos);
             return;
         }
 
