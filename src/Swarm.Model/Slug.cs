@@ -13,14 +13,14 @@ internal static class Slug
 
     internal static string Of(string name)
     {
-        StringBuilder safe = new();
-        foreach (char c in name.AsSpan(0, Math.Min(name.Length, MaxLength)))
+        Span<char> safe = stackalloc char[Math.Min(name.Length, MaxLength)];
+        for (int i = 0; i < safe.Length; i++)
         {
-            bool plain = char.IsAsciiLetterOrDigit(c) || c is '_' or '-' || (c == '.' && safe.Length > 0);
-            safe.Append(plain ? c : '_');
+            char c = name[i];
+            safe[i] = char.IsAsciiLetterOrDigit(c) || c is '_' or '-' || (c == '.' && i > 0) ? c : '_';
         }
 
-        string text = safe.ToString();
-        return text == name ? text : $"{text}-{Digest.Of(Encoding.UTF8.GetBytes(name)).ToString()[..DigestDigits]}";
+        return safe.SequenceEqual(name)
+            ? name : $"{safe}-{Digest.Of(Encoding.UTF8.GetBytes(name)).ToString()[..DigestDigits]}";
     }
 }

@@ -49,8 +49,13 @@ internal sealed class OutputPageReader(
         {
             // An agent's report of its outputs is untrusted; only declared outputs have a location.
             ActivitySpec spec = campaign.Graph.Activities[index];
+            if (spec.Outputs.Count + spec.OutputPatterns.Count == 0)
+            {
+                continue;
+            }
+
             ActivitySnapshot activity = campaign.Activity(index);
-            int count = spec.Outputs.Count + spec.OutputPatterns.Count > 0 ? activity.Outputs?.Count ?? 0 : 0;
+            int count = activity.Outputs?.Count ?? 0;
             int before = Math.Min(count, Math.Max(0, skip - passed));
             int taken = Math.Min(remaining, count - before);
             if (taken > 0)

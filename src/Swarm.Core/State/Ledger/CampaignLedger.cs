@@ -109,8 +109,7 @@ internal sealed partial class CampaignLedger
     internal bool IsLeftToOthers(CampaignRecord campaign, int index, AgentId agent, long brokerMicros) =>
         campaign.HasFailedAt(index, agent)
         && brokerMicros - campaign.Activities[index].BackoffEndMicros < MaxAvoidMicros
-        && EligibleMembers.Others(campaign, index, View, Silent)
-            .Any(other => !IsIdleButNotBidding(other, campaign, index, brokerMicros));
+        && Takers(campaign, index, brokerMicros).Any();
 
     /// <summary>
     /// Whether a member with at least this much memory could run an activity and is not declining it.
