@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
+using Swarm.Agent.Platform;
 using Swarm.Agent.Security.Tls;
 using Swarm.Protocol;
 using Swarm.Protocol.V1;
@@ -102,12 +103,13 @@ internal sealed class LinkDatagrams : IDisposable
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         byte[] buffer = new byte[MaxBytes];
+        InlineReceiver receiver = new(_socket);
         while (!cancellationToken.IsCancellationRequested)
         {
             int sizeBytes;
             try
             {
-                sizeBytes = await _socket.ReceiveAsync(buffer, cancellationToken);
+                sizeBytes = await receiver.ReceiveAsync(buffer, cancellationToken);
             }
             catch (SocketException)
             {

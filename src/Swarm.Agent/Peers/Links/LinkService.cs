@@ -147,6 +147,12 @@ internal sealed class LinkService(
         {
             await foreach (PeerFrame? frame in datagrams.ReadAsync(filter, cancellationToken))
             {
+                if (frame?.Messages is not [{ Heartbeat: not null }])
+                {
+                    // Verifying or logging it would hold up the thread that polls the sockets.
+                    await Task.Yield();
+                }
+
                 inbox.ReceiveDatagram(caller, frame);
             }
         }
