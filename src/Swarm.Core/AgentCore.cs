@@ -125,6 +125,10 @@ public sealed class AgentCore
         _dataRequests.IsWaiting || _scheduler.IsActive(_now) || _overlay.Membership.IsPending
         || _consensus.Open.Any(round => round.WaitingSince is not null);
 
+    /// <summary>Whether it is on no committee and awaits nothing, so that a tick would only renew its bids.</summary>
+    public bool IsOnlyBidding =>
+        IsMember && _consensus.Buckets.Count == 0 && !_dataRequests.IsWaiting && !_overlay.Membership.IsPending;
+
     /// <summary>Whether the agent has finished leaving and the log records it.</summary>
     public bool HasLeft => MayLeave && (_membership.Key == default || _state.Views.Roster.IsLeaving(_agent));
 

@@ -15,6 +15,7 @@ internal sealed class AgentLoop : IAsyncDisposable
     private const int MaxBurst = 256;
 
     private static readonly TimeSpan s_idleTick = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan s_biddingTick = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan s_busyTick = TimeSpan.FromMilliseconds(10);
 
     private readonly AgentCore _core;
@@ -137,7 +138,7 @@ internal sealed class AgentLoop : IAsyncDisposable
     // delays the next tick beyond the idle interval; otherwise steady work would starve ticks and heartbeats.
     private void AdjustTickRate()
     {
-        TimeSpan wanted = _core.IsDeciding ? s_busyTick : s_idleTick;
+        TimeSpan wanted = !_core.IsDeciding ? s_idleTick : _core.IsOnlyBidding ? s_biddingTick : s_busyTick;
         if (wanted != _tick)
         {
             _tick = wanted;
