@@ -310,7 +310,7 @@ internal sealed class BenchSwarm : IAsyncDisposable
                     $"a daemon ended with code {ended.ExitCode}; its log:\n{Tail(ended)}");
             }
 
-            await Task.Delay(s_pollInterval, ct);
+            await Task.Delay(s_pollInterval * (1 + (wanted / 8)), ct);
         }
 
         throw new TimeoutException($"{wanted} daemons did not become one swarm in {s_formTimeout.TotalSeconds} s");

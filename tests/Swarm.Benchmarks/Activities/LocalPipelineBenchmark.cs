@@ -6,11 +6,18 @@ internal static class LocalPipelineBenchmark
     private const int Rounds = 3;
 
     // Each writer fills the folder $d, and the reader's line must be the expected one.
+    private static readonly Pipeline s_small =
+        new("small", 20, "for i in $(seq 1000); do echo $d $i > $d/$i; done", "wc -l", "20000");
+
+    private static readonly Pipeline s_large = new("large", 1, "head -c 2G /dev/urandom > $d/f", "wc -c", "2147483648");
+
     private static readonly Pipeline[] s_pipelines =
     [
         new("steps", 20, "echo $d > $d/f", "wc -l", "20"),
-        new("small", 20, "for i in $(seq 1000); do echo $d $i > $d/$i; done", "wc -l", "20000"),
-        new("large", 1, "head -c 2G /dev/urandom > $d/f", "wc -c", "2147483648"),
+        s_small,
+        s_small with { Name = "small_read_only", Mark = ".ReadOnly()" },
+        s_large,
+        s_large with { Name = "large_read_only", Mark = ".ReadOnly()" },
     ];
 
     internal static async Task RunAsync(BenchmarkParts parts, BenchmarkReport figures, CancellationToken ct)
@@ -72,6 +79,8 @@ internal static class LocalPipelineBenchmark
     // The round is part of each small file, so the content store has none of them yet.
     private sealed record Pipeline(string Name, int Writers, string Write, string Count, string Expected)
     {
+        internal string Mark { get; init; } = "";
+
         private string Read => $"cat d[0-9]*/* | {Count} > sum";
 
         internal string AsCampaign(int round) => $$"""
@@ -81,7 +90,8 @@ internal static class LocalPipelineBenchmark
             for (int i = 0; i < {{Writers}}; i++)
             {
                 string folder = "d{{round}}_" + i;
-                sum.Reads(campaign.Bash("w-" + i, "d=" + folder + "; mkdir -p $d; {{Write}}").Writes(folder).Output);
+                Activity writer = campaign.Bash("w-" + i, "d=" + folder + "; mkdir -p $d; {{Write}}").Writes(folder);
+                sum.Reads(writer.Output{{Mark}});
             }
 
             await campaign.DispatchAsync();
