@@ -301,9 +301,10 @@ internal static class AgentComponents
     private static PeerMessageFilter CreatePeerVerifier(IServiceProvider provider)
     {
         AgentEventObserver observer = provider.Get<AgentEventObserver>();
+        Action<AgentInput.Peer> noteAnswer = provider.Get<GrpcPeerTransport>().OnReceived;
         return new PeerMessageFilter(
             provider.Get<CachingVerifier>(),
-            provider.Get<AgentMailbox>().PostOrDrop,
+            noteAnswer + provider.Get<AgentMailbox>().PostOrDrop,
             (peer, reason, count) =>
                 observer.OnEvent(new AgentEvent.PeerMisbehaved(peer, $"{reason} ({count} so far)")));
     }

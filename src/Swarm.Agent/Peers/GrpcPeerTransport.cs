@@ -57,13 +57,25 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
         _identity = identity;
         _mailbox = mailbox;
         _settings = new LinkSettings(
-            _incarnated.Task.WaitAsync, () => _self.Key, identity.Credentials.Callers, routes, options, log, time);
+            _incarnated.Task.WaitAsync, () => _self.Key, identity.Credentials.Callers, routes, options, log, time)
+        {
+            CountClosed = () => _links.Values.Count(link => !link.IsOpen),
+        };
         _connectionPool = new PeerConnectionPool((holder, endpoint) => OpenConnection(holder, endpoint));
     }
 
     /// <inheritdoc/>
     public long Dropped =>
         _mailbox.Dropped + Interlocked.Read(ref _droppedByClosed) + _links.Values.Sum(link => link.Dropped);
+
+    /// <summary>Notes an incoming message, which may spare the link to its sender a ping.</summary>
+    internal void OnReceived(AgentInput.Peer input)
+    {
+        if (input.Message is PeerMessage.Heartbeat { Echo: > 0 })
+        {
+            _links.GetValueOrDefault(input.From.Agent)?.OnHeartbeatAnswered();
+        }
+    }
 
     /// <summary>Sets this agent's current incarnation. Links wait for the first call.</summary>
     internal void SetIncarnation(MemberKey self)
@@ -74,6 +86,10 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
 
     /// <summary>Whether there is an open link to an agent now.</summary>
     internal bool IsLinked(AgentId peer) => _links.TryGetValue(peer, out PeerLink? link) && link.IsOpen;
+
+    /// <summary>Whether the open link to an agent shows that it has this agent's trust list.</summary>
+    internal bool HasSameTrust(AgentId peer) =>
+        _links.GetValueOrDefault(peer)?.TrustDigest == _identity.Credentials.Trust.DigestPrefix;
 
     /// <summary>Contacts whichever member of a swarm has an address.</summary>
     /// <returns>The information needed to join.</returns>

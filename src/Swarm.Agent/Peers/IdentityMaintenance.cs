@@ -139,8 +139,8 @@ internal sealed class IdentityMaintenance(
 
         _sharedVersion = version;
         _compared = time.GetTimestamp();
-        await Task.WhenAll(
-            Others().Take(isNew ? GossipFanout : 1).Select(peer => ShareWithAsync(peer, cancellationToken)));
+        await Task.WhenAll(Others().Where(peer => !peers.HasSameTrust(peer.Key.Agent))
+            .Take(isNew ? GossipFanout : 1).Select(peer => ShareWithAsync(peer, cancellationToken)));
     }
 
     private async Task ShareWithAsync(KnownPeer peer, CancellationToken cancellationToken)

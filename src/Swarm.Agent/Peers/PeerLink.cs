@@ -33,6 +33,10 @@ internal sealed class PeerLink : IAsyncDisposable
     private static readonly TimeSpan MaxPingTimeout = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan MinBackoff = TimeSpan.FromMilliseconds(50);
 
+    // Each other link that is being opened adds this to the backoff, so that a failed site causes no storm.
+    private const int MaxSharing = 20;
+    private static readonly TimeSpan s_share = TimeSpan.FromMilliseconds(100);
+
     // Shorter than the life of a link that times out, so that a link on a poor path is reopened immediately.
     private static readonly TimeSpan ShortLife = TimeSpan.FromSeconds(2);
 
@@ -59,6 +63,7 @@ internal sealed class PeerLink : IAsyncDisposable
     // The message that did not fit into the last frame.
     private PeerEnvelope? _next;
     private long _dropped;
+    private long _wantsAsked;
 
     internal PeerLink(AgentId peer, PeerConnection peerConnection, LinkSettings settings)
     {
@@ -83,6 +88,9 @@ internal sealed class PeerLink : IAsyncDisposable
     /// <summary>Whether the link is open now.</summary>
     internal bool IsOpen => _open is not null;
 
+    /// <summary>The start of the digest of the peer's trust list at the last ping; 0 if it is unknown.</summary>
+    internal ulong TrustDigest { get; private set; }
+
     /// <summary>
     /// Queues a message. Heartbeats go as datagrams where possible and are not retransmitted, which would hide packet
     /// loss from the failure detector. On a lossy path, consensus messages go by both UDP and TCP, so they may arrive
@@ -90,8 +98,13 @@ internal sealed class PeerLink : IAsyncDisposable
     /// </summary>
     internal void Send(PeerEnvelope envelope)
     {
-        _pings.OnSend();
         bool isHeartbeat = envelope.KindCase == Kind.Heartbeat;
+        _pings.OnSend();
+        if (envelope.Heartbeat is { Echo: 0 })
+        {
+            _pings.OnHeartbeat();
+        }
+
         int copies = isHeartbeat ? 1 : _lossMonitor.IsLossy && IsUrgent(envelope.KindCase) ? UrgentCopies : 0;
         for (int copy = 0; copy < copies; copy++)
         {
@@ -103,6 +116,9 @@ internal sealed class PeerLink : IAsyncDisposable
             _queue.Writer.TryWrite(envelope);
         }
     }
+
+    /// <inheritdoc cref="PingTracker.OnHeartbeatAnswered"/>
+    internal void OnHeartbeatAnswered() => _pings.OnHeartbeatAnswered();
 
     /// <summary>Closes the link and discards queued messages.</summary>
     public async ValueTask DisposeAsync()
@@ -120,9 +136,10 @@ internal sealed class PeerLink : IAsyncDisposable
         kind is Kind.Bid or Kind.Proposal or Kind.Vote or Kind.PreparesCollected or Kind.BallotChanged;
 
     /// <summary>The backoff before the next connection attempt to an unreachable peer.</summary>
-    internal static TimeSpan Backoff(TimeSpan unreachableFor, TimeSpan longest)
+    /// <param name="dialling">How many links are being opened.</param>
+    internal static TimeSpan Backoff(TimeSpan unreachableFor, TimeSpan longest, int dialling = 1)
     {
-        TimeSpan pause = unreachableFor / BackoffDivisor;
+        TimeSpan pause = (unreachableFor / BackoffDivisor) + (Math.Clamp(dialling - 1, 0, MaxSharing) * s_share);
         return pause < MinBackoff ? MinBackoff : pause > longest ? longest : pause;
     }
 
@@ -161,7 +178,9 @@ internal sealed class PeerLink : IAsyncDisposable
                 Task changed = _route.Changed.Next;
                 try
                 {
-                    return await _connection.LinkAsync(cancellationToken);
+                    return await (isFirst && _lastWay is null
+                        ? _connection.LinkAsync(cancellationToken)
+                        : _routes.Load.RedialAsync(_connection.LinkAsync, cancellationToken));
                 }
                 catch (SwarmException e)
                 {
@@ -172,7 +191,8 @@ internal sealed class PeerLink : IAsyncDisposable
                 }
 
                 _routes.Offers.Want(_route, this, true);
-                TimeSpan pause = Backoff(_settings.Time.GetElapsedTime(began), _settings.Options.MaxBackoff);
+                TimeSpan pause = Backoff(
+                    _settings.Time.GetElapsedTime(began), _settings.Options.MaxBackoff, _settings.CountClosed());
                 await Task.WhenAll(
                     Task.Delay(MinBackoff, _settings.Time, cancellationToken),
                     Signal.WaitAsync([changed], pause, _settings.Time, cancellationToken));
@@ -203,7 +223,7 @@ internal sealed class PeerLink : IAsyncDisposable
             }
             finally
             {
-                _open = null;
+                (_open, TrustDigest) = (null, 0);
                 _routes.End(_route, path);
             }
         }
@@ -278,6 +298,7 @@ internal sealed class PeerLink : IAsyncDisposable
 
             if (!reply.IsUpdate)
             {
+                TrustDigest = reply.TrustDigest;
                 _pings.OnReply(connection.IsNewDatagramAcknowledged(reply));
                 _routes.Measure(_route, path, new PathHealth(_pings.RoundTrip, IsLossy: _lossMonitor.IsLossy));
             }
@@ -293,17 +314,34 @@ internal sealed class PeerLink : IAsyncDisposable
         TimeSpan interval = _settings.Options.PingDelay / (path.Way.IsRelayed ? 2 : 1);
         using PeriodicTimer pause = new(interval, _settings.Time);
         uint? resent = 0;
-        while (await pause.WaitForNextTickAsync(cancellationToken) && !_pings.HasTimedOut(_lossMonitor.IsLossy))
+        while (await pause.WaitForNextTickAsync(cancellationToken))
         {
+            TimeSpan waited = _pings.Waited;
+            if (waited < MaxPingTimeout && _routes.Load.IsOverloaded)
+            {
+                // Answers may be waiting in this process, and more pings or handshakes would only add to its load.
+                if (waited == default && _pings.Quiet > MaxPingTimeout)
+                {
+                    Ping();
+                }
+
+                continue;
+            }
+
+            if (_pings.HasTimedOut(_lossMonitor.IsLossy))
+            {
+                break;
+            }
+
             // A busy peer's kernel still acknowledges, so without retransmissions the path is not at fault.
             TcpCounts? counts = connection.Counts;
             _lossMonitor.Sample(counts);
-            TimeSpan waited = _pings.Waited;
+            bool isAcknowledged = counts is not null && counts?.Resent == resent;
             if (waited <= _pings.RoundTrip + (interval / 2))
             {
                 resent = counts?.Resent;
             }
-            else if (counts is null || counts?.Resent != resent)
+            else if (!isAcknowledged)
             {
                 _routes.Measure(_route, path, new PathHealth(_pings.RoundTrip, waited, _lossMonitor.IsLossy));
             }
@@ -313,7 +351,8 @@ internal sealed class PeerLink : IAsyncDisposable
                 _routes.Offers.Want(_route, path, true);
             }
 
-            if (_pings.IsDue)
+            bool isRoutine = isAcknowledged && !path.Way.IsRelayed && _routes.Offers.LastWant <= _wantsAsked;
+            if (_pings.IsDue(isRoutine ? _routes.Load.RoutineInterval : default))
             {
                 Ping();
             }
@@ -325,6 +364,7 @@ internal sealed class PeerLink : IAsyncDisposable
 
     private void Ping()
     {
+        _wantsAsked = _routes.Offers.LastWant;
         _pings.OnPing();
         _queue.Writer.TryWrite(s_ping);
     }

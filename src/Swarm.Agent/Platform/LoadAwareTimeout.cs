@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace Swarm.Agent.Platform;
 
 /// <summary>
@@ -23,7 +21,7 @@ public sealed class LoadAwareTimeout : IDisposable
 
     /// <summary>Starts a timeout for work that is done by these processes.</summary>
     public LoadAwareTimeout(TimeSpan limit, TimeProvider time, params int[] processIds)
-        : this(limit, time, () => TimeSpan.FromTicks(processIds.Sum(id => CpuWaitOf(id).Ticks)))
+        : this(limit, time, () => TimeSpan.FromTicks(processIds.Sum(id => CpuStarvation.WaitOf(id).Ticks)))
     {
     }
 
@@ -39,22 +37,6 @@ public sealed class LoadAwareTimeout : IDisposable
 
     /// <inheritdoc/>
     public void Dispose() => _timer.Dispose();
-
-    // The total time that a process's threads have spent in the run queue; zero if the kernel does not report it.
-    private static TimeSpan CpuWaitOf(int processId)
-    {
-        try
-        {
-            long nanos = Directory.EnumerateDirectories($"/proc/{processId}/task").Sum(thread =>
-                ProcFile.Read($"{thread}/schedstat")?.Split(' ') is [_, var waited, ..]
-                    ? long.Parse(waited, CultureInfo.InvariantCulture) : 0);
-            return TimeSpan.FromTicks(nanos / TimeSpan.NanosecondsPerTick);
-        }
-        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
-        {
-            return TimeSpan.Zero;
-        }
-    }
 
     // The first period always counts, so that a quick operation never reads /proc.
     private void OnPeriod()

@@ -16,17 +16,17 @@ internal static class TcpTuning
     /// </summary>
     internal static void Apply(Socket socket)
     {
-        socket.NoDelay = true;
-        if (OperatingSystem.IsLinux())
+        try
         {
-            try
+            socket.NoDelay = true;
+            if (OperatingSystem.IsLinux())
             {
                 socket.SetRawSocketOption(TcpLevel, TcpRtoMaxMsOption, BitConverter.GetBytes(1_000));
             }
-            catch (SocketException)
-            {
-                // The kernel does not support the option.
-            }
+        }
+        catch (Exception failure) when (failure is SocketException or ObjectDisposedException)
+        {
+            // The kernel lacks the option, or the connection has closed, which its next read reports.
         }
     }
 }

@@ -3,6 +3,7 @@ using Swarm.Agent.Configuration;
 using Swarm.Agent.Lab;
 using Swarm.Agent.Peers;
 using Swarm.Agent.Peers.Links;
+using Swarm.Agent.Peers.Routing;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.Views;
@@ -86,6 +87,30 @@ public sealed class PeerTransportTests : TlsTestBase
         await Until.HoldsAsync(() => !alice.Transport.IsLinked(bob.Name), s_timeout, "the silence is noticed");
 
         Assert.True(TimeProvider.System.GetElapsedTime(frozen) < TimeSpan.FromSeconds(10));
+    }
+
+    [Fact]
+    public async Task An_overloaded_agent_keeps_a_silent_link_until_it_has_recovered()
+    {
+        await using PeerNode alice = await PeerNode.StartAsync("alice", _swarm);
+        await using PeerNode bob = await PeerNode.StartAsync("bob", _swarm);
+        await using FreezableProxy proxy = new(new Uri($"http://{bob.Endpoint}"));
+        alice.Transport.SetIncarnation(alice.Key);
+        alice.Transport.Link([bob.AsMember with { Endpoint = proxy.Address.Authority }]);
+        await SendAllAsync(alice, bob, 10);
+        int checks = 0;
+        alice.Routes.Load.Links = LinkLoad.ManyLinks;
+        alice.Routes.Load.Starvation = new(TimeProvider.System, () => TimeSpan.FromHours(++checks));
+        await Until.HoldsAsync(() => alice.Routes.Load.IsOverloaded, s_timeout, "the load is noticed");
+
+        // There is at most one check a second, and the timeout is two.
+        proxy.Freeze();
+        alice.Routes.To("bob").InUse!.AskNow();
+        await Until.HoldsAsync(() => checks >= 5, s_timeout, "the timeout has passed");
+        Assert.True(alice.Transport.IsLinked(bob.Name));
+
+        alice.Routes.Load.Starvation = new(TimeProvider.System, () => default);
+        await Until.HoldsAsync(() => !alice.Transport.IsLinked(bob.Name), s_timeout, "the silence is noticed");
     }
 
     [Fact]

@@ -20,6 +20,10 @@ public sealed class PeerLinkTests
             Assert.True(pause <= outage / 8 || pause == TimeSpan.FromMilliseconds(50), $"{pause} after {outage}");
         }));
 
+    [Fact]
+    public void Many_failed_peers_together_get_no_more_attempts_than_one() =>
+        Assert.True(PeerLink.Backoff(default, s_longest, dialling: 16) >= 16 * PeerLink.Backoff(default, s_longest));
+
     // Each link lasts until the other process's equal backoff ends.
     [Fact]
     public void Two_processes_that_end_each_others_links_do_so_twice_a_second_at_most()

@@ -34,19 +34,48 @@ public sealed class PingTrackerTests
     public void A_ping_is_due_after_a_send_and_otherwise_periodically()
     {
         _tracker.Reset();
-        Assert.True(_tracker.IsDue);
+        Assert.True(_tracker.IsDue());
         Answer(TimeSpan.FromMilliseconds(1));
-        Assert.False(_tracker.IsDue);
+        Assert.False(_tracker.IsDue());
 
         _tracker.OnSend();
-        Assert.True(_tracker.IsDue);
+        Assert.True(_tracker.IsDue());
         _tracker.OnPing();
-        Assert.True(_tracker.IsDue);
+        Assert.True(_tracker.IsDue());
         _tracker.OnReply(isDatagramAcknowledged: false);
-        Assert.False(_tracker.IsDue);
+        Assert.False(_tracker.IsDue());
 
         _time.Advance(TimeSpan.FromSeconds(5));
-        Assert.True(_tracker.IsDue);
+        Assert.True(_tracker.IsDue());
+    }
+
+    [Fact]
+    public void Answered_heartbeats_need_only_routine_pings()
+    {
+        Answer(TimeSpan.FromMilliseconds(1));
+        for (int second = 0; second < s_longest.TotalSeconds; second++)
+        {
+            Assert.False(_tracker.IsDue(s_longest));
+            _tracker.OnSend();
+            _tracker.OnHeartbeat();
+            _tracker.OnHeartbeatAnswered();
+            _time.Advance(TimeSpan.FromSeconds(1));
+        }
+
+        Assert.True(_tracker.IsDue(s_longest));
+    }
+
+    [Fact]
+    public void An_unanswered_heartbeat_does_not_wait_for_the_routine_ping()
+    {
+        Answer(TimeSpan.FromMilliseconds(1));
+        _tracker.OnHeartbeat();
+        Assert.False(_tracker.IsDue(s_longest));
+        _time.Advance(TimeSpan.FromMilliseconds(400));
+        Assert.True(_tracker.IsDue(s_longest));
+
+        Answer(TimeSpan.FromMilliseconds(1));
+        Assert.False(_tracker.IsDue(s_longest));
     }
 
     [Fact]

@@ -29,7 +29,10 @@ internal sealed class LinkReplier(PipeWriter output, AgentId caller, RouteTable 
             _wanting.Raise();
         }
 
-        await WriteAsync(() => new LinkReply { Heard = heard, Offers = { (_offered = Offers()) } }, cancellationToken);
+        ulong trust = routes.Settings.Identity.Credentials.Trust.DigestPrefix;
+        await WriteAsync(
+            () => new LinkReply { Heard = heard, TrustDigest = trust, Offers = { (_offered = Offers()) } },
+            cancellationToken);
     }
 
     /// <summary>Sends what the caller has not just asked for, until canceled or disconnected.</summary>

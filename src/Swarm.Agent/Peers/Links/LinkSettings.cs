@@ -21,4 +21,8 @@ internal sealed record LinkSettings(
     RouteTable Routes,
     PeerOptions Options,
     ILogger Log,
-    TimeProvider Time);
+    TimeProvider Time)
+{
+    /// <summary>Counts the links that are not open.</summary>
+    internal required Func<int> CountClosed { get; init; }
+}

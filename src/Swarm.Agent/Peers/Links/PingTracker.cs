@@ -26,6 +26,7 @@ internal sealed class PingTracker(TimeSpan minTimeout, TimeSpan maxTimeout, Time
     private TimeSpan _slowest;
     private long? _pingSentAt;
     private long _answeredAt;
+    private long? _heartbeatSentAt;
     private volatile bool _hasSent;
     private TimeSpan _quickest = TimeSpan.MaxValue - s_minRetransmit;
     private volatile bool _datagramsArrive;
@@ -64,20 +65,39 @@ internal sealed class PingTracker(TimeSpan minTimeout, TimeSpan maxTimeout, Time
         }
     }
 
+    /// <summary>The time since the last reply.</summary>
+    internal TimeSpan Quiet => time.GetElapsedTime(Volatile.Read(ref _answeredAt));
+
     /// <summary>Records outgoing traffic, which makes a ping due.</summary>
     internal void OnSend() => _hasSent = true;
 
-    /// <summary>
-    /// Whether a ping is due: traffic was sent, a reply is outstanding, or the idle interval has passed.
-    /// </summary>
-    internal bool IsDue
+    /// <summary>Records a heartbeat that asks for an answer.</summary>
+    internal void OnHeartbeat()
     {
-        get
+        lock (_gate)
         {
-            lock (_gate)
-            {
-                return _hasSent || _pingSentAt is not null || time.GetElapsedTime(_answeredAt) >= s_idleInterval;
-            }
+            _heartbeatSentAt ??= time.GetTimestamp();
+        }
+    }
+
+    /// <summary>Records an answer, which shows that the path works.</summary>
+    internal void OnHeartbeatAnswered()
+    {
+        lock (_gate)
+        {
+            _heartbeatSentAt = null;
+        }
+    }
+
+    /// <summary>Whether a ping is due. It always is if an answer is missing.</summary>
+    /// <param name="routineInterval">The least time between the other pings.</param>
+    internal bool IsDue(TimeSpan routineInterval = default)
+    {
+        lock (_gate)
+        {
+            return _pingSentAt is not null
+                || (_heartbeatSentAt is { } sentAt && time.GetElapsedTime(sentAt) > _slowest + s_minRetransmit)
+                || (Quiet >= routineInterval && (_hasSent || Quiet >= s_idleInterval));
         }
     }
 
@@ -86,7 +106,7 @@ internal sealed class PingTracker(TimeSpan minTimeout, TimeSpan maxTimeout, Time
     {
         lock (_gate)
         {
-            _hasSent = false;
+            (_hasSent, _heartbeatSentAt) = (false, null);
             _isAlone = _pingSentAt is null ? _unanswered == 0 : _isAlone;
             _pingSentAt ??= time.GetTimestamp();
         }

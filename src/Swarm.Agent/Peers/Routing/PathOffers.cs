@@ -21,6 +21,19 @@ internal sealed class PathOffers(RouteTable routes)
 
     private readonly Lock _gate = new();
     private readonly Dictionary<Route, HashSet<object>> _wanted = [];
+    private long _wants;
+
+    /// <summary>A number that grows with each new target to ask for; 0 while there is none.</summary>
+    internal long LastWant
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _wanted.Count == 0 ? 0 : _wants;
+            }
+        }
+    }
 
     /// <summary>The targets to ask for, those without a path first.</summary>
     internal string[] Wanted
@@ -67,6 +80,7 @@ internal sealed class PathOffers(RouteTable routes)
             }
 
             _wanted[route] = [reason];
+            _wants++;
         }
 
         foreach ((_, PathInUse path) in NeighboursBeside(route).OrderBy(one => one.Path.Health.Cost).Take(AskedAtOnce))

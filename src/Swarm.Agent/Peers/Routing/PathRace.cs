@@ -93,7 +93,7 @@ internal sealed class PathRace(
     private bool Misleads(Way way) => way != route.InUse?.Way && route.Failures.Misleads(way);
 
     // A way that misleads would otherwise win every race against a slower one. Each forwarder adds a handshake.
-    private TimeSpan HeadStartOver(Way? next) => next is not null && Misleads(next)
+    private TimeSpan HeadStartOver(Way? next) => routes.Load.IsOverloaded || (next is not null && Misleads(next))
         ? routes.Settings.Options.IntroductionLimit / 2
         : ((1 + (route.InUse?.Stream.Via.Count ?? 0)) * s_headStart)
             + (PathHealth.TripsToOpen * (route.InUse?.Health.RoundTrip ?? default));

@@ -18,12 +18,15 @@ internal sealed class RouteTable : IAsyncDisposable
     internal RouteTable(RoutingSettings settings)
     {
         Settings = settings;
+        Load = new LinkLoad(settings.Options, settings.Time);
         Offers = new PathOffers(this);
         Dialer = new PathDialer(this);
         Hops = new HopServer(this);
     }
 
     internal RoutingSettings Settings { get; }
+
+    internal LinkLoad Load { get; }
 
     internal PathOffers Offers { get; }
 
@@ -71,6 +74,7 @@ internal sealed class RouteTable : IAsyncDisposable
     /// <summary>Sets the members that this agent keeps links to, with their addresses.</summary>
     internal void SetMembers(IReadOnlyDictionary<string, string> endpoints)
     {
+        Load.Links = endpoints.Count;
         lock (_pruning)
         {
             foreach (Route route in All.Union(endpoints.Keys.Select(To)).ToArray())

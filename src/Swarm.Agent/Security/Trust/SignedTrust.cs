@@ -27,9 +27,13 @@ internal sealed class SignedTrust
         Bundle = bundle;
         _document = document;
         _signatures = signatures;
+        DigestPrefix = Digest.Of(document).Prefix;
     }
 
     internal TrustBundle Bundle { get; }
+
+    /// <summary>The start of the list's digest, by which members see that their lists differ.</summary>
+    internal ulong DigestPrefix { get; }
 
     /// <summary>The serialized form.</summary>
     internal string Text => JsonSerializer.Serialize(

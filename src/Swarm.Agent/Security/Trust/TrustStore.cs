@@ -37,6 +37,9 @@ internal sealed class TrustStore
     /// <summary>The signed, serialized trust list.</summary>
     internal string Text => _signed.Text;
 
+    /// <inheritdoc cref="SignedTrust.DigestPrefix"/>
+    internal ulong DigestPrefix => _signed.DigestPrefix;
+
     /// <summary>Loads a trust list file.</summary>
     /// <exception cref="SwarmException">It is missing or unreadable.</exception>
     internal static TrustStore Load(string path, ILogger log, TimeProvider time)
