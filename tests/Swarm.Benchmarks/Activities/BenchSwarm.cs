@@ -242,12 +242,14 @@ internal sealed class BenchSwarm : IAsyncDisposable
     /// <summary>Kills the agents that were started last, with their programs, and returns their names.</summary>
     internal string[] KillLast(int agents)
     {
-        // Finding the descendants takes time, so all fall silent first.
+        // One command, because on a loaded host each takes seconds.
+        static IEnumerable<int> TreeOf(int pid) => ProcessTimes.ChildrenOf(pid).SelectMany(TreeOf).Prepend(pid);
         List<Process> victims = _daemons[^agents..];
-        victims.ForEach(victim => Signal(victim.Id, Stop));
+        using Process kill = Process.Start(
+            "kill", ["-KILL", .. victims.SelectMany(victim => TreeOf(victim.Id)).Select(pid => $"{pid}")]);
+        kill.WaitForExit();
         foreach (Process victim in victims)
         {
-            victim.Kill(entireProcessTree: true);
             _daemons.Remove(victim);
             victim.Dispose();
         }
