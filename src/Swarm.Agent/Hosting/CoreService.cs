@@ -3,6 +3,7 @@ using Swarm.Agent.Execution.Attempts;
 using Swarm.Agent.Execution.PluginCalls;
 using Swarm.Agent.Loop;
 using Swarm.Agent.Peers;
+using Swarm.Agent.Peers.Routing;
 using Swarm.Agent.Staging;
 
 namespace Swarm.Agent.Hosting;
@@ -16,6 +17,7 @@ internal sealed class CoreService(
     PluginCatalog plugins,
     DataFabric fabric,
     GrpcPeerTransport peers,
+    RouteTable routes,
     AgentLifetime lifetime) : IHostedService, IAsyncDisposable
 {
     private readonly CancellationTokenSource _stopping = new();
@@ -26,7 +28,7 @@ internal sealed class CoreService(
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
-        loop.Start();
+        loop.Start(() => routes.Load.IsOverloaded);
         _feeding = feed.RunAsync(_stopping.Token);
         lifetime.Supervise(loop.Running);
         lifetime.Supervise(_feeding);

@@ -8,11 +8,12 @@ internal sealed class HeapTrimService(AgentLifetime lifetime, TimeProvider time)
     protected override async Task RunAsync(CancellationToken cancellationToken)
     {
         HeapTrimPolicy policy = new();
+        CpuStarvation starvation = CpuStarvation.OfThisProcess(time);
         using PeriodicTimer timer = new(HeapTrimPolicy.Interval, time);
         while (await timer.WaitForNextTickAsync(cancellationToken))
         {
             TimeSpan fullPause = GC.GetGCMemoryInfo(GCKind.FullBlocking).PauseDurations[0];
-            HeapTrim trim = policy.Next(GC.GetTotalAllocatedBytes(), fullPause);
+            HeapTrim trim = policy.Next(GC.GetTotalAllocatedBytes(), fullPause, starvation.IsStarved);
             if (trim == HeapTrim.Young)
             {
                 GC.Collect(0);

@@ -31,6 +31,7 @@ internal sealed class AgentLoop : IAsyncDisposable
     private readonly ITimer _ticker;
     private TimeSpan _tick = s_idleTick;
     private Instant _tickedAt;
+    private Func<bool>? _isOverloaded;
     private Task _running = Task.CompletedTask;
 
     public AgentLoop(
@@ -55,8 +56,10 @@ internal sealed class AgentLoop : IAsyncDisposable
     internal Task Running => _running;
 
     /// <summary>Starts the loop and its ticks.</summary>
-    internal void Start()
+    /// <param name="isOverloaded">Whether the process is too short of CPU time for fast ticks to gain any.</param>
+    internal void Start(Func<bool>? isOverloaded = null)
     {
+        _isOverloaded = isOverloaded;
         _queries.Start();
         _running = RunAsync(_ending.Token);
         _ticker.Change(s_idleTick, s_idleTick);
@@ -138,7 +141,8 @@ internal sealed class AgentLoop : IAsyncDisposable
     // delays the next tick beyond the idle interval; otherwise steady work would starve ticks and heartbeats.
     private void AdjustTickRate()
     {
-        TimeSpan wanted = !_core.IsDeciding ? s_idleTick : _core.IsOnlyBidding ? s_biddingTick : s_busyTick;
+        TimeSpan wanted = !_core.IsDeciding || _isOverloaded?.Invoke() == true ? s_idleTick
+            : _core.IsOnlyBidding ? s_biddingTick : s_busyTick;
         if (wanted != _tick)
         {
             _tick = wanted;

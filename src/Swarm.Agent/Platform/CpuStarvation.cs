@@ -37,6 +37,8 @@ internal sealed class CpuStarvation(TimeProvider time, Func<TimeSpan> readWait)
         }
     }
 
+    internal static CpuStarvation OfThisProcess(TimeProvider time) => new(time, () => WaitOf(Environment.ProcessId));
+
     /// <summary>The time that a process's threads have spent in the run queue; zero if it is not reported.</summary>
     internal static TimeSpan WaitOf(int processId)
     {

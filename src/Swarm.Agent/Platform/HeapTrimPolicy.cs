@@ -25,9 +25,10 @@ internal sealed class HeapTrimPolicy
     /// <summary>The collection that is due now.</summary>
     /// <param name="allocatedBytes">All bytes that the process has allocated.</param>
     /// <param name="fullPause">How long the last full collection took.</param>
-    internal HeapTrim Next(long allocatedBytes, TimeSpan fullPause)
+    /// <param name="isStarved">Whether the process lacks CPU time, which would stretch a pause many times.</param>
+    internal HeapTrim Next(long allocatedBytes, TimeSpan fullPause, bool isStarved = false)
     {
-        _idle = allocatedBytes - _allocated < BusyBytes ? _idle + 1 : 0;
+        _idle = allocatedBytes - _allocated < BusyBytes && !isStarved ? _idle + 1 : 0;
         _allocated = allocatedBytes;
         HeapTrim trim = _idle == IdleIntervals && fullPause < s_maxPause ? HeapTrim.Full
             : _idle > 0 && allocatedBytes - _allocatedAtTrim >= YoungBytes ? HeapTrim.Young

@@ -358,6 +358,23 @@ public sealed class PeerTlsTests : TlsTestBase
         Assert.Equal(3, VersionOf(alice));
     }
 
+    [Fact]
+    public async Task A_link_shows_whether_its_peer_has_the_same_trust_list()
+    {
+        await using PeerNode bob = await PeerNode.StartAsync("bob", _swarm);
+        await using PeerNode alice = await AliceAsync();
+        Assert.False(bob.Transport.HasSameTrust(alice.Name));
+        Link(bob, alice);
+        await Until.HoldsAsync(() => bob.Transport.HasSameTrust(alice.Name), s_timeout, "a ping is answered");
+
+        _swarm.Revoke("nobody");
+        Assert.True(alice.Identity.Credentials.Trust.TryAdopt(_swarm.Authority.TrustText));
+        bob.Routes.To("alice").InUse!.AskNow();
+
+        await Until.HoldsAsync(() => !bob.Transport.HasSameTrust(alice.Name), s_timeout, "the change is seen");
+        Assert.True(bob.Transport.IsLinked(alice.Name));
+    }
+
     private static long VersionOf(PeerNode node) => node.Identity.Credentials.Trust.Bundle.Version;
 
     private async Task<PeerNode> AliceAsync(TestAuthority.EnrolmentSettings? how = null) =>

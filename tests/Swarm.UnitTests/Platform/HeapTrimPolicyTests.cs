@@ -9,6 +9,17 @@ public sealed class HeapTrimPolicyTests
     private long _allocated;
 
     [Fact]
+    public void A_starved_agent_makes_no_pause_until_it_has_recovered()
+    {
+        HeapTrimPolicy policy = new();
+        HeapTrim[] Trims(bool isStarved) =>
+            [.. Enumerable.Range(0, 10).Select(_ => policy.Next(8 << 20, TimeSpan.Zero, isStarved))];
+
+        Assert.All(Trims(isStarved: true), trim => Assert.Equal(HeapTrim.None, trim));
+        Assert.Contains(HeapTrim.Full, Trims(isStarved: false));
+    }
+
+    [Fact]
     public void A_busy_agent_is_never_interrupted() =>
         Assert.All(Pass(20, megabytes: 16), trim => Assert.Equal(HeapTrim.None, trim));
 

@@ -20,7 +20,7 @@ internal sealed class LinkLoad(PeerOptions options, TimeProvider time)
 
     internal int Links { get; set; }
 
-    internal CpuStarvation Starvation { get; set; } = new(time, () => CpuStarvation.WaitOf(Environment.ProcessId));
+    internal CpuStarvation Starvation { get; set; } = CpuStarvation.OfThisProcess(time);
 
     /// <summary>Whether a late answer says more about this process than about a path.</summary>
     internal bool IsOverloaded => Links >= ManyLinks && Starvation.IsStarved;
