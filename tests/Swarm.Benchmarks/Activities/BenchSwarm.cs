@@ -175,8 +175,9 @@ internal sealed class BenchSwarm : IAsyncDisposable
 
     private void FindProcesses()
     {
+        ILookup<int, int> children = ProcessTimes.ByParent();
         _pids.Clear();
-        _pids.AddRange(_daemons.SelectMany(daemon => ProcessTimes.ChildrenOf(daemon.Id).Prepend(daemon.Id)));
+        _pids.AddRange(_daemons.SelectMany(daemon => children[daemon.Id].Prepend(daemon.Id)));
     }
 
     /// <summary>
@@ -243,7 +244,8 @@ internal sealed class BenchSwarm : IAsyncDisposable
     internal string[] KillLast(int agents)
     {
         // One command, because on a loaded host each takes seconds.
-        static IEnumerable<int> TreeOf(int pid) => ProcessTimes.ChildrenOf(pid).SelectMany(TreeOf).Prepend(pid);
+        ILookup<int, int> children = ProcessTimes.ByParent();
+        IEnumerable<int> TreeOf(int pid) => children[pid].SelectMany(TreeOf).Prepend(pid);
         List<Process> victims = _daemons[^agents..];
         using Process kill = Process.Start(
             "kill", ["-KILL", .. victims.SelectMany(victim => TreeOf(victim.Id)).Select(pid => $"{pid}")]);

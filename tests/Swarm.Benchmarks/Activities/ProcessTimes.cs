@@ -58,16 +58,11 @@ internal static class ProcessTimes
     }
 
     /// <summary>The processes whose parent is this one.</summary>
-    internal static IEnumerable<int> ChildrenOf(int parent)
-    {
-        foreach (string folder in Directory.EnumerateDirectories("/proc"))
-        {
-            if (int.TryParse(Path.GetFileName(folder), out int pid) && ParentOf(pid) == parent)
-            {
-                yield return pid;
-            }
-        }
-    }
+    internal static IEnumerable<int> ChildrenOf(int parent) => ByParent()[parent];
+
+    internal static ILookup<int, int> ByParent() => Directory.EnumerateDirectories("/proc")
+        .Select(folder => int.TryParse(Path.GetFileName(folder), out int pid) ? pid : 0)
+        .Where(pid => pid > 0).ToLookup(ParentOf);
 
     private static int ParentOf(int pid)
     {

@@ -21,6 +21,13 @@ internal static class QuarterKilled
         await using BenchSwarm swarm = await BenchSwarm.StartAsync(agents, ct, ("SWARM_CORES", "1"));
         figures.Add("lab.kill.start_seconds", Stopwatch.GetElapsedTime(began).TotalSeconds, "s, one after the other");
 
+        // The last view's rings are still being agreed.
+        await Task.Delay(TimeSpan.FromSeconds(2 * Seconds), ct);
+        (double used, long idleSince) = (swarm.CpuSeconds(), Stopwatch.GetTimestamp());
+        await Task.Delay(TimeSpan.FromSeconds(Seconds), ct);
+        double idle = (swarm.CpuSeconds() - used) / Stopwatch.GetElapsedTime(idleSince).TotalSeconds;
+        figures.Add("lab.kill.idle_cores", idle, "cores that all agents and the broker use without work");
+
         Workload sleep = new("sleep", (campaign, name) => campaign.Run(name, "sleep", $"{Seconds}"));
         Task<double> run = swarm.RunAsync(sleep.CampaignOf(activities), ct);
         await Task.Delay(TimeSpan.FromSeconds(1.5 * Seconds), ct);
