@@ -47,9 +47,13 @@ internal sealed class FileSharing
                 return;
             }
 
-            await (sizeBytes <= ChunkedCopy.ChunkBytes
-                ? Task.Run(() => File.Copy(source, target), cancellationToken)
-                : ChunkedCopy.RunAsync(source, target, cancellationToken));
+            if (sizeBytes > ChunkedCopy.ChunkBytes)
+            {
+                await ChunkedCopy.RunAsync(source, target, cancellationToken);
+                return;
+            }
+
+            await Task.Run(() => File.Copy(source, target), cancellationToken);
         }
         catch (IOException failure)
         {
