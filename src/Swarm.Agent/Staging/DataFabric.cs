@@ -143,6 +143,19 @@ internal sealed class DataFabric : IAsyncDisposable
         order, _self, _local, _store, _fetcher, _small, RemoteInputsFor(order, pins, transfers), _ftp, _sources, Sites,
         _mailbox, transfers, pins, _outside, _manifests);
 
+    /// <summary>Checks before a program runs that its external outputs can be sent from here.</summary>
+    /// <exception cref="StagingEndedException">One has no mover.</exception>
+    internal void RequireSenders(ActivitySpec spec)
+    {
+        foreach (DataRef.Uri remote in spec.Outputs.OfType<DataRef.Uri>())
+        {
+            if (_movers.Sending(remote, 1).Count == 0 && !spec.OptionalOutputs.Contains(remote))
+            {
+                throw StagingEndedException.NoMover(_self.Agent, remote);
+            }
+        }
+    }
+
     /// <summary>Creates what fetches external content for the owner of an attempt.</summary>
     internal RemoteInputs RemoteInputsFor(RunOrder order, ContentPins.Scope pins, TransferTracker transfers) => new(
         _self, _store, _fetcher, _remote, _movers, transfers, pins, order.Activity.Campaign.Text,

@@ -275,7 +275,7 @@ public sealed class DataFabricTests : IAsyncLifetime
     [InlineData("beta:///etc/hostname", ErrorCode.BadReference)]
     [InlineData("beta://.swarm/running", ErrorCode.BadReference)]
     [InlineData("file:///etc/hostname", ErrorCode.BadReference)]
-    [InlineData("rsync://host/file", ErrorCode.BadReference)]
+    [InlineData("rsync://host/file", ErrorCode.PeerRefused)]
     [InlineData("@agentdir/nothing", ErrorCode.InputMissing)]
     public async Task A_forbidden_or_missing_input_fails_with_its_reference_in_the_message(
         string reference, ErrorCode code)

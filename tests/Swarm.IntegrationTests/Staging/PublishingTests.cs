@@ -52,6 +52,17 @@ public sealed class PublishingTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_agent_without_the_mover_for_an_output_passes_the_activity_on_before_its_program_runs()
+    {
+        ActivityOutcome.Failed failed =
+            await _site.Fail(Orders.Single(Orders.Sh("make", $"touch a {_site.Root}/ran", "s3://bucket/a")));
+
+        Assert.True(failed.Code.IsInfrastructure());
+        Assert.Contains("configure movers.s3", failed.Message, StringComparison.Ordinal);
+        Assert.False(_site.Has("ran"));
+    }
+
+    [Fact]
     public async Task A_rejected_result_restores_the_files_that_it_replaced()
     {
         _site.Write("shelf/a", "old");

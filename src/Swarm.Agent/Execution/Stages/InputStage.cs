@@ -82,6 +82,7 @@ internal sealed class InputStage(
     {
         (RunOrder order, DataFabric fabric) = (attempt.Order, Services.Fabric);
         fabric.Guard.RequireWritable(order.Owner, attempt.Workspace.Outputs.Select(place => place.PublishedPath));
+        fabric.RequireSenders(Spec);
         await (Spec.IsIntermediate ? fabric.ThrottleProducerAsync(cancellationToken) : Task.CompletedTask);
         long beganNanos = order.Inputs.Count > 0 ? WriteWindow.Now(Services.Staging.Time) : 0;
         IReadOnlyList<PlannedFile>[] plans =

@@ -92,11 +92,7 @@ internal sealed class RemoteInputs(
     {
         if (movers.Fetching(reference, 1).Count == 0)
         {
-            throw StagingEndedException.Failed(
-                ErrorCode.BadReference,
-                $"no plugin of agent '{self.Agent}' can transfer '{Printable.Of(reference.Redacted)}'; "
-                + (reference.Scheme == "s3" ? "configure movers.s3, or " : "")
-                + "put the data below an agent's root and write AGENT://path");
+            throw StagingEndedException.NoMover(self.Agent, reference);
         }
     }
 

@@ -15,6 +15,14 @@ internal sealed class StagingEndedException(ActivityOutcome outcome) : Exception
     internal static StagingEndedException NotHere(ErrorCode code, string message, ErrorCode finalCode) =>
         new(new ActivityOutcome.Failed(code, message, RunFigures.None)) { FinalCode = finalCode };
 
+    /// <summary>This agent has no mover for an external location, but another may.</summary>
+    internal static StagingEndedException NoMover(AgentId agent, DataRef.Uri remote) => NotHere(
+        ErrorCode.PeerRefused,
+        $"no plugin of agent '{agent}' can transfer '{Printable.Of(remote.Redacted)}'; "
+        + (remote.Scheme == "s3" ? "configure movers.s3, " : "")
+        + "name an agent that can with .On(…), or use AGENT://path",
+        ErrorCode.BadReference);
+
     /// <summary>The attempt fails.</summary>
     internal static StagingEndedException Failed(ErrorCode code, string message, Outage? outage = null) =>
         new(new ActivityOutcome.Failed(code, message, RunFigures.None) { Outage = outage });

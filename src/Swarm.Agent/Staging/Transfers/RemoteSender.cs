@@ -84,7 +84,7 @@ internal sealed class RemoteSender(MoverCatalog movers, ILogger logger, Transfer
 
         throw new SwarmException(
             reasons.Count == 0 ? ErrorCode.BadReference : ErrorCode.TransferFailed,
-            reasons.Count == 0 ? $"no plugin of this agent sends to '{Printable.Of(move.Remote.ToString())}'"
+            reasons.Count == 0 ? $"no plugin of this agent sends to '{Printable.Of(move.Remote.Redacted)}'"
                 : string.Join("; ", reasons));
     }
 }
