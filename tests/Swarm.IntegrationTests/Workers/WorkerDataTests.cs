@@ -153,7 +153,7 @@ public sealed class WorkerDataTests
             (Sh("pipe", "mkfifo x", "x") with { OptionalOutputs = [DataRef.Parse("x")] }, "remove it"),
             (Sh("name", "touch a.t $(printf '\\351.t')") with { OutputPatterns = [new("*.t", false)] }, "not UTF-8"),
             (Sh("slow", "sleep 60") with { TimeLimit = TimeSpan.FromSeconds(1) }, "limit"),
-            (Sh("says", "echo FATAL") with { FailurePatterns = ["FAT.L"] }, "FAT.L"),
+            (Sh("says", "echo FATAL") with { FailurePatterns = ["FAT.L"] }, @"'FAT.L':\nFATAL"),
             (Sh("large", "head -c 400M /dev/zero | sort; sleep 5") with { Resources = new(1000, 32 << 20) }, "memory"),
         ];
         foreach ((ActivitySpec spec, string says) in cases)

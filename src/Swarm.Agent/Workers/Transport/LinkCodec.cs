@@ -172,7 +172,8 @@ internal static class LinkCodec
             RunTime = TimeSpan.FromMicroseconds(Math.Clamp(wire.RunMicros, 0, MaxMicros)),
             Age = TimeSpan.FromMicroseconds(Math.Clamp(wire.AgeMicros, 0, MaxMicros)),
             IsOutputCut = wire.IsOutputCut,
-            FailureMatch = wire.FailureMatch.Length > 0 ? Printable.Of(wire.FailureMatch, MaxMessageLength) : null,
+            FailureMatch = wire.FailureMatch.Length == 0 ? null : string.Join(
+                '\n', wire.FailureMatch.Split('\n', 2).Select(line => Printable.Of(line, MaxMessageLength))),
         };
 
     /// <summary>A worker can report only what concerns its own attempt. All else counts as its loss.</summary>
