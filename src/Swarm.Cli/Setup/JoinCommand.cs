@@ -79,7 +79,16 @@ internal static class JoinCommand
 
         using SwarmClient client = SwarmClient.Connect([AgentAddress.OfSocket(name, setup.Config.Socket)]);
         await Pool.SafetyNotices.WriteAsync(client, name, isTrusted, context, cancellationToken);
-        bool? hasPassed = await JoinCheck.RunAsync(client, enrolled.Check, context, cancellationToken);
+        bool? hasPassed = null;
+        if (bool.TryParse(setup.Config.Settings.Get("Workers:Only"), out bool isWorkersOnly) && isWorkersOnly)
+        {
+            context.Terminal.WriteMessage("This host runs programs only on workers, so it got no test campaign.");
+        }
+        else
+        {
+            hasPassed = await JoinCheck.RunAsync(client, enrolled.Check, context, cancellationToken);
+        }
+
         context.Output.Write(setup.Describe(isTrusted).Field("checked", "checked", Cell.Of(hasPassed == true)));
         return hasPassed == false ? ExitCode.Failed : ExitCode.Done;
     }
