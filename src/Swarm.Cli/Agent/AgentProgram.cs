@@ -11,7 +11,7 @@ internal sealed class AgentProgram(IReadOnlyList<string> arguments) : IAgentProg
 {
     public IReadOnlyList<string> Command { get; } = SelfExecutable.CommandPrefix();
 
-    private string[] CommandLine => [InstalledAs(Command[0]), .. Command.Skip(1), .. arguments];
+    private string[] CommandLine => [.. InstalledCommand(), .. arguments];
 
     public async Task<string?> GetRestartErrorAsync(AgentOptions running, CancellationToken cancellationToken)
     {
@@ -36,6 +36,10 @@ internal sealed class AgentProgram(IReadOnlyList<string> arguments) : IAgentProg
         return new HostConfigurationException(
             $"'{words[0]}' cannot be started: {Handover.To(words[0], words)}. Install Swarm, and start the agent.");
     }
+
+    /// <summary>This program's command line in a form that outlasts upgrades.</summary>
+    internal static IReadOnlyList<string> InstalledCommand() =>
+        [.. SelfExecutable.CommandPrefix().Select((word, i) => i == 0 ? InstalledAs(word) : word)];
 
     /// <summary>Each build has a folder of its own, and a link names the one to use.</summary>
     internal static string InstalledAs(string program)

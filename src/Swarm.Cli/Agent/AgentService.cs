@@ -63,10 +63,9 @@ internal sealed class AgentService(string name, CommandContext context)
         byte[] variables = Encoding.UTF8.GetBytes(ServiceUnit.EnvironmentOf(context.Variable));
         await DurableFile.ReplaceAsync(EnvironmentFile, file => file.WriteAsync(variables, cancellationToken).AsTask());
 
-        IReadOnlyList<string> self = SelfExecutable.CommandPrefix();
         string text = ServiceUnit.TextOf(
             name,
-            [AgentProgram.InstalledAs(self[0]), .. self.Skip(1)],
+            AgentProgram.InstalledCommand(),
             EnvironmentFile,
             AgentHost.OptionsOf(config.Settings.Configuration).Grace,
             IsSystem);

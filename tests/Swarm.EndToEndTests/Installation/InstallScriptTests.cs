@@ -53,6 +53,16 @@ public sealed class InstallScriptTests(SourceBuild build)
     }
 
     [Fact]
+    public async Task The_pegasus_commands_outlast_an_upgrade()
+    {
+        await using TestHome user = new();
+
+        (await build.RunAsync(user, [build.Command, "pegasus", "setup", "pegasus"])).AssertSuccess();
+
+        Assert.Matches("/(current|bin)/swarm", File.ReadAllText(user.File("pegasus/bin/pegasus-status")));
+    }
+
+    [Fact]
     public async Task Uninstalling_removes_only_what_was_installed()
     {
         await using TestHome user = new();

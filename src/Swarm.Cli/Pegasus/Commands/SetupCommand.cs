@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Swarm.Cli.Agent;
 using Swarm.Cli.Output;
 using Swarm.Sdk;
 
@@ -74,5 +75,5 @@ internal static class SetupCommand
     private static IReadOnlyList<string> Self(CommandContext context) =>
         FindOnPath("swarm", context) is { } link
         && File.ResolveLinkTarget(link, true)?.FullName == SelfExecutable.CommandPrefix()[0]
-            ? [link] : SelfExecutable.CommandPrefix();
+            ? [link] : AgentProgram.InstalledCommand();
 }
