@@ -20,7 +20,9 @@ internal sealed class YamlSettings(string file)
         try
         {
             using FileStream bytes = File.OpenRead(file);
-            return new YamlSettings(file).ReadText(TextDecoding.Read(bytes, YamlLimits.MaxBytes));
+            string text = TextDecoding.Read(bytes, YamlLimits.MaxBytes);
+            return text.Length > 0 || bytes.CanSeek ? new YamlSettings(file).ReadText(text)
+                : throw new FormatException("is a pipe, which cannot be read a second time");
         }
         catch (FormatException unusable)
         {

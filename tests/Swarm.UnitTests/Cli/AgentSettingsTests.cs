@@ -1,3 +1,4 @@
+using System.IO.Pipes;
 using Swarm.Agent.Configuration;
 using Swarm.Cli;
 using Swarm.Cli.Agent;
@@ -218,6 +219,16 @@ public sealed class AgentSettingsTests : IDisposable
     [Fact]
     public void A_missing_file_is_refused() => Assert.Throws<HostConfigurationException>(
         () => AgentSettings.Read(typeof(Sample), Path.Combine(_folder.FullName, "none.yaml"), [], []));
+
+    [Fact]
+    public void A_pipe_that_was_read_is_not_taken_for_an_empty_file()
+    {
+        using AnonymousPipeServerStream pipe = new(PipeDirection.In);
+        pipe.DisposeLocalCopyOfClientHandle();
+        string path = $"/proc/self/fd/{pipe.SafePipeHandle.DangerousGetHandle()}";
+
+        Assert.Contains("is a pipe", Assert.Throws<HostConfigurationException>(() => YamlSettings.Read(path)).Message);
+    }
 
     [Fact]
     public void Defaults_are_read_from_the_options()
