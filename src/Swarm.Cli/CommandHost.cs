@@ -122,7 +122,7 @@ internal sealed class CommandHost : IDisposable
         && !Enum.TryParse(option.ValueType, token.Value, ignoreCase: true, out _)
             ? $"'{Printable.Of(token.Value)}' is not a value of {option.Name}; use one of "
                 + string.Join(", ", Enum.GetNames(option.ValueType).Select(JsonNamingPolicy.CamelCase.ConvertName))
-            : error.Message;
+            : error.Message.Replace("expected type 'System.Int32'", "a whole number", StringComparison.Ordinal);
 
     private static string Hint(string word, Command command) =>
         Help.CommandHints.Meant(word, command) is not { } meant ? "."

@@ -33,8 +33,8 @@ internal sealed class FeatureCheck(IReadOnlyList<Feature> known)
             throw new SwarmException(
                 ErrorCode.PeerRefused,
                 $"Agent {Printable.Of(agent.Agent)} runs version {Printable.Of(agent.Version)}, which does not support "
-                + $"{string.Join(" or ", missing)}. Upgrade the agent to the version of this SDK and restart it, "
-                + "choose a newer agent with --agent or SWARM_AGENT, or do without the feature.");
+                + $"{string.Join(" or ", missing)}. Upgrade the agent to this version, and stop and start it; "
+                + "choose a newer agent with --agent or SWARM_AGENT; or do without the feature.");
         }
     }
 }

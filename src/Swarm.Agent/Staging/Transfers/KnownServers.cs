@@ -49,7 +49,7 @@ internal sealed class KnownServers(AgentFolders folders, Func<bool> canWorkWait,
     {
         if (_timedOut.TryGetValue(server, out long at) && time.GetElapsedTime(at) < s_pause && canWorkWait())
         {
-            throw new SwarmException(ErrorCode.PeerUnreachable, $"a request to {server} has just timed out");
+            throw new SwarmException(ErrorCode.PeerUnreachable, $"a request to {server} has just failed");
         }
 
         long start = time.GetTimestamp();
