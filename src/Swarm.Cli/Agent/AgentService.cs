@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Text;
 using Swarm.Agent.Platform;
 using Swarm.Plugins;
-using Swarm.Sdk;
 
 namespace Swarm.Cli.Agent;
 

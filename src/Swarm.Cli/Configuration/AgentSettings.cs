@@ -91,8 +91,24 @@ internal sealed class AgentSettings
             .GroupBy(setting => setting.Key, StringComparer.OrdinalIgnoreCase)
             .Select(same => same.Last())
             .OrderBy(setting => setting.Key, StringComparer.OrdinalIgnoreCase)];
-        Configuration = new ConfigurationBuilder().Add(new SettingsProvider(Effective)).Build();
+        Setting[] bound = [.. Effective.Where(setting => !IsLeftToDefault(setting))];
+        Configuration = new ConfigurationBuilder().Add(new SettingsProvider(bound)).Build();
         return this;
+    }
+
+    // The binder would turn a missing value into zero or false. An item of a list must not vanish with its only key.
+    private bool IsLeftToDefault(Setting setting)
+    {
+        if (setting.Value is not null || _known.IsList(setting.Key))
+        {
+            return false;
+        }
+
+        string[] parts = setting.Key.Split(':');
+        int index = Array.FindLastIndex(parts, part => int.TryParse(part, out _));
+        string item = $"{string.Join(':', parts[..(index + 1)])}:";
+        return index < 0 || Effective.Any(
+            other => other.Value is not null && other.Key.StartsWith(item, StringComparison.OrdinalIgnoreCase));
     }
 
     // Resolves dotted keys, and reports keys and sections that have no value.

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using Swarm.Agent.Configuration;
 using Swarm.Agent.Pilots;
 using Swarm.Cli;
 using Swarm.Cli.Agent;
@@ -70,6 +71,17 @@ public sealed class AgentYamlTests : IDisposable
             "agent.yaml:5: 'cores' has no value, so its default applies",
         ],
         Read("name: \n\npool:\n  # url: x\ncores:\n").Notes);
+
+    [Fact]
+    public void A_key_without_a_value_has_its_default()
+    {
+        AgentOptions usual = new();
+        AgentOptions read = AgentHost.OptionsOf(
+            Read("cores:\nlisten:\npeers: {forward: }\nworkers: {groups: [{name: a, idle: }]}").Configuration);
+
+        Assert.Equal((usual.Cores, usual.Listen, true), (read.Cores, read.Listen, read.Peers.Forward));
+        Assert.Equal(TimeSpan.FromMinutes(5), Assert.Single(read.Workers.Groups).Idle);
+    }
 
     [Fact]
     public void Input_past_a_limit_is_refused()
