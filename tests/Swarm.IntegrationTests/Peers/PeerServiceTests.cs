@@ -154,7 +154,7 @@ public sealed class PeerServiceTests : TlsTestBase
         Assert.Equal(new PeerMessage.Heartbeat(2, 0, 0), received.Message);
         Assert.Equal("mallory@5", received.From.ToString());
         Assert.Equal(2, alice.Service.Malformed);
-        Assert.Equal(new LinkReply(), answer);
+        Assert.Equal(new LinkReply { TrustDigest = alice.Identity.Credentials.Trust.DigestPrefix }, answer);
         Assert.Contains("not a PeerFrame", ended.Status.Detail, StringComparison.Ordinal);
     }
 
