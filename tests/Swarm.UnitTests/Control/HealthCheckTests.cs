@@ -73,6 +73,11 @@ public sealed class HealthCheckTests
         Assert.Matches(remedy, StateChecks.Of(new AgentEntry { Agent = "a", State = "suspected" }, hasLog)!.Remedy);
 
     [Fact]
+    public void A_revoked_agent_is_to_be_evicted() => Assert.StartsWith(
+        "run 'swarm agent evict a'",
+        StateChecks.Of(new AgentEntry { Agent = "a", State = "lost" }, true, wasRevoked: true)!.Remedy);
+
+    [Fact]
     public void A_silent_agent_that_reaches_the_log_is_not_to_be_started() => Assert.Matches(
         "^run 'swarm status' on its host",
         StateChecks.Of(new AgentEntry { Agent = "a", State = "lost" }, true, asksToJoin: true)!.Remedy);

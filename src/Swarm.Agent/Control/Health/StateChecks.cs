@@ -12,7 +12,8 @@ internal static class StateChecks
     private const int MaxCauses = 20;
     private const int MaxLength = 600;
 
-    internal static V1.HealthFinding? Of(V1.AgentEntry agent, bool isConnected, bool asksToJoin = false) =>
+    internal static V1.HealthFinding? Of(
+        V1.AgentEntry agent, bool isConnected, bool asksToJoin = false, bool wasRevoked = false) =>
         (agent.Agent, agent.State) switch
         {
             (var name, "lost") when asksToJoin && isConnected => Problem(
@@ -20,6 +21,11 @@ internal static class StateChecks
                 name,
                 $"{name} has asked to join through the log, but does not answer at {agent.Endpoint} or on any path",
                 $"run 'swarm status' on its host; if it is gone for good, run 'swarm agent evict {name}'"),
+            (var name, "suspected" or "lost") when wasRevoked && isConnected => Problem(
+                Member,
+                name,
+                $"{name} does not answer at {agent.Endpoint}, and a certificate of it was revoked",
+                $"run 'swarm agent evict {name}' to move its work now; if it has enrolled again, start it instead"),
             (var name, "suspected" or "lost") => Problem(
                 Member,
                 name,

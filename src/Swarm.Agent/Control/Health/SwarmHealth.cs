@@ -96,8 +96,11 @@ internal sealed class SwarmHealth(
             await retention,
             seen.IsMember ? null : HealthFindings.Problem(
                 HealthFindings.Member, self, $"{self} is not a member", $"see 'swarm agent logs {self}' on its host"),
-            .. seen.Agents.Select(agent =>
-                StateChecks.Of(agent, log.IsAvailable && seen.IsMember, seen.Candidates.Contains(agent.Agent))),
+            .. seen.Agents.Select(agent => StateChecks.Of(
+                agent,
+                log.IsAvailable && seen.IsMember,
+                seen.Candidates.Contains(agent.Agent),
+                identity.Credentials.Trust.Bundle.HasRevoked(agent.Agent))),
             .. LinkChecks.Of(network, LivenessOf(seen), unrouted),
             .. CertificateChecks.OfAuthority(identity.Credentials.Trust.Bundle, time.GetUtcNow()),
             CertificateChecks.OfCopies(identity.Credentials.Trust.Bundle, seen.Members),
