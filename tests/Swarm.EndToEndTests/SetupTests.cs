@@ -43,6 +43,21 @@ public sealed class SetupTests
         Assert.Contains("kept", Done(await second.RunAsync("agent", "list", "-o", "json")).Output);
     }
 
+    [RequiresTool("nats-server")]
+    public async Task A_login_node_joins_without_waiting_for_a_worker()
+    {
+        await using TestHome first = new();
+        await using TestHome login = new();
+        Done(await first.RunAsync(
+            "init", "--name", "first", "--port", "0", "--set", "listen=127.0.0.1", "--accept-data-loss"));
+        string invitation = Done(await first.RunAsync("invite", "login")).Output;
+
+        CommandResult joined =
+            Done(await login.RunWithInputAsync(invitation, "join", "--port", "0", "--set", "workers.only=true"));
+
+        Assert.Contains("no test campaign", joined.Error);
+    }
+
     private static CommandResult Done(CommandResult result)
     {
         Assert.True(result.ExitCode == 0, result.Error);
