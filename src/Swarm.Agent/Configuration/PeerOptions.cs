@@ -26,8 +26,8 @@ public sealed record PeerOptions
 
     /// <summary>
     /// The maximum backoff between connection attempts. Below it, the backoff is an eighth of the time that the peer
-    /// has been unreachable. Default 60 s. A lower value reconnects sooner after a long outage, at the cost of more
-    /// attempts.
+    /// has been unreachable, and up to 2 s more while others are too. Default 60 s. A lower value reconnects sooner
+    /// after a long outage, at the cost of more attempts.
     /// </summary>
     public TimeSpan MaxBackoff { get; init; } = TimeSpan.FromSeconds(60);
 
