@@ -62,6 +62,40 @@ public sealed class NewCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task A_folder_with_files_keeps_them_and_names_the_campaign()
+    {
+        Directory.CreateDirectory(In("_My data"));
+        File.WriteAllText(In("_My data/reads.fq"), "reads");
+        File.WriteAllText(In("_My data/.gitignore"), "*.fq");
+
+        Assert.Equal(0, await _swarm.RunAsync("campaign", "new", In("_My data/.")));
+
+        Assert.Contains("new Campaign(\"My-data\")", File.ReadAllText(In("_My data/campaign.cs")));
+        Assert.Equal(
+            [".gitignore", ".swarm", "Directory.Build.props", "campaign.cs", "campaign.csproj", "reads.fq"],
+            EntriesOf("_My data"));
+        Assert.Equal("*.fq", File.ReadAllText(In("_My data/.gitignore")));
+        Assert.Contains("Left '.gitignore' as it is. Add .swarm/", _swarm.Error);
+    }
+
+    [Theory]
+    [InlineData("Directory.Build.props", "Directory.Build.props")]
+    [InlineData("campaign.csproj", "campaign.csproj")]
+    [InlineData("tool/tool.csproj", "tool/tool.csproj")]
+    [InlineData(".swarm/content", ".swarm")]
+    public async Task Beside_another_project_only_the_campaign_is_written(string file, string named)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(In($"study/{file}"))!);
+        File.WriteAllText(In($"study/{file}"), "mine");
+
+        Assert.Equal(0, await _swarm.RunAsync("campaign", "new", In("study")));
+
+        Assert.Equal(new[] { file.Split('/')[0], "campaign.cs" }.Order(StringComparer.Ordinal), EntriesOf("study"));
+        Assert.Equal("mine", File.ReadAllText(In($"study/{file}")));
+        Assert.Contains($"Left '{named}' as it is, and wrote no project", _swarm.Error);
+    }
+
+    [Fact]
     public async Task Naming_the_folder_instead_of_its_file_gives_the_file()
     {
         await _swarm.RunAsync("campaign", "new", In("study"));
@@ -87,6 +121,9 @@ public sealed class NewCommandTests : IDisposable
             File.ReadAllBytes(In("study/.swarm/sdk/Swarm.Sdk.dll")));
         Assert.False(Directory.Exists(In(".swarm")));
     }
+
+    private IEnumerable<string> EntriesOf(string folder) =>
+        new DirectoryInfo(In(folder)).GetFileSystemInfos().Select(one => one.Name).Order(StringComparer.Ordinal);
 
     private string In(string path) => Path.Combine(_folder, path);
 }
