@@ -17,7 +17,7 @@ public sealed partial class Activity
     }
 
     /// <summary>Declares an output if it is not declared yet, and saves it in the results tree.</summary>
-    /// <param name="output">A file or folder as for <see cref="Writes"/>, or a path below a declared folder.</param>
+    /// <param name="output">A file or folder as for <c>Writes</c>, or a path below a declared folder.</param>
     /// <param name="path">
     /// Its path in the results folder, or with a final '/' the folder that gets it. By default it is the output's path.
     /// </param>

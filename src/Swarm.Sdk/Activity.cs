@@ -48,7 +48,7 @@ public sealed partial class Activity
     }
 
     /// <summary>Declares outputs that it does not always write. Readers get those that exist.</summary>
-    /// <param name="outputs">Files or folders, as for <see cref="Writes"/>.</param>
+    /// <param name="outputs">Files or folders, as for <see cref="Writes(string[])"/>.</param>
     public Activity MayWrite(params string[] outputs)
     {
         _draft.OptionalOutputs = [.. _draft.OptionalOutputs, .. outputs];
@@ -82,7 +82,7 @@ public sealed partial class Activity
     }
 
     /// <summary>Writes the program's standard error to a file, which is an output.</summary>
-    /// <param name="path">A path below the working directory; it may be that of <see cref="Stdout"/>.</param>
+    /// <param name="path">A path below the working directory; it may be that of standard output.</param>
     public Activity Stderr(string path)
     {
         _draft.StandardError = path;
@@ -329,7 +329,7 @@ public sealed partial class Activity
     }
 
     /// <summary>Adds metadata to an output file, or to all files of an output folder.</summary>
-    /// <param name="output">An output as given to <see cref="Writes"/>, or a path below it.</param>
+    /// <param name="output">An output as given to <see cref="Writes(string[])"/>, or a path below it.</param>
     /// <param name="key">The key, as for <see cref="Metadata"/>.</param>
     /// <param name="value">The value.</param>
     public Activity OutputMetadata(string output, string key, string value)
@@ -390,6 +390,10 @@ public sealed partial class Activity
     /// <summary>Gives a map this many elements, which differ only in <c>{index}</c>.</summary>
     public Activity ForEach(int count) => With("count", count.ToString(CultureInfo.InvariantCulture));
 
-    /// <summary>The activity's name.</summary>
-    public override string ToString() => Name;
+    /// <summary>The activity's name. Dispatch warns of that in a command, where only a step reads the files.</summary>
+    public override string ToString()
+    {
+        Campaign.Root.Printed.Add(Name);
+        return Name;
+    }
 }

@@ -325,6 +325,7 @@ public sealed partial class Campaign
             draft.Inputs.Add(new InputDraft(input, IsScript: true));
         }
 
+        draft.Printed = Root.Printed.Take(draft.Name);
         Activity activity = new(this, draft);
         _activities.Add(activity);
         return activity;

@@ -2,8 +2,8 @@ using Swarm.Sdk.Authoring;
 
 namespace Swarm.Sdk;
 
-/// <summary>An activity of a step that has yet to get its script; see <see cref="Campaign.Step"/>.</summary>
-public sealed class StepBuilder
+/// <summary>An activity of a step that has yet to get its command; see <see cref="Campaign.Step"/>.</summary>
+public sealed partial class StepBuilder
 {
     private readonly Campaign _campaign;
     private readonly string _step;
@@ -17,13 +17,40 @@ public sealed class StepBuilder
     /// activities, outputs and the user's files are its inputs, and each <see cref="StepFile"/> is an output. Other
     /// values are quoted, so each is one word; <c>{flags:raw}</c> inserts one as code.
     /// </summary>
-    public Activity Bash(StepScript script)
+    public Activity Bash(StepScript script) => Add(name => new ScriptBinder(_campaign).Add(name, script));
+
+    /// <summary>Adds the activity, with a program and no shell: <c>Run("sort", "-o", Out("x"), input)</c>.</summary>
+    /// <param name="program">
+    /// A name on the agent's <c>PATH</c>, or an absolute path there. Any other text, such as <c>./fit.sh</c> or
+    /// <c>hpc://bin/fit</c>, is a data reference. That, or any other input, is fetched and made executable.
+    /// </param>
+    /// <param name="arguments">
+    /// Values as in the script of <see cref="Bash"/>, which declare the same. Each is one argument, and a sequence is
+    /// one for each of its items.
+    /// </param>
+    public Activity Run(object program, params object?[]? arguments)
+    {
+        object file = program is string text && text.Contains('/') && text[0] != '/' ? new Input(text) : program;
+        return Add(name => new ProgramBinder(_campaign).Add(name, "shell", file, arguments));
+    }
+
+    /// <summary>Adds the activity, with a Python script: <c>Python("plot.py", table, Result("plot.png"))</c>.</summary>
+    /// <param name="script">The script, fetched into the working directory with the modules that it imports.</param>
+    /// <param name="arguments">Its arguments, as for <see cref="Run"/>.</param>
+    public Activity Python(Input script, params object?[]? arguments)
+    {
+        Activity activity = Add(name => new ProgramBinder(_campaign).Add(name, PythonStep.Plugin, script, arguments));
+        activity.Draft.IsPythonStep = true;
+        return activity;
+    }
+
+    private Activity Add(Func<string, Activity> create)
     {
         IEnumerable<string> words =
             _keys.Select(key => string.Concat(key.Select(c => c is '/' or '\\' || char.IsControl(c) ? '_' : c)));
         string name = string.Join('-', words.Prepend(_step));
         ActivityDraft? other = _campaign.Find(name)?.Draft;
-        Activity activity = new ScriptBinder(_campaign).Add(name, script).InStep(_step);
+        Activity activity = create(name).InStep(_step);
         activity.Draft.Keys = _keys;
         activity.Draft.Problems = [.. activity.Draft.Problems, .. ProblemsOfKeys(other)];
         return activity;

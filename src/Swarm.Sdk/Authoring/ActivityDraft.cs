@@ -104,6 +104,15 @@ internal sealed class ActivityDraft(string name, string plugin)
 
     internal IReadOnlyList<SavedDraft> Saved { get; set; } = [];
 
+    /// <summary>Its outputs that are a <see cref="StepFile"/>, by name; null until it has one.</summary>
+    internal Dictionary<string, StepFile>? StepFiles { get; set; }
+
+    /// <summary>Whether its arguments are a step's Python script with its own; see <see cref="PythonStep"/>.</summary>
+    internal bool IsPythonStep { get; set; }
+
+    /// <summary>The names of the activities that became text just before it was added.</summary>
+    internal IReadOnlyList<string> Printed { get; set; } = [];
+
     /// <summary>The outputs that its readers do not mean when they name the activity.</summary>
     internal IReadOnlyList<string> Logs { get; set; } = [];
 

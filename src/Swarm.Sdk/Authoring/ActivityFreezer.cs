@@ -146,7 +146,7 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
     {
         if (_draft.Line is not { } line)
         {
-            return _draft.Arguments;
+            return PythonStep.ArgumentsOf(_draft);
         }
 
         IReadOnlyList<string>? words = Read(() => ShellWords.Split(line), "correct the command line");

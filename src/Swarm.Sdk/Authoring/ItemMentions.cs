@@ -22,7 +22,7 @@ internal static class ItemMentions
         if (spec.Arguments.SkipWhile(word => !ShellQuoting.IsPosix(word)).SkipWhile(word => word is not ['-', .., 'c'])
             .ElementAtOrDefault(1) is { } script && Placeholders.Any.IsMatch(script))
         {
-            refuse("a shell would read its item as code", "use body.Bash(name, script), which passes it as text");
+            refuse("a shell would read its item as code", "use a step's Bash, which passes it as text");
         }
 
         return spec;

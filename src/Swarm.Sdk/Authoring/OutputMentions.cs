@@ -71,11 +71,11 @@ internal static partial class OutputMentions
                 .FirstOrDefault(read => read == rest, mention);
 
         // Release 0.1.0 read the folder above a name that begins with a special character. Such campaigns keep their
-        // bytes, unless the file is an input at that path already: then it came twice, and they failed.
+        // bytes, unless the file is an input at that path already, or an optional one: then they failed.
         string plain = Mention().Match(text).Value;
         bool readsAbove = plain.Length < text.Length && text[plain.Length] == '/'
-            && !spec.Inputs.Any(input =>
-                input.Ref is DataRef.Output read && read.Path == input.Name && read.ToString() == text);
+            && !spec.Inputs.Any(input => input.Ref is DataRef.Output read
+                && (read.Path == input.Name || input.IsIfCompleted) && read.ToString() == text);
         return (DataRef.Output)DataRef.Parse(readsAbove ? plain : text);
     }
 

@@ -5,8 +5,9 @@ internal sealed class PipelineFreezer(Campaign campaign, List<CampaignProblem> p
 {
     private readonly LinkedFolders _folders = new();
 
-    /// <summary>The warnings about the command line and the sheets.</summary>
-    internal List<string> Warnings { get; } = [.. campaign.Warnings.Distinct()];
+    /// <summary>The warnings about the command line, the sheets and the commands.</summary>
+    internal List<string> Warnings { get; } =
+        [.. campaign.Warnings.Distinct(), .. PrintedActivities.WarningsFor(campaign)];
 
     /// <summary>Whether a step is forced, so that the others are to be reused.</summary>
     internal bool ImpliesResume { get; private set; }

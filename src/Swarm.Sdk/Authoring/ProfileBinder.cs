@@ -84,7 +84,8 @@ internal sealed class ProfileBinder(List<CampaignProblem> problems, List<string>
         draft.Retries = entry.Retries ?? draft.Retries;
         draft.Place = entry.On ?? draft.Place;
         ApplyEnvironment(entry, activity);
-        if (entry.By is { } plugin && s_engines.Contains(draft.Plugin) && !s_engines.Contains(plugin))
+        if (entry.By is { } plugin && s_engines.Contains(draft.Plugin) && !s_engines.Contains(plugin)
+            && !PythonStep.IsCommand(draft))
         {
             _kept.Add(step);
             return;

@@ -36,6 +36,9 @@ internal sealed class ScriptInputs(Campaign campaign, IEnumerable<Input> all)
         return Campaign.Read(input) is DataRef.Output output ? AddOutput(input, output) : AddFile(input);
     }
 
+    /// <summary>The output at a path that <see cref="Add"/> returned; null for any other input.</summary>
+    internal DataRef.Output? OutputAt(string path) => Campaign.Read(_staged[path]) as DataRef.Output;
+
     // Companions and logs do not count, so that a step with an index still has one file.
     private static string[] MainAmong(string[] names, ActivityDraft producer) =>
     [

@@ -17,7 +17,8 @@ internal static class StrayFiles
                 return
                 [
                     ("its command has a file of a parameter, a sheet, Out, Result or Log as plain text",
-                    "put the file directly into one interpolated string: campaign.Step(...).Bash($\"tool {file}\")"),
+                    "put the file directly into one interpolated string: campaign.Step(...).Bash($\"tool {file}\"); "
+                        + "in a step's Run or Python, make it an argument of its own"),
                 ];
             }
         }

@@ -22,7 +22,7 @@ internal static partial class UncheckedScripts
         string named = string.Join(", ", names.Take(MaxNamed).Select(name => $"'{Printable.Of(name, 60)}'"));
         string more = names.Length > MaxNamed ? $" and {names.Length - MaxNamed} more" : "";
         return $"in {named}{more}, a failing command or part of a pipe would go unnoticed, because the shell reports "
-            + "only the last one; use campaign.Bash(name, script), which runs with -euo pipefail";
+            + "only the last one; use campaign.Step(name).Bash(script), which runs with -euo pipefail";
     }
 
     /// <summary>Whether a script would complete although one of its commands failed.</summary>

@@ -41,6 +41,34 @@ public sealed class SettingTableTests
         Assert.Equal(setting.Cells, cells);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_program_or_Python_script_of_a_step_has_the_same_cells(bool isPython)
+    {
+        StepFile output = StepFile.Out("out");
+        SettingTrial steps = new()
+        {
+            Create = (scope, name) => isPython
+                ? scope.Step(name).Python("https://example.org/s.py", output) : scope.Step(name).Run("tool", output),
+        };
+        List<string> different = [];
+
+        // The Python plugin has an option 'module' of its own, which EnvironmentTests covers.
+        foreach (Setting setting in SettingTable.Rows.Where(row => !isPython || row.Name != "With/2 module"))
+        {
+            foreach (Place place in Enum.GetValues<Place>())
+            {
+                if (await ObserveAsync(place, setting, steps) is var cell && cell != setting.At(place))
+                {
+                    different.Add($"{setting.Name} at {place} is {cell}");
+                }
+            }
+        }
+
+        Assert.True(different.Count == 0, string.Join('\n', different));
+    }
+
     [Fact]
     public async Task Without_a_setting_every_place_accepts_the_activity_and_no_row_finds_one()
     {
@@ -93,11 +121,11 @@ public sealed class SettingTableTests
     }
 
     // A question mark is a setting that is dropped, or a refusal without a remedy.
-    private async Task<char> ObserveAsync(Place place, Setting setting)
+    private async Task<char> ObserveAsync(Place place, Setting setting, SettingTrial? trial = null)
     {
         try
         {
-            (CampaignGraph graph, string[] warnings) = await _trial.DispatchAsync(place, setting);
+            (CampaignGraph graph, string[] warnings) = await (trial ?? _trial).DispatchAsync(place, setting);
             if (warnings.Length > 0)
             {
                 return Setting.Warned;

@@ -30,7 +30,7 @@ internal sealed class SettingTrial
     private static readonly SettingCheck s_check = new(new PluginCatalog([]));
 
     private static readonly Capabilities s_offer = new(
-        ["shell", "map", "slurm", "lsf", Expansion.Plugin, "conda", "modules", "registry"], ["gpu"], [],
+        ["shell", "python", "map", "slurm", "lsf", Expansion.Plugin, "conda", "modules", "registry"], ["gpu"], [],
         new Resources(4000, 1L << 32, 1), 1000);
 
     private readonly LogBuilder _log = new();
@@ -69,6 +69,10 @@ internal sealed class SettingTrial
         _ = observer.Read(lending.Log);
         _withWorkers = observer.Core.Queries;
     }
+
+    /// <summary>Adds the activity of a name, with the output <c>out</c>.</summary>
+    internal Func<Campaign, string, Activity> Create { get; init; } =
+        (scope, name) => scope.Run(name, "tool").Writes("out");
 
     /// <summary>The campaign as the log has it, and the warnings of its dispatch.</summary>
     /// <param name="setting">Null for an activity without any.</param>
@@ -115,14 +119,14 @@ internal sealed class SettingTrial
             .FinishMicros(_log.State.Sites.Find(Site)!, campaign, IndexOf(graph, Subject), isOptional: true) > 0;
     }
 
-    private static Campaign Build(Place place, Setting? setting)
+    private Campaign Build(Place place, Setting? setting)
     {
         Campaign campaign = new("c");
         Activity source = campaign.Run("source", "tool").Writes("list", "image");
         Activity other = campaign.Run("other", "tool").Writes("x", "y");
 
         // The scheduler keeps a brief activity at home anyway.
-        Activity Program(Campaign scope) => scope.Run(Subject, "tool").Writes("out").Takes(TimeSpan.FromHours(1));
+        Activity Program(Campaign scope) => Create(scope, Subject).Takes(TimeSpan.FromHours(1));
         Activity Configure(Activity activity)
         {
             setting?.Apply(activity, other);
