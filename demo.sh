@@ -198,7 +198,7 @@ if $kill_founder; then
   server=$(cat "$home/state/swarm/$first"/replica-*/nats.pid)
   {
     until grep -q "'microscopy' was accepted" "$home/state/instrument.log"; do sleep 0.1; done
-    grep -qm 1 'train model.* Completed' < <("$swarm" campaign watch last --agent instrument 2>&1) || exit
+    grep -qm 1 'train-model.* Completed' < <("$swarm" campaign watch last --agent instrument 2>&1) || exit
     kill -KILL "${agents[0]}" "$server"
     printf '\n== Killed the founder, %s, and its broker\n\n' "$first"
   } </dev/null 9>&- &

@@ -95,6 +95,7 @@ nav:
       - reference/cli.md
       - reference/configuration.md
       - reference/sdk.md
+      - reference/activities.md
       - reference/sub-campaigns.md
       - reference/grpc.md
       - reference/limits.md

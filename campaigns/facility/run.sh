@@ -30,7 +30,7 @@ mkdir -p "$root/frames"
 if [ -n "$kill_at" ]; then
   {
     until [ -e "$(printf '%s/frames/frame-%03d.pgm' "$root" "$kill_at")" ]; do sleep 0.02; done
-    kill_when_running frame.pgm edge-1 edge-2 edge-3
+    kill_when_running in/check/frame.pgm edge-1 edge-2 edge-3
   } &
 fi
 "$BEAMLINE" instrument --root "$root" --out "$results" "${scan[@]}"

@@ -3,6 +3,7 @@
 using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Views;
+using static Swarm.Sdk.StepFile;
 
 string? poisoned = Word("--poison");
 string accept = Word("--accept") ?? "majority";
@@ -36,47 +37,46 @@ while (true)
 
 Campaign Training(string[] members, Input? history)
 {
-    var campaign = new Campaign("federated");
-    Activity start = history is { } earlier
-        ? campaign.Shell("start", "cp earlier.json history.json").Reads(earlier.As("earlier.json"))
-        : campaign.Shell("start", "beamline begin --out history.json");
+    var c = new Campaign("federated");
+    var start = history is { } earlier
+        ? c.Step("start").Run("cp", earlier.As("earlier.json"), Out("history.json"))
+        : c.Step("start").Run("beamline", "begin", "--out", Out("history.json"));
 
-    Activity rounds = campaign.Repeat("round", start.Writes("history.json"), max: 30, (body, round) =>
+    var rounds = c.Repeat("round", start, max: 30, (body, round) =>
     {
         Output before = round.Previous["history.json"];
 
         // 1. Each beamline trains the agreed model on its own frames, and shares only the change of the weights.
-        Input[] updates = AtEach(body, "train", "updates", name => $"--history {before} {Attack(name)}");
+        Input[] updates = AtEach(body, "train", "updates", name => ["--history", before, Attack(name)]);
 
         // 2. Each tries all updates on its own validation frames, and votes on them.
         Input[] votes = AtEach(
-            body, "vote", "votes", name => $"--history {before} --updates updates {Attack(name)}", updates);
+            body, "vote", "votes", name => ["--history", before, "--updates", "updates", Attack(name)], updates);
 
         // 3. Whichever agent wins the activity averages the updates that most accept. The log admits one result.
-        return body
-            .Shell("agree", $"beamline agree --history {before} --updates updates --votes votes --accept {accept} "
-                + "--out history.json --done done")
-            .Reads([.. updates, .. votes]).Writes("history.json", "done").Output["done"];
+        return body.Step("agree").Bash($"""
+            beamline agree --history {before} --updates updates --votes votes --accept {accept} \
+                --out {Out("history.json")} --done {Out("done")}
+            """).Reads([.. updates, .. votes]).Output["done"];
     });
 
     // For comparison, each beamline also trains by itself.
-    campaign
-        .Shell("evaluate", $"beamline evaluate --history history.json --alone alone --seed {seed} --out .")
-        .Reads([rounds.Output["history.json"], .. AtEach(campaign, "alone", "alone", _ => "")])
-        .Writes("model.json", "models.csv", "rounds.csv");
-    return campaign;
+    c.Step("evaluate")
+        .Bash($"beamline evaluate --history {rounds.Output["history.json"]} --alone alone --seed {seed} --out .")
+        .Reads(AtEach(c, "alone", "alone", _ => []))
+        .Writes(Result("model.json"), Result("models.csv"), Result("rounds.csv"));
+    return c;
 
     // Runs a step where each beamline's frames are. Readers get the results in one folder.
-    Input[] AtEach(Campaign scope, string step, string folder, Func<string, string> options, params Input[] inputs) =>
+    Input[] AtEach(Campaign scope, string step, string folder, Func<string, object[]> options, params Input[] inputs) =>
     [
-        .. members.Select(name => scope
-            .Shell($"{step}-{name}", $"beamline {step} --frames frames.bin {options(name)} --out {step}.json")
-            .Reads([$"{name}://frames.bin", .. inputs]).Writes($"{step}.json").On(name)
-            .Output[$"{step}.json"].As($"{folder}/{name}")),
+        .. members.Select(name => scope.Step(step, name)
+            .Run("beamline", step, "--frames", new Input($"{name}://frames.bin"), options(name), "--out", Out(step))
+            .Reads(inputs).On(name).Output[step].As($"{folder}/{name}")),
     ];
 }
 
-string Attack(string beamline) => beamline == poisoned ? "--poison 10" : "";
+string[] Attack(string beamline) => beamline == poisoned ? ["--poison", "10"] : [];
 
 // The newest history that a surviving agent holds.
 async Task<Input?> LastAgreedAsync(CampaignRun run)

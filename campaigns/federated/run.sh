@@ -54,7 +54,7 @@ for scenario in honest poisoned unprotected dead; do
       earlier=$(votes_of_west)
       {
         until [ "$(votes_of_west)" -ge $((earlier + 2)) ]; do sleep 0.05; done
-        kill_when_running frames.bin west
+        kill_when_running in/frames.bin west
       } &
       ;;
   esac

@@ -1,10 +1,10 @@
 #!/usr/bin/env -S swarm campaign run
 using Swarm.Sdk;
+using static Swarm.Sdk.StepFile;
 
-var campaign = new Campaign("hello");
-Activity greet = campaign.Bash("greet", "echo hello, swarm > hello.txt").Writes("hello.txt");
-Activity shout = campaign.Bash("shout", "tr a-z A-Z < hello.txt > loud.txt")
-    .Reads(greet.Output).Writes("loud.txt");
+var c = new Campaign("hello");
+var greet = c.Step("greet").Bash($"echo hello, swarm > {Out("hello.txt")}");
+c.Step("shout").Bash($"tr a-z A-Z < {greet} > {Result("loud.txt")}");
 
-CampaignRun run = await campaign.DispatchAsync();
+CampaignRun run = await c.DispatchAsync();
 return (await run.Completion).Succeeded ? 0 : 1;

@@ -1,28 +1,20 @@
 #!/usr/bin/env -S swarm campaign run
 
 using Swarm.Sdk;
+using static Swarm.Sdk.StepFile;
 
-int seed = Option("--seed", 7);
-int count = Option("--frames", 10);
-string[] numbers = [.. Enumerable.Range(0, count).Select(n => $"{n:00}")];
-
-var campaign = new Campaign("image-sequence");
+var c = new Campaign("image-sequence");
+var seed = c.Parameter("seed", "The seed of the cloud", 7);
+var count = c.Parameter("frames", "The number of frames", 10);
 
 // Render the frames in parallel.
-Activity[] frames = [.. numbers.Select(number => campaign
-    .Shell($"frame {number}", $"./frame.sh {seed} {number} {count}", script: "frame.sh")
-    .Writes($"frame-{number}.jpg"))];
+var frames = Enumerable.Range(0, count)
+    .Select(n => c.Step("frame", $"{n:00}").Run("./frame.sh", seed, n, count, Out("frame.jpg"))).ToList();
 
 // Combine them into an animation.
-Activity sequence = campaign
-    .Shell("animate", $"./animate.sh {string.Join(' ', numbers.Select(n => $"frame-{n}.jpg"))}", script: "animate.sh")
-    .Reads([.. frames.Select(f => f.Output)])
-    .Writes("sequence.gif");
+var sequence = c.Step("animate").Run("./animate.sh", frames, Out("sequence.gif"));
 
-campaign.Transfer("publish", from: sequence.Output, to: "repository://published");
+c.Transfer("publish", from: sequence.Output, to: "repository://published");
 
-CampaignRun run = await campaign.DispatchAsync();
+CampaignRun run = await c.DispatchAsync();
 return (await run.Completion).Succeeded ? 0 : 1;
-
-int Option(string name, int otherwise) =>
-    Array.IndexOf(args, name) is >= 0 and int at && at + 1 < args.Length ? int.Parse(args[at + 1]) : otherwise;

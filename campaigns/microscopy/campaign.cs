@@ -1,60 +1,45 @@
 #!/usr/bin/env -S swarm campaign run
 
 using Swarm.Sdk;
+using static Swarm.Sdk.StepFile;
 
-int models = Option("--models", 12);
-int seed = Option("--seed", 7);
-string? engine = Word("--engine");
-string trainOn = Word("--train-on") ?? "";
-string publishTo = Word("--publish-to") ?? "repository://published";
+var c = new Campaign("microscopy");
+var count = c.Parameter("models", "The number of detectors", 12);
+var seed = c.Parameter("seed", "The seed of the images", 7);
+var engine = c.Parameter<string?>("engine", "map, dask or slurm, to train them all in one activity", null);
+var trainOn = c.Parameter("train-on", "The agent, tag or site that trains", "");
+var publishTo = c.Parameter("publish-to", "The folder for the best detector", "repository://published");
 const string microscopy = "instrument://bin/microscopy";
 
-var campaign = new Campaign("microscopy");
-
 // 1. Simulate microscope images of a crystal, with their ground truth.
-Activity images = campaign
-    .Shell("simulate", $"./microscopy simulate --seed {seed} --out @agentdir/images", script: microscopy)
-    .Writes("@agentdir/images")
-    .On("instrument");
+var images = c.Step("simulate").Run(microscopy, "simulate", "--seed", seed, "--out", Out("images")).On("instrument");
 
-// 2. Train a grid of detectors on half of the images, each on any free agent. With --engine map, dask or slurm,
-//    the whole grid is one activity on one agent.
-const string train = "./microscopy train --images images --sigma {sigma} --threshold {threshold} --out {model}.json";
-string[][] grid = [.. Grid(models)];
-Activity[] trained = engine is null
-    ? [.. grid.Select(point => Trained(
-        campaign.Shell($"train {point[0]}", Fill(point), script: microscopy).Needs(cores: 1), point))]
-    : [Trained(
-        campaign.Map("train", train, script: microscopy, engine: engine)
-            .ForEach("model sigma threshold", grid.Select(point => string.Join(' ', point)))
-            .Needs(cores: engine == "slurm" ? 1 : 2), grid)];
+// 2. Train a grid of detectors on half of the images, each on any free agent: four thresholds for each smoothing width.
+var grid = Enumerable.Range(0, count).Select(i => (
+    Model: $"model-{i + 1:00}", Sigma: $"{0.5 + (0.5 * (i / 4)):F1}", Threshold: $"{0.2 * (1 + (i % 4)):F1}")).ToList();
+List<Output> models = engine is null
+    ? [.. grid.Select(p => Train(c.Step("train", p.Model), p.Sigma, p.Threshold, Out($"{p.Model}.json")).Output)]
+    : TrainAsMap(engine);
 
 // 3. Select the best detector on the other half.
-Activity best = campaign
-    .Shell("select", "./microscopy select --models . --images images --metric loss_2 --out best", script: microscopy)
-    .Reads([images.Output, .. trained.Select(t => t.Output)])
-    .Writes("best");
+var best = c.Step("select")
+    .Run(microscopy, "select", "--models", models, "--images", images, "--metric", "loss_2", "--out", Out("best"));
 
 // 4. Publish it, with a picture of its detections.
-campaign.Transfer("publish", from: best.Output, to: publishTo);
+c.Transfer("publish", from: best.Output, to: publishTo);
 
-// Dispatch the campaign and follow it
-CampaignRun run = await campaign.DispatchAsync();
+CampaignRun run = await c.DispatchAsync();
 return (await run.Completion).Succeeded ? 0 : 1;
 
-Activity Trained(Activity activity, params string[][] points) => activity
-    .Reads(images.Output)
-    .Writes([.. points.Select(point => $"{point[0]}.json")])
+Activity Train(StepBuilder step, string sigma, string threshold, object model) => step
+    .Run(microscopy, "train", "--images", images, "--sigma", sigma, "--threshold", threshold, "--out", model)
     .On(trainOn).Retry(2).Within(TimeSpan.FromMinutes(5));
 
-// Four thresholds for each smoothing width (in pixels).
-static IEnumerable<string[]> Grid(int models) => Enumerable.Range(0, models).Select(i => new[]
-    { $"model-{i + 1:00}", $"{0.5 + (0.5 * (i / 4)):F1}", $"{0.2 * (1 + (i % 4)):F1}" });
-
-static string Fill(string[] point) =>
-    train.Replace("{model}", point[0]).Replace("{sigma}", point[1]).Replace("{threshold}", point[2]);
-
-int Option(string name, int otherwise) => Word(name) is { } word ? int.Parse(word) : otherwise;
-
-string? Word(string name) =>
-    Array.IndexOf(args, name) is >= 0 and int at && at + 1 < args.Length ? args[at + 1] : null;
+// The whole grid as one activity on one agent.
+List<Output> TrainAsMap(string plugin)
+{
+    var map = Train(c.Step("train"), "{sigma}", "{threshold}", "{model}.json").By(plugin)
+        .ForEach("model sigma threshold", grid.Select(p => $"{p.Model} {p.Sigma} {p.Threshold}"))
+        .Writes([.. grid.Select(p => Out($"{p.Model}.json"))]).Needs(cores: plugin == "slurm" ? 1 : 2);
+    return [.. grid.Select(p => map.Output[$"{p.Model}.json"])];
+}

@@ -8,7 +8,7 @@ mkdir "${1:-by-hand}"
 cd "${1:-by-hand}"
 mkdir projected differences corrected
 
-"$here/observe.sh" "${2:-3}"
+"$here/observe.sh" "${2:-3}" raw
 "$here/list.sh" raw raw.tbl
 mMakeHdr raw.tbl region.hdr
 

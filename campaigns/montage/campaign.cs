@@ -1,49 +1,33 @@
 #!/usr/bin/env -S swarm campaign run
 
 using Swarm.Sdk;
+using static Swarm.Sdk.StepFile;
 
-string side = args is ["--side", var given] ? given : "3";
+var c = new Campaign("montage");
+var side = c.Parameter("side", "The number of exposures along each side, from 2 to 9", 3);
 
-var campaign = new Campaign("montage");
-
-Activity sky = campaign.Run("observe", "./observe.sh", side).Reads("observe.sh", "exposure.awk").Writes("raw");
-
-Activity region = campaign
-    .Bash("region", "./list.sh raw raw.tbl; mMakeHdr raw.tbl region.hdr", program: "list.sh")
-    .Reads(sky.Output)
-    .Writes("region.hdr");
+// Reads adds the files that a script uses without being told.
+var sky = c.Step("observe").Run("./observe.sh", side, Out("raw")).Reads("exposure.awk");
+var region = c.Step("region").Bash($"./list.sh {sky} raw.tbl; mMakeHdr raw.tbl {Out("region.hdr")}").Reads("list.sh");
 
 // One activity for each exposure. Its outputs are gathered as NAME/NAME.fits and NAME/NAME_area.fits.
-Activity projected = campaign.ForEachFile("project", sky.Output["raw"], (body, image) => body
-    .Run("image", "mProjectPP", "exposure", $"{image.Stem}.fits", "region.hdr")
-    .Reads(image.Content.As("exposure"), region.Output)
-    .Writes($"{image.Stem}.fits", $"{image.Stem}_area.fits"));
+var projected = c.ForEachFile("project", sky.Output["raw"], (body, image) => body.Step("reproject")
+    .Run("mProjectPP", image, Out($"{image.Stem}.fits"), region).Writes(Out($"{image.Stem}_area.fits")));
 
-Activity overlaps = campaign
-    .Shell("overlaps", "./overlaps.sh", script: "overlaps.sh")
-    .Reads("list.sh", projected.Output.As("projected"))
-    .Writes("projected.tbl", "pairs.txt");
+var overlaps = c.Step("overlaps")
+    .Run("./overlaps.sh", projected, Out("projected.tbl"), Out("pairs.txt")).Reads("list.sh");
 
 // The overlap table decides how many activities follow, and which two images each one reads.
-Activity fits = campaign.ForEachLine("fit", overlaps.Output["pairs.txt"], (body, pair) => body
-    .Run("pair", "./fit.sh", pair[0], pair[1], pair[2], pair[3])
-    .Reads("fit.sh", projected.Output[pair[2]].As("plus"), projected.Output[pair[3]].As("minus"), region.Output)
-    .Writes("fit.tbl"));
+var fits = c.ForEachLine("fit", overlaps.Output["pairs.txt"], (body, pair) => body.Step("pair")
+    .Run("./fit.sh", pair[0], pair[1], projected.Output[pair[2]], projected.Output[pair[3]], region, Out("fit.tbl")));
 
-Activity model = campaign
-    .Shell("model", "./model.sh", script: "model.sh")
-    .Reads(overlaps.Output["projected.tbl"], fits.Output.As("fits"))
-    .Writes("planes.txt");
+var model = c.Step("model").Run("./model.sh", overlaps.Output["projected.tbl"], fits, Out("planes.txt"));
 
-Activity corrected = campaign.ForEachLine("correct", model.Output["planes.txt"], (body, plane) => body
-    .Run("image", "mBackground", $"in/{plane[0]}.fits", $"{plane[0]}.fits", plane[1], plane[2], plane[3])
-    .Reads(projected.Output[plane[0]].As("in"))
-    .Writes($"{plane[0]}.fits", $"{plane[0]}_area.fits"));
+var corrected = c.ForEachLine("correct", model.Output["planes.txt"], (body, plane) => body.Step("subtract").Bash($"""
+    mBackground {projected.Output[plane[0]]}/{plane[0]}.fits {Out($"{plane[0]}.fits")} {plane[1]} {plane[2]} {plane[3]}
+    """).Writes(Out($"{plane[0]}_area.fits")));
 
-campaign
-    .Shell("mosaic", "./mosaic.sh", script: "mosaic.sh")
-    .Reads("list.sh", corrected.Output.As("parts"), region.Output)
-    .Writes("mosaic.fits", "mosaic.png");
+c.Step("mosaic").Run("./mosaic.sh", corrected, region, Result("mosaic.fits"), Result("mosaic.png")).Reads("list.sh");
 
-CampaignRun run = await campaign.DispatchAsync();
+CampaignRun run = await c.DispatchAsync();
 return (await run.Completion).Succeeded ? 0 : 1;

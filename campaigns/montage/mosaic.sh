@@ -1,10 +1,10 @@
 #!/bin/bash
-# Adds the images in parts/*/ to mosaic.fits, and draws it as mosaic.png.
+# mosaic.sh FOLDER HEADER FITS PNG: adds the images in FOLDER/*/ to a mosaic, and draws it.
 set -euo pipefail
 
 # The order of the sum changes its rounding, so it follows the images' names.
 mkdir corrected
-cp parts/*/*.fits corrected/
+cp "$1"/*/*.fits corrected/
 ./list.sh corrected corrected.tbl
-mAdd -p corrected corrected.tbl region.hdr mosaic.fits
-mViewer -ct 4 -gray mosaic.fits 0.5% 99.95% log -out mosaic.png
+mAdd -p corrected corrected.tbl "$2" "$3"
+mViewer -ct 4 -gray "$3" 0.5% 99.95% log -out "$4"

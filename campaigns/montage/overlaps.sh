@@ -1,7 +1,8 @@
 #!/bin/bash
-# Finds the pairs of images in projected/NAME/ that overlap. Each line of pairs.txt has their numbers and names.
+# overlaps.sh FOLDER TABLE PAIRS: lists the images in FOLDER/NAME/, and finds those that overlap.
+# Each line of PAIRS has the numbers and names of two.
 set -euo pipefail
 
-./list.sh projected projected.tbl
-mOverlaps projected.tbl overlaps.tbl
-awk '!/^[|\\]/ { gsub(/\.fits/, ""); print $1, $2, $3, $4 }' overlaps.tbl > pairs.txt
+./list.sh "$1" "$2"
+mOverlaps "$2" overlaps.tbl
+awk '!/^[|\\]/ { gsub(/\.fits/, ""); print $1, $2, $3, $4 }' overlaps.tbl > "$3"

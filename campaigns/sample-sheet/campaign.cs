@@ -2,22 +2,17 @@
 // Run it:  swarm campaign run campaign.cs --local --results out
 // Add a row to samples.csv and add --resume: only the new sample and the table run.
 using Swarm.Sdk;
+using static Swarm.Sdk.StepFile;
 
-var campaign = new Campaign("sample-sheet");
+var c = new Campaign("sample-sheet");
 
-// The files that the sheet names are next to it, and are bundled with the campaign.
-Activity[] measured = [.. campaign.ReadSheet("samples.csv").Select(row => campaign
-    .Bash($"gc-{row["sample"]}", $$"""
-        printf '%s\t%s\t' {{row.Quoted("sample")}} {{row.Quoted("tissue")}}
-        awk '!/^>/ { all += length; gc += gsub(/[GC]/, "") } END { print 100 * gc / all }' reads.fa
-        """)
-    .Reads(new Input(row["reads"]).As("reads.fa"))
-    .Metadata("tissue", row["tissue"])    // for 'swarm data ls --where tissue=liver' and provenance exports
-    .Stdout("gc.tsv"))];
+// The paths in the sheet start at its folder. Metadata is for 'swarm data ls --where tissue=liver' and provenance.
+var measured = c.ReadSheet("samples.csv").Select(row => c.Step("gc", row["sample"]).Bash($$"""
+    gc=$(awk '!/^>/ { all += length; gc += gsub(/[GC]/, "") } END { print 100 * gc / all }' {{row.File("reads")}})
+    printf '%s\t%s\t%s\n' {{row["sample"]}} {{row["tissue"]}} "$gc" > {{Out("gc.tsv")}}
+    """).Metadata("tissue", row["tissue"])).ToList();
 
-campaign.Bash("table", "cat */gc.tsv")
-    .Reads([.. measured.Select(activity => activity.Output.As(activity.Name))])
-    .Stdout("gc-content.tsv");
+c.Step("table").Bash($"cat {measured} > {Result("gc-content.tsv")}");
 
-CampaignRun run = await campaign.DispatchAsync();
+CampaignRun run = await c.DispatchAsync();
 return (await run.Completion).Succeeded ? 0 : 1;

@@ -1,59 +1,35 @@
 #!/usr/bin/env -S swarm campaign run
 
 using Swarm.Sdk;
+using static Swarm.Sdk.StepFile;
 
-string[] chunks = [.. Enumerable.Range(1, int.Parse(Word("--chunks") ?? "6")).Select(n => $"chunk-{n:00}")];
-string engine = Word("--engine") ?? "shell";    // slurm: every chunk is a job of a cluster
-string? archive = Word("--archive");            // sftp://HOST/PATH: use a host without an agent as the repository
-
-var campaign = new Campaign("variant-calling");
+var c = new Campaign("variant-calling");
+var chunks = c.Parameter("chunks", "The number of parts of the reads", 6);
+var engine = c.Parameter("engine", "slurm aligns each chunk as a job of a cluster", "shell");
+var archive = c.Parameter<string?>("archive", "sftp://HOST/PATH, a repository without an agent", null);
 
 // The reads are on the instrument, and the genome is in the repository.
-Activity reads = campaign
-    .Shell("split", $"./split.sh {chunks.Length}", script: "split.sh")
-    .Writes([.. chunks.SelectMany(chunk => Mates(chunk))])
-    .On("instrument");
+var reads = c.Step("split").Run("./split.sh", chunks, Out("reads")).On("instrument").Output["reads"];
+var genome = archive is null
+    ? c.Step("index").Run("./index.sh", Out("reference")).On("repository")
+    : c.Step("index").Run("./index.sh", Out("reference"), new Input($"{archive}/examples"));
 
-Activity genome = campaign
-    .Shell("index", "./index.sh", script: "index.sh")
-    .Writes("reference");
-if (archive is null)
-{
-    genome.On("repository");
-}
-else
-{
-    genome.Reads($"{archive}/examples").Env("BOWTIE2_EXAMPLES", "examples");
-}
-
-// Scatter: align each chunk separately, on any free agent.
-Activity[] aligned = [.. chunks.Select(chunk => campaign
-    .Shell($"align {chunk}", $"./align.sh {chunk}", script: "align.sh")
-    .Reads([genome.Output, .. Mates(chunk).Select(file => reads.Output[file])])
-    .Writes($"{chunk}.bam")
-    .By(engine)
-    .Retry(2))];
+// Scatter: align each chunk separately, on any free agent. They are one sample, so they share a read group.
+var aligned = Enumerable.Range(1, chunks).Select(n => $"chunk-{n:00}").Select(chunk => c.Step("align", chunk).Bash($"""
+    bowtie2 -x {genome}/lambda_virus -1 {reads[$"{chunk}_1.fq"]} -2 {reads[$"{chunk}_2.fq"]} \
+        --rg-id lambda --rg SM:lambda | samtools sort --no-PG -o {Out("chunk.bam")} -
+    """).By(engine).Retry(2)).ToList();
 
 // Gather: merge in chunk order, whichever finished first.
-Activity merged = campaign
-    .Shell("merge", $"./merge.sh {string.Join(' ', chunks.Select(chunk => $"{chunk}.bam"))}", script: "merge.sh")
-    .Reads([.. aligned.Select(a => a.Output)])
-    .Writes("lambda.bam")
-    .On("hpc");
+var merged = c.Step("merge").Run("samtools", "merge", "--no-PG", "-c", "-p", Out("lambda.bam"), aligned).On("hpc");
 
-Activity variants = campaign
-    .Shell("call", "./call.sh", script: "call.sh")
-    .Reads(genome.Output, merged.Output)
-    .Writes("lambda.vcf")
-    .On("hpc");
+// The header of the result has the genome's path, so that gets the same name as in by-hand.sh.
+var variants = c.Step("call").Bash($"""
+    bcftools mpileup --no-version -f {genome.Output["reference"].As("reference")}/lambda_virus.fa {merged} |
+        bcftools call --no-version --ploidy 1 -mv -o {Out("lambda.vcf")} -
+    """).On("hpc");
 
-campaign.Transfer(
-    "publish", from: variants.Output, to: archive is null ? "repository://published" : $"{archive}/published");
+c.Transfer("publish", from: variants.Output, to: archive is null ? "repository://published" : $"{archive}/published");
 
-CampaignRun run = await campaign.DispatchAsync();
+CampaignRun run = await c.DispatchAsync();
 return (await run.Completion).Succeeded ? 0 : 1;
-
-static string[] Mates(string chunk) => [$"{chunk}_1.fq", $"{chunk}_2.fq"];
-
-string? Word(string name) =>
-    Array.IndexOf(args, name) is >= 0 and int at && at + 1 < args.Length ? args[at + 1] : null;

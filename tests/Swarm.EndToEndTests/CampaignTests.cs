@@ -68,7 +68,7 @@ public sealed class CampaignTests(TestPrograms programs, ITestOutputHelper outpu
         (await swarm.RunAsync("data", "get", "last", swarm.Home.File("results"))).AssertSuccess();
         Assert.All(["mosaic.fits", "mosaic.png"], (string name) => Assert.Equal(
             File.ReadAllBytes(swarm.Home.File($"by-hand/{name}")),
-            File.ReadAllBytes(swarm.Home.File($"results/mosaic/{name}"))));
+            File.ReadAllBytes(swarm.Home.File($"results/{name}"))));
         Assert.Equal(
             File.ReadLines(swarm.Home.File("by-hand/overlaps.tbl")).Count(line => line[0] == ' '),
             (await swarm.WaitForEndAsync("last", "instrument")).Activities

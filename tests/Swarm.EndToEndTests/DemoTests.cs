@@ -37,7 +37,7 @@ public sealed partial class DemoTests(ITestOutputHelper output) : IAsyncLifetime
         end.AssertSuccess();
 
         Assert.Matches("ACTIVITY +# +STATE +AGENT +ATTEMPTS +WAITED +STAGED +RAN", end.Output);
-        IEnumerable<string> trained = Enumerable.Range(1, 12).Select(number => $"train model-{number:00}");
+        IEnumerable<string> trained = Enumerable.Range(1, 12).Select(number => $"train-model-{number:00}");
         Assert.All(
             ["simulate", .. trained, "select", "publish"],
             row => Assert.Matches($"(?m)^{row} +[0-9]+ +Completed +(instrument|hpc|repository) ", end.Output));
@@ -50,7 +50,7 @@ public sealed partial class DemoTests(ITestOutputHelper output) : IAsyncLifetime
         string picture = Picture().Match(end.Output).Groups[1].Value;
         Assert.Equal("PNG"u8.ToArray(), File.ReadAllBytes(picture)[1..4]);
         Assert.EndsWith($"  report      {_home.File("demo")}/report.html", end.Output);
-        Assert.Contains("train model-12", File.ReadAllText(_home.File("demo/report.html")));
+        Assert.Contains("train-model-12", File.ReadAllText(_home.File("demo/report.html")));
         AssertNothingLeft();
     }
 
@@ -60,7 +60,7 @@ public sealed partial class DemoTests(ITestOutputHelper output) : IAsyncLifetime
         await using ChildProgram demo = Start("--dashboard");
         await Until.HoldsAsync(
             () => demo.HasExited
-                || demo.Error.Any(line => line.Contains("train model-03 Running", StringComparison.Ordinal)),
+                || demo.Error.Any(line => line.Contains("train-model-03 Running", StringComparison.Ordinal)),
             s_limit,
             "a detector is being trained");
         Assert.False(demo.HasExited, string.Join('\n', [.. demo.Output, .. demo.Error]));

@@ -56,7 +56,7 @@ public sealed class EverydayTests(TestPrograms programs, ITestOutputHelper outpu
 
         Assert.Equal(
             "s1\tliver\t62.5\ns2\theart, left ventricle\t25\ns3\tliver\t87.5\n",
-            File.ReadAllText(swarm.Home.File("out/table/gc-content.tsv")));
+            File.ReadAllText(swarm.Home.File("out/gc-content.tsv")));
         Assert.Equal(
             ["gc-s1", "gc-s3"],
             (await swarm.JsonAsync("activity", "list")).EnumerateArray()
@@ -92,7 +92,7 @@ public sealed class EverydayTests(TestPrograms programs, ITestOutputHelper outpu
     {
         Task<CommandResult>[] commands =
         [
-            swarm.RunAsync("data", "lineage", "out/table/gc-content.tsv"),
+            swarm.RunAsync("data", "lineage", "out/gc-content.tsv"),
             swarm.RunAsync("data", "lineage", "last/table", "-o", "json"),
             swarm.RunAsync("data", "ls", "--where", "tissue=liver", "-o", "json"),
             swarm.RunAsync("campaign", "export", "--format", "prov"),
@@ -102,7 +102,7 @@ public sealed class EverydayTests(TestPrograms programs, ITestOutputHelper outpu
 
         Assert.Contains($"reused from {first}/gc-s1", results[0].Output, StringComparison.Ordinal);
         Assert.Equal(
-            ["reads/s1.fa", "reads/s2.fa", "reads/s3.fa"],
+            Enumerable.Range(1, 3).Select(sample => swarm.Home.File($"reads/s{sample}.fa")),
             results[1].Json.GetProperty("rawInputs").EnumerateArray()
                 .Select(row => row.GetProperty("reference").GetString()).Order(StringComparer.Ordinal));
         Assert.Equal(

@@ -36,7 +36,7 @@ public sealed class LinkedCampaignTests(TestPrograms programs, ITestOutputHelper
         Assert.Contains("scores.csv", Published(one).Keys);
         Assert.Equal(Published(one), Published(archive));
 
-        string[] delegated = ["train model-01", "train model-02"];
+        string[] delegated = ["train-model-01", "train-model-02"];
         Dictionary<string, string?> agents = (await lab.JsonAsync("activity", "list")).EnumerateArray()
             .ToDictionary(row => Text(row, "activity")!, row => Text(row, "agent"));
         Assert.All(delegated, name => Assert.Equal("site:centre", agents[name]));

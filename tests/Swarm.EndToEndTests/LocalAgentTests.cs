@@ -232,7 +232,7 @@ public sealed class LocalAgentTests : IAsyncLifetime
         (await dotted.WaitAsync(s_limit)).AssertSuccess();
         await Home.RunAsync("agent", "doctor", "--port", "0");
 
-        Assert.Equal("HELLO, SWARM\n", File.ReadAllText(Home.File("out/shout/loud.txt")));
+        Assert.Equal("HELLO, SWARM\n", File.ReadAllText(Home.File("out/loud.txt")));
         Assert.False(File.Exists(Home.File("ran")));
     }
 

@@ -40,7 +40,7 @@ public sealed class TarballTests(SourceBuild build, Packages packed) : IClassFix
         (await SwarmAsync("campaign", "run", host.File("one.json", WorkflowText.Waiting("one", 0)))).AssertSuccess();
         string hello = Path.Combine(build.Campaigns, "hello", "campaign.cs");
         (await SwarmAsync("campaign", "run", hello, "--results", "out")).AssertSuccess();
-        Assert.Equal("HELLO, SWARM\n", File.ReadAllText(host.File("out/shout/loud.txt")));
+        Assert.Equal("HELLO, SWARM\n", File.ReadAllText(host.File("out/loud.txt")));
         hello = host.File("hello.cs", $"#:property Optimize=true\n//{File.ReadAllText(hello)}");
         (await SwarmAsync("campaign", "run", hello)).AssertRefused(78, "#:property Optimize", "Install the .NET SDK");
         Assert.Contains(
@@ -76,6 +76,6 @@ public sealed class TarballTests(SourceBuild build, Packages packed) : IClassFix
 
         Assert.InRange(int.Parse(File.ReadAllText(host.File("glibc"))), 2, 28);
         Assert.Equal(host.File("lib/swarm/swarm-worker") + "\n", File.ReadAllText(host.File("program")));
-        Assert.Equal("HELLO, SWARM\n", File.ReadAllText(host.File("out/shout/loud.txt")));
+        Assert.Equal("HELLO, SWARM\n", File.ReadAllText(host.File("out/loud.txt")));
     }
 }

@@ -28,7 +28,7 @@ public sealed class ThreeHostsTutorialTests(ITestOutputHelper output)
         Assert.Equal(2, Regex.Count(await RunAsync("hpc", "swarm pool status"), "follower .*:7413"));
         await FollowAsync(1);
         await FollowAsync(2);
-        Assert.Equal("14", await RunAsync("laptop", "cat out/total/total.txt"));
+        Assert.Equal("14", await RunAsync("laptop", "cat out/total.txt"));
         await CheckAuthorityIsPrivateAsync();
 
         string gate = $"{hosts.HomeOf("hpc")}/gate";
