@@ -35,6 +35,7 @@ nav:
       - authors/nextflow-snakemake.md
       - authors/writing.md
       - authors/running.md
+      - authors/debugging.md
       - authors/dashboard.md
       - authors/analysis.md
       - authors/provenance.md

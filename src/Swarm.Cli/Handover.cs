@@ -6,11 +6,13 @@ using Swarm.Sdk;
 namespace Swarm.Cli;
 
 /// <summary>
-/// Replaces this process by another program of the installation. That keeps the process id, the standard streams, and
-/// the environment with which this one was started.
+/// Replaces this process by another program. That keeps the process id, the standard streams, and the
+/// environment with which this one was started.
 /// </summary>
 internal static partial class Handover
 {
+    private const int BrokenPipeSignal = 13;
+
     /// <summary>Returns only if the program cannot be started, with the reason.</summary>
     internal static string To(string path, string[] commandLine)
     {
@@ -25,6 +27,15 @@ internal static partial class Handover
         string path = Path.Combine(AppContext.BaseDirectory, SelfExecutable.ManagedName);
         string reason = To(path, Environment.GetCommandLineArgs());
         return new HostConfigurationException($"'{path}' cannot be started: {reason}. Install Swarm again.");
+    }
+
+    /// <summary>Starts a program of the user's, by its full path. Returns only if that fails.</summary>
+    internal static HostConfigurationException ToUserProgram(string[] commandLine)
+    {
+        // .NET ignores SIGPIPE. A program would inherit that, and 'yes | head' would fail differently.
+        _ = SetSignalHandler(BrokenPipeSignal, 0);
+        return new HostConfigurationException(
+            $"'{commandLine[0]}' cannot be started: {To(commandLine[0], commandLine)}. Install it.");
     }
 
     /// <summary>Hands over an agent that will load assemblies. It must not have begun any work.</summary>
@@ -59,4 +70,7 @@ internal static partial class Handover
 
     [LibraryImport("libc", EntryPoint = "execv", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Execute(string path, string?[] arguments);
+
+    [LibraryImport("libc", EntryPoint = "signal")]
+    private static partial nint SetSignalHandler(int signal, nint handler);
 }

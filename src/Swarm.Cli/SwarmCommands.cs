@@ -69,7 +69,8 @@ internal static class SwarmCommands
                 binder.WithLocal(Activity.CancelCommand.Create(binder)),
                 binder.WithLocal(Activity.ApprovalCommand.Create(binder, approves: true)),
                 binder.WithLocal(Activity.ApprovalCommand.Create(binder, approves: false)),
-                binder.WithLocal(Activity.LogsCommand.Create(binder))),
+                binder.WithLocal(Activity.LogsCommand.Create(binder)),
+                ManagedRuntime.IsPresent ? binder.WithLocal(Activity.DebugCommand.Create(binder)) : null),
             Group(
                 "data", "Move data in and out of the swarm",
                 binder.WithLocal(Data.GetCommand.Create(binder)),

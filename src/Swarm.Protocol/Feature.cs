@@ -162,6 +162,7 @@ internal sealed record Feature(string Name, string Description)
                 request is V1.TakeCheckpointRequest or V1.DeleteCampaignRequest or V1.CollectGarbageRequest,
         },
         new("restart", "'swarm agent restart'") { IsUsedByRequest = request => request is V1.RestartRequest },
+        new("debugging", "'swarm activity debug'") { IsUsedByRequest = request => request is V1.AttemptRequest },
         new("health", "'swarm status'"),
         new("retention", "pins, the retention and deleting campaigns by filters")
         {

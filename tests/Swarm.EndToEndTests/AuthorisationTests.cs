@@ -81,6 +81,8 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
             .AssertRefused(NotAllowed, "belongs to user ann");
         (await AsAsync("bob", "campaign", "retry", id, "--agent", "a")).AssertRefused(NotAllowed, "you are user bob");
         (await AsAsync("nobody", "data", "get", $"{id}/one", Home.File("x"), "--agent", "b")).AssertRefused(NotAllowed);
+        (await AsAsync("bob", "activity", "debug", id, "one", "--agent", "a"))
+            .AssertRefused(NotAllowed, "you are user bob");
         (await AsAsync("bob", "activity", "show", id, "one", "--agent", "a"))
             .AssertRefused(NotAllowed, "you are user bob");
         JsonElement asOtherUser =

@@ -186,6 +186,14 @@ internal sealed class ControlService(
             new(request.Campaign, id => request.Campaign = id),
             (_, token) => activities.PredictAsync(request, token));
 
+    public override Task ReadAttempt(
+        V1.AttemptRequest request, IServerStreamWriter<V1.AttemptPage> responseStream, ServerCallContext context) =>
+        StreamAsync(
+            context,
+            new(request.Campaign, id => request.Campaign = id),
+            responseStream,
+            (caller, token) => activities.ReadAttemptAsync(request, caller, token));
+
     public override Task ReadProvenance(
         V1.ProvenanceRequest request,
         IServerStreamWriter<V1.ProvenancePage> responseStream,

@@ -79,6 +79,14 @@ internal sealed class RunEnvironment
         }
     }
 
+    /// <summary>An environment that has none of this host's variables.</summary>
+    internal RunEnvironment(AgentId agent)
+    {
+        _agent = agent;
+        _passed = _forTools = _forConda = new(StringComparer.Ordinal) { ["LANG"] = Locale };
+        _passedLocale = [];
+    }
+
     /// <summary>The variables that this process passes to programs.</summary>
     internal static Dictionary<string, string> Read(ExecutionOptions options, IEnumerable<string> more) =>
         Select(Environment.GetEnvironmentVariables(), options, more);

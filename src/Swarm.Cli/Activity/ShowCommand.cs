@@ -59,6 +59,10 @@ internal static class ShowCommand
             .Field("readBytes", "read", Cell.Bytes(summary.Usage.ReadBytes))
             .Field("writtenBytes", "written", Cell.Bytes(summary.Usage.WrittenBytes))
             .Field("code", "error", Cell.Of(summary.Code == ErrorCode.None ? "" : summary.Code.ToString(), Tone.Bad))
+            .Table("variables", "variables", Grid.Of(
+                report.Variables.OrderBy(variable => variable.Key, StringComparer.Ordinal),
+                new Column<KeyValuePair<string, string>>("name", "name", variable => Cell.Of(variable.Key)),
+                new("value", "value", variable => Cell.Of(variable.Value))))
             .Table("outputs", "outputs", CampaignReports.Published(report.Outputs))
             .Lines(
                 "message", summary.State == ActivityState.Completed ? "warning" : "message",

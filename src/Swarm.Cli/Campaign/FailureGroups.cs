@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Swarm.Analysis.Findings;
+using Swarm.Cli.Debugging;
 using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
@@ -54,8 +55,10 @@ internal sealed partial class FailureGroups(string campaign, string agentFlag)
         IEnumerable<string> message = CampaignReports.LinesOf(activity.Message)
             .Select((line, index) => index == 0 || Workspace().IsMatch("\n" + line) ? line : "  " + line);
         string selector = ShellWords.Quote($"{campaign}/{Printable.Of(activity.Name, 200)}");
+        string[] debug =
+            DebugProgram.Supports(activity.Plugin) ? [$"reproduce: swarm activity debug {selector}{agentFlag}"] : [];
         return activity.Agent.Length == 0 ? [.. message]
-            : [.. message, $"all output: swarm activity logs {selector}{agentFlag}"];
+            : [.. message, $"all output: swarm activity logs {selector}{agentFlag}", .. debug];
     }
 
     [GeneratedRegex(@"\nworkspace kept on .*")]

@@ -61,6 +61,8 @@ internal static class CommandExamples
         "swarm activity approve last publish",
         "swarm activity reject last publish --reason \"the fit is poor\"",
         "swarm activity logs last align-s1 --follow",
+        "swarm activity debug align-s1",
+        "swarm activity debug last align-s1 --to scratch --run",
         "swarm data get last/merge results",
         "swarm data ls last/merge",
         "swarm data put reference.fa",

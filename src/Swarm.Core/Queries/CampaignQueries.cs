@@ -84,6 +84,9 @@ public sealed class CampaignQueries
     /// <summary>The digests of an activity's outside inputs, in the form of <c>Provenance.Inputs</c>.</summary>
     public IReadOnlyList<Digest> OutsideDigests(int index) => _campaign.Reuse.ProvenanceOf(index).Inputs;
 
+    /// <summary>The run order of an activity's current, last or next attempt.</summary>
+    public RunOrder OrderOf(int index) => _campaign.OrderOf(index, _campaign.Activities[index].Attempt);
+
     public ActivitySnapshot Activity(int index)
     {
         ActivityRecord record = _campaign.Activities[index];

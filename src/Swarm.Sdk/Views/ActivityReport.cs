@@ -1,3 +1,5 @@
+using System.Collections.ObjectModel;
+
 namespace Swarm.Sdk.Views;
 
 /// <summary>The details of one activity.</summary>
@@ -14,4 +16,7 @@ public sealed record ActivityReport(
 {
     /// <summary>The progress of the current attempt, in one line; may be empty.</summary>
     public string Progress { get; init; } = "";
+
+    /// <summary>The first 200 of its own variables, without secrets; empty from an agent of 0.3.0 or older.</summary>
+    public IReadOnlyDictionary<string, string> Variables { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 }

@@ -44,6 +44,7 @@ internal static class CampaignMapper
         [.. wire.Outputs.Select(Of)], [.. wire.History.Select(Of)])
     {
         Progress = wire.Progress,
+        Variables = wire.Variables,
     };
 
     internal static PublishedFile Of(PublishedOutput wire) =>

@@ -26,7 +26,7 @@ internal static class FileContent
         }
     }
 
-    private static async Task<Digest> DigestOfAsync(FileInfo file, CancellationToken cancellationToken)
+    internal static async Task<Digest> DigestOfAsync(FileInfo file, CancellationToken cancellationToken)
     {
         using FileStream content = file.OpenRead();
         using DigestBuilder digest = new();

@@ -59,6 +59,7 @@ public sealed class CampaignOverviewTests
                 s53.fq: not found
               workspace kept on hpc: /runs/53
               all output: swarm activity logs c1/align-s53
+              reproduce: swarm activity debug c1/align-s53
 
             'plot' failed on hpc
             """,
@@ -158,6 +159,7 @@ public sealed class CampaignOverviewTests
     {
         Index = index,
         Name = name,
+        Plugin = "shell",
         Agent = "hpc",
         State = message.Length == 0 ? V1.ActivityState.Completed : V1.ActivityState.Failed,
         Code = new V1.ErrorCode { Number = (int)(message.Length == 0 ? ErrorCode.None : ErrorCode.ExitCode) },

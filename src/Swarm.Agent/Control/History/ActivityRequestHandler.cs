@@ -24,6 +24,10 @@ internal sealed class ActivityRequestHandler(
     RemoteLogReader remote,
     SiteContent sites)
 {
+    // The reply has to fit one message.
+    private const int MaxVariables = 200;
+    private const int MaxValueLength = 1000;
+
     private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(200);
 
     internal async Task<V1.ActivityReply> ShowAsync(
@@ -75,6 +79,11 @@ internal sealed class ActivityRequestHandler(
         V1.ProvenanceRequest request, CampaignOwner caller, CancellationToken cancellationToken) =>
         new ProvenanceWalk(new RunReader(reader, watch, outputPages, caller, time))
             .ReadAsync(request, cancellationToken);
+
+    internal IAsyncEnumerable<V1.AttemptPage> ReadAttemptAsync(
+        V1.AttemptRequest request, CampaignOwner caller, CancellationToken cancellationToken) =>
+        new AttemptReader(facts.Agent, reader, store.Folders, outputPages)
+            .ReadAsync(request, caller, cancellationToken);
 
     private IEnumerable<string> DescribeReuse(CampaignGraph graph, int index)
     {
@@ -210,6 +219,12 @@ internal sealed class ActivityRequestHandler(
             Progress = campaign.Activity(index).Note,
         };
         reply.Command.AddRange(spec.Arguments.Select(DataRef.Redact));
+        foreach ((string name, string value) in spec.Environment.OrderBy(one => one.Key, StringComparer.Ordinal)
+            .Take(MaxVariables))
+        {
+            reply.Variables[name] = Printable.Of(ExportRedactor.Metadata(name, value), MaxValueLength);
+        }
+
         reply.Inputs.AddRange(spec.Inputs.Select(input => input.Ref.Redacted));
         reply.DeclaredOutputs.AddRange(spec.Outputs.Select(output => output.Redacted));
         reply.DeclaredOutputs.AddRange(spec.OutputPatterns.Select(pattern => pattern.Glob));

@@ -31,7 +31,8 @@ internal sealed class InputPlacer(
     /// <exception cref="StagingEndedException">An input has another digest than its reference names.</exception>
     internal async ValueTask<StagedInputs> PlaceAsync(CancellationToken cancellationToken)
     {
-        InputForm[][] ways = [.. plans.Select((files, i) => _rules.Choose(Inputs[i], files, TopsOf(Inputs[i], files)))];
+        InputForm[][] ways =
+            [.. plans.Select((files, i) => _rules.Choose(Inputs[i], files, TopsOf(workspace, Inputs[i], files)))];
         Item[] items = [.. plans.SelectMany((files, i) => files.Zip(ways[i], (f, way) => new Item(Inputs[i], f, way)))];
         Item[] shared = [.. items.Where(item => item.Way == InputForm.SharedCopy)];
         await FileBatch.ForAsync(shared.Length, (i, token) => AcquireAsync(shared[i], token), cancellationToken);
@@ -147,7 +148,7 @@ internal sealed class InputPlacer(
     private async ValueTask<StagedInput> PlaceAsync(int index, InputForm[] ways, CancellationToken cancellationToken)
     {
         (ActivityInput input, IReadOnlyList<PlannedFile> files) = (Inputs[index], plans[index]);
-        string[] tops = TopsOf(input, files);
+        string[] tops = TopsOf(workspace, input, files);
         bool isWhole = ways is [InputForm.WholeMount, ..];
         if (isWhole && files.First(file => !file.IsDirectory).MountSource is { } source)
         {
@@ -280,7 +281,8 @@ internal sealed class InputPlacer(
         FileCalls.TrySetWriteTime(target, file.WrittenNanos);
     }
 
-    private string[] TopsOf(ActivityInput input, IReadOnlyList<PlannedFile> files)
+    /// <summary>The paths that stand for an input in a command.</summary>
+    internal static string[] TopsOf(Workspace workspace, ActivityInput input, IReadOnlyList<PlannedFile> files)
     {
         bool isAbsent = files.Count == 0 && input.Ref is DataRef.Output { Path.Length: > 0 };
         IEnumerable<string> tops = input.Name.Length > 0 && !isAbsent

@@ -233,9 +233,14 @@ internal sealed class InputPlanner(
     private async Task<IReadOnlyList<PlannedFile>> PlanBundledAsync(
         DataRef.Relative relative, ActivityInput input, CancellationToken cancellationToken)
     {
-        CarriedFile[] files = [.. _graph.FilesAt(relative.Path)];
-        await Task.WhenAll(files.Select(file => EnsureBundledAsync(file, cancellationToken)));
-        return [.. files.Select(Plan)];
+        await Task.WhenAll(_graph.FilesAt(relative.Path).Select(file => EnsureBundledAsync(file, cancellationToken)));
+        return SelectFiles(relative, input, _graph);
+    }
+
+    /// <summary>The bundled files that an input reads.</summary>
+    internal static List<PlannedFile> SelectFiles(DataRef.Relative relative, ActivityInput input, CampaignGraph graph)
+    {
+        return [.. graph.FilesAt(relative.Path).Select(Plan)];
 
         PlannedFile Plan(CarriedFile file) =>
             EmptyFolders.FolderOf(file.Path) is { } folder && file.Path != relative.Path
@@ -377,7 +382,8 @@ internal sealed class InputPlanner(
         DataRef.Output output, ActivityInput input, IReadOnlyList<OutputFile> all, ActivitySpec producer) =>
         SelectFiles(output, input, new ManifestIndex(all), producer);
 
-    private static List<PlannedFile> SelectFiles(
+    /// <summary>The same from an index, which several inputs can share.</summary>
+    internal static List<PlannedFile> SelectFiles(
         DataRef.Output output, ActivityInput input, ManifestIndex all, ActivitySpec producer)
     {
         if (output.Path.Length == 0 && StepLogs.NamesOf(producer) is [_, ..] logs)

@@ -22,12 +22,15 @@ internal sealed class Workspace
     private readonly AgentFolders _folders;
     private ILookup<string, OutputPlace>? _outputsByName;
 
-    internal Workspace(AgentFolders folders, RunOrder order)
+    /// <param name="folders">The agent's folders.</param>
+    /// <param name="order">The attempt.</param>
+    /// <param name="root">The folder in which a client recreates the attempt; null for the agent's own.</param>
+    internal Workspace(AgentFolders folders, RunOrder order, string? root = null)
     {
         ActivitySpec spec = order.Spec;
         _folders = folders;
         Order = order;
-        Root = folders.Run(order.Activity, order.Attempt);
+        Root = root ?? folders.Run(order.Activity, order.Attempt);
         AgentDir = Path.Combine(Root, View);
         WorkingDir = Below(AgentDir, ActivityFolders.WorkingDirOf(spec));
         OutputDir = spec.OutputDirectory is null ? WorkingDir : Below(AgentDir, ActivityFolders.OutputDirOf(spec));

@@ -36,7 +36,7 @@ internal static class QueryTools
                 [s_campaign, s_wait], (given, token) => FollowAsync(runner, given, token)),
             Query("analyze_campaign", "Lists findings: why a campaign failed, stalls or is slow, and what to do next.",
                 [s_campaign], given => new("campaign", "analyze", given.Text(s_campaign))),
-            Query("show_activity", "Shows an activity's command, inputs, outputs, attempts and error.",
+            Query("show_activity", "Shows an activity's command, variables, inputs, outputs, attempts and error.",
                 [s_campaign, s_activity],
                 given => new("activity", "show", given.Text(s_campaign), given.Text(s_activity))),
             Query("read_logs", "Shows the last lines that a campaign's activities wrote to stdout and stderr.",

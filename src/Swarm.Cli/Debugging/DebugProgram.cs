@@ -1,0 +1,105 @@
+using Swarm.Model;
+using Swarm.Plugins.Batch;
+using Swarm.Plugins.Map;
+using Swarm.Plugins.Python;
+using Swarm.Sdk;
+
+namespace Swarm.Cli.Debugging;
+
+/// <summary>The one program that an activity's plugin would start.</summary>
+/// <param name="Words">The program and its arguments.</param>
+/// <param name="Script">The text that follows them as the last argument; null for none.</param>
+/// <param name="Variables">Its environment, without the host's variables.</param>
+/// <param name="Software">What it needs and the user has to provide, such as <c>the modules gcc</c>.</param>
+/// <param name="Omissions">Warnings about all that is not reproduced.</param>
+internal sealed record DebugProgram(
+    IReadOnlyList<string> Words, string? Script, IReadOnlyDictionary<string, string> Variables,
+    IReadOnlyList<string> Software, IReadOnlyList<string> Omissions)
+{
+    private const string Call = "swarm-call";
+
+    /// <summary>Whether it is a C# function, which <c>swarm</c> itself calls.</summary>
+    internal bool IsFunction { get; private init; }
+
+    /// <summary>Whether a plugin's activities can be one plain program.</summary>
+    internal static bool Supports(string plugin) =>
+        plugin is "shell" or "python" or "function" or "slurm" or "htcondor" or "lsf" or "pbs" or "flux";
+
+    /// <exception cref="FormatException">The activity is not one plain program, or no debugger can attach.</exception>
+    internal static DebugProgram Of(ActivitySpec spec, bool waitsForDebugger)
+    {
+        string name = $"'{Printable.Of(spec.Name, 60)}'";
+        bool isFunction = spec is { Plugin: not ("shell" or "python"), Arguments: [Call, _] };
+        if (GetRefusalReason(spec, isFunction) is { } reason)
+        {
+            throw new FormatException(
+                $"{name} cannot be recreated: {reason}. Use 'swarm activity show' and 'swarm activity logs'.");
+        }
+
+        if (waitsForDebugger && !isFunction)
+        {
+            throw new FormatException($"{name} is not a C# function. Leave out --wait-for-debugger.");
+        }
+
+        Dictionary<string, string> variables = new(spec.Environment);
+        if (waitsForDebugger)
+        {
+            variables["SWARM_WAIT_FOR_DEBUGGER"] = "1";
+        }
+
+        string? shell = spec.Options.GetValueOrDefault(Placeholders.ShellOption);
+        IReadOnlyList<string> words = shell is null ? spec.Arguments : [shell, "-c"];
+        if (isFunction)
+        {
+            words = [.. SelfExecutable.ManagedPrefix(), "call-function", spec.Arguments[1]];
+        }
+        else if (spec.Plugin == "python")
+        {
+            variables["PYTHONUNBUFFERED"] = "1";
+            words = [spec.Options.GetValueOrDefault("python") is [_, ..] own ? own
+                : PythonEnvironment.DefaultInterpreter, .. words];
+        }
+
+        string[] software = [.. Describe(spec, SoftwareOf)];
+        string[] omissions =
+        [
+            .. software.Select(what => $"{what} is not reproduced; the program gets your shell's software instead"),
+            .. Describe(spec, SettingOf).Select(what => $"{what} is not reproduced"),
+        ];
+        return new DebugProgram(words, shell is null ? null : spec.Arguments[0], variables, software, omissions)
+        {
+            IsFunction = isFunction,
+        };
+    }
+
+    private static string? GetRefusalReason(ActivitySpec spec, bool isFunction) =>
+        spec.Plugin == Expansion.Plugin ? "it belongs to a block and runs no program; name an activity of its body"
+        : ElementTable.IsIn(spec) || spec.Options.ContainsKey("elements") ? "it runs a program for each element"
+        : !Supports(spec.Plugin) || spec.Arguments.Count == 0
+            ? $"its plugin '{Printable.Of(spec.Plugin)}' does not start one plain program"
+        : spec.Plugin == "function" && !isFunction ? "it calls a method of a published program, which a test can call"
+        : null;
+
+    private static IEnumerable<string> Describe(ActivitySpec spec, Func<string, string?> kindOf) =>
+        from option in spec.Options.OrderBy(option => option.Key, StringComparer.Ordinal)
+        let kind = kindOf(option.Key)
+        where kind is not null
+        select $"its {kind} ({Printable.Of(UserPaths.Shown(ExportRedactor.Text(option.Value)), 200)})";
+
+    private static string? SoftwareOf(string option) => option switch
+    {
+        EnvironmentOptions.CondaPackages or EnvironmentOptions.CondaFile or "conda" => "conda environment",
+        EnvironmentOptions.Modules or "module" => "list of modules",
+        EnvironmentOptions.Image or CommonOptions.Container => "container",
+        "venv" => "virtual environment",
+        _ => null,
+    };
+
+    private static string? SettingOf(string option) => option switch
+    {
+        CommonOptions.Sandbox => "sandbox",
+        "launcher" => "launcher",
+        MpiLaunch.Option => "MPI setting",
+        _ => null,
+    };
+}

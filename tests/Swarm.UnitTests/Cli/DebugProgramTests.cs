@@ -1,0 +1,72 @@
+using Swarm.Cli.Debugging;
+using Swarm.Model;
+using Swarm.Sdk;
+using Swarm.UnitTests.Sdk;
+using Xunit;
+
+namespace Swarm.UnitTests.Cli;
+
+/// <summary>Which program <c>swarm activity debug</c> starts, and what it refuses.</summary>
+public sealed class DebugProgramTests
+{
+    [Theory]
+    [InlineData("function")]
+    [InlineData("slurm")]
+    public void A_function_is_called_by_swarm_and_can_wait_for_a_debugger(string plugin)
+    {
+        ActivitySpec spec = Spec(plugin, "swarm-call", "Train");
+
+        DebugProgram program = DebugProgram.Of(spec, waitsForDebugger: true);
+
+        Assert.Equal([.. SelfExecutable.ManagedPrefix(), "call-function", "Train"], program.Words);
+        Assert.Equal("1", program.Variables["SWARM_WAIT_FOR_DEBUGGER"]);
+        Assert.Empty(DebugProgram.Of(spec, waitsForDebugger: false).Variables);
+    }
+
+    [Fact]
+    public void Software_that_is_not_reproduced_is_named()
+    {
+        ActivitySpec spec = Spec("python", "fit.py", "3") with
+        {
+            Options = new Dictionary<string, string> { [EnvironmentOptions.CondaPackages] = "numpy=2" },
+        };
+
+        DebugProgram program = DebugProgram.Of(spec, waitsForDebugger: false);
+
+        Assert.Equal(["python3", "fit.py", "3"], program.Words);
+        Assert.StartsWith(
+            "its conda environment (numpy=2) is not reproduced",
+            Assert.Single(program.Omissions),
+            StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("dask", "", false, "its plugin 'dask' does not start one plain program")]
+    [InlineData("expand", "", false, "name an activity of its body")]
+    [InlineData("slurm", "count", false, "a program for each element")]
+    [InlineData("function", "", false, "a method of a published program")]
+    [InlineData("shell", "", true, "is not a C# function. Leave out --wait-for-debugger")]
+    public void A_refusal_has_its_reason(string plugin, string option, bool waits, string reason)
+    {
+        ActivitySpec spec = Spec(plugin, "a", "b") with { Options = new Dictionary<string, string> { [option] = "2" } };
+
+        FormatException refusal = Assert.Throws<FormatException>(() => DebugProgram.Of(spec, waits));
+
+        Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_older_agent_is_to_be_upgraded()
+    {
+        await using FakeControl agent = await FakeControl.StartAsync();
+        CliRunner line = new((AgentLocator.AgentVariable, agent.Socket));
+
+        Assert.Equal(ExitCode.HostUnfit, await line.RunAsync("activity", "debug", "align"));
+
+        Assert.Contains("does not support 'swarm activity debug'", line.Error, StringComparison.Ordinal);
+        Assert.False(Directory.Exists("debug-align"));
+    }
+
+    private static ActivitySpec Spec(string plugin, params string[] arguments) =>
+        new() { Name = "fit", Plugin = plugin, Arguments = arguments };
+}
