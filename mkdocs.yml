@@ -36,6 +36,7 @@ nav:
       - authors/writing.md
       - authors/running.md
       - authors/debugging.md
+      - authors/testing.md
       - authors/dashboard.md
       - authors/analysis.md
       - authors/provenance.md

@@ -65,7 +65,10 @@ internal static class PlanCommand
         Options options, CommandContext context, CancellationToken cancellationToken)
     {
         context.Terminal.WriteMessage(options.Warnings);
-        IReadOnlyList<AgentAddress> agents = context.HasAgent ? context.LocateAll() : [];
+
+        // A test of the graph must not depend on which agents happen to run.
+        string graphFile = context.Variable(CampaignFile.GraphVariable) ?? "";
+        IReadOnlyList<AgentAddress> agents = graphFile.Length == 0 && context.HasAgent ? context.LocateAll() : [];
         if (ManagedRuntime.IsPresent && WorkflowFileImporter.IsDocument(options.File))
         {
             FrozenCampaign frozen = await WorkflowFileImporter.ReadAsync(
@@ -90,6 +93,11 @@ internal static class PlanCommand
         {
             return program.ExitCode == ExitCode.Done && options.Arguments is ["--help"]
                 ? ExitCode.Done : ProgramExitReporter.WithoutCampaign(program, options.File, context);
+        }
+
+        if (graphFile.Length > 0)
+        {
+            await File.WriteAllBytesAsync(graphFile, bytes, cancellationToken);
         }
 
         FrozenCampaign planned = new(CampaignBytes.Decode(bytes), bytes, []);
