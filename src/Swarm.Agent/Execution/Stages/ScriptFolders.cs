@@ -82,7 +82,7 @@ internal sealed class ScriptFolders(StagedInputs inputs)
             foreach (PlannedFile file in files)
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                if (PathOf(input, file) is { } path
+                if (AgentDirPaths.Of(Workspace, input, file.Target) is { } path
                     && text.Contains($"@agentdir/{path.Split('/')[0]}", StringComparison.Ordinal)
                     && folders.Prepare(path) is var target && !Path.Exists(target))
                 {
@@ -102,27 +102,5 @@ internal sealed class ScriptFolders(StagedInputs inputs)
 
         File.Copy(inputs.Layout.SourceOf(file.Target), target);
         File.SetUnixFileMode(target, File.GetUnixFileMode(target) | UnixFileMode.UserWrite);
-    }
-
-    // Where its producer wrote a file, below @agentdir; null if it comes from elsewhere.
-    private string? PathOf(ActivityInput input, PlannedFile file)
-    {
-        string below = file.Target[input.Name.Length..].TrimStart('/');
-        CampaignGraph graph = Workspace.Order.Graph;
-        if (input.Ref is not DataRef.Output output || !graph.TryFind(output.Activity, out int index))
-        {
-            return input.Ref is DataRef.Folder { Root: NamedFolder.AgentDir } folder
-                ? RefPath.Join(folder.Path, below) : null;
-        }
-
-        (ActivitySpec producer, string path) = (graph.Activities[index], RefPath.Join(output.Path, below));
-        string? written = producer.Outputs.FirstOrDefault(one => RefPath.IsWithin(path, one.BaseName)) is { } declared
-            ? ActivityFolders.PathOf(producer, declared) + path[declared.BaseName.Length..]
-            : producer.OutputPatterns.Count > 0 ? RefPath.Join(ActivityFolders.OutputDirOf(producer), path) : null;
-
-        // An output starts with the files of an input only if the author read them by that path.
-        return ActivityFolders.CountPathInputs(Spec) > 0
-            || !Workspace.Outputs.Any(place => RefPath.IsWithin($"{Workspace.AgentDir}/{written}", place.WorkPath))
-                ? written : null;
     }
 }
