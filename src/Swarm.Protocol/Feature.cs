@@ -112,6 +112,10 @@ internal sealed record Feature(string Name, string Description)
         OfActivityOrBody("wait-limits", "a limit on waiting", activity => activity.WaitLimit is not null),
     ];
 
+    /// <summary>It needs protocol 22, because an older agent offers the same plugin but cannot run a call.</summary>
+    internal static Feature Functions { get; } =
+        OfActivityOrBody("functions", "functions in the campaign file", FunctionCalls.IsCall);
+
     /// <summary>The record of how a campaign was started. It needs protocol 12; the SDK leaves it out before.</summary>
     internal static Feature LaunchRecords { get; } = new("launch-records", "recording how a campaign was started")
     {
@@ -197,6 +201,7 @@ internal sealed record Feature(string Name, string Description)
         .. Pipelines,
         LaunchRecords,
         .. Waits,
+        Functions,
     ];
 
     /// <summary>Whether a campaign uses it; null if no campaign can.</summary>

@@ -27,6 +27,15 @@ internal sealed class UnixSocket(int descriptor) : IDisposable
     internal static UnixSocket Connect(string path) =>
         Open(path, (handle, address) => Connect(handle, address, address.Length) == 0);
 
+    /// <summary>Creates the two ends of a connection.</summary>
+    /// <exception cref="IOException">No file descriptor is available.</exception>
+    internal static (UnixSocket, UnixSocket) Pair()
+    {
+        int[] ends = new int[2];
+        return CreatePair(Family, StreamType | Libc.CloseOnExec, 0, ends) == 0
+            ? (new(ends[0]), new(ends[1])) : throw Libc.Failure("socketpair");
+    }
+
     public void Dispose() => _handle.Dispose();
 
     /// <summary>Waits for a connection; null after <see cref="Shut"/>.</summary>
@@ -101,6 +110,9 @@ internal sealed class UnixSocket(int descriptor) : IDisposable
 
     [DllImport("libc", EntryPoint = "socket")]
     private static extern int Create(int family, int type, int protocol);
+
+    [DllImport("libc", EntryPoint = "socketpair", SetLastError = true)]
+    private static extern int CreatePair(int family, int type, int protocol, [Out] int[] ends);
 
     [DllImport("libc", EntryPoint = "bind", SetLastError = true)]
     private static extern int Bind(SafeFileHandle socket, byte[] address, int length);

@@ -11,6 +11,7 @@ internal static class LaterFeatures
         .. Feature.ExactActivities.Select(feature => (feature, ProtocolVersion.ExactActivities)),
         .. Feature.Pipelines.Select(feature => (feature, ProtocolVersion.Pipelines)),
         .. Feature.Waits.Select(feature => (feature, ProtocolVersion.Waits)),
+        (Feature.Functions, ProtocolVersion.AutomaticReplication),
     ];
 
     /// <summary>The first such feature with the protocol that it needs; null if there is none.</summary>

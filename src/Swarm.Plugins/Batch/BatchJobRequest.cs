@@ -101,7 +101,8 @@ internal sealed partial class BatchJobRequest
     internal string Command(IReadOnlyList<string> arguments, Enclosure? enclosure = null)
     {
         IEnumerable<string> program = _activity.Options.TryGetValue("shell", out string? shell)
-            ? [shell, "-c", new Shell.BashScript(shell, _activity.Arguments[0]).Text] : arguments;
+            ? [shell, "-c", new Shell.BashScript(shell, _activity.Arguments[0]).Text]
+            : Function.BundledRuntime.Resolve(arguments);
         string run = enclosure is { IsContainer: true } ? "exec" : JobScript.RunFunction;
         return $"{run} {JobScript.Quote([.. Words("launcher"), .. enclosure?.Words ?? [], .. program])}";
     }

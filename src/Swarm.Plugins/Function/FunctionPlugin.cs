@@ -4,40 +4,47 @@ using Swarm.Plugins.Shell;
 namespace Swarm.Plugins.Function;
 
 /// <summary>
-/// Calls a static C# method of a published program in a separate process. The program is an input, so its files are
-/// staged and verified like any other.
+/// Calls C# code in a separate process: a function of the campaign file, or a static method of a published program.
+/// The code is an input, so its files are staged and verified like any other.
 /// </summary>
 internal sealed class FunctionPlugin : IActivityPlugin
 {
-    /// <summary>The variable that names the method to <see cref="StartupHook"/>.</summary>
+    /// <summary>The variable that names a published program's method to <see cref="StartupHook"/>.</summary>
     internal const string MethodVariable = "SWARM_FUNCTION";
 
     private const int FixedArguments = 2;
+    private const string Dotnet = "dotnet";
 
     private PluginSite? _site;
 
     /// <inheritdoc/>
-    public string Name => "function";
+    public string Name => FunctionCalls.Plugin;
 
     /// <inheritdoc/>
-    public string Description => "calls a C# method: PROGRAM.dll, Namespace.Type.Method, and its arguments";
+    public string Description => "calls a C# function of the campaign file, or a static method of a published program";
+
+    private bool HasDotnet => ToolProbe.Find(_site, Dotnet) is not null;
 
     /// <inheritdoc/>
     public void Begin(PluginSite site) => _site = site;
 
     /// <inheritdoc/>
     public ValueTask<PluginReport> ReportAsync(CancellationToken cancellationToken) =>
-        ValueTask.FromResult(ToolProbe.Find(_site, "dotnet") is not null
+        ValueTask.FromResult(BundledRuntime.Command is not null || HasDotnet
             ? new PluginReport(true, "built in", [])
-            : new PluginReport(false, "", ["there is no dotnet on PATH; install the .NET runtime"]));
+            : new PluginReport(false, "", [BundledRuntime.Missing]));
 
     /// <inheritdoc/>
     public IReadOnlyList<string> Check(ActivitySpec activity) =>
-    [
-        .. activity.Arguments.Count < FixedArguments || !activity.Arguments[1].Contains('.')
-            ? ["it must name a program and a method, such as tool/tool.dll and Tool.Scores.Of"] : Array.Empty<string>(),
-        .. UnknownOptions.In(activity),
-    ];
+        activity.Options.Keys.Any(option => option is "each" or "count")
+        ? ["a function has no elements; in place of .ForEach, write campaign.Step(NAME).Map(items, function)"]
+        :
+        [
+            .. FunctionCalls.IsCall(activity) || (activity.Arguments is [_, var method, ..] && method.Contains('.'))
+                ? Array.Empty<string>()
+                : ["it must name a program and a method, such as tool/tool.dll and Tool.Scores.Of"],
+            .. UnknownOptions.In(activity),
+        ];
 
     /// <inheritdoc/>
     public StreamFeatures StreamsOf(ActivitySpec activity) => StreamFeatures.All;
@@ -48,31 +55,42 @@ internal sealed class FunctionPlugin : IActivityPlugin
     /// <inheritdoc/>
     public async ValueTask<PluginOutcome> ExecuteAsync(ActivityContext context, CancellationToken cancellationToken)
     {
-        // The agent's installation folder is not visible in a sandbox or container.
+        ProcessSpec call = context.WithStreams(new ProcessSpec
+        {
+            FileName = FunctionCalls.Program,
+            Arguments = [.. context.Arguments.Skip(1)],
+            WorkingDirectory = context.WorkingDirectory,
+            Environment = context.Environment,
+            TimeLimit = context.Spec.TimeLimit,
+            OutputPath = context.OutputLogPath,
+            ErrorPath = context.ErrorLogPath,
+        });
+        ProcessResult result = await context.Processes.RunAsync(
+            FunctionCalls.IsCall(context.Spec) ? call : OfPublished(call, context), cancellationToken);
+        return ProcessOutcome.Describe(result, context.Spec.TimeLimit);
+    }
+
+    // A program runs on the .NET that it asks for. A class library asks for none, and a host may have none.
+    private ProcessSpec OfPublished(ProcessSpec call, ActivityContext context)
+    {
+        string[] words = [context.Arguments[0], .. context.Arguments.Skip(FixedArguments)];
+        Dictionary<string, string> environment =
+            new(context.Environment, StringComparer.Ordinal) { [MethodVariable] = context.Arguments[1] };
+        string program = Path.Combine(context.WorkingDirectory, words[0]);
+        bool isLibrary = File.Exists(program) && !File.Exists(Path.ChangeExtension(program, ".runtimeconfig.json"));
+        if (isLibrary || !HasDotnet)
+        {
+            return call with { Arguments = words, Environment = environment };
+        }
+
+        // The installation's folder may be missing on a worker.
         const string HookAssembly = "Swarm.Plugins.dll";
-        string hook = Path.Combine(context.Folder, HookAssembly);
+        string hook = environment["DOTNET_STARTUP_HOOKS"] = Path.Combine(context.Folder, HookAssembly);
         if (!context.HasKept(hook))
         {
             File.Copy(Path.Combine(AppContext.BaseDirectory, HookAssembly), hook, overwrite: true);
         }
 
-        Dictionary<string, string> environment = new(context.Environment, StringComparer.Ordinal)
-        {
-            ["DOTNET_STARTUP_HOOKS"] = hook,
-            [MethodVariable] = context.Arguments[1],
-        };
-        ProcessResult result = await context.Processes.RunAsync(
-            context.WithStreams(new ProcessSpec
-            {
-                FileName = "dotnet",
-                Arguments = ["exec", context.Arguments[0], .. context.Arguments.Skip(FixedArguments)],
-                WorkingDirectory = context.WorkingDirectory,
-                Environment = environment,
-                TimeLimit = context.Spec.TimeLimit,
-                OutputPath = context.OutputLogPath,
-                ErrorPath = context.ErrorLogPath,
-            }),
-            cancellationToken);
-        return ProcessOutcome.Describe(result, context.Spec.TimeLimit);
+        return call with { FileName = Dotnet, Arguments = ["exec", .. words], Environment = environment };
     }
 }

@@ -9,6 +9,7 @@ internal static class ProcessOutcome
 {
     private const int MaxLines = 5;
     private const int MaxTailLength = 1500;
+    private const string FunctionHostFrame = "   at Swarm.Sdk.Functions.Hosting.";
 
     // How a shell reports a program that SIGPIPE ended.
     private const int BrokenPipe = 141;
@@ -38,13 +39,35 @@ internal static class ProcessOutcome
     {
         (string errorTail, int line) = BashScript.TakeNote(result.ErrorTail);
         string place = script?.Locate(line, result) ?? (line > 0 ? $" in line {line}" : "");
-        return Describe(result with { ErrorTail = errorTail }, limit, place);
+        return DescribeException(result)
+            ?? Describe(result with { ErrorTail = WithoutFrames(errorTail) }, limit, place);
     }
 
     /// <summary>A message on one line, for a table or a list.</summary>
     internal static string OneLine(string message) =>
         string.Join(" | ", message.Replace(":\n", ": ", StringComparison.Ordinal)
             .Split('\n', StringSplitOptions.TrimEntries));
+
+    // .NET prints the cause of a crash, such as a stack overflow, before the frames.
+    private static string WithoutFrames(string error) => !error.Contains(FunctionHostFrame, StringComparison.Ordinal)
+        ? error
+        : string.Join('\n', error.Split('\n').Where(line => !line.StartsWith("   at ", StringComparison.Ordinal)));
+
+    // A function's exception says more than its exit code.
+    private static PluginOutcome? DescribeException(ProcessResult result)
+    {
+        int start = result.ErrorTail.LastIndexOf(FunctionCalls.Threw, StringComparison.Ordinal);
+        if (start < 0 || result is not { End: ProcessEnd.Exited, ExitCode: not 0 })
+        {
+            return null;
+        }
+
+        string exception = result.ErrorTail[(start + FunctionCalls.Threw.Length)..].Split('\n')[0];
+        return Failed(
+            ErrorCode.ExitCode,
+            Printable.Of(exception, MaxTailLength),
+            result with { ErrorTail = result.ErrorTail[..start] });
+    }
 
     private static PluginOutcome Describe(ProcessResult result, TimeSpan? limit, string place) => result switch
     {

@@ -42,6 +42,15 @@ internal sealed class MemoryMonitor : IDisposable
         AdjustTimer();
     }
 
+    /// <summary>Counts a monitored program towards other limits, and forgets its peak.</summary>
+    internal void Move(ChildProcess program, Confinement confinement)
+    {
+        if (_programs.TryGetValue(program.Pid, out Watched? before))
+        {
+            _programs.TryUpdate(program.Pid, new Watched(program, confinement), before);
+        }
+    }
+
     /// <summary>Whether a process was started here and is still monitored.</summary>
     internal static bool Has(int pid) => s_known.ContainsKey(pid);
 

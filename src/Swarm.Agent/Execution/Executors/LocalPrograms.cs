@@ -6,6 +6,7 @@ using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Storage.Workspaces;
 using Swarm.Core.Primitives;
 using Swarm.Plugins;
+using Swarm.Plugins.Function;
 
 namespace Swarm.Agent.Execution.Executors;
 
@@ -89,6 +90,16 @@ internal sealed class LocalPrograms(
     /// <inheritdoc/>
     public async ValueTask<ProcessResult> RunAsync(ProcessSpec process, CancellationToken cancellationToken)
     {
+        if (process.FileName == FunctionCalls.Program)
+        {
+            if (BundledRuntime.Command is not { } host)
+            {
+                return new ProcessResult(ProcessEnd.NotStarted, 0, "", BundledRuntime.Missing);
+            }
+
+            process = OnRuntime(process, host);
+        }
+
         process = setup.Secrets.AddTo(process);
         ValueTask<ProcessResult> Run(ProcessSpec one) => RunInGroupAsync(one, cancellationToken);
         ProcessResult result =
@@ -118,6 +129,20 @@ internal sealed class LocalPrograms(
             runner.Gpus.Release(Interlocked.Exchange(ref _gpus, []));
         }
     }
+
+    private ProcessSpec OnRuntime(ProcessSpec call, IReadOnlyList<string> host) => call with
+    {
+        FileName = host[0],
+        Arguments = [.. host.Skip(1), .. call.Arguments],
+        Environment = new Dictionary<string, string>(call.Environment, StringComparer.Ordinal)
+        {
+            // It selects the warm host, so the activity's own value must not count.
+            [WarmHosts.CampaignVariable] = Workspace.Order.Activity.Campaign.Text,
+
+            // A kill would leave their sockets behind.
+            ["DOTNET_EnableDiagnostics"] = call.Environment.GetValueOrDefault("DOTNET_EnableDiagnostics", "0"),
+        },
+    };
 
     private async Task<PluginOutcome?> PrepareContainerAsync(StagedInput image, CancellationToken cancellationToken)
     {

@@ -6,6 +6,7 @@ using Swarm.Agent.Programs;
 using Swarm.Agent.Staging.Inputs;
 using Swarm.Agent.Storage.Workspaces;
 using Swarm.Plugins;
+using Swarm.Plugins.Function;
 
 namespace Swarm.Agent.Execution.Executors;
 
@@ -33,8 +34,9 @@ internal sealed record ProgramSetup(InputLayout Layout, IReadOnlyList<string> Hi
     internal string? CondaFolder { get; init; }
 
     /// <summary>The read-only mounts of their sandbox.</summary>
-    internal IEnumerable<InputMount> SandboxMounts =>
-        CondaFolder is null ? Layout.Mounts : Layout.Mounts.Append(new InputMount(CondaFolder, CondaFolder));
+    internal IEnumerable<InputMount> SandboxMounts => Layout.Mounts.Concat(
+        BundledRuntime.FoldersFor(Workspace.Order.Spec).Append(CondaFolder).OfType<string>()
+            .Select(folder => new InputMount(folder, folder)));
 
     /// <summary>The image of their container; null if it is missing.</summary>
     internal StagedInput? ImageAmong(IReadOnlyList<StagedInput> inputs)

@@ -5,6 +5,7 @@ using Swarm.Agent.Platform;
 using Swarm.Agent.Programs;
 using Swarm.Agent.Storage.Workspaces;
 using Swarm.Plugins;
+using Swarm.Plugins.Function;
 
 namespace Swarm.Agent.Execution.Isolation;
 
@@ -49,6 +50,7 @@ internal abstract class Container(
 
     /// <summary>The mounts of the host's folders and of read-only inputs, as both runtimes describe them.</summary>
     protected IEnumerable<string> Mounts => HostMounts.Of(Workspace.Order.Spec)
+        .Concat(BundledRuntime.FoldersFor(Workspace.Order.Spec).Select(folder => $"{folder}:{folder}:ro"))
         .Concat(inputs.Mounts.Select(mount => $"{mount.Source}:{mount.Target}:ro"));
 
     /// <summary>

@@ -26,6 +26,7 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
 
     private readonly ChildWatcher _watcher = new();
     private readonly Spawner _spawner = new();
+    private WarmHosts? _hosts;
 
     internal ExecutionOptions Options => options;
 
@@ -45,9 +46,12 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
 
     internal SignalWitness Witness { get; } = new();
 
+    internal WarmHosts Hosts => LazyInitializer.EnsureInitialized(ref _hosts, () => new WarmHosts(this));
+
     /// <inheritdoc/>
     public void Dispose()
     {
+        _hosts?.Dispose();
         Witness.Dispose();
         Limits.Dispose();
         _watcher.Dispose();
@@ -71,6 +75,18 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
         CancellationToken cancellationToken) => process.Conmon is { } conmon
             ? RunContainerAsync(process, conmon, confinement, cancellationToken)
             : RunProcessAsync(process, confinement, writers, cancellationToken);
+
+    /// <summary>Runs a program that reads requests from a descriptor, and hands it over once it has started.</summary>
+    internal ValueTask<ProcessResult> RunServerAsync(
+        ProcessSpec process, int input, Action<ChildProcess> onStarted, CancellationToken cancellationToken) =>
+        RunProcessAsync(process, Limits.Take(0, []), null, cancellationToken, (input, onStarted));
+
+    /// <summary>The reader of a pipe, which fills a log and a tail.</summary>
+    internal OutputPipe PipeTo(string? log, int descriptor) => new(descriptor, log, options.MaxLogBytes, TailSizeBytes);
+
+    /// <summary>The timeout of a timer for a program's time limit.</summary>
+    internal static TimeSpan WaitFor(TimeSpan? limit) =>
+        limit is { } some && some < s_maxTimeLimit ? some : Timeout.InfiniteTimeSpan;
 
     // Podman may be killed while its container goes on.
     private async ValueTask<ProcessResult> RunContainerAsync(
@@ -100,7 +116,11 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
     }
 
     private async ValueTask<ProcessResult> RunProcessAsync(
-        ProcessSpec process, Confinement confinement, BackgroundWriters? writers, CancellationToken cancellationToken)
+        ProcessSpec process,
+        Confinement confinement,
+        BackgroundWriters? writers,
+        CancellationToken cancellationToken,
+        (int Input, Action<ChildProcess> OnStarted)? server = null)
     {
         cancellationToken.ThrowIfCancellationRequested();
         if (ProgramFinder.Find(process) is not { } path)
@@ -108,7 +128,7 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
             return NotStarted(ProgramFinder.NotFound(process));
         }
 
-        using ProgramStreams streams = new(process);
+        using ProgramStreams streams = new(process) { Input = server?.Input };
         streams.Open();
         int slot = records.Reserve();
         long before = StartClock.Now();
@@ -123,6 +143,7 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
             }
 
             await RecordAsync(slot, child, before);
+            server?.OnStarted(child);
             (bool inTime, string? unfinished) = await WaitWithTimeoutAsync(
                 child, writers, process.TimeLimit, confinement.Grace ?? options.KillGrace, cancellationToken);
             ProgramExit exit = await child.Ended;
@@ -191,7 +212,7 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
             int pid = 0;
             (int toOutput, int toError) = (EndOf(streams.Output, outputEnd), EndOf(streams.Error, errorEnd));
             refused = confinement.Start(
-                group => _spawner.Start(path, process, new SpawnDescriptors(toOutput, toError, group), out pid));
+                group => _spawner.Start(path, process, new(toOutput, toError, group, streams.Input), out pid));
             if (refused != 0)
             {
                 return null;
@@ -254,7 +275,7 @@ internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry record
         TimeSpan grace,
         CancellationToken cancellationToken)
     {
-        TimeSpan wait = limit is { } some && some < s_maxTimeLimit ? some : Timeout.InfiniteTimeSpan;
+        TimeSpan wait = WaitFor(limit);
         try
         {
             if (writers is null)

@@ -15,6 +15,9 @@ internal sealed class ProgramStreams(ProcessSpec process) : IDisposable
 {
     private const int TailBytes = 4096;
 
+    /// <summary>The descriptor for standard input; null for the file that the program names.</summary>
+    internal int? Input { get; init; }
+
     /// <summary>The file for standard output; null for a pipe.</summary>
     internal SafeFileHandle? Output { get; private set; }
 

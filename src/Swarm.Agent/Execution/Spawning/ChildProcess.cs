@@ -10,12 +10,12 @@ internal sealed class ChildProcess
     private const int BufferSizeBytes = 64 * 1024;
 
     private readonly ChildWatcher _watcher;
-    private readonly OutputPipe _output;
-    private readonly OutputPipe _error;
     private readonly int _pidFd;
     private readonly Lock _gate = new();
     private readonly TaskCompletionSource<ProgramExit> _ended;
     private readonly TaskCompletionSource _leaderExited;
+    private OutputPipe _output;
+    private OutputPipe _error;
     private int[] _writeEnds = [];
     private long _outputWatch;
     private long _errorWatch;
@@ -97,6 +97,30 @@ internal sealed class ChildProcess
         }
     }
 
+    /// <summary>Gives its pipes new readers, and returns the old ones with all that it has written so far.</summary>
+    internal (OutputPipe Output, OutputPipe Error) Redirect(Func<int, OutputPipe> output, Func<int, OutputPipe> error)
+    {
+        byte[] buffer = ArrayPool<byte>.Shared.Rent(BufferSizeBytes);
+        lock (_gate)
+        {
+            var old = (Swap(ref _output, _outputWatch, output), Swap(ref _error, _errorWatch, error));
+            ArrayPool<byte>.Shared.Return(buffer);
+            return old;
+        }
+
+        OutputPipe Swap(ref OutputPipe pipe, long watch, Func<int, OutputPipe> next)
+        {
+            if (watch == Closed)
+            {
+                return pipe;
+            }
+
+            pipe.Drain(buffer);
+            pipe.Dispose();
+            return Interlocked.Exchange(ref pipe, next(pipe.Descriptor));
+        }
+    }
+
     /// <summary>Signals the process group, unless the leader has been reaped.</summary>
     internal void Signal(int signal)
     {
@@ -149,11 +173,11 @@ internal sealed class ChildProcess
         _ended.SetResult(exit);
     }
 
-    private void OnOutput(byte[] buffer) => Read(_output, ref _outputWatch, buffer);
+    private void OnOutput(byte[] buffer) => Read(ref _output, ref _outputWatch, buffer);
 
-    private void OnError(byte[] buffer) => Read(_error, ref _errorWatch, buffer);
+    private void OnError(byte[] buffer) => Read(ref _error, ref _errorWatch, buffer);
 
-    private void Read(OutputPipe pipe, ref long watch, byte[] buffer)
+    private void Read(ref OutputPipe pipe, ref long watch, byte[] buffer)
     {
         lock (_gate)
         {

@@ -6,7 +6,8 @@ namespace Swarm.Agent.Execution.Spawning;
 /// <param name="Cgroup">
 /// The directory of the cgroup (v2) that it starts in; <see cref="InheritCgroup"/> to inherit the starter's.
 /// </param>
-internal readonly record struct SpawnDescriptors(int Output, int Error, int Cgroup)
+/// <param name="Input">Its standard input, if that is not a file. It is ignored with a cgroup.</param>
+internal readonly record struct SpawnDescriptors(int Output, int Error, int Cgroup, int? Input = null)
 {
     /// <summary>Inherit the cgroup of the starting thread.</summary>
     internal const int InheritCgroup = -1;

@@ -110,7 +110,8 @@ internal sealed class Spawner : IDisposable
         try
         {
             _ = s_canChangeFolder ? Libc.ActionsChangeFolder(actions, process.WorkingDirectory) : 0;
-            _ = Libc.ActionsOpen(actions, 0, process.InputPath ?? "/dev/null", 0, 0);
+            _ = descriptors.Input is { } input ? Libc.ActionsDuplicate(actions, input, 0)
+                : Libc.ActionsOpen(actions, 0, process.InputPath ?? "/dev/null", 0, 0);
             _ = Libc.ActionsDuplicate(actions, descriptors.Output, 1);
             _ = Libc.ActionsDuplicate(actions, descriptors.Error, 2);
             CloseOthers(actions);

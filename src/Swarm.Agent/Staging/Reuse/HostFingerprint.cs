@@ -2,6 +2,7 @@ using System.Text;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Programs;
 using Swarm.Plugins;
+using Swarm.Plugins.Function;
 
 namespace Swarm.Agent.Staging.Reuse;
 
@@ -41,6 +42,7 @@ internal static class HostFingerprint
         return
         [
             .. s_variables.Select(name => variables[name]),
+            .. program == FunctionCalls.Program ? [Describe(BundledRuntime.Assembly)] : Array.Empty<string>(),
             .. tools.Select(tool => Find(tool, variables)).SelectMany(path =>
                 path is null ? [""] : PackagesOf(path).Prepend(path).Select(Describe)),
         ];

@@ -11,6 +11,7 @@ internal static class BoundaryRules
     private static readonly string[] s_catchAll =
     [
         "src/Swarm.Agent/Platform/TaskSet.cs", "src/Swarm.Lab/Nodes/GuardedPolicy.cs",
+        "src/Swarm.Sdk/Functions/Hosting/CallRun.cs", "src/Swarm.Plugins/Function/StartupHook.cs",
         Loop, "src/Swarm.Agent/Execution/", "src/Swarm.Agent/Rpc/ServerErrorInterceptor.cs", "src/Swarm.Cli/Program.cs",
     ];
 

@@ -21,6 +21,8 @@ internal static class TaskRules
             "waits for one program where there is no pidfd; the program's owner waits for its last action",
         ["src/Swarm.Agent/Execution/Keeping/KeeperLink.cs"] =
             "receives from a keeper; Dispose ends it, and a stopping agent waits for its last action",
+        ["src/Swarm.Agent/Execution/Processes/FunctionHost.cs"] = "reads a warm host's answers; Dispose ends it",
+        ["src/Swarm.Sdk/Functions/Hosting/CallServer.cs"] = "reads a warm host's requests; it ends with the process",
         ["src/Swarm.Dashboard/Server/BackgroundCache.cs"] =
             "reads for later pages; the server's DisposeAsync cancels and joins it",
         ["src/Swarm.Cli/Campaign/CampaignCompiler.cs"] =

@@ -1,0 +1,163 @@
+using System.Text;
+using Swarm.Agent.Execution.Cgroups;
+using Swarm.Agent.Execution.Spawning;
+using Swarm.Agent.Platform;
+using Swarm.Plugins;
+
+namespace Swarm.Agent.Execution.Processes;
+
+/// <summary>
+/// A process that runs one call after the other. It answers a successful call with a byte, and exits after any other,
+/// so a failure is reported exactly like that of a program.
+/// </summary>
+internal sealed class FunctionHost : IDisposable
+{
+    private const int MicrosPerTick = 10_000;
+
+    // An idle host counts against no activity's memory.
+    private const long MaxIdleBytes = 1L << 30;
+
+    private readonly ProcessRunner _runner;
+    private readonly UnixSocket _socket;
+    private readonly CancellationTokenSource _stop = new();
+    private readonly TaskCompletionSource<ChildProcess> _started = NewSignal<ChildProcess>();
+    private readonly Task<ProcessResult> _ended;
+    private volatile TaskCompletionSource<bool> _answer = NewSignal<bool>();
+    private ChildProcess? _child;
+    private ProgramUsage _used = ProgramUsage.None;
+
+    /// <summary>Starts a host.</summary>
+    internal FunctionHost(ProcessRunner runner, ProcessSpec host)
+    {
+        _runner = runner;
+        (_socket, UnixSocket input) = UnixSocket.Pair();
+        _ended = RunAsync(host, input);
+        new Thread(ReadAnswers) { IsBackground = true, Name = "function host" }.Start();
+    }
+
+    internal bool IsAlive => !_ended.IsCompleted;
+
+    /// <summary>Kills it.</summary>
+    public void Dispose()
+    {
+        _child?.Signal(Libc.SignalKill);
+        _socket.Shut();
+        _socket.Dispose();
+        _stop.Dispose();
+    }
+
+    /// <summary>The message that gives a host the folder and the variables of a call.</summary>
+    internal static byte[] RequestOf(string folder, IEnumerable<KeyValuePair<string, string>> variables)
+    {
+        byte[] text = Encoding.UTF8.GetBytes(
+            string.Join('\0', variables.Select(one => $"{one.Key}={one.Value}").Prepend(folder)));
+        return [.. BitConverter.GetBytes(text.Length), .. text];
+    }
+
+    /// <summary>Runs a call with the logs and the time limit of its program.</summary>
+    internal async Task<ProcessResult> CallAsync(
+        byte[] request,
+        ProcessSpec call,
+        Confinement confinement,
+        BackgroundWriters? writers,
+        CancellationToken cancellationToken)
+    {
+        if (await Task.WhenAny(_started.Task, _ended) != _started.Task)
+        {
+            return await _ended;
+        }
+
+        ChildProcess child = _child = await _started.Task;
+        _runner.Limits.Watch.Move(child, confinement);
+        Redirect(child, call.OutputPath, call.ErrorPath);
+        Task answer = (_answer = NewSignal<bool>()).Task;
+        long start = _runner.Time.GetTimestamp();
+        _socket.Send(request);
+        (bool hasOrphans, string? unfinished) = (false, null);
+        try
+        {
+            await Task.WhenAny(answer, _ended)
+                .WaitAsync(ProcessRunner.WaitFor(call.TimeLimit), _runner.Time, cancellationToken);
+            hasOrphans = OrphanReaper.LeftBy(child.Pid, call.WorkingDirectory).Any();
+            unfinished = writers is null || !answer.IsCompleted ? null : await writers.WaitAsync(
+                child.Pid, _runner.Time.GetElapsedTime(start), call.TimeLimit, cancellationToken);
+        }
+        catch (Exception interruption) when (interruption is TimeoutException or OperationCanceledException)
+        {
+            ProgramUsage usage = UsageOf(child);
+            await _stop.CancelAsync();
+            await ((Task)_ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancellationToken.ThrowIfCancellationRequested();
+            return new ProcessResult(ProcessEnd.TimedOut, 0, child.OutputTail, child.ErrorTail) { Usage = usage };
+        }
+
+        if (!answer.IsCompleted)
+        {
+            ProcessResult exit = await _ended;
+            return exit with { Usage = SinceLastCall(exit.Usage) };
+        }
+
+        (OutputPipe output, OutputPipe error) = Redirect(child, null, null);
+        ProgramUsage used = UsageOf(child);
+        _runner.Limits.Watch.Move(child, Confinement.None);
+        if (hasOrphans || MemoryMonitor.HeldBy(child.Pid) > MaxIdleBytes)
+        {
+            child.Signal(Libc.SignalKill);
+            await _ended;
+        }
+
+        return new ProcessResult(ProcessEnd.Exited, 0, output.Tail, error.Tail)
+        {
+            Usage = used,
+            IsOutputCut = output.IsFileCut,
+            FailureMatch = unfinished,
+        };
+    }
+
+    private static TaskCompletionSource<T> NewSignal<T>() => new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    private async Task<ProcessResult> RunAsync(ProcessSpec host, UnixSocket input)
+    {
+        using (input)
+        {
+            return await _runner.RunServerAsync(host, input.Descriptor, _started.SetResult, _stop.Token);
+        }
+    }
+
+    private void ReadAnswers()
+    {
+        byte[] answer = new byte[1];
+        try
+        {
+            while (_socket.Receive(answer) > 0)
+            {
+                _answer.TrySetResult(true);
+            }
+        }
+        catch (ObjectDisposedException)
+        {
+            // The host was disposed of between two reads.
+        }
+    }
+
+    private (OutputPipe Output, OutputPipe Error) Redirect(ChildProcess child, string? output, string? error) =>
+        child.Redirect(read => _runner.PipeTo(output, read), read => _runner.PipeTo(error, read));
+
+    private ProgramUsage UsageOf(ChildProcess child)
+    {
+        (long read, long written) = ProcessTable.IoOf(child.Pid);
+        long peak = Math.Max(_runner.Limits.Watch.SampleOf(child.Pid).PeakBytes, MemoryMonitor.HeldBy(child.Pid));
+        return SinceLastCall(new((ProcessStat.Read(child.Pid)?.CpuTicks ?? 0) * MicrosPerTick, peak, read, written));
+    }
+
+    private ProgramUsage SinceLastCall(ProgramUsage total)
+    {
+        (ProgramUsage before, _used) = (_used, total);
+        return total with
+        {
+            CpuMicros = Math.Max(0, total.CpuMicros - before.CpuMicros),
+            ReadBytes = Math.Max(0, total.ReadBytes - before.ReadBytes),
+            WrittenBytes = Math.Max(0, total.WrittenBytes - before.WrittenBytes),
+        };
+    }
+}

@@ -1,0 +1,111 @@
+using Swarm.Agent.Execution.Cgroups;
+using Swarm.Plugins;
+using Swarm.Plugins.Function;
+
+namespace Swarm.Agent.Execution.Processes;
+
+/// <summary>
+/// Keeps function hosts between calls, which spares each the start of .NET. A host serves only calls with the same
+/// campaign, code and variables.
+/// </summary>
+internal sealed class WarmHosts(ProcessRunner runner) : IDisposable
+{
+    internal const string CampaignVariable = "SWARM_CAMPAIGN";
+
+    // A request of this size fits the socket's buffer, so sending it never blocks.
+    private const int MaxRequestBytes = 64 << 10;
+
+    private static readonly TimeSpan s_idleLimit = TimeSpan.FromSeconds(10);
+    private static readonly int s_maxIdle = Math.Max(8, Environment.ProcessorCount);
+
+    private readonly List<Idle> _idle = [];
+    private bool _isDisposed;
+
+    public void Dispose()
+    {
+        _isDisposed = true;
+        EndWhere(_ => true);
+    }
+
+    /// <summary>Runs a call in a warm host.</summary>
+    /// <returns>Null if the program is no call, or needs a process of its own for its limits or its streams.</returns>
+    internal async ValueTask<ProcessResult?> TryCallAsync(
+        ProcessSpec call, Confinement confinement, BackgroundWriters? writers, CancellationToken cancellationToken)
+    {
+        if (!call.Environment.ContainsKey(FunctionCalls.CallVariable) || BundledRuntime.Command is not { } command
+            || !call.Arguments.Prepend(call.FileName).Take(command.Count).SequenceEqual(command)
+            || confinement is not { MemoryBytes: 0, Cores.Count: 0 }
+            || call is not { InputPath: null, OutputFile: null, ErrorFile: null, FailurePatterns: [], Masked: [] }
+            || FunctionHost.RequestOf(call.WorkingDirectory, call.Environment.Where(IsOfCall))
+                is not { Length: <= MaxRequestBytes } request)
+        {
+            return null;
+        }
+
+        SortedDictionary<string, string> variables =
+            new(call.Environment.Where(one => !IsOfCall(one)).ToDictionary(), StringComparer.Ordinal);
+        string key = string.Join('\0', variables);
+        FunctionHost host = Take(key) ?? new(runner, new ProcessSpec
+        {
+            FileName = command[0],
+            Arguments = [.. command.Skip(1), FunctionCalls.Serve],
+            WorkingDirectory = "/",
+            Environment = variables,
+        });
+        try
+        {
+            return await host.CallAsync(request, call, confinement, writers, cancellationToken);
+        }
+        finally
+        {
+            Return(key, host);
+        }
+    }
+
+    // Native libraries read the other variables when they are loaded, so those are fixed at a host's start.
+    private static bool IsOfCall(KeyValuePair<string, string> variable) =>
+        variable.Key.StartsWith("SWARM_", StringComparison.Ordinal)
+        && variable.Key is not (CampaignVariable or FunctionCalls.CodeVariable);
+
+    private FunctionHost? Take(string key)
+    {
+        lock (_idle)
+        {
+            if (_idle.FindLast(one => one.Key == key && one.Host.IsAlive) is not { } found)
+            {
+                return null;
+            }
+
+            _idle.Remove(found);
+            found.Expiry.Dispose();
+            return found.Host;
+        }
+    }
+
+    private void Return(string key, FunctionHost host)
+    {
+        lock (_idle)
+        {
+            ITimer expiry = runner.Time.CreateTimer(
+                _ => EndWhere(one => one.Host == host), null, s_idleLimit, Timeout.InfiniteTimeSpan);
+            _idle.Add(new Idle(key, host, expiry));
+            Idle? surplus = _idle.Count(one => one.Host.IsAlive) > s_maxIdle ? _idle[0] : null;
+            EndWhere(one => _isDisposed || one == surplus || !one.Host.IsAlive);
+        }
+    }
+
+    private void EndWhere(Predicate<Idle> isOver)
+    {
+        lock (_idle)
+        {
+            foreach (Idle one in _idle.FindAll(isOver))
+            {
+                _idle.Remove(one);
+                one.Expiry.Dispose();
+                one.Host.Dispose();
+            }
+        }
+    }
+
+    private sealed record Idle(string Key, FunctionHost Host, ITimer Expiry);
+}

@@ -1,0 +1,34 @@
+namespace Swarm.Model;
+
+/// <summary>What the SDK, the agent and the function host agree on (docs/design/functions.md).</summary>
+internal static class FunctionCalls
+{
+    internal const string Plugin = "function";
+
+    /// <summary>The program of a call. The place where it runs replaces this word by its own runtime.</summary>
+    internal const string Program = "swarm-call";
+
+    /// <summary>The argument that makes <c>swarm</c> on .NET a function host.</summary>
+    internal const string Verb = "call-function";
+
+    /// <summary>The host's second argument if it takes one call after the other from its standard input.</summary>
+    internal const string Serve = "--serve";
+
+    /// <summary>The variable that describes the function.</summary>
+    internal const string CallVariable = "SWARM_CALL";
+
+    internal const string ArgumentsVariable = "SWARM_ARGUMENTS";
+
+    /// <summary>The variable with a digest of the assemblies.</summary>
+    internal const string CodeVariable = "SWARM_CODE";
+
+    /// <summary>If it is 1, the host waits for a debugger before the call.</summary>
+    internal const string DebuggerVariable = "SWARM_WAIT_FOR_DEBUGGER";
+
+    /// <summary>What precedes the exception's type, place and message in the last line of standard error.</summary>
+    internal const string Threw = "swarm: the function threw ";
+
+    /// <summary>Whether an activity calls a function of its campaign file, with whichever plugin.</summary>
+    internal static bool IsCall(ActivitySpec activity) =>
+        activity.Arguments is [Program, ..] && activity.Environment.ContainsKey(CallVariable);
+}
