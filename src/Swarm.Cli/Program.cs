@@ -1,15 +1,19 @@
 using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Swarm.Agent.Execution.Keeping;
 using Swarm.Cli.Agent;
 using Swarm.Cli.Compilation;
 using Swarm.Cli.Mcp.Processes;
 using Swarm.Cli.Output;
+using Swarm.Model;
 using Swarm.Plugins;
+using Swarm.Plugins.Function;
+using Swarm.Sdk.Functions.Hosting;
 
 namespace Swarm.Cli;
 
-/// <summary>The entry point, which runs a command, a keeper, the compiler or a compiled campaign.</summary>
+/// <summary>The entry point, which runs a command, a keeper, the compiler, a campaign or its functions.</summary>
 internal static class Program
 {
     // It is not asynchronous, because a task would catch a campaign's unhandled exception.
@@ -18,6 +22,7 @@ internal static class Program
         ManagedRuntime.IsPresent && args is [ProgramHost.Verb, var assembly, var source, .. var arguments]
         ? ProgramHost.Run(assembly, source, arguments)
         : ManagedRuntime.IsPresent && args is [CompilerProcess.Verb] ? CompilerProcess.Serve()
+        : ManagedRuntime.IsPresent && args is [FunctionCalls.Verb, .. var call] ? CallFunction(call)
 #pragma warning disable VSTHRD002 // The main thread has nothing else to do.
         : (IsKeeper(args) ? KeepAsync(args) : RunCommandAsync(args)).GetAwaiter().GetResult();
 #pragma warning restore VSTHRD002
@@ -44,6 +49,10 @@ internal static class Program
     }
 
     internal static bool IsKeeper(string[] args) => args is [KeeperProcess.Verb, ..];
+
+    [RequiresUnreferencedCode("It loads the campaign.")]
+    private static int CallFunction(string[] args) => Environment.GetEnvironmentVariable(FunctionPlugin.MethodVariable)
+        is not null ? StartupHook.Call(args) : CallServer.Run(args);
 
     // A method of its own, so that other commands do not load the agent's assembly.
     [MethodImpl(MethodImplOptions.NoInlining)]

@@ -176,12 +176,12 @@ public sealed partial class Campaign
     /// <param name="name">Its name, unique in the campaign.</param>
     /// <param name="program">The folder of a published program, named like the program.</param>
     /// <param name="method">The method with its namespace and type, such as <c>Beam.Scores.Of</c>.</param>
-    /// <param name="arguments">One string, number or Boolean for each parameter.</param>
+    /// <param name="arguments">A string, number, Boolean or collection for each required parameter.</param>
     public Activity Function(string name, Input program, string method, params object[] arguments)
     {
         string folder = program.Name ?? (Read(program) is { } reference ? ActivityInput.Of(reference).Name : "");
         folder = (folder.Length > 0 ? folder : program.Reference.Split('/')[^1]).TrimEnd('/');
-        string[] words = [.. arguments.Select(one => string.Create(CultureInfo.InvariantCulture, $"{one}"))];
+        string[] words = [.. arguments.Select(WordOf)];
         return Add(new ActivityDraft(name, "function")
         {
             Arguments = [$"{folder}/{folder.Split('/')[^1]}.dll", method, .. words],
@@ -255,7 +255,7 @@ public sealed partial class Campaign
             }
         }
 
-        return new CampaignRun(client, frozen.Graph.Id, ownsClient: true) { Warnings = warnings };
+        return LatestRun = new CampaignRun(client, frozen.Graph.Id, ownsClient: true) { Warnings = warnings };
     }
 
     /// <summary>Submits the campaign through the given client and returns once it is durable.</summary>
@@ -272,7 +272,7 @@ public sealed partial class Campaign
         FrozenCampaign frozen = await FreezeAsync(client, cancellationToken).ConfigureAwait(false);
         await CampaignNotice.PlanAndExitAsync(frozen, cancellationToken).ConfigureAwait(false);
         IReadOnlyList<string> warnings = await SendAsync(client, frozen, cancellationToken).ConfigureAwait(false);
-        return new CampaignRun(client, frozen.Graph.Id, ownsClient: false) { Warnings = warnings };
+        return LatestRun = new CampaignRun(client, frozen.Graph.Id, ownsClient: false) { Warnings = warnings };
     }
 
     /// <summary>Checks the campaign and reads its files, without sending anything.</summary>

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Grpc.Core;
+using Swarm.Sdk.Functions.Results;
 using Swarm.Sdk.Views;
 
 namespace Swarm.Sdk;
@@ -38,6 +39,20 @@ public sealed class CampaignRun : IDisposable
             lock (_lock)
             {
                 return _completion ??= CompleteAsync(CancellationToken.None);
+            }
+        }
+    }
+
+    internal SwarmClient Client => _client;
+
+    /// <summary>Tells the futures that are awaited when their activities end.</summary>
+    internal ActivityEnds Ends
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return field ??= new ActivityEnds(this);
             }
         }
     }

@@ -1,3 +1,5 @@
+using Swarm.Sdk.Functions.Values;
+
 namespace Swarm.Sdk;
 
 /// <summary>
@@ -28,6 +30,11 @@ public readonly record struct Input(string Reference, string? Name = null)
     /// <c>SWARM_MISSING</c> then names the producer.
     /// </summary>
     public Input IfCompleted() => this with { IsIfCompleted = true };
+
+    /// <inheritdoc cref="Output.Path"/>
+    public string Path => FileConverter.Require(StagedPath);
+
+    internal string? StagedPath { get; init; }
 
     /// <summary>See <see cref="UserFile.WithCompanions"/>; null for none.</summary>
     internal IReadOnlyList<string>? CompanionSuffixes { get; init; }

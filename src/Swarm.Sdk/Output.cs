@@ -1,3 +1,5 @@
+using Swarm.Sdk.Functions.Values;
+
 namespace Swarm.Sdk;
 
 /// <summary>
@@ -10,11 +12,21 @@ public sealed class Output
 
     internal Output(string activity, string path = "") => _reference = new DataRef.Output(activity, path);
 
+    /// <summary>The full path of the staged file or folder, inside a function that takes or captures it.</summary>
+    /// <exception cref="SwarmException">It is read outside such a function.</exception>
+    public string Path => FileConverter.Require(StagedPath);
+
     internal DataRef.Output Reference => _reference;
+
+    private string? StagedPath { get; init; }
 
     /// <summary>Selects one file or folder.</summary>
     /// <param name="path">The base name of a declared output, optionally followed by a path below it.</param>
-    public Output this[string path] => new(_reference.Activity, RefPath.Join(_reference.Path, path));
+    public Output this[string path] =>
+        StagedPath is null ? new(_reference.Activity, RefPath.Join(_reference.Path, path))
+        // A whole output of one file was staged as that file.
+        : File.Exists(StagedPath) && System.IO.Path.GetFileName(StagedPath) == path ? this
+        : At(System.IO.Path.Combine(StagedPath, path));
 
     /// <summary>Stages the output under another name.</summary>
     /// <param name="name">A path below the working directory of the activity that reads it.</param>
@@ -33,5 +45,8 @@ public sealed class Output
     /// The reference as text, such as <c>activity://name/path</c>. It has no character that a command line treats
     /// specially: a path with such characters is percent-encoded, and decoded when the campaign is dispatched.
     /// </summary>
-    public override string ToString() => Authoring.OutputMentions.TextOf(_reference);
+    public override string ToString() => StagedPath ?? Authoring.OutputMentions.TextOf(_reference);
+
+    /// <summary>An output as a function gets it.</summary>
+    internal static Output At(string path) => new("") { StagedPath = path };
 }

@@ -1,3 +1,5 @@
+using Swarm.Sdk.Functions.Values;
+
 namespace Swarm.Sdk;
 
 /// <summary>
@@ -14,9 +16,15 @@ public sealed class StepFile
     /// <summary>Its name in the working directory, and among the activity's outputs.</summary>
     public string Name { get; }
 
+    /// <summary>The full path to write, inside a function that takes or captures it.</summary>
+    /// <exception cref="SwarmException">It is read outside such a function.</exception>
+    public string Path => FileConverter.Require(StagedPath);
+
     internal string? ResultPath { get; }
 
     internal bool IsLog { get; }
+
+    private string? StagedPath { get; init; }
 
     /// <summary>An output for later steps. It is a result only if none of them reads it.</summary>
     /// <param name="name">Its name, without a folder.</param>
@@ -43,7 +51,10 @@ public sealed class StepFile
         new(file.Name + suffix, file.ResultPath is { } path ? path + suffix : null, file.IsLog);
 
     /// <summary>A text that dispatch refuses in a command, because plain text declares no output.</summary>
-    public override string ToString() => Marker + Name;
+    public override string ToString() => StagedPath ?? Marker + Name;
+
+    /// <summary>A file as a function gets it.</summary>
+    internal static StepFile At(string path) => new(NameOf(path), null, isLog: false) { StagedPath = path };
 
     private static string NameOf(string path) => RefPath.BaseName(path.TrimEnd('/'));
 }

@@ -26,7 +26,7 @@ public sealed class UserFile
         _path = IsReference || path.Length == 0 ? path : UserFiles.FullPathOf(path, folder);
     }
 
-    /// <summary>Its full path, for the campaign's program to read it. A reference is returned as it is.</summary>
+    /// <summary>Its full path, or a reference as it is. Inside a function, the path of the staged file.</summary>
     /// <exception cref="CampaignInvalidException">It is the value of a parameter that is missing or wrong.</exception>
     public string Path
     {
@@ -46,6 +46,9 @@ public sealed class UserFile
 
     /// <summary>The parameters, if this stands in for one of them that is missing or wrong.</summary>
     internal ParameterSet? Parameter { get; init; }
+
+    /// <summary>Whether a function has got it.</summary>
+    internal bool IsStaged { get; init; }
 
     private string[]? Suffixes { get; init; }
 
@@ -81,5 +84,5 @@ public sealed class UserFile
     public static implicit operator Input(UserFile file) => file.ToInput();
 
     /// <summary>Its reference. Dispatch refuses that in a plain script, which would not read the file.</summary>
-    public override string ToString() => ToInput().Reference;
+    public override string ToString() => IsStaged ? _path : ToInput().Reference;
 }

@@ -103,7 +103,7 @@ internal static class BuiltInCompiler
         }
     }
 
-    // It is not optimised, so that an exception has its exact line.
+    // The IL is not optimised, so that an exception has its exact line. The JIT does optimise it, for functions.
     private static CSharpCompilationOptions OptionsFor(OutputKind kind) => new(
         kind,
         warningLevel: WarningLevel,
@@ -149,6 +149,8 @@ internal static class BuiltInCompiler
             global using System.Net.Http;
             global using System.Threading;
             global using System.Threading.Tasks;
+            [assembly: System.Diagnostics.Debuggable(
+                System.Diagnostics.DebuggableAttribute.DebuggingModes.IgnoreSymbolStoreSequencePoints)]
             [assembly: System.Reflection.AssemblyCompany({title})]
             [assembly: System.Reflection.AssemblyProduct({title})]
             [assembly: System.Reflection.AssemblyTitle({title})]

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Reflection;
 using System.Runtime.Loader;
 using Swarm.Sdk.Authoring;
+using Swarm.Sdk.Functions.Code;
 
 namespace Swarm.Cli.Compilation;
 
@@ -24,8 +25,9 @@ internal static class ProgramHost
 
         // In a context of its own, the program may have the name of an installed assembly. It is loaded from memory,
         // so that the cache can be deleted while it runs.
-        Assembly program =
-            new AssemblyLoadContext("campaign").LoadFromStream(new MemoryStream(File.ReadAllBytes(assembly)));
+        byte[] image = File.ReadAllBytes(assembly);
+        Assembly program = new AssemblyLoadContext("campaign").LoadFromStream(new MemoryStream(image));
+        CodeBundle.Hosted = (program, image);
         Assembly.SetEntryAssembly(program);
 
         // Unlike Invoke, a delegate adds no frames to a stack trace.

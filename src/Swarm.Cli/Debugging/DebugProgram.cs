@@ -16,8 +16,6 @@ internal sealed record DebugProgram(
     IReadOnlyList<string> Words, string? Script, IReadOnlyDictionary<string, string> Variables,
     IReadOnlyList<string> Software, IReadOnlyList<string> Omissions)
 {
-    private const string Call = "swarm-call";
-
     /// <summary>Whether it is a C# function, which <c>swarm</c> itself calls.</summary>
     internal bool IsFunction { get; private init; }
 
@@ -29,7 +27,7 @@ internal sealed record DebugProgram(
     internal static DebugProgram Of(ActivitySpec spec, bool waitsForDebugger)
     {
         string name = $"'{Printable.Of(spec.Name, 60)}'";
-        bool isFunction = spec is { Plugin: not ("shell" or "python"), Arguments: [Call, _] };
+        bool isFunction = FunctionCalls.IsCall(spec);
         if (GetRefusalReason(spec, isFunction) is { } reason)
         {
             throw new FormatException(
@@ -44,14 +42,17 @@ internal sealed record DebugProgram(
         Dictionary<string, string> variables = new(spec.Environment);
         if (waitsForDebugger)
         {
-            variables["SWARM_WAIT_FOR_DEBUGGER"] = "1";
+            variables[FunctionCalls.DebuggerVariable] = "1";
+
+            // Optimised code hides its variables.
+            variables["DOTNET_JITMinOpts"] = "1";
         }
 
         string? shell = spec.Options.GetValueOrDefault(Placeholders.ShellOption);
         IReadOnlyList<string> words = shell is null ? spec.Arguments : [shell, "-c"];
         if (isFunction)
         {
-            words = [.. SelfExecutable.ManagedPrefix(), "call-function", spec.Arguments[1]];
+            words = [.. SelfExecutable.ManagedPrefix(), FunctionCalls.Verb, spec.Arguments[1]];
         }
         else if (spec.Plugin == "python")
         {

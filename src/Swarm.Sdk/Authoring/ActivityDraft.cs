@@ -3,7 +3,7 @@ namespace Swarm.Sdk.Authoring;
 /// <summary>The unvalidated settings of an activity. They are validated when the campaign is frozen.</summary>
 internal sealed class ActivityDraft(string name, string plugin)
 {
-    internal string Name { get; } = name;
+    internal string Name { get; private set; } = name;
 
     internal string Plugin { get; set; } = plugin;
 
@@ -13,7 +13,7 @@ internal sealed class ActivityDraft(string name, string plugin)
     /// <summary>A command line that is split when the campaign is frozen.</summary>
     internal string? Line { get; init; }
 
-    internal Dictionary<string, string> Options { get; } = new(StringComparer.Ordinal);
+    internal Dictionary<string, string> Options { get; private set; } = new(StringComparer.Ordinal);
 
     /// <summary>
     /// A map value that contains a tab or line break and so cannot be encoded; null if there is none.
@@ -23,16 +23,16 @@ internal sealed class ActivityDraft(string name, string plugin)
     /// <summary>Whether <c>ForEach</c> made the option <see cref="ElementGrid.Option"/>.</summary>
     internal bool HasGrid { get; set; }
 
-    internal Dictionary<string, string> Environment { get; } = new(StringComparer.Ordinal);
+    internal Dictionary<string, string> Environment { get; private set; } = new(StringComparer.Ordinal);
 
-    internal List<InputDraft> Inputs { get; } = [];
+    internal List<InputDraft> Inputs { get; private set; } = [];
 
     /// <summary>Whether its container's image file is an input without being in <see cref="Inputs"/>.</summary>
     internal bool ReadsImage { get; set; }
 
-    internal List<string> Outputs { get; } = [];
+    internal List<string> Outputs { get; private set; } = [];
 
-    internal List<Activity> After { get; } = [];
+    internal List<Activity> After { get; private set; } = [];
 
     internal string? WorkingDirectory { get; set; }
 
@@ -87,6 +87,9 @@ internal sealed class ActivityDraft(string name, string plugin)
     /// <summary>Its generator, if it is the join of a block.</summary>
     internal BlockDraft? Block { get; init; }
 
+    /// <summary>Its function, if it stands for a call, a map or a reduction.</summary>
+    internal Functions.Graph.CallDraft? Call { get; set; }
+
     internal ActivityHook? Hook { get; set; }
 
     internal bool NeedsApproval { get; init; }
@@ -118,4 +121,14 @@ internal sealed class ActivityDraft(string name, string plugin)
 
     /// <summary>What was wrong with its script, each with its remedy.</summary>
     internal IReadOnlyList<(string What, string Remedy)> Problems { get; set; } = [];
+
+    /// <summary>One of the activities that it stands for, with its settings.</summary>
+    internal ActivityDraft CopyAs(string copyName)
+    {
+        ActivityDraft copy = (ActivityDraft)MemberwiseClone();
+        (copy.Name, copy.Call, copy.Problems) = (copyName, null, []);
+        (copy.Options, copy.Environment) = (new(Options), new(Environment));
+        (copy.Inputs, copy.Outputs, copy.After) = ([.. Inputs], [.. Outputs], [.. After]);
+        return copy;
+    }
 }

@@ -1,12 +1,17 @@
+using Swarm.Sdk.Functions.Graph;
+
 namespace Swarm.Sdk.Authoring;
 
 /// <summary>Converts the drafts of a campaign or a body to specs. A block becomes a generator and its join.</summary>
 internal static class BlockFreezer
 {
-    internal static ActivitySpec[] FreezeAll(Campaign scope, List<CampaignProblem> problems)
+    internal static ActivitySpec[] FreezeAll(Campaign campaign, List<CampaignProblem> problems) =>
+        CallExpander.WithoutUnusedJoins(campaign, FreezeAll(campaign, problems, new CallWriter(problems)));
+
+    private static ActivitySpec[] FreezeAll(Campaign scope, List<CampaignProblem> problems, CallWriter calls)
     {
         List<ActivitySpec> all = new(scope.Activities.Count);
-        foreach (Activity activity in scope.Activities)
+        foreach (Activity activity in scope.Activities.SelectMany(one => CallExpander.Expand(one, calls)))
         {
             ActivitySpec spec = new ActivityFreezer(activity, problems).Freeze();
             if (activity.Draft is
@@ -19,7 +24,7 @@ internal static class BlockFreezer
             CheckItems(activity.Draft, problems);
             if (activity.Draft.Block is { } block)
             {
-                all.AddRange(Freeze(spec, block, activity.Draft.Items, problems));
+                all.AddRange(Freeze(spec, block, activity.Draft.Items, problems, calls));
                 if (activity.Draft.IsInOrder)
                 {
                     all[^1] = all[^1] with { Arguments = [Expansion.Gather, Expansion.InOrder] };
@@ -71,7 +76,7 @@ internal static class BlockFreezer
     }
 
     private static IReadOnlyList<ActivitySpec> Freeze(
-        ActivitySpec join, BlockDraft block, ItemsDraft items, List<CampaignProblem> problems)
+        ActivitySpec join, BlockDraft block, ItemsDraft items, List<CampaignProblem> problems, CallWriter calls)
     {
         if (join.Inputs.Count + join.Outputs.Count + join.OutputPatterns.Count + join.Environment.Count + join.Retries
             + join.Options.Count + join.Limits.Count + join.FailurePatterns.Count > 0
@@ -87,8 +92,8 @@ internal static class BlockFreezer
 
         Expansion expansion = block.Expansion with
         {
-            Body = block.Body is { } body ? Freeze(body, block.Expansion, problems) : null,
-            Otherwise = block.Otherwise is { } otherwise ? Freeze(otherwise, block.Expansion, problems) : null,
+            Body = block.Body is { } body ? Freeze(body, block.Expansion, problems, calls) : null,
+            Otherwise = block.Otherwise is { } otherwise ? Freeze(otherwise, block.Expansion, problems, calls) : null,
             KeyColumn = block.Expansion.Kind == ExpansionKind.EachLine ? items.KeyColumn : null,
         };
 
@@ -103,9 +108,10 @@ internal static class BlockFreezer
         return expansion.ToActivities(join with { After = [.. join.After.Union(needed)] }, block.Source);
     }
 
-    private static SubCampaign Freeze(BodyDraft body, Expansion expansion, List<CampaignProblem> problems)
+    private static SubCampaign Freeze(
+        BodyDraft body, Expansion expansion, List<CampaignProblem> problems, CallWriter calls)
     {
-        ActivitySpec[] activities = FreezeAll(body.Scope, problems);
+        ActivitySpec[] activities = FreezeAll(body.Scope, problems, calls);
         HashSet<string> outer =
             [.. body.Scope.Parent!.Scopes.SelectMany(scope => scope.Activities).Select(activity => activity.Name)];
         problems.AddRange(activities.Where(spec => outer.Contains(spec.Name) || spec.Name == Expansion.Plugin).Select(

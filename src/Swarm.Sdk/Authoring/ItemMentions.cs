@@ -28,6 +28,12 @@ internal static class ItemMentions
         return spec;
     }
 
+    /// <summary>
+    /// The variable that passes a placeholder's value: <c>SWARM_ITEM_1_NAME</c> for <c>%%1.name%%</c>.
+    /// </summary>
+    internal static string VariableOf(string placeholder) =>
+        $"SWARM_ITEM_{placeholder.Trim('%').Replace('.', '_').ToUpperInvariant()}";
+
     private static ActivitySpec WithPrevious(ActivitySpec spec, Campaign body)
     {
         if (body.Scopes.Select(scope => scope.PreviousName).OfType<string>().FirstOrDefault() is not { } previous)
@@ -55,7 +61,7 @@ internal static class ItemMentions
 
         string Embed(ShellQuoting quoting, Match match)
         {
-            string variable = $"SWARM_ITEM_{match.Groups["level"]}_{match.Groups["field"].Value.ToUpperInvariant()}";
+            string variable = VariableOf(match.Value);
             environment[variable] = match.Value;
             if (ShellQuoting.IsPosix(shell) && quoting.Embed($"${{{variable}}}", match.Index) is { } embedded)
             {

@@ -85,7 +85,7 @@ internal sealed class ProfileBinder(List<CampaignProblem> problems, List<string>
         draft.Place = entry.On ?? draft.Place;
         ApplyEnvironment(entry, activity);
         if (entry.By is { } plugin && s_engines.Contains(draft.Plugin) && !s_engines.Contains(plugin)
-            && !PythonStep.IsCommand(draft))
+            && !PythonStep.IsCommand(draft) && draft.Call is null)
         {
             _kept.Add(step);
             return;

@@ -38,7 +38,8 @@ internal sealed class ScriptText
 
         if (_listCode is { Length: > 0 })
         {
-            ListFile = ListFiles.Write((values.Sum(BytesOf) > UsualCommandBytes ? RaiseStackLimit : "") + _listCode);
+            string lists = (values.Sum(BytesOf) > UsualCommandBytes ? RaiseStackLimit : "") + _listCode;
+            ListFile = GeneratedFiles.Write("lists", append => append(Encoding.UTF8.GetBytes(lists)));
             _prelude.Insert(0, $". ./{ListFile}; ");
         }
 

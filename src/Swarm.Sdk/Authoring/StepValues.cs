@@ -22,6 +22,7 @@ internal sealed class StepValues(Campaign campaign, IEnumerable<object?> items)
     {
         Activity activity => [Input.FromOutput(activity.Output)],
         Output output => [Input.FromOutput(output)],
+        Future future => ItemsOf(future.File),
         FileItem item => ItemsOf(item.Content),
         UserFile file => [file.ToInput() with { Name = null }],
         IEnumerable items and not (string or IFormattable) => items.Cast<object?>().SelectMany(ItemsOf),

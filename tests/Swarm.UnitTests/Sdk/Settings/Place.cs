@@ -22,4 +22,7 @@ internal enum Place
 
     /// <summary>A worker that shares no folder, in a group with the default terms.</summary>
     Worker,
+
+    /// <summary>A call of a C# function.</summary>
+    Function,
 }

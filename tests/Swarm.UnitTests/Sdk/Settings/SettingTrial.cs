@@ -30,7 +30,8 @@ internal sealed class SettingTrial
     private static readonly SettingCheck s_check = new(new PluginCatalog([]));
 
     private static readonly Capabilities s_offer = new(
-        ["shell", "python", "map", "slurm", "lsf", Expansion.Plugin, "conda", "modules", "registry"], ["gpu"], [],
+        ["shell", "python", "function", "map", "slurm", "lsf", Expansion.Plugin, "conda", "modules", "registry"],
+        ["gpu"], [],
         new Resources(4000, 1L << 32, 1), 1000);
 
     private readonly LogBuilder _log = new();
@@ -152,6 +153,8 @@ internal sealed class SettingTrial
             Place.Container => Program(campaign).Reads(source.Output["image"])
                 .With(CommonOptions.Container, $"{source.Output["image"]}"),
             Place.Site => Program(campaign).On($"site:{Site}"),
+            Place.Function => campaign.Step(Subject).Call<double, double>(Math.Sqrt, 4).Activity.Writes("out")
+                .Takes(TimeSpan.FromHours(1)),
             _ => Program(campaign),
         });
         return campaign;

@@ -1,0 +1,58 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Swarm.Sdk.Authoring;
+using Swarm.Sdk.Functions.Graph;
+using Swarm.Sdk.Functions.Values;
+
+namespace Swarm.Sdk;
+
+// What the functions of a campaign need of it.
+public sealed partial class Campaign
+{
+    private static JsonSerializerOptions CollectionOptions =>
+        field ??= new() { IncludeFields = true, NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals };
+
+    /// <summary>Its latest dispatch, in which its futures are awaited; null before the first.</summary>
+    internal CampaignRun? LatestRun { get; private set; }
+
+    /// <summary>Adds the activity that stands for a call, a map or a reduction.</summary>
+    internal Activity AddCall(string name, CallDraft call)
+    {
+        Activity activity = Add(new ActivityDraft(name, FunctionCalls.Plugin)
+        {
+            Arguments = [FunctionCalls.Program, call.Label],
+            Call = call,
+        });
+        if (call.Mode != CallMode.Map)
+        {
+            // Scripts that name the activity look for these.
+            call.DeclareOutputs(activity, [call.Function, .. call.Arguments]);
+        }
+
+        return activity;
+    }
+
+    // A collection for a published program's method is JSON. Its own text would be the name of its type.
+    private static string WordOf(object argument) => argument is System.Collections.IEnumerable and not string
+        ? JsonSerializer.Serialize(argument, CollectionOptions)
+        : string.Create(CultureInfo.InvariantCulture, $"{argument}");
+
+    /// <summary>A block that runs one activity for each part of a list. It is not added to the campaign.</summary>
+    internal Activity ForEachPart(string name, Output parts, Func<Campaign, FileItem, ActivityDraft> part) => new(
+        this,
+        new ActivityDraft(name, Expansion.Plugin)
+        {
+            IsInOrder = true,
+            Block = new BlockDraft(
+                new Expansion(ExpansionKind.EachFile, name)
+                {
+                    MaxItems = CampaignGraph.MaxActivities,
+                    Pattern = ValueFiles.PartPattern,
+                    Level = Level + 1,
+                },
+                parts.Reference,
+                Body(inner => inner.Add(part(inner, new FileItem(inner.Level, parts.Reference.Activity)))),
+                null),
+        });
+}

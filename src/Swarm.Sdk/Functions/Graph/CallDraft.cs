@@ -1,0 +1,142 @@
+using System.Reflection;
+using System.Text.Json.Nodes;
+using Swarm.Sdk.Functions.Code;
+using Swarm.Sdk.Functions.Values;
+
+namespace Swarm.Sdk.Functions.Graph;
+
+/// <summary>A call, a map or a reduction, with its values as they were when it was added to the campaign.</summary>
+internal sealed class CallDraft
+{
+    private readonly Campaign _scope;
+    private readonly Delegate _function;
+    private readonly Type[] _parameters;
+
+    internal CallDraft(Campaign scope, CallMode mode, Delegate function)
+    {
+        (_scope, Mode, _function) = (scope, mode, function);
+        MethodInfo signature = function.GetType().GetMethod(nameof(Action.Invoke))!;
+        _parameters = [.. signature.GetParameters().Select(parameter => parameter.ParameterType)];
+        ResultType = ValueContracts.ResultOf(signature);
+        Function = Describe();
+        Try(
+            "its result: ",
+            () => HasAttachments = ResultType != typeof(void) && ValueContracts.MayHaveAttachments(ResultType));
+    }
+
+    internal CallMode Mode { get; }
+
+    internal string Label => Closures.LabelOf(_function.Method);
+
+    internal Type FunctionType => _function.GetType();
+
+    /// <summary>The type of the result of one call; <c>void</c> for none.</summary>
+    internal Type ResultType { get; }
+
+    /// <summary>The type as which its future's value is written.</summary>
+    internal Type ValueType => Mode == CallMode.Map ? ResultType.MakeArrayType() : ResultType;
+
+    /// <summary>The type of item that its function takes.</summary>
+    internal Type ItemType => _parameters[0];
+
+    internal Argument Function { get; }
+
+    internal List<Argument> Arguments { get; } = [];
+
+    /// <summary>Its items; null for a single call, and if they are those of <see cref="List"/>.</summary>
+    internal CallItems? Items { get; private set; }
+
+    /// <summary>The list whose length is known only when it has been computed; null for none.</summary>
+    internal Future? List { get; private set; }
+
+    internal bool WritesFiles => Function.Outputs.Count > 0 || Items is CallItems.Given { WritesFiles: true };
+
+    /// <summary>What cannot be sent, each with its remedy.</summary>
+    internal List<(string What, string Remedy)> Problems { get; } = [];
+
+    private bool HasAttachments { get; set; }
+
+    internal CallDraft WithArguments(object?[] values)
+    {
+        for (int i = 0; i < values.Length; i++)
+        {
+            Argument argument = new(_scope);
+            Try(
+                $"argument {i + 1}: ",
+                () => argument.Source = argument.Fit(SourceOf(argument, values[i], _parameters[i])));
+            Arguments.Add(argument);
+        }
+
+        return this;
+    }
+
+    /// <param name="items">A future, or a sequence of values or futures.</param>
+    internal CallDraft WithItems(object items)
+    {
+        Items = new CallItems.Given(ItemType, []);
+        Try("its items: ", () => Items = items switch
+        {
+            Future future => new Argument(_scope).CallOf(future) is { Mode: CallMode.Map, Items: not null }
+                ? new CallItems.Mapped(future.Activity.Draft) : null,
+            _ => new CallItems.Given(ItemType, [.. Source.Cast(items).Select(ItemOf)]),
+        });
+        List = Items is null ? (Future)items : null;
+        if (Problems.Count == 0 && Mode == CallMode.Reduce && Items is { Count: 0 })
+        {
+            Problems.Add(("it has no items to combine", "reduce a list of at least one item"));
+        }
+
+        return this;
+    }
+
+    /// <summary>Declares the value and the files that one of its activities writes.</summary>
+    internal void DeclareOutputs(Activity activity, IEnumerable<Argument> arguments)
+    {
+        activity.Draft.Outputs.AddRange(ResultType == typeof(void) ? [] : [$"./{ValueFiles.Value}"]);
+        activity.MayWrite(HasAttachments ? [$"./{ValueFiles.Attachments}"] : []);
+        activity.Writes((StepFile[])[.. arguments.SelectMany(argument => argument.Outputs)]);
+    }
+
+    /// <summary>
+    /// The captured variables that have changed since it was added. The author may have meant either value: the old
+    /// one of a loop's counter, or the new one of a list that was filled later.
+    /// </summary>
+    internal IEnumerable<(string What, string Remedy)> FindChanges() =>
+        Problems.Count > 0 || Function.Captured.Count == 0 ? []
+        : Describe().Captured.Except(Function.Captured).Take(1).Select(variable => (
+            $"it captures '{variable.Name}', which has changed since the step was added",
+            "pass it as an argument, or copy it to a variable that keeps its value"));
+
+    private static JsonNode SourceOf(Argument argument, object? value, Type type) => value switch
+    {
+        Future future when !type.IsInstanceOfType(future) => argument.AddFuture(future),
+        FutureList list => Source.OfEach(list.Futures.Select(argument.AddFuture)),
+        _ => argument.SourceOf(value, type),
+    };
+
+    private Argument ItemOf(object? value)
+    {
+        Argument item = new(_scope);
+        item.Source = SourceOf(item, value, ItemType);
+        return item;
+    }
+
+    private Argument Describe()
+    {
+        Argument function = new(_scope);
+        Try("", () => function.Source = function.Fit(function.SourceOf(_function, FunctionType)));
+        return function;
+    }
+
+    private void Try(string subject, Action send)
+    {
+        try
+        {
+            send();
+        }
+        catch (UnsendableException bad)
+        {
+            Problems.Add((subject + bad.Reason, bad.Remedy));
+        }
+    }
+}

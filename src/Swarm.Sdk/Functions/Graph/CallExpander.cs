@@ -1,0 +1,200 @@
+using System.Text.Json.Nodes;
+using Swarm.Sdk.Authoring;
+using Swarm.Sdk.Functions.Values;
+
+namespace Swarm.Sdk.Functions.Graph;
+
+/// <summary>
+/// Turns the activity that stands for a call, a map or a reduction into those that run. That happens at dispatch,
+/// because its settings and the profile decide whether calls may share an activity.
+/// </summary>
+internal sealed class CallExpander
+{
+    private const string PartName = "part";
+
+    private readonly Activity _whole;
+    private readonly CallDraft _call;
+    private readonly CallWriter _writer;
+
+    private CallExpander(Activity whole, CallWriter writer) =>
+        (_whole, _call, _writer) = (whole, whole.Draft.Call!, writer);
+
+    private Campaign Scope => _whole.Campaign;
+
+    /// <summary>The activities that run for one. The last has its name.</summary>
+    internal static IEnumerable<Activity> Expand(Activity activity, CallWriter writer) =>
+        activity.Draft.Call is null ? [activity] : new CallExpander(activity, writer).Expand();
+
+    /// <summary>
+    /// Leaves out the joins of maps that nothing waits for. A join would fetch all results to one agent.
+    /// </summary>
+    internal static ActivitySpec[] WithoutUnusedJoins(Campaign campaign, ActivitySpec[] all)
+    {
+        HashSet<string> unused =
+        [
+            .. campaign.Activities.Where(one => one.Draft.Call is { Mode: CallMode.Map, List: null })
+                .Select(one => one.Name),
+        ];
+        unused.ExceptWith(unused.Count == 0 ? [] : all.SelectMany(spec => spec.Dependencies()));
+        return unused.Count == 0 ? all
+            : [.. all.Where(spec => spec.Plugin != Expansion.Plugin || !unused.Contains(spec.Name))];
+    }
+
+    private IEnumerable<Activity> Expand()
+    {
+        (string, string)[] problems = [.. _call.Problems, .. _call.FindChanges(), .. FindUnfitSettings()];
+        if (problems.Length > 0)
+        {
+            Activity refused = Copy(Scope, _whole.Name).WritesMatching("*");
+            refused.Draft.Problems = [.. _whole.Draft.Problems, .. problems];
+            return [refused];
+        }
+
+        Activity[] all = (_call.Mode, _call.Items) switch
+        {
+            (CallMode.Call, _) => [Write(Copy(Scope, _whole.Name), CallMode.Call, _call.Arguments, null)],
+            (CallMode.Map, { } items) => [.. Map(items)],
+            (CallMode.Map, null) => ForEachPart(_whole.Name, CallMode.Map),
+            (_, { } items) => [.. Reduce(items)],
+            _ => ReduceList(),
+        };
+        all[0].Draft.Problems = [.. _whole.Draft.Problems, .. all[0].Draft.Problems];
+        return all;
+    }
+
+    // These name one activity, and would miss the others that do the work.
+    private IEnumerable<(string What, string Remedy)> FindUnfitSettings()
+    {
+        if (_call.Mode != CallMode.Call
+            && (_whole.Draft.Hook is not null || Scope.Activities.Any(one => one.Draft.Hook?.Target == _whole.Name)))
+        {
+            yield return ("a map or a reduction cannot be or have a hook", "use a Call, or a hook of the campaign");
+        }
+
+        if (_call.Mode != CallMode.Call
+            && Scope.Root.KeptAtSite.Any(data => (Campaign.Read(data) as DataRef.Output)?.Activity == _whole.Name))
+        {
+            yield return ("KeepAtSite does not cover its single calls", "use StayAtSite() on it and on its readers");
+        }
+    }
+
+    private IEnumerable<Activity> Map(CallItems items)
+    {
+        Activity join = new(Scope, new ActivityDraft(_whole.Name, Expansion.Plugin) { Arguments = [Expansion.Gather] });
+        int width = Math.Max(5, $"{items.Count}".Length);
+        foreach ((int index, (string name, int start, int count)) in Batches.Of(_whole.Draft).Index())
+        {
+            Activity part = Write(Copy(Scope, name), CallMode.Map, [items.Range(Scope, start, count)], items.Type);
+            join.Reads(part.Output.As($"{index + 1}".PadLeft(width, '0')));
+            yield return part;
+        }
+
+        yield return join.WritesMatching("*");
+    }
+
+    private IEnumerable<Activity> Reduce(CallItems items)
+    {
+        for (int level = 1; ; level++)
+        {
+            int size = items.PerFile * Batches.FanIn;
+            Activity[] nodes = new Activity[Batches.SizeOf(items.Count, size)];
+            for (int i = 0; i < nodes.Length; i++)
+            {
+                Argument range = items.Range(Scope, i * size, Math.Min(size, items.Count - (i * size)));
+                string name = nodes.Length == 1 ? _whole.Name : $"{_whole.Name}.{level}.{i + 1}";
+                yield return nodes[i] = Write(Copy(Scope, name), CallMode.Reduce, [range], items.Type);
+            }
+
+            if (nodes.Length == 1)
+            {
+                yield break;
+            }
+
+            items = new CallItems.Given(_call.ResultType, Array.ConvertAll(
+                nodes, node => Reading(Scope, one => one.ReadResult(node.Name, _call.ResultType))));
+        }
+    }
+
+    // The length is not known, so the tree has two levels.
+    private Activity[] ReduceList()
+    {
+        string parts = $"{_whole.Name}.1";
+        return
+        [
+            .. ForEachPart(parts, CallMode.ReducePart),
+            Write(Copy(Scope, _whole.Name), CallMode.Reduce, [Reading(Scope, one => one.ReadFolder(parts))],
+                _call.ItemType),
+        ];
+    }
+
+    private Activity[] ForEachPart(string name, CallMode mode)
+    {
+        Activity split = Split(mode == CallMode.ReducePart ? 0
+            : Batches.AreSingle(_whole.Draft) ? CampaignGraph.MaxActivities : Batches.MaxActivities);
+        Output parts = split.Output[ValueFiles.Parts];
+        return
+        [
+            split,
+            Scope.ForEachPart(name, parts, (body, item) =>
+            {
+                Argument items = Reading(body, one => one.ReadResult(
+                    item.Content, parts[$"{item.Stem}/{ValueFiles.Attachments}"], split.Name, _call.ItemType));
+                Activity part = Copy(body, Scope.Find(PartName) is null ? PartName : $"{name}.{PartName}");
+                return Write(part, mode, [items], _call.ItemType).Draft;
+            }),
+        ];
+    }
+
+    // With no maximum, it makes as many parts as each has items.
+    private Activity Split(int maxParts)
+    {
+        Activity split = new(Scope, new ActivityDraft($"{_whole.Name}.split", FunctionCalls.Plugin)
+        {
+            Arguments = [FunctionCalls.Program, "split"],
+            StaysAtSite = _whole.Draft.StaysAtSite,
+            IsRepeatable = _whole.Draft.IsRepeatable,
+        });
+        Argument types = new(Scope);
+        JsonObject call = new()
+        {
+            ["mode"] = nameof(CallMode.Split),
+            ["type"] = types.NameOf(_call.List!.Call.ValueType),
+            ["item"] = types.NameOf(_call.ItemType),
+            ["parts"] = maxParts,
+        };
+        _writer.Write(split, call, types, [Reading(Scope, one => one.AddFuture(_call.List))]);
+        return split.Writes($"./{ValueFiles.Parts}");
+    }
+
+    private static Argument Reading(Campaign scope, Func<Argument, JsonNode> read)
+    {
+        Argument argument = new(scope);
+        argument.Source = read(argument);
+        return argument;
+    }
+
+    private Activity Copy(Campaign scope, string name) => new(scope, _whole.Draft.CopyAs(name));
+
+    private Activity Write(Activity activity, CallMode mode, IReadOnlyList<Argument> arguments, Type? item)
+    {
+        Argument function = _call.Function;
+        JsonObject call = new()
+        {
+            ["mode"] = $"{mode}",
+            ["type"] = function.NameOf(_call.FunctionType),
+            ["function"] = function.Source.DeepClone(),
+        };
+        if (item is not null)
+        {
+            call["item"] = function.NameOf(item);
+        }
+
+        if (_call.Mode == CallMode.Map)
+        {
+            _call.DeclareOutputs(activity, [function, .. arguments]);
+        }
+
+        _writer.Write(activity, call, function, arguments);
+        return activity;
+    }
+}

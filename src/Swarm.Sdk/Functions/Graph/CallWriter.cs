@@ -1,0 +1,70 @@
+using System.Reflection;
+using System.Text.Json.Nodes;
+using Swarm.Sdk.Authoring;
+using Swarm.Sdk.Functions.Code;
+using Swarm.Sdk.Functions.Values;
+
+namespace Swarm.Sdk.Functions.Graph;
+
+/// <summary>Writes a call into the variables and inputs of an activity.</summary>
+/// <param name="problems">Receives what is wrong with the code, once for a whole campaign.</param>
+internal sealed class CallWriter(List<CampaignProblem> problems)
+{
+    private readonly Dictionary<string, CodeBundle> _bundles = [];
+    private readonly HashSet<Assembly> _checked = [];
+
+    /// <param name="activity">The activity.</param>
+    /// <param name="call">The fields of <see cref="FunctionCalls.CallVariable"/>.</param>
+    /// <param name="function">What those fields refer to.</param>
+    /// <param name="arguments">The arguments, or the one list of items.</param>
+    internal void Write(Activity activity, JsonObject call, Argument function, IReadOnlyList<Argument> arguments)
+    {
+        Argument[] all = [function, .. arguments];
+        activity.Env(FunctionCalls.CallVariable, TextOf(call))
+            .Env(FunctionCalls.ArgumentsVariable,
+                TextOf(new JsonArray([.. arguments.Select(one => one.Source.DeepClone())])))
+            .Reads(WithoutNested([.. all.SelectMany(one => one.Inputs).Distinct()]));
+        foreach (string item in all.SelectMany(one => one.Items))
+        {
+            activity.Env(ItemMentions.VariableOf(item), item);
+        }
+
+        if (BundleOf(all.SelectMany(one => one.Assemblies)) is { } code)
+        {
+            activity.Env(FunctionCalls.CodeVariable, code.Key).Reads(code.Inputs);
+        }
+    }
+
+    // Escaped, no text of the user's looks like a reference, a path of the agent or the item of a block.
+    private static string TextOf(JsonNode json) => Argument.TextOf(json)
+        .Replace("/", "\\/", StringComparison.Ordinal).Replace("%", "\\u0025", StringComparison.Ordinal);
+
+    // A folder of an activity's outputs brings the files in it.
+    private static IEnumerable<Input> WithoutNested(Input[] inputs)
+    {
+        HashSet<string?> names = [.. inputs.Select(input => input.Name)];
+        return inputs.Where(input => Campaign.Read(input) is not DataRef.Output
+            || !RefPath.WithFolders(input.Name ?? "").Skip(1).Any(names.Contains));
+    }
+
+    private CodeBundle? BundleOf(IEnumerable<Assembly> used)
+    {
+        Assembly[] roots = [.. used.Distinct().OrderBy(assembly => assembly.FullName, StringComparer.Ordinal)];
+        string key = string.Join('\n', roots.Select(assembly => assembly.ManifestModule.ModuleVersionId));
+        try
+        {
+            if (!_bundles.TryGetValue(key, out CodeBundle? bundle))
+            {
+                bundle = _bundles[key] = new CodeBundle(roots);
+                problems.AddRange(bundle.Own.Where(_checked.Add).SelectMany(StaticFields.ProblemsIn));
+            }
+
+            return bundle;
+        }
+        catch (UnsendableException bad)
+        {
+            problems.Add(new CampaignProblem(null, bad.Reason, bad.Remedy));
+            return null;
+        }
+    }
+}

@@ -1,0 +1,164 @@
+using System.Reflection;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using Swarm.Sdk.Authoring;
+using Swarm.Sdk.Functions.Code;
+using Swarm.Sdk.Functions.Graph;
+using Swarm.Sdk.Functions.Values;
+
+namespace Swarm.Sdk.Functions.Hosting;
+
+/// <summary>Runs the calls of one activity in its working directory, and writes their results.</summary>
+internal sealed partial class CallRun
+{
+    private readonly CodeContext _code;
+    private readonly ValueReader _reader;
+    private readonly string _outputs;
+    private object? _item;
+
+    private CallRun(CodeContext code)
+    {
+        (_code, code.Folder) = (code, Environment.CurrentDirectory);
+        _outputs = Environment.GetEnvironmentVariable("SWARM_OUTPUTDIR") ?? code.Folder;
+        _reader = new ValueReader(code.Folder)
+        {
+            ReadFunction = (described, type) => Closures.Create(described, type, code.TypeOf, _reader!),
+            FillItem = FillItem,
+        };
+    }
+
+    /// <summary>Runs the call that the variables of this process describe, and returns its exit code.</summary>
+    internal static int Run(CodeContext code)
+    {
+        CallRun run = new(code);
+        try
+        {
+            run.Run();
+            return 0;
+        }
+        catch (Exception failure)
+        {
+            ExceptionReport.Write(failure, run._item, Console.Error);
+            return 1;
+        }
+        finally
+        {
+            Console.Out.Flush();
+        }
+    }
+
+    [GeneratedRegex(@"(?:%|\\u0025){2}([1-8]\.[a-z0-9]{1,6})(?:%|\\u0025){2}")]
+    private static partial Regex Item();
+
+    private static string FillItem(string json) =>
+        !json.Contains("%%", StringComparison.Ordinal) && !json.Contains("\\u0025\\u0025", StringComparison.Ordinal)
+            ? json
+        : Item().Replace(json, match =>
+            Environment.GetEnvironmentVariable(ItemMentions.VariableOf($"%%{match.Groups[1].Value}%%")) is { } value
+                ? JsonEncodedText.Encode(value).Value : match.Value);
+
+    // It might be writing an output, which would be collected half done.
+    private static void RequireNoChildren()
+    {
+        foreach (string thread in Directory.EnumerateDirectories("/proc/self/task"))
+        {
+            try
+            {
+                if (File.ReadAllText($"{thread}/children").Split(' ') is [[_, ..] child, ..]
+                    && !File.ReadAllText($"/proc/{child}/stat").Contains(") Z ", StringComparison.Ordinal))
+                {
+                    throw new InvalidOperationException(
+                        $"The function has returned while '{File.ReadAllText($"/proc/{child}/comm").Trim()}' is still "
+                        + "running. Wait for each process that it starts.");
+                }
+            }
+            catch (IOException)
+            {
+                // The thread or the child has ended.
+            }
+        }
+    }
+
+    private void Run()
+    {
+        JsonElement call = Variable(FunctionCalls.CallVariable);
+        JsonElement[] arguments = [.. Variable(FunctionCalls.ArgumentsVariable).EnumerateArray()];
+        CallMode mode = Enum.Parse<CallMode>(call.GetProperty("mode").GetString()!);
+        Type type = _code.TypeOf(call.GetProperty("type").GetString()!);
+        Type? item = call.TryGetProperty("item", out JsonElement name) ? _code.TypeOf(name.GetString()!) : null;
+        if (mode == CallMode.Split)
+        {
+            Split([.. Source.Cast(Source.Read(arguments[0], type, _reader))], item!,
+                call.GetProperty("parts").GetInt32());
+            return;
+        }
+
+        object function = Source.Read(call.GetProperty("function"), type, _reader)!;
+        MethodInfo invoke = type.GetMethod(nameof(Action.Invoke))!;
+        object? Call(params object?[] values) =>
+            Await(invoke.Invoke(function, BindingFlags.DoNotWrapExceptions, null, values, null), invoke.ReturnType);
+        IEnumerable<object?> Items() => Source.ItemsOf(arguments[0], item!, _reader);
+        (ResultWriter writer, Type result) = (new(_outputs, ValueFiles.Value), ValueContracts.ResultOf(invoke));
+        switch (mode)
+        {
+            case CallMode.Call:
+                writer.WriteValue(
+                    Call([.. arguments.Zip(
+                        invoke.GetParameters(), (one, to) => Source.Read(one, to.ParameterType, _reader))]),
+                    result);
+                break;
+            case CallMode.Map:
+                writer.WriteList(Items().Select(one => (Call(_item = one), _item = null).Item1), result);
+                break;
+            case CallMode.ReducePart:
+                writer.WriteList(Combine(Items(), Call), result);
+                break;
+            default:
+                writer.WriteValue(
+                    Combine(Items(), Call) is [var value] ? value : throw new InvalidOperationException(
+                        "The list is empty. Reduce a list of at least one item."),
+                    result);
+                break;
+        }
+
+        RequireNoChildren();
+    }
+
+    private static object?[] Combine(IEnumerable<object?> items, Func<object?[], object?> combine) =>
+        items.Aggregate((object?[])[], (sum, item) => sum is [var left] ? [combine([left, item])] : [item]);
+
+    private static object? Await(object? returned, Type type)
+    {
+        if (!type.IsAssignableTo(typeof(Task)))
+        {
+            return returned;
+        }
+
+        // The process has nothing else to do.
+        Task task = (Task)returned!;
+#pragma warning disable VSTHRD002 // See above.
+        task.GetAwaiter().GetResult();
+#pragma warning restore VSTHRD002
+        return type.GetProperty(nameof(Task<int>.Result))?.GetValue(task);
+    }
+
+    private JsonElement Variable(string name) => _reader.Parse(
+        Environment.GetEnvironmentVariable(name) ?? throw new InvalidOperationException($"{name} is not set."));
+
+    // An empty list has one empty part, so that the map has a result.
+    private void Split(object?[] items, Type item, int maxParts)
+    {
+        int size = maxParts > 0 ? Batches.SizeOf(items.Length, maxParts)
+            : Math.Max(Batches.FanIn, (int)Math.Sqrt(items.Length));
+        foreach ((int index, object?[] part) in items.Chunk(size).DefaultIfEmpty([]).Index())
+        {
+            string folder =
+                Directory.CreateDirectory(Path.Combine(_outputs, ValueFiles.Parts, $"{index + 1}")).FullName;
+            new ResultWriter(folder, $"{index + 1}.json").WriteList(part, item);
+            if (ValueContracts.MayHaveAttachments(item))
+            {
+                Directory.CreateDirectory(Path.Combine(folder, ValueFiles.Attachments));
+            }
+        }
+    }
+}

@@ -1,0 +1,48 @@
+using System.Diagnostics;
+using Swarm.Sdk.Functions.Code;
+
+namespace Swarm.Sdk.Functions.Hosting;
+
+/// <summary>Prints a function's exception, and last the line that becomes the failure's message.</summary>
+internal static class ExceptionReport
+{
+    private const int MaxMessageLength = 1000;
+
+    private static readonly string[] s_ownFrames =
+        ["at Swarm.Sdk.Functions.", "at System.Reflection.", "at System.RuntimeMethodHandle.", "at InvokeStub_"];
+
+    /// <param name="failure">The exception.</param>
+    /// <param name="item">The item of a map that the function was called with; null for none.</param>
+    /// <param name="error">Standard error.</param>
+    internal static void Write(Exception failure, object? item, TextWriter error)
+    {
+        while (failure is AggregateException or TypeInitializationException && failure.InnerException is { } cause)
+        {
+            failure = cause;
+        }
+
+        // The frames below the last one of the user's are the host's.
+        string[] lines = failure.ToString().Split('\n');
+        int end = Array.FindLastIndex(
+            lines, line => !IsOwn(line) && !line.TrimStart().StartsWith("at System.", StringComparison.Ordinal));
+        error.WriteLine(string.Join('\n', lines.Take(end + 1).Where(line => !IsOwn(line))));
+        if (item is not null)
+        {
+            error.WriteLine($"   for the item {Printable.Of($"{item}", 200)}");
+        }
+
+        string message = Printable.Of(failure.Message.ReplaceLineEndings(" "), MaxMessageLength);
+        Type type = failure.GetType();
+        string? name = type.IsGenericType ? type.Name : type.FullName;
+        error.WriteLine($"{FunctionCalls.Threw}{name}{PlaceOf(failure)}: {message}");
+    }
+
+    private static bool IsOwn(string line) =>
+        s_ownFrames.Any(frame => line.TrimStart().StartsWith(frame, StringComparison.Ordinal));
+
+    // The innermost line of the campaign, even if a library has thrown.
+    private static string PlaceOf(Exception failure) => new StackTrace(failure, fNeedFileInfo: true).GetFrames()
+        .Where(frame => frame.GetFileName() is not null && frame.GetMethod()?.Module.Assembly is { } assembly
+            && CodeBundle.IsOwn(assembly) && assembly != System.Reflection.Assembly.GetEntryAssembly())
+        .Select(frame => $" in {Path.GetFileName(frame.GetFileName())}:{frame.GetFileLineNumber()}").FirstOrDefault("");
+}

@@ -1,0 +1,79 @@
+using System.Text.Json;
+using Swarm.Sdk.Functions.Values;
+
+namespace Swarm.Sdk.Functions.Hosting;
+
+/// <summary>Writes a result as a JSON file, and its large arrays and files into the folder beside that.</summary>
+internal sealed class ResultWriter(string folder, string name) : ValueSink
+{
+    private int _attachments;
+
+    /// <summary>Writes a value, or nothing if its type is <c>void</c>.</summary>
+    internal void WriteValue(object? value, Type type)
+    {
+        if (type != typeof(void))
+        {
+            WriteFile(writer => Write(writer, value, type));
+        }
+    }
+
+    /// <summary>
+    /// Writes each item as soon as it is computed, because the next call may reuse the name of a file.
+    /// </summary>
+    internal void WriteList(IEnumerable<object?> items, Type type) => WriteFile(writer =>
+    {
+        writer.WriteStartArray();
+        foreach (object? item in items)
+        {
+            Write(writer, item, type);
+        }
+
+        writer.WriteEndArray();
+    });
+
+    internal override string AddArray(Array array)
+    {
+        string path = Prepare($"{++_attachments}.npy");
+        using FileStream file = new(Path.Combine(folder, path), FileMode.Create, FileAccess.Write, FileShare.Read, 0);
+        NpyFile.Write(array, file.Write);
+        return path;
+    }
+
+    internal override string AddFile(object file)
+    {
+        string source = file switch
+        {
+            FileInfo info => info.FullName,
+            UserFile user => user.Path,
+            Output output => output.Path,
+            StepFile written => written.Path,
+            _ => ((Input)file).Path,
+        };
+        if (!File.Exists(source))
+        {
+            throw new FileNotFoundException($"The result names '{source}', which is not a file. Write it first.");
+        }
+
+        string path = Prepare($"{++_attachments}/{Path.GetFileName(source)}");
+        File.Copy(source, Path.Combine(folder, path), overwrite: true);
+        return path;
+    }
+
+    private string Prepare(string attachment)
+    {
+        string path = $"{ValueFiles.Attachments}/{attachment}";
+        Directory.CreateDirectory(Path.GetDirectoryName(Path.Combine(folder, path))!);
+        return path;
+    }
+
+    private void WriteFile(Action<Utf8JsonWriter> write)
+    {
+        using FileStream file = File.Create(Path.Combine(folder, name), 1 << 16);
+        using (Utf8JsonWriter writer = new(file, ValueContracts.WriterOptions))
+        {
+            write(writer);
+        }
+
+        file.WriteByte((byte)'\n');
+    }
+}

@@ -1,0 +1,136 @@
+using Swarm.Sdk.Functions.Graph;
+using Swarm.Sdk.Functions.Values;
+using Swarm.Sdk.Views;
+
+namespace Swarm.Sdk.Functions.Results;
+
+/// <summary>Waits for a future in the campaign's program, and downloads its value.</summary>
+internal sealed class FutureReader(CampaignRun run, Type type)
+{
+    private const int MaxFetches = 8;
+
+    // The files in a value have to last as long as the program.
+    private static readonly Lazy<string> s_downloads = new(() =>
+    {
+        DirectoryInfo folder = Directory.CreateTempSubdirectory("swarm-values-");
+        AppDomain.CurrentDomain.ProcessExit += (_, _) => folder.Delete(recursive: true);
+        return folder.FullName;
+    });
+
+    internal static async Task<T> ReadAsync<T>(Future future, CancellationToken cancellationToken)
+    {
+        (Activity activity, CallDraft call) = (future.Activity, future.Call);
+        if (activity.Campaign.LatestRun is not { } run)
+        {
+            throw new SwarmException(
+                ErrorCode.CampaignInvalid,
+                $"'{Printable.Of(activity.Name, 60)}' cannot be awaited. " + (activity.Campaign.Parent is null
+                    ? "Call 'await campaign.DispatchAsync()' first, or pass the future itself to the next step."
+                    : "It is in the body of a block; read the block's output in a function."));
+        }
+
+        FutureReader reader = new(run, typeof(T));
+        string[] names = call is { Mode: CallMode.Map, Items: not null }
+            ? [.. Batches.Of(activity.Draft).Select(batch => batch.Name)] : [activity.Name];
+        bool isJoin = call is { Mode: CallMode.Map, Items: null };
+        object?[][] values = new object?[names.Length][];
+        await Parallel.ForAsync(
+            0,
+            names.Length,
+            new ParallelOptions { MaxDegreeOfParallelism = MaxFetches, CancellationToken = cancellationToken },
+            async (i, token) => values[i] = await reader.ReadAsync(names[i], isJoin, token).ConfigureAwait(false))
+            .ConfigureAwait(false);
+        return (T)(call.Mode != CallMode.Map ? values[0][0]
+            : Source.ArrayOf(values.SelectMany(lists => lists).SelectMany(Source.Cast), call.ResultType))!;
+    }
+
+    private async Task<object?[]> ReadAsync(string activity, bool isJoin, CancellationToken cancellationToken)
+    {
+        if (!await run.Ends.WaitAsync(activity, cancellationToken).ConfigureAwait(false))
+        {
+            await RequireCompletedAsync(activity, cancellationToken).ConfigureAwait(false);
+        }
+
+        DataPlaces places = await run[activity].Output.LocateAsync(cancellationToken).ConfigureAwait(false);
+        ILookup<string, OutputFile> parts = places.Files.ToLookup(file => isJoin ? $"{file.Path.Split('/')[0]}/" : "");
+        List<object?> values = [];
+        foreach (IGrouping<string, OutputFile> part in parts.OrderBy(one => one.Key, StringComparer.Ordinal))
+        {
+            values.Add(await DownloadAsync(part.Key, part, cancellationToken).ConfigureAwait(false));
+        }
+
+        return [.. values];
+    }
+
+    private async Task<object?> DownloadAsync(
+        string prefix, IEnumerable<OutputFile> files, CancellationToken cancellationToken)
+    {
+        OutputFile[] attachments =
+            [.. files.Where(file => RefPath.IsWithin(file.Path, prefix + ValueFiles.Attachments))];
+        ValueReader reader =
+            new(attachments.Length == 0 ? "" : Path.Combine(s_downloads.Value, Path.GetRandomFileName()));
+        foreach (OutputFile attachment in attachments)
+        {
+            string path = reader.PathOf(attachment.Path[prefix.Length..]);
+            Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+            using FileStream file = File.Create(path);
+            await run.Client.FetchAsync(attachment.Digest, file, _ => { }, cancellationToken).ConfigureAwait(false);
+        }
+
+        Digest digest = files.First(file => file.Path == prefix + ValueFiles.Value).Digest;
+        using MemoryStream json = new();
+        await run.Client.FetchAsync($"{digest}", digest, json, cancellationToken).ConfigureAwait(false);
+        json.Position = 0;
+        object? value = reader.Read(json, type);
+
+        // The arrays are in memory now, while each file of the value is in a subfolder.
+        string[] arrays = attachments.Length == 0 ? [] : Directory.GetFiles(reader.PathOf(ValueFiles.Attachments));
+        Array.ForEach(arrays, File.Delete);
+        return value;
+    }
+
+    // The failure in the events may have been retried since, if the campaign was dispatched with an id before.
+    private async Task RequireCompletedAsync(string activity, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            List<ActivitySummary> all = await run.Client.ListActivitiesAsync(run.Id, null, cancellationToken)
+                .ToListAsync(cancellationToken).ConfigureAwait(false);
+            switch (all.Find(one => one.Name == activity))
+            {
+                case null:
+                    throw new SwarmException(
+                        ErrorCode.UnknownActivity,
+                        $"'{Printable.Of(activity, 60)}' has no value, because it is not in the dispatched campaign. "
+                        + "Add it before DispatchAsync(), and do not leave it out with --until.");
+                case { State: ActivityState.Completed }:
+                    return;
+                case { } ended when ended.State.IsFinal():
+                    throw FailureOf(ended, all.ToDictionary(one => one.Index));
+                default:
+                    await run.Ends.WaitForCampaignAsync(cancellationToken).ConfigureAwait(false);
+                    await run.Completion.WaitAsync(cancellationToken).ConfigureAwait(false);
+                    break;
+            }
+        }
+    }
+
+    private static FunctionException FailureOf(ActivitySummary awaited, Dictionary<int, ActivitySummary> all)
+    {
+        ActivitySummary cause = awaited;
+        while (cause.State == ActivityState.Skipped && cause.Parents.Select(index => all[index])
+            .Where(parent => parent.State > ActivityState.Completed).MinBy(parent => parent.State) is { } earlier)
+        {
+            cause = earlier;
+        }
+
+        string reason = CampaignEvent.Headline(cause.Message);
+        string subject = cause == awaited ? "" : $"'{Printable.Of(awaited.Name, 60)}' did not run, because ";
+        string verb = cause.State == ActivityState.Failed ? "failed" : $"was {cause.State}".ToLowerInvariant();
+        return new FunctionException(
+            cause.State == ActivityState.Failed ? cause.Code : ErrorCode.Canceled,
+            $"{subject}'{Printable.Of(cause.Name, 60)}' {verb}{(reason.Length > 0 ? ": " : ".")}{reason}",
+            cause.Name,
+            reason);
+    }
+}

@@ -1,0 +1,52 @@
+using System.Text.Json;
+
+namespace Swarm.Sdk.Functions.Values;
+
+/// <summary>Reads values whose paths start at one folder.</summary>
+internal sealed record ValueReader(string Folder)
+{
+    [ThreadStatic]
+    private static ValueReader? s_current;
+
+    /// <summary>The reader of the value that this thread is reading. Converters have no other context.</summary>
+    internal static ValueReader Current => s_current!;
+
+    /// <summary>Makes a delegate of a type from its description; null where values hold no functions.</summary>
+    internal Func<JsonElement, Type, Delegate>? ReadFunction { get; init; }
+
+    /// <summary>Puts the item of a block in place of its placeholders in JSON text; null outside blocks.</summary>
+    internal Func<string, string>? FillItem { get; init; }
+
+    /// <exception cref="InvalidDataException">The path leaves the folder.</exception>
+    internal string PathOf(string path) => RefPath.IsPlain(path)
+        ? Path.Combine(Folder, path) : throw new InvalidDataException($"'{Printable.Of(path)}' is not a plain path");
+
+    internal object? Read(JsonElement json, Type type) => AsCurrent(() => json.Deserialize(ValueContracts.Of(type)));
+
+    internal object? Read(Stream json, Type type) =>
+        AsCurrent(() => JsonSerializer.Deserialize(json, ValueContracts.Of(type)));
+
+    /// <summary>Reads a result, whose own paths start at the folder of its file.</summary>
+    internal object? ReadResult(string path, Type type)
+    {
+        using FileStream file = File.OpenRead(PathOf(path));
+        return new ValueReader(Path.GetDirectoryName(file.Name)!).Read(file, type);
+    }
+
+    /// <summary>Parses what the campaign's program has written.</summary>
+    internal JsonElement Parse(string json) =>
+        JsonElement.Parse(FillItem?.Invoke(json) ?? json, new JsonDocumentOptions { MaxDepth = int.MaxValue });
+
+    private object? AsCurrent(Func<object?> read)
+    {
+        (ValueReader? outer, s_current) = (s_current, this);
+        try
+        {
+            return read();
+        }
+        finally
+        {
+            s_current = outer;
+        }
+    }
+}

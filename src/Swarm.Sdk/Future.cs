@@ -1,0 +1,26 @@
+using Swarm.Sdk.Functions.Graph;
+
+namespace Swarm.Sdk;
+
+/// <summary>The result that a function will return. See <see cref="Future{T}"/>.</summary>
+public abstract class Future
+{
+    private readonly Activity? _activity;
+
+    private protected Future(Activity? activity) => _activity = activity;
+
+    /// <summary>The activity that computes it. The settings of a map or a reduction apply to each call.</summary>
+    public Activity Activity => _activity ?? throw new InvalidOperationException(
+        "Inside a function, a future has only its Value. Pass future.Output[\"NAME\"] for one of its files.");
+
+    /// <summary>The files that its activity writes. Those of a map are in a numbered folder for each call.</summary>
+    public Output Output => Activity.Output;
+
+    internal CallDraft Call => Activity.Draft.Call!;
+
+    /// <summary>What it means in a script: the JSON file of its value, or the folders of a map.</summary>
+    internal Output File => Call.Mode == CallMode.Map ? Output : Output[Functions.Values.ValueFiles.Value];
+
+    /// <summary>In a command line, the path of the JSON file with its value.</summary>
+    public override string ToString() => _activity is null ? nameof(Future) : File.ToString();
+}

@@ -1,0 +1,68 @@
+using System.Runtime.CompilerServices;
+using Swarm.Sdk.Functions.Results;
+
+namespace Swarm.Sdk;
+
+/// <summary>
+/// The result that a function will return. A function that takes or captures it runs after its activity. The campaign's
+/// program gets the value with <c>await</c>, after the dispatch.
+/// </summary>
+/// <typeparam name="T">The type of the value.</typeparam>
+public sealed class Future<T> : Future, IFuture<T>
+{
+    private readonly Lazy<T>? _staged;
+
+    internal Future(Activity activity)
+        : base(activity)
+    {
+    }
+
+    internal Future(Lazy<T> staged)
+        : base(null) => _staged = staged;
+
+    /// <summary>The value, inside a function that has captured this future.</summary>
+    /// <exception cref="SwarmException">It is read outside a function.</exception>
+    public T Value => _staged is not null ? _staged.Value : throw new SwarmException(
+        ErrorCode.CampaignInvalid,
+        $"The Value of '{Printable.Of(Activity.Name, 60)}' exists only inside a function that captures it. Pass the "
+        + "future itself, or await it after DispatchAsync().");
+
+    Future IFuture<T>.Untyped => this;
+
+    /// <summary>Waits for the value in the latest dispatch of its campaign, and downloads it.</summary>
+    /// <param name="cancellationToken">Stops waiting; the campaign goes on.</param>
+    /// <exception cref="FunctionException">The function has failed, or one that it depends on.</exception>
+    /// <exception cref="SwarmException">The campaign is not dispatched, or no agent is reachable.</exception>
+    public Task<T> GetAsync(CancellationToken cancellationToken = default) =>
+        _staged is null ? FutureReader.ReadAsync<T>(this, cancellationToken) : Task.FromResult(_staged.Value);
+
+    /// <summary>Lets <c>await</c> call <see cref="GetAsync"/>.</summary>
+    public TaskAwaiter<T> GetAwaiter() => GetAsync().GetAwaiter();
+
+    /// <inheritdoc cref="Activity.On"/>
+    public Future<T> On(string place) => Configure(activity => activity.On(place));
+
+    /// <inheritdoc cref="Activity.Needs"/>
+    public Future<T> Needs(double cores = 1, string? memory = null, int gpus = 0) =>
+        Configure(activity => activity.Needs(cores, memory, gpus));
+
+    /// <inheritdoc cref="Activity.Retry(int, double, double, TimeSpan)"/>
+    public Future<T> Retry(int times, double memoryFactor = 1, double timeFactor = 1, TimeSpan backoff = default) =>
+        Configure(activity => activity.Retry(times, memoryFactor, timeFactor, backoff));
+
+    /// <inheritdoc cref="Activity.Within"/>
+    public Future<T> Within(TimeSpan limit) => Configure(activity => activity.Within(limit));
+
+    /// <inheritdoc cref="Activity.By"/>
+    public Future<T> By(string plugin) => Configure(activity => activity.By(plugin));
+
+    /// <inheritdoc cref="Activity.Repeatable"/>
+    public Future<T> Repeatable() => Configure(activity => activity.Repeatable());
+
+    /// <summary>Applies any other setting, as in <c>.Configure(a => a.Secret("token"))</c>.</summary>
+    public Future<T> Configure(Action<Activity> settings)
+    {
+        settings(Activity);
+        return this;
+    }
+}

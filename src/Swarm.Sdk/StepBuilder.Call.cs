@@ -1,0 +1,123 @@
+using System.Runtime.CompilerServices;
+using Swarm.Sdk.Functions.Graph;
+
+namespace Swarm.Sdk;
+
+// The steps that call C# functions. An overload for a future outranks one for a value, because a lambda may fit both.
+public sealed partial class StepBuilder
+{
+    /// <summary>
+    /// Adds an activity that calls a method, a local function or a lambda. Its arguments and the variables that it
+    /// captures are sent to it; the futures and files among them are its inputs.
+    /// </summary>
+    /// <returns>The future of its result.</returns>
+    public Future<TResult> Call<TResult>(Func<TResult> function) => new(AddCall(function));
+
+    /// <inheritdoc cref="Call{TResult}(Func{TResult})"/>
+    public Future<TResult> Call<TResult>(Func<Task<TResult>> function) => new(AddCall(function));
+
+    /// <inheritdoc cref="Call{TResult}(Func{TResult})"/>
+    public Future<TResult> Call<T, TResult>(Func<T, TResult> function, T argument) =>
+        new(AddCall(function, argument));
+
+    /// <inheritdoc cref="Call{TResult}(Func{TResult})"/>
+    public Future<TResult> Call<T, TResult>(Func<T, Task<TResult>> function, T argument) =>
+        new(AddCall(function, argument));
+
+    /// <inheritdoc cref="Call{TResult}(Func{TResult})"/>
+    [OverloadResolutionPriority(1)]
+    public Future<TResult> Call<T, TResult>(Func<T, TResult> function, Future<T> argument) =>
+        new(AddCall(function, argument));
+
+    /// <inheritdoc cref="Call{TResult}(Func{TResult})"/>
+    [OverloadResolutionPriority(1)]
+    public Future<TResult> Call<T, TResult>(Func<T, Task<TResult>> function, Future<T> argument) =>
+        new(AddCall(function, argument));
+
+    /// <summary>Adds an activity that calls a function with the values of some futures.</summary>
+    /// <returns>The future of its result.</returns>
+    [OverloadResolutionPriority(1)]
+    public Future<TResult> Call<T, TResult>(Func<T[], TResult> function, IEnumerable<Future<T>> arguments) =>
+        new(AddCall(function, new FutureList([.. arguments])));
+
+    /// <inheritdoc cref="Call{TResult}(Func{TResult})"/>
+    public Future<TResult> Call<T1, T2, TResult>(Func<T1, T2, TResult> function, T1 first, T2 second) =>
+        new(AddCall(function, first, second));
+
+    /// <inheritdoc cref="Call{TResult}(Func{TResult})"/>
+    [OverloadResolutionPriority(1)]
+    public Future<TResult> Call<T1, T2, TResult>(Func<T1, T2, TResult> function, Future<T1> first, T2 second) =>
+        new(AddCall(function, first, second));
+
+    /// <inheritdoc cref="Call{TResult}(Func{TResult})"/>
+    [OverloadResolutionPriority(1)]
+    public Future<TResult> Call<T1, T2, TResult>(Func<T1, T2, TResult> function, T1 first, Future<T2> second) =>
+        new(AddCall(function, first, second));
+
+    /// <inheritdoc cref="Call{TResult}(Func{TResult})"/>
+    [OverloadResolutionPriority(2)]
+    public Future<TResult> Call<T1, T2, TResult>(Func<T1, T2, TResult> function, Future<T1> first, Future<T2> second) =>
+        new(AddCall(function, first, second));
+
+    /// <inheritdoc cref="Call{TResult}(Func{TResult})"/>
+    public Future<TResult> Call<T1, T2, TResult>(
+        Func<T1, T2, Task<TResult>> function, T1 first, T2 second) => new(AddCall(function, first, second));
+
+    /// <inheritdoc cref="Call{TResult}(Func{TResult})"/>
+    [OverloadResolutionPriority(1)]
+    public Future<TResult> Call<T1, T2, TResult>(
+        Func<T1, T2, Task<TResult>> function, Future<T1> first, T2 second) => new(AddCall(function, first, second));
+
+    /// <inheritdoc cref="Call{TResult}(Func{TResult})"/>
+    [OverloadResolutionPriority(1)]
+    public Future<TResult> Call<T1, T2, TResult>(
+        Func<T1, T2, Task<TResult>> function, T1 first, Future<T2> second) => new(AddCall(function, first, second));
+
+    /// <inheritdoc cref="Call{TResult}(Func{TResult})"/>
+    [OverloadResolutionPriority(2)]
+    public Future<TResult> Call<T1, T2, TResult>(
+        Func<T1, T2, Task<TResult>> function, Future<T1> first, Future<T2> second) =>
+            new(AddCall(function, first, second));
+
+    /// <summary>Adds an activity that calls a function without a result, such as one that writes a file.</summary>
+    public Activity Call(Action function) => AddCall(function);
+
+    /// <inheritdoc cref="Call(Action)"/>
+    public Activity Call(Func<Task> function) => AddCall(function);
+
+    /// <summary>Calls a function for each item, in parallel.</summary>
+    /// <returns>The future of the results, in the order of the items.</returns>
+    public Future<TResult[]> Map<T, TResult>(IEnumerable<T> items, Func<T, TResult> function) =>
+        new(AddOver(CallMode.Map, function, items));
+
+    /// <inheritdoc cref="Map{T, TResult}(IEnumerable{T}, Func{T, TResult})"/>
+    public Future<TResult[]> Map<T, TResult>(IEnumerable<T> items, Func<T, Task<TResult>> function) =>
+        new(AddOver(CallMode.Map, function, items));
+
+    /// <summary>Calls a function for each item of a list that another function will return, in parallel.</summary>
+    /// <returns>The future of the results, in the order of the items.</returns>
+    public Future<TResult[]> Map<T, TResult>(IFuture<IEnumerable<T>> items, Func<T, TResult> function) =>
+        new(AddOver(CallMode.Map, function, items.Untyped));
+
+    /// <inheritdoc cref="Map{T, TResult}(IFuture{IEnumerable{T}}, Func{T, TResult})"/>
+    public Future<TResult[]> Map<T, TResult>(IFuture<IEnumerable<T>> items, Func<T, Task<TResult>> function) =>
+        new(AddOver(CallMode.Map, function, items.Untyped));
+
+    /// <summary>Combines one or more items into one value, in a tree of activities.</summary>
+    /// <param name="items">The items, whose order is kept.</param>
+    /// <param name="combine">An associative function, such as a sum.</param>
+    public Future<T> Reduce<T>(IFuture<IEnumerable<T>> items, Func<T, T, T> combine) =>
+        new(AddOver(CallMode.Reduce, combine, items.Untyped));
+
+    /// <inheritdoc cref="Reduce{T}(IFuture{IEnumerable{T}}, Func{T, T, T})"/>
+    public Future<T> Reduce<T>(IEnumerable<Future<T>> items, Func<T, T, T> combine) =>
+        new(AddOver(CallMode.Reduce, combine, items));
+
+    private Activity AddCall(Delegate function, params object?[] arguments) =>
+        AddDraft(new CallDraft(_campaign, CallMode.Call, function).WithArguments(arguments));
+
+    private Activity AddOver(CallMode mode, Delegate function, object items) =>
+        AddDraft(new CallDraft(_campaign, mode, function).WithItems(items));
+
+    private Activity AddDraft(CallDraft call) => Add(name => _campaign.AddCall(name, call));
+}

@@ -1,0 +1,86 @@
+using Swarm.Model;
+using Swarm.Sdk;
+using Xunit;
+
+namespace Swarm.UnitTests.Sdk.Functions;
+
+/// <summary>
+/// The activities of calls, maps and reductions. The functions are .NET's own, so no code is bundled.
+/// </summary>
+public sealed class CallGraphTests
+{
+    private static readonly Func<double, double> s_root = Math.Sqrt;
+    private static readonly Func<double, double, double> s_max = Math.Max;
+
+    private readonly Campaign _campaign = new("c");
+
+    [Fact]
+    public async Task A_map_over_a_map_waits_only_for_its_own_item_and_needs_no_join()
+    {
+        _campaign.Step("b").Map(_campaign.Step("a").Map([0.5, 4], s_root), s_root);
+
+        Assert.Equal(["a-0.5:", "a-4:", "b-0.5:a-0.5", "b-4:a-4"], await DescribeAsync());
+    }
+
+    [Fact]
+    public async Task Items_that_are_equal_or_no_plain_words_are_numbered()
+    {
+        _campaign.Step("a").Map([1.0, 1.0], s_root);
+        _campaign.Step("b").Map(["x y", "z"], string.IsNullOrEmpty);
+
+        Assert.Equal(["a-1:", "a-2:", "b-1:", "b-2:"], await DescribeAsync());
+    }
+
+    [Theory]
+    [InlineData(false, 250, "a-1-to-4:")]
+    [InlineData(true, 1000, "a-0:")]
+    public async Task Many_calls_share_activities_unless_each_has_a_limit(bool hasLimit, int count, string first)
+    {
+        Future<double[]> map = _campaign.Step("a").Map(Enumerable.Range(0, 1000).Select(i => (double)i), s_root);
+        map.Configure(activity => _ = hasLimit ? activity.Within(TimeSpan.FromHours(1)) : activity);
+
+        string[] all = await DescribeAsync();
+
+        Assert.Equal((count, first), (all.Length, all[0]));
+    }
+
+    [Fact]
+    public async Task A_reduction_is_a_tree()
+    {
+        _campaign.Step("max").Reduce(
+            _campaign.Step("a").Map(Enumerable.Range(1, 10).Select(i => (double)i), s_root), s_max);
+
+        Assert.Equal(
+            ["max.1.1:a-1,a-2,a-3,a-4,a-5,a-6,a-7,a-8", "max.1.2:a-9,a-10", "max:max.1.1,max.1.2"],
+            (await DescribeAsync())[10..]);
+    }
+
+    [Fact]
+    public async Task Text_that_looks_like_a_reference_stays_text()
+    {
+        _campaign.Step("a").Call(string.IsNullOrEmpty, "activity://b/c %%1.text%% local:///.swarm/trigger/input");
+
+        Assert.Empty(Assert.Single((await _campaign.FreezeAsync(default)).Graph.Activities).Inputs);
+    }
+
+    [Fact]
+    public async Task Misuse_is_refused_with_a_remedy()
+    {
+        Future<double> foreign = new Campaign("other").Step("a").Call(s_root, 1.0);
+        Future<double> call = _campaign.Step("a").Call(s_root, foreign);
+        _campaign.Step("none").Reduce([], s_max);
+        _campaign.Noop("hook").AsHook(HookEvent.Start, _campaign.Step("map").Map([1.0], s_root).Activity);
+
+        CampaignInvalidException refusal = await Assert.ThrowsAsync<CampaignInvalidException>(DescribeAsync);
+
+        Assert.Equal(["a", "none", "map"], refusal.Problems.Select(problem => problem.Activity));
+        Assert.Contains("DispatchAsync", Assert.Throws<SwarmException>(() => call.Value).Message);
+        Assert.Contains("DispatchAsync", (await Assert.ThrowsAsync<SwarmException>(() => call.GetAsync())).Message);
+    }
+
+    private async Task<string[]> DescribeAsync() =>
+    [
+        .. (await _campaign.FreezeAsync(default)).Graph.Activities
+            .Select(spec => $"{spec.Name}:{string.Join(',', spec.Dependencies().Distinct())}"),
+    ];
+}

@@ -1,0 +1,83 @@
+using System.Text.Json;
+using Swarm.Sdk;
+using Swarm.Sdk.Functions.Code;
+using Swarm.Sdk.Functions.Graph;
+using Swarm.Sdk.Functions.Values;
+using Xunit;
+using static Swarm.Sdk.StepFile;
+
+namespace Swarm.UnitTests.Sdk.Functions;
+
+/// <summary>A function arrives with the variables that it uses, or is refused by their name.</summary>
+public sealed class ClosureTests
+{
+    [Fact]
+    public async Task Each_kind_of_function_arrives_with_only_the_variables_that_it_uses()
+    {
+        Campaign unsendable = new("c");
+        Assert.Equal("c", new Func<string>(() => unsendable.Name)());
+        int outer = 10;
+        Func<int, int> twice = x => 2 * x;
+        int Local(int x) => x == 0 ? outer : Local(x - 1);
+
+        foreach (int inner in new[] { 1 })
+        {
+            Assert.Equal(22, Send(() => twice(outer + inner))());
+            Assert.Equal([11], Send(() => Enumerable.Range(0, 1).Select(_ => Local(3) + inner).ToArray())());
+            Assert.Equal(11, await Send(async () => await Task.FromResult(outer) + inner)());
+        }
+
+        Assert.Equal(10, Send<Func<int, int>>(Local)(2));
+        Assert.Equal(3, Send<Func<double, double>>(Math.Sqrt)(9));
+        Assert.Equal("ABC", Send<Func<string>>("abc".ToUpperInvariant)());
+        Assert.Equal((1, "a"), Send(Pair("a"))(1));
+    }
+
+    [Fact]
+    public void A_variable_that_cannot_be_sent_is_named()
+    {
+        Random random = new();
+        int total = 0;
+        Func<int, int>? recursive = null;
+        recursive = n => n == 0 ? 0 : recursive!(n - 1);
+
+        Assert.Equal("it captures 'random', but the type Random cannot be sent", ProblemOf(() => random.Next()));
+        Assert.Contains("assigns the captured variable 'total'", ProblemOf(() => total += 1));
+        Assert.Contains("captures itself", ProblemOf(recursive));
+        Assert.Contains("calls Out, Result or Log", ProblemOf(() => Out("x").Path));
+        Assert.Equal("its result: the type Object cannot be sent", ProblemOf(() => new object()));
+    }
+
+    [Fact]
+    public void A_variable_that_changes_before_the_dispatch_is_named()
+    {
+        List<CallDraft> calls = [];
+        for (int i = 0; i < 1; i++)
+        {
+            int copy = i;
+            calls.AddRange(Draft(() => i), Draft(() => copy));
+        }
+
+        Assert.StartsWith("it captures 'i', which has changed", Assert.Single(calls[0].FindChanges()).What);
+        Assert.Empty(calls[1].FindChanges());
+    }
+
+    private static Func<int, (int, T)> Pair<T>(T second) => first => (first, second);
+
+    private static CallDraft Draft(Delegate function) => new(new Campaign("c"), CallMode.Call, function);
+
+    private static string ProblemOf(Delegate function) => Assert.Single(Draft(function).Problems).What;
+
+    private static T Send<T>(T function)
+        where T : Delegate
+    {
+        CallDraft call = Draft(function);
+        Assert.Empty(call.Problems);
+        ValueReader? reader = null;
+        reader = new("")
+        {
+            ReadFunction = (json, type) => Closures.Create(json, type, name => Type.GetType(name)!, reader!),
+        };
+        return (T)Source.Read(JsonElement.Parse(call.Function.Source.ToJsonString()), typeof(T), reader)!;
+    }
+}

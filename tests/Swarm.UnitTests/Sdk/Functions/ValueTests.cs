@@ -1,0 +1,137 @@
+using System.Collections.Immutable;
+using System.Numerics;
+using Swarm.Sdk.Functions.Hosting;
+using Swarm.Sdk.Functions.Values;
+using Xunit;
+
+namespace Swarm.UnitTests.Sdk.Functions;
+
+/// <summary>A value arrives as it is, or is refused.</summary>
+public sealed class ValueTests : IDisposable
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory("values-").FullName;
+
+    private interface IShape;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact]
+    public void Numbers_and_text_arrive_exactly()
+    {
+        double[] numbers = [double.NaN, double.NegativeInfinity, -0.0, double.Epsilon, 0.1 + 0.2];
+
+        Assert.Equal(
+            numbers.Select(BitConverter.DoubleToInt64Bits), Send(numbers).Select(BitConverter.DoubleToInt64Bits));
+        Assert.True(float.IsNaN(Send(float.NaN)));
+        Assert.Equal((long.MaxValue, 1.10m, "a\"\n\0ü😀", DayOfWeek.Monday),
+            Send((long.MaxValue, 1.10m, "a\"\n\0ü😀", DayOfWeek.Monday)));
+        Assert.Equal((BigInteger.Pow(7, 70), new Complex(1, double.NaN)),
+            Send((BigInteger.Pow(7, 70), new Complex(1, double.NaN))));
+        Assert.Null(Send<int?>(null));
+    }
+
+    [Fact]
+    public void Objects_keep_their_private_fields_and_their_types()
+    {
+        Counter counter = new(5);
+        counter.Add();
+        IShape[] shapes = [new Circle(1), new Ring(2, 1)];
+
+        Assert.Equal(6, Send(counter).Add() - 1);
+        Assert.Equal(shapes, Send(shapes));
+        Assert.Equal(new { Rate = 0.1, Name = "a" }, Send(new { Rate = 0.1, Name = "a" }));
+    }
+
+    [Fact]
+    public void Collections_arrive_with_their_items()
+    {
+        Dictionary<double, List<Circle>> map = new() { [0.5] = [new(1)] };
+
+        Assert.Equal(map, Send(map));
+        Assert.Equal([1, 2], Send<HashSet<int>>([1, 2]));
+        Assert.Equal(["b", "a"], Send<ImmutableArray<string>>(["b", "a"]).ToArray());
+        Assert.Equal([0, 1], Send(Enumerable.Range(0, 2)));
+        Assert.Equal([[1], []], Send<int[][]>([[1], []]));
+        Assert.Equal(["a"], Send<SortedSet<string>>(["a"]));
+    }
+
+    [Theory]
+    [InlineData(3, false)]
+    [InlineData(200_000, true)]
+    public void A_large_numeric_array_is_a_NumPy_file(int columns, bool isFile)
+    {
+        float[,] matrix = new float[2, columns];
+        (matrix[0, 1], matrix[1, columns - 1]) = (float.NaN, 7);
+
+        Assert.Equal(matrix.Cast<float>(), Send(matrix).Cast<float>());
+
+        string file = Path.Combine(_folder, ValueFiles.Attachments, "1.npy");
+        Assert.Equal(isFile, File.Exists(file));
+        Assert.True(!isFile || new FileInfo(file).Length == 128 + (8 * columns));
+    }
+
+    [Fact]
+    public void A_file_in_a_result_is_copied()
+    {
+        string model = Path.Combine(_folder, "model.bin");
+        File.WriteAllText(model, "weights");
+
+        FileInfo received = Send((1, new FileInfo(model))).Item2;
+        File.Delete(model);
+
+        Assert.Equal(("model.bin", "weights"), (received.Name, File.ReadAllText(received.FullName)));
+    }
+
+    [Fact]
+    public void What_would_arrive_as_something_else_is_refused()
+    {
+        Node cycle = new();
+        cycle.Next = cycle;
+
+        Assert.Contains("Object", Refusal<List<object>>([1]));
+        Assert.Contains("Random", Refusal((1, new Random())));
+        Assert.Contains("Stack<Int32>", Refusal(new Stack<int>()));
+        Assert.Contains("comparer", Refusal(new Dictionary<string, int>(StringComparer.OrdinalIgnoreCase)));
+        Assert.Contains("comparer", Refusal(new SortedSet<string>(StringComparer.Ordinal)));
+        Assert.Contains("keys", Refusal(new Dictionary<(int, int), int>()));
+        Assert.Contains("Named", Refusal(new Named()));
+        Assert.Contains("refers to itself", Refusal(cycle));
+        Assert.Contains("would arrive as a Circle", Refusal<Circle>(new Tagged<int>(1)));
+        Assert.Contains("function", Refusal<Func<int>>(() => 1));
+    }
+
+    [Fact]
+    public void A_result_cannot_name_a_file_outside_its_folder()
+    {
+        File.WriteAllText(Path.Combine(_folder, ValueFiles.Value), "\"../secret\"");
+
+        Assert.Throws<InvalidDataException>(
+            () => new ValueReader(_folder).ReadResult(ValueFiles.Value, typeof(FileInfo)));
+    }
+
+    private string Refusal<T>(T value) => Assert.Throws<UnsendableException>(() => Send(value)).Message;
+
+    private T Send<T>(T value)
+    {
+        new ResultWriter(_folder, ValueFiles.Value).WriteValue(value, typeof(T));
+        return (T)new ValueReader(_folder).ReadResult(ValueFiles.Value, typeof(T))!;
+    }
+
+    private record Circle(double Radius) : IShape;
+
+    private sealed record Ring(double Radius, double Inner) : Circle(Radius);
+
+    private sealed record Tagged<T>(T Tag) : Circle(0);
+
+    private sealed class Named : List<int>;
+
+    private sealed class Node
+    {
+        internal Node? Next { get; set; }
+    }
+
+    private sealed class Counter(int count)
+    {
+        internal int Add() => ++count;
+    }
+}
