@@ -1,6 +1,7 @@
 using System.Text;
 using Swarm.Model;
 using Swarm.Sdk;
+using Process = System.Diagnostics.Process;
 
 namespace Swarm.TestCampaign;
 
@@ -49,6 +50,7 @@ internal sealed class CampaignBuilder(CampaignDescription description)
 
         return step.Kind switch
         {
+            StepKind.Bash when step.IsFunction => Program(Call(scope, step, item)),
             StepKind.Bash => Program(scope.Bash(step.Name, $"ITEM={item}\n{step.Command}")),
             StepKind.Run => Program(scope.Run(step.Name, step.Command)),
             StepKind.Map => Program(scope.Map(step.Name, "bash -euo pipefail -c 'ITEM=$0; eval \"$SCRIPT\"' {item}"))
@@ -161,6 +163,17 @@ internal sealed class CampaignBuilder(CampaignDescription description)
     }
 
     // Methods of their own, so that the rest runs with an SDK that does not have these calls.
+    private static Activity Call(Campaign scope, Step step, string item)
+    {
+        string script = step.Command;
+        return scope.Step(step.Name).Call(() =>
+        {
+            using Process bash = Process.Start("bash", ["-euo", "pipefail", "-c", $"ITEM=$0\n{script}", item]);
+            bash.WaitForExit();
+            _ = bash.ExitCode == 0 ? 0 : throw new InvalidOperationException($"exit code {bash.ExitCode}");
+        });
+    }
+
     private static void PutInOrder(Activity activity) => activity.InOrder();
 
     private static void Save(Activity activity, string folder) => activity.InStep("saving").SavesIn(folder);

@@ -12,7 +12,7 @@ internal sealed class DaskBaseline : IAsyncDisposable
     // Each input line is a command and a count. Each reply is wall and CPU seconds, or latencies in ms.
     private const string Client =
         """
-        import sys, time, resource
+        import sys, time, resource, numpy
         from distributed import Client
         client = Client(sys.argv[1], set_as_default=False)
         client.wait_for_workers(2)
@@ -28,6 +28,11 @@ internal sealed class DaskBaseline : IAsyncDisposable
             if what == "map":
                 client.gather(client.map(nothing, range(int(count)), pure=False))
                 print(time.perf_counter() - start, cpu() - used, flush=True)
+            elif what == "pass":
+                first, second = client.scheduler_info()["workers"]
+                made = client.submit(numpy.random.random, int(count), pure=False, workers=[first])
+                client.submit(numpy.sum, made, workers=[second]).result()
+                print(time.perf_counter() - start, flush=True)
             else:
                 times = []
                 for i in range(int(count)):
@@ -83,6 +88,10 @@ internal sealed class DaskBaseline : IAsyncDisposable
 
     /// <summary>The latencies of single no-ops from submission to result, in milliseconds.</summary>
     internal Task<double[]> SubmitAsync(int count, CancellationToken ct) => AskAsync($"submit {count}", ct);
+
+    /// <summary>The seconds to make random numbers on one worker and sum them on the other.</summary>
+    internal async Task<double> PassAsync(int numbers, CancellationToken ct) =>
+        (await AskAsync($"pass {numbers}", ct))[0];
 
     public async ValueTask DisposeAsync()
     {

@@ -45,6 +45,7 @@ internal static class HistoryText
             step.IsIntermediate ? "intermediate" : null,
             step.SavedIn is null ? null : $"saved in {step.SavedIn}",
             step.HasWritableInputs ? "writable inputs" : null,
+            step.IsFunction ? "function" : null,
             step.IsBatchJob ? "batch job" : null,
             step.IsInOrder ? "in order" : null,
             step.IsKeyed ? "keyed" : null,

@@ -43,9 +43,13 @@ public sealed class TarballTests(SourceBuild build, Packages packed) : IClassFix
         Assert.Equal("HELLO, SWARM\n", File.ReadAllText(host.File("out/loud.txt")));
         hello = host.File("hello.cs", $"#:property Optimize=true\n//{File.ReadAllText(hello)}");
         (await SwarmAsync("campaign", "run", hello)).AssertRefused(78, "#:property Optimize", "Install the .NET SDK");
-        Assert.Contains(
-            "install the .NET runtime", (await SwarmAsync("plugin", "check", "function")).Output,
-            StringComparison.Ordinal);
+        string call = host.File("call.cs", """
+            var c = new Swarm.Sdk.Campaign("call");
+            c.Step("square").Call(x => x * x, 3);
+            await c.DispatchAsync();
+            """);
+        (await SwarmAsync("campaign", "run", call, "--results", "called")).AssertSuccess();
+        Assert.Equal("9\n", File.ReadAllText(host.File("called/square/value.json")));
 
         // Where the SDK is installed, the tarball's command builds that file too.
         (await build.RunAsync(host, [host.File("bin/swarm"), "campaign", "run", hello])).AssertSuccess();

@@ -43,6 +43,9 @@ internal sealed record Step(string Name, StepKind Kind)
     /// <summary>Whether it gets private copies of its inputs.</summary>
     public bool HasWritableInputs { get; init; }
 
+    /// <summary>Whether a C# function runs its script.</summary>
+    public bool IsFunction { get; init; }
+
     /// <summary>Whether Slurm runs it.</summary>
     public bool IsBatchJob { get; init; }
 

@@ -36,6 +36,17 @@ internal static class SettingFeatures
             part,
             draft.Scripts.Where(step => step is { Reads.Count: > 0, HasWritableInputs: false }),
             step => step with { HasWritableInputs = true, Command = $"{step.Command}\n{SpoilInputs}" })),
+        new("function", (draft, part) => draft.ChangeOne(
+            part,
+            draft.Scripts.ExceptBy(
+                // A sub-campaign file bundles no code.
+                draft.Next.AllSteps.Where(step => step.Kind == StepKind.Expand).SelectMany(step => step.Flatten())
+                    .Select(step => step.Name),
+                step => step.Name),
+            step => step with { IsFunction = true }))
+        {
+            IsCostly = true,
+        },
         new("batch-job", (draft, part) => draft.ChangeOne(
             part, draft.Next.AllSteps.Where(HistoryDraft.IsWork), step => step with { IsBatchJob = true }))
         {

@@ -1,0 +1,259 @@
+using Swarm.EndToEndTests.Support;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Swarm.EndToEndTests;
+
+/// <summary>The functions of a campaign file give the same values and failures in each place.</summary>
+[Trait("Tier", "Full")]
+public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
+{
+    private const string Values = """
+        using Swarm.Sdk;
+        using static Swarm.Sdk.StepFile;
+
+        var c = new Campaign("all");
+        int offset = 1;
+        var nine = c.Step("square").Call(Square, 3);
+        var chain = c.Step("twice").Call(async x => await Task.FromResult(2 * x) + offset, nine);
+        var many = c.Step("many").Map(Enumerable.Range(0, 600), Square);
+        var shifted = c.Step("shifted").Map(many, x => $"{x + nine.Value},");
+        var joined = c.Step("joined").Reduce(shifted, (a, b) => a + b);
+        var count = c.Step("count").Call(all => all.Length, many);
+        var list =
+            c.Step("list").Call(n => Enumerable.Range(1, n + 2).Select(i => new double[i * 1000]).ToList(), nine);
+        var lengths = c.Step("lengths").Map(list, array => $"{array.Length / 1000},");
+        var text = c.Step("text").Reduce(lengths, (a, b) => a + b);
+        var empty = c.Step("empty").Map(c.Step("nothing").Call(Array.Empty<int>), Square);
+        double[] large = new double[100_000];
+        large[^1] = double.NaN;
+        var echo = c.Step("echo").Call(array => new Held(array, Write("model")), large);
+        var read = c.Step("read").Call(held => File.ReadAllText(held.Model.FullName) + held.Array[^1], echo);
+        var numbers = c.Step("make").Bash($"seq 3 > {Out("numbers")}").Output;
+        var report = Result("report.txt");
+        var write =
+            c.Step("write").Call(() => File.WriteAllText(report.Path, File.ReadAllText(numbers.Path) + nine.Value));
+        c.Step("check").Bash($"cat {chain} {write} {read} > {Result("checked.txt")}");
+        var lines = c.ForEachLine(
+            "lines", numbers, (body, line) => body.Step("line").Call(int.Parse, line.Text).Activity).Output;
+        var sum = c.Step("sum").Call(() => Directory.GetFiles(lines.Path, "*", SearchOption.AllDirectories).Sum(
+            file => int.Parse(File.ReadAllText(file))));
+        await c.DispatchAsync();
+        var held = await echo;
+        bool isJoined = await joined == string.Concat((await many).Select(x => $"{x + 9},"));
+        Console.WriteLine($"= {await chain} {isJoined} {await count} {await text} {(await empty).Length}");
+        Console.WriteLine($"= {string.Concat(await lengths)}");
+        Console.WriteLine($"= {await read} {File.ReadAllText(held.Model.FullName)} {held.Array[^1]} {await sum}");
+
+        static int Square(int x) => x * x;
+        static FileInfo Write(string name)
+        {
+            File.WriteAllText(name, "weights");
+            return new FileInfo(name);
+        }
+
+        record Held(double[] Array, FileInfo Model);
+        """;
+
+    private const string Failures = """
+        using Swarm.Sdk;
+        var c = new Campaign("failures");
+        var fits = c.Step("fit").Map([1, 2], n => n < 2 ? n : throw new TimeoutException("the frame is dark"));
+        var best = c.Step("best").Call(all => all.Max(), fits);
+        var crash = c.Step("crash").Call(() => { Environment.FailFast("gone"); return 0; });
+        var slow = c.Step("slow").Call(() => new SemaphoreSlim(0).Wait(-1)).Within(TimeSpan.FromSeconds(1));
+        var fine = c.Step("fine").Map(Enumerable.Range(0, 20), n =>
+        {
+            Console.WriteLine($"item {n}");
+            return Environment.ProcessId;
+        });
+        await c.DispatchAsync();
+        foreach (Task task in new Task[] { best.GetAsync(), crash.GetAsync(), slow.GetAsync() })
+        {
+            await task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var failure = (FunctionException)task.Exception!.InnerException!;
+            Console.WriteLine($"= {failure.Activity} {failure.Code} {failure.TypeName} {failure.Location}");
+        }
+
+        Console.WriteLine($"= warm {(await fine).Distinct().Count() < 20}");
+        await best;
+        """;
+
+    private const string Placed = """
+        using Swarm.Sdk;
+        var c = new Campaign("placed");
+        double[] large = new double[5000];
+        var copies = c.Step("copy").Map([1], n => large.Select(x => x + n).ToArray()).Configure(a => a PLACE);
+        var sum = c.Step("sum").Call(all => all[0].Sum(), copies).Configure(a => a PLACE);
+        var broken = c.Step("broken").Call(() => int.Parse("x")).Configure(a => a PLACE);
+        await c.DispatchAsync();
+        Console.WriteLine($"= {await sum}");
+        await broken;
+        """;
+
+    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(5);
+
+    [RequiresTool("nats-server")]
+    [Trait("Run", "CI")]
+    public async Task Calls_maps_reductions_and_files_give_their_values()
+    {
+        const string Lengths = "1,2,3,4,5,6,7,8,9,10,11,";
+        await using TestHome home = new();
+
+        CommandResult result = await RunAsync(home, Values, "--local", "--results", "out");
+
+        result.AssertSuccess();
+        Assert.Equal([$"= 19 True 600 {Lengths} 0", $"= {Lengths}", "= weightsNaN weights NaN 6"], LinesOf(result));
+        Assert.Equal("19\n1\n2\n3\n9\"weightsNaN\"\n", File.ReadAllText(home.File("out/checked.txt")));
+    }
+
+    [RequiresTool("nats-server")]
+    [Trait("Run", "CI")]
+    public async Task An_exception_a_crash_or_a_timeout_costs_only_its_call()
+    {
+        const string Thrown = "System.TimeoutException in c.cs:3: the frame is dark";
+        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a");
+
+        CommandResult result = await RunAsync(swarm.Home, Failures);
+
+        Assert.Equal(1, result.ExitCode);
+        Assert.Equal(
+            ["= fit-2 ExitCode System.TimeoutException c.cs:3", "= crash Signal", "= slow TimedOut", "= warm True"],
+            LinesOf(result));
+        Assert.Contains($"'best' did not run, because 'fit-2' failed: {Thrown}", result.Error);
+        Assert.Contains(Thrown, result.Output);
+        Assert.Matches("SIGABRT.*\n.*Process terminated.\\s+gone", result.Output);
+        Assert.Contains(Thrown, (await swarm.RunAsync("campaign", "analyze", "last")).Output);
+        Assert.Equal("item 7\n", (await swarm.RunAsync("activity", "logs", "fine-7")).Output);
+        CommandResult repeated = await swarm.RunAsync("activity", "debug", "fit-2", "--run");
+        Assert.Equal((1, true), (repeated.ExitCode, repeated.Error.Contains(Thrown)));
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task A_host_serves_one_campaign_and_reuse_follows_the_code_and_the_arguments()
+    {
+        const string Campaign = """
+            var c = new Swarm.Sdk.Campaign("reuse");
+            var hosts = c.Step("host").Map(c.Parameter<int[]>("n", "the items"), n => Environment.ProcessId);
+            await c.DispatchAsync();
+            Console.WriteLine($"= {string.Join(' ', await hosts)}");
+            """;
+        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a");
+        async Task<string[]> HostsAsync(string text, params string[] flags) =>
+            LinesOf(await RunAsync(swarm.Home, text, flags))[0].Split(' ')[1..];
+
+        string[] first = await HostsAsync(Campaign, "--n", "1");
+        string[] added = await HostsAsync(Campaign, "--resume", "--n", "2", "--n", "1");
+        string[] edited = await HostsAsync(Campaign.Replace("n => ", "n => -"), "--resume", "--n", "1");
+
+        Assert.Equal(first[0], added[1]);
+        Assert.NotEqual(first[0], added[0]);
+        Assert.StartsWith("-", edited[0]);
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task Static_fields_that_would_differ_are_refused()
+    {
+        await using TestHome home = new();
+
+        CommandResult result = await RunAsync(home, """
+            var c = new Swarm.Sdk.Campaign("static");
+            State.Rates.Add(1);
+            c.Step("a").Call(() => State.Rates.Count + State.Scale + State.Table[0]);
+            await c.DispatchAsync();
+            static class State
+            {
+                public static readonly List<double> Rates = [];
+                public static readonly int[] Table = [1, 2];
+                public static int Scale { get; set; }
+            }
+            """, "--local");
+
+        result.AssertRefused(2, "'State.Rates' has changed", "'State.Scale' can be assigned");
+        Assert.DoesNotContain("Table", result.Error);
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task The_search_survives_a_killed_agent()
+    {
+        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a", "b", "c");
+        string gate = swarm.Home.File("gate");
+
+        // The fits on the victim wait for its death.
+        string search = File.ReadAllText(Path.Combine(SwarmBinary.Repository, "campaigns/search/campaign.cs")).Replace(
+            "double weight = 0",
+            $$"""
+            if (Environment.GetEnvironmentVariable("SWARM_AGENT") == "c")
+            {
+                File.AppendAllText("{{swarm.ExecutionLog}}", "held 1 c\n");
+                SpinWait.SpinUntil(() => File.Exists("{{gate}}"));
+            }
+
+            double weight = 0
+            """).Replace("trial.epochs));", "trial.epochs)).Configure(a => a.Lease(TimeSpan.Zero));");
+        Task<CommandResult> running = RunAsync(swarm.Home, search, "--agent", "a");
+        await swarm.WaitForRunsAsync("held", 1);
+        await swarm["c"].KillAsync();
+        CommandResult result = await running;
+        swarm.Open("gate");
+
+        result.AssertSuccess();
+        Assert.Contains("Fit { Rate = 1, Epochs = 1000, Loss = 0.10263 }", result.Output);
+    }
+
+    [RequiresTool("nats-server", "bwrap", AsOrdinaryUser = true)]
+    public async Task In_a_sandbox()
+    {
+        await using TestHome home = new();
+        await CheckPlaceAsync(home, ".With(\"sandbox\", \"yes\")", "--local");
+    }
+
+    [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", AsOrdinaryUser = true)]
+    public async Task In_a_batch_job_by_a_profile()
+    {
+        SlurmCluster cluster = await SharedSlurm.GetAsync();
+        await using TestSwarm swarm = TestSwarm.Empty(programs, output);
+        await swarm.AddAsync("a", new AgentLaunchOptions([], [new("SLURM_CONF", cluster.Configuration)], []));
+        swarm.Home.File("site.yaml", "'*': {by: slurm}");
+        await CheckPlaceAsync(swarm.Home, ".Priority(0)", "--profile", "site.yaml");
+        Assert.Equal("slurm", (await swarm.JsonAsync("activity", "show", "sum")).GetProperty("plugin").GetString());
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task On_a_worker_that_copies_files()
+    {
+        await using TestSwarm swarm = TestSwarm.Empty(programs, output);
+        await swarm.AddAsync("a", "--set", "workers.only=true");
+        (await swarm.RunAsync("worker", "token", "--to", "token")).AssertSuccess();
+        await using ChildProgram worker =
+            swarm.Home.Start(["worker", "start", "--token-file", "token", "--scratch", "scratch", "--copy"]);
+        await CheckPlaceAsync(swarm.Home, ".Priority(0)");
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task At_a_linked_site()
+    {
+        await using TestSwarm lab = TestSwarm.Empty(programs, output), centre = TestSwarm.Empty(programs, output);
+        await Task.WhenAll(lab.FoundSiteAsync("instrument"), centre.FoundSiteAsync("hpc"));
+        await lab.LinkAsync(centre, "centre");
+        await CheckPlaceAsync(lab.Home, ".On(\"site:centre\")");
+    }
+
+    private static async Task CheckPlaceAsync(TestHome home, string setting, params string[] flags)
+    {
+        CommandResult result = await RunAsync(home, Placed.Replace(" PLACE", setting), flags);
+
+        Assert.Contains("System.FormatException in c.cs:6: ", result.Error);
+        Assert.Equal(["= 5000"], LinesOf(result));
+    }
+
+    private static string[] LinesOf(CommandResult result) =>
+        [.. result.Output.Split('\n').Where(line => line.StartsWith('=')).Select(line => line.TrimEnd())];
+
+    private static async Task<CommandResult> RunAsync(TestHome home, string campaign, params string[] flags)
+    {
+        home.File("c.cs", campaign);
+        await using ChildProgram program = home.Start(["campaign", "run", "c.cs", .. flags]);
+        return await program.WaitAsync(s_limit);
+    }
+}
