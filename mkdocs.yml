@@ -32,6 +32,7 @@ nav:
   - Authors:
       - authors/concepts.md
       - authors/pipelines.md
+      - authors/functions.md
       - authors/nextflow-snakemake.md
       - authors/writing.md
       - authors/running.md
@@ -116,6 +117,7 @@ nav:
   - Design:
       - design/architecture.md
       - design/attempts.md
+      - design/functions.md
       - design/waiting.md
       - design/protocol.md
       - design/membership.md
