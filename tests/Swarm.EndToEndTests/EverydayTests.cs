@@ -102,7 +102,7 @@ public sealed class EverydayTests(TestPrograms programs, ITestOutputHelper outpu
 
         Assert.Contains($"reused from {first}/gc-s1", results[0].Output, StringComparison.Ordinal);
         Assert.Equal(
-            Enumerable.Range(1, 3).Select(sample => swarm.Home.File($"reads/s{sample}.fa")),
+            Enumerable.Range(1, 3).Select(sample => ".swarm-files" + swarm.Home.File($"reads/s{sample}.fa")),
             results[1].Json.GetProperty("rawInputs").EnumerateArray()
                 .Select(row => row.GetProperty("reference").GetString()).Order(StringComparer.Ordinal));
         Assert.Equal(
