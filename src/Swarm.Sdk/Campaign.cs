@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Runtime.CompilerServices;
 using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Wire;

@@ -34,6 +34,7 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
         var write =
             c.Step("write").Call(() => File.WriteAllText(report.Path, File.ReadAllText(numbers.Path) + nine.Value));
         c.Step("check").Bash($"cat {chain} {write} {read} > {Result("checked.txt")}");
+        c.Step("unused").Call(Square, 5);
         var lines = c.ForEachLine(
             "lines", numbers, (body, line) => body.Step("line").Call(int.Parse, line.Text).Activity).Output;
         var sum = c.Step("sum").Call(() => Directory.GetFiles(lines.Path, "*", SearchOption.AllDirectories).Sum(
@@ -104,6 +105,8 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
 
         result.AssertSuccess();
         Assert.Equal([$"= 19 True 600 {Lengths} 0", $"= {Lengths}", "= weightsNaN weights NaN 6"], LinesOf(result));
+        Assert.Equal("25\n", File.ReadAllText(home.File("out/unused/value.json")));
+        Assert.DoesNotContain("CS4014", result.Error);
         Assert.Equal("19\n1\n2\n3\n9\"weightsNaN\"\n", File.ReadAllText(home.File("out/checked.txt")));
     }
 

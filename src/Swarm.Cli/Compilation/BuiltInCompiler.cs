@@ -81,13 +81,22 @@ internal static class BuiltInCompiler
             EmitResult result = compilation.Emit(
                 image, options: new EmitOptions(debugInformationFormat: DebugInformationFormat.Embedded),
                 cancellationToken: cancellationToken);
-            return new CompilerOutput(result.Success ? image.ToArray() : null, Format(result.Diagnostics));
+            return new CompilerOutput(
+                result.Success ? image.ToArray() : null,
+                Format(result.Diagnostics.Where(one => !IsAboutUnusedFuture(one, compilation))));
         }
         finally
         {
             references.ForEach(reference => reference.Dispose());
         }
     }
+
+    // A step runs whether or not its future is used, and the advice to await it before the dispatch would be wrong.
+    private static bool IsAboutUnusedFuture(Diagnostic diagnostic, CSharpCompilation compilation) =>
+        diagnostic is { Id: "CS4014", Location: { SourceTree: { } tree } place }
+        && compilation.GetSemanticModel(tree)
+            .GetTypeInfo(tree.GetRoot().FindNode(place.SourceSpan, getInnermostNodeForTie: true))
+            .Type?.BaseType?.ToDisplayString() == "Swarm.Sdk.Future";
 
     private static SourceText? Decode(CSharpSource source)
     {

@@ -40,7 +40,7 @@ internal sealed class CallExpander
             : [.. all.Where(spec => spec.Plugin != Expansion.Plugin || !unused.Contains(spec.Name))];
     }
 
-    private IEnumerable<Activity> Expand()
+    private Activity[] Expand()
     {
         (string, string)[] problems = [.. _call.Problems, .. _call.FindChanges(), .. FindUnfitSettings()];
         if (problems.Length > 0)

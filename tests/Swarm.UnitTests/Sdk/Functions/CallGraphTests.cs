@@ -17,7 +17,7 @@ public sealed class CallGraphTests
     [Fact]
     public async Task A_map_over_a_map_waits_only_for_its_own_item_and_needs_no_join()
     {
-        _campaign.Step("b").Map(_campaign.Step("a").Map([0.5, 4], s_root), s_root);
+        _ = _campaign.Step("b").Map(_campaign.Step("a").Map([0.5, 4], s_root), s_root);
 
         Assert.Equal(["a-0.5:", "a-4:", "b-0.5:a-0.5", "b-4:a-4"], await DescribeAsync());
     }
@@ -25,8 +25,8 @@ public sealed class CallGraphTests
     [Fact]
     public async Task Items_that_are_equal_or_no_plain_words_are_numbered()
     {
-        _campaign.Step("a").Map([1.0, 1.0], s_root);
-        _campaign.Step("b").Map(["x y", "z"], string.IsNullOrEmpty);
+        _ = _campaign.Step("a").Map([1.0, 1.0], s_root);
+        _ = _campaign.Step("b").Map(["x y", "z"], string.IsNullOrEmpty);
 
         Assert.Equal(["a-1:", "a-2:", "b-1:", "b-2:"], await DescribeAsync());
     }
@@ -37,7 +37,7 @@ public sealed class CallGraphTests
     public async Task Many_calls_share_activities_unless_each_has_a_limit(bool hasLimit, int count, string first)
     {
         Future<double[]> map = _campaign.Step("a").Map(Enumerable.Range(0, 1000).Select(i => (double)i), s_root);
-        map.Configure(activity => _ = hasLimit ? activity.Within(TimeSpan.FromHours(1)) : activity);
+        _ = map.Configure(activity => _ = hasLimit ? activity.Within(TimeSpan.FromHours(1)) : activity);
 
         string[] all = await DescribeAsync();
 
@@ -47,7 +47,7 @@ public sealed class CallGraphTests
     [Fact]
     public async Task A_reduction_is_a_tree()
     {
-        _campaign.Step("max").Reduce(
+        _ = _campaign.Step("max").Reduce(
             _campaign.Step("a").Map(Enumerable.Range(1, 10).Select(i => (double)i), s_root), s_max);
 
         Assert.Equal(
@@ -58,7 +58,7 @@ public sealed class CallGraphTests
     [Fact]
     public async Task Text_that_looks_like_a_reference_stays_text()
     {
-        _campaign.Step("a").Call(string.IsNullOrEmpty, "activity://b/c %%1.text%% local:///.swarm/trigger/input");
+        _ = _campaign.Step("a").Call(string.IsNullOrEmpty, "activity://b/c %%1.text%% local:///.swarm/trigger/input");
 
         Assert.Empty(Assert.Single((await _campaign.FreezeAsync(default)).Graph.Activities).Inputs);
     }
@@ -68,7 +68,7 @@ public sealed class CallGraphTests
     {
         Future<double> foreign = new Campaign("other").Step("a").Call(s_root, 1.0);
         Future<double> call = _campaign.Step("a").Call(s_root, foreign);
-        _campaign.Step("none").Reduce([], s_max);
+        _ = _campaign.Step("none").Reduce([], s_max);
         _campaign.Noop("hook").AsHook(HookEvent.Start, _campaign.Step("map").Map([1.0], s_root).Activity);
 
         CampaignInvalidException refusal = await Assert.ThrowsAsync<CampaignInvalidException>(DescribeAsync);
