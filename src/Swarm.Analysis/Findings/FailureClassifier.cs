@@ -91,6 +91,12 @@ internal static partial class FailureClassifier
             return new Diagnosis(FailureRule.FailurePattern, $"{head} {matched}".TrimEnd());
         }
 
+        // Only the summary line of a C# function has the exception's place.
+        if (Thrown().IsMatch(head))
+        {
+            return new Diagnosis(OutputSignals.Find(head)?.Rule ?? FailureRule.Exception, head.ToString());
+        }
+
         (string status, int exit) = StatusOf(head);
         FailureRule? byStatus = exit switch
         {
@@ -137,6 +143,9 @@ internal static partial class FailureClassifier
 
         return ("", -1);
     }
+
+    [GeneratedRegex(@"\A[^\s:]+ in [^:]+:[0-9]+: ")]
+    private static partial Regex Thrown();
 
     [GeneratedRegex("(?:exit code|signal) [0-9]{1,3}")]
     private static partial Regex Status();

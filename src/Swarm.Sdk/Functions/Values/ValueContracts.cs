@@ -167,7 +167,10 @@ internal sealed class ValueContracts : IJsonTypeInfoResolver
             other => other != type && other is { IsAbstract: false, ContainsGenericParameters: false }
                 && other.IsAssignableTo(type)))
         {
-            (info.PolymorphismOptions ??= new()).DerivedTypes.Add(new JsonDerivedType(derived, derived.FullName!));
+            // A type that is not listed falls back to this one, which refuses it by name.
+            info.PolymorphismOptions ??=
+                new() { UnknownDerivedTypeHandling = JsonUnknownDerivedTypeHandling.FallBackToBaseType };
+            info.PolymorphismOptions.DerivedTypes.Add(new JsonDerivedType(derived, derived.FullName!));
         }
 
         return info;
