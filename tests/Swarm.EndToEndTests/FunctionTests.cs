@@ -204,6 +204,23 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
         Assert.Contains("Fit { Rate = 1, Epochs = 1000, Loss = 0.10263 }", result.Output);
     }
 
+    [RequiresTool("nats-server")]
+    public async Task A_published_library_runs_on_the_bundled_runtime()
+    {
+        await using TestHome home = new();
+        Directory.CreateDirectory(home.File("library"));
+        File.Copy(typeof(FunctionTests).Assembly.Location, home.File("library/library.dll"));
+
+        CommandResult result = await RunAsync(home, $"""
+            var c = new Swarm.Sdk.Campaign("library");
+            c.Function("a", "library", "{typeof(Published)}.Square", 3).Writes("result.json");
+            await c.DispatchAsync();
+            """, "--local", "--results", "out");
+
+        result.AssertSuccess();
+        Assert.Equal("9\n", File.ReadAllText(home.File("out/a/result.json")));
+    }
+
     [RequiresTool("nats-server", "bwrap", AsOrdinaryUser = true)]
     public async Task In_a_sandbox()
     {
@@ -258,5 +275,10 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
         home.File("c.cs", campaign);
         await using ChildProgram program = home.Start(["campaign", "run", "c.cs", .. flags]);
         return await program.WaitAsync(s_limit);
+    }
+
+    internal static class Published
+    {
+        internal static int Square(int x) => x * x;
     }
 }

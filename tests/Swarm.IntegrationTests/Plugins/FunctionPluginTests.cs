@@ -70,6 +70,35 @@ public sealed class FunctionPluginTests : IAsyncLifetime
         Assert.Equal("x", site.Read($"campaigns/{order.Activity.Campaign}/call/written"));
     }
 
+    [RequiresTool("dotnet")]
+    public async Task A_function_takes_arrays_and_optional_parameters_and_returns_NaN()
+    {
+        TestSite site = _net.Add("alpha");
+
+        Assert.Equal("[\"NaN\",\"Infinity\"]\n", await CallAsync(site, Named(site, "Divide", "[0,1]")));
+    }
+
+    [RequiresTool("dotnet")]
+    public async Task A_function_reads_the_result_of_another_and_leaves_it_unchanged()
+    {
+        TestSite site = _net.Add("alpha");
+        File.WriteAllText(Path.Combine(site.Root, "result.json"), "123");
+
+        Assert.Equal("6\n", await CallAsync(site, Named(site, "Twice", "result.json").Reads("alpha://result.json")));
+        Assert.Equal("123", site.Read("result.json"));
+    }
+
+    [RequiresTool("dotnet")]
+    public async Task An_exception_is_the_message_of_the_failure()
+    {
+        TestSite site = _net.Add("alpha");
+
+        ActivityOutcome.Failed failed = await site.Fail(Orders.Single(Named(site, "Check")));
+
+        Assert.Equal(ErrorCode.ExitCode, failed.Code);
+        Assert.Matches(@"\ASystem\.InvalidOperationException.*: the frame is dark", failed.Message);
+    }
+
     [RequiresTool("dotnet", "bwrap")]
     public async Task A_function_runs_in_a_sandbox_that_does_not_show_the_agent_s_own_folder()
     {
@@ -96,6 +125,12 @@ public sealed class FunctionPluginTests : IAsyncLifetime
         RunOrder order = Orders.Single(call);
         await site.Succeed(order);
         return site.Read($"campaigns/{order.Activity.Campaign}/call/result.json");
+    }
+
+    private static ActivitySpec Named(TestSite site, string method, params string[] arguments)
+    {
+        ActivitySpec call = Call(site);
+        return call with { Arguments = [call.Arguments[0], $"{typeof(FunctionTarget)}.{method}", .. arguments] };
     }
 
     private static ActivitySpec Call(TestSite site, params (string Key, string Value)[] options) =>

@@ -26,4 +26,10 @@ internal static class FunctionTarget
     }
 
     internal static (double Mean, int Count) Sum(double of, int count) => (of / count, count);
+
+    internal static double[] Divide(double[] all, double by = 0) => [.. all.Select(one => one / by)];
+
+    internal static int Twice(string file) => 2 * File.ReadAllText(file).Length;
+
+    internal static int Check() => throw new InvalidOperationException("the frame is dark");
 }

@@ -210,6 +210,17 @@ public sealed class CampaignTests : IDisposable
         Assert.Equal(["scores/scores.dll", "Beam.Scores.Of", "2.5", "True"], specs[2].Arguments);
     }
 
+    [Fact]
+    public async Task A_collection_reaches_a_published_function_as_JSON()
+    {
+        Campaign campaign = new("c", file: File);
+        campaign.Function("score", "B://scores", "Beam.Scores.Of", new List<double> { 0.5, double.NaN }, "text");
+
+        ActivitySpec spec = (await campaign.FreezeAsync(CancellationToken.None)).Graph.Activities[0];
+
+        Assert.Equal(["[0.5,\"NaN\"]", "text"], spec.Arguments.Skip(2));
+    }
+
     [Theory]
     [InlineData("a\nb")]
     [InlineData("a\tb")]
