@@ -14,13 +14,16 @@ public sealed class DebugProgramTests
     [InlineData("slurm")]
     public void A_function_is_called_by_swarm_and_can_wait_for_a_debugger(string plugin)
     {
-        ActivitySpec spec = Spec(plugin, "swarm-call", "Train");
+        ActivitySpec spec = Spec(plugin, "swarm-call", "Train") with
+        {
+            Environment = new Dictionary<string, string> { ["SWARM_CALL"] = "{}" },
+        };
 
         DebugProgram program = DebugProgram.Of(spec, waitsForDebugger: true);
 
         Assert.Equal([.. SelfExecutable.ManagedPrefix(), "call-function", "Train"], program.Words);
         Assert.Equal("1", program.Variables["SWARM_WAIT_FOR_DEBUGGER"]);
-        Assert.Empty(DebugProgram.Of(spec, waitsForDebugger: false).Variables);
+        Assert.Equal(spec.Environment, DebugProgram.Of(spec, waitsForDebugger: false).Variables);
     }
 
     [Fact]

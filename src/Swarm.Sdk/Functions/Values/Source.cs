@@ -37,17 +37,19 @@ internal static class Source
     /// <summary>The items of a list. Its files are read one at a time.</summary>
     internal static IEnumerable<object?> ItemsOf(JsonElement source, Type item, ValueReader reader) =>
         First(source) switch
-    {
-        ("bundled", var path) => ItemsOf(Unbundle(path, reader), item, reader),
-        ("each", var items) => items.EnumerateArray().Select(one => Read(one, item, reader)),
-        ("lists", var lists) => lists.EnumerateArray().SelectMany(list => ItemsOf(list, item, reader))
-            .Skip(source.GetProperty("skip").GetInt32()).Take(source.GetProperty("take").GetInt32()),
-        ("folder", var path) => Directory.GetDirectories(reader.PathOf(path.GetString()!)).Order(StringComparer.Ordinal)
-            .Select(part => $"{path.GetString()}/{Path.GetFileName(part)}/{ValueFiles.Value}")
-            .SelectMany(part => Cast(reader.ReadResult(part, item.MakeArrayType()))),
-        ("json" or "result", _) => Cast(Read(source, item.MakeArrayType(), reader)),
-        var (kind, _) => throw new InvalidDataException($"this release knows no '{kind}' source; upgrade Swarm here"),
-    };
+        {
+            ("bundled", var path) => ItemsOf(Unbundle(path, reader), item, reader),
+            ("each", var items) => items.EnumerateArray().Select(one => Read(one, item, reader)),
+            ("lists", var lists) => lists.EnumerateArray().SelectMany(list => ItemsOf(list, item, reader))
+                .Skip(source.GetProperty("skip").GetInt32()).Take(source.GetProperty("take").GetInt32()),
+            ("folder", var path) => Directory.GetDirectories(reader.PathOf(path.GetString()!))
+                .Order(StringComparer.Ordinal)
+                .Select(part => $"{path.GetString()}/{Path.GetFileName(part)}/{ValueFiles.Value}")
+                .SelectMany(part => Cast(reader.ReadResult(part, item.MakeArrayType()))),
+            ("json" or "result", _) => Cast(Read(source, item.MakeArrayType(), reader)),
+            var (kind, _) =>
+                throw new InvalidDataException($"this release knows no '{kind}' source; upgrade Swarm here"),
+        };
 
     internal static Array ArrayOf(IEnumerable<object?> items, Type item)
     {
