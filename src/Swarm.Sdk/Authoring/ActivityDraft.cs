@@ -1,6 +1,7 @@
 namespace Swarm.Sdk.Authoring;
 
 /// <summary>The unvalidated settings of an activity. They are validated when the campaign is frozen.</summary>
+/// <remarks>Collections are created on first use, so that too many activities are refused sooner.</remarks>
 internal sealed class ActivityDraft(string name, string plugin)
 {
     internal string Name { get; private set; } = name;
@@ -13,7 +14,7 @@ internal sealed class ActivityDraft(string name, string plugin)
     /// <summary>A command line that is split when the campaign is frozen.</summary>
     internal string? Line { get; init; }
 
-    internal Dictionary<string, string> Options { get; private set; } = new(StringComparer.Ordinal);
+    internal Dictionary<string, string> Options { get => field ??= new(StringComparer.Ordinal); private set; }
 
     /// <summary>
     /// A map value that contains a tab or line break and so cannot be encoded; null if there is none.
@@ -23,16 +24,16 @@ internal sealed class ActivityDraft(string name, string plugin)
     /// <summary>Whether <c>ForEach</c> made the option <see cref="ElementGrid.Option"/>.</summary>
     internal bool HasGrid { get; set; }
 
-    internal Dictionary<string, string> Environment { get; private set; } = new(StringComparer.Ordinal);
+    internal Dictionary<string, string> Environment { get => field ??= new(StringComparer.Ordinal); private set; }
 
-    internal List<InputDraft> Inputs { get; private set; } = [];
+    internal List<InputDraft> Inputs { get => field ??= []; private set; }
 
     /// <summary>Whether its container's image file is an input without being in <see cref="Inputs"/>.</summary>
     internal bool ReadsImage { get; set; }
 
-    internal List<string> Outputs { get; private set; } = [];
+    internal List<string> Outputs { get => field ??= []; private set; }
 
-    internal List<Activity> After { get; private set; } = [];
+    internal List<Activity> After { get => field ??= []; private set; }
 
     internal string? WorkingDirectory { get; set; }
 
