@@ -127,7 +127,7 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
         Assert.Contains(Thrown, result.Output);
         Assert.Matches("SIGABRT.*\n.*Process terminated.\\s+gone", result.Output);
         Assert.Contains(Thrown, (await swarm.RunAsync("campaign", "analyze", "last")).Output);
-        Assert.Equal("item 7\n", (await swarm.RunAsync("activity", "logs", "fine-7")).Output);
+        Assert.Equal("item 7", (await swarm.RunAsync("activity", "logs", "fine-7")).Output);
         CommandResult repeated = await swarm.RunAsync("activity", "debug", "fit-2", "--run");
         Assert.Equal((1, true), (repeated.ExitCode, repeated.Error.Contains(Thrown)));
     }
