@@ -213,7 +213,7 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
 
         CommandResult result = await RunAsync(home, $"""
             var c = new Swarm.Sdk.Campaign("library");
-            c.Function("a", "library", "{typeof(Published)}.Square", 3).Writes("result.json");
+            c.Function("a", "library", "{typeof(PublishedFunctions)}.Square", 3).Writes("result.json");
             await c.DispatchAsync();
             """, "--local", "--results", "out");
 
@@ -275,10 +275,5 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
         home.File("c.cs", campaign);
         await using ChildProgram program = home.Start(["campaign", "run", "c.cs", .. flags]);
         return await program.WaitAsync(s_limit);
-    }
-
-    internal static class Published
-    {
-        internal static int Square(int x) => x * x;
     }
 }
