@@ -16,7 +16,7 @@ declare -A PROOF=(
   [bowtie2]=bowtie2 [bowtie2-examples]=/usr/share/doc/bowtie2/examples [samtools]=samtools [bcftools]=bcftools
   [imagemagick]=convert [montage]=mProjectPP [parallel]=parallel [snakemake]=snakemake
   [python3-distributed]=py:distributed [etcd-server]=etcd [faketime]=faketime [time]=/usr/bin/time
-  [python3-pip]=/usr/bin/pip3 [curl]=curl [python3]=/usr/bin/python3
+  [python3-pip]=/usr/bin/pip3 [curl]=curl [python3]=/usr/bin/python3 [python3-numpy]=py:numpy
   [podman]=podman [runc]=runc [bubblewrap]=bwrap [cwltool]=cwltool [patchelf]=patchelf
   [environment-modules]=/etc/profile.d/modules.sh [shellcheck]=shellcheck [git]=git [debootstrap]=debootstrap
   [skopeo]=skopeo [lua5.3]=lua5.3 [lua-filesystem]=/usr/share/doc/lua-filesystem [lua-json]=/usr/share/doc/lua-json
@@ -40,7 +40,7 @@ DEFAULT="$DEFAULT shellcheck prometheus tmux"
 TEST="$DEFAULT $CAMPAIGNS $ACCOUNTS $FLOWS $LMOD skopeo strace gcc time python3-grpcio python3-grpc-tools git debootstrap"
 TEST="$TEST python3-pip chromium socat mpich libmpich-dev openmpi-bin libopenmpi-dev bindfs sqlite3 tinyproxy-bin patchelf"
 FAULTS="$RUN strace iptables iproute2 faketime socat"
-BENCH="$RUN $SLURM bubblewrap time iproute2 openssh-server gcc parallel snakemake python3-distributed etcd-server"
+BENCH="$RUN $SLURM bubblewrap time iproute2 openssh-server gcc parallel snakemake python3-distributed python3-numpy etcd-server"
 
 has() {  # has PACKAGE: whether its proof is found
   local proof=${PROOF[$1]}
