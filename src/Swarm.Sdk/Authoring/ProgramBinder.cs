@@ -25,7 +25,7 @@ internal sealed class ProgramBinder(Campaign campaign)
         }
 
         Input[] inputs = values.Inputs.All;
-        ReplacedWords replaced = new(inputs);
+        PathPlaceholders replaced = new(inputs);
         string[] command = [.. words.Select((word, i) => ArgumentOf(items[i], word, i == 0, values, replaced))];
         Activity activity = campaign.Plugin(name, plugin, command);
         string? programPath = items is [Input, ..] ? words[0].Text : null;
@@ -40,7 +40,7 @@ internal sealed class ProgramBinder(Campaign campaign)
         : values.Refuse("its program is null", "name a program");
 
     private static string ArgumentOf(
-        object? item, ScriptWord word, bool isProgram, StepValues values, ReplacedWords replaced)
+        object? item, ScriptWord word, bool isProgram, StepValues values, PathPlaceholders replaced)
     {
         // An agent removes a reference to a missing output, and replaces any other by its path.
         if (word.MayBeMissing && values.Inputs.OutputAt(word.Text) is { } output)

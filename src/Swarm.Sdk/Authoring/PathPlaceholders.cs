@@ -1,15 +1,15 @@
 namespace Swarm.Sdk.Authoring;
 
 /// <summary>
-/// The texts that an agent replaces by a path in a program's arguments: the three folders, and the reference of each
+/// The placeholders that an agent expands to paths in arguments: the folder aliases, and the reference of each
 /// input that is staged under another name.
 /// </summary>
-internal sealed class ReplacedWords(IEnumerable<Input> inputs)
+internal sealed class PathPlaceholders(IEnumerable<Input> inputs)
 {
     // It keeps the search in a long argument, such as a JSON text, linear.
     private const int MaxReferenceLength = 2048;
 
-    // The text of an output is not among them, because whoever writes one means its path.
+    // Output references are excluded, because authors use them deliberately as placeholders.
     private readonly HashSet<string> _texts =
     [
         "@agentdir", "@workingdir", "@outputdir",
