@@ -226,6 +226,8 @@ internal sealed class CampaignProgram : IDisposable
             start.Environment[CampaignFreezer.FreshVariable] = "1";
         }
 
+        // Most of its code runs once for each activity, which does not repay optimising it. Hot loops still are.
+        start.Environment.TryAdd("DOTNET_TC_CallCountThreshold", "0x7000");
         _folders?.Configure(start);
 
         // The compiler's errors are needed for hints.
@@ -286,7 +288,8 @@ internal sealed class CampaignProgram : IDisposable
 
         if (_context.Form == OutputForm.Table)
         {
-            _context.Terminal.Console.Write(new Spectre.Console.Text(Printable.Of(line, MaxLineLength) + "\n"));
+            string shown = TextWidth.ExpandTabs(line[..Math.Min(line.Length, MaxLineLength + 1)]);
+            _context.Terminal.Console.Write(new Spectre.Console.Text(Printable.Of(shown, MaxLineLength) + "\n"));
         }
         else
         {

@@ -22,14 +22,14 @@ internal sealed class AnalysisOutput(CampaignTrace trace, CampaignAnalysis analy
 
     internal void WriteText(Terminal terminal)
     {
-        terminal.Write($"Campaign '{Printable.Of(trace.Name)}' ({trace.Id}): ", Tone.Plain);
+        terminal.Append($"Campaign '{Printable.Of(trace.Name)}' ({trace.Id}): ", Tone.Plain);
         terminal.WriteLine(trace.State.ToString(), Cell.ToneOf(trace.State));
         terminal.WriteWrapped(analysis.Summary, Tone.Plain);
         foreach (Finding finding in analysis.Findings)
         {
             terminal.Output.WriteLine();
             string head = $"{finding.Id} {Lower(finding.Severity)} [{finding.Rule}] ";
-            terminal.Write(
+            terminal.Append(
                 head,
                 finding.Severity switch { Severity.Error => Tone.Bad, Severity.Warning => Tone.Busy, _ => Tone.Faint });
             terminal.WriteWrapped(finding.Title, Tone.Strong, head.Length);
@@ -37,7 +37,7 @@ internal sealed class AnalysisOutput(CampaignTrace trace, CampaignAnalysis analy
             {
                 foreach ((int index, string line) in lines.Where(line => line.Length > 0).Index())
                 {
-                    terminal.Write($"  {(index == 0 ? label : "")}".PadRight(LabelWidth), Tone.Faint);
+                    terminal.Append($"  {(index == 0 ? label : "")}".PadRight(LabelWidth), Tone.Faint);
                     if (label == "command")
                     {
                         terminal.WriteLine(line, Tone.Plain);

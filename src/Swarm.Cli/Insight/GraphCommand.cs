@@ -161,7 +161,7 @@ internal static class GraphCommand
         }
         else
         {
-            context.Terminal.Write(text, Tone.Plain);
+            await context.Terminal.Output.WriteAsync(text);
         }
 
         return ExitCode.Done;

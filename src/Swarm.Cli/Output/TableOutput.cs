@@ -52,7 +52,7 @@ internal sealed class TableOutput(Terminal terminal) : IOutput
         switch (part)
         {
             case ReportPart.Field field:
-                terminal.Write(field.Label.PadRight(width + 2), Tone.Faint);
+                terminal.Append(field.Label.PadRight(width + 2), Tone.Faint);
                 terminal.WriteLine(
                     field.Cell.Text.Replace("\n", "\n".PadRight(width + 3), StringComparison.Ordinal), field.Cell.Tone);
                 break;
@@ -65,7 +65,7 @@ internal sealed class TableOutput(Terminal terminal) : IOutput
                 foreach (string line in lines.Text)
                 {
                     // Failures and warnings are sentences; plain lines are paths, commands and source.
-                    terminal.Write("  ", Tone.Plain);
+                    terminal.Append("  ", Tone.Plain);
                     if (lines.Tone == Tone.Plain)
                     {
                         terminal.WriteLine(line, lines.Tone);
@@ -95,10 +95,10 @@ internal sealed class TableOutput(Terminal terminal) : IOutput
         {
             foreach ((string text, Tone tone) in line)
             {
-                terminal.Write(text, tone);
+                terminal.Append(text, tone);
             }
 
-            terminal.Output.WriteLine();
+            terminal.WriteLine("", Tone.Plain);
         }
 
         if (layout.Notes.Any())

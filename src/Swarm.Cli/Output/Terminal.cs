@@ -1,3 +1,4 @@
+using System.Text;
 using Spectre.Console;
 
 namespace Swarm.Cli.Output;
@@ -7,8 +8,12 @@ internal sealed class Terminal
 {
     private const int PipeWidth = 10_000;
 
+    // A pipe takes this much in one piece. The console's own writer would split a line after 256 characters.
+    private const int AtomicWriteBytes = 4096;
+
     private readonly bool _hasColors;
     private readonly Lazy<IAnsiConsole> _console;
+    private readonly StringBuilder _line = new();
 
     /// <summary>Creates a terminal over two writers. It does not touch the console of this process yet.</summary>
     /// <param name="output">Standard output.</param>
@@ -47,7 +52,11 @@ internal sealed class Terminal
 
     /// <summary>The terminal of this process.</summary>
     internal static Terminal OfProcess(Func<string, string?> variable) => new(
-        System.Console.Out,
+        !System.Console.IsOutputRedirected ? System.Console.Out : TextWriter.Synchronized(
+            new StreamWriter(System.Console.OpenStandardOutput(), System.Console.OutputEncoding, AtomicWriteBytes)
+            {
+                AutoFlush = true,
+            }),
         System.Console.Error,
         isInteractive: !System.Console.IsOutputRedirected && variable("TERM") is not "dumb",
         hasColors: string.IsNullOrEmpty(variable("NO_COLOR")));
@@ -94,24 +103,16 @@ internal sealed class Terminal
     internal void Warn(IEnumerable<string> warnings) =>
         WriteMessage(warnings.Select(warning => $"Warning: {Model.Printable.Of(warning, 1000)}."));
 
-    /// <summary>Writes data with a tone.</summary>
-    internal void Write(string text, Tone tone)
-    {
-        if (_hasColors && tone != Tone.Plain)
-        {
-            Output.Write($"\e[{CodeOf(tone)}m{text}\e[0m");
-        }
-        else
-        {
-            Output.Write(text);
-        }
-    }
+    /// <summary>Adds data with a tone to the line that <see cref="WriteLine"/> ends.</summary>
+    internal void Append(string text, Tone tone) =>
+        _line.Append(_hasColors && tone != Tone.Plain ? $"\e[{CodeOf(tone)}m{text}\e[0m" : text);
 
-    /// <summary>Writes a line of data with a tone.</summary>
+    /// <summary>Writes a line of data in one piece, because a campaign's program prints to the same stream.</summary>
     internal void WriteLine(string text, Tone tone)
     {
-        Write(text, tone);
-        Output.WriteLine();
+        Append(text, tone);
+        Output.WriteLine(_line.ToString());
+        _line.Clear();
     }
 
     /// <summary>

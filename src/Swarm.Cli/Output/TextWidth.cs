@@ -9,6 +9,10 @@ internal static class TextWidth
 {
     internal static int Of(string text) => Ascii.IsValid(text) ? text.Length : new Segment(text).CellCount();
 
+    /// <summary>A line with spaces in place of its tabs, as a terminal would show them.</summary>
+    internal static string ExpandTabs(string line) =>
+        line.Split('\t').Aggregate((left, right) => left + new string(' ', 8 - (Of(left) % 8)) + right);
+
     /// <summary>Cuts the end off a text that is too wide.</summary>
     internal static string CutEnd(string text, int width) => Cut(text, width, 0);
 

@@ -55,6 +55,24 @@ public sealed class OutputTests
     }
 
     [Fact]
+    public void Each_write_is_whole_lines_so_that_a_campaign_program_cannot_print_into_one()
+    {
+        using RecordedWrites stream = new();
+        using StreamWriter writer = new(stream) { AutoFlush = true };
+
+        new TableOutput(new Terminal(writer, TextWriter.Null, isInteractive: false, hasColors: false)).Write(Sample);
+
+        Assert.Equal("id       c1\n", stream.Writes[0]);
+        Assert.All(stream.Writes, text => Assert.Equal('\n', text[^1]));
+    }
+
+    [Theory]
+    [InlineData("rate\tloss", "rate    loss")]
+    [InlineData("\t12345678\t", "        12345678        ")]
+    [InlineData("肝\t1", "肝      1")]
+    public void Tabs_keep_their_columns(string line, string shown) => Assert.Equal(shown, TextWidth.ExpandTabs(line));
+
+    [Fact]
     public void Json_output_has_exact_values()
     {
         new JsonOutput(Writer).Write(Sample);
@@ -106,5 +124,12 @@ public sealed class OutputTests
         new QuietOutput(Writer).Write(Report.OfList(Rows));
 
         Assert.Equal("c1\nrender\ntrain \u001b[31m\n", _written.ToString());
+    }
+
+    private sealed class RecordedWrites : MemoryStream
+    {
+        internal List<string> Writes { get; } = [];
+
+        public override void Write(ReadOnlySpan<byte> buffer) => Writes.Add(Encoding.UTF8.GetString(buffer));
     }
 }
