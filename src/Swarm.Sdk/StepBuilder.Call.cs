@@ -113,11 +113,13 @@ public sealed partial class StepBuilder
     public Future<T> Reduce<T>(IEnumerable<Future<T>> items, Func<T, T, T> combine) =>
         new(AddOver(CallMode.Reduce, combine, items));
 
-    private Activity AddCall(Delegate function, params object?[] arguments) =>
-        AddDraft(new CallDraft(_campaign, CallMode.Call, function).WithArguments(arguments));
+    private Activity AddCall<TFunction>(TFunction function, params object?[] arguments)
+        where TFunction : Delegate =>
+        AddDraft(new CallDraft(_campaign, CallMode.Call, function, typeof(TFunction)).WithArguments(arguments));
 
-    private Activity AddOver(CallMode mode, Delegate function, object items) =>
-        AddDraft(new CallDraft(_campaign, mode, function).WithItems(items));
+    private Activity AddOver<TFunction>(CallMode mode, TFunction function, object items)
+        where TFunction : Delegate =>
+        AddDraft(new CallDraft(_campaign, mode, function, typeof(TFunction)).WithItems(items));
 
     private Activity AddDraft(CallDraft call) => Add(name => _campaign.AddCall(name, call));
 }

@@ -12,10 +12,10 @@ internal sealed class CallDraft
     private readonly Delegate _function;
     private readonly Type[] _parameters;
 
-    internal CallDraft(Campaign scope, CallMode mode, Delegate function)
+    internal CallDraft(Campaign scope, CallMode mode, Delegate function, Type functionType)
     {
-        (_scope, Mode, _function) = (scope, mode, function);
-        MethodInfo signature = function.GetType().GetMethod(nameof(Action.Invoke))!;
+        (_scope, Mode, _function, FunctionType) = (scope, mode, function, functionType);
+        MethodInfo signature = functionType.GetMethod(nameof(Action.Invoke))!;
         _parameters = [.. signature.GetParameters().Select(parameter => parameter.ParameterType)];
         ResultType = ValueContracts.ResultOf(signature);
         Function = Describe();
@@ -28,7 +28,8 @@ internal sealed class CallDraft
 
     internal string Label => Closures.LabelOf(_function.Method);
 
-    internal Type FunctionType => _function.GetType();
+    /// <summary>The function's type at the step, which agrees with its futures. Its own may take base types.</summary>
+    internal Type FunctionType { get; }
 
     /// <summary>The type of the result of one call; <c>void</c> for none.</summary>
     internal Type ResultType { get; }
@@ -54,7 +55,8 @@ internal sealed class CallDraft
     /// <summary>What cannot be sent, each with its remedy.</summary>
     internal List<(string What, string Remedy)> Problems { get; } = [];
 
-    private bool HasAttachments { get; set; }
+    /// <summary>Whether a result can have large arrays or files.</summary>
+    internal bool HasAttachments { get; private set; }
 
     internal CallDraft WithArguments(object?[] values)
     {

@@ -64,7 +64,8 @@ public sealed class ClosureTests
 
     private static Func<int, (int, T)> Pair<T>(T second) => first => (first, second);
 
-    private static CallDraft Draft(Delegate function) => new(new Campaign("c"), CallMode.Call, function);
+    private static CallDraft Draft(Delegate function) =>
+        new(new Campaign("c"), CallMode.Call, function, function.GetType());
 
     private static string ProblemOf(Delegate function) => Assert.Single(Draft(function).Problems).What;
 
