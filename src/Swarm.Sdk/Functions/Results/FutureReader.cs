@@ -1,11 +1,12 @@
 using Swarm.Sdk.Functions.Graph;
 using Swarm.Sdk.Functions.Values;
 using Swarm.Sdk.Views;
+using Swarm.Sdk.Wire;
 
 namespace Swarm.Sdk.Functions.Results;
 
 /// <summary>Waits for a future in the campaign's program, and downloads its value.</summary>
-internal sealed class FutureReader(CampaignRun run, Type type)
+internal sealed class FutureReader(CampaignRun run, Type type, bool hasAttachments)
 {
     private const int MaxFetches = 8;
 
@@ -29,7 +30,7 @@ internal sealed class FutureReader(CampaignRun run, Type type)
                     : "It is in the body of a block; read the block's output in a function."));
         }
 
-        FutureReader reader = new(run, typeof(T));
+        FutureReader reader = new(run, typeof(T), call.HasAttachments);
         string[] names = call is { Mode: CallMode.Map, Items: not null }
             ? [.. Batches.Of(activity.Draft).Select(batch => batch.Name)] : [activity.Name];
         bool isJoin = call is { Mode: CallMode.Map, Items: null };
@@ -51,7 +52,22 @@ internal sealed class FutureReader(CampaignRun run, Type type)
             await RequireCompletedAsync(activity, cancellationToken).ConfigureAwait(false);
         }
 
-        DataPlaces places = await run[activity].Output.LocateAsync(cancellationToken).ConfigureAwait(false);
+        // A program may await thousands of futures at once.
+        (DataHandle output, object?[] values) = (run[activity].Output, []);
+        await run.Client.Connection.Fetches.RunAsync(
+            FetchSlots.MediumBytes,
+            async () => values = isJoin || hasAttachments
+                ? await ListAndDownloadAsync(output, isJoin, cancellationToken).ConfigureAwait(false)
+                : [await FetchAsync(output[ValueFiles.Value].Reference, null, new(""), cancellationToken)
+                    .ConfigureAwait(false)],
+            cancellationToken).ConfigureAwait(false);
+        return values;
+    }
+
+    private async Task<object?[]> ListAndDownloadAsync(
+        DataHandle output, bool isJoin, CancellationToken cancellationToken)
+    {
+        DataPlaces places = await output.LocateAsync(cancellationToken).ConfigureAwait(false);
         ILookup<string, OutputFile> parts = places.Files.ToLookup(file => isJoin ? $"{file.Path.Split('/')[0]}/" : "");
         List<object?> values = [];
         foreach (IGrouping<string, OutputFile> part in parts.OrderBy(one => one.Key, StringComparer.Ordinal))
@@ -78,15 +94,21 @@ internal sealed class FutureReader(CampaignRun run, Type type)
         }
 
         Digest digest = files.First(file => file.Path == prefix + ValueFiles.Value).Digest;
-        using MemoryStream json = new();
-        await run.Client.FetchAsync($"{digest}", digest, json, cancellationToken).ConfigureAwait(false);
-        json.Position = 0;
-        object? value = reader.Read(json, type);
+        object? value = await FetchAsync($"{digest}", digest, reader, cancellationToken).ConfigureAwait(false);
 
         // The arrays are in memory now, while each file of the value is in a subfolder.
         string[] arrays = attachments.Length == 0 ? [] : Directory.GetFiles(reader.PathOf(ValueFiles.Attachments));
         Array.ForEach(arrays, File.Delete);
         return value;
+    }
+
+    private async Task<object?> FetchAsync(
+        string reference, Digest? expected, ValueReader reader, CancellationToken cancellationToken)
+    {
+        using MemoryStream json = new();
+        await run.Client.FetchAsync(reference, expected, json, cancellationToken).ConfigureAwait(false);
+        json.Position = 0;
+        return reader.Read(json, type);
     }
 
     // The failure in the events may have been retried since, if the campaign was dispatched with an id before.
