@@ -28,6 +28,15 @@ internal static class FunctionCalls
     /// <summary>What precedes the exception's type, place and message in the last line of standard error.</summary>
     internal const string Threw = "swarm: the function threw ";
 
+    /// <summary>The folder with the results that a call reads, in its working directory.</summary>
+    internal const string Results = ".swarm-values";
+
+    /// <summary>The folder beside a result with the large arrays and the files that it refers to.</summary>
+    internal const string Attachments = "value.json.files";
+
+    /// <summary>Whether an input's path is that of an array, which the host only reads into memory.</summary>
+    internal static bool IsArray(string path) => path.Split('/') is [Results, .., Attachments, _];
+
     /// <summary>Whether an activity calls a function of its campaign file, with whichever plugin.</summary>
     internal static bool IsCall(ActivitySpec activity) =>
         activity.Arguments is [Program, ..] && activity.Environment.ContainsKey(CallVariable);

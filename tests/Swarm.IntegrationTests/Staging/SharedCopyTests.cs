@@ -65,6 +65,20 @@ public sealed class SharedCopyTests : IAsyncLifetime
         Assert.NotEqual(InodeOf(stored), InodeOf($"{beta.Root}/d"));
     }
 
+    [Theory]
+    [InlineData(".swarm-values/make/value.json.files/1.npy", true)]
+    [InlineData(".swarm-values/make/value.json.files/1/model.npy", false)]
+    public async Task A_fetched_array_of_a_function_is_not_copied_again_but_a_file_is(string path, bool isLent)
+    {
+        TestSite beta = Add("beta");
+
+        await beta.Succeed(
+            await ReaderAsync($"ln {path} {beta.Root}/held", new(DataRef.Parse("activity://make/d"), path), []));
+
+        string stored = beta.Store.PathOf(Digest.Of(File.ReadAllBytes($"{_site.Root}/d")), executable: false)!;
+        Assert.Equal(isLent, InodeOf(stored) == InodeOf($"{beta.Root}/held"));
+    }
+
     [Fact]
     public async Task A_change_after_the_end_of_a_program_does_not_reach_the_input_that_it_renamed()
     {
@@ -103,9 +117,11 @@ public sealed class SharedCopyTests : IAsyncLifetime
 
     private TestSite Add(string name) => _net.Add(name, new ExecutionOptions { Sandbox = SandboxUse.Never });
 
-    private async Task<RunOrder> ReaderAsync(string script, string reference, bool isMarked, params string[] outputs)
+    private Task<RunOrder> ReaderAsync(string script, string reference, bool isMarked, params string[] outputs) =>
+        ReaderAsync(script, new(DataRef.Parse(reference), "d") { IsReadOnly = isMarked }, outputs);
+
+    private async Task<RunOrder> ReaderAsync(string script, ActivityInput input, string[] outputs)
     {
-        ActivityInput input = new(DataRef.Parse(reference), "d") { IsReadOnly = isMarked };
         CampaignGraph graph =
             Graph([], Sh("make", Make, "alpha://d"), Sh("read", script, outputs) with { Inputs = [input] });
         return Of(graph, "read", 1, ("make", _site.Agent, await _site.Succeed(Of(graph, "make"))));

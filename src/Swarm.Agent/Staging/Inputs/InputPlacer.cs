@@ -113,8 +113,8 @@ internal sealed class InputPlacer(
         }
 
         // What was only fetched for its readers needs no second copy, if they promise to leave it alone.
-        SharedCopies.Copy? TryLend(Digest content) => item.Input.IsReadOnly && !_keptCopies.Value.Contains(content)
-            && FileCalls.Stat(source, follow: false)?.Permissions == mode
+        SharedCopies.Copy? TryLend(Digest content) => (item.Input.IsReadOnly || FunctionCalls.IsArray(file.Target))
+            && !_keptCopies.Value.Contains(content) && FileCalls.Stat(source, follow: false)?.Permissions == mode
                 ? store.Shared.TryLend(source, content) : null;
     }
 

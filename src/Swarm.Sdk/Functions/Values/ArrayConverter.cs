@@ -35,7 +35,7 @@ internal sealed class ArrayConverter : JsonConverterFactory
             int[] shape = [.. described.GetProperty("shape").EnumerateArray().Select(length => length.GetInt32())];
             if (described.TryGetProperty("npy", out JsonElement path))
             {
-                return (TArray)(object)NpyFile.Read(ValueReader.Current.PathOf(path.GetString()!), typeof(T), shape);
+                return (TArray)(object)NpyFile.Read<T>(ValueReader.Current.PathOf(path.GetString()!), shape);
             }
 
             Array array = Array.CreateInstance(typeof(T), shape);

@@ -42,18 +42,20 @@ internal static class NpyFile
     }
 
     /// <exception cref="InvalidDataException">The file holds another array.</exception>
-    internal static Array Read(string path, Type element, int[] shape)
+    internal static Array Read<T>(string path, int[] shape)
     {
         using FileStream file = new(path, FileMode.Open, FileAccess.Read, FileShare.Read, bufferSize: 0);
-        Array array = Array.CreateInstance(element, shape);
+        Array array = shape is [int length]
+            ? GC.AllocateUninitializedArray<T>(length) : Array.CreateInstance(typeof(T), shape);
         byte[] expected = HeaderOf(array);
         byte[] header = new byte[expected.Length];
         file.ReadExactly(header);
         if (!header.AsSpan().SequenceEqual(expected))
         {
-            throw new InvalidDataException($"'{path}' is not an array of {element.Name} with the expected shape");
+            throw new InvalidDataException($"'{path}' is not an array of {typeof(T).Name} with the expected shape");
         }
 
+        HugePages.Advise(array, array.LongLength * Unsafe.SizeOf<T>());
         ForEachPiece(array, file.ReadExactly);
         return array;
     }

@@ -71,6 +71,14 @@ public sealed class ValueTests : IDisposable
     }
 
     [Fact]
+    public void A_vector_of_several_huge_pages_arrives_whole()
+    {
+        long[] vector = [.. Enumerable.Range(1, 700_001).Select(i => (long)i)];
+
+        Assert.True(vector.AsSpan().SequenceEqual(Send(vector)));
+    }
+
+    [Fact]
     public void A_file_in_a_result_is_copied()
     {
         string model = Path.Combine(_folder, "model.bin");
