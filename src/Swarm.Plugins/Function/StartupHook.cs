@@ -63,8 +63,7 @@ internal static class StartupHook
         int dot = name.LastIndexOf('.');
         MethodInfo[] methods =
         [
-            .. (Assembly.LoadFrom(program).GetType(name[..dot])?.GetMethods(
-                    BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic) ?? [])
+            .. StaticMethodsOf(Assembly.LoadFrom(program), name[..dot])
                 .Where(method => method.Name == name[(dot + 1)..] && Takes(method, arguments.Length))
                 .GroupBy(method => method.GetParameters().Length).MinBy(same => same.Key)?.ToArray() ?? [],
         ];
@@ -101,6 +100,20 @@ internal static class StartupHook
         }
 
         return 0;
+    }
+
+    // Without throwOnError, a class whose dependency is missing would look absent.
+    private static MethodInfo[] StaticMethodsOf(Assembly program, string type)
+    {
+        try
+        {
+            return program.GetType(type, throwOnError: true)!
+                .GetMethods(BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic);
+        }
+        catch (Exception absent) when (absent is TypeLoadException or ArgumentException)
+        {
+            return [];
+        }
     }
 
     private static bool Takes(MethodInfo method, int count) => method.GetParameters() is var parameters
