@@ -1,10 +1,12 @@
+using System.IO.Compression;
 using Swarm.EndToEndTests.Support;
 using Xunit;
 using Xunit.Abstractions;
+using static Swarm.EndToEndTests.Support.FunctionRuns;
 
 namespace Swarm.EndToEndTests;
 
-/// <summary>The functions of a campaign file give the same values and failures in each place.</summary>
+/// <summary>The functions of a campaign file give their values and failures.</summary>
 [Trait("Tier", "Full")]
 public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
@@ -80,20 +82,6 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
         await best;
         """;
 
-    private const string Placed = """
-        using Swarm.Sdk;
-        var c = new Campaign("placed");
-        double[] large = new double[5000];
-        var copies = c.Step("copy").Map([1], n => large.Select(x => x + n).ToArray()).Configure(a => a PLACE);
-        var sum = c.Step("sum").Call(all => all[0].Sum(), copies).Configure(a => a PLACE);
-        var broken = c.Step("broken").Call(() => int.Parse("x")).Configure(a => a PLACE);
-        await c.DispatchAsync();
-        Console.WriteLine($"= {await sum}");
-        await broken;
-        """;
-
-    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(5);
-
     [RequiresTool("nats-server")]
     [Trait("Run", "CI")]
     public async Task Calls_maps_reductions_and_files_give_their_values()
@@ -152,6 +140,27 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
         Assert.Equal(first[0], added[1]);
         Assert.NotEqual(first[0], added[0]);
         Assert.StartsWith("-", edited[0]);
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task A_function_of_a_base_type_gets_the_whole_value()
+    {
+        await using TestHome home = new();
+
+        CommandResult result = await RunAsync(home, """
+            var c = new Swarm.Sdk.Campaign("variance");
+            Func<Disc, int> area = disc => disc.Area;
+            Func<IEnumerable<double>, int> count = Enumerable.Count;
+            var one = c.Step("one").Call(area, c.Step("ring").Call(() => new Ring(3, 2)));
+            var all = c.Step("all").Map(c.Step("rings").Map([1], inner => new Ring(3, inner)), area);
+            var length = c.Step("length").Call(count, c.Step("array").Call(() => new double[5000]));
+            await c.DispatchAsync();
+            Console.WriteLine($"= {await one} {(await all)[0]} {await length}");
+            record Disc(int Outer) { public virtual int Area => Outer * Outer; }
+            record Ring(int Outer, int Inner) : Disc(Outer) { public override int Area => base.Area - Inner * Inner; }
+            """, "--local");
+
+        Assert.Equal(["= 5 8 5000"], LinesOf(result));
     }
 
     [RequiresTool("nats-server")]
@@ -221,59 +230,58 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
         Assert.Equal("9\n", File.ReadAllText(home.File("out/a/result.json")));
     }
 
-    [RequiresTool("nats-server", "bwrap", AsOrdinaryUser = true)]
-    public async Task In_a_sandbox()
+    [RequiresTool("nats-server")]
+    public async Task A_published_class_names_the_library_that_it_lacks()
     {
         await using TestHome home = new();
-        await CheckPlaceAsync(home, ".With(\"sandbox\", \"yes\")", "--local");
+        Directory.CreateDirectory(home.File("library"));
+        File.Copy(typeof(FunctionTests).Assembly.Location, home.File("library/library.dll"));
+
+        CommandResult result = await RunAsync(home, $"""
+            var c = new Swarm.Sdk.Campaign("library");
+            c.Function("a", "library", "{typeof(FunctionTests)}.Any");
+            await c.DispatchAsync();
+            """, "--local");
+
+        Assert.Equal(1, result.ExitCode);
+        Assert.Contains("'xunit.core,", result.Output);
     }
 
-    [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", AsOrdinaryUser = true)]
-    public async Task In_a_batch_job_by_a_profile()
+    [RequiresTool("nats-server", "dotnet")]
+    public async Task A_function_can_come_from_an_included_file_or_a_package()
     {
-        SlurmCluster cluster = await SharedSlurm.GetAsync();
-        await using TestSwarm swarm = TestSwarm.Empty(programs, output);
-        await swarm.AddAsync("a", new AgentLaunchOptions([], [new("SLURM_CONF", cluster.Configuration)], []));
-        swarm.Home.File("site.yaml", "'*': {by: slurm}");
-        await CheckPlaceAsync(swarm.Home, ".Priority(0)", "--profile", "site.yaml");
-        Assert.Equal("slurm", (await swarm.JsonAsync("activity", "show", "sum")).GetProperty("plugin").GetString());
-    }
+        await using TestHome home = new();
+        Directory.CreateDirectory(home.File("package/lib/net10.0"));
+        Directory.CreateDirectory(home.File("feed"));
+        File.Copy(typeof(Assert).Assembly.Location, home.File("package/lib/net10.0/xunit.assert.dll"));
+        home.File("package/checks.nuspec", """
+            <package><metadata>
+              <id>Checks</id><version>1.0.0</version><authors>Swarm</authors><description>A library.</description>
+            </metadata></package>
+            """);
+        await ZipFile.CreateFromDirectoryAsync(home.File("package"), home.File("feed/checks.1.0.0.nupkg"));
+        home.File("nuget.config", """
+            <configuration>
+              <packageSources><clear /><add key="feed" value="feed" /></packageSources>
+              <packageSourceMapping><clear /></packageSourceMapping>
+            </configuration>
+            """);
+        home.File("lib.cs", "static class Lib { public static int[] Only(int n) => [100 / n]; }");
 
-    [RequiresTool("nats-server")]
-    public async Task On_a_worker_that_copies_files()
-    {
-        await using TestSwarm swarm = TestSwarm.Empty(programs, output);
-        await swarm.AddAsync("a", "--set", "workers.only=true");
-        (await swarm.RunAsync("worker", "token", "--to", "token")).AssertSuccess();
-        await using ChildProgram worker =
-            swarm.Home.Start(["worker", "start", "--token-file", "token", "--scratch", "scratch", "--copy"]);
-        await CheckPlaceAsync(swarm.Home, ".Priority(0)");
-    }
+        CommandResult result = await RunAsync(home, $$"""
+            #:package Checks@1.0.0
+            #:property RestorePackagesPath={{home.File("restored")}}
+            #:include lib.cs
+            var c = new Swarm.Sdk.Campaign("libraries");
+            var list = c.Step("list").Call(Lib.Only, 4);
+            var item = c.Step("item").Call((Func<int[], int>)Xunit.Assert.Single<int>, list);
+            var broken = c.Step("broken").Call(Lib.Only, 0);
+            await c.DispatchAsync();
+            Console.WriteLine($"= {await item}");
+            await broken;
+            """, "--local");
 
-    [RequiresTool("nats-server")]
-    public async Task At_a_linked_site()
-    {
-        await using TestSwarm lab = TestSwarm.Empty(programs, output), centre = TestSwarm.Empty(programs, output);
-        await Task.WhenAll(lab.FoundSiteAsync("instrument"), centre.FoundSiteAsync("hpc"));
-        await lab.LinkAsync(centre, "centre");
-        await CheckPlaceAsync(lab.Home, ".On(\"site:centre\")");
-    }
-
-    private static async Task CheckPlaceAsync(TestHome home, string setting, params string[] flags)
-    {
-        CommandResult result = await RunAsync(home, Placed.Replace(" PLACE", setting), flags);
-
-        Assert.Contains("System.FormatException in c.cs:6: ", result.Error);
-        Assert.Equal(["= 5000"], LinesOf(result));
-    }
-
-    private static string[] LinesOf(CommandResult result) =>
-        [.. result.Output.Split('\n').Where(line => line.StartsWith('=')).Select(line => line.TrimEnd())];
-
-    private static async Task<CommandResult> RunAsync(TestHome home, string campaign, params string[] flags)
-    {
-        home.File("c.cs", campaign);
-        await using ChildProgram program = home.Start(["campaign", "run", "c.cs", .. flags]);
-        return await program.WaitAsync(s_limit);
+        Assert.Contains("System.DivideByZeroException in lib.cs:1: ", result.Error + result.Output);
+        Assert.Equal(["= 25"], LinesOf(result));
     }
 }
