@@ -8,6 +8,7 @@ namespace Swarm.Sdk.Views;
 /// <param name="OutputDir">The full path of <c>@outputdir</c>.</param>
 /// <param name="Outputs">The full paths of its declared outputs.</param>
 /// <param name="Inputs">Its inputs; one with many files is in several parts.</param>
+/// <param name="Software">Its last recorded <see cref="RunFigures.Environment"/>.</param>
 internal sealed record AttemptSetup(
     ActivitySpec Spec, IReadOnlyList<string> SecretVariables, string AgentDir, string WorkingDir, string OutputDir,
-    IReadOnlyList<string> Outputs, IReadOnlyList<AttemptInput> Inputs);
+    IReadOnlyList<string> Outputs, IReadOnlyList<AttemptInput> Inputs, string Software);

@@ -38,16 +38,23 @@ internal sealed class AttemptClient(SwarmClient client)
             Below(setup.WorkingDir),
             Below(setup.OutputDir),
             [.. setup.Outputs.Select(Below)],
-            inputs);
+            inputs,
+            setup.Software);
 
         string Below(string path) => Path.Join(folder, Plain(path));
     }
 
     private static AttemptInput Of(V1.AttemptInput wire) => new(
-        new ActivityInput(DataRef.Parse(wire.Reference), Plain(wire.Name), wire.Executable),
+        new ActivityInput(ReferenceOf(wire), Plain(wire.Name), wire.Executable),
         wire.IsListed ? [.. wire.Files.Select(ModelCodec.Decode)] : null,
         wire.AgentDirPaths.ToDictionary(paths => Plain(paths.Key), paths => Plain(paths.Value)),
         wire.Problem);
+
+    private static DataRef ReferenceOf(V1.AttemptInput wire) => DataRef.Parse(wire.Reference) switch
+    {
+        DataRef.At at when wire.IsFtp => new DataRef.Uri("ftp", at.Path) { Digest = at.Digest },
+        DataRef other => other,
+    };
 
     private static string? StreamOf(string path) => path.Length == 0 ? null : Plain(path);
 

@@ -82,7 +82,7 @@ internal sealed class ActivityRequestHandler(
 
     internal IAsyncEnumerable<V1.AttemptPage> ReadAttemptAsync(
         V1.AttemptRequest request, CampaignOwner caller, CancellationToken cancellationToken) =>
-        new AttemptReader(facts.Agent, reader, store.Folders, outputPages)
+        new AttemptReader(facts.Agent, reader, watch, store.Folders, outputPages)
             .ReadAsync(request, caller, cancellationToken);
 
     private IEnumerable<string> DescribeReuse(CampaignGraph graph, int index)

@@ -19,7 +19,8 @@ namespace Swarm.Agent.Control.History;
 /// Answers one request for an attempt that a client recreates. Paths, arguments and variables come from the code that
 /// prepares real attempts. No input is fetched.
 /// </summary>
-internal sealed class AttemptReader(AgentId self, ICoreReader reader, AgentFolders folders, OutputPageReader outputs)
+internal sealed class AttemptReader(
+    AgentId self, ICoreReader reader, CampaignWatch watch, AgentFolders folders, OutputPageReader outputs)
 {
     private const int PageBytes = 1 << 20;
     private const int FilesPerPart = 200;
@@ -43,7 +44,7 @@ internal sealed class AttemptReader(AgentId self, ICoreReader reader, AgentFolde
             inputs.Add(await ListAsync(input, found, cancellationToken));
         }
 
-        yield return new V1.AttemptPage { Setup = SetupOf(workspace, found.Agent, inputs) };
+        yield return new V1.AttemptPage { Setup = SetupOf(workspace, found, inputs) };
 
         // As in a real workspace, no file is older than one that it was made from.
         Dictionary<(int, int), int> ranks = inputs
@@ -64,7 +65,7 @@ internal sealed class AttemptReader(AgentId self, ICoreReader reader, AgentFolde
         yield return page;
     }
 
-    private static V1.AttemptSetup SetupOf(Workspace workspace, AgentId agent, List<Listed> inputs)
+    private static V1.AttemptSetup SetupOf(Workspace workspace, Found found, List<Listed> inputs)
     {
         ActivitySpec spec = workspace.Order.Spec;
         StagedInput[] staged =
@@ -97,10 +98,11 @@ internal sealed class AttemptReader(AgentId self, ICoreReader reader, AgentFolde
             StandardInput = spec.StandardInput ?? "",
             StandardOutput = spec.StandardOutput ?? "",
             StandardError = spec.StandardError ?? "",
+            Software = found.Software,
         };
         ActivityWriter.WritePairs(spec.Options, setup.Options);
         ActivityWriter.WritePairs(
-            new RunEnvironment(agent).Of(workspace, Math.Max(1, (int)spec.Resources.Cores), [])
+            new RunEnvironment(found.Agent).Of(workspace, Math.Max(1, (int)spec.Resources.Cores), [])
                 .ExceptBy(secrets, variable => variable.Key).ToDictionary(),
             setup.Variables);
         return setup;
@@ -119,6 +121,7 @@ internal sealed class AttemptReader(AgentId self, ICoreReader reader, AgentFolde
                 Name = input.Name,
                 Executable = input.Executable,
                 IsListed = input.Ref is DataRef.Relative or DataRef.Output,
+                IsFtp = listed.IsFtp,
                 Problem = listed.Problem,
                 Files = { files.Select(file => ModelCodec.Encode(EntryOf(file))) },
             };
@@ -156,11 +159,18 @@ internal sealed class AttemptReader(AgentId self, ICoreReader reader, AgentFolde
             campaign.Activity(index).Agent is { IsSite: false } agent ? agent : self,
             order.Inputs.Keys.ToDictionary(
                 parent => parent,
-                parent => campaign.Activity(parent) with { Outputs = campaign.InputFrom(index, parent) }));
+                parent => campaign.Activity(parent) with { Outputs = campaign.InputFrom(index, parent) }),
+            watch.HistoryOf(order.Activity).Select(change => change.Figures?.Environment)
+                .LastOrDefault(software => software is [_, ..]) ?? "");
     }
 
     private async Task<Listed> ListAsync(ActivityInput input, Found found, CancellationToken cancellationToken)
     {
+        if (input.Ref is DataRef.At at && await new FtpReferences(reader).UrlOfAsync(at, cancellationToken) is not null)
+        {
+            return new Listed(input, [], IsFtp: true);
+        }
+
         CampaignGraph graph = found.Order.Graph;
         if (input.Ref is not DataRef.Output output || !graph.TryFind(output.Activity, out int producer))
         {
@@ -202,7 +212,9 @@ internal sealed class AttemptReader(AgentId self, ICoreReader reader, AgentFolde
         }
     }
 
-    private sealed record Found(RunOrder Order, AgentId Agent, Dictionary<int, ActivitySnapshot> Producers);
+    private sealed record Found(
+        RunOrder Order, AgentId Agent, Dictionary<int, ActivitySnapshot> Producers, string Software);
 
-    private sealed record Listed(ActivityInput Input, List<PlannedFile> Files, int Depth = 0, string Problem = "");
+    private sealed record Listed(
+        ActivityInput Input, List<PlannedFile> Files, int Depth = 0, string Problem = "", bool IsFtp = false);
 }
