@@ -91,6 +91,10 @@ internal sealed class RunEnvironment
     internal static Dictionary<string, string> Read(ExecutionOptions options, IEnumerable<string> more) =>
         Select(Environment.GetEnvironmentVariables(), options, more);
 
+    /// <summary>The names of the host's variables that every program gets, if they are set.</summary>
+    internal static IEnumerable<string> PassedNames(ExecutionOptions options) =>
+        s_allowed.Concat(options.PassEnvironment);
+
     /// <summary>Which of an agent's variables the commands of batch systems and other tools get.</summary>
     internal static Dictionary<string, string> SelectForTools(IDictionary variables, ExecutionOptions options) =>
         WithAbsolutePath(Select(variables, options, [.. s_clusters, .. s_siteFolders, .. ModuleSettings]));
@@ -113,7 +117,7 @@ internal sealed class RunEnvironment
         IDictionary variables, ExecutionOptions options, IEnumerable<string> more)
     {
         Dictionary<string, string> passed = new(StringComparer.Ordinal) { ["LANG"] = Locale };
-        HashSet<string> allowed = new(s_allowed.Concat(options.PassEnvironment).Concat(more), StringComparer.Ordinal);
+        HashSet<string> allowed = new(PassedNames(options).Concat(more), StringComparer.Ordinal);
         foreach (DictionaryEntry entry in variables)
         {
             string name = (string)entry.Key;

@@ -51,10 +51,9 @@ internal sealed class PythonEnvironment
     private static readonly Regex s_sign = new(@"\s*(,?)\s*([<>=!~]+)\s*", RegexOptions.Compiled);
     private static readonly Regex s_gap = new(@"[,\s]+(?![<>=!~])", RegexOptions.Compiled);
 
-    private readonly List<string> _command = [];
+    private readonly List<string> _command;
     private readonly Dictionary<string, string> _environment;
     private readonly ActivityContext _context;
-    private readonly string _program;
 
     /// <summary>Reads an activity's options.</summary>
     /// <param name="context">The attempt.</param>
@@ -62,39 +61,50 @@ internal sealed class PythonEnvironment
     internal PythonEnvironment(ActivityContext context, string defaultInterpreter = DefaultInterpreter)
     {
         _context = context;
-        _environment = new Dictionary<string, string>(context.Environment, StringComparer.Ordinal)
-        {
-            // Unbuffered, so that output appears in the log at once.
-            ["PYTHONUNBUFFERED"] = "1",
-        };
+        _environment = new Dictionary<string, string>(context.Environment, StringComparer.Ordinal);
         bool isHere = Option("venv") is null && Option("conda") is null && Option("module") is null
             && !context.HasOwnPath;
-        _program = Option("python") ?? (isHere ? defaultInterpreter : DefaultInterpreter);
-        if (Option("module") is { } modules)
+        _command = Activate(
+            context.Spec, context.WorkingDirectory, _environment, isHere ? defaultInterpreter : DefaultInterpreter);
+    }
+
+    /// <summary>Adds the variables of an activity's Python environment.</summary>
+    /// <returns>The words that start a program in that environment, followed by the interpreter.</returns>
+    internal static List<string> Activate(
+        ActivitySpec spec,
+        string workingDirectory,
+        Dictionary<string, string> variables,
+        string defaultInterpreter = DefaultInterpreter)
+    {
+        // Unbuffered, so that output appears in the log at once.
+        variables["PYTHONUNBUFFERED"] = "1";
+        List<string> command = [];
+        string program = OptionOf(spec, "python") ?? defaultInterpreter;
+        if (OptionOf(spec, "module") is { } modules)
         {
-            _environment[Modules] = modules.Replace(',', ' ');
-            _command.AddRange(["/bin/bash", "-lc", ModuleScript, "bash"]);
-            foreach (string name in context.Environment.Keys.Where(key => key is "LANG" or ['L', 'C', '_', ..]))
+            variables[Modules] = modules.Replace(',', ' ');
+            command.AddRange(["/bin/bash", "-lc", ModuleScript, "bash"]);
+            foreach (string name in variables.Keys.Where(key => key is "LANG" or ['L', 'C', '_', ..]).ToArray())
             {
-                _environment[$"SWARM_KEPT_{name}"] = context.Environment[name];
+                variables[$"SWARM_KEPT_{name}"] = variables[name];
             }
         }
 
-        if (Option("conda") is { } conda)
+        if (OptionOf(spec, "conda") is { } conda)
         {
-            _command.AddRange(["/bin/sh", "-c", CondaScript, "conda", conda.Contains('/') ? "-p" : "-n", conda]);
+            command.AddRange(["/bin/sh", "-c", CondaScript, "conda", conda.Contains('/') ? "-p" : "-n", conda]);
         }
 
-        if (Option("venv") is { } venv)
+        if (OptionOf(spec, "venv") is { } venv)
         {
-            string home = Path.GetFullPath(venv, context.WorkingDirectory);
+            string home = Path.GetFullPath(venv, workingDirectory);
             string programs = Path.Combine(home, "bin");
-            _environment["VIRTUAL_ENV"] = home;
-            _environment["PATH"] = $"{programs}:{_environment.GetValueOrDefault("PATH", "/usr/bin:/bin")}";
-            _program = Path.Combine(programs, _program);
+            variables["VIRTUAL_ENV"] = home;
+            variables["PATH"] = $"{programs}:{variables.GetValueOrDefault("PATH", "/usr/bin:/bin")}";
+            program = Path.Combine(programs, program);
         }
 
-        _command.Add(_program);
+        return [.. command, program];
     }
 
     /// <summary>Validates an activity's Python options.</summary>
@@ -175,6 +185,8 @@ internal sealed class PythonEnvironment
         .. s_gap.Split(s_sign.Replace(text, "$1$2")).Where(requirement => requirement.Length > 0),
     ];
 
-    private string? Option(string name) =>
-        _context.Spec.Options.TryGetValue(name, out string? value) && value.Length > 0 ? value : null;
+    private string? Option(string name) => OptionOf(_context.Spec, name);
+
+    private static string? OptionOf(ActivitySpec spec, string name) =>
+        spec.Options.TryGetValue(name, out string? value) && value.Length > 0 ? value : null;
 }

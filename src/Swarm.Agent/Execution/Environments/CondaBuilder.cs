@@ -90,13 +90,19 @@ internal sealed partial class CondaBuilder(ProcessRunner runner, AgentFolders fo
                 await File.WriteAllTextAsync(Path.Combine(source, request.FileName), request.Text, cancellationToken);
             }
 
+            Dictionary<string, string> variables = VariablesFor(request);
+            if (request.Pins.Count > 0)
+            {
+                AddPins(variables, request.Pins, source);
+            }
+
             string tool = EnvironmentTools.FindConda(runner.Options) ?? "conda";
             ProcessSpec build = new()
             {
                 FileName = tool,
                 Arguments = ["--version"],
                 WorkingDirectory = source,
-                Environment = VariablesFor(request),
+                Environment = variables,
                 TimeLimit = s_buildLimit,
             };
             bool isConda = await HasCondasCommandsAsync(build, cancellationToken);
@@ -137,6 +143,19 @@ internal sealed partial class CondaBuilder(ProcessRunner runner, AgentFolders fo
             ? (await runner.RunAsync(version, cancellationToken)).OutputTail
                 .Contains("conda ", StringComparison.Ordinal)
             : !name.Contains("mamba", StringComparison.Ordinal);
+
+    // As settings of the tools, pins apply to every kind of file, and leave its channels and variables alone.
+    private static void AddPins(Dictionary<string, string> variables, IEnumerable<string> pins, string source)
+    {
+        ILookup<bool, string> isOfPip = pins.ToLookup(pin => pin.Contains("==", StringComparison.Ordinal));
+        string constraints = Path.Combine(source, "constraints.txt");
+        File.WriteAllLines(constraints, isOfPip[true]);
+
+        // Pip would split a path at its spaces.
+        variables["PIP_CONSTRAINT"] = new Uri(constraints).AbsoluteUri;
+        variables["CONDA_PINNED_PACKAGES"] = string.Join('&', isOfPip[false]);
+        variables["MAMBA_PINNED_PACKAGES"] = string.Join(',', isOfPip[false]);
+    }
 
     private static void Remove(string folder)
     {

@@ -16,9 +16,12 @@ internal sealed partial record CondaRequest(
     private const string LockFile = "conda-lock.yml";
     private const string ListFile = "packages.txt";
 
+    /// <summary>The versions that any of these packages must have, as in <see cref="CondaPrefix.Packages"/>.</summary>
+    internal IReadOnlyList<string> Pins { get; init; } = [];
+
     /// <summary>The name of its folder. It is short because the path is written into programs.</summary>
     internal string Key => Digest.Of(Encoding.UTF8.GetBytes(
-        string.Join('\0', [FileName, Text, .. Channels, "", .. Packages]))).ToString()[..32];
+        string.Join('\0', [FileName, Text, .. Channels, "", .. Packages, .. Pins]))).ToString()[..32];
 
     /// <summary>A request for packages. The channel of one, as in <c>bioconda::bwa</c>, serves all.</summary>
     internal static CondaRequest Of(string[] packages, CondaOptions options) => new(

@@ -103,7 +103,7 @@ internal sealed class RegistryImages(ProcessRunner runner, DataFabric fabric) : 
             }
 
             string archive = Path.Combine(scratch, "image.tar");
-            await WriteArchiveAsync(manifest, archive, cancellationToken);
+            await WriteArchiveAsync(manifest, fabric.Store.TryOpen, archive, cancellationToken);
             return await stored.AddAsync(archive, isPrivate, cancellationToken);
         }
     }
@@ -134,8 +134,9 @@ internal sealed class RegistryImages(ProcessRunner runner, DataFabric fabric) : 
             return bytes;
         });
 
-    // The format of 'docker save', without times, so that every agent writes the same bytes.
-    private async Task WriteArchiveAsync(ImageManifest manifest, string path, CancellationToken cancellationToken)
+    /// <summary>Writes the format of 'docker save', without times, so that every agent writes the same bytes.</summary>
+    internal static async Task WriteArchiveAsync(
+        ImageManifest manifest, Func<Digest, Stream?> openBlob, string path, CancellationToken cancellationToken)
     {
         string[] names = [.. manifest.Blobs.Select((blob, i) => $"{blob.Digest}{(i == 0 ? ".json" : ".tar")}")];
         await using FileStream file = File.Create(path);
@@ -145,7 +146,7 @@ internal sealed class RegistryImages(ProcessRunner runner, DataFabric fabric) : 
         await AddAsync("manifest.json", list);
         foreach ((string name, (Digest digest, _)) in names.Zip(manifest.Blobs).DistinctBy(one => one.First))
         {
-            await using Stream content = fabric.Store.TryOpen(digest)
+            await using Stream content = openBlob(digest)
                 ?? throw new SwarmException(ErrorCode.TransferFailed, "a layer of its image has left the store");
             await AddAsync(name, content);
         }

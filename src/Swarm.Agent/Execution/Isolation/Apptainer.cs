@@ -121,6 +121,20 @@ internal sealed class Apptainer(
         return (script, PrefixVariables(environment));
     }
 
+    /// <inheritdoc/>
+    internal override string InteractiveScript() => $$"""
+        {{ForEachExported($"export \"{VariablePrefix}$swarm_name=${{!swarm_name}}\"")}}
+        swarm_scratch=$(mktemp -d {{JobEnclosure.Quote(Path.Combine(Workspace.Root, "scratch-XXXXXX"))}})
+        trap 'rm -rf "$swarm_scratch"' EXIT
+
+        # A shell in a PID namespace could not give the terminal back to its caller.
+        swarm_contain=--containall
+        [ -t 0 ] && swarm_contain='--contain --cleanenv --ipc'
+        {{JobEnclosure.Quote([.. Command, .. s_exec])}} "$swarm_scratch" $swarm_contain \
+          --bind {{JobEnclosure.Quote($"{Workspace.Root}:{Workspace.Root}:ro")}} \
+          {{JobEnclosure.Quote(ExecArguments(Workspace.WorkingDir))}} "$@"
+        """;
+
     private Dictionary<string, string> PrefixVariables(IReadOnlyDictionary<string, string> environment)
     {
         Dictionary<string, string> all = new(RuntimeEnvironment);

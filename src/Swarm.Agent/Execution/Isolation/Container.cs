@@ -188,6 +188,12 @@ internal abstract class Container(
     internal abstract (string Script, IReadOnlyDictionary<string, string> Environment) ScriptOf(
         IReadOnlyDictionary<string, string> environment);
 
+    /// <summary>
+    /// Bash lines that run their arguments in a container of the loaded image, with the caller's streams or terminal
+    /// and its exported variables.
+    /// </summary>
+    internal abstract string InteractiveScript();
+
     /// <summary>Removes the containers, which kills their remaining processes.</summary>
     internal virtual ValueTask RemoveAsync() => ValueTask.CompletedTask;
 
@@ -195,6 +201,13 @@ internal abstract class Container(
     protected static IEnumerable<KeyValuePair<string, string>> ContainerVariables(
         IReadOnlyDictionary<string, string> environment) =>
             environment.Where(one => !IsDefinedByImage(one.Key));
+
+    /// <summary>Bash lines that run a command for each exported variable <c>$swarm_name</c> to pass in.</summary>
+    protected static string ForEachExported(string line) => $"""
+        for swarm_name in $(compgen -e); do
+          case $swarm_name in {string.Join('|', s_imageVariables)}) ;; *) {line} ;; esac
+        done
+        """;
 
     /// <summary>Runs a program outside of containers.</summary>
     protected ValueTask<ProcessResult> CallAsync(

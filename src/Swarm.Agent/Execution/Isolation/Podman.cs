@@ -147,6 +147,29 @@ internal sealed class Podman(
     }
 
     /// <inheritdoc/>
+    internal override string InteractiveScript()
+    {
+        string podman = JobEnclosure.Quote(Command);
+        string run = JobEnclosure.Quote(
+        [
+            "--volume", $"{Workspace.Root}:{Workspace.Root}:ro",
+            .. RunArguments("/dev/null", Workspace.WorkingDir, Workspace.WorkFolders),
+        ]);
+        return $$"""
+            set -- {{run}} "$@"
+            {{ForEachExported("set -- --env \"$swarm_name\" \"$@\"")}}
+            [ -t 0 ] && [ -t 1 ] && exec {{podman}} run --rm --interactive --tty "$@"
+
+            # The first process of a container ignores Ctrl-C.
+            swarm_name={{JobEnclosure.Quote(Name(JobId))}}-$$
+            end() { {{podman}} rm --force --ignore --time 0 "$swarm_name" >/dev/null; exit 130; }
+            trap end INT TERM HUP
+            {{podman}} run --rm --interactive --sig-proxy=false --name "$swarm_name" "$@" <&0 &
+            wait $!
+            """;
+    }
+
+    /// <inheritdoc/>
     internal override async ValueTask RemoveAsync()
     {
         // The files may hold secrets, and some may be an earlier process's.
