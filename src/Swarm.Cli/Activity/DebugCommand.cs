@@ -1,6 +1,10 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Execution.Recreation;
+using Swarm.Cli.Agent;
 using Swarm.Cli.Debugging;
+using Swarm.Cli.Local;
 using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
@@ -67,20 +71,33 @@ internal static class DebugCommand
         AttemptSetup attempt = await new AttemptClient(client)
             .ReadAsync(options.Activity.Campaign, options.Activity.Activity, root, cancellationToken);
         DebugProgram program = DebugProgram.Of(attempt.Spec, options.WaitsForDebugger);
+        string settingsFile = LocalSettings.FileOf(context.Variable);
+        AgentOptions settings = AgentHost.OptionsOf(
+            LocalSettings.Read(new LocalFolder(root), "", settingsFile, ResolvedAgentConfig.Variables()).Configuration);
         context.Terminal.WriteMessage($"Recreating '{Printable.Of(attempt.Spec.Name, 60)}' in {root}");
 
         DebugFolder folder = new(root, attempt, program);
         folder.Create();
+        using RecreationHost host = new(settings, root, context.Time);
         IReadOnlyList<string> missing =
-            await new DebugInputs(client, root, attempt.WorkingDir).FetchAsync(attempt.Inputs, cancellationToken);
+            await new DebugInputs(client, host, root, attempt.WorkingDir).FetchAsync(attempt.Inputs, cancellationToken);
         DebugLinks.Provide(attempt, cancellationToken);
+        RecreatedSoftware software = await host.ProvideAsync(
+            SpecOf(attempt, program), attempt.Software, context.Terminal.WriteMessage, cancellationToken);
+        folder.WriteScripts(software);
 
+        string[] omissions = [.. software.Warnings, .. program.Omissions];
         string[] secrets = [.. attempt.SecretVariables.Where(name => context.Variable(name) is null)];
         context.Terminal.Warn(missing.Take(MaxNamedInputs));
         context.Terminal.Warn(
             missing.Count > MaxNamedInputs ? [$"{missing.Count - MaxNamedInputs} more inputs are missing"] : []);
         context.Terminal.Warn(secrets.Select(name => $"the secret {name} is not copied; export it before the run"));
-        context.Terminal.Warn(program.Omissions);
+        context.Terminal.Warn(omissions);
+        if (!software.IsComplete)
+        {
+            context.Terminal.WriteMessage(
+                $"The program gets your shell's software instead. This machine's settings are in {settingsFile}");
+        }
 
         string line = ShellWords.Quote(folder.RunPath);
         bool opensShell = !options.Runs && context.Terminal.CanAsk && context.Form == OutputForm.Table;
@@ -98,12 +115,13 @@ internal static class DebugCommand
             .Field("run", "to run it", new Cell(folder.RunPath, line))
             .Field("missingInputs", "", Cell.Of(missing) with { Text = "" })
             .Field("missingSecrets", "", Cell.Of(secrets) with { Text = "" })
-            .Field("notReproduced", "", Cell.Of(program.Omissions) with { Text = "" })
+            .Field("notReproduced", "", Cell.Of(omissions) with { Text = "" })
             .WithQuiet(root));
         if (opensShell)
         {
             context.Terminal.WriteMessage("This is a new shell in its working directory; 'exit' leaves it.");
-            continueWith(folder.ShellCommand(context.Variable("SHELL") is [_, ..] shell ? shell : DebugFolder.Bash));
+            string shell = context.Variable("SHELL") is [_, ..] own ? own : DebugFolder.Bash;
+            continueWith(folder.ShellCommand(shell, software));
         }
         else if (missing.Count > 0)
         {
@@ -112,6 +130,19 @@ internal static class DebugCommand
 
         return missing.Count == 0 ? ExitCode.Done : ExitCode.NotFound;
     }
+
+    private static ActivitySpec SpecOf(AttemptSetup attempt, DebugProgram program) => attempt.Spec with
+    {
+        Options = program.Options,
+        Environment = program.Variables,
+        WorkingDirectory =
+            new DataRef.Folder(NamedFolder.AgentDir, attempt.WorkingDir[attempt.AgentDir.Length..].TrimStart('/')),
+        Inputs =
+        [
+            .. attempt.Inputs.Select(
+                input => input.Files is [var only] ? input.Declared with { Name = only.Path } : input.Declared),
+        ],
+    };
 
     private static string ChooseFolder(Options options)
     {

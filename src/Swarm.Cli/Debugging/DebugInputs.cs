@@ -1,3 +1,4 @@
+using Swarm.Agent.Execution.Recreation;
 using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Views;
@@ -7,9 +8,10 @@ namespace Swarm.Cli.Debugging;
 
 /// <summary>Puts private, writable copies of an attempt's inputs into its working directory.</summary>
 /// <param name="client">Fetches what the swarm holds.</param>
+/// <param name="host">Fetches external data.</param>
 /// <param name="root">The recreated attempt's folder, which may lie within an input.</param>
 /// <param name="workingDir">Its working directory.</param>
-internal sealed class DebugInputs(SwarmClient client, string root, string workingDir)
+internal sealed class DebugInputs(SwarmClient client, RecreationHost host, string root, string workingDir)
 {
     /// <summary>Fetches all that it can, and returns a warning for each input that is missing.</summary>
     internal async Task<IReadOnlyList<string>> FetchAsync(
@@ -57,8 +59,7 @@ internal sealed class DebugInputs(SwarmClient client, string root, string workin
             return null;
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested
-            && failure is SwarmException or HttpRequestException or HttpIOException or UriFormatException
-                or TaskCanceledException or UnauthorizedAccessException or FileNotFoundException)
+            && failure is SwarmException or UnauthorizedAccessException or FileNotFoundException)
         {
             return failure.Message;
         }
@@ -70,11 +71,7 @@ internal sealed class DebugInputs(SwarmClient client, string root, string workin
         switch (input.Ref)
         {
             case DataRef.At at:
-                DataPlaces places = await client.LocateAsync(at.ToString(), cancellationToken);
-                await SaveAsync(
-                    places.Files.Concat(places.EmptyDirectories.Select(OutputFile.EmptyDirectory)).Select(file =>
-                        file with { Path = RefPath.Join(input.Name, file.Path[at.BaseName.Length..].TrimStart('/')) }),
-                    cancellationToken);
+                await FetchFromAgentAsync(at, input.Name, cancellationToken);
                 break;
             case DataRef.Uri { Scheme: "file" or "local" } file:
                 PrivateCopy.Make(
@@ -84,11 +81,11 @@ internal sealed class DebugInputs(SwarmClient client, string root, string workin
                     root,
                     cancellationToken);
                 break;
-            case DataRef.Uri { IsWeb: true } web:
-                await DownloadAsync($"{web.Scheme}://{web.Rest}", target, cancellationToken);
+            case DataRef.Uri external:
+                await host.FetchAsync(external, target, cancellationToken);
                 break;
             default:
-                throw new SwarmException(ErrorCode.InputMissing, "only an agent's mover can fetch it");
+                throw new SwarmException(ErrorCode.InputMissing, "only an agent can fetch it");
         }
 
         if (input.Ref.Digest is not null && File.Exists(target)
@@ -107,14 +104,13 @@ internal sealed class DebugInputs(SwarmClient client, string root, string workin
         }
     }
 
-    // The agents' credentials are not available here, so this gets only what is public.
-    private static async Task DownloadAsync(string url, string target, CancellationToken cancellationToken)
+    private async Task FetchFromAgentAsync(DataRef.At at, string name, CancellationToken cancellationToken)
     {
-        using HttpClient http = new();
-        await using Stream content = await http.GetStreamAsync(new Uri(url), cancellationToken);
-        Directory.CreateDirectory(Path.GetDirectoryName(target)!);
-        await using FileStream file = File.Create(target);
-        await content.CopyToAsync(file, cancellationToken);
+        DataPlaces places = await client.LocateAsync(at.ToString(), cancellationToken);
+        await SaveAsync(
+            places.Files.Concat(places.EmptyDirectories.Select(OutputFile.EmptyDirectory)).Select(file =>
+                file with { Path = RefPath.Join(name, file.Path[at.BaseName.Length..].TrimStart('/')) }),
+            cancellationToken);
     }
 
     // Several writers of one folder may have put the same file there.

@@ -1,20 +1,20 @@
 using Swarm.Model;
 using Swarm.Plugins.Batch;
+using Swarm.Plugins.Function;
 using Swarm.Plugins.Map;
-using Swarm.Plugins.Python;
 using Swarm.Sdk;
 
 namespace Swarm.Cli.Debugging;
 
 /// <summary>The one program that an activity's plugin would start.</summary>
-/// <param name="Words">The program and its arguments.</param>
+/// <param name="Words">The program and its arguments; for Python, only the arguments.</param>
 /// <param name="Script">The text that follows them as the last argument; null for none.</param>
 /// <param name="Variables">Its environment, without the host's variables.</param>
-/// <param name="Software">What it needs and the user has to provide, such as <c>the modules gcc</c>.</param>
-/// <param name="Omissions">Warnings about all that is not reproduced.</param>
+/// <param name="Options">The options that select its software.</param>
+/// <param name="Omissions">Warnings about the settings that are not reproduced.</param>
 internal sealed record DebugProgram(
     IReadOnlyList<string> Words, string? Script, IReadOnlyDictionary<string, string> Variables,
-    IReadOnlyList<string> Software, IReadOnlyList<string> Omissions)
+    IReadOnlyDictionary<string, string> Options, IReadOnlyList<string> Omissions)
 {
     /// <summary>Whether it is a C# function, which <c>swarm</c> itself calls.</summary>
     internal bool IsFunction { get; private init; }
@@ -40,34 +40,29 @@ internal sealed record DebugProgram(
         }
 
         Dictionary<string, string> variables = new(spec.Environment);
+        Dictionary<string, string> options = new(spec.Options);
+        List<string> omissions = [.. DescribeOmissions(spec)];
         if (waitsForDebugger)
         {
             variables[FunctionCalls.DebuggerVariable] = "1";
 
             // Optimised code hides its variables.
             variables["DOTNET_JITMinOpts"] = "1";
+            if (options.Remove(EnvironmentOptions.Image) || options.Remove(CommonOptions.Container))
+            {
+                omissions.Add("its container is not reproduced, because a debugger could not attach there");
+            }
         }
 
         string? shell = spec.Options.GetValueOrDefault(Placeholders.ShellOption);
         IReadOnlyList<string> words = shell is null ? spec.Arguments : [shell, "-c"];
         if (isFunction)
         {
-            words = [.. SelfExecutable.ManagedPrefix(), FunctionCalls.Verb, spec.Arguments[1]];
-        }
-        else if (spec.Plugin == "python")
-        {
-            variables["PYTHONUNBUFFERED"] = "1";
-            words = [spec.Options.GetValueOrDefault("python") is [_, ..] own ? own
-                : PythonEnvironment.DefaultInterpreter, .. words];
+            words = EnvironmentOptions.HasContainer(spec) ? BundledRuntime.Resolve(spec.Arguments)
+                : [.. SelfExecutable.ManagedPrefix(), FunctionCalls.Verb, spec.Arguments[1]];
         }
 
-        string[] software = [.. Describe(spec, SoftwareOf)];
-        string[] omissions =
-        [
-            .. software.Select(what => $"{what} is not reproduced; the program gets your shell's software instead"),
-            .. Describe(spec, SettingOf).Select(what => $"{what} is not reproduced"),
-        ];
-        return new DebugProgram(words, shell is null ? null : spec.Arguments[0], variables, software, omissions)
+        return new DebugProgram(words, shell is null ? null : spec.Arguments[0], variables, options, omissions)
         {
             IsFunction = isFunction,
         };
@@ -81,20 +76,12 @@ internal sealed record DebugProgram(
         : spec.Plugin == "function" && !isFunction ? "it calls a method of a published program, which a test can call"
         : null;
 
-    private static IEnumerable<string> Describe(ActivitySpec spec, Func<string, string?> kindOf) =>
+    private static IEnumerable<string> DescribeOmissions(ActivitySpec spec) =>
         from option in spec.Options.OrderBy(option => option.Key, StringComparer.Ordinal)
-        let kind = kindOf(option.Key)
+        let kind = SettingOf(option.Key)
         where kind is not null
-        select $"its {kind} ({Printable.Of(UserPaths.Shown(ExportRedactor.Text(option.Value)), 200)})";
-
-    private static string? SoftwareOf(string option) => option switch
-    {
-        EnvironmentOptions.CondaPackages or EnvironmentOptions.CondaFile or "conda" => "conda environment",
-        EnvironmentOptions.Modules or "module" => "list of modules",
-        EnvironmentOptions.Image or CommonOptions.Container => "container",
-        "venv" => "virtual environment",
-        _ => null,
-    };
+        select $"its {kind} ({Printable.Of(UserPaths.Shown(ExportRedactor.Text(option.Value)), 200)}) "
+            + "is not reproduced";
 
     private static string? SettingOf(string option) => option switch
     {

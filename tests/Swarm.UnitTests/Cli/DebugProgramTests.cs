@@ -27,18 +27,20 @@ public sealed class DebugProgramTests
     }
 
     [Fact]
-    public void Software_that_is_not_reproduced_is_named()
+    public void A_function_that_waits_for_a_debugger_leaves_its_container()
     {
-        ActivitySpec spec = Spec("python", "fit.py", "3") with
+        ActivitySpec spec = Spec("function", "swarm-call", "Train") with
         {
-            Options = new Dictionary<string, string> { [EnvironmentOptions.CondaPackages] = "numpy=2" },
+            Environment = new Dictionary<string, string> { ["SWARM_CALL"] = "{}" },
+            Options = new Dictionary<string, string> { [CommonOptions.Container] = "image.tar" },
         };
 
-        DebugProgram program = DebugProgram.Of(spec, waitsForDebugger: false);
+        DebugProgram program = DebugProgram.Of(spec, waitsForDebugger: true);
 
-        Assert.Equal(["python3", "fit.py", "3"], program.Words);
+        Assert.Equal(spec.Options, DebugProgram.Of(spec, waitsForDebugger: false).Options);
+        Assert.Empty(program.Options);
         Assert.StartsWith(
-            "its conda environment (numpy=2) is not reproduced",
+            "its container is not reproduced",
             Assert.Single(program.Omissions),
             StringComparison.Ordinal);
     }
