@@ -1,11 +1,9 @@
 using System.IO.Compression;
 using System.Runtime.InteropServices;
-using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Swarm.Agent.Configuration;
 using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Execution;
-using Swarm.IntegrationTests.Movers;
 using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Xunit;
@@ -18,9 +16,11 @@ public sealed class CondaTests : EnvironmentTestBase
 {
     private const string Packages = "environment.conda";
 
-    private readonly JsonObject _index = [];
+    private readonly CondaChannel _channel;
 
-    private string Channel => $"file://{Folder.Below("channel")}";
+    public CondaTests() => _channel = new CondaChannel(Folder);
+
+    private string Channel => _channel.Url;
 
     private int Builds => File.ReadAllLines(Folder.Below("builds")).Length;
 
@@ -115,8 +115,8 @@ public sealed class CondaTests : EnvironmentTestBase
         Folder.Write("pip/pyvenv.cfg", "home = /usr/bin\ninclude-system-site-packages = true\n");
         Directory.CreateDirectory(Folder.Below("pip/bin"));
         File.Copy("/usr/bin/python3", Folder.Below("pip/bin/python"));
-        Pack("python", "3.11", "pip", "bin/python");
-        Pack("pip", "1.0", "pip", "pyvenv.cfg");
+        _channel.Pack("python", "3.11", "pip", "bin/python");
+        _channel.Pack("pip", "1.0", "pip", "pyvenv.cfg");
         Folder.Write("wheel/beamlet.py", "print('from pip')\n");
         Folder.Write("wheel/beamlet-3.dist-info/METADATA", "Metadata-Version: 2.1\nName: beamlet\nVersion: 3\n");
         Folder.Write("wheel/beamlet-3.dist-info/WHEEL", "Wheel-Version: 1.0\nRoot-Is-Purelib: true\n");
@@ -138,7 +138,7 @@ public sealed class CondaTests : EnvironmentTestBase
     {
         string own = RuntimeInformation.OSArchitecture == Architecture.X64 ? "linux-64" : "linux-aarch64";
         TestSite site = SiteWith("micromamba");
-        JsonNode beam = _index["beam-1.0-0.tar.bz2"]!;
+        JsonNode beam = _channel.Index["beam-1.0-0.tar.bz2"]!;
         string package = Folder.Below("channel/noarch/beam-1.0-0.tar.bz2");
         Directory.CreateDirectory(Folder.Below("channel/osx-arm64"));
         File.Copy(package, Folder.Below("channel/osx-arm64/beam-1.0-0.tar.bz2"));
@@ -199,49 +199,10 @@ public sealed class CondaTests : EnvironmentTestBase
         Assert.Equal("1.0 7", await FromAsync("env.lock", $"@EXPLICIT\n{Channel}/noarch/beam-1.0-0.tar.bz2\n"));
     }
 
-    // The tool counts its builds. The alias keeps any channel that it knows by name off the network.
     private TestSite SiteWith(string tool, string afterBuild = "", string? name = null)
     {
-        Array.ForEach(["1.0", "2.0"], AddPackage);
-        string program = Folder.Write($"bin/{name ?? tool}", $"""
-            #!/bin/sh
-            echo >> {Folder.Below("builds")}
-            export HOME={Folder.Path} CONDA_CHANNEL_ALIAS={Channel}/none MAMBA_CHANNEL_ALIAS={Channel}/none
-            export CONDA_DEFAULT_CHANNELS={Channel}
-            {RequiresToolAttribute.Find(tool)} "$@" || exit
-            {afterBuild}
-            exit 0
-            """, executable: true);
+        Array.ForEach(["1.0", "2.0"], _channel.AddPackage);
+        string program = _channel.WriteTool(tool, afterBuild, name);
         return Net.Add("alpha", new ExecutionOptions { Conda = new() { Program = program, Channels = [Channel] } });
-    }
-
-    private void AddPackage(string version)
-    {
-        const string Activation = "etc/conda/activate.d/beam.sh";
-        Folder.Write($"{version}/bin/beam", $"#!/bin/sh\necho {version} $BEAM\n", executable: true);
-        Folder.Write($"{version}/{Activation}", "export BEAM=7\n");
-        Pack("beam", version, version, "bin/beam", Activation);
-    }
-
-    private void Pack(string name, string version, string folder, params string[] files)
-    {
-        JsonObject record = new()
-        {
-            ["name"] = name,
-            ["version"] = version,
-            ["build"] = "0",
-            ["build_number"] = 0,
-            ["subdir"] = "noarch",
-            ["noarch"] = "generic",
-            ["depends"] = new JsonArray(),
-        };
-        Folder.Write($"{folder}/info/index.json", record.ToJsonString());
-        Folder.Write($"{folder}/info/files", string.Join('\n', files) + "\n");
-        string package = Folder.Write($"channel/noarch/{name}-{version}-0.tar.bz2", "");
-        ToolDaemon.Run("tar", ["-C", Folder.Below(folder), "-cjf", package, "info/index.json", "info/files", .. files]);
-        record["sha256"] = Convert.ToHexStringLower(SHA256.HashData(File.ReadAllBytes(package)));
-        record["size"] = new FileInfo(package).Length;
-        _index[Path.GetFileName(package)] = record;
-        Folder.Write("channel/noarch/repodata.json", $$"""{"info": {"subdir": "noarch"}, "packages": {{_index}} }""");
     }
 }
