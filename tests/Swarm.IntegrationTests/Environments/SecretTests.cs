@@ -88,7 +88,17 @@ public sealed class SecretTests : EnvironmentTestBase
     }
 
     [RequiresTool("podman", "runc")]
-    public Task Podman_leaves_no_trace_of_it() => ContainersLeaveNoTraceAsync(PrivatePodman.OptionsIn(Folder));
+    public async Task Podman_leaves_no_trace_of_it()
+    {
+        // Without a journal, podman's own log is a file.
+        (ExecutionOptions options, string log) = (PrivatePodman.OptionsIn(Folder), Folder.Below("podman.log"));
+        await File.WriteAllTextAsync(log, "");
+
+        await ContainersLeaveNoTraceAsync(
+            options with { ContainerRun = [.. options.ContainerRun, "--log-opt", $"path={log}"] });
+
+        Assert.Empty(await File.ReadAllTextAsync(log));
+    }
 
     [RequiresTool("apptainer")]
     public Task Apptainer_leaves_no_trace_of_it() => ContainersLeaveNoTraceAsync(LocalApptainer.Options);

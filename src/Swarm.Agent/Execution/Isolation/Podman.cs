@@ -198,6 +198,9 @@ internal sealed class Podman(
             // The image's ENTRYPOINT would run first, with the activity's command as its arguments.
             "--entrypoint", "",
 
+            // Podman would copy all output to the system journal or its store, where nothing masks the secrets.
+            "--log-driver", "none",
+
             // SELinux would deny the workspace, and relabelling it would also change the stored files linked into it.
             .. Options.ContainerRun.Any(option => option.Contains("label=", StringComparison.Ordinal))
                 ? Array.Empty<string>() : ["--security-opt", "label=disable"],
