@@ -11,8 +11,10 @@ namespace Swarm.Sdk.Functions.Hosting;
 /// <summary>Runs the calls of one activity in its working directory, and writes their results.</summary>
 internal sealed partial class CallRun
 {
+    private readonly ProcessState _process = new();
     private readonly CodeContext _code;
     private readonly ValueReader _reader;
+    private readonly ResultWriter _writer;
     private readonly string _outputs;
     private object? _item;
 
@@ -20,17 +22,14 @@ internal sealed partial class CallRun
     {
         (_code, code.Folder) = (code, Environment.CurrentDirectory);
         _outputs = Environment.GetEnvironmentVariable("SWARM_OUTPUTDIR") ?? code.Folder;
-        _reader = new ValueReader(code.Folder)
-        {
-            ReadFunction = (described, type) => Closures.Create(described, type, code.TypeOf, _reader!),
-            FillItem = FillItem,
-        };
+        (_reader, _writer) = (ReaderFor(null), new ResultWriter(_outputs, ValueFiles.Value));
     }
 
     /// <summary>Runs the call that the variables of this process describe, and returns its exit code.</summary>
     internal static int Run(CodeContext code)
     {
-        CallRun run = new(code);
+        (CallRun run, TextWriter error) = (new(code), Console.Error);
+        AppDomain.CurrentDomain.ProcessExit += RefuseExit;
         try
         {
             run.Run();
@@ -38,12 +37,22 @@ internal sealed partial class CallRun
         }
         catch (Exception failure)
         {
-            ExceptionReport.Write(failure, run._item, Console.Error);
+            ExceptionReport.Write(failure, run._item, error);
             return 1;
         }
         finally
         {
-            Console.Out.Flush();
+            AppDomain.CurrentDomain.ProcessExit -= RefuseExit;
+        }
+    }
+
+    // Otherwise a map would succeed with the results of only its first calls.
+    private static void RefuseExit(object? sender, EventArgs unused)
+    {
+        if (Environment.ExitCode == 0)
+        {
+            Console.Error.WriteLine("The function has ended its process. Return instead of calling Environment.Exit.");
+            Environment.ExitCode = 1;
         }
     }
 
@@ -93,39 +102,69 @@ internal sealed partial class CallRun
             return;
         }
 
-        object function = Source.Read(call.GetProperty("function"), type, _reader)!;
         MethodInfo invoke = type.GetMethod(nameof(Action.Invoke))!;
-        object? Call(params object?[] values) =>
-            Await(invoke.Invoke(function, BindingFlags.DoNotWrapExceptions, null, values, null), invoke.ReturnType);
-        IEnumerable<object?> Items() => Source.ItemsOf(arguments[0], item!, _reader);
-        (ResultWriter writer, Type result) = (new(_outputs, ValueFiles.Value), ValueContracts.ResultOf(invoke));
-        switch (mode)
+        object Read(Action<object?, Type>? onRead) =>
+            Source.Read(call.GetProperty("function"), type, ReaderFor(onRead))!;
+        if (mode == CallMode.Call)
         {
-            case CallMode.Call:
-                writer.WriteValue(
-                    Call([.. arguments.Zip(
-                        invoke.GetParameters(), (one, to) => Source.Read(one, to.ParameterType, _reader))]),
-                    result);
-                break;
-            case CallMode.Map:
-                writer.WriteList(Items().Select(one => (Call(_item = one), _item = null).Item1), result);
-                break;
-            case CallMode.ReducePart:
-                writer.WriteList(Combine(Items(), Call), result);
-                break;
-            default:
-                writer.WriteValue(
-                    Combine(Items(), Call) is [var value] ? value : throw new InvalidOperationException(
-                        "The list is empty. Reduce a list of at least one item."),
-                    result);
-                break;
+            object?[] values =
+                [.. arguments.Zip(invoke.GetParameters(), (one, to) => Source.Read(one, to.ParameterType, _reader))];
+            _writer.WriteValue(Call(invoke, Read(null), values), ValueContracts.ResultOf(invoke));
+        }
+        else
+        {
+            SharedFunction function = new(Read, TimeProvider.System);
+            CallForItems(mode, invoke, function, Source.ItemsOf(arguments[0], item!, _reader));
+            function.Finish();
         }
 
         RequireNoChildren();
+        _process.Restore();
     }
 
-    private static object?[] Combine(IEnumerable<object?> items, Func<object?[], object?> combine) =>
-        items.Aggregate((object?[])[], (sum, item) => sum is [var left] ? [combine([left, item])] : [item]);
+    private void CallForItems(CallMode mode, MethodInfo invoke, SharedFunction function, IEnumerable<object?> items)
+    {
+        (CallFolder folder, Type result) = (new(_code.Folder), ValueContracts.ResultOf(invoke));
+        if (mode == CallMode.Map)
+        {
+            _writer.WriteList(items.Select(MapOne), result);
+            return;
+        }
+
+        object?[] sum = items.Aggregate((object?[])[], (before, item) => before is [var left]
+            ? [Call(invoke, function.Next(), [folder.ClearExcept(left, result), item])] : [item]);
+        if (mode == CallMode.ReducePart)
+        {
+            _writer.WriteList(sum, result);
+            return;
+        }
+
+        _writer.WriteValue(
+            sum is [var value] ? value
+                : throw new InvalidOperationException("The list is empty. Reduce a list of at least one item."),
+            result);
+
+        object? MapOne(object? item)
+        {
+            folder.Clear();
+            object? mapped = Call(invoke, function.Next(), [_item = item]);
+            _item = null;
+            return mapped;
+        }
+    }
+
+    private object? Call(MethodInfo invoke, object function, object?[] values)
+    {
+        _process.Restore();
+        return Await(invoke.Invoke(function, BindingFlags.DoNotWrapExceptions, null, values, null), invoke.ReturnType);
+    }
+
+    private ValueReader ReaderFor(Action<object?, Type>? onRead) => new(_code.Folder)
+    {
+        ReadFunction = (described, type) => Closures.Create(described, type, _code.TypeOf, ValueReader.Current),
+        FillItem = FillItem,
+        OnRead = onRead,
+    };
 
     private static object? Await(object? returned, Type type)
     {

@@ -28,13 +28,26 @@ internal static class ExceptionReport
         error.WriteLine(string.Join('\n', lines.Take(end + 1).Where(line => !IsOwn(line))));
         if (item is not null)
         {
-            error.WriteLine($"   for the item {Printable.Of($"{item}", 200)}");
+            error.WriteLine($"   for the item {Printable.Of(TextOf(item), 200)}");
         }
 
         string message = Printable.Of(failure.Message.ReplaceLineEndings(" "), MaxMessageLength);
         Type type = failure.GetType();
         string? name = type.IsGenericType ? type.Name : type.FullName;
         error.WriteLine($"{FunctionCalls.Threw}{name}{PlaceOf(failure)}: {message}");
+    }
+
+    private static string TextOf(object item)
+    {
+        try
+        {
+            return $"{item}";
+        }
+        catch (InvalidOperationException)
+        {
+            // It holds a future, which has no text.
+            return item.GetType().Name;
+        }
     }
 
     private static bool IsOwn(string line) =>

@@ -26,13 +26,12 @@ internal static class Source
     internal static JsonObject OfRange(IEnumerable<JsonNode> lists, int skip, int take) =>
         new() { ["lists"] = new JsonArray([.. lists]), ["skip"] = skip, ["take"] = take };
 
-    internal static object? Read(JsonElement source, Type type, ValueReader reader) => First(source) switch
+    internal static object? Read(JsonElement source, Type type, ValueReader reader)
     {
-        ("json", var json) => reader.Read(json, type),
-        ("bundled", var path) => Read(Unbundle(path, reader), type, reader),
-        ("result", var path) => reader.ReadResult(path.GetString()!, type),
-        _ => ArrayOf(ItemsOf(source, type.GetElementType()!, reader), type.GetElementType()!),
-    };
+        object? value = ValueOf(source, type, reader);
+        reader.OnRead?.Invoke(value, type);
+        return value;
+    }
 
     /// <summary>The items of a list. Its files are read one at a time.</summary>
     internal static IEnumerable<object?> ItemsOf(JsonElement source, Type item, ValueReader reader) =>
@@ -65,6 +64,14 @@ internal static class Source
 
     internal static IEnumerable<object?> Cast(object? list) =>
         ((IEnumerable?)list ?? throw new InvalidOperationException("The list is null.")).Cast<object?>();
+
+    private static object? ValueOf(JsonElement source, Type type, ValueReader reader) => First(source) switch
+    {
+        ("json", var json) => reader.Read(json, type),
+        ("bundled", var path) => ValueOf(Unbundle(path, reader), type, reader),
+        ("result", var path) => reader.ReadResult(path.GetString()!, type),
+        _ => ArrayOf(ItemsOf(source, type.GetElementType()!, reader), type.GetElementType()!),
+    };
 
     private static JsonElement Unbundle(JsonElement path, ValueReader reader) =>
         reader.Parse(File.ReadAllText(reader.PathOf(path.GetString()!)));

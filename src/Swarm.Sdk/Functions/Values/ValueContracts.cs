@@ -106,6 +106,12 @@ internal sealed class ValueContracts : IJsonTypeInfoResolver
         }
 
         info.OnSerializing = RequireDefaultComparer;
+        if (info.Type.Name is "IDictionary`2" or "ISet`1")
+        {
+            info.OnSerializing += collection => _ = !IsSorted(collection) ? collection : throw new UnsendableException(
+                $"its {NameOf(collection.GetType())} would not stay sorted", "declare the type that it has");
+        }
+
         return info;
     }
 
@@ -131,16 +137,16 @@ internal sealed class ValueContracts : IJsonTypeInfoResolver
         object? comparer = s_comparers
             .GetOrAdd(collection.GetType(), type => type.GetProperty("Comparer") ?? type.GetProperty("KeyComparer"))
             ?.GetValue(collection);
-        bool isDefault = comparer is null || (comparer == StringComparer.Ordinal && IsHashed())
+        bool isDefault = comparer is null || (comparer == StringComparer.Ordinal && !IsSorted(collection))
             || comparer.GetType().BaseType?.GetProperty("Default")?.GetValue(null) == comparer;
         if (!isDefault)
         {
             throw new UnsendableException(
                 $"its {NameOf(collection.GetType())} would lose its comparer", "create it inside the function");
         }
-
-        bool IsHashed() => !collection.GetType().Name.Contains("Sorted", StringComparison.Ordinal);
     }
+
+    private static bool IsSorted(object items) => items.GetType().Name.Contains("Sorted", StringComparison.Ordinal);
 
     private static JsonTypeInfo OfObject(JsonTypeInfo info)
     {
@@ -180,11 +186,11 @@ internal sealed class ValueContracts : IJsonTypeInfoResolver
     internal static string SourceNameOf(FieldInfo field) =>
         field.Name is ['<', not '>', ..] ? field.Name[1..field.Name.IndexOf('>')] : field.Name;
 
-    private static string NameOf(Type type) => !type.IsGenericType ? type.Name
+    internal static string NameOf(Type type) => !type.IsGenericType ? type.Name
         : $"{type.Name.Split('`')[0]}<{string.Join(", ", type.GenericTypeArguments.Select(NameOf))}>";
 
     private static string RemedyForSdk(Type type) =>
-        type == typeof(Activity) ? "pass activity.Output, or one file of it"
+        type == typeof(Activity) ? "write 'var file = activity.Output;' before the step, and use file.Path in it"
         : type == typeof(FileItem) ? "pass item.Content, or item.Name"
         : type == typeof(LineItem) ? "pass item.Text, or one column"
         : type == typeof(SampleRow) || type == typeof(SampleSheet) ? "pass the cells and files of a row in a record"

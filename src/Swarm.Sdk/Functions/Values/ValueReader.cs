@@ -17,6 +17,9 @@ internal sealed record ValueReader(string Folder)
     /// <summary>Puts the item of a block in place of its placeholders in JSON text; null outside blocks.</summary>
     internal Func<string, string>? FillItem { get; init; }
 
+    /// <summary>Is told the value of each <see cref="Source"/> that is read, and its type; null for nobody.</summary>
+    internal Action<object?, Type>? OnRead { get; init; }
+
     /// <exception cref="InvalidDataException">The path leaves the folder.</exception>
     internal string PathOf(string path) => RefPath.IsPlain(path)
         ? Path.Combine(Folder, path) : throw new InvalidDataException($"'{Printable.Of(path)}' is not a plain path");

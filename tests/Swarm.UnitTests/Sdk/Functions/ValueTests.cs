@@ -101,6 +101,7 @@ public sealed class ValueTests : IDisposable
         Assert.Contains("Stack<Int32>", Refusal(new Stack<int>()));
         Assert.Contains("comparer", Refusal(new Dictionary<string, int>(StringComparer.OrdinalIgnoreCase)));
         Assert.Contains("comparer", Refusal(new SortedSet<string>(StringComparer.Ordinal)));
+        Assert.Contains("stay sorted", Refusal<IDictionary<int, int>>(new SortedDictionary<int, int>()));
         Assert.Contains("keys", Refusal(new Dictionary<(int, int), int>()));
         Assert.Contains("Named", Refusal(new Named()));
         Assert.Contains("refers to itself", Refusal(cycle));

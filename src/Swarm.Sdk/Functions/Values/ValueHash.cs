@@ -1,0 +1,44 @@
+using System.Buffers;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace Swarm.Sdk.Functions.Values;
+
+/// <summary>A fast hash that shows whether a value has changed within one process.</summary>
+internal sealed class ValueHash : ValueSink, IBufferWriter<byte>
+{
+    private HashCode _hash;
+    private byte[] _buffer = new byte[4096];
+
+    public void Advance(int count) => _hash.AddBytes(_buffer.AsSpan(0, count));
+
+    public Memory<byte> GetMemory(int sizeHint = 0) =>
+        sizeHint <= _buffer.Length ? _buffer : _buffer = new byte[sizeHint];
+
+    public Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
+
+    /// <summary>The hash of a value, without the content of its files, futures and functions.</summary>
+    /// <exception cref="UnsendableException">It is not a value that can be sent.</exception>
+    internal static int Of(object? value, Type type)
+    {
+        ValueHash sink = new();
+        using (Utf8JsonWriter writer = new(sink))
+        {
+            sink.Write(writer, value, type);
+        }
+
+        return sink._hash.ToHashCode();
+    }
+
+    internal override string AddArray(Array array)
+    {
+        NpyFile.ForEachPiece(array, piece => _hash.AddBytes(piece));
+        return "";
+    }
+
+    internal override string AddFile(object file) => $"{file}";
+
+    internal override JsonNode AddFuture(Future future) => 0;
+
+    internal override JsonNode AddFunction(Delegate function) => 0;
+}
