@@ -32,6 +32,13 @@ internal static class Closures
                 "write 'var file = Out(NAME);' before the step, and use file.Path in the function");
         }
 
+        if (ClosureUse.Of(method).NamesTrigger)
+        {
+            throw new UnsendableException(
+                "the function names Trigger.File or Files, which declare no input there",
+                "write 'var file = Trigger.File;' before the step, and use file.Path in the function");
+        }
+
         JsonObject described = new() { ["type"] = nameOf(method.DeclaringType), ["method"] = SignatureOf(method) };
         if (method.IsGenericMethod)
         {

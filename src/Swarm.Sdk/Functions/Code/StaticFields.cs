@@ -1,8 +1,6 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Runtime.Loader;
-using System.Text.Json;
-using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Functions.Values;
 
 namespace Swarm.Sdk.Functions.Code;
@@ -12,8 +10,7 @@ namespace Swarm.Sdk.Functions.Code;
 /// </summary>
 internal static class StaticFields
 {
-    private const string Remedy = "make it a constant or leave it unchanged, and pass what varies as an argument or a "
-        + "local variable";
+    private const string Remedy = "make it a constant, or a local variable that functions capture";
 
     internal static IEnumerable<CampaignProblem> ProblemsIn(Assembly assembly)
     {
@@ -21,30 +18,65 @@ internal static class StaticFields
         return
             from type in assembly.GetTypes()
             where !type.IsDefined(typeof(CompilerGeneratedAttribute))
-            from field in type.GetFields(Closures.OwnMembers)
-            where field is { IsStatic: true, IsLiteral: false } && !field.IsDefined(typeof(ThreadStaticAttribute))
-            let what = !field.IsInitOnly ? "can be assigned" : HasChanged(field, fresh) ? "has changed" : null
-            where what is not null
-            select new CampaignProblem(
-                null,
-                $"the static field '{type.Name}.{ValueContracts.SourceNameOf(field)}' {what}, but functions see only "
-                + "its initial value",
-                field.IsInitOnly ? Remedy : "make it const or readonly, or a local variable that functions capture");
+            from problem in ProblemsIn(type, fresh)
+            select problem;
     }
 
-    // A read-only field may hold an object that the program has filled.
+    private static IEnumerable<CampaignProblem> ProblemsIn(Type type, Lazy<Assembly> fresh)
+    {
+        if (type.TypeInitializer is { } initializer && ReadsLaunch(initializer, []))
+        {
+            yield return new(
+                null,
+                $"a static field of '{type.Name}' reads the environment or the command line, which differ in functions",
+                Remedy);
+        }
+
+        foreach (FieldInfo field in type.GetFields(Closures.OwnMembers).Where(
+            field => field is { IsStatic: true, IsLiteral: false } && !field.IsDefined(typeof(ThreadStaticAttribute))))
+        {
+            string name = $"the static field '{type.Name}.{ValueContracts.SourceNameOf(field)}'";
+            if (field.FieldType.IsAssignableTo(typeof(Random)))
+            {
+                yield return new(
+                    null,
+                    $"{name} would start again in each process of the functions, and could repeat its numbers",
+                    "create it inside the function with a seed for each call, or use Random.Shared");
+            }
+            else if (!field.IsInitOnly)
+            {
+                yield return new(
+                    null,
+                    $"{name} can be assigned, but functions see only its initial value",
+                    "make it const or readonly, or a local variable that functions capture");
+            }
+            else if (HasChanged(field, fresh))
+            {
+                yield return new(
+                    null, $"{name} has changed or starts differently each time, so functions see other values", Remedy);
+            }
+        }
+    }
+
+    // A lambda, such as that of a Lazy, is meant to run where it is used.
+    private static bool ReadsLaunch(MethodBase method, HashSet<int> seen) => seen.Add(method.MetadataToken)
+        && MethodCode.MembersOf(method).Select(one => one.Member).OfType<MethodBase>().Any(called =>
+            called.DeclaringType == typeof(Environment)
+                ? called.Name is nameof(Environment.GetEnvironmentVariable) or nameof(Environment.GetCommandLineArgs)
+                : called.Module == method.Module && called.Name is not ['<', ..] && ReadsLaunch(called, seen));
+
+    // A read-only field may hold an object that the program has filled, or the time.
     private static bool HasChanged(FieldInfo field, Lazy<Assembly> fresh)
     {
         try
         {
-            if (field.FieldType.IsPrimitive || field.FieldType == typeof(string)
-                || field.DeclaringType!.ContainsGenericParameters)
+            if (field.DeclaringType!.ContainsGenericParameters)
             {
                 return false;
             }
 
             _ = ValueContracts.MayHaveAttachments(field.FieldType);
-            return DigestOf(field) != DigestOf(fresh.Value.ManifestModule.ResolveField(field.MetadataToken)!);
+            return HashOf(field) != HashOf(fresh.Value.ManifestModule.ResolveField(field.MetadataToken)!);
         }
         catch (Exception unknown)
             when (unknown is UnsendableException or TargetInvocationException or TypeInitializationException)
@@ -57,22 +89,5 @@ internal static class StaticFields
     private static Assembly LoadAgain(Assembly assembly) =>
         new AssemblyLoadContext("fresh").LoadFromStream(new MemoryStream(CodeBundle.ImageOf(assembly)));
 
-    private static Digest DigestOf(FieldInfo field)
-    {
-        using MemoryStream json = new();
-        using (Utf8JsonWriter writer = new(json))
-        {
-            new DigestSink().Write(writer, field.GetValue(null), field.FieldType);
-        }
-
-        return Digest.Of(json.ToArray());
-    }
-
-    private sealed class DigestSink : ValueSink
-    {
-        internal override string AddArray(Array array) =>
-            $"{GeneratedFiles.DigestOf(append => NpyFile.Write(array, append))}";
-
-        internal override string AddFile(object file) => $"{file}";
-    }
+    private static int HashOf(FieldInfo field) => ValueHash.Of(field.GetValue(null), field.FieldType);
 }

@@ -45,6 +45,7 @@ public sealed class ClosureTests
         Assert.Contains("assigns the captured variable 'total'", ProblemOf(() => total += 1));
         Assert.Contains("captures itself", ProblemOf(recursive));
         Assert.Contains("calls Out, Result or Log", ProblemOf(() => Out("x").Path));
+        Assert.Contains("names Trigger.File", ProblemOf(() => Trigger.File.Path));
         Assert.Equal("its result: the type Object cannot be sent", ProblemOf(() => new object()));
     }
 
