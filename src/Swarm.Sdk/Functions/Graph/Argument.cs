@@ -37,6 +37,9 @@ internal sealed partial class Argument(Campaign scope) : ValueSink
     /// <summary>The variables that its functions capture, each with its source.</summary>
     internal List<(string Name, string Source)> Captured { get; } = [];
 
+    /// <summary>A file of this machine that it names in a string; null for none.</summary>
+    internal string? HostPath { get; private set; }
+
     /// <summary>The argument that consists of some others.</summary>
     internal static Argument Of(
         Campaign scope, IReadOnlyList<Argument> parts, Func<IEnumerable<JsonNode>, JsonNode> join)
@@ -65,6 +68,7 @@ internal sealed partial class Argument(Campaign scope) : ValueSink
         }
 
         ReadOnlySpan<byte> json = bytes.GetBuffer().AsSpan(0, (int)bytes.Length);
+        HostPath ??= HostPaths.FindIn(json);
         if (scope.Level > 0)
         {
             Items.UnionWith(Placeholders.Any.Matches(Encoding.UTF8.GetString(json)).Select(match => match.Value));
@@ -135,9 +139,7 @@ internal sealed partial class Argument(Campaign scope) : ValueSink
 
     internal override string AddArray(Array array)
     {
-        HashCode content = default;
-        NpyFile.ForEachPiece(array, piece => content.AddBytes(piece));
-        int hash = content.ToHashCode();
+        int hash = ValueHash.Of(array, array.GetType());
         if (!s_stored.TryGetValue(array, out Tuple<int, string>? stored) || stored.Item1 != hash)
         {
             stored = Tuple.Create(hash, GeneratedFiles.Write("value", append => NpyFile.Write(array, append)));

@@ -30,17 +30,24 @@ internal abstract class CallItems(Type type)
 
         internal bool WritesFiles { get; } = items.Any(item => item.Outputs.Count > 0);
 
-        // Unlike a position, an item's values still name its activity when others come and go.
-        private string[] Keys => field ??=
-            Array.ConvertAll(
-                items, item => string.Join('-', WordsOf(item.Source["json"]).Take(MaxKeyLength))) is var keys
-            && keys.All(key => key.Length is > 0 and <= MaxKeyLength && key.All(IsPlain))
-            && keys.Distinct().Count() == keys.Length ? keys : [];
+        internal string? HostPath => Array.Find(items, item => item.HostPath is not null)?.HostPath;
+
+        // Unlike a position, an item's name or values still name its activity when others come and go.
+        private string[] Keys => field ??= TryKeys(NameOf) ?? TryKeys(json => json) ?? [];
 
         internal override string KeyOf(int index) => Keys.Length > 0 ? Keys[index] : $"{index + 1}";
 
         internal override Argument Range(Campaign scope, int start, int count) =>
             Argument.Of(scope, items[start..(start + count)], Source.OfEach);
+
+        private string[]? TryKeys(Func<JsonNode?, JsonNode?> part) =>
+            Array.ConvertAll(
+                items, item => string.Join('-', WordsOf(part(item.Source["json"])).Take(MaxKeyLength))) is var keys
+            && keys.All(key => key.Length is > 0 and <= MaxKeyLength && key.All(IsPlain))
+            && keys.Distinct().Count() == keys.Length ? keys : null;
+
+        private static JsonNode? NameOf(JsonNode? json) =>
+            (json as JsonObject)?.FirstOrDefault(pair => pair.Key is "Name" or "Id").Value;
 
         private static bool IsPlain(char c) => char.IsLetterOrDigit(c) || c is '-' or '_' or '.';
 

@@ -1,5 +1,6 @@
 using Swarm.Model;
 using Swarm.Sdk;
+using Swarm.Sdk.Functions.Graph;
 using Xunit;
 
 namespace Swarm.UnitTests.Sdk.Functions;
@@ -29,6 +30,24 @@ public sealed class CallGraphTests
         _ = _campaign.Step("b").Map(["x y", "z"], string.IsNullOrEmpty);
 
         Assert.Equal(["a-1:", "a-2:", "b-1:", "b-2:"], await DescribeAsync());
+    }
+
+    [Fact]
+    public void An_item_with_a_name_gives_it_to_its_activity()
+    {
+        CallItems items = _campaign.Step("a").Map([new { Reads = 7, Name = "liver" }], one => one.Reads).Call.Items!;
+
+        Assert.Equal("liver", items.KeyOf(0));
+    }
+
+    [Theory]
+    [InlineData("/bin/sh", 1)]
+    [InlineData("/entry/data", 0)]
+    public async Task A_file_that_is_passed_as_a_string_gets_a_warning(string path, int warnings)
+    {
+        _ = _campaign.Step("a").Map(["x", path], string.IsNullOrEmpty);
+
+        Assert.Equal(warnings, (await _campaign.FreezeAsync(default)).Warnings.Count(text => text.Contains(path)));
     }
 
     [Theory]
