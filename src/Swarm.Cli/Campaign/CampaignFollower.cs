@@ -17,6 +17,9 @@ internal sealed class CampaignFollower(SwarmClient client, CommandContext contex
     private static readonly TimeSpan s_boardEstimates = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_lineEstimates = TimeSpan.FromMinutes(1);
 
+    /// <summary>Is called when the campaign has ended, before its report is fetched; null for no call.</summary>
+    internal Action? OnEnd { get; init; }
+
     /// <summary>Follows the campaign's events after a number until it ends, and returns its final report.</summary>
     internal async Task<CampaignReport> FollowAsync(string campaign, long after, CancellationToken cancellationToken)
     {
@@ -34,6 +37,7 @@ internal sealed class CampaignFollower(SwarmClient client, CommandContext contex
         {
             await (board is null
                 ? PrintEventsAsync(id, after, cancellationToken) : DrawAsync(board, cancellationToken));
+            OnEnd?.Invoke();
         }
         finally
         {

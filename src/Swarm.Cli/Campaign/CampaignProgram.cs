@@ -31,6 +31,7 @@ internal sealed class CampaignProgram : IDisposable
     private readonly StringBuilder _firstOutput = new();
     private readonly ProgressLine _uploads;
     private CompiledProgram? _toRemember;
+    private volatile TaskCompletionSource? _hold;
 
     private CampaignProgram(CampaignLaunch launch, CampaignBuild build, CommandContext context)
     {
@@ -141,6 +142,11 @@ internal sealed class CampaignProgram : IDisposable
         }
     }
 
+    /// <summary>Holds back what it prints, so that its last values follow the summary and stay in view.</summary>
+    internal void HoldOutput() => _hold = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    internal void ReleaseOutput() => _hold?.TrySetResult();
+
     /// <summary>Waits for the program's end.</summary>
     internal Task WaitAsync(CancellationToken cancellationToken) => _process.WaitForExitAsync(cancellationToken);
 
@@ -164,6 +170,7 @@ internal sealed class CampaignProgram : IDisposable
     public void Dispose()
     {
         Kill();
+        ReleaseOutput();
         _process.Dispose();
         _listener.Dispose();
         _uploads.Dispose();
@@ -255,6 +262,7 @@ internal sealed class CampaignProgram : IDisposable
         while (await from.ReadLineAsync(cancellationToken) is { } line)
         {
             Keep($"{line}\n");
+            await (_hold?.Task ?? Task.CompletedTask).WaitAsync(cancellationToken);
             Forward(line);
         }
     }

@@ -191,7 +191,9 @@ internal static class RunCommand
                         + "its Swarm.Sdk"]);
                 }
 
-                int end = await FollowAsync(received.Notice, options, open, client, null, context, cancellationToken);
+                int end = await FollowAsync(
+                    received.Notice, options, open, client, null, program.HoldOutput, context, cancellationToken);
+                program.ReleaseOutput();
                 code = code == ExitCode.Done ? end : code;
             }
 
@@ -239,7 +241,7 @@ internal static class RunCommand
         CampaignNotice notice = new(id, frozen.Graph.Name, "", 0) { Warnings = [.. frozen.Warnings, .. warnings] };
         await using StageOut? stageOut = options.Results is { } folder && PegasusFile.IsWorkflow(options.File)
             ? new StageOut(client, id, frozen.Graph, folder, options.Pegasus.Outputs, null, cancellationToken) : null;
-        return await FollowAsync(notice, options, open, client, stageOut, context, cancellationToken);
+        return await FollowAsync(notice, options, open, client, stageOut, null, context, cancellationToken);
     }
 
     private static async Task<int> FollowAsync(
@@ -248,6 +250,7 @@ internal static class RunCommand
         OpenCampaigns open,
         SwarmClient client,
         StageOut? stageOut,
+        Action? onEnd,
         CommandContext context,
         CancellationToken cancellationToken)
     {
@@ -265,7 +268,7 @@ internal static class RunCommand
         await using ResultSaver? saver = stageOut is null && options.Results is { } tree
             ? new ResultSaver(client, notice.Id, tree, context.Terminal, cancellationToken) : null;
         CampaignReport report =
-            await new CampaignFollower(client, context).FollowAsync(notice.Id, 0, cancellationToken);
+            await new CampaignFollower(client, context) { OnEnd = onEnd }.FollowAsync(notice.Id, 0, cancellationToken);
         string idle = open.IdleMessage;
         open.IdleMessage = saver is null ? idle : "Interrupted before all results were saved. To save the rest: "
             + ShellWords.Join(["swarm", "data", "get", notice.Id, options.Results!]) + context.AgentFlag;
