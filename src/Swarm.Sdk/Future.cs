@@ -22,5 +22,7 @@ public abstract class Future
     internal Output File => Call.Mode == CallMode.Map ? Output : Output[Functions.Values.ValueFiles.Value];
 
     /// <summary>In a command line, the path of the JSON file with its value.</summary>
-    public override string ToString() => _activity is null ? nameof(Future) : File.ToString();
+    /// <exception cref="InvalidOperationException">It is called inside a function, which needs the value.</exception>
+    public override string ToString() => _activity is not null ? File.ToString()
+        : throw new InvalidOperationException("Inside a function, write future.Value in place of the future.");
 }

@@ -48,10 +48,12 @@ internal static class ProcessOutcome
         string.Join(" | ", message.Replace(":\n", ": ", StringComparison.Ordinal)
             .Split('\n', StringSplitOptions.TrimEntries));
 
-    // .NET prints the cause of a crash, such as a stack overflow, before the frames.
+    // .NET prints the cause of a crash, such as a stack overflow, before the frames. It puts a line
+    // above those of a recursion, and the first of them stays.
     private static string WithoutFrames(string error) => !error.Contains(FunctionHostFrame, StringComparison.Ordinal)
         ? error
-        : string.Join('\n', error.Split('\n').Where(line => !line.StartsWith("   at ", StringComparison.Ordinal)));
+        : string.Join('\n', error.Replace("--\n   at ", "--\nat ", StringComparison.Ordinal).Split('\n')
+            .Where(line => !line.StartsWith("   at ", StringComparison.Ordinal) && line is not ['-', '-', '-', ..]));
 
     // A function's exception says more than its exit code.
     private static PluginOutcome? DescribeException(ProcessResult result)
