@@ -1,5 +1,4 @@
 using System.IO.Compression;
-using Swarm.EndToEndTests.Support;
 using Xunit;
 using Xunit.Abstractions;
 using static Swarm.EndToEndTests.Support.FunctionRuns;
@@ -116,6 +115,7 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
         Assert.Matches("SIGABRT.*\n.*Process terminated.\\s+gone", result.Output);
         Assert.Contains(Thrown, (await swarm.RunAsync("campaign", "analyze", "last")).Output);
         Assert.Equal("item 7", (await swarm.RunAsync("activity", "logs", "fine-7")).Output);
+        Assert.DoesNotContain("\"json\"", (await swarm.RunAsync("activity", "show", "fine-7")).Output);
         CommandResult repeated = await swarm.RunAsync("activity", "debug", "fit-2", "--run");
         Assert.Equal((1, true), (repeated.ExitCode, repeated.Error.Contains(Thrown)));
     }
@@ -140,6 +140,80 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
         Assert.Equal(first[0], added[1]);
         Assert.NotEqual(first[0], added[0]);
         Assert.StartsWith("-", edited[0]);
+    }
+
+    [RequiresTool("nats-server")]
+    [Trait("Run", "CI")]
+    public async Task Calls_of_one_activity_see_neither_the_files_nor_the_changes_of_the_others()
+    {
+        await using TestHome home = new();
+
+        CommandResult result = await RunAsync(home, """
+            var c = new Swarm.Sdk.Campaign("apart");
+            var files = c.Step("make").Map(Enumerable.Range(1, 10), i => Sh($"echo {i} > m"));
+            var merged = c.Step("merge").Reduce(files, (a, b) => Sh($"mkdir -p d/e; chmod a-w d; cat {a} {b} > m"));
+            var (sent, computed) = (new List<int>(), c.Step("zeros").Call(() => new double[5000]));
+            var seen = c.Step("see").Map(Enumerable.Range(0, 258), i =>
+            {
+                File.AppendAllText("notes", "x");
+                if (i < 100) sent.Add(i); else computed.Value[^1]++;
+                string state = $"{0.5}{Environment.GetEnvironmentVariable("MODE")}";
+                Thread.CurrentThread.CurrentCulture = new("") { NumberFormat = { NumberDecimalSeparator = "," } };
+                Environment.SetEnvironmentVariable("MODE", "set");
+                return $"{state}{File.ReadAllText("notes")}{sent.Count + computed.Value[^1]}";
+            });
+            await c.DispatchAsync();
+            Console.WriteLine($"= {string.Join(' ', File.ReadLines((await merged).FullName))}");
+            Console.WriteLine($"= {string.Join(' ', (await seen).Distinct())}");
+            static FileInfo Sh(string line)
+            {
+                System.Diagnostics.Process.Start("/bin/sh", ["-c", line]).WaitForExit();
+                return new FileInfo("m");
+            }
+            """, "--local");
+
+        Assert.Equal(["= 1 2 3 4 5 6 7 8 9 10", "= 0.5x1"], LinesOf(result));
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task An_exit_a_recursion_or_a_future_as_text_fails_with_its_cause()
+    {
+        await using TestHome home = new();
+
+        CommandResult result = await RunAsync(home, """
+            var c = new Swarm.Sdk.Campaign("slips");
+            var one = c.Step("one").Call(() => 1);
+            c.Step("exit").Map([1], n => { Environment.Exit(0); return n; });
+            c.Step("text").Map([(1, one)], pair => $"mean {pair.one}");
+            c.Step("deep").Call(n => Descend(n), 1);
+            await c.DispatchAsync();
+            static int Descend(int n) => Descend(n + 1) * Descend(n);
+            """, "--local");
+
+        Assert.All(
+            ["3 failed", "instead of calling Environment.Exit", "write future.Value", "Descend"],
+            text => Assert.Contains(text, result.Output));
+    }
+
+    [RequiresTool("nats-server", "tmux")]
+    public async Task In_a_terminal_what_the_program_prints_does_not_interrupt_the_summary()
+    {
+        await using TestHome home = new();
+        home.File("c.cs", """
+            var c = new Swarm.Sdk.Campaign("talk");
+            c.Step("one").Call(() => 1);
+            await (await c.DispatchAsync()).Completion;
+            for (int i = 0; i < 300; i++) { Console.WriteLine($"=\t{i}"); Thread.Sleep(2); }
+            """);
+        await using TestTerminal terminal =
+            await TestTerminal.StartSwarmAsync(home, "campaign", "run", "c.cs", "--local");
+
+        Assert.Equal(0, await terminal.WaitForExitAsync());
+        string[] rows = await terminal.ReadScrollbackAsync();
+        Assert.Contains("=       299", rows);
+        Assert.All(
+            rows[Array.FindIndex(rows, row => row.Contains("1 total"))..].SkipWhile(row => !row.StartsWith('=')),
+            row => Assert.Matches("^(=.*)?$", row));
     }
 
     [RequiresTool("nats-server")]
@@ -178,10 +252,18 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
                 public static readonly List<double> Rates = [];
                 public static readonly int[] Table = [1, 2];
                 public static int Scale { get; set; }
+                public static readonly long Seed = Random.Shared.NextInt64();
+                public static readonly Random Draws = new(42);
+            }
+            static class Site
+            {
+                public static readonly string Name = Read("SITE");
+                static string Read(string name) => Environment.GetEnvironmentVariable(name) ?? "";
             }
             """, "--local");
 
         result.AssertRefused(2, "'State.Rates' has changed", "'State.Scale' can be assigned");
+        result.AssertRefused(2, "'State.Seed' has changed or", "'State.Draws' would start again", "'Site' reads the");
         Assert.DoesNotContain("Table", result.Error);
     }
 
