@@ -1,4 +1,5 @@
 using Swarm.Sdk.Functions.Graph;
+using Swarm.Sdk.Functions.Values;
 
 namespace Swarm.Sdk;
 
@@ -19,7 +20,13 @@ public abstract class Future
     internal CallDraft Call => Activity.Draft.Call!;
 
     /// <summary>What it means in a script: the JSON file of its value, or the folders of a map.</summary>
-    internal Output File => Call.Mode == CallMode.Map ? Output : Output[Functions.Values.ValueFiles.Value];
+    /// <exception cref="SwarmException">Its value is a file, of which a script would get only the name.</exception>
+    internal Output File => Call.Mode == CallMode.Map ? Output
+        : !FileConverter.Types.Contains(Call.ResultType) ? Output[ValueFiles.Value]
+        : throw new SwarmException(
+            ErrorCode.CampaignInvalid,
+            $"A script cannot name the file that '{Printable.Of(Activity.Name, 60)}' returns. Let a function write or "
+            + "copy it to 'var file = Out(NAME);', and name that step's Output[NAME].");
 
     /// <summary>In a command line, the path of the JSON file with its value.</summary>
     /// <exception cref="InvalidOperationException">It is called inside a function, which needs the value.</exception>

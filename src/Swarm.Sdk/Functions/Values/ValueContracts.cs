@@ -62,6 +62,12 @@ internal sealed class ValueContracts : IJsonTypeInfoResolver
             throw Refusal(type, "declare the type that it has");
         }
 
+        // Their one field is only the first element.
+        if (type.IsDefined(typeof(InlineArrayAttribute)) || type.IsDefined(typeof(UnsafeValueTypeAttribute)))
+        {
+            throw Refusal(type, "use an array");
+        }
+
         JsonTypeInfo blank = JsonTypeInfo.CreateJsonTypeInfo(type, options);
         bool isFramework = type.Namespace?.Split('.')[0] is "System" or "Microsoft" || type.IsArray;
         return IsSpecial(type) ? blank
@@ -106,14 +112,20 @@ internal sealed class ValueContracts : IJsonTypeInfoResolver
         }
 
         info.OnSerializing = RequireDefaultComparer;
-        if (info.Type.Name is "IDictionary`2" or "ISet`1")
-        {
-            info.OnSerializing += collection => _ = !IsSorted(collection) ? collection : throw new UnsendableException(
-                $"its {NameOf(collection.GetType())} would not stay sorted", "declare the type that it has");
-        }
-
+        info.OnSerializing += collection => _ = ArrivesAlike(collection, info.Type) ? collection
+            : throw new UnsendableException(
+                $"its {NameOf(collection.GetType())} would arrive as another {NameOf(info.Type)}",
+                "declare the type that it has");
         return info;
     }
+
+    // An interface arrives as a List, a HashSet or a Dictionary, which shows once an item is added.
+    private static bool ArrivesAlike(object collection, Type declared) => declared.Name switch
+    {
+        "IDictionary`2" or "ISet`1" => !IsSorted(collection),
+        "ICollection`1" => collection is System.Collections.IList,
+        _ => declared.IsInterface || declared.IsArray || collection.GetType() == declared,
+    };
 
     // The element's own contract may be in the making, so the probe uses one that needs none.
     private static bool CanCreate(Type collection)
@@ -134,6 +146,13 @@ internal sealed class ValueContracts : IJsonTypeInfoResolver
 
     private static void RequireDefaultComparer(object collection)
     {
+        if (collection.GetType() is { Name: "ReadOnlyDictionary`2" or "ReadOnlySet`1" } wrapper)
+        {
+            RequireDefaultComparer(wrapper.GetProperty(
+                wrapper.Name["ReadOnly".Length..^2], BindingFlags.Instance | BindingFlags.NonPublic)!
+                .GetValue(collection)!);
+        }
+
         object? comparer = s_comparers
             .GetOrAdd(collection.GetType(), type => type.GetProperty("Comparer") ?? type.GetProperty("KeyComparer"))
             ?.GetValue(collection);
@@ -186,7 +205,7 @@ internal sealed class ValueContracts : IJsonTypeInfoResolver
     internal static string SourceNameOf(FieldInfo field) =>
         field.Name is ['<', not '>', ..] ? field.Name[1..field.Name.IndexOf('>')] : field.Name;
 
-    internal static string NameOf(Type type) => !type.IsGenericType ? type.Name
+    private static string NameOf(Type type) => !type.IsGenericType ? type.Name
         : $"{type.Name.Split('`')[0]}<{string.Join(", ", type.GenericTypeArguments.Select(NameOf))}>";
 
     private static string RemedyForSdk(Type type) =>
