@@ -179,6 +179,7 @@ internal sealed class CampaignProgram : IDisposable
             File.Delete(RequestPath);
         }
 
+        AwaitedFiles.RemoveFor(_pipe);
         SocketFolder.Remove(_pipe);
     }
 

@@ -47,7 +47,8 @@ internal static class UserFiles
     internal static ActivitySpec InPlace(ActivitySpec spec, LinkedFolders folders)
     {
         // Programs and images are found by their references, which the command and the options have too.
-        bool Stays(ActivityInput input) => input.Executable || FixedPathOf(input) is null
+        bool Stays(ActivityInput input) => input.Executable || FixedPathOf(input) is not { } path
+            || AwaitedFiles.Contains(path)
             || spec.Arguments.Concat(spec.Options.Values)
                 .Any(word => word.Contains(input.Ref.ToString(), StringComparison.Ordinal));
         return spec.Inputs.All(Stays) ? spec : spec with

@@ -1,3 +1,4 @@
+using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Functions.Graph;
 using Swarm.Sdk.Functions.Values;
 using Swarm.Sdk.Views;
@@ -9,14 +10,6 @@ namespace Swarm.Sdk.Functions.Results;
 internal sealed class FutureReader(CampaignRun run, Type type, bool hasAttachments)
 {
     private const int MaxFetches = 8;
-
-    // The files in a value have to last as long as the program.
-    private static readonly Lazy<string> s_downloads = new(() =>
-    {
-        DirectoryInfo folder = Directory.CreateTempSubdirectory("swarm-values-");
-        AppDomain.CurrentDomain.ProcessExit += (_, _) => folder.Delete(recursive: true);
-        return folder.FullName;
-    });
 
     internal static async Task<T> ReadAsync<T>(Future future, CancellationToken cancellationToken)
     {
@@ -54,14 +47,25 @@ internal sealed class FutureReader(CampaignRun run, Type type, bool hasAttachmen
 
         // A program may await thousands of futures at once.
         (DataHandle output, object?[] values) = (run[activity].Output, []);
-        await run.Client.Connection.Fetches.RunAsync(
-            FetchSlots.MediumBytes,
-            async () => values = isJoin || hasAttachments
-                ? await ListAndDownloadAsync(output, isJoin, cancellationToken).ConfigureAwait(false)
-                : [await FetchAsync(output[ValueFiles.Value].Reference, null, new(""), cancellationToken)
-                    .ConfigureAwait(false)],
-            cancellationToken).ConfigureAwait(false);
-        return values;
+        try
+        {
+            await run.Client.Connection.Fetches.RunAsync(
+                FetchSlots.MediumBytes,
+                async () => values = isJoin || hasAttachments
+                    ? await ListAndDownloadAsync(output, isJoin, cancellationToken).ConfigureAwait(false)
+                    : [await FetchAsync(output[ValueFiles.Value].Reference, null, new(""), cancellationToken)
+                        .ConfigureAwait(false)],
+                cancellationToken).ConfigureAwait(false);
+            return values;
+        }
+        catch (SwarmException lost) when (lost.Code == ErrorCode.InputMissing)
+        {
+            throw new SwarmException(
+                lost.Code,
+                $"The value of '{Printable.Of(activity, 60)}' cannot be fetched ({lost.Message}). Start the agents "
+                + "that are down ('swarm agent list --all'), and run the file again with --resume.",
+                lost);
+        }
     }
 
     private async Task<object?[]> ListAndDownloadAsync(
@@ -84,7 +88,7 @@ internal sealed class FutureReader(CampaignRun run, Type type, bool hasAttachmen
         OutputFile[] attachments =
             [.. files.Where(file => RefPath.IsWithin(file.Path, prefix + ValueFiles.Attachments))];
         ValueReader reader =
-            new(attachments.Length == 0 ? "" : Path.Combine(s_downloads.Value, Path.GetRandomFileName()));
+            new(attachments.Length == 0 ? "" : Path.Combine(AwaitedFiles.Folder, Path.GetRandomFileName()));
         foreach (OutputFile attachment in attachments)
         {
             string path = reader.PathOf(attachment.Path[prefix.Length..]);
