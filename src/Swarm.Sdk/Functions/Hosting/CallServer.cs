@@ -41,13 +41,17 @@ internal static class CallServer
         new Thread(() => Read(link, requests.Add)) { IsBackground = true }.Start();
         using FileStream answers =
             new(new SafeFileHandle(link.SafeFileHandle.DangerousGetHandle(), false), FileAccess.Write, 0);
+        BackgroundWork background = new();
         while (true)
         {
             string[] request = requests.Take();
             string[][] variables = [.. request.Skip(1).Select(variable => variable.Split('=', 2))];
             Array.ForEach(variables, variable => Environment.SetEnvironmentVariable(variable[0], variable[1]));
             Environment.CurrentDirectory = request[0];
-            if (CallRun.Run(code) is not 0 and int exitCode)
+
+            // What goes on running would write into the folder of the next call.
+            int exitCode = CallRun.Run(code);
+            if (exitCode != 0 || !background.HasEnded())
             {
                 Environment.Exit(exitCode);
             }
