@@ -60,7 +60,7 @@ internal sealed class CampaignFreezer(Campaign campaign, SwarmClient? client)
             [
                 .. pipeline.Warnings,
                 .. new[] { UncheckedScripts.WarningFor(withBodies) }.OfType<string>(),
-                .. Functions.Graph.HostPaths.WarningsFor(campaign),
+                .. Functions.Graph.CallWarnings.For(campaign),
                 .. UnorderedGlobs.WarningsFor(withBodies),
                 .. KeptMarks.WarningsFor(marks, withBodies),
             ],

@@ -1,93 +1,93 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Runtime.Loader;
+using System.Text.Json;
+using System.Text.Json.Nodes;
 using Swarm.Sdk.Functions.Values;
 
 namespace Swarm.Sdk.Functions.Code;
 
 /// <summary>
-/// Finds the static fields that would differ in a function, whose process has not run the campaign's program.
+/// Ensures that a function sees the same static data as the campaign's program, which its process has not run.
 /// </summary>
-internal static class StaticFields
+/// <param name="problems">Receives what dispatch can already refuse.</param>
+internal sealed class StaticFields(List<CampaignProblem> problems)
 {
-    private const string Remedy = "make it a constant, or a local variable that functions capture";
+    private const string Remedy = "pass its value as an argument or a captured variable; a cache belongs in a Lazy";
 
-    internal static IEnumerable<CampaignProblem> ProblemsIn(Assembly assembly)
+    private readonly Dictionary<Assembly, Lazy<Assembly>> _fresh = [];
+    private readonly Dictionary<(MethodInfo, CodeBundle), FieldInfo[]> _used = [];
+    private readonly Dictionary<FieldInfo, string?> _digests = [];
+
+    /// <summary>Checks the fields of this process against the result of <see cref="Describe"/>.</summary>
+    /// <exception cref="InvalidOperationException">One differs; <paramref name="cause"/> says why.</exception>
+    internal static void Require(JsonElement described, Func<string, Type> typeOf, string cause)
     {
-        Lazy<Assembly> fresh = new(() => LoadAgain(assembly));
-        return
-            from type in assembly.GetTypes()
-            where !type.IsDefined(typeof(CompilerGeneratedAttribute))
-            from problem in ProblemsIn(type, fresh)
-            select problem;
+        foreach (JsonElement one in described.EnumerateArray())
+        {
+            FieldInfo field = typeOf(one[0].GetString()!).GetField(one[1].GetString()!, Closures.OwnMembers)!;
+            RuntimeHelpers.RunClassConstructor(field.DeclaringType!.TypeHandle);
+            if (StateDigest.Of(field) != one[2].GetString())
+            {
+                throw new InvalidOperationException($"{NameOf(field)} {cause}: {Remedy}");
+            }
+        }
     }
 
-    private static IEnumerable<CampaignProblem> ProblemsIn(Type type, Lazy<Assembly> fresh)
-    {
-        if (type.TypeInitializer is { } initializer && ReadsLaunch(initializer, []))
-        {
-            yield return new(
-                null,
-                $"a static field of '{type.Name}' reads the environment or the command line, which differ in functions",
-                Remedy);
-        }
+    /// <summary>The type, name and digest of each field that some functions use.</summary>
+    internal JsonArray Describe(IEnumerable<MethodInfo> functions, CodeBundle code, Func<Type, string> nameOf) =>
+    [
+        .. from field in functions.SelectMany(function => UsedBy(function, code)).Distinct()
+           let digest = _digests.TryGetValue(field, out string? known) ? known : _digests[field] = DigestOf(field)
+           where digest is not null
+           orderby field.MetadataToken
+           select new JsonArray(nameOf(field.DeclaringType!), field.Name, digest),
+    ];
 
-        foreach (FieldInfo field in type.GetFields(Closures.OwnMembers).Where(
-            field => field is { IsStatic: true, IsLiteral: false } && !field.IsDefined(typeof(ThreadStaticAttribute))))
+    /// <summary>Refuses the assignable fields of one of the campaign's assemblies.</summary>
+    internal void Add(Assembly assembly)
+    {
+        if (_fresh.TryAdd(assembly, new(() => LoadAgain(assembly))))
         {
-            string name = $"the static field '{type.Name}.{ValueContracts.SourceNameOf(field)}'";
-            if (field.FieldType.IsAssignableTo(typeof(Random)))
-            {
-                yield return new(
+            problems.AddRange(
+                from field in assembly.GetTypes().Where(StaticUse.IsWritten)
+                    .SelectMany(type => type.GetFields(Closures.OwnMembers))
+                where field is { IsStatic: true, IsLiteral: false, IsInitOnly: false }
+                    && !field.IsDefined(typeof(ThreadStaticAttribute))
+                select new CampaignProblem(
                     null,
-                    $"{name} would start again in each process of the functions, and could repeat its numbers",
-                    "create it inside the function with a seed for each call, or use Random.Shared");
-            }
-            else if (!field.IsInitOnly)
-            {
-                yield return new(
-                    null,
-                    $"{name} can be assigned, but functions see only its initial value",
-                    "make it const or readonly, or a local variable that functions capture");
-            }
-            else if (HasChanged(field, fresh))
-            {
-                yield return new(
-                    null, $"{name} has changed or starts differently each time, so functions see other values", Remedy);
-            }
+                    $"{NameOf(field)} can be assigned, but functions see only its initial value",
+                    "make it const or readonly, or a local variable that functions capture"));
         }
     }
 
-    // A lambda, such as that of a Lazy, is meant to run where it is used.
-    private static bool ReadsLaunch(MethodBase method, HashSet<int> seen) => seen.Add(method.MetadataToken)
-        && MethodCode.MembersOf(method).Select(one => one.Member).OfType<MethodBase>().Any(called =>
-            called.DeclaringType == typeof(Environment)
-                ? called.Name is nameof(Environment.GetEnvironmentVariable) or nameof(Environment.GetCommandLineArgs)
-                : called.Module == method.Module && called.Name is not ['<', ..] && ReadsLaunch(called, seen));
-
-    // A read-only field may hold an object that the program has filled, or the time.
-    private static bool HasChanged(FieldInfo field, Lazy<Assembly> fresh)
-    {
-        try
-        {
-            if (field.DeclaringType!.ContainsGenericParameters)
-            {
-                return false;
-            }
-
-            _ = ValueContracts.MayHaveAttachments(field.FieldType);
-            return HashOf(field) != HashOf(fresh.Value.ManifestModule.ResolveField(field.MetadataToken)!);
-        }
-        catch (Exception unknown)
-            when (unknown is UnsendableException or TargetInvocationException or TypeInitializationException)
-        {
-            // It is no data, such as a lock, or its initializer works only where the functions run.
-            return false;
-        }
-    }
+    private static string NameOf(FieldInfo field) =>
+        $"the static field '{field.DeclaringType!.Name}.{ValueContracts.SourceNameOf(field)}'";
 
     private static Assembly LoadAgain(Assembly assembly) =>
         new AssemblyLoadContext("fresh").LoadFromStream(new MemoryStream(CodeBundle.ImageOf(assembly)));
 
-    private static int HashOf(FieldInfo field) => ValueHash.Of(field.GetValue(null), field.FieldType);
+    private FieldInfo[] UsedBy(MethodInfo function, CodeBundle code) => _used.GetValueOrDefault((function, code))
+        ?? (_used[(function, code)] = [.. StaticUse.Of(function, [.. code.Own])]);
+
+    private string? DigestOf(FieldInfo field)
+    {
+        try
+        {
+            string digest = StateDigest.Of(field);
+            Module fresh = _fresh[field.Module.Assembly].Value.ManifestModule;
+            if (!field.DeclaringType!.IsGenericType
+                && digest != StateDigest.Of(fresh.ResolveField(field.MetadataToken)!))
+            {
+                problems.Add(new(null, $"{NameOf(field)} has changed, or starts differently each time", Remedy));
+            }
+
+            return digest;
+        }
+        catch (Exception elsewhere) when (elsewhere is TargetInvocationException or TypeInitializationException)
+        {
+            // Its initializer works only where the functions run, so the program has no value to compare.
+            return null;
+        }
+    }
 }

@@ -31,6 +31,14 @@ internal sealed partial class Argument(Campaign scope) : ValueSink
 
     internal HashSet<Assembly> Assemblies { get; } = [];
 
+    internal List<MethodInfo> Functions { get; } = [];
+
+    /// <summary>Receives the name and the value of each captured variable; null for nobody.</summary>
+    internal Action<string, object?>? OnCapture { get; init; }
+
+    /// <summary>Receives the files of this machine that it names; null for nobody.</summary>
+    internal FileVersions? Files { get; init; }
+
     /// <summary>The placeholders of the items of blocks that it mentions.</summary>
     internal HashSet<string> Items { get; } = [];
 
@@ -50,6 +58,7 @@ internal sealed partial class Argument(Campaign scope) : ValueSink
             whole.Inputs.UnionWith(part.Inputs);
             whole.Outputs.AddRange(part.Outputs);
             whole.Assemblies.UnionWith(part.Assemblies);
+            whole.Functions.AddRange(part.Functions);
             whole.Items.UnionWith(part.Items);
         }
 
@@ -68,7 +77,7 @@ internal sealed partial class Argument(Campaign scope) : ValueSink
         }
 
         ReadOnlySpan<byte> json = bytes.GetBuffer().AsSpan(0, (int)bytes.Length);
-        HostPath ??= HostPaths.FindIn(json);
+        HostPath ??= CallWarnings.FindPathIn(json);
         if (scope.Level > 0)
         {
             Items.UnionWith(Placeholders.Any.Matches(Encoding.UTF8.GetString(json)).Select(match => match.Value));
@@ -134,6 +143,7 @@ internal sealed partial class Argument(Campaign scope) : ValueSink
         JsonNode described = ++_nesting <= MaxNesting ? Closures.Describe(function, NameOf, Capture)
             : throw new UnsendableException("a lambda captures itself", "write a local function") { IsNamed = true };
         _nesting--;
+        Functions.Add(function.Method);
         return described;
     }
 
@@ -153,7 +163,7 @@ internal sealed partial class Argument(Campaign scope) : ValueSink
     {
         StepFile output => Declare(output),
         FileInfo info => AddFile(new UserFile(info.FullName)),
-        UserFile user => Stage(user.ToInput() with { Name = null }),
+        UserFile user => Stage(user),
         Output output => Stage(output),
         _ => Stage((Input)file),
     };
@@ -166,6 +176,7 @@ internal sealed partial class Argument(Campaign scope) : ValueSink
         try
         {
             JsonNode source = Fit(SourceOf(value, type));
+            OnCapture?.Invoke(name, value);
             Captured.Add((name, TextOf(source)));
             return source;
         }
@@ -193,6 +204,12 @@ internal sealed partial class Argument(Campaign scope) : ValueSink
         return output.Name is ValueFiles.Value or ValueFiles.Attachments
             ? throw new UnsendableException($"its output is named '{output.Name}', like its value", "rename the file")
             : output.Name;
+    }
+
+    private string Stage(UserFile file)
+    {
+        Files?.Add(file is { IsReference: false, Parameter: null } ? file.Path : "");
+        return Stage(file.ToInput() with { Name = null });
     }
 
     // A path depends only on its input, because the other items of its activity are not known yet.

@@ -11,6 +11,8 @@ internal sealed class CallDraft
     private readonly Campaign _scope;
     private readonly Delegate _function;
     private readonly Type[] _parameters;
+    private readonly List<(string Name, object? Value)> _values = [];
+    private readonly FileVersions _files = new();
 
     internal CallDraft(Campaign scope, CallMode mode, Delegate function, Type functionType)
     {
@@ -18,7 +20,7 @@ internal sealed class CallDraft
         MethodInfo signature = functionType.GetMethod(nameof(Action.Invoke))!;
         _parameters = [.. signature.GetParameters().Select(parameter => parameter.ParameterType)];
         ResultType = ValueContracts.ResultOf(signature);
-        Function = Describe();
+        Function = Describe((name, value) => _values.Add(($"'{name}'", value)));
         Try(
             "its result: ",
             () => HasAttachments = ResultType != typeof(void) && ValueContracts.MayHaveAttachments(ResultType));
@@ -56,6 +58,9 @@ internal sealed class CallDraft
     internal string? HostPath => Function.HostPath ?? (Items as CallItems.Given)?.HostPath
         ?? Arguments.Find(one => one.HostPath is not null)?.HostPath;
 
+    /// <inheritdoc cref="CallWarnings.FindListOfAnother"/>
+    internal string? ListOfAnother { get; private set; }
+
     /// <summary>What cannot be sent, each with its remedy.</summary>
     internal List<(string What, string Remedy)> Problems { get; } = [];
 
@@ -66,13 +71,14 @@ internal sealed class CallDraft
     {
         for (int i = 0; i < values.Length; i++)
         {
-            Argument argument = new(_scope);
+            Argument argument = new(_scope) { Files = _files };
             Try(
                 $"argument {i + 1}: ",
                 () => argument.Source = argument.Fit(SourceOf(argument, values[i], _parameters[i])));
             Arguments.Add(argument);
         }
 
+        CompareWithCaptured(values);
         return this;
     }
 
@@ -104,12 +110,14 @@ internal sealed class CallDraft
     }
 
     /// <summary>
-    /// The captured variables that have changed since it was added. The author may have meant either value: the old
+    /// The variables and files that have changed since it was added. The author may have meant either value: the old
     /// one of a loop's counter, or the new one of a list that was filled later.
     /// </summary>
     internal IEnumerable<(string What, string Remedy)> FindChanges() =>
-        Problems.Count > 0 || Function.Captured.Count == 0 ? []
-        : Describe().Captured.Except(Function.Captured).Take(1).Select(variable => (
+        _files.FindChanged() is { } file
+            ? [($"its file '{Printable.Of(file)}' has changed since the step was added", "give each version a name")]
+        : Problems.Count > 0 || Function.Captured.Count == 0 ? []
+        : Describe(null).Captured.Except(Function.Captured).Take(1).Select(variable => (
             $"it captures '{variable.Name}', which has changed since the step was added",
             "pass it as an argument, or copy it to a variable that keeps its value"));
 
@@ -120,16 +128,29 @@ internal sealed class CallDraft
         _ => argument.SourceOf(value, type),
     };
 
-    private Argument ItemOf(object? value)
+    // The values are not kept, because they may be large.
+    private void CompareWithCaptured(object?[] arguments)
     {
-        Argument item = new(_scope);
+        _values.AddRange(arguments.Select(value => ("a list", value)));
+        ListOfAnother = CallWarnings.FindListOfAnother(_values);
+        _values.Clear();
+    }
+
+    private Argument ItemOf(object? value, int index)
+    {
+        if (index == 0)
+        {
+            CompareWithCaptured([value]);
+        }
+
+        Argument item = new(_scope) { Files = _files };
         item.Source = SourceOf(item, value, ItemType);
         return item;
     }
 
-    private Argument Describe()
+    private Argument Describe(Action<string, object?>? onCapture)
     {
-        Argument function = new(_scope);
+        Argument function = new(_scope) { Files = _files, OnCapture = onCapture };
         Try("", () => function.Source = function.Fit(function.SourceOf(_function, FunctionType)));
         return function;
     }

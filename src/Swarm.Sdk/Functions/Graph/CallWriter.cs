@@ -11,7 +11,7 @@ namespace Swarm.Sdk.Functions.Graph;
 internal sealed class CallWriter(List<CampaignProblem> problems)
 {
     private readonly Dictionary<string, CodeBundle> _bundles = [];
-    private readonly HashSet<Assembly> _checked = [];
+    private readonly StaticFields _statics = new(problems);
 
     /// <param name="activity">The activity.</param>
     /// <param name="call">The fields of <see cref="FunctionCalls.CallVariable"/>.</param>
@@ -20,6 +20,13 @@ internal sealed class CallWriter(List<CampaignProblem> problems)
     internal void Write(Activity activity, JsonObject call, Argument function, IReadOnlyList<Argument> arguments)
     {
         Argument[] all = [function, .. arguments];
+        CodeBundle? code = BundleOf(all.SelectMany(one => one.Assemblies));
+        if (code is not null
+            && _statics.Describe(all.SelectMany(one => one.Functions), code, function.NameOf) is [_, ..] statics)
+        {
+            call["statics"] = statics;
+        }
+
         activity.Env(FunctionCalls.CallVariable, TextOf(call))
             .Env(FunctionCalls.ArgumentsVariable,
                 TextOf(new JsonArray([.. arguments.Select(one => one.Source.DeepClone())])))
@@ -29,7 +36,7 @@ internal sealed class CallWriter(List<CampaignProblem> problems)
             activity.Env(ItemMentions.VariableOf(item), item);
         }
 
-        if (BundleOf(all.SelectMany(one => one.Assemblies)) is { } code)
+        if (code is not null)
         {
             activity.Env(FunctionCalls.CodeVariable, code.Key).Reads(code.Inputs);
         }
@@ -56,7 +63,7 @@ internal sealed class CallWriter(List<CampaignProblem> problems)
             if (!_bundles.TryGetValue(key, out CodeBundle? bundle))
             {
                 bundle = _bundles[key] = new CodeBundle(roots);
-                problems.AddRange(bundle.Own.Where(_checked.Add).SelectMany(StaticFields.ProblemsIn));
+                Array.ForEach([.. bundle.Own], _statics.Add);
             }
 
             return bundle;
