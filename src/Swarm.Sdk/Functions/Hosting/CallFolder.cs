@@ -1,3 +1,6 @@
+using System.Collections.Concurrent;
+using System.Runtime.InteropServices;
+using System.Text;
 using Swarm.Sdk.Functions.Values;
 
 namespace Swarm.Sdk.Functions.Hosting;
@@ -6,11 +9,23 @@ namespace Swarm.Sdk.Functions.Hosting;
 /// <param name="path">The working directory, before the first call.</param>
 internal sealed class CallFolder(string path)
 {
-    private readonly HashSet<string> _kept =
-    [
-        ValueFiles.Value, ValueFiles.Attachments,
-        .. new DirectoryInfo(path).GetFileSystemInfos().Select(one => one.Name),
-    ];
+    private const int MayWrite = 2;
+
+    private readonly ConcurrentDictionary<string, HashSet<string>> _kept = new()
+    {
+        [path] = [ValueFiles.Value, ValueFiles.Attachments, .. NamesIn(path)],
+    };
+
+    /// <summary>Also covers an input folder, or the folder of an input file, before a call gets that.</summary>
+    internal void AddInput(string input)
+    {
+        // Others may write to a folder that is read in place. No call can, so nothing there is a call's.
+        string folder = Directory.Exists(input) ? input : Path.GetDirectoryName(input)!;
+        if (!_kept.ContainsKey(folder) && Access(Encoding.UTF8.GetBytes($"{folder}\0"), MayWrite) == 0)
+        {
+            _kept.TryAdd(folder, NamesIn(folder));
+        }
+    }
 
     /// <summary>Deletes what the last call has added.</summary>
     internal void Clear() => Delete(FindAdded());
@@ -45,8 +60,18 @@ internal sealed class CallFolder(string path)
         }
     }
 
+    private static HashSet<string> NamesIn(string folder) => [.. EntriesOf(folder).Select(one => one.Name)];
+
+    private static FileSystemInfo[] EntriesOf(string folder) =>
+        new DirectoryInfo(folder) is { Exists: true } found ? found.GetFileSystemInfos() : [];
+
+    [DllImport("libc", EntryPoint = "access")]
+    private static extern int Access(byte[] path, int mode);
+
     // NFS keeps a deleted file under such a name for as long as it is open.
-    private FileSystemInfo[] FindAdded() => Array.FindAll(
-        new DirectoryInfo(path).GetFileSystemInfos(),
-        one => !_kept.Contains(one.Name) && !one.Name.StartsWith(".nfs", StringComparison.Ordinal));
+    private FileSystemInfo[] FindAdded() =>
+    [
+        .. _kept.SelectMany(folder => EntriesOf(folder.Key).Where(
+            one => !folder.Value.Contains(one.Name) && !one.Name.StartsWith(".nfs", StringComparison.Ordinal))),
+    ];
 }

@@ -12,11 +12,15 @@ namespace Swarm.Sdk.Functions.Hosting;
 internal sealed partial class CallRun
 {
     private readonly ProcessState _process = new();
+    private readonly FileVersions _inputs = new();
+    private readonly FileVersions _fileInfos = new();
     private readonly CodeContext _code;
     private readonly ValueReader _reader;
     private readonly ResultWriter _writer;
     private readonly string _outputs;
     private object? _item;
+    private CallFolder? _folder;
+    private int _calls;
 
     private CallRun(CodeContext code)
     {
@@ -103,8 +107,9 @@ internal sealed partial class CallRun
         }
 
         MethodInfo invoke = type.GetMethod(nameof(Action.Invoke))!;
+        RequireStatics(call, "has another value here than in the campaign's program");
         object Read(Action<object?, Type>? onRead) =>
-            Source.Read(call.GetProperty("function"), type, ReaderFor(onRead))!;
+            Source.Read(call.GetProperty("function"), type, ReaderFor(onRead) with { OnFile = NoteCaptured })!;
         if (mode == CallMode.Call)
         {
             object?[] values =
@@ -113,18 +118,45 @@ internal sealed partial class CallRun
         }
         else
         {
-            SharedFunction function = new(Read, TimeProvider.System);
-            CallForItems(mode, invoke, function, Source.ItemsOf(arguments[0], item!, _reader));
-            function.Finish();
+            CallForItems(mode, invoke, new SharedFunction(Read), Source.ItemsOf(arguments[0], item!, _reader));
         }
 
+        RequireFilesUnchanged(ValueContracts.ResultOf(invoke));
+        RequireStatics(call, "was changed by the function, which only some other calls would see");
         RequireNoChildren();
         _process.Restore();
     }
 
+    private void NoteFile(string path, Type type) => (type == typeof(StepFile) ? null : _folder)?.AddInput(path);
+
+    private void NoteCaptured(string path, Type type)
+    {
+        NoteFile(path, type);
+        _inputs.Add(type == typeof(StepFile) ? "" : path);
+        _fileInfos.Add(type == typeof(FileInfo) ? path : "");
+    }
+
+    // Other calls would see the change. A function without a result has mistaken a FileInfo for its output.
+    private void RequireFilesUnchanged(Type result)
+    {
+        if ((_calls > 1 ? _inputs : result == typeof(void) ? _fileInfos : null)?.FindChanged() is { } name)
+        {
+            throw new InvalidOperationException(
+                $"A call has changed the captured file '{name}', which is an input. Write to a copy, or to a Result.");
+        }
+    }
+
+    private void RequireStatics(JsonElement call, string cause)
+    {
+        if (call.TryGetProperty("statics", out JsonElement statics))
+        {
+            StaticFields.Require(statics, _code.TypeOf, cause);
+        }
+    }
+
     private void CallForItems(CallMode mode, MethodInfo invoke, SharedFunction function, IEnumerable<object?> items)
     {
-        (CallFolder folder, Type result) = (new(_code.Folder), ValueContracts.ResultOf(invoke));
+        (CallFolder folder, Type result) = (_folder = new(_code.Folder), ValueContracts.ResultOf(invoke));
         if (mode == CallMode.Map)
         {
             _writer.WriteList(items.Select(MapOne), result);
@@ -156,6 +188,7 @@ internal sealed partial class CallRun
     private object? Call(MethodInfo invoke, object function, object?[] values)
     {
         _process.Restore();
+        _calls++;
         return Await(invoke.Invoke(function, BindingFlags.DoNotWrapExceptions, null, values, null), invoke.ReturnType);
     }
 
@@ -164,6 +197,7 @@ internal sealed partial class CallRun
         ReadFunction = (described, type) => Closures.Create(described, type, _code.TypeOf, ValueReader.Current),
         FillItem = FillItem,
         OnRead = onRead,
+        OnFile = NoteFile,
     };
 
     private static object? Await(object? returned, Type type)

@@ -41,7 +41,7 @@ internal static class ExceptionReport
     {
         try
         {
-            return $"{item}";
+            return ExportRedactor.Text($"{item}");
         }
         catch (InvalidOperationException)
         {

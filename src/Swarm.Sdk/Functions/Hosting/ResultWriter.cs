@@ -6,6 +6,8 @@ namespace Swarm.Sdk.Functions.Hosting;
 /// <summary>Writes a result as a JSON file, and its large arrays and files into the folder beside that.</summary>
 internal sealed class ResultWriter(string folder, string name) : ValueSink
 {
+    // The files of one result that were in one folder stay together, such as a file and its index.
+    private readonly Dictionary<string, int> _folders = [];
     private int _attachments;
 
     /// <summary>Writes a value, or nothing if its type is <c>void</c>.</summary>
@@ -25,6 +27,7 @@ internal sealed class ResultWriter(string folder, string name) : ValueSink
         writer.WriteStartArray();
         foreach (object? item in items)
         {
+            _folders.Clear();
             Write(writer, item, type);
         }
 
@@ -54,8 +57,11 @@ internal sealed class ResultWriter(string folder, string name) : ValueSink
             throw new FileNotFoundException($"The result names '{source}', which is not a file. Write it first.");
         }
 
-        string path = Prepare($"{++_attachments}/{Path.GetFileName(source)}");
-        File.Copy(source, Path.Combine(folder, path), overwrite: true);
+        string from = Path.GetDirectoryName(source)!;
+        int number = _folders.TryGetValue(from, out int known) ? known : _folders[from] = ++_attachments;
+        string path = Prepare($"{number}/{Path.GetFileName(source)}");
+        File.Delete(Path.Combine(folder, path));
+        File.Copy(source, Path.Combine(folder, path));
         return path;
     }
 

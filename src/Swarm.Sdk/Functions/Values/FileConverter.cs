@@ -27,6 +27,7 @@ internal sealed class FileConverter : JsonConverterFactory
         public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
         {
             string path = ValueReader.Current.PathOf(reader.GetString()!);
+            ValueReader.Current.OnFile?.Invoke(path, typeof(T));
             return (T)(typeof(T) == typeof(FileInfo) ? new FileInfo(path)
                 : typeof(T) == typeof(UserFile) ? new UserFile(path) { IsStaged = true }
                 : typeof(T) == typeof(Output) ? Output.At(path)

@@ -20,6 +20,9 @@ internal sealed record ValueReader(string Folder)
     /// <summary>Is told the value of each <see cref="Source"/> that is read, and its type; null for nobody.</summary>
     internal Action<object?, Type>? OnRead { get; init; }
 
+    /// <summary>Is told the path and the type of each file in a value; null for nobody.</summary>
+    internal Action<string, Type>? OnFile { get; init; }
+
     /// <exception cref="InvalidDataException">The path leaves the folder.</exception>
     internal string PathOf(string path) => RefPath.IsPlain(path)
         ? Path.Combine(Folder, path) : throw new InvalidDataException($"'{Printable.Of(path)}' is not a plain path");
@@ -33,7 +36,7 @@ internal sealed record ValueReader(string Folder)
     internal object? ReadResult(string path, Type type)
     {
         using FileStream file = File.OpenRead(PathOf(path));
-        return new ValueReader(Path.GetDirectoryName(file.Name)!).Read(file, type);
+        return new ValueReader(Path.GetDirectoryName(file.Name)!) { OnFile = OnFile }.Read(file, type);
     }
 
     /// <summary>Parses what the campaign's program has written.</summary>
