@@ -156,6 +156,7 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
             var seen = c.Step("see").Map(Enumerable.Range(0, 258), i =>
             {
                 File.AppendAllText("notes", "x");
+                File.Copy("notes", $"{merged.Value}.index");
                 if (i < 100) sent.Add(i); else computed.Value[^1]++;
                 string state = $"{0.5}{Environment.GetEnvironmentVariable("MODE")}";
                 Thread.CurrentThread.CurrentCulture = new("") { NumberFormat = { NumberDecimalSeparator = "," } };
@@ -217,6 +218,56 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
     }
 
     [RequiresTool("nats-server")]
+    public async Task A_host_is_not_reused_while_work_of_a_call_goes_on()
+    {
+        await using TestHome home = new();
+
+        CommandResult result = await RunAsync(home, """
+            var c = new Swarm.Sdk.Campaign("stray");
+            Action forever = () => Thread.Sleep(-1);
+            Action[] kinds =
+            [
+                () => Task.Delay(1).Wait(), () => new Thread(() => forever()).Start(), () => Task.Run(forever),
+                () => Task.Delay(100_000), () => { },
+            ];
+            var hosts = c.Step("first").Call(() => new List<int>());
+            foreach (var (i, start) in kinds.Index())
+            {
+                hosts = c.Step("next", i).Call(all => { start(); all.Add(Environment.ProcessId); return all; }, hosts);
+            }
+
+            await c.DispatchAsync();
+            Console.WriteLine($"= {(await hosts).Skip(1).Distinct().Count()}");
+            """, "--local");
+
+        Assert.Equal(["= 4"], LinesOf(result));
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task An_awaited_file_reaches_a_later_campaign_and_is_no_output_there()
+    {
+        await using TestHome home = new();
+
+        CommandResult result = await RunAsync(home, """
+            var (c, d) = (new Swarm.Sdk.Campaign("first"), new Swarm.Sdk.Campaign("second"));
+            var made = c.Step("make").Call(() => { File.WriteAllText("m", "model"); return new FileInfo("m"); });
+            await c.DispatchAsync();
+            var (file, program) = (await made, $"/proc/{Environment.ProcessId}/cwd");
+            var exited = d.Step("wait").Call(() => SpinWait.SpinUntil(() => !Directory.Exists(program), -1));
+            d.Step("read").Call(_ => File.ReadAllText(file.FullName), exited);
+            d.Step("write").Call(() => File.WriteAllText(file.FullName, "new"));
+            await d.DispatchAsync();
+            Console.WriteLine($"={file.Directory}");
+            file.Delete();
+            System.Diagnostics.Process.GetCurrentProcess().Kill();
+            """, "--local", "--results", "out");
+
+        Assert.False(Directory.Exists(Assert.Single(LinesOf(result))[1..]));
+        Assert.Contains("changed the captured file 'm'", result.Output);
+        Assert.Equal("\"model\"\n", File.ReadAllText(home.File("out/read/value.json")));
+    }
+
+    [RequiresTool("nats-server")]
     public async Task A_function_of_a_base_type_gets_the_whole_value()
     {
         await using TestHome home = new();
@@ -245,26 +296,67 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
         CommandResult result = await RunAsync(home, """
             var c = new Swarm.Sdk.Campaign("static");
             State.Rates.Add(1);
-            c.Step("a").Call(() => State.Rates.Count + State.Scale + State.Table[0]);
+            State.Doses["liver"] = 5;
+            c.Step("a").Call(async () => await State.Sum() + State.Rates.Count + State.Scale + State.Table[0]);
             await c.DispatchAsync();
             static class State
             {
                 public static readonly List<double> Rates = [];
                 public static readonly int[] Table = [1, 2];
                 public static int Scale { get; set; }
-                public static readonly long Seed = Random.Shared.NextInt64();
-                public static readonly Random Draws = new(42);
-            }
-            static class Site
-            {
-                public static readonly string Name = Read("SITE");
-                static string Read(string name) => Environment.GetEnvironmentVariable(name) ?? "";
+                public static readonly Dictionary<string, int> Doses = new(StringComparer.OrdinalIgnoreCase);
+                static readonly long Seed = Random.Shared.NextInt64(), Unused = Seed;
+                public static async Task<long> Sum() => await Task.FromResult(Seed) + Doses.Count;
             }
             """, "--local");
 
-        result.AssertRefused(2, "'State.Rates' has changed", "'State.Scale' can be assigned");
-        result.AssertRefused(2, "'State.Seed' has changed or", "'State.Draws' would start again", "'Site' reads the");
-        Assert.DoesNotContain("Table", result.Error);
+        result.AssertRefused(2, "'State.Rates' has changed", "'State.Scale' can be assigned", "State.Seed", "Doses");
+        Assert.DoesNotMatch("Table|Unused", result.Error);
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task A_call_has_the_static_data_of_its_program_or_fails()
+    {
+        await using TestHome home = new();
+        string campaign = $$"""
+            using System.Collections.Immutable;
+            var c = new Swarm.Sdk.Campaign("static");
+            var k = new FileInfo("k");
+            Swarm.Sdk.Future<int>[] all =
+            [
+                c.Step("same").Call(() => S.Cache.Value[S.Words.Count(S.Pattern.IsMatch)] = S.Shared[0].Size),
+                c.Step("local").Call(() => S.Local),
+                c.Step("draw").Call(() => S.Draws.Next()),
+                c.Step("file").Reduce(c.Step("n").Map([1, 2, 3], n => n), (a, b) => { k.Delete(); return a; }),
+            ];
+            await c.DispatchAsync();
+            foreach (var one in all)
+            {
+                try { Console.WriteLine($"= {await one}"); }
+                catch (Exception failure) { Console.WriteLine($"= {failure.Message}"); }
+            }
+            record Entry(int Size);
+            static class S
+            {
+                public static readonly IReadOnlyList<Entry> Shared =
+                    [new(File.ReadAllText("{{home.File("k")}}").Length)];
+                public static readonly ImmutableHashSet<string> Words = ["a", "b", "c", "d", "e", "f"];
+                public static readonly System.Text.RegularExpressions.Regex Pattern = new("a");
+                public static readonly Lazy<Dictionary<int, int>> Cache = new();
+                public static readonly int Local = File.Exists("k") ? 5 : 1;
+                public static readonly Random Draws = new(42);
+            }
+            """;
+
+        home.File("k", "x");
+        Assert.Collection(
+            LinesOf(await RunAsync(home, campaign, "--local")),
+            line => Assert.Equal("= 1", line),
+            line => Assert.Contains("'S.Local' has another value here", line),
+            line => Assert.Contains("'S.Draws' was changed", line),
+            line => Assert.Contains("changed the captured file 'k'", line));
+        home.File("k", "xx");
+        Assert.Equal("= 2", LinesOf(await RunAsync(home, campaign, "--local", "--resume"))[0]);
     }
 
     [RequiresTool("nats-server")]

@@ -83,6 +83,15 @@ public sealed class CallGraphTests
     }
 
     [Fact]
+    public void A_script_does_not_get_the_name_of_a_returned_file_in_place_of_the_file()
+    {
+        Future<FileInfo> file = _campaign.Step("a").Call(() => new FileInfo("x"));
+
+        Assert.Contains(
+            "Out(NAME)", Assert.Throws<SwarmException>(() => _campaign.Step("b").Bash($"wc {file}")).Message);
+    }
+
+    [Fact]
     public async Task Misuse_is_refused_with_a_remedy()
     {
         Future<double> foreign = new Campaign("other").Step("a").Call(s_root, 1.0);

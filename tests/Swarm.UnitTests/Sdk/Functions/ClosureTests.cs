@@ -63,6 +63,29 @@ public sealed class ClosureTests
         Assert.Empty(calls[1].FindChanges());
     }
 
+    [Fact]
+    public void An_item_that_only_its_identity_finds_in_a_captured_list_is_noticed()
+    {
+        int[][] folds = [[1], [2]];
+        string[] names = ["a", "b"];
+
+        Assert.Equal("'folds'", Draft((int[] fold) => folds.Count(one => one != fold)).WithItems(folds).ListOfAnother);
+        Assert.Null(Draft((string name) => names.Count(one => one != name)).WithItems(names).ListOfAnother);
+    }
+
+    [Fact]
+    public void A_file_that_changes_before_the_dispatch_is_named()
+    {
+        FileInfo file = new(Path.GetTempFileName());
+        CallDraft call = Draft((FileInfo one) => one.Length).WithArguments([file]);
+        Assert.Empty(call.FindChanges());
+
+        File.WriteAllText(file.FullName, "the next version");
+
+        Assert.Contains(file.Name, Assert.Single(call.FindChanges()).What);
+        file.Delete();
+    }
+
     private static Func<int, (int, T)> Pair<T>(T second) => first => (first, second);
 
     private static CallDraft Draft(Delegate function) =>

@@ -91,6 +91,15 @@ public sealed class ValueTests : IDisposable
     }
 
     [Fact]
+    public void An_index_stays_beside_its_file()
+    {
+        FileInfo[] files = [new($"{_folder}/a.bam"), new($"{_folder}/a.bam.bai")];
+        Array.ForEach(files, file => File.WriteAllText(file.FullName, file.Name));
+
+        Assert.Equal("a.bam.bai", File.ReadAllText($"{Send(files)[0].FullName}.bai"));
+    }
+
+    [Fact]
     public void What_would_arrive_as_something_else_is_refused()
     {
         Node cycle = new();
@@ -101,7 +110,12 @@ public sealed class ValueTests : IDisposable
         Assert.Contains("Stack<Int32>", Refusal(new Stack<int>()));
         Assert.Contains("comparer", Refusal(new Dictionary<string, int>(StringComparer.OrdinalIgnoreCase)));
         Assert.Contains("comparer", Refusal(new SortedSet<string>(StringComparer.Ordinal)));
-        Assert.Contains("stay sorted", Refusal<IDictionary<int, int>>(new SortedDictionary<int, int>()));
+        Assert.Contains("as another", Refusal<IDictionary<int, int>>(new SortedDictionary<int, int>()));
+        Assert.Contains("as another", Refusal<ICollection<int>>(new HashSet<int>()));
+        Assert.Contains("as another", Refusal<List<int>>(new Named()));
+        Assert.Contains("Pair", Refusal(default(Pair)));
+        Assert.Contains("comparer", Refusal<IReadOnlyDictionary<string, int>>(
+            new Dictionary<string, int>(StringComparer.OrdinalIgnoreCase).AsReadOnly()));
         Assert.Contains("keys", Refusal(new Dictionary<(int, int), int>()));
         Assert.Contains("Named", Refusal(new Named()));
         Assert.Contains("refers to itself", Refusal(cycle));
@@ -124,6 +138,12 @@ public sealed class ValueTests : IDisposable
     {
         new ResultWriter(_folder, ValueFiles.Value).WriteValue(value, typeof(T));
         return (T)new ValueReader(_folder).ReadResult(ValueFiles.Value, typeof(T))!;
+    }
+
+    [System.Runtime.CompilerServices.InlineArray(2)]
+    private struct Pair
+    {
+        internal int First;
     }
 
     private record Circle(double Radius) : IShape;
