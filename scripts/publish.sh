@@ -16,6 +16,7 @@ folder=$1 kind=
 shift
 [[ $* != --native && $* != --portable ]] || { kind=$1; shift; }
 common=(-p:RunAnalyzers=false -nodeReuse:false -nologo -v quiet -clp:NoSummary)
+export DOTNET_TieredPGO=0   # the compiler ends before profiling its own code pays off
 
 copy_published() {
   [ -x "$SWARM_PUBLISHED/swarm" ] \
