@@ -8,7 +8,7 @@ namespace Swarm.EndToEndTests.Histories;
 /// <param name="site">The swarm that is linked to it if a step is placed there.</param>
 internal sealed class HistoryAgents(TestSwarm swarm, TestSwarm site) : IAsyncDisposable
 {
-    private static readonly string[] s_plugins = ["shell", "map", "transfer", "noop", "expand"];
+    private static readonly string[] s_plugins = ["shell", "map", "transfer", "noop", "expand", "function"];
 
     private readonly List<string> _living = [];
     private readonly HashSet<string> _lost = [];
