@@ -152,16 +152,16 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
             var c = new Swarm.Sdk.Campaign("apart");
             var files = c.Step("make").Map(Enumerable.Range(1, 10), i => Sh($"echo {i} > m"));
             var merged = c.Step("merge").Reduce(files, (a, b) => Sh($"mkdir -p d/e; chmod a-w d; cat {a} {b} > m"));
-            var (sent, computed) = (new List<int>(), c.Step("zeros").Call(() => new double[5000]));
+            var computed = c.Step("zeros").Call(() => new double[5000]);
             var seen = c.Step("see").Map(Enumerable.Range(0, 258), i =>
             {
                 File.AppendAllText("notes", "x");
                 File.Copy("notes", $"{merged.Value}.index");
-                if (i < 100) sent.Add(i); else computed.Value[^1]++;
+                computed.Value[^1]++;
                 string state = $"{0.5}{Environment.GetEnvironmentVariable("MODE")}";
                 Thread.CurrentThread.CurrentCulture = new("") { NumberFormat = { NumberDecimalSeparator = "," } };
                 Environment.SetEnvironmentVariable("MODE", "set");
-                return $"{state}{File.ReadAllText("notes")}{sent.Count + computed.Value[^1]}";
+                return $"{state}{File.ReadAllText("notes")}{computed.Value[^1]}";
             });
             await c.DispatchAsync();
             Console.WriteLine($"= {string.Join(' ', File.ReadLines((await merged).FullName))}");

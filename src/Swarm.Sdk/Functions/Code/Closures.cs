@@ -75,7 +75,8 @@ internal static class Closures
             ? method.CreateDelegate(delegateType, ScopeOf(captures, type, reader))
             : described.TryGetProperty("this", out JsonElement instance)
             ? method.CreateDelegate(
-                delegateType, Source.Read(instance, typeOf(described.GetProperty("thisType").GetString()!), reader))
+                delegateType,
+                Source.ReadCaptured("this", instance, typeOf(described.GetProperty("thisType").GetString()!), reader))
             : method.CreateDelegate(delegateType);
     }
 
@@ -85,6 +86,9 @@ internal static class Closures
 
     private static string SignatureOf(MethodInfo method) =>
         (method.IsGenericMethod ? method.GetGenericMethodDefinition() : method).ToString()!;
+
+    private static string NameOf(FieldInfo variable) =>
+        variable.Name.EndsWith("__this", StringComparison.Ordinal) ? "this" : ValueContracts.SourceNameOf(variable);
 
     private static bool IsScope(Type type) => type.Name.StartsWith("<>c", StringComparison.Ordinal);
 
@@ -96,8 +100,7 @@ internal static class Closures
         foreach (FieldInfo variable in scope.GetType().GetFields(OwnMembers).Where(
             field => !field.IsStatic && use.Uses(field) && !field.Name.StartsWith("<>9", StringComparison.Ordinal)))
         {
-            string name = variable.Name.EndsWith("__this", StringComparison.Ordinal)
-                ? "this" : ValueContracts.SourceNameOf(variable);
+            string name = NameOf(variable);
             captures[variable.Name] = IsScope(variable.FieldType) ? CapturesOf(variable.GetValue(scope)!, use, sourceOf)
                 : !use.Assigns(variable) ? sourceOf(name, variable.GetValue(scope), variable.FieldType)
                 : throw new UnsendableException(
@@ -116,7 +119,7 @@ internal static class Closures
             FieldInfo variable = type.GetField(captured.Name, OwnMembers)!;
             variable.SetValue(scope, IsScope(variable.FieldType)
                 ? ScopeOf(captured.Value, variable.FieldType, reader)
-                : Source.Read(captured.Value, variable.FieldType, reader));
+                : Source.ReadCaptured(NameOf(variable), captured.Value, variable.FieldType, reader));
         }
 
         return scope;

@@ -33,8 +33,10 @@ internal sealed partial class Argument(Campaign scope) : ValueSink
 
     internal List<MethodInfo> Functions { get; } = [];
 
-    /// <summary>Receives the name and the value of each captured variable; null for nobody.</summary>
-    internal Action<string, object?>? OnCapture { get; init; }
+    internal HashSet<Future> Futures => field ??= [];
+
+    /// <summary>Knows the objects in the values of its call; null once they are all written.</summary>
+    internal AliasFinder? Aliases { get; set; }
 
     /// <summary>Receives the files of this machine that it names; null for nobody.</summary>
     internal FileVersions? Files { get; init; }
@@ -83,7 +85,9 @@ internal sealed partial class Argument(Campaign scope) : ValueSink
             Items.UnionWith(Placeholders.Any.Matches(Encoding.UTF8.GetString(json)).Select(match => match.Value));
         }
 
-        return Values.Source.OfJson(JsonNode.Parse(json, null, new JsonDocumentOptions { MaxDepth = int.MaxValue }));
+        return Values.Source.OfJson(
+            JsonNode.Parse(json, null, new JsonDocumentOptions { MaxDepth = int.MaxValue }),
+            Aliases!.Find(value, type, mayEnumerate: _nesting > 0));
     }
 
     /// <summary>The source itself, or a bundled file with it if it is too large for the log.</summary>
@@ -128,6 +132,7 @@ internal sealed partial class Argument(Campaign scope) : ValueSink
     internal override JsonNode AddFuture(Future future)
     {
         CallDraft call = CallOf(future);
+        Futures.Add(future);
         return call.Mode == CallMode.Map
             ? ReadFolder(future.Activity.Name) : ReadResult(future.Activity.Name, call.ResultType);
     }
@@ -176,7 +181,6 @@ internal sealed partial class Argument(Campaign scope) : ValueSink
         try
         {
             JsonNode source = Fit(SourceOf(value, type));
-            OnCapture?.Invoke(name, value);
             Captured.Add((name, TextOf(source)));
             return source;
         }

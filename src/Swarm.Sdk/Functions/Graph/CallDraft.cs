@@ -11,7 +11,6 @@ internal sealed class CallDraft
     private readonly Campaign _scope;
     private readonly Delegate _function;
     private readonly Type[] _parameters;
-    private readonly List<(string Name, object? Value)> _values = [];
     private readonly FileVersions _files = new();
 
     internal CallDraft(Campaign scope, CallMode mode, Delegate function, Type functionType)
@@ -20,7 +19,7 @@ internal sealed class CallDraft
         MethodInfo signature = functionType.GetMethod(nameof(Action.Invoke))!;
         _parameters = [.. signature.GetParameters().Select(parameter => parameter.ParameterType)];
         ResultType = ValueContracts.ResultOf(signature);
-        Function = Describe((name, value) => _values.Add(($"'{name}'", value)));
+        Function = Describe();
         Try(
             "its result: ",
             () => HasAttachments = ResultType != typeof(void) && ValueContracts.MayHaveAttachments(ResultType));
@@ -58,27 +57,26 @@ internal sealed class CallDraft
     internal string? HostPath => Function.HostPath ?? (Items as CallItems.Given)?.HostPath
         ?? Arguments.Find(one => one.HostPath is not null)?.HostPath;
 
-    /// <inheritdoc cref="CallWarnings.FindListOfAnother"/>
-    internal string? ListOfAnother { get; private set; }
-
     /// <summary>What cannot be sent, each with its remedy.</summary>
     internal List<(string What, string Remedy)> Problems { get; } = [];
 
-    /// <summary>Whether a result can have large arrays or files.</summary>
+    /// <summary>Whether a result can have large arrays, files or aliases.</summary>
     internal bool HasAttachments { get; private set; }
 
     internal CallDraft WithArguments(object?[] values)
     {
+        AliasFinder aliases = new(Function.Aliases);
         for (int i = 0; i < values.Length; i++)
         {
-            Argument argument = new(_scope) { Files = _files };
+            Argument argument = new(_scope) { Files = _files, Aliases = aliases };
             Try(
                 $"argument {i + 1}: ",
                 () => argument.Source = argument.Fit(SourceOf(argument, values[i], _parameters[i])));
+            argument.Aliases = null;
             Arguments.Add(argument);
         }
 
-        CompareWithCaptured(values);
+        Function.Aliases = null;
         return this;
     }
 
@@ -93,6 +91,15 @@ internal sealed class CallDraft
             _ => new CallItems.Given(ItemType, [.. Source.Cast(items).Select(ItemOf)]),
         });
         List = Items is null ? (Future)items : null;
+        Function.Aliases = null;
+        if (Problems.Count == 0 && items is Future list && Function.Futures.Contains(list)
+            && ValueContracts.MayHaveIdentity(ItemType))
+        {
+            Problems.Add((
+                "it captures the future of its own items, where == would not find its copy of an item",
+                "map over their indexes"));
+        }
+
         if (Problems.Count == 0 && Mode == CallMode.Reduce && Items is { Count: 0 })
         {
             Problems.Add(("it has no items to combine", "reduce a list of at least one item"));
@@ -117,7 +124,7 @@ internal sealed class CallDraft
         _files.FindChanged() is { } file
             ? [($"its file '{Printable.Of(file)}' has changed since the step was added", "give each version a name")]
         : Problems.Count > 0 || Function.Captured.Count == 0 ? []
-        : Describe(null).Captured.Except(Function.Captured).Take(1).Select(variable => (
+        : Describe().Captured.Except(Function.Captured).Take(1).Select(variable => (
             $"it captures '{variable.Name}', which has changed since the step was added",
             "pass it as an argument, or copy it to a variable that keeps its value"));
 
@@ -128,29 +135,17 @@ internal sealed class CallDraft
         _ => argument.SourceOf(value, type),
     };
 
-    // The values are not kept, because they may be large.
-    private void CompareWithCaptured(object?[] arguments)
+    private Argument ItemOf(object? value)
     {
-        _values.AddRange(arguments.Select(value => ("a list", value)));
-        ListOfAnother = CallWarnings.FindListOfAnother(_values);
-        _values.Clear();
-    }
-
-    private Argument ItemOf(object? value, int index)
-    {
-        if (index == 0)
-        {
-            CompareWithCaptured([value]);
-        }
-
-        Argument item = new(_scope) { Files = _files };
+        Argument item = new(_scope) { Files = _files, Aliases = new(Function.Aliases) };
         item.Source = SourceOf(item, value, ItemType);
+        item.Aliases = null;
         return item;
     }
 
-    private Argument Describe(Action<string, object?>? onCapture)
+    private Argument Describe()
     {
-        Argument function = new(_scope) { Files = _files, OnCapture = onCapture };
+        Argument function = new(_scope) { Files = _files, Aliases = new() };
         Try("", () => function.Source = function.Fit(function.SourceOf(_function, FunctionType)));
         return function;
     }

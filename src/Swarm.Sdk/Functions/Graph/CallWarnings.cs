@@ -1,4 +1,3 @@
-using System.Collections;
 using System.Text.Json;
 
 namespace Swarm.Sdk.Functions.Graph;
@@ -27,26 +26,12 @@ internal static class CallWarnings
         return null;
     }
 
-    /// <summary>The name of a list that holds another of a call's values, which only its identity finds.</summary>
-    internal static string? FindListOfAnother(List<(string Name, object? Value)> values) => (
-        from item in values.Select(one => one.Value).OfType<object>()
-        from list in values
-        where list.Value is IList and IEnumerable<object> items && items.Any(one => one == item)
-            && item.GetType().GetMethod(nameof(Equals), [typeof(object)])!.DeclaringType == typeof(object)
-        select list.Name).FirstOrDefault();
-
     internal static IEnumerable<string> For(Campaign campaign)
     {
         if (campaign.Activities.FirstOrDefault(one => one.Draft.Call?.HostPath is not null) is { } reader)
         {
             yield return $"'{Printable.Of(reader.Name, 60)}' gets '{Printable.Of(reader.Draft.Call!.HostPath)}' as a "
                 + "string, so the file is not sent, and --resume does not notice its changes; pass a UserFile";
-        }
-
-        if (campaign.Activities.FirstOrDefault(one => one.Draft.Call?.ListOfAnother is not null) is { } call)
-        {
-            yield return $"'{Printable.Of(call.Name, 60)}' gets {call.Draft.Call!.ListOfAnother} and one of its items "
-                + "as separate copies, so == does not find the item there; pass its index";
         }
     }
 }

@@ -14,6 +14,7 @@ internal sealed partial class CallRun
     private readonly ProcessState _process = new();
     private readonly FileVersions _inputs = new();
     private readonly FileVersions _fileInfos = new();
+    private readonly AliasLinker _aliases = new();
     private readonly CodeContext _code;
     private readonly ValueReader _reader;
     private readonly ResultWriter _writer;
@@ -26,7 +27,7 @@ internal sealed partial class CallRun
     {
         (_code, code.Folder) = (code, Environment.CurrentDirectory);
         _outputs = Environment.GetEnvironmentVariable("SWARM_OUTPUTDIR") ?? code.Folder;
-        (_reader, _writer) = (ReaderFor(null), new ResultWriter(_outputs, ValueFiles.Value));
+        (_reader, _writer) = (CreateReader(), new ResultWriter(_outputs, ValueFiles.Value));
     }
 
     /// <summary>Runs the call that the variables of this process describe, and returns its exit code.</summary>
@@ -108,23 +109,43 @@ internal sealed partial class CallRun
 
         MethodInfo invoke = type.GetMethod(nameof(Action.Invoke))!;
         RequireStatics(call, "has another value here than in the campaign's program");
-        object Read(Action<object?, Type>? onRead) =>
-            Source.Read(call.GetProperty("function"), type, ReaderFor(onRead) with { OnFile = NoteCaptured })!;
+        _folder = mode == CallMode.Call ? null : new(_code.Folder);
+        SharedFunction function = new(
+            onCapture => ReadFunction(call.GetProperty("function"), type, onCapture), mode == CallMode.Call);
         if (mode == CallMode.Call)
         {
             object?[] values =
                 [.. arguments.Zip(invoke.GetParameters(), (one, to) => Source.Read(one, to.ParameterType, _reader))];
-            _writer.WriteValue(Call(invoke, Read(null), values), ValueContracts.ResultOf(invoke));
+            _writer.WriteValue(Call(invoke, function.Current, values), ValueContracts.ResultOf(invoke));
+            function.EndCall();
         }
         else
         {
-            CallForItems(mode, invoke, new SharedFunction(Read), Source.ItemsOf(arguments[0], item!, _reader));
+            CallForItems(mode, invoke, function, OneByOne(Source.ItemsOf(arguments[0], item!, _reader), function));
         }
 
         RequireFilesUnchanged(ValueContracts.ResultOf(invoke));
         RequireStatics(call, "was changed by the function, which only some other calls would see");
         RequireNoChildren();
         _process.Restore();
+    }
+
+    private object ReadFunction(JsonElement source, Type type, Action<string?, object?, Type> onCapture)
+    {
+        _aliases.Keep(0);
+        return Source.Read(source, type, _reader with { OnFile = NoteCaptured, OnCapture = onCapture })!;
+    }
+
+    // An item may refer to captured objects, so it is read after the check of the call before it.
+    private IEnumerable<object?> OneByOne(IEnumerable<object?> items, SharedFunction function)
+    {
+        int captured = _aliases.Count;
+        foreach (object? item in items)
+        {
+            yield return item;
+            function.EndCall();
+            _aliases.Keep(captured);
+        }
     }
 
     private void NoteFile(string path, Type type) => (type == typeof(StepFile) ? null : _folder)?.AddInput(path);
@@ -156,7 +177,7 @@ internal sealed partial class CallRun
 
     private void CallForItems(CallMode mode, MethodInfo invoke, SharedFunction function, IEnumerable<object?> items)
     {
-        (CallFolder folder, Type result) = (_folder = new(_code.Folder), ValueContracts.ResultOf(invoke));
+        (CallFolder folder, Type result) = (_folder!, ValueContracts.ResultOf(invoke));
         if (mode == CallMode.Map)
         {
             _writer.WriteList(items.Select(MapOne), result);
@@ -164,7 +185,7 @@ internal sealed partial class CallRun
         }
 
         object?[] sum = items.Aggregate((object?[])[], (before, item) => before is [var left]
-            ? [Call(invoke, function.Next(), [folder.ClearExcept(left, result), item])] : [item]);
+            ? [Call(invoke, function.Current, [folder.ClearExcept(left, result), item])] : [item]);
         if (mode == CallMode.ReducePart)
         {
             _writer.WriteList(sum, result);
@@ -179,7 +200,7 @@ internal sealed partial class CallRun
         object? MapOne(object? item)
         {
             folder.Clear();
-            object? mapped = Call(invoke, function.Next(), [_item = item]);
+            object? mapped = Call(invoke, function.Current, [_item = item]);
             _item = null;
             return mapped;
         }
@@ -192,11 +213,11 @@ internal sealed partial class CallRun
         return Await(invoke.Invoke(function, BindingFlags.DoNotWrapExceptions, null, values, null), invoke.ReturnType);
     }
 
-    private ValueReader ReaderFor(Action<object?, Type>? onRead) => new(_code.Folder)
+    private ValueReader CreateReader() => new(_code.Folder)
     {
         ReadFunction = (described, type) => Closures.Create(described, type, _code.TypeOf, ValueReader.Current),
         FillItem = FillItem,
-        OnRead = onRead,
+        Aliases = _aliases,
         OnFile = NoteFile,
     };
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Swarm.Sdk.Functions.Values;
 
 namespace Swarm.Sdk.Functions.Hosting;
@@ -15,23 +16,27 @@ internal sealed class ResultWriter(string folder, string name) : ValueSink
     {
         if (type != typeof(void))
         {
-            WriteFile(writer => Write(writer, value, type));
+            WriteFile(name, writer => Write(writer, value, type));
+            WriteAliases(new AliasFinder().Find(value, type));
         }
     }
 
     /// <summary>
     /// Writes each item as soon as it is computed, because the next call may reuse the name of a file.
     /// </summary>
-    internal void WriteList(IEnumerable<object?> items, Type type) => WriteFile(writer =>
+    internal void WriteList(IEnumerable<object?> items, Type type) => WriteFile(name, writer =>
     {
+        List<JsonNode> aliases = [];
         writer.WriteStartArray();
-        foreach (object? item in items)
+        foreach ((int index, object? item) in items.Index())
         {
             _folders.Clear();
             Write(writer, item, type);
+            aliases.AddRange(AliasFinder.FindInItem(item, type, index));
         }
 
         writer.WriteEndArray();
+        WriteAliases([.. aliases]);
     });
 
     internal override string AddArray(Array array)
@@ -72,9 +77,17 @@ internal sealed class ResultWriter(string folder, string name) : ValueSink
         return path;
     }
 
-    private void WriteFile(Action<Utf8JsonWriter> write)
+    private void WriteAliases(JsonNode[] aliases)
     {
-        using FileStream file = File.Create(Path.Combine(folder, name), 1 << 16);
+        if (aliases.Length > 0)
+        {
+            WriteFile(Prepare(Path.GetFileName(ValueFiles.Aliases)), writer => new JsonArray(aliases).WriteTo(writer));
+        }
+    }
+
+    private void WriteFile(string path, Action<Utf8JsonWriter> write)
+    {
+        using FileStream file = File.Create(Path.Combine(folder, path), 1 << 16);
         using (Utf8JsonWriter writer = new(file, ValueContracts.WriterOptions))
         {
             write(writer);

@@ -4,37 +4,62 @@ using Swarm.Sdk.Functions.Values;
 namespace Swarm.Sdk.Functions.Hosting;
 
 /// <summary>
-/// Gives each call of an activity the function with its captured values as they were sent. The calls share one copy
-/// until one of them changes it.
+/// The function of an activity's calls. They must not change a captured variable, because the program would not see
+/// that. They share the value of a captured future until one of them changes it.
 /// </summary>
-/// <param name="read">Reads the function, and reports each captured value to the callback.</param>
-internal sealed class SharedFunction(Func<Action<object?, Type>, object> read)
+internal sealed class SharedFunction
 {
-    private readonly ConcurrentQueue<(object? Value, Type Type, int? Hash)> _captured = [];
-    private object? _shared;
+    private readonly ConcurrentQueue<(string? Name, object? Value, Type Type, int? Hash)> _captured = [];
+    private readonly Func<Action<string?, object?, Type>, object> _read;
+    private readonly bool _isCalledOnce;
+
+    /// <param name="read">Reads the function with a <see cref="ValueReader.OnCapture"/>.</param>
+    /// <param name="isCalledOnce">Whether the values of futures need no check.</param>
+    internal SharedFunction(Func<Action<string?, object?, Type>, object> read, bool isCalledOnce)
+    {
+        (_read, _isCalledOnce) = (read, isCalledOnce);
+        Current = read(Note);
+    }
 
     /// <summary>The function for the next call.</summary>
-    internal object Next()
+    internal object Current { get; private set; }
+
+    /// <exception cref="InvalidOperationException">The last call has changed a captured variable.</exception>
+    internal void EndCall()
     {
-        if (_captured.Any(one => HashOf(one.Value, one.Type) != one.Hash))
+        string?[] changed = [.. from one in _captured where HashOf(one.Value, one.Type) != one.Hash select one.Name];
+        if (changed.OfType<string>().FirstOrDefault() is { } name)
         {
-            _shared = null;
-            _captured.Clear();
+            throw new InvalidOperationException(
+                $"The function has changed the captured '{name}', which your program would not see. Change an "
+                + "argument or a copy instead, and return the result.");
         }
 
-        return _shared ??= read((value, type) => _captured.Enqueue((value, type, HashOf(value, type))));
+        if (changed.Length > 0)
+        {
+            _captured.Clear();
+            Current = _read(Note);
+        }
     }
 
     private static int? HashOf(object? value, Type type)
     {
         try
         {
-            return value is string ? 0 : ValueHash.Of(value, type);
+            return ValueHash.Of(value, type);
         }
         catch (UnsendableException)
         {
             // It could be sent before, so this is a change too.
             return null;
+        }
+    }
+
+    private void Note(string? name, object? value, Type type)
+    {
+        if (value is not string && !type.IsPrimitive && (name is not null || !_isCalledOnce))
+        {
+            _captured.Enqueue((name, value, type, HashOf(value, type)));
         }
     }
 }

@@ -22,7 +22,7 @@ internal sealed class CodeConverter : JsonConverterFactory
         public override Future<T> Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
         {
             (ValueReader values, JsonElement source) = (ValueReader.Current, JsonElement.ParseValue(ref reader));
-            return new Future<T>(new Lazy<T>(() => (T)Source.Read(source, typeof(T), values)!));
+            return new Future<T>(new Lazy<T>(() => (T)Source.ReadCaptured(null, source, typeof(T), values)!));
         }
 
         public override void Write(Utf8JsonWriter writer, Future<T> value, JsonSerializerOptions options) =>

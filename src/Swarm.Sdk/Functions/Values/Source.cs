@@ -7,8 +7,9 @@ namespace Swarm.Sdk.Functions.Values;
 /// <summary>Says where a call finds a value, as a JSON object (docs/design/functions.md).</summary>
 internal static class Source
 {
-    /// <summary>The value itself.</summary>
-    internal static JsonObject OfJson(JsonNode? value) => new() { ["json"] = value };
+    /// <summary>The value itself, with what an <see cref="AliasFinder"/> has found in it.</summary>
+    internal static JsonObject OfJson(JsonNode? value, JsonNode[] aliases) =>
+        aliases is [] ? new() { ["json"] = value } : new() { ["json"] = value, ["aliases"] = new JsonArray(aliases) };
 
     /// <summary>A bundled file with another source, which is too large for the log.</summary>
     internal static JsonObject OfBundled(string path) => new() { ["bundled"] = path };
@@ -26,10 +27,20 @@ internal static class Source
     internal static JsonObject OfRange(IEnumerable<JsonNode> lists, int skip, int take) =>
         new() { ["lists"] = new JsonArray([.. lists]), ["skip"] = skip, ["take"] = take };
 
-    internal static object? Read(JsonElement source, Type type, ValueReader reader)
+    internal static object? Read(JsonElement source, Type type, ValueReader reader) => First(source) switch
     {
-        object? value = ValueOf(source, type, reader);
-        reader.OnRead?.Invoke(value, type);
+        ("json", var json) => reader.Aliases.Link(
+            reader.Read(json, type), type, source.TryGetProperty("aliases", out JsonElement all) ? all : default),
+        ("bundled", var path) => Read(Unbundle(path, reader), type, reader),
+        ("result", var path) => reader.ReadResult(path.GetString()!, type),
+        _ => ArrayOf(ItemsOf(source, type.GetElementType()!, reader), type.GetElementType()!),
+    };
+
+    /// <summary>Reads a value, and tells <see cref="ValueReader.OnCapture"/>.</summary>
+    internal static object? ReadCaptured(string? name, JsonElement source, Type type, ValueReader reader)
+    {
+        object? value = Read(source, type, reader);
+        reader.OnCapture?.Invoke(name, value, type);
         return value;
     }
 
@@ -64,14 +75,6 @@ internal static class Source
 
     internal static IEnumerable<object?> Cast(object? list) =>
         ((IEnumerable?)list ?? throw new InvalidOperationException("The list is null.")).Cast<object?>();
-
-    private static object? ValueOf(JsonElement source, Type type, ValueReader reader) => First(source) switch
-    {
-        ("json", var json) => reader.Read(json, type),
-        ("bundled", var path) => ValueOf(Unbundle(path, reader), type, reader),
-        ("result", var path) => reader.ReadResult(path.GetString()!, type),
-        _ => ArrayOf(ItemsOf(source, type.GetElementType()!, reader), type.GetElementType()!),
-    };
 
     private static JsonElement Unbundle(JsonElement path, ValueReader reader) =>
         reader.Parse(File.ReadAllText(reader.PathOf(path.GetString()!)));

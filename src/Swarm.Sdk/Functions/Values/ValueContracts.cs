@@ -18,7 +18,9 @@ internal sealed class ValueContracts : IJsonTypeInfoResolver
 
     private const string Remedy = "use numbers, strings, records, collections and files";
 
-    private static readonly ConcurrentDictionary<Type, Type[]> s_special = [];
+    private static readonly ConcurrentDictionary<Type, bool> s_mayHaveAttachments = [];
+    private static readonly ConcurrentDictionary<Type, bool> s_mayHaveIdentity = [];
+    private static readonly ConcurrentDictionary<Type, bool> s_hasIdentity = [];
     private static readonly ConcurrentDictionary<Type, PropertyInfo?> s_comparers = [];
 
     private readonly DefaultJsonTypeInfoResolver _default = new();
@@ -49,11 +51,31 @@ internal sealed class ValueContracts : IJsonTypeInfoResolver
     /// <exception cref="UnsendableException">The type or one of its parts cannot be sent.</exception>
     internal static JsonTypeInfo Of(Type type) => Options.GetTypeInfo(type);
 
-    /// <summary>Whether a value of a type can have large arrays or files.</summary>
+    /// <summary>Whether a value of a type can have large arrays, files or aliases.</summary>
     /// <exception cref="UnsendableException">It cannot be a result.</exception>
-    internal static bool MayHaveAttachments(Type type) =>
-        s_special.GetOrAdd(type, _ => [.. PartsOf(type, []).Where(IsSpecial)]) is var special
-        && special.Any(CodeConverter.Handles) ? throw ValueSink.OnlyForArguments() : special.Length > 0;
+    internal static bool MayHaveAttachments(Type type) => s_mayHaveAttachments.GetOrAdd(type, static one =>
+        PartsOf(one, []).Any(CodeConverter.Handles) ? throw ValueSink.OnlyForArguments()
+        : PartsOf(one, []).Any(IsSpecial) || ChildrenOf(one).Any(MayHaveIdentity));
+
+    /// <summary>Whether <c>==</c> tells an object of a type from its copy.</summary>
+    internal static bool HasIdentity(Type type) => s_hasIdentity.GetOrAdd(type, static one =>
+        !one.IsValueType && (one.IsArray || FileConverter.Types.Contains(one) || Of(one).Kind != JsonTypeInfoKind.None)
+        && one.GetMember("op_Equality", BindingFlags.Public | BindingFlags.Static | BindingFlags.FlattenHierarchy)
+            is []);
+
+    /// <summary>Whether a value of a type can be or hold such an object.</summary>
+    internal static bool MayHaveIdentity(Type type) => s_mayHaveIdentity.GetOrAdd(type, static one =>
+    {
+        try
+        {
+            return PartsOf(one, []).Any(HasIdentity);
+        }
+        catch (UnsendableException)
+        {
+            // A derived type cannot be sent, but a value need not have that one.
+            return true;
+        }
+    });
 
     public JsonTypeInfo GetTypeInfo(Type type, JsonSerializerOptions options)
     {
@@ -86,13 +108,12 @@ internal sealed class ValueContracts : IJsonTypeInfoResolver
         || type == typeof(Range) || type == typeof(Index) || (type.IsValueType && type.Namespace == "System.Numerics")
         || (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(KeyValuePair<,>));
 
-    private static IEnumerable<Type> PartsOf(Type type, HashSet<Type> seen) => !seen.Add(type) ? [] :
-    [
-        type,
-        .. Of(type).Properties.Select(property => property.PropertyType).Append(Of(type).ElementType).OfType<Type>()
-            .Concat(Of(type).PolymorphismOptions?.DerivedTypes.Select(derived => derived.DerivedType) ?? [])
-            .SelectMany(part => PartsOf(part, seen)),
-    ];
+    private static IEnumerable<Type> PartsOf(Type type, HashSet<Type> seen) =>
+        !seen.Add(type) ? [] : [type, .. ChildrenOf(type).SelectMany(part => PartsOf(part, seen))];
+
+    private static IEnumerable<Type> ChildrenOf(Type type) =>
+        Of(type).Properties.Select(property => property.PropertyType).Append(Of(type).ElementType).OfType<Type>()
+            .Concat(Of(type).PolymorphismOptions?.DerivedTypes.Select(derived => derived.DerivedType) ?? []);
 
     private static JsonTypeInfo OfScalar(JsonTypeInfo info) =>
         info.Converter.GetType().Name.StartsWith("Unsupported", StringComparison.Ordinal)

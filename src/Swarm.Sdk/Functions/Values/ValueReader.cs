@@ -17,8 +17,11 @@ internal sealed record ValueReader(string Folder)
     /// <summary>Puts the item of a block in place of its placeholders in JSON text; null outside blocks.</summary>
     internal Func<string, string>? FillItem { get; init; }
 
-    /// <summary>Is told the value of each <see cref="Source"/> that is read, and its type; null for nobody.</summary>
-    internal Action<object?, Type>? OnRead { get; init; }
+    /// <summary>Is told each captured variable by name, and each future's value without; null for nobody.</summary>
+    internal Action<string?, object?, Type>? OnCapture { get; init; }
+
+    /// <summary>The values of the call that the campaign's program has given.</summary>
+    internal AliasLinker Aliases { get; init; } = new();
 
     /// <summary>Is told the path and the type of each file in a value; null for nobody.</summary>
     internal Action<string, Type>? OnFile { get; init; }
@@ -29,8 +32,14 @@ internal sealed record ValueReader(string Folder)
 
     internal object? Read(JsonElement json, Type type) => AsCurrent(() => json.Deserialize(ValueContracts.Of(type)));
 
-    internal object? Read(Stream json, Type type) =>
-        AsCurrent(() => JsonSerializer.Deserialize(json, ValueContracts.Of(type)));
+    /// <summary>Reads a result whose attachments are in the folder, which is empty text for none.</summary>
+    internal object? Read(Stream json, Type type)
+    {
+        object? value = AsCurrent(() => JsonSerializer.Deserialize(json, ValueContracts.Of(type)));
+        string aliases = PathOf(ValueFiles.Aliases);
+        return Folder.Length == 0 || !File.Exists(aliases) ? value
+            : new AliasLinker().Link(value, type, JsonElement.Parse(File.ReadAllBytes(aliases)));
+    }
 
     /// <summary>Reads a result, whose own paths start at the folder of its file.</summary>
     internal object? ReadResult(string path, Type type)

@@ -64,13 +64,25 @@ public sealed class ClosureTests
     }
 
     [Fact]
-    public void An_item_that_only_its_identity_finds_in_a_captured_list_is_noticed()
+    public void A_map_cannot_capture_a_computed_list_in_which_it_would_not_find_its_item()
     {
-        int[][] folds = [[1], [2]];
-        string[] names = ["a", "b"];
+        Campaign c = new("c");
+        Future<int[][]> folds = c.Step("folds").Call(Array.Empty<int[]>);
+        Future<string[]> names = c.Step("names").Call(Array.Empty<string>);
 
-        Assert.Equal("'folds'", Draft((int[] fold) => folds.Count(one => one != fold)).WithItems(folds).ListOfAnother);
-        Assert.Null(Draft((string name) => names.Count(one => one != name)).WithItems(names).ListOfAnother);
+        Assert.Single(c.Step("a").Map(folds, fold => folds.Value.Count(one => one != fold)).Call.Problems);
+        Assert.Empty(c.Step("b").Map(names, name => names.Value.Count(one => one != name)).Call.Problems);
+    }
+
+    [Fact]
+    public void Captured_variables_that_share_an_object_still_do()
+    {
+        int[][] folds = [[1], [1]];
+        IEnumerable<int[]> chosen = folds.Where(fold => fold.Length > 0);
+        int[] last = folds[1];
+        Func<int> find = () => Array.IndexOf(folds, last);
+
+        Assert.Equal((1, 1), Send(() => (find(), chosen.Count(fold => fold == last)))());
     }
 
     [Fact]

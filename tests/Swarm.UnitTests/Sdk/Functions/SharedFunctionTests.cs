@@ -9,22 +9,23 @@ public sealed class SharedFunctionTests
     [Theory]
     [InlineData(3)]
     [InlineData(500_000)]
-    public void Calls_share_a_value_until_one_changes_it(int length)
+    public void Calls_share_the_value_of_a_future_until_one_changes_it(int length)
     {
         int reads = 0;
-        SharedFunction function = new(onRead =>
+        SharedFunction function = new(isCalledOnce: false, read: onCapture =>
         {
             int[] value = new int[length];
-            onRead(value, typeof(int[]));
+            onCapture(null, value, typeof(int[]));
             reads++;
             return value;
         });
 
         for (int call = 0; call < 30; call++)
         {
-            int[] value = (int[])function.Next();
+            int[] value = (int[])function.Current;
             Assert.Equal(0, value[^1]);
             value[^1] = call is 20 or 21 ? 1 : 0;
+            function.EndCall();
         }
 
         Assert.Equal(3, reads);

@@ -71,6 +71,34 @@ public sealed class ValueTests : IDisposable
     }
 
     [Fact]
+    public void Two_references_to_one_object_arrive_as_such()
+    {
+        (Node a, Node b, double[] large) = (new(), new(), new double[5000]);
+        b.Next = a;
+        Dictionary<string, (Node From, double[] Weights)> edges = new() { ["x"] = (b, large), ["y"] = (a, large) };
+
+        (List<Node> nodes, edges) = Send((new List<Node> { a, b, new() }, edges));
+
+        Assert.Equal([1, 0, 0], [.. edges.Values.Select(edge => edge.From).Append(nodes[1].Next!)
+            .Select(node => nodes.IndexOf(node))]);
+        Assert.Same(edges["x"].Weights, edges["y"].Weights);
+        Assert.NotSame(nodes[0], nodes[2]);
+        Assert.Contains("would arrive as two", Refusal((a, new HashSet<Node> { a })));
+        Assert.Contains("Node.End", Refusal(new Node { Next = Node.End }));
+    }
+
+    [Fact]
+    public void A_nullable_struct_arrives()
+    {
+        int[] shared = [1];
+
+        (int[] A, int[] B)? pair = Send<(int[], int[])?>((shared, shared));
+
+        Assert.Same(pair!.Value.A, pair.Value.B);
+        Assert.Equal([null, (1, 2)], Send<(int, int)?[]>([null, (1, 2)]));
+    }
+
+    [Fact]
     public void A_vector_of_several_huge_pages_arrives_whole()
     {
         long[] vector = [.. Enumerable.Range(1, 700_001).Select(i => (long)i)];
@@ -136,6 +164,7 @@ public sealed class ValueTests : IDisposable
 
     private T Send<T>(T value)
     {
+        Directory.CreateDirectory(Path.Combine(_folder, ValueFiles.Attachments)).Delete(recursive: true);
         new ResultWriter(_folder, ValueFiles.Value).WriteValue(value, typeof(T));
         return (T)new ValueReader(_folder).ReadResult(ValueFiles.Value, typeof(T))!;
     }
@@ -156,6 +185,8 @@ public sealed class ValueTests : IDisposable
 
     private sealed class Node
     {
+        internal static Node End { get; } = new();
+
         internal Node? Next { get; set; }
     }
 
