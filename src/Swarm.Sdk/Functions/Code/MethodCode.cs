@@ -13,21 +13,36 @@ internal static class MethodCode
         .Select(field => (OpCode)field.GetValue(null)!).ToDictionary(code => code.Value, code => code.OperandType);
 
     /// <summary>The fields, methods and types that it refers to, and whether it assigns an instance field.</summary>
-    internal static IEnumerable<(MemberInfo Member, bool IsAssignment)> MembersOf(MethodBase method)
+    internal static IEnumerable<(MemberInfo Member, bool IsAssignment)> MembersOf(MethodBase method) =>
+        from one in OperandsOf(method)
+        where one.Operand is MemberInfo
+        select ((MemberInfo)one.Operand, one.Instruction == OpCodes.Stfld.Value);
+
+    /// <summary>Its string literals, each with the member that the code names next, if it names one.</summary>
+    internal static IEnumerable<(string Text, MemberInfo? Next)> LiteralsOf(MethodBase method)
+    {
+        object[] all = [.. OperandsOf(method).Select(one => one.Operand)];
+        return from one in all.Index()
+               where one.Item is string
+               select ((string)one.Item, all.ElementAtOrDefault(one.Index + 1) as MemberInfo);
+    }
+
+    private static IEnumerable<(short Instruction, object Operand)> OperandsOf(MethodBase method)
     {
         byte[] code = method.GetMethodBody()?.GetILAsByteArray() ?? [];
         for (int at = 0; at < code.Length;)
         {
             short instruction = code[at] == TwoBytes ? (short)((code[at++] << 8) | code[at++]) : code[at++];
             OperandType operand = s_operands[instruction];
-            if (operand is OperandType.InlineField or OperandType.InlineMethod or OperandType.InlineTok)
+            if (operand is OperandType.InlineField or OperandType.InlineMethod or OperandType.InlineTok
+                or OperandType.InlineString)
             {
-                yield return (
-                    method.Module.ResolveMember(
-                        BinaryPrimitives.ReadInt32LittleEndian(code.AsSpan(at)),
+                int token = BinaryPrimitives.ReadInt32LittleEndian(code.AsSpan(at));
+                yield return (instruction, operand == OperandType.InlineString ? method.Module.ResolveString(token)
+                    : method.Module.ResolveMember(
+                        token,
                         method.DeclaringType?.GetGenericArguments(),
-                        method.IsGenericMethod ? method.GetGenericArguments() : null)!,
-                    instruction == OpCodes.Stfld.Value);
+                        method.IsGenericMethod ? method.GetGenericArguments() : null)!);
             }
 
             at += SizeOf(operand, code.AsSpan(at));

@@ -12,16 +12,30 @@ namespace Swarm.Sdk.Functions.Code;
 
 /// <summary>
 /// A digest of the data in a static field, which is the same in each process. Objects of libraries that are no data,
-/// such as a lock, a Regex or a Lazy, count as null.
+/// such as a lock or a Regex, count as null. So does a Lazy or a ThreadLocal that the program has not used.
 /// </summary>
 /// <remarks>Campaigns store it, so later releases must compute the same.</remarks>
 internal sealed class StateDigest
 {
+    private const string Created = "created ";
+
     private readonly Dictionary<object, ulong> _objects = new(ReferenceEqualityComparer.Instance);
     private readonly Dictionary<Type, FieldInfo[]> _fields = [];
 
     /// <exception cref="TargetInvocationException">The field's initializer has thrown.</exception>
-    internal static string Of(FieldInfo field) => $"{new StateDigest().Of(field.GetValue(null), 0):x}";
+    internal static string Of(FieldInfo field) => Of(field, PropertyOf(field, "IsValueCreated") is true);
+
+    /// <summary>Whether a field has the digest that it has in the program.</summary>
+    internal static bool Matches(FieldInfo field, string digest) =>
+        Of(field, digest.StartsWith(Created, StringComparison.Ordinal)) == digest;
+
+    private static string Of(FieldInfo field, bool isCreated) => isCreated
+        ? $"{Created}{new StateDigest().Of(PropertyOf(field, "Value"), 0):x}"
+        : $"{new StateDigest().Of(field.GetValue(null), 0):x}";
+
+    private static object? PropertyOf(FieldInfo field, string name) =>
+        field.FieldType.Name is "Lazy`1" or "ThreadLocal`1" && field.GetValue(null) is { } deferred
+            ? field.FieldType.GetProperty(name)!.GetValue(deferred) : null;
 
     private static ulong Shorten(Digest digest) => BinaryPrimitives.ReadUInt64LittleEndian(digest.ToArray());
 

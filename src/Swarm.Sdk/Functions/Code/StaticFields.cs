@@ -13,7 +13,8 @@ namespace Swarm.Sdk.Functions.Code;
 /// <param name="problems">Receives what dispatch can already refuse.</param>
 internal sealed class StaticFields(List<CampaignProblem> problems)
 {
-    private const string Remedy = "pass its value as an argument or a captured variable; a cache belongs in a Lazy";
+    private const string Remedy =
+        "pass its value as an argument or a captured variable; a cache belongs in a Lazy that only functions use";
 
     private readonly Dictionary<Assembly, Lazy<Assembly>> _fresh = [];
     private readonly Dictionary<(MethodInfo, CodeBundle), FieldInfo[]> _used = [];
@@ -27,7 +28,7 @@ internal sealed class StaticFields(List<CampaignProblem> problems)
         {
             FieldInfo field = typeOf(one[0].GetString()!).GetField(one[1].GetString()!, Closures.OwnMembers)!;
             RuntimeHelpers.RunClassConstructor(field.DeclaringType!.TypeHandle);
-            if (StateDigest.Of(field) != one[2].GetString())
+            if (!StateDigest.Matches(field, one[2].GetString()!))
             {
                 throw new InvalidOperationException($"{NameOf(field)} {cause}: {Remedy}");
             }
@@ -50,7 +51,7 @@ internal sealed class StaticFields(List<CampaignProblem> problems)
         if (_fresh.TryAdd(assembly, new(() => LoadAgain(assembly))))
         {
             problems.AddRange(
-                from field in assembly.GetTypes().Where(StaticUse.IsWritten)
+                from field in assembly.GetTypes().Where(CodeReach.IsWritten)
                     .SelectMany(type => type.GetFields(Closures.OwnMembers))
                 where field is { IsStatic: true, IsLiteral: false, IsInitOnly: false }
                     && !field.IsDefined(typeof(ThreadStaticAttribute))
@@ -68,7 +69,7 @@ internal sealed class StaticFields(List<CampaignProblem> problems)
         new AssemblyLoadContext("fresh").LoadFromStream(new MemoryStream(CodeBundle.ImageOf(assembly)));
 
     private FieldInfo[] UsedBy(MethodInfo function, CodeBundle code) => _used.GetValueOrDefault((function, code))
-        ?? (_used[(function, code)] = [.. StaticUse.Of(function, [.. code.Own])]);
+        ?? (_used[(function, code)] = [.. CodeReach.StaticsOf(function, [.. code.Own])]);
 
     private string? DigestOf(FieldInfo field)
     {
@@ -77,7 +78,7 @@ internal sealed class StaticFields(List<CampaignProblem> problems)
             string digest = StateDigest.Of(field);
             Module fresh = _fresh[field.Module.Assembly].Value.ManifestModule;
             if (!field.DeclaringType!.IsGenericType
-                && digest != StateDigest.Of(fresh.ResolveField(field.MetadataToken)!))
+                && !StateDigest.Matches(fresh.ResolveField(field.MetadataToken)!, digest))
             {
                 problems.Add(new(null, $"{NameOf(field)} has changed, or starts differently each time", Remedy));
             }

@@ -1,8 +1,10 @@
+using System.Reflection;
 using System.Text.Json;
+using Swarm.Sdk.Functions.Code;
 
 namespace Swarm.Sdk.Functions.Graph;
 
-/// <summary>Finds values that can be sent, but may mean something else in a function.</summary>
+/// <summary>Finds paths and variables that may mean something else in a function.</summary>
 internal static class CallWarnings
 {
     private const int MaxLookups = 8;
@@ -28,10 +30,40 @@ internal static class CallWarnings
 
     internal static IEnumerable<string> For(Campaign campaign)
     {
-        if (campaign.Activities.FirstOrDefault(one => one.Draft.Call?.HostPath is not null) is { } reader)
+        Activity[] calls = [.. campaign.Activities.Where(one => one.Draft.Call is not null)];
+        (Activity Call, string Text, MemberInfo? Next)[] literals =
+        [
+            .. from call in calls.DistinctBy(one => one.Draft.Call!.Function.Functions.LastOrDefault())
+               let function = call.Draft.Call!.Function
+               from method in CodeReach.From(function.Functions, [.. function.Assemblies.Where(CodeBundle.IsOwn)])
+                   .OfType<MethodBase>()
+               from literal in MethodCode.LiteralsOf(method)
+               select (call, literal.Text, literal.Next),
+        ];
+        foreach ((Activity call, string? path) in calls.Select(one => (one, one.Draft.Call!.HostPath))
+            .Concat(literals.Select(one => (one.Call, HostPath: IsDataFile(one.Text) ? one.Text : null)))
+            .Where(one => one.HostPath is not null).Take(1))
         {
-            yield return $"'{Printable.Of(reader.Name, 60)}' gets '{Printable.Of(reader.Draft.Call!.HostPath)}' as a "
-                + "string, so the file is not sent, and --resume does not notice its changes; pass a UserFile";
+            yield return $"'{Printable.Of(call.Name, 60)}' has '{Printable.Of(path)}' as a string, so the file is not "
+                + "sent, and --resume does not notice its changes; pass a UserFile";
+        }
+
+        foreach ((Activity call, string name, _) in literals.Where(one =>
+            one.Next is { Name: nameof(Environment.GetEnvironmentVariable) } && IsOnlyHere(one.Text, one.Call)).Take(1))
+        {
+            yield return $"'{Printable.Of(call.Name, 60)}' reads the variable {Printable.Of(name)}, but functions do "
+                + "not get the variables of your shell; read it outside the function";
         }
     }
+
+    // Programs and the system's files are meant to be the host's own.
+    private static bool IsDataFile(string text) => text.Split('/') is ["", var top, ..]
+        && top is not ("bin" or "sbin" or "usr" or "etc" or "dev" or "proc" or "sys") && File.Exists(text);
+
+    private static bool IsOnlyHere(string variable, Activity call) =>
+        Environment.GetEnvironmentVariable(variable) is not null && !call.Draft.Environment.ContainsKey(variable)
+        && variable is not ("PATH" or "HOME" or "USER" or "TZ" or "TMPDIR" or "LANG")
+        && !variable.StartsWith("SWARM_", StringComparison.Ordinal)
+        && !call.Draft.Options.GetValueOrDefault(EnvironmentOptions.Secrets, "")
+            .Contains($"{variable}=", StringComparison.Ordinal);
 }

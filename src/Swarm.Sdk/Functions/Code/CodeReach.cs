@@ -3,16 +3,25 @@ using System.Runtime.CompilerServices;
 
 namespace Swarm.Sdk.Functions.Code;
 
-/// <summary>Finds the campaign's read-only static fields that a function can reach, by following its calls.</summary>
-internal static class StaticUse
+/// <summary>Finds the campaign's methods and fields that a function can reach, by following its calls.</summary>
+internal static class CodeReach
 {
+    /// <summary>The read-only static fields among them.</summary>
     /// <param name="function">The function.</param>
     /// <param name="own">The campaign's assemblies. Any virtual method of theirs counts as called.</param>
-    internal static IEnumerable<FieldInfo> Of(MethodInfo function, IReadOnlyCollection<Assembly> own)
+    internal static IEnumerable<FieldInfo> StaticsOf(MethodInfo function, IReadOnlyCollection<Assembly> own) =>
+        From(
+            own.SelectMany(assembly => assembly.GetTypes()).Where(IsWritten)
+                .SelectMany(type => type.GetMethods(Closures.OwnMembers)).Where(one => one.IsVirtual).Append(function),
+            own)
+        .OfType<FieldInfo>().Where(field => field is { IsStatic: true, IsInitOnly: true, DeclaringType: { } type }
+            && IsWritten(type) && !type.ContainsGenericParameters);
+
+    /// <summary>The members of the assemblies <paramref name="own"/> that some methods reach.</summary>
+    internal static IEnumerable<MemberInfo> From(IEnumerable<MethodInfo> roots, IReadOnlyCollection<Assembly> own)
     {
         HashSet<(Module, int)> seen = [];
-        Stack<MemberInfo> open = new(own.SelectMany(assembly => assembly.GetTypes()).Where(IsWritten)
-            .SelectMany(type => type.GetMethods(Closures.OwnMembers)).Where(one => one.IsVirtual).Append(function));
+        Stack<MemberInfo> open = new(roots);
         while (open.TryPop(out MemberInfo? member))
         {
             if (member is Type || !own.Contains(member.Module.Assembly)
@@ -21,12 +30,7 @@ internal static class StaticUse
                 continue;
             }
 
-            if (member is FieldInfo { IsStatic: true, IsInitOnly: true, DeclaringType: { } type } field
-                && IsWritten(type) && !type.ContainsGenericParameters)
-            {
-                yield return field;
-            }
-
+            yield return member;
             foreach (MemberInfo next in ReachedFrom(member))
             {
                 open.Push(next);
