@@ -20,7 +20,7 @@ internal static class ExportRedactor
 
     // Shorter values, such as a thread count or a sample's name, occur in commands by chance.
     private const int MinVariableLength = 8;
-    private const int MinSecretLength = 4;
+    internal const int MinSecretLength = 4;
     private const int MaxSecrets = 256;
 
     // A flag may begin the value of another: --extra='--token X'.

@@ -26,6 +26,13 @@ internal sealed class ParameterSet
     internal Dictionary<string, string> Recorded => _declared.Values.ToDictionary(
         one => one.Draft.Name, one => ExportRedactor.Metadata(one.Draft.Name, ParameterTypes.TextOf(one.Value)));
 
+    /// <summary>The parameters with a secret that is too long to occur in other text by chance.</summary>
+    internal IEnumerable<(string Name, string Value)> Secrets =>
+        from one in _declared.Values
+        let text = one.Value as string ?? ""
+        where text.Length >= ExportRedactor.MinSecretLength && ExportRedactor.IsSecret(one.Draft.Name, text)
+        select (one.Draft.Name, text);
+
     /// <summary>The files among the values. A folder may be meant for outputs.</summary>
     internal IEnumerable<string> Files => _declared.Values.SelectMany(one => one.Value as object?[] ?? [one.Value])
         .OfType<UserFile>().Select(file => file.Path).Where(File.Exists);

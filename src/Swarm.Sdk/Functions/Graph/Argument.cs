@@ -176,6 +176,15 @@ internal sealed partial class Argument(Campaign scope) : ValueSink
     [GeneratedRegex(@", (Version|Culture|PublicKeyToken)=[^,\]]*")]
     private static partial Regex AssemblyDetails();
 
+    // The name of a file's folder often names its sample. The authority of a URL may have a password.
+    private static string FolderFor(Input file)
+    {
+        string from = FileGroups.FolderOf(file);
+        string folder = $"{ScriptInputs.Folder}/{Digest.Of(Encoding.UTF8.GetBytes(from)).ToString()[^8..]}";
+        return (UserFiles.PathOf(from) ?? from).TrimEnd('/').Split('/') is not [_, "", _] and [.., [_, ..] name]
+            && RefPath.IsPlain(name) ? $"{folder}/{name}" : folder;
+    }
+
     private JsonNode Capture(string name, object? value, Type type)
     {
         try
@@ -221,8 +230,7 @@ internal sealed partial class Argument(Campaign scope) : ValueSink
     {
         ScriptInputs staged = new(scope, [input]);
         string path = staged.Add(input);
-        string folder = Campaign.Read(input) is DataRef.Output || input.Name is not null ? ""
-            : $"{ScriptInputs.Folder}/{Digest.Of(Encoding.UTF8.GetBytes(FileGroups.FolderOf(input))).ToString()[^8..]}";
+        string folder = Campaign.Read(input) is DataRef.Output || input.Name is not null ? "" : FolderFor(input);
         string Place(string name) => folder.Length == 0 ? name : folder + name[ScriptInputs.Folder.Length..];
         Inputs.UnionWith(staged.All.Select(one => one.As(Place(one.Name!))));
         return staged.Problems is [var (what, remedy), ..] ? throw new UnsendableException(what, remedy) : Place(path);

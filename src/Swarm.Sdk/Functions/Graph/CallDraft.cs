@@ -100,6 +100,10 @@ internal sealed class CallDraft
                 "map over their indexes"));
         }
 
+        Problems.AddRange(
+            from secret in _scope.Root.Parameters?.Secrets ?? []
+            where Items is CallItems.Given given && given.Mention(secret.Value)
+            select ($"its items hold '{secret.Name}', and names and errors show them", "let the function capture it"));
         if (Problems.Count == 0 && Mode == CallMode.Reduce && Items is { Count: 0 })
         {
             Problems.Add(("it has no items to combine", "reduce a list of at least one item"));

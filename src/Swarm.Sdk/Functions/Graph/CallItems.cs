@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Functions.Values;
@@ -35,19 +36,27 @@ internal abstract class CallItems(Type type)
         // Unlike a position, an item's name or values still name its activity when others come and go.
         private string[] Keys => field ??= TryKeys(NameOf) ?? TryKeys(json => json) ?? [];
 
+        /// <summary>Whether one of them has a text.</summary>
+        internal bool Mention(string text) => items.SelectMany(item => WordsOf(item.Source["json"]))
+            .Any(word => word.Contains(text, StringComparison.Ordinal));
+
         internal override string KeyOf(int index) => Keys.Length > 0 ? Keys[index] : $"{index + 1}";
 
         internal override Argument Range(Campaign scope, int start, int count) =>
             Argument.Of(scope, items[start..(start + count)], Source.OfEach);
 
         private string[]? TryKeys(Func<JsonNode?, JsonNode?> part) =>
-            Array.ConvertAll(
-                items, item => string.Join('-', WordsOf(part(item.Source["json"])).Take(MaxKeyLength))) is var keys
+            Array.ConvertAll(items, item => string.Join(
+                '-', WordsOf(part(item.Source["json"])).Take(MaxKeyLength).Select(RefPath.BaseName))) is var keys
             && keys.All(key => key.Length is > 0 and <= MaxKeyLength && key.All(IsPlain))
+            && !items.Any(item => part(item.Source["json"]) is { } json && HasSecret(json))
             && keys.Distinct().Count() == keys.Length ? keys : null;
 
         private static JsonNode? NameOf(JsonNode? json) =>
             (json as JsonObject)?.FirstOrDefault(pair => pair.Key is "Name" or "Id").Value;
+
+        private static bool HasSecret(JsonNode json) => json.GetValueKind() != JsonValueKind.Number
+            && Argument.TextOf(json) is var text && ExportRedactor.Text(text) != text;
 
         private static bool IsPlain(char c) => char.IsLetterOrDigit(c) || c is '-' or '_' or '.';
 
@@ -55,7 +64,7 @@ internal abstract class CallItems(Type type)
         {
             JsonObject fields => fields.SelectMany(pair => WordsOf(pair.Value)),
             JsonArray list => list.SelectMany(WordsOf),
-            _ => json is null ? [] : [RefPath.BaseName(json.ToString())],
+            _ => json is null ? [] : [json.ToString()],
         };
     }
 

@@ -40,6 +40,18 @@ public sealed class CallGraphTests
         Assert.Equal("liver", items.KeyOf(0));
     }
 
+    [Fact]
+    public void A_secret_in_an_item_names_no_activity()
+    {
+        string token = _campaign.Parameter("api-token", "for the archive", "dummyabc123");
+
+        CallDraft named = _campaign.Step("a").Map([new { Run = 7, Password = "dummy456" }], one => one.Run).Call;
+        CallDraft passed = _campaign.Step("b").Map([(7, token)], one => one.Item1).Call;
+
+        Assert.Equal("1", named.Items!.KeyOf(0));
+        Assert.Contains("'api-token'", Assert.Single(passed.Problems).What);
+    }
+
     [Theory]
     [InlineData("/bin/sh", 1)]
     [InlineData("/entry/data", 0)]
