@@ -173,6 +173,12 @@ internal sealed class CallExpander
         return argument;
     }
 
+    private static bool KeepsOnlyValue(ActivityDraft call) =>
+        call is { OutputPatterns: [], Saved: [], Checkpoint: null, WorkingDirectory: null, OutputDirectory: null }
+        and { StandardOutput: null, StandardError: null }
+        && call.Outputs.Concat(call.OptionalOutputs)
+            .All(output => output is $"./{ValueFiles.Value}" or $"./{ValueFiles.Attachments}");
+
     private Activity Copy(Campaign scope, string name) => new(scope, _whole.Draft.CopyAs(name));
 
     private Activity Write(Activity activity, CallMode mode, IReadOnlyList<Argument> arguments, Type? item)
@@ -192,6 +198,11 @@ internal sealed class CallExpander
         if (_call.Mode == CallMode.Map)
         {
             _call.DeclareOutputs(activity, [function, .. arguments]);
+        }
+
+        if ((_call.HasAttachments || _call.ResultType == typeof(void)) && KeepsOnlyValue(activity.Draft))
+        {
+            call["scratch"] = true;
         }
 
         _writer.Write(activity, call, function, arguments);

@@ -27,17 +27,25 @@ internal sealed class CallFolder(string path)
         }
     }
 
+    /// <summary>Whether a call has made a file in the working directory, as opposed to a link to another.</summary>
+    internal bool HasMade(string file) => new FileInfo(file).LinkTarget is null
+        && Path.GetDirectoryName(file) is { } folder
+        && (folder == path ? !_kept[path].Contains(Path.GetFileName(file)) : HasMade(folder));
+
+    /// <summary>The name of something that a call has added, and that is not hidden; null for nothing.</summary>
+    internal string? FindLeftover() => FindAdded().Select(one => one.Name).FirstOrDefault(name => name[0] != '.');
+
     /// <summary>Deletes what the last call has added.</summary>
     internal void Clear() => Delete(FindAdded());
 
-    /// <summary>The same, but first copies the files of its result, which is returned with their new paths.</summary>
+    /// <summary>The same, but first moves the files of its result, which is returned with their new paths.</summary>
     internal object? ClearExcept(object? result, Type type)
     {
         FileSystemInfo[] added = FindAdded();
         if (added.Length > 0 && ValueContracts.MayHaveAttachments(type))
         {
             string folder = Directory.CreateDirectory(Path.Combine(path, $".swarm-result-{Guid.NewGuid():N}")).FullName;
-            new ResultWriter(folder, ValueFiles.Value).WriteValue(result, type);
+            new ResultWriter(folder, ValueFiles.Value) { Scratch = this }.WriteValue(result, type);
             result = new ValueReader(folder).ReadResult(ValueFiles.Value, type);
         }
 

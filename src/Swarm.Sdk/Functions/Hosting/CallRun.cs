@@ -109,7 +109,8 @@ internal sealed partial class CallRun
 
         MethodInfo invoke = type.GetMethod(nameof(Action.Invoke))!;
         RequireStatics(call, "has another value here than in the campaign's program");
-        _folder = mode == CallMode.Call ? null : new(_code.Folder);
+        _writer.Scratch = call.TryGetProperty("scratch", out _) ? new(_code.Folder) : null;
+        _folder = _writer.Scratch ?? (mode == CallMode.Call ? null : new(_code.Folder));
         SharedFunction function = new(
             onCapture => ReadFunction(call.GetProperty("function"), type, onCapture), mode == CallMode.Call);
         if (mode == CallMode.Call)
@@ -164,6 +165,13 @@ internal sealed partial class CallRun
         {
             throw new InvalidOperationException(
                 $"A call has changed the captured file '{name}', which is an input. Write to a copy, or to a Result.");
+        }
+
+        if (result == typeof(void) && _writer.Scratch?.FindLeftover() is { } lost)
+        {
+            throw new InvalidOperationException(
+                $"The function has written '{lost}', which would be lost. Declare 'var file = Result(NAME);' before "
+                + "the step and write to file.Path, or delete it.");
         }
     }
 

@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Swarm.Sdk.Functions.Values;
@@ -9,14 +11,18 @@ internal sealed class ResultWriter(string folder, string name) : ValueSink
 {
     // The files of one result that were in one folder stay together, such as a file and its index.
     private readonly Dictionary<string, int> _folders = [];
+    private readonly List<string> _moved = [];
     private int _attachments;
+
+    /// <summary>The folder whose new files are moved, and not copied; null for none.</summary>
+    internal CallFolder? Scratch { get; set; }
 
     /// <summary>Writes a value, or nothing if its type is <c>void</c>.</summary>
     internal void WriteValue(object? value, Type type)
     {
         if (type != typeof(void))
         {
-            WriteFile(name, writer => Write(writer, value, type));
+            WriteFile(name, writer => WriteOne(writer, value, type));
             WriteAliases(new AliasFinder().Find(value, type));
         }
     }
@@ -30,8 +36,7 @@ internal sealed class ResultWriter(string folder, string name) : ValueSink
         writer.WriteStartArray();
         foreach ((int index, object? item) in items.Index())
         {
-            _folders.Clear();
-            Write(writer, item, type);
+            WriteOne(writer, item, type);
             aliases.AddRange(AliasFinder.FindInItem(item, type, index));
         }
 
@@ -66,8 +71,32 @@ internal sealed class ResultWriter(string folder, string name) : ValueSink
         int number = _folders.TryGetValue(from, out int known) ? known : _folders[from] = ++_attachments;
         string path = Prepare($"{number}/{Path.GetFileName(source)}");
         File.Delete(Path.Combine(folder, path));
-        File.Copy(source, Path.Combine(folder, path));
+        if (Scratch?.HasMade(source) == true
+            && Link(Encoding.UTF8.GetBytes($"{source}\0"), Encoding.UTF8.GetBytes($"{folder}/{path}\0")) == 0)
+        {
+            _moved.Add(source);
+        }
+        else
+        {
+            File.Copy(source, Path.Combine(folder, path));
+        }
+
         return path;
+    }
+
+    [DllImport("libc", EntryPoint = "link")]
+    private static extern int Link(byte[] existing, byte[] added);
+
+    [DllImport("libc", EntryPoint = "unlink")]
+    private static extern int Unlink(byte[] path);
+
+    // A moved file keeps its old name until the end, because the result may name it again.
+    private void WriteOne(Utf8JsonWriter writer, object? value, Type type)
+    {
+        Write(writer, value, type);
+        _moved.ForEach(path => _ = Unlink(Encoding.UTF8.GetBytes($"{path}\0")));
+        _moved.Clear();
+        _folders.Clear();
     }
 
     private string Prepare(string attachment)
