@@ -71,6 +71,11 @@ internal sealed class CallExpander
             yield return ("a map or a reduction cannot be or have a hook", "use a Call, or a hook of the campaign");
         }
 
+        if (_call.Mode != CallMode.Call && _whole.Draft.WorkingDirectory is not null)
+        {
+            yield return ("its calls cannot share a working directory, which each leaves empty", "remove WorksIn");
+        }
+
         if (_call.Mode != CallMode.Call
             && Scope.Root.KeptAtSite.Any(data => (Campaign.Read(data) as DataRef.Output)?.Activity == _whole.Name))
         {

@@ -75,7 +75,7 @@ internal sealed class AliasFinder(AliasFinder? earlier = null)
         }
 
         // An object arrives as the type that it has, and a collection as the declared one.
-        place = ValueContracts.Of(place.Type).Kind == JsonTypeInfoKind.Object
+        place = place.Type.IsValueType || ValueContracts.Of(place.Type).Kind == JsonTypeInfoKind.Object
             ? place with { Type = value.GetType() } : place;
         if (ValueContracts.HasIdentity(place.Type))
         {

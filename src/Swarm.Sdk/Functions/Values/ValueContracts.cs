@@ -95,7 +95,7 @@ internal sealed class ValueContracts : IJsonTypeInfoResolver
         return IsSpecial(type) ? blank
             : type.Assembly == typeof(Campaign).Assembly ? throw Refusal(type, RemedyForSdk(type))
             : blank.Kind == JsonTypeInfoKind.None || type.IsDefined(typeof(JsonConverterAttribute), inherit: false)
-                ? OfScalar(_default.GetTypeInfo(type, options))
+                || Nullable.GetUnderlyingType(type) is not null ? OfScalar(_default.GetTypeInfo(type, options))
             : blank.Kind == JsonTypeInfoKind.Object && (!isFramework || IsPlainData(type)) ? OfObject(blank)
             : blank.Kind != JsonTypeInfoKind.Object && isFramework ? OfCollection(_default.GetTypeInfo(type, options))
             : throw Refusal(type, isFramework ? "create it inside the function" : "hold its items in a List");

@@ -110,10 +110,11 @@ public sealed class CallGraphTests
         Future<double> call = _campaign.Step("a").Call(s_root, foreign);
         _ = _campaign.Step("none").Reduce([], s_max);
         _campaign.Noop("hook").AsHook(HookEvent.Start, _campaign.Step("map").Map([1.0], s_root).Activity);
+        _campaign.Step("shared").Map([1.0], s_root).Activity.WorksIn("@agentdir/shared");
 
         CampaignInvalidException refusal = await Assert.ThrowsAsync<CampaignInvalidException>(DescribeAsync);
 
-        Assert.Equal(["a", "none", "map"], refusal.Problems.Select(problem => problem.Activity));
+        Assert.Equal(["a", "none", "map", "shared"], refusal.Problems.Select(problem => problem.Activity));
         Assert.Contains("DispatchAsync", Assert.Throws<SwarmException>(() => call.Value).Message);
         Assert.Contains("DispatchAsync", (await Assert.ThrowsAsync<SwarmException>(() => call.GetAsync())).Message);
     }
