@@ -4,11 +4,11 @@ using static Swarm.EndToEndTests.Support.FunctionRuns;
 namespace Swarm.EndToEndTests;
 
 /// <summary>A function gives what it would give in the campaign's program, or says why it cannot.</summary>
-[Trait("Tier", "Full")]
-[Trait("Run", "CI")]
 public sealed class FunctionMeaningTests
 {
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task Objects_keep_their_identity_and_files_their_folder_and_their_disk_blocks()
     {
         await using TestHome home = new();

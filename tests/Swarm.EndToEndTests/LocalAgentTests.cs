@@ -27,6 +27,8 @@ public sealed class LocalAgentTests : IAsyncLifetime
     public async Task DisposeAsync() => await Home.DisposeAsync();
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task A_run_leaves_no_process_and_its_results_last_whatever_is_set_for_other_agents()
     {
         _variables.AddRange(

@@ -60,6 +60,8 @@ public sealed class OrdinaryUserTests(SoloSwarm solo, ITestOutputHelper output) 
     }
 
     [RequiresTool("nats-server", AsOrdinaryUser = true)]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task The_producer_of_an_input_that_is_unlocked_and_changed_keeps_its_result()
     {
         TestSwarm swarm = await solo.UseAsync();

@@ -117,6 +117,8 @@ public sealed class PegasusCommandTests : IAsyncLifetime
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task A_run_whose_submit_directory_is_deleted_saves_nothing()
     {
         Home.File("workflow.yml", """

@@ -52,6 +52,8 @@ public sealed class PegasusMeaningTests : IAsyncLifetime
     public async Task DisposeAsync() => await Home.DisposeAsync();
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task Jobs_share_unlisted_files_only_with_sharedfs()
     {
         (await RunAsync(Jobs, "")).AssertSuccess();

@@ -74,6 +74,8 @@ public sealed class TriggerTests(TestPrograms programs, ITestOutputHelper output
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task Data_sets_are_listed_at_another_agent_and_survive_an_update()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "desk", "scope");
@@ -107,6 +109,8 @@ public sealed class TriggerTests(TestPrograms programs, ITestOutputHelper output
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task A_campaign_whose_data_set_has_changed_fails_and_says_so()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "scope");

@@ -13,6 +13,8 @@ public sealed class WorkerTests(TestPrograms programs, ITestOutputHelper output)
         """;
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task A_repeatable_result_is_reused_until_the_workers_program_changes()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output);

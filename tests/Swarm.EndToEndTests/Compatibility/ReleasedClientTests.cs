@@ -31,6 +31,8 @@ public sealed class ReleasedClientTests(TestPrograms programs, ITestOutputHelper
         """;
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task The_released_requests_are_answered_and_the_commands_keep_their_json_fields()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "alpha", "beta");

@@ -10,6 +10,8 @@ public sealed class HistoryTests(TestPrograms programs, ITestOutputHelper output
     private const int MaxShown = 6;
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public Task A_history_on_one_agent_agrees_with_the_reference()
     {
         Feature[] cheap = [.. Features.All.Where(feature => !feature.IsCostly)];

@@ -9,6 +9,8 @@ namespace Swarm.IntegrationTests.Agents;
 public sealed class DepartureTests
 {
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task The_last_member_needs_no_loss_claim_and_no_log_of_the_generators_that_ran_there()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync();

@@ -136,6 +136,8 @@ public sealed class SlurmTests(SlurmFixture slurm) : SlurmTestBase(slurm), IClas
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task An_array_is_one_submission_and_every_element_counts()
     {
         ActivitySpec array = Job(
@@ -267,6 +269,8 @@ public sealed class SlurmTests(SlurmFixture slurm) : SlurmTestBase(slurm), IClas
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task A_reattached_map_retries_only_the_failed_elements()
     {
         string runs = _site.WriteOutside("count/runs", "");

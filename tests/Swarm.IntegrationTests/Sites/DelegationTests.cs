@@ -44,6 +44,8 @@ public sealed class DelegationTests
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task Work_and_data_also_flow_to_the_site_that_opens_the_connection_and_through_it_to_a_third()
     {
         await using LiveSite lab = await LiveSite.StartAsync("lab", ["scope"]);

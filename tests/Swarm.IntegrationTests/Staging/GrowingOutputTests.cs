@@ -44,6 +44,8 @@ public sealed class GrowingOutputTests : IAsyncLifetime
     [InlineData(0, 18 * MiB)]
     [InlineData((16 * MiB) - 1, 18 * MiB)]
     [InlineData((18 * MiB) - 1, 20 * MiB)]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task The_digest_is_right_whatever_the_program_does_afterwards(int? rewritten, int length)
     {
         await GrowAsync("d/f", 9 * MiB, 9 * MiB);

@@ -76,6 +76,8 @@ public sealed class WorkerAccessTests
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task A_worker_that_writes_outside_its_work_folder_or_falls_silent_only_loses_its_attempt()
     {
         await using LendingAgent lender = await LendingAgent.StartAsync(

@@ -14,6 +14,8 @@ public sealed class WorkerDataTests
     public Task A_worker_with_copies_honors_the_settings() => RunAllAsync(copies: true);
 
     [RequiresTool("nats-server", "python3")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public Task A_worker_that_shares_the_root_honors_the_settings() => RunAllAsync(copies: false);
 
     [RequiresTool("nats-server")]

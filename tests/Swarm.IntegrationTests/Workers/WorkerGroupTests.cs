@@ -61,6 +61,8 @@ public sealed class WorkerGroupTests
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public async Task An_idle_permanent_allocation_is_replaced_for_work_that_it_has_no_time_for()
     {
         await using LendingAgent lender = await LendingAgent.StartAsync((it, options) => options with

@@ -18,6 +18,8 @@ public sealed class CatalogTests
     [Theory]
     [InlineData(2)]
     [InlineData(37)]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public void Queries_and_stored_pages_agree_with_the_list_after_deletions(int every)
     {
         HeaderList before = Catalog.With([]);
@@ -42,6 +44,8 @@ public sealed class CatalogTests
     [InlineData(2)]
     [InlineData(9_000)]
     [InlineData(1_000_000)]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public void Dropped_headers_leave_no_gap_in_the_pages(int every)
     {
         HeaderList before = Catalog.With([]);

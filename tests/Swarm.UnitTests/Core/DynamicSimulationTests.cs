@@ -7,6 +7,8 @@ namespace Swarm.UnitTests.Core;
 public sealed class DynamicSimulationTests
 {
     [Fact]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public void No_schedule_expands_twice_exceeds_bounds_or_passes_a_gate()
     {
         int generated = 0;

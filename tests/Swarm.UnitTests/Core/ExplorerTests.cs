@@ -17,6 +17,8 @@ public sealed class ExplorerTests
     [InlineData(3, AgreementMode.AllToAll)]
     [InlineData(-1, AgreementMode.Collector)]
     [InlineData(1, AgreementMode.Collector)]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public void The_first_moves_of_a_slot_never_decide_two_values(int byzantine, AgreementMode mode)
     {
         Explorer explorer = new(

@@ -82,6 +82,8 @@ public sealed class RemakeTests
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public void The_rules_hold_under_faults_with_snapshots_and_across_an_upgrade()
     {
         (int remade, int changes, int reread) = (0, 0, 0);

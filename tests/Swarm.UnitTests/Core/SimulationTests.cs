@@ -158,6 +158,7 @@ public sealed class SimulationTests
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
     public void A_broker_outage_causes_no_revocation()
     {
         FaultPlan plan = new(
@@ -188,6 +189,7 @@ public sealed class SimulationTests
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
     public void An_idle_swarm_has_no_appends_or_ballot_timeouts()
     {
         for (ulong seed = 1; seed <= 8; seed++)

@@ -8,6 +8,8 @@ namespace Swarm.UnitTests.Core;
 public sealed class SimulationTotalsTests
 {
     [Fact]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public void Two_slices_equal_one_run()
     {
         string path = Path.Combine(Directory.CreateTempSubdirectory("swarm").FullName, "sums.json");

@@ -46,6 +46,8 @@ public sealed class WaitTests
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public void Ten_thousand_activities_wait_for_a_weekend_with_one_probe_at_a_time()
     {
         Start(10_000);

@@ -42,6 +42,8 @@ public sealed class CampaignCodecTests
         Convert.ToHexStringLower(CampaignCodec.Encode(WithOptions(("b", "2"), ("a", "1"))).Span));
 
     [Fact]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public void Corrupt_bytes_throw_only_documented_exceptions() => Check.One(
         Config.QuickThrowOnFailure.WithMaxTest(2000),
         Prop.ForAll(

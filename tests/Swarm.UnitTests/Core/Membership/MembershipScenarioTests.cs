@@ -165,6 +165,8 @@ public sealed class MembershipScenarioTests
     public void The_end_of_a_total_partition_removes_no_member() => Assert.Equal(0, HealingCommand.CountViews(2));
 
     [Fact]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public void Members_recover_after_losing_a_hundred_heartbeats()
     {
         MembershipScenario scenario = Gathered(50, 50);

@@ -41,6 +41,8 @@ public sealed class OverlayRunTests
     [InlineData("foreign", "does not exist")]
     [InlineData("absurd", "below the lower bound")]
     [InlineData("praised", "is measured")]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public void A_Byzantine_proposer_is_refused_and_identified(string falsification, string reason)
     {
         OverlayFigures figures = new OverlayRun(1, 19) { RingDefect = falsification }.Run();

@@ -10,6 +10,8 @@ namespace Swarm.UnitTests.Core.Scheduling;
 public sealed class BanditPolicyTests
 {
     [Fact]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public void It_learns_which_kind_fails_at_which_agent_and_uses_the_agent_for_the_rest()
     {
         static bool Fails(BatchJob job, int agent, double seconds) => agent == 0 && job.Name == "fold";

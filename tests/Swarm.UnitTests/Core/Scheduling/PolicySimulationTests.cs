@@ -9,6 +9,8 @@ namespace Swarm.UnitTests.Core.Scheduling;
 public sealed class PolicySimulationTests
 {
     [Fact]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public void Only_operators_and_the_adviser_change_the_order_and_no_honest_proposer_is_reported()
     {
         (int changes, int calls) = (0, 0);

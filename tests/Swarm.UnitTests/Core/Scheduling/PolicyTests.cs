@@ -42,6 +42,8 @@ public sealed class PolicyTests
 
     [Theory]
     [MemberData(nameof(Deterministic))]
+    [Trait("Tier", "Full")]
+    [Trait("Run", "CI")]
     public void The_order_of_the_candidates_does_not_matter(PolicyKind kind) =>
         Prop.ForAll(SchedulingFixtures.Fleets.ToArbitrary(), Gen.Choose(1, 11).ToArbitrary(), (fleet, turn) =>
         {
