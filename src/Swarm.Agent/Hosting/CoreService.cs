@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Hosting;
 using Swarm.Agent.Execution.Attempts;
-using Swarm.Agent.Execution.PluginCalls;
 using Swarm.Agent.Loop;
 using Swarm.Agent.Peers;
 using Swarm.Agent.Peers.Routing;
@@ -14,7 +13,6 @@ internal sealed class CoreService(
     EffectRunner effects,
     LogFeed feed,
     ActivityRunner runner,
-    PluginCatalog plugins,
     DataFabric fabric,
     GrpcPeerTransport peers,
     RouteTable routes,
@@ -50,7 +48,7 @@ internal sealed class CoreService(
 
         // The container would dispose the loop first, but attempts that end still post to its mailbox.
         await _stopping.CancelAsync();
-        foreach (IAsyncDisposable part in new IAsyncDisposable[] { runner, plugins, loop, effects, fabric, peers })
+        foreach (IAsyncDisposable part in new IAsyncDisposable[] { runner, loop, effects, fabric, peers })
         {
             await part.DisposeAsync();
         }

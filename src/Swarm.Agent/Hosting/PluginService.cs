@@ -72,5 +72,10 @@ internal sealed class PluginService(
         _movers = new MoverCatalog(await OfferedMovers.OfAsync(options.Movers, tools, cancellationToken));
     }
 
-    public Task StopAsync(CancellationToken cancellationToken) => keepers.StopAsync();
+    // The worker groups, which stop after the core, still cancel their jobs through the plugins.
+    public async Task StopAsync(CancellationToken cancellationToken)
+    {
+        await plugins.DisposeAsync();
+        await keepers.StopAsync();
+    }
 }
