@@ -359,8 +359,12 @@ internal sealed class ActivityRunner : IAgentEventListener, IAsyncDisposable
         if (!state.IsCanceled)
         {
             outcome = await run.SaveCheckpointAsync(outcome, _stopToken.IsCancellationRequested);
-            state.Lease?.CountLoss(state.Scope.Checkpointer?.SavedAt);
             outcome = await new PublishStage(state.Scope).CopyAsync(outcome, CopyResult, state.Token);
+        }
+
+        if (outcome is ActivityOutcome.Released)
+        {
+            state.Lease?.CountLoss(state.Scope.Checkpointer?.SavedAt);
         }
 
         if (outcome is not ActivityOutcome.Succeeded)

@@ -53,7 +53,7 @@ internal interface IWorkerLease : IDisposable
     /// <exception cref="SwarmException">The <see cref="Fault"/>.</exception>
     Task FinishAsync(bool hasSucceeded, CancellationToken cancellationToken);
 
-    /// <summary>After disposal, counts the work that was lost with the worker, if any.</summary>
+    /// <summary>After disposal, counts the work of an interrupted attempt as lost.</summary>
     /// <param name="savedAt">The timestamp of the attempt's last checkpoint, or null.</param>
     void CountLoss(long? savedAt);
 }

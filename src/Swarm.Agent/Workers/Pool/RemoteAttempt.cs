@@ -184,7 +184,7 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
     public void CountLoss(long? savedAt)
     {
         TimeSpan unsaved = savedAt is { } saved ? pool.Time.GetElapsedTime(saved, _ended) : _held;
-        if (Fault is { Code: ErrorCode.JobLost } && unsaved > TimeSpan.Zero)
+        if (unsaved > TimeSpan.Zero)
         {
             pool.Meter.CountLost(run.Shape.Group, order.Spec.Resources.MilliCores, unsaved);
         }
