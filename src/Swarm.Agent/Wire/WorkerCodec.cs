@@ -21,10 +21,17 @@ internal static class WorkerCodec
         Shapes = { offer.Shapes.Select(Write) },
         Total = ModelCodec.Encode(offer.Total),
         IsExclusive = offer.IsExclusive,
+        Problems =
+        {
+            offer.Problems.Select(one => new V1.WorkerOffer.Types.Problem { Group = one.Group, Text = one.Problem }),
+        },
     };
 
     internal static WorkerOffer Read(V1.WorkerOffer wire) => wire.Shapes.Count <= WorkerOffer.MaxShapes
         ? new WorkerOffer([.. wire.Shapes.Select(Read)], Read(wire.Total), wire.IsExclusive)
+        {
+            Problems = [.. wire.Problems.Take(WorkerOffer.MaxShapes).Select(one => (one.Group, one.Text))],
+        }
         : throw new FormatException($"an offer has more than {WorkerOffer.MaxShapes} shapes of workers");
 
     internal static V1.WorkerShape Write(WorkerShape shape) => new()

@@ -134,6 +134,12 @@ public static class ProtocolVersion
     /// <summary>The revocation of an issuer can spare the agents that it enrolled.</summary>
     public const int SparedAgents = 22;
 
+    /// <summary>An offer of workers can withdraw shapes and name problems, and an activity can name a group.</summary>
+    public const int WorkerGroups = 23;
+
+    /// <summary>A step avoids a node where it keeps failing, and a missing program is sought on others.</summary>
+    public const int BadNodes = 23;
+
     /// <summary>The highest version that this build supports.</summary>
-    public const int Latest = 22;
+    public const int Latest = 23;
 }

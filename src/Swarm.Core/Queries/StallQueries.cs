@@ -83,8 +83,8 @@ public sealed class StallQueries
     private Stall[] Find(CampaignRecord campaign, long micros, IReadOnlyList<AgentId> draining)
     {
         OrderedDictionary<(string Cause, bool HasResult), List<int>> found = [];
-        Dictionary<(string, Placement, Resources), string?> unplaced = [];
-        ((string, Placement, Resources) Needs, string? Cause) last = default;
+        Dictionary<(string, Placement, Resources, long), string?> unplaced = [];
+        ((string, Placement, Resources, long) Needs, string? Cause) last = default;
         for (int i = 0; i < campaign.Activities.Length; i++)
         {
             ActivityState state = campaign.Activities[i].State;
@@ -92,7 +92,8 @@ public sealed class StallQueries
             if (state == ActivityState.Queued)
             {
                 ActivitySpec spec = campaign.Spec(i);
-                (string, Placement, Resources) needs = (spec.Plugin, spec.Placement, spec.Resources);
+                (string, Placement, Resources, long) needs =
+                    (spec.Plugin, spec.Placement, spec.Resources, WorkerShape.DeclaredMicros(spec));
                 if (needs != last.Needs)
                 {
                     last = (needs, unplaced.TryGetValue(needs, out string? known) ? known
@@ -137,7 +138,7 @@ public sealed class StallQueries
                 && isEvicted == (_core.GetEvictionReason(one.Agent) is not null))
             .Take(MaxNamed).Select(one => one.Agent.Text);
 
-    // The remedy is for a member that is able, but starts nothing until somebody acts. Allocations come by themselves.
+    // The remedy is for a member that is able, but starts nothing until somebody acts.
     private (string Reason, string? Remedy)? RefusalOf(
         Member member, CampaignOwner owner, ActivitySpec spec, IReadOnlyList<AgentId> draining)
     {
@@ -151,10 +152,18 @@ public sealed class StallQueries
             return ("it is draining", $"run 'swarm agent drain {member.Agent} --resume'");
         }
 
-        return member.Capabilities is { Pilots: null, Workers: { IsExclusive: true, Total.MilliCores: 0 } workers }
-            && WorkerShape.IsProgram(spec)
-            && !workers.Shapes.Any(shape => shape.LifetimeMicros > 0 && shape.CanRun(owner, spec))
-                ? ("no worker is connected", $"add a worker to {member.Agent} with 'swarm worker start'") : null;
+        if (member.Capabilities is not { Pilots: null, Workers: { } workers } || !WorkerShape.IsProgram(spec)
+            || workers.LeavesToAgent(spec, member.Capabilities.Resources))
+        {
+            return null;
+        }
+
+        WorkerShape[] able = [.. workers.Shapes.Where(shape => shape.CanRun(owner, spec))];
+        return able.Any(one => one.LifetimeMicros > 0 ? workers.ProblemOf(one) is null : workers.Total.MilliCores > 0)
+            ? null
+            : able.Select(workers.ProblemOf).OfType<string>().FirstOrDefault() is { } problem
+                ? (problem, $"correct that worker group at {member.Agent}")
+            : ("no worker is connected", $"add a worker to {member.Agent} with 'swarm worker start'");
     }
 
     private bool CanRun(CampaignRecord campaign, ActivitySpec spec, IReadOnlyList<AgentId> draining) =>

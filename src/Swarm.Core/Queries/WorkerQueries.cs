@@ -79,6 +79,8 @@ public sealed class WorkerQueries
     {
         WorkerShape[] able = [.. member.Capabilities.Workers?.Shapes.Where(one => one.CanRun(owner, activity)) ?? []];
         return able.Length == 0 ? null
+            : able.Select(member.Capabilities.Workers!.ProblemOf).ToArray() is var problems
+                && problems.All(problem => problem is not null) ? $"at {member.Agent}, {problems[0]}"
             : $"it waits for a worker of {member.Agent} with {Capabilities.Describe(activity.Resources)} free on one "
                 + (WorkerShape.NeedsSharing(activity) ? "node that shares its files " : "node ")
                 + (WorkerShape.DeclaredMicros(activity) is > 0 and long micros

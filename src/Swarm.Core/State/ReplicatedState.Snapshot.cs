@@ -39,7 +39,7 @@ internal sealed partial class ReplicatedState
         Rings.Load(from);
         if (Views.Protocol >= ProtocolVersion.Workers)
         {
-            _workers.Load(from, Views.View);
+            _workers.Load(from, Views.View, Views.Protocol);
         }
 
         BeginEntry();
@@ -106,7 +106,7 @@ internal sealed partial class ReplicatedState
         Rings.Save(to.Add(WorkMicros));
         if (Views.Protocol >= ProtocolVersion.Workers)
         {
-            _workers.Save(to);
+            _workers.Save(to, Views.Protocol);
         }
 
         Ledger.Save(to, Views.Protocol);

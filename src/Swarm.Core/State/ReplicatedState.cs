@@ -435,7 +435,7 @@ internal sealed partial class ReplicatedState
                 applied.IgnoreReason = Copies.Change(entry.Author, changed, Views);
                 break;
             case LogEntry.WorkersOffered offered:
-                applied.IgnoreReason = _workers.Apply(entry.Author, offered, Views.View);
+                applied.IgnoreReason = _workers.Apply(entry.Author, offered, Views.View, Views.Protocol);
                 Ledger.OnWorkersChanged(View);
                 break;
             case LogEntry.PolicyChanged changed:

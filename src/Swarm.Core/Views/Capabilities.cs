@@ -35,6 +35,10 @@ public sealed record Capabilities(
     /// <summary>Its own resources and those of its connected workers. No single activity can use them all.</summary>
     public Resources Total => Workers is null ? Resources : Resources.Plus(Workers.Total);
 
+    /// <summary>The same with the shapes of workers that it has withdrawn, which an earlier proposal may use.</summary>
+    internal Capabilities WithWithdrawn => Workers is not { Withdrawn.Count: > 0 } ? this
+        : this with { Workers = Workers with { Shapes = [.. Workers.Shapes, .. Workers.Withdrawn] } };
+
     /// <summary>Set by replay for an agent that joined before <see cref="AnyPlace"/> had a meaning.</summary>
     internal bool IgnoresAnyPlace { get; init; }
 

@@ -3,17 +3,34 @@ using Swarm.Core.Authorisation;
 namespace Swarm.Core.Views;
 
 /// <summary>What the other members know of an agent's workers.</summary>
-/// <param name="Shapes">The shapes of its groups, and of all workers that this incarnation has had.</param>
+/// <param name="Shapes">The shapes of its groups, and of the workers that were started by hand.</param>
 /// <param name="Total">The resources of the connected workers together.</param>
 /// <param name="IsExclusive">Whether the agent runs no program itself that a worker could run.</param>
 public sealed record WorkerOffer(IReadOnlyList<WorkerShape> Shapes, Resources Total, bool IsExclusive)
 {
     public const int MaxShapes = 128;
 
+    public const int MaxProblemLength = 800;
+
     private const int MaxNamed = 4;
 
     /// <summary>The largest total. Adding an agent's own resources cannot overflow.</summary>
     public static Resources MaxTotal { get; } = new(1_000_000_000, 1L << 60, 1_000_000);
+
+    /// <summary>The groups that get no workers, each with the reason and the remedy.</summary>
+    public IReadOnlyList<(string Group, string Problem)> Problems { get; init; } = [];
+
+    /// <summary>The latest shapes that this incarnation no longer offers. The state adds them.</summary>
+    internal IReadOnlyList<WorkerShape> Withdrawn { get; init; } = [];
+
+    /// <summary>Why a shape's group gets no workers, as a sentence that names it; null if nothing is wrong.</summary>
+    internal string? ProblemOf(WorkerShape shape) => Problems.Where(one => one.Group == shape.Group)
+        .Select(one => $"worker group '{Printable.Of(one.Group, 40)}' gets no nodes: "
+            + Printable.Of(one.Problem, MaxProblemLength)).FirstOrDefault();
+
+    /// <summary>Whether an agent with some resources may run an activity on its own cores.</summary>
+    internal bool LeavesToAgent(ActivitySpec activity, Resources own) =>
+        activity.Resources.FitsIn(own) && !(IsExclusive && WorkerShape.IsProgram(activity));
 
     internal bool CanRun(CampaignOwner? owner, ActivitySpec activity) =>
         Shapes.Any(shape => shape.CanRun(owner, activity));
@@ -30,5 +47,5 @@ public sealed record WorkerOffer(IReadOnlyList<WorkerShape> Shapes, Resources To
 
     internal bool IsSameAs(WorkerOffer? other) =>
         other is not null && (Total, IsExclusive) == (other.Total, other.IsExclusive)
-        && Shapes.SequenceEqual(other.Shapes);
+        && Shapes.SequenceEqual(other.Shapes) && Problems.SequenceEqual(other.Problems);
 }

@@ -18,10 +18,14 @@ internal sealed class WorkerChecker
         if (entry.Event is LogEntry.WorkersOffered(var incarnation, var offer)
             && new MemberKey(entry.Author, incarnation) is var key
             && queries.Protocol >= ProtocolVersion.Workers && queries.View.Has(key)
-            && (_offers.GetValueOrDefault(key)?.Shapes ?? []).All(old => offer.Shapes.Any(
-                shape => shape.Owner == old.Owner && old.Resources.FitsIn(shape.Resources))))
+            && (_offers.GetValueOrDefault(key)?.Shapes ?? []) is var before
+            && (queries.Protocol >= ProtocolVersion.WorkerGroups || Covers(offer, before)))
         {
             _offers[key] = offer;
+            if (queries.View.Find(entry.Author)!.Capabilities.WithWithdrawn.Workers is { } all && !Covers(all, before))
+            {
+                return $"a voter no longer knows a shape of workers that {entry.Author} has offered";
+            }
         }
 
         Member? wrong = queries.View.Members.FirstOrDefault(member =>
@@ -30,6 +34,9 @@ internal sealed class WorkerChecker
         return wrong is not null ? $"{wrong.Agent} has other workers than it has offered"
             : _offers.Count > 0 ? CheckBackoff(entry, queries) : null;
     }
+
+    private static bool Covers(WorkerOffer offer, IReadOnlyList<WorkerShape> shapes) => shapes.All(
+        old => offer.Shapes.Any(shape => shape.Owner == old.Owner && old.Resources.FitsIn(shape.Resources)));
 
     private string? CheckBackoff(AgentInput.LogEntryRead entry, CoreQueries queries)
     {

@@ -291,7 +291,7 @@ internal sealed class ConsensusReplica(ReplicatedState state, BallotTimeout time
     {
         CampaignRecord campaign = state.Ledger.Find(item.Activity.Campaign)!;
         return state.View.Find(item.Winner.Agent) is { } winner && winner.Key == item.Winner
-            && winner.Capabilities.CanRun(winner.Agent, campaign.Owner, SpecOf(campaign, item));
+            && winner.Capabilities.WithWithdrawn.CanRun(winner.Agent, campaign.Owner, SpecOf(campaign, item));
     }
 
     // A later attempt may need more than the proposed one did. The state machine ignores the stale assignment anyway.

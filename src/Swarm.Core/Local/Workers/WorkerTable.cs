@@ -30,6 +30,7 @@ internal sealed class WorkerTable(
 
     // By name, because runs outlive the connection that a node stands for.
     private readonly Dictionary<string, Resources> _taken = [];
+    private IReadOnlyList<WorkerShape> _configured = [];
     private WorkerOffer? _offer;
     private TrialPlacement? _lastTrial;
     private Instant _offersFrom;
@@ -44,7 +45,17 @@ internal sealed class WorkerTable(
 
     internal bool Has(string name) => _nodes.ContainsKey(name);
 
-    internal void OnConfigured(WorkerOffer offer) => _offer ??= offer;
+    /// <summary>Takes the current groups. The shapes of the workers that were started by hand stay.</summary>
+    internal void OnConfigured(WorkerOffer offer)
+    {
+        WorkerShape[] joined = [.. _offer?.Shapes.Except(_configured) ?? []];
+        _configured = [.. offer.Shapes.Where(shape => !joined.Any(other => other.Covers(shape)))];
+        _offer = offer with
+        {
+            Shapes = [.. _configured.Concat(joined).Take(WorkerOffer.MaxShapes)],
+            Total = _offer?.Total ?? offer.Total,
+        };
+    }
 
     internal void OnJoined(AgentInput.WorkerJoined joined, Instant now)
     {
@@ -96,18 +107,17 @@ internal sealed class WorkerTable(
     internal void Offer(MemberKey self, Instant now, Outbox outbox)
     {
         if (_offer is not null && now >= _offersFrom && state.Views.Protocol >= ProtocolVersion.Workers
-            && !_offer.IsSameAs(state.View.Find(self.Agent)?.Capabilities.Workers))
+            && (state.Views.Protocol < ProtocolVersion.WorkerGroups ? _offer with { Problems = [] } : _offer)
+                is var sent && !sent.IsSameAs(state.View.Find(self.Agent)?.Capabilities.Workers))
         {
             _offersFrom = now.Plus(OfferPaceMicros);
-            LogEntry.WorkersOffered entry = new(self.Incarnation, _offer);
+            LogEntry.WorkersOffered entry = new(self.Incarnation, sent);
             appends.TryAppend(new AppendKey(AppendPurpose.Workers), entry, now, outbox);
         }
     }
 
     /// <summary>Whether the agent could run an activity on its own cores.</summary>
-    internal bool SuitsAgent(ActivitySpec spec) => _offer is null
-        || (spec.Resources.FitsIn(settings.Capabilities.Resources)
-            && !(_offer.IsExclusive && WorkerShape.IsProgram(spec)));
+    internal bool SuitsAgent(ActivitySpec spec) => _offer?.LeavesToAgent(spec, settings.Capabilities.Resources) ?? true;
 
     internal WorkerDemand DemandOf(CampaignRecord campaign, int index)
     {

@@ -698,7 +698,7 @@ internal sealed partial class CampaignLedger
         {
             record.Tries++;
             string next = campaign.HasControls
-                ? RetryEscalation.Apply(campaign, index, failed.Code, View, Sites, _micros) : "";
+                ? RetryEscalation.Apply(campaign, index, failed.Code, View, Sites, _micros, _protocol) : "";
             ChangeReason reason = new(failed.Code, FailureMessage.AfterCause(failed.Message, next), failed.Figures);
             RecordChange(campaign, index, ActivityState.Failed, applied, reason);
             campaign.AdvanceAttempt(index);

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Swarm.Core.Authorisation;
+using Swarm.Core.Primitives;
 using Swarm.Core.Views;
 
 namespace Swarm.Core.State.Ledger;
@@ -12,7 +13,8 @@ internal static class RetryEscalation
     /// <summary>Prepares the next attempt of an activity that failed and has a retry left.</summary>
     /// <returns>What changes for it, as a clause for the failure's message; empty if nothing does.</returns>
     internal static string Apply(
-        CampaignRecord campaign, int index, ErrorCode code, MemberView view, ILinkedSites sites, long brokerMicros)
+        CampaignRecord campaign, int index, ErrorCode code, MemberView view, ILinkedSites sites, long brokerMicros,
+        int protocol)
     {
         ActivitySpec spec = campaign.Spec(index);
         if (spec.RetryPolicy is not { } policy)
@@ -22,7 +24,7 @@ internal static class RetryEscalation
 
         // Only the site that ran it counts, because the log does not show all that keeps an activity from the others.
         bool Fits(ActivitySpec raised) =>
-            view.Members.Any(member => CanRun(member, campaign.Owner, raised, brokerMicros))
+            view.Members.Any(member => CanRun(member, campaign.Owner, raised, brokerMicros, protocol))
             || sites.WouldRun(campaign.Activities[index].Holder, campaign.Owner, raised);
         string limit = "";
         if (code == ErrorCode.OutOfMemory && policy.MemoryPercent > 100)
@@ -70,11 +72,12 @@ internal static class RetryEscalation
         return low;
     }
 
-    private static bool CanRun(Member member, CampaignOwner owner, ActivitySpec spec, long brokerMicros)
+    private static bool CanRun(Member member, CampaignOwner owner, ActivitySpec spec, long brokerMicros, int protocol)
     {
         long micros = (spec.TimeLimit?.Ticks ?? 0) / TimeSpan.TicksPerMicrosecond;
         Capabilities own = member.Capabilities;
-        return (own.CanRun(member.Agent, owner, spec) && own.GetLifetimeRefusalReason(micros, brokerMicros) is null)
+        return (own.CanRun(member.Agent, owner, spec) && own.GetLifetimeRefusalReason(micros, brokerMicros) is null
+                && (protocol < ProtocolVersion.WorkerGroups || own.GetExclusionReason(owner, spec) is null))
             || (own.Pilots?.From(own) is { } pilot
                 && pilot.CanRun(default, owner, spec) && pilot.GetLifetimeRefusalReason(micros, 0) is null);
     }

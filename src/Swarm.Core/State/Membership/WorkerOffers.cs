@@ -14,7 +14,7 @@ internal sealed class WorkerOffers
 
     /// <summary>Applies an offer.</summary>
     /// <returns>Why it is ignored, or null.</returns>
-    internal string? Apply(AgentId author, LogEntry.WorkersOffered entry, MemberView view)
+    internal string? Apply(AgentId author, LogEntry.WorkersOffered entry, MemberView view, int protocol)
     {
         MemberKey key = new(author, entry.Incarnation);
         if (!view.Has(key))
@@ -22,13 +22,22 @@ internal sealed class WorkerOffers
             return "its author is not a member";
         }
 
-        // Otherwise a voter that has read further would take a correct proposal for misbehaviour.
-        if (_offers.GetValueOrDefault(author).Offer is { } earlier && !entry.Offer.Covers(earlier))
+        // A voter that has read further must not take a correct proposal for misbehaviour, so no shape is forgotten.
+        WorkerOffer earlier = _offers.GetValueOrDefault(author).Offer ?? entry.Offer;
+        if (protocol < ProtocolVersion.WorkerGroups && !entry.Offer.Covers(earlier))
         {
             return "it withdraws a shape of workers";
         }
 
-        _offers[author] = (key, entry.Offer);
+        _offers[author] = (key, entry.Offer with
+        {
+            Problems = protocol < ProtocolVersion.WorkerGroups ? [] : entry.Offer.Problems,
+            Withdrawn =
+            [
+                .. earlier.Withdrawn.Concat(earlier.Shapes).Where(old => !entry.Offer.Shapes.Any(by => by.Covers(old)))
+                    .TakeLast(WorkerOffer.MaxShapes),
+            ],
+        });
         OnViewChanged(view);
         return null;
     }
@@ -43,19 +52,30 @@ internal sealed class WorkerOffers
         View = _offers.Count == 0 ? null : view with { Members = [.. view.Members.Select(WithOffer)] };
     }
 
-    internal void Save(SnapshotWriter to) => to.AddEach(_offers.Values, one => to
-        .Add(one.Key)
-        .AddEach(one.Offer.Shapes, shape => to
-            .Add(shape.Group).Add(shape.Resources).Add(shape.Owner)
-            .Add(shape.IsShared).Add(shape.GetsSecrets).Add(shape.GetsKeptData).Add(shape.LifetimeMicros))
-        .Add(one.Offer.Total).Add(one.Offer.IsExclusive));
+    internal void Save(SnapshotWriter to, int protocol)
+    {
+        to.AddEach(_offers.Values, one =>
+        {
+            to.Add(one.Key).AddEach(one.Offer.Shapes, AddShape).Add(one.Offer.Total).Add(one.Offer.IsExclusive);
+            if (protocol >= ProtocolVersion.WorkerGroups)
+            {
+                to.AddEach(one.Offer.Withdrawn, AddShape)
+                    .AddEach(one.Offer.Problems, failing => to.Add(failing.Group).Add(failing.Problem));
+            }
+        });
 
-    internal void Load(SnapshotReader from, MemberView view)
+        void AddShape(WorkerShape shape) => to.Add(shape.Group).Add(shape.Resources).Add(shape.Owner)
+            .Add(shape.IsShared).Add(shape.GetsSecrets).Add(shape.GetsKeptData).Add(shape.LifetimeMicros);
+    }
+
+    internal void Load(SnapshotReader from, MemberView view, int protocol)
     {
         from.Each(() =>
         {
             MemberKey key = from.Key();
-            _offers[key.Agent] = (key, new WorkerOffer(from.List(Shape), from.Resources(), from.Flag()));
+            WorkerOffer offer = new(from.List(Shape), from.Resources(), from.Flag());
+            _offers[key.Agent] = (key, protocol < ProtocolVersion.WorkerGroups ? offer
+                : offer with { Withdrawn = from.List(Shape), Problems = from.List(() => (from.Text(), from.Text())) });
         });
         OnViewChanged(view);
 
