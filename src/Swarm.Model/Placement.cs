@@ -6,12 +6,17 @@ namespace Swarm.Model;
 public sealed record Placement(string? Agent = null, string? Tag = null)
 {
     private const string TagPrefix = "tag:";
+    private const string GroupPrefix = "group:";
 
     /// <summary>No placement constraint.</summary>
     public static Placement Anywhere { get; } = new();
 
     /// <summary>The site to which the agent or tag belongs; null if none is named.</summary>
     public string? Site { get; init; }
+
+    /// <summary>The group of workers that it names, or null. It is kept as a tag that no agent can have.</summary>
+    internal string? Group =>
+        Tag?.StartsWith(GroupPrefix, StringComparison.Ordinal) == true ? Tag[GroupPrefix.Length..] : null;
 
     /// <summary>The same placement as its site sees it.</summary>
     internal Placement WithoutSite => Site is null ? this : new Placement(Agent, Tag);
@@ -43,9 +48,14 @@ public sealed record Placement(string? Agent = null, string? Tag = null)
     /// <summary>Formats the placement as <see cref="Parse"/> accepts it.</summary>
     public override string ToString()
     {
-        string local = Tag is not null ? TagPrefix + Tag : Agent ?? "";
+        string local = Group is not null ? Tag! : Tag is not null ? TagPrefix + Tag : Agent ?? "";
         return Site is null ? local : SiteNames.Prefix + RefPath.Join(Site, local);
     }
+
+    /// <summary>Also parses <c>group:NAME</c>, which can place an activity, but not a file.</summary>
+    internal static Placement ParseForActivity(string? text) =>
+        text?.StartsWith(GroupPrefix, StringComparison.Ordinal) == true
+        && Names.IsToken(text[GroupPrefix.Length..], AgentId.MaxLength) ? new Placement(Tag: text) : Parse(text);
 
     private static Placement ParseLocal(string text)
     {

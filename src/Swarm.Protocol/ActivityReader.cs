@@ -15,7 +15,7 @@ internal sealed class ActivityReader(List<CampaignProblem> problems, int depth =
 
     private readonly InternCache<string> _strings = new(text => text);
     private readonly InternCache<DataRef> _references = new(DataRef.Parse);
-    private readonly InternCache<Placement> _placements = new(Placement.Parse);
+    private readonly InternCache<Placement> _placements = new(Placement.ParseForActivity);
     private Resources _lastResources = Resources.OneCore;
 
     internal ActivitySpec Read(V1.Activity wire) => new()

@@ -116,6 +116,10 @@ internal sealed record Feature(string Name, string Description)
     internal static Feature Functions { get; } =
         OfActivityOrBody("functions", "functions in the campaign file", FunctionCalls.IsCall);
 
+    /// <summary>It needs protocol 23, because an older agent cannot decode it.</summary>
+    internal static Feature WorkerGroups { get; } =
+        OfActivityOrBody("worker-groups", "a step that names a worker group", one => one.Placement.Group is not null);
+
     /// <summary>The record of how a campaign was started. It needs protocol 12; the SDK leaves it out before.</summary>
     internal static Feature LaunchRecords { get; } = new("launch-records", "recording how a campaign was started")
     {
@@ -202,6 +206,7 @@ internal sealed record Feature(string Name, string Description)
         LaunchRecords,
         .. Waits,
         Functions,
+        WorkerGroups,
     ];
 
     /// <summary>Whether a campaign uses it; null if no campaign can.</summary>

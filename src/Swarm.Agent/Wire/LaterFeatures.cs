@@ -12,6 +12,7 @@ internal static class LaterFeatures
         .. Feature.Pipelines.Select(feature => (feature, ProtocolVersion.Pipelines)),
         .. Feature.Waits.Select(feature => (feature, ProtocolVersion.Waits)),
         (Feature.Functions, ProtocolVersion.AutomaticReplication),
+        (Feature.WorkerGroups, ProtocolVersion.WorkerGroups),
     ];
 
     /// <summary>The first such feature with the protocol that it needs; null if there is none.</summary>

@@ -25,6 +25,7 @@ public abstract partial record LogEntry
         && (this is not CopiesChanged || protocol >= ProtocolVersion.Copies)
         && (this is not (CampaignPinned or RetentionChanged or RetentionDue) || protocol >= ProtocolVersion.Retention)
         && (this is not WorkersOffered || protocol >= ProtocolVersion.Workers)
+        && (protocol >= ProtocolVersion.WorkerGroups || !NamesWorkerGroup)
         && (!NeedsDataSetTriggers || protocol >= ProtocolVersion.DataSetTriggers)
         && (!IsAboutTrigger || protocol >= ProtocolVersion.Triggers);
 
@@ -38,6 +39,9 @@ public abstract partial record LogEntry
     private bool ConcernsSites => this is SiteRequested or SiteEntry
         || (this is CampaignSubmitted submitted
             && (submitted.Owner.Site is not null || submitted.Graph.Activities.Any(SiteReferences.AreIn)));
+
+    private bool NamesWorkerGroup => this is CampaignSubmitted submitted
+        && submitted.Graph.Activities.SelectMany(one => one.WithBodies()).Any(one => one.Placement.Group is not null);
 
     private bool NeedsDataSetTriggers => this is TriggerUpdated
         or TriggerAdded { Trigger.Terms.Sets: not null } or CampaignSubmitted { Firing.HasVersions: true };

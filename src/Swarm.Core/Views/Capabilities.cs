@@ -85,6 +85,11 @@ public sealed record Capabilities(
             return $"it has no plugin '{provider}' for the activity's environment ('swarm plugin list' says why)";
         }
 
+        if (activity.Placement.Group is not null && Workers is not null)
+        {
+            return Workers.GetRefusalReason(owner, activity);
+        }
+
         return activity.Resources.FitsIn(Resources) || Workers?.CanRun(owner, activity) == true
             ? null
             : $"it offers {Describe(Resources)}, the activity needs {Describe(activity.Resources)}"
@@ -102,8 +107,8 @@ public sealed record Capabilities(
     /// <summary>Whether a placement selects the agent.</summary>
     public bool MatchesPlacement(AgentId self, Placement placement) =>
         (placement.Site is null
-            && (placement.Tag is { } tag
-                ? Tags.Contains(tag, StringComparer.Ordinal)
+            && (placement.Group is { } group ? Workers?.Shapes.Any(shape => shape.Group == group) == true
+                : placement.Tag is { } tag ? Tags.Contains(tag, StringComparer.Ordinal)
                 : placement.Agent is not { } name
                     || name == self.Text
                     || Aliases.Contains(name, StringComparer.Ordinal)))

@@ -29,8 +29,8 @@ public sealed record WorkerOffer(IReadOnlyList<WorkerShape> Shapes, Resources To
             + Printable.Of(one.Problem, MaxProblemLength)).FirstOrDefault();
 
     /// <summary>Whether an agent with some resources may run an activity on its own cores.</summary>
-    internal bool LeavesToAgent(ActivitySpec activity, Resources own) =>
-        activity.Resources.FitsIn(own) && !(IsExclusive && WorkerShape.IsProgram(activity));
+    internal bool LeavesToAgent(ActivitySpec activity, Resources own) => activity.Placement.Group is null
+        && activity.Resources.FitsIn(own) && !(IsExclusive && WorkerShape.IsProgram(activity));
 
     internal bool CanRun(CampaignOwner? owner, ActivitySpec activity) =>
         Shapes.Any(shape => shape.CanRun(owner, activity));

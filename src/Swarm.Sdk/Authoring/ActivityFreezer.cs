@@ -38,7 +38,8 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
             After = After(),
             WorkingDirectory = Folder(_draft.WorkingDirectory),
             OutputDirectory = Folder(_draft.OutputDirectory),
-            Placement = Read(() => Placement.Parse(_draft.Place), "name an agent or a tag") ?? Placement.Anywhere,
+            Placement = Read(() => Placement.ParseForActivity(_draft.Place), "name an agent or a tag")
+                ?? Placement.Anywhere,
             Resources = Needs(),
             Retries = _draft.Retries,
             TimeLimit = _draft.TimeLimit,

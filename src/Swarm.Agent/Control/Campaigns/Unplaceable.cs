@@ -74,9 +74,17 @@ internal static class Unplaceable
     {
         IReadOnlyList<Member> members = queries.View.Members;
         Member[] placed = [.. members.Where(one => one.Capabilities.MatchesPlacement(one.Agent, spec.Placement))];
-        return placed.Length == 0 ? Hint(spec.Placement, queries)
+        return placed.Length == 0 && spec.Placement.Group is not null
+                ? "; no agent has that worker group: 'swarm status' lists them, and 'swarm worker add' adds one"
+            : placed.Length == 0 ? Hint(spec.Placement, queries)
             : spec.Plugin is "shell" or "transfer" && !placed.Any(one => one.Capabilities.Plugins.Contains(spec.Plugin))
-                ? $"; an agent with a 'plugins' list has only those, so add '{spec.Plugin}' or 'built-in' to it" : "";
+                ? $"; an agent with a 'plugins' list has only those, so add '{spec.Plugin}' or 'built-in' to it"
+            : placed.Any(Fits) ? "" : "; ask for less in .Needs(…), or override it in a profile (--profile)";
+
+        bool Fits(Member one) => one.Capabilities is var own
+            && (own.Pilots is not null || own.Workers?.Shapes.Any(node => spec.Resources.FitsIn(node.Resources)) == true
+                || (spec.Resources.FitsIn(own.Resources)
+                    && !(own.Workers is { IsExclusive: true } && WorkerShape.IsProgram(spec))));
     }
 
     // Detects an input at an agent, tag or site that does not exist, which could never be staged.

@@ -10,7 +10,8 @@ internal sealed class TrialPlacement(Resources freeAtAgent, IEnumerable<WorkerNo
 {
     private readonly List<(WorkerNode Node, Resources Free)> _open = [.. workers.Select(node => (node, node.Free))];
     private readonly HashSet<WorkerNode> _reserved = [];
-    private readonly HashSet<(object?, string, Resources, long, long, (bool, bool, bool, bool))> _hopeless = [];
+    private readonly HashSet<(object?, (string, string?), Resources, long, long, (bool, bool, bool, bool))>
+        _hopeless = [];
     private Resources _agent = freeAtAgent;
     private bool _isAgentReserved;
 

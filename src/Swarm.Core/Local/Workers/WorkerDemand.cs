@@ -18,9 +18,9 @@ internal readonly record struct WorkerDemand(
     internal Resources Needs => Spec.Resources;
 
     /// <summary>Demands with equal keys fit the same nodes.</summary>
-    internal (object?, string, Resources, long, long, (bool, bool, bool, bool)) Key => (
+    internal (object?, (string, string?), Resources, long, long, (bool, bool, bool, bool)) Key => (
         FailedOn,
-        Owner.Name,
+        (Owner.Name, Spec.Placement.Tag),
         Needs,
         ExpectedMicros,
         WorkerShape.DeclaredMicros(Spec),
