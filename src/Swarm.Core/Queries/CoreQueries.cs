@@ -422,6 +422,10 @@ public sealed class CoreQueries
             {
                 yield return $"{member.Agent} is not eligible: {why}";
             }
+            else if (_state.Ledger.IsAvoided(campaign, index, member.Agent, brokerMicros))
+            {
+                yield return $"{member.Agent} is avoided, because this step keeps failing there";
+            }
         }
 
         Member[] small =

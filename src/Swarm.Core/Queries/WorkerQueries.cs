@@ -70,6 +70,15 @@ public sealed class WorkerQueries
         return [.. nodes.Select(group => group.Count)];
     }
 
+    /// <summary>The hosts that the most urgent ready activity for a group avoids.</summary>
+    public string[] GetAvoidedHosts(WorkerShape group) => !_workers.HasSuspects ? [] :
+    [
+        .. _state.Ledger.Ready.ScanAll().Activities.Take(MaxScanned)
+            .Select(ready => _workers.DemandOf(_state.Ledger.Find(ready.Campaign)!, ready.Index))
+            .Where(demand => group.CanRun(demand.Owner, demand.Spec)).Take(1)
+            .SelectMany(demand => demand.Avoided ?? Enumerable.Empty<string>()),
+    ];
+
     /// <summary>How long an agent is avoided for its failures, which no lost worker may prolong.</summary>
     internal long BackoffMicros(AgentId agent, CampaignId campaign) =>
         _state.Backoff.RemainingMicros(agent, campaign, _state.BrokerMicros);

@@ -37,7 +37,7 @@ public sealed class WorkerProcess : IDisposable
     private readonly CancellationTokenSource _leaving;
     private readonly long _began;
     private TimeSpan _lifetime = s_maxLifetime;
-    private string _whyLeaving = "its wall time has ended";
+    private string _whyLeaving = WorkerNames.TimeIsUp;
     private long _connectedAt;
 
     /// <param name="say">Gets a line for each connection and each outage.</param>

@@ -228,7 +228,7 @@ internal sealed partial class LocalRunQueue(
             Run run = _queue[i];
             Resources needs = run.Order.Spec.Resources;
             Resources free = settings.Capabilities.Resources.Minus(_used);
-            bool suitsAgent = run.Order.Reuse is not null || workers.SuitsAgent(run.Order.Spec);
+            bool suitsAgent = run.Order.Reuse is not null || workers.SuitsAgent(run.Order.Activity, run.Order.Spec);
             if ((!suitsAgent || !needs.FitsIn(free) || IsReserved(needs)) && !TryTakeWorker(run, now))
             {
                 if (!suitsAgent && !workers.CouldRun(DemandOf(run), now))
@@ -322,7 +322,7 @@ internal sealed partial class LocalRunQueue(
         }
 
         Remove(run);
-        _results.Add(result);
+        _results.Add(run.Order.Reuse is null ? workers.Review(run.Worker, result, now.Since(run.Since)) : result);
         if (run.Worker is { } worker)
         {
             workers.OnEnded(worker, result, now);

@@ -207,7 +207,7 @@ internal sealed class BidBuilder(
         bool areCoresUsable = room > 0;
         _onTrial.Clear();
         foreach ((CampaignRecord campaign, int index) in RunnableIn(scan, self)
-            .Where(one => IsForOwnCores(one.Campaign.Spec(one.Index))).Take(MaxEvaluated))
+            .Where(one => IsForOwnCores(one.Campaign, one.Index)).Take(MaxEvaluated))
         {
             bool isBehind = IsBehindReservation(campaign, index);
             if (last is null || last.IsBehindReservation != isBehind || !last.Covers(campaign, index))
@@ -274,10 +274,10 @@ internal sealed class BidBuilder(
         return listing;
 
         // The proposer awaits a bid also for work that needs workers.
-        bool IsForOwnCores(ActivitySpec spec)
+        bool IsForOwnCores(CampaignRecord campaign, int index)
         {
             listing.HasWork = true;
-            return runs.Workers.SuitsAgent(spec);
+            return runs.Workers.SuitsAgent(new ActivityId(campaign.Graph.Id, index), campaign.Spec(index));
         }
     }
 

@@ -15,11 +15,14 @@ internal readonly record struct WorkerDemand(
     /// <summary>The workers on which it has failed, and when; null if there are none, or no others.</summary>
     internal IReadOnlyDictionary<WorkerNode, Instant>? FailedOn { get; init; }
 
+    /// <summary>The hosts on which its step keeps failing; null if there are none, or no others.</summary>
+    internal IReadOnlySet<string>? Avoided { get; init; }
+
     internal Resources Needs => Spec.Resources;
 
     /// <summary>Demands with equal keys fit the same nodes.</summary>
     internal (object?, (string, string?), Resources, long, long, (bool, bool, bool, bool)) Key => (
-        FailedOn,
+        (object?)FailedOn ?? Avoided,
         (Owner.Name, Spec.Placement.Tag),
         Needs,
         ExpectedMicros,

@@ -11,6 +11,8 @@ internal sealed class WorkerNode(AgentInput.WorkerJoined joined, long number, In
 
     internal string Name => joined.Name;
 
+    internal string Host { get; } = WorkerNames.HostOf(joined.Name);
+
     internal WorkerShape Shape => joined.Shape;
 
     /// <summary>Its place in the order of filling: GPUs are spared, and the newest workers become idle first.</summary>
@@ -41,6 +43,6 @@ internal sealed class WorkerNode(AgentInput.WorkerJoined joined, long number, In
         long micros = Math.Max(
             WorkerShape.DeclaredMicros(demand.Spec), Math.Min(demand.ExpectedMicros, joined.RemainingMicros / 2));
         return (joined.RemainingMicros == 0 || now.Since(since) + micros <= joined.RemainingMicros)
-            && Shape.CanRun(demand.Owner, demand.Spec);
+            && Shape.CanRun(demand.Owner, demand.Spec) && demand.Avoided?.Contains(Host) != true;
     }
 }

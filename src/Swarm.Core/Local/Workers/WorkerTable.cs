@@ -21,12 +21,14 @@ internal sealed class WorkerTable(
 
     // A broken node is free again at once, and would otherwise draw all the waiting work.
     private const long PauseMicros = 30_000_000;
+    private const int MaxMoves = 3;
     private const int MaxFailed = 1 << 16;
 
     private readonly Dictionary<string, WorkerNode> _nodes = [];
     private readonly Dictionary<ActivityId, Dictionary<WorkerNode, Instant>> _failed = [];
     private readonly SortedSet<WorkerNode> _open = new(Comparer<WorkerNode>.Create((a, b) => a.Rank.CompareTo(b.Rank)));
     private readonly Dictionary<(ActivityId, Attempt), WorkerNode> _found = [];
+    private readonly LongRuns _long = new();
 
     // By name, because runs outlive the connection that a node stands for.
     private readonly Dictionary<string, Resources> _taken = [];
@@ -42,6 +44,10 @@ internal sealed class WorkerTable(
     internal bool HasFreeCores => _open.Count > 0;
 
     internal int FreeMilliCores => _open.Sum(node => node.Free.MilliCores);
+
+    internal bool HasSuspects => Bad.HasAny;
+
+    private BadHosts Bad => field ??= new BadHosts(state.Ledger, _nodes.Values);
 
     internal bool Has(string name) => _nodes.ContainsKey(name);
 
@@ -60,7 +66,7 @@ internal sealed class WorkerTable(
     internal void OnJoined(AgentInput.WorkerJoined joined, Instant now)
     {
         OnLeft(joined.Name);
-        _nodes[joined.Name] = new WorkerNode(joined, ++_joined, now);
+        Bad.OnJoined(_nodes[joined.Name] = new WorkerNode(joined, ++_joined, now));
         SetTaken(joined.Name, TakenOn(joined.Name));
         _offer ??= new WorkerOffer([], new Resources(0), IsExclusive: false);
         _offer = _offer with { Total = _offer.Total.Plus(joined.Shape.Resources) };
@@ -119,6 +125,10 @@ internal sealed class WorkerTable(
     /// <summary>Whether the agent could run an activity on its own cores.</summary>
     internal bool SuitsAgent(ActivitySpec spec) => _offer?.LeavesToAgent(spec, settings.Capabilities.Resources) ?? true;
 
+    /// <summary>The same, unless its step keeps failing there but not on a worker.</summary>
+    internal bool SuitsAgent(ActivityId activity, ActivitySpec spec) => !Bad.HasSuspects(activity.Campaign)
+        ? SuitsAgent(spec) : DemandOf(state.Ledger.Find(activity.Campaign)!, activity.Index).SuitsAgent;
+
     internal WorkerDemand DemandOf(CampaignRecord campaign, int index)
     {
         WorkerDemand demand = new(
@@ -126,9 +136,12 @@ internal sealed class WorkerTable(
             markKept(campaign.Graph, campaign.Spec(index)),
             state.History.ExpectedMicros(campaign.Graph, index, settings.Capabilities.SpeedPermille),
             SuitsAgent(campaign.Spec(index)));
-        return _failed.GetValueOrDefault(new ActivityId(campaign.Graph.Id, index)) is { } tried
+        ActivityId activity = new(campaign.Graph.Id, index);
+        demand = Bad.Restrict(_long.Lengthen(demand, activity, _offer), campaign, index, _offer);
+        return _failed.GetValueOrDefault(activity) is { } tried
             && (demand.SuitsAgent
-                || _nodes.Values.Any(node => !tried.ContainsKey(node) && node.Shape.CanRun(demand.Owner, demand.Spec)))
+                || _nodes.Values.Any(node => !tried.ContainsKey(node) && node.Shape.CanRun(demand.Owner, demand.Spec)
+                    && demand.Avoided?.Contains(node.Host) != true))
             ? demand with { FailedOn = tried } : demand;
     }
 
@@ -153,6 +166,30 @@ internal sealed class WorkerTable(
 
     /// <summary>Returns what <see cref="TryTake"/> or <see cref="Adopt"/> took.</summary>
     internal void Release(WorkerNode node, Resources needs) => SetTaken(node.Name, TakenOn(node.Name).Minus(needs));
+
+    /// <summary>Learns from a run on a worker or, for null, on the agent's cores, and returns what to report.</summary>
+    internal RunResult Review(WorkerNode? node, RunResult result, long ranMicros)
+    {
+        if (_offer is null || state.Views.Protocol < ProtocolVersion.BadNodes)
+        {
+            return result;
+        }
+
+        (CampaignRecord campaign, int index) = (state.Ledger.Find(result.Activity.Campaign)!, result.Activity.Index);
+        bool mayMove = Bad.Add(node, campaign, index, result.Outcome);
+        WorkerDemand next = DemandOf(campaign, index);
+        ActivityOutcome outcome = _long.OnEnded(result, ranMicros, next, _offer);
+        if (outcome is ActivityOutcome.Failed failed && next.Avoided?.Contains(node?.Host ?? BadHosts.Own) == true)
+        {
+            string place = node is null ? "the agent's own cores" : $"node {node.Host}";
+            string message = FailureMessage.AfterCause(failed.Message, $"; its step now avoids {place}");
+            outcome = !mayMove || campaign.Activities[index].Releases >= MaxMoves ? failed with { Message = message }
+                : new ActivityOutcome.Released(
+                    failed.Code, node is null ? message : $"{WorkerNames.Prefix}{node.Name}: {message}");
+        }
+
+        return result with { Outcome = outcome };
+    }
 
     /// <summary>Remembers where a run has failed, so that its retry goes elsewhere.</summary>
     internal void OnEnded(WorkerNode node, RunResult result, Instant now)

@@ -104,12 +104,13 @@ internal sealed partial class CampaignLedger
     /// <summary>
     /// Whether an activity should avoid a member because it failed there and another member could run it. Members that
     /// have free cores and still do not take it are not waited for, since they may have a reason that the log does not
-    /// show. The wait ends after 15 minutes in any case.
+    /// show. The wait ends after 15 minutes, unless its whole step fails there.
     /// </summary>
     internal bool IsLeftToOthers(CampaignRecord campaign, int index, AgentId agent, long brokerMicros) =>
-        campaign.HasFailedAt(index, agent)
-        && brokerMicros - campaign.Activities[index].BackoffEndMicros < MaxAvoidMicros
-        && Takers(campaign, index, brokerMicros).Any();
+        IsAvoided(campaign, index, agent, brokerMicros)
+        || (campaign.HasFailedAt(index, agent)
+            && brokerMicros - campaign.Activities[index].BackoffEndMicros < MaxAvoidMicros
+            && Takers(campaign, index, brokerMicros).Any());
 
     /// <summary>
     /// Whether a member with at least this much memory could run an activity and is not declining it.
@@ -397,7 +398,9 @@ internal sealed partial class CampaignLedger
             record.BeganMicros = _micros;
             record.BeganWorkMicros = _workMicros;
             campaign.Set(index, report.State);
-            RecordChange(campaign, index, report.State, applied, ChangeReason.None);
+            string place = _protocol >= ProtocolVersion.BadNodes && WorkerNames.In(report.Note) is { } worker
+                ? WorkerNames.Prefix + worker : "";
+            RecordChange(campaign, index, report.State, applied, ChangeReason.None with { Message = place });
         }
 
         // A run that is staging again has no program running, and may store or upload for days.
@@ -641,6 +644,11 @@ internal sealed partial class CampaignLedger
         _missing.Remove(new ActivityId(campaign.Graph.Id, index));
         if (!campaign.IsReused(index))
         {
+            if (!campaign.Failures.IsEmpty)
+            {
+                campaign.Failures.AddSuccess(campaign.KindOf(index), record.Holder.Agent.Text);
+            }
+
             long speed = View.Find(record.Holder.Agent)?.Capabilities.SpeedPermille ?? 1000;
             applied.Ended.Add(new EndedRun(
                 campaign.Graph,
@@ -689,7 +697,7 @@ internal sealed partial class CampaignLedger
         ref ActivityRecord record = ref campaign.Activities[index];
         campaign.MarkFailedAt(index, record.Holder.Agent);
         applied.Ended.Add(new EndedRun(campaign.Graph, index, record.Holder.Agent, -1));
-        if (failed.Code.IsInfrastructure()
+        if (CountFailure(campaign, index, failed) || failed.Code.IsInfrastructure()
             || EligibleMembers.ShouldTryAnother(campaign, index, failed.Code, View, Silent))
         {
             Requeue(campaign, index, new ChangeReason(failed.Code, failed.Message), applied);
@@ -728,7 +736,8 @@ internal sealed partial class CampaignLedger
         bool gone = missing && IsMissingForAll(campaign, producer, index, holder);
 
         bool lostWorker = released.Code == ErrorCode.JobLost && _protocol >= ProtocolVersion.Workers;
-        if (!missing && !lostWorker && released.Code != ErrorCode.Draining)
+        bool badWorker = _protocol >= ProtocolVersion.BadNodes && WorkerNames.In(released.Message) is not null;
+        if (!missing && !lostWorker && !badWorker && released.Code != ErrorCode.Draining)
         {
             applied.Ended.Add(new EndedRun(campaign.Graph, index, holder, -1));
         }

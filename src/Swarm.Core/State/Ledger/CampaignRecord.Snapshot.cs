@@ -40,10 +40,15 @@ internal sealed partial class CampaignRecord
         Checkpoints.Save(to);
         Reuse.Save(to);
         to.AddSorted(Gates, (index, gate) => to.Add(index).Add(gate.Change).Add((int)gate.Event));
-        if (Reuse.Outdated.Count > 0)
+        if (Reuse.Outdated.Count > 0 || !Failures.IsEmpty)
         {
             // Before protocol 14 the list is empty, and the image ends without it.
             to.AddEach(Reuse.Outdated, index => to.Add(index));
+        }
+
+        if (!Failures.IsEmpty)
+        {
+            Failures.Save(to);
         }
 
         return new CampaignImage(Submission, AcceptedMicros, to.Written);
@@ -74,5 +79,9 @@ internal sealed partial class CampaignRecord
         Reuse.Load(from, Graph);
         from.Each(() => Gates.Add(from.Int32(), new OpenGate(from.Int64(), (HookEvent)from.Int32())));
         Reuse.Outdated.UnionWith(from.IsAtEnd ? [] : from.List(from.Int32));
+        if (!from.IsAtEnd)
+        {
+            Failures.Load(from);
+        }
     }
 }

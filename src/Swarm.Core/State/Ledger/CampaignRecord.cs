@@ -257,6 +257,13 @@ internal sealed partial class CampaignRecord
         ReadyMicros = Activities[index].ReadyMicros,
     };
 
+    /// <summary>The agents at which its steps keep failing.</summary>
+    internal StepFailures Failures { get; } = new();
+
+    /// <summary>Whether an activity's step keeps failing at an agent.</summary>
+    internal bool Suspects(int index, AgentId agent) =>
+        !Failures.IsEmpty && Failures.IsSuspect(KindOf(index), agent.Text);
+
     /// <summary>An activity as the bandit sees it.</summary>
     internal WorkKind KindOf(int index) => WorkKind.Of(Owner.Name, Graph, index);
 

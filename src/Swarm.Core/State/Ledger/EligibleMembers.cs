@@ -6,7 +6,7 @@ namespace Swarm.Core.State.Ledger;
 internal static class EligibleMembers
 {
     // If three agents refuse an activity, the cause is not specific to a site.
-    private const int MaxRefusals = 2;
+    internal const int MaxRefusals = 2;
 
     /// <summary>
     /// Whether an activity that a plugin refused is offered to another member, since sites differ in partitions, images

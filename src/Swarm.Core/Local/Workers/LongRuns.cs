@@ -1,0 +1,57 @@
+using Swarm.Core.Messages;
+using Swarm.Core.Views;
+
+namespace Swarm.Core.Local.Workers;
+
+/// <summary>The activities without a checkpoint that the end of an allocation has cut short.</summary>
+internal sealed class LongRuns
+{
+    private const int MaxRuns = 1 << 16;
+
+    private readonly Dictionary<ActivityId, long> _ranMicros = [];
+
+    /// <summary>Asks for a worker with twice the time that it has had, or for the longest that there is.</summary>
+    internal WorkerDemand Lengthen(WorkerDemand demand, ActivityId activity, WorkerOffer? offer)
+    {
+        if (!_ranMicros.TryGetValue(activity, out long ran))
+        {
+            return demand;
+        }
+
+        // The agent's own cores have no wall time.
+        long micros = demand.SuitsAgent ? 2 * ran : Math.Min(2 * ran, LifetimesFor(demand, offer).Max());
+        return micros <= WorkerShape.DeclaredMicros(demand.Spec) ? demand
+            : demand with { Spec = demand.Spec with { TimeLimit = TimeSpan.FromMicroseconds(micros) } };
+    }
+
+    /// <summary>The outcome to report: a failure if no worker could give the run more time.</summary>
+    internal ActivityOutcome OnEnded(RunResult result, long ranMicros, WorkerDemand demand, WorkerOffer? offer)
+    {
+        // A map keeps its finished elements.
+        if (result.Outcome is not ActivityOutcome.Released { Code: ErrorCode.JobLost } lost
+            || !lost.Message.Contains(WorkerNames.TimeIsUp, StringComparison.Ordinal)
+            || demand.Spec is { Checkpoint: not null } or { Plugin: "map" })
+        {
+            _ranMicros.Remove(result.Activity);
+            return result.Outcome;
+        }
+
+        if (_ranMicros.Count < MaxRuns)
+        {
+            _ranMicros[result.Activity] = ranMicros;
+        }
+
+        return demand.SuitsAgent || HasLonger(demand, offer, ranMicros) ? lost
+            : new ActivityOutcome.Failed(
+                ErrorCode.PluginRefused,
+                $"{WorkerNames.Outlasted} ({ranMicros / 60_000_000} min), and another would end it too: raise the "
+                + "worker group's walltime, or give it a checkpoint",
+                new RunFigures(RunMicros: ranMicros).OnWorker(WorkerNames.In(lost.Message) ?? ""));
+    }
+
+    private static bool HasLonger(WorkerDemand demand, WorkerOffer? offer, long ranMicros) =>
+        LifetimesFor(demand, offer).Any(micros => micros == 0 || micros > ranMicros);
+
+    private static IEnumerable<long> LifetimesFor(WorkerDemand demand, WorkerOffer? offer) => (offer?.Shapes ?? [])
+        .Where(shape => shape.CanRun(demand.Owner, demand.Spec)).Select(shape => shape.LifetimeMicros).DefaultIfEmpty();
+}
