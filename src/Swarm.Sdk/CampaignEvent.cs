@@ -11,7 +11,7 @@ namespace Swarm.Sdk;
 /// <param name="Attempt">The attempt, from 1; 0 if there was none.</param>
 /// <param name="Agent">The agent concerned; empty for none.</param>
 /// <param name="Code">The error code of a failure.</param>
-/// <param name="Message">The error message of a failure.</param>
+/// <param name="Message">The error message of a failure, or the worker on which an attempt has started.</param>
 /// <param name="Cost">The resource usage of a finished attempt.</param>
 public sealed record CampaignEvent(
     long Number, DateTimeOffset Time, string? Activity, ActivityState State, int Attempt, string Agent,
@@ -20,6 +20,10 @@ public sealed record CampaignEvent(
     /// <summary>Whether this is the end of the campaign.</summary>
     public bool IsCampaignEnd => Activity is null && State.IsFinal();
 
+    /// <summary>The host of the attempt's worker; null for none.</summary>
+    internal string? Node =>
+        (Cost.Worker ?? WorkerNames.In(Message)) is { } worker ? Printable.Of(WorkerNames.HostOf(worker), 64) : null;
+
     /// <summary>A one-line description.</summary>
     public override string ToString()
     {
@@ -27,11 +31,12 @@ public sealed record CampaignEvent(
         // An attempt that its agent released returns the activity to Created.
         string what = Code == ErrorCode.AwaitsApproval ? "waits for approval"
             : State == ActivityState.Created && Agent.Length > 0 ? $"released by {Agent}"
-            : Agent.Length > 0 ? $"{State} on {Agent}"
+            : Agent.Length > 0 ? $"{State} on {Agent}{(Node is null ? "" : $"/{Node}")}"
             : $"{State}";
         string which = Attempt > 1 ? $" (attempt {Attempt})" : "";
         string why = Cost.IsReused ? " (reused)"
-            : Message.Length > 0 ? $": {Printable.Of(Headline(Message), 400)}" : "";
+            : Message.Length == 0 || (State.IsOpen() && Node is not null) ? ""
+            : $": {Printable.Of(Headline(Message), 400)}";
         return $"{Time.ToLocalTime():HH:mm:ss} {who} {what}{which}{why}";
     }
 

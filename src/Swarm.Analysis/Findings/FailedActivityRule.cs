@@ -133,6 +133,15 @@ internal sealed class FailedActivityRule(AnalysisScope scope, OutcomeTable succe
             return (FaultOrigin.Activity, "");
         }
 
+        // The agent's successes may have been on other nodes.
+        if (group.Select(one => WorkerNames.HostOf(one.Attempt?.Worker ?? "")).Distinct().ToArray() is [[_, ..] node]
+            && !scope.Trace.Activities.Any(one => one is { State: ActivityState.Completed, Latest.Worker: { } worker }
+                && one.Definition.Kind == group[0].Activity.Definition.Kind && WorkerNames.HostOf(worker) == node))
+        {
+            return (FaultOrigin.Undetermined,
+                $"It failed only on node {AnalysisScope.Quoted(node)}, where this step has never succeeded.");
+        }
+
         OutcomeTable.KindRuns runs = successes[group[0].Activity.Definition.Kind];
         int here = runs.ByAgent.GetValueOrDefault(agents[0]);
         return !group[0].IsFinal ? (FaultOrigin.Undetermined, "")

@@ -160,6 +160,10 @@ internal sealed record FailureRule(
         "worker-lost", "its worker was lost or ran out of time",
         "Use .Within(…) so that it gets a worker with enough time, or .Checkpoint(…)", FaultOrigin.Swarm);
 
+    internal static readonly FailureRule Outlasted = new(
+        "allocation-too-short", "no allocation lasts long enough",
+        "Raise the limit with 'swarm worker set GROUP --walltime TIME', or use .Checkpoint(…)", FaultOrigin.Swarm);
+
     internal static readonly FailureRule WaitExpired = new(
         "wait-expired", "an outage lasted longer than its wait",
         "Bring back what it waited for; .WaitsUpTo(…) allows a longer wait", FaultOrigin.Swarm);

@@ -9,7 +9,9 @@ internal sealed class OutcomeTable
 {
     private readonly Dictionary<ActivityKind, KindRuns> _kinds = [];
 
-    internal OutcomeTable(CampaignTrace trace)
+    /// <param name="trace">The campaign.</param>
+    /// <param name="placeOf">What to count an attempt for, in place of its agent.</param>
+    internal OutcomeTable(CampaignTrace trace, Func<TracedAttempt, string>? placeOf = null)
     {
         foreach (TracedActivity activity in trace.Activities)
         {
@@ -21,7 +23,8 @@ internal sealed class OutcomeTable
                 runs.WithOutput += attempt.OutputBytes > 0 ? 1 : 0;
                 runs.PeakMemoryBytes = Math.Max(runs.PeakMemoryBytes, attempt.Figures?.Usage.PeakMemoryBytes ?? 0);
                 runs.LongestMicros = Math.Max(runs.LongestMicros, attempt.RunMicros(0));
-                CollectionsMarshal.GetValueRefOrAddDefault(runs.ByAgent, attempt.Agent, out _)++;
+                CollectionsMarshal.GetValueRefOrAddDefault(
+                    runs.ByAgent, placeOf?.Invoke(attempt) ?? attempt.Agent, out _)++;
             }
         }
     }

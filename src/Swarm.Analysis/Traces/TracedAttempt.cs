@@ -41,8 +41,7 @@ public sealed record TracedAttempt(int Number, string Agent, long ReadyMicros, l
     internal string? Site => SiteOf(Agent);
 
     /// <summary>The worker that ran it, once it has ended; null if none. A loss names it only in its message.</summary>
-    internal string? Worker => Figures?.Worker
-        ?? (Code == ErrorCode.JobLost && Message.Split([' ', ':'], 3) is ["worker", var name, _] ? name : null);
+    internal string? Worker => Figures?.Worker ?? WorkerNames.In(Message);
 
     public bool IsOpen => EndedMicros == 0;
 

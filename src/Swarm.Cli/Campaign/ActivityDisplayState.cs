@@ -18,6 +18,9 @@ internal sealed class ActivityDisplayState(string name)
 
     internal string Agent { get; private set; } = "";
 
+    /// <summary>The host of its worker; null for none.</summary>
+    internal string? Node { get; private set; }
+
     /// <summary>The number of the last attempt that was assigned; 0 if none was.</summary>
     internal int Attempt { get; private set; }
 
@@ -54,6 +57,7 @@ internal sealed class ActivityDisplayState(string name)
         State = change.State;
         Attempt = change.Agent.Length > 0 ? Math.Max(Attempt, change.Attempt) : Attempt;
         Agent = change.Agent.Length > 0 || change.State == ActivityState.Queued ? change.Agent : Agent;
+        Node = change.Node;
         Message = change.Message;
         Code = change.Code;
         _released = change.State == ActivityState.Queued ? _released : change.Message;

@@ -109,7 +109,7 @@ internal sealed class ProgressBoard : Renderable
         new Column<ActivityDisplayState>("activity", "activity", a => Cell.Of(a.Name)),
         new("state", "state", a => CampaignReports.StateOf(a.State, a.IsReused, a.Code, a.AwaitsOutage),
             Rank: Rank.High),
-        new("agent", "agent", a => Cell.Of(a.Agent)),
+        new("agent", "agent", a => Cell.Of(a.Node is null ? a.Agent : $"{a.Agent}/{a.Node}")),
         new("attempts", "attempts", a => Cell.Count(a.Attempt), true, Rank.Low),
         new("waited", "waited", a => Cell.Of(a.Waited), true, Rank.Low),
         new("staged", "staged", a => Cell.Bytes(a.Cost.StagedBytes), true, Rank.Low),
