@@ -5,4 +5,8 @@ namespace Swarm.Plugins;
 /// <param name="Name">The job's name.</param>
 /// <param name="HasBegun">Whether the job is running rather than pending.</param>
 /// <param name="Note">The batch system's pending reason or node list; may be empty.</param>
-public sealed record PilotJob(string Id, string Name, bool HasBegun, string Note);
+public sealed record PilotJob(string Id, string Name, bool HasBegun, string Note)
+{
+    /// <summary>Why the batch system will never start it; null if it may.</summary>
+    internal string? Obstacle { get; init; }
+}

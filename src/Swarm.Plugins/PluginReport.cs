@@ -8,4 +8,7 @@ public sealed record PluginReport(bool IsUsable, string Version, IReadOnlyList<s
 {
     /// <summary>The options and limits that it supports here, one line each.</summary>
     public IReadOnlyList<string> Offers { get; init; } = [];
+
+    /// <summary>The queues of a batch system that tells their sizes.</summary>
+    internal IReadOnlyList<QueueSize> Queues { get; init; } = [];
 }

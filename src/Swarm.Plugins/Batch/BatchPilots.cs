@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Swarm.Model;
 
 namespace Swarm.Plugins.Batch;
@@ -7,6 +8,8 @@ namespace Swarm.Plugins.Batch;
 /// </summary>
 internal sealed class BatchPilots(IBatchSystem system, BatchQueue queue)
 {
+    private readonly ConcurrentDictionary<string, JobRequirements> _queued = [];
+
     internal static IReadOnlyList<string> Check(IBatchSystem system, PilotOrder order) =>
         new BatchJobRequest(order.Needs, system).Problems;
 
@@ -29,18 +32,34 @@ internal sealed class BatchPilots(IBatchSystem system, BatchQueue queue)
             throw new SwarmException(ErrorCode.PluginRefused, $"{system.Title} refuses the job: {refusal}");
         }
 
+        _queued[id] = job.Needs;
         queue.Expect(new JobStatus(id, job.Name, JobState.Queued));
         return id;
     }
 
     internal async ValueTask<IReadOnlyList<PilotJob>?> ListAsync(string prefix, CancellationToken cancellationToken)
     {
+        string[] known = [.. _queued.Keys];
         JobListing round = await queue.FreshAsync(cancellationToken);
+        foreach (string id in round.Error is not null ? []
+            : known.Except(round.Jobs.Values.Where(job => job.State == JobState.Queued).Select(job => job.Id)))
+        {
+            _queued.TryRemove(id, out _);
+        }
+
         return round.Error is not null ? null :
         [
             .. round.Jobs.Values
                 .Where(job => !job.IsFinal && job.Name.StartsWith(prefix, StringComparison.Ordinal))
-                .Select(job => new PilotJob(job.Id, job.Name, job.State == JobState.Active, job.Note)),
+                .Select(job => new PilotJob(job.Id, job.Name, job.State == JobState.Active, job.Note)
+                {
+                    Obstacle = ObstacleOf(job, round.Offers),
+                }),
         ];
     }
+
+    private string? ObstacleOf(JobStatus job, string offers) => job.IsUnsatisfiable
+        || (job.DoubtfulQueues.Length > 0 && _queued.TryGetValue(job.Id, out JobRequirements? needs)
+            && system.FitsNoQueue(job, needs, offers))
+        ? $"{system.Title} will never run the job ({job.Note})" : null;
 }

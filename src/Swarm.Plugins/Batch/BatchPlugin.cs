@@ -65,7 +65,11 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
         }
 
         ProcessResult offers = await Queue.RunAsync(command, cancellationToken, s_reportTimeout);
-        return Report(offers, found, offers.ExitCode == 0 ? system.ReadOffers(offers.OutputTail) : []);
+        return offers.ExitCode != 0 ? Report(offers, found, [])
+            : Report(offers, found, system.ReadOffers(offers.OutputTail)) with
+            {
+                Queues = system.ReadQueues(offers.OutputTail),
+            };
     }
 
     /// <inheritdoc/>

@@ -67,6 +67,9 @@ internal interface IBatchSystem
     /// <summary>What the site offers, one line each, from what <see cref="OffersCommand"/> printed.</summary>
     IReadOnlyList<string> ReadOffers(string output);
 
+    /// <summary>The sizes in that output.</summary>
+    IReadOnlyList<QueueSize> ReadQueues(string output) => [];
+
     /// <summary>Whether that output rules out all of <see cref="JobStatus.DoubtfulQueues"/>.</summary>
     bool FitsNoQueue(JobStatus job, JobRequirements needs, string offers) => false;
 }

@@ -76,6 +76,7 @@ internal class GuardedPlugin : IActivityPlugin, IAsyncDisposable
                 : new PluginReport(reported.IsUsable, reported.Version ?? "", [.. reported.Findings.OfType<string>()])
                 {
                     Offers = [.. reported.Offers.OfType<string>()],
+                    Queues = reported.Queues,
                 };
         }
         catch (Exception failure) when (IsFault(failure, cancellationToken))

@@ -31,6 +31,14 @@ internal static class PartitionLimits
             || (hasSize && NumberIn(cells[5]) < needs.MemoryMib)));
     }
 
+    /// <summary>The smallest node of one of sinfo's lines.</summary>
+    internal static QueueSize SizeIn(string[] cells) => new(
+        cells[0].TrimEnd('*'),
+        cells[0].EndsWith('*'),
+        (int)Math.Clamp(NumberIn(cells[4].TrimEnd('+')) ?? 1, 1, int.MaxValue),
+        NumberIn(cells[5].TrimEnd('+')) ?? 0,
+        MinutesIn(cells[2]));
+
     // The job size is 4, 1-4 or 1-infinite.
     private static long? MaxNodesIn(string cell) => NumberIn(cell.Split('-')[^1]);
 

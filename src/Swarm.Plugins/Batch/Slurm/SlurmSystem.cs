@@ -140,6 +140,9 @@ internal sealed class SlurmSystem : IBatchSystem
             + $"{(cells[7] is "(null)" or "" ? "" : $", features {cells[7]}")}, at most {cells[2]}")];
 
     /// <inheritdoc/>
+    public IReadOnlyList<QueueSize> ReadQueues(string output) => [.. OffersIn(output).Select(PartitionLimits.SizeIn)];
+
+    /// <inheritdoc/>
     public bool FitsNoQueue(JobStatus job, JobRequirements needs, string offers) =>
         PartitionLimits.ExcludeAll(job, needs, OffersIn(offers));
 
