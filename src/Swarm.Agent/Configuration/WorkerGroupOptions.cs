@@ -1,3 +1,4 @@
+using System.Text;
 using Swarm.Core.Views;
 
 namespace Swarm.Agent.Configuration;
@@ -64,6 +65,14 @@ public sealed record WorkerGroupOptions
 
     internal bool IsBatch => By is { Length: > 0 };
 
+    /// <summary>Whether it exists only until its last allocations have ended.</summary>
+    internal bool IsRemoved => Max == 0;
+
+    /// <summary>A digest of the settings that an allocation keeps from its start.</summary>
+    internal string Terms => Digest.Of(Encoding.UTF8.GetBytes(string.Join(
+        '\0', [$"{Cores} {MemoryMib} {Gpus} {Nodes} {Walltime} {Owner} {Secrets} {KeptData}", .. With, .. Launcher])))
+        .ToString()[^16..];
+
     /// <summary>What a new worker is expected to be. A batch job reads its script from the agent's root.</summary>
     internal WorkerShape Shape => new(Name, new Resources(Cores * 1000, MemoryMib << 20, Gpus))
     {
@@ -74,7 +83,8 @@ public sealed record WorkerGroupOptions
         LifetimeMicros = HasAllocations ? (long)(Walltime - s_overhead).TotalMicroseconds : 0,
     };
 
-    internal IEnumerable<string> GetProblems(string key)
+    /// <param name="nameOf">Names one of its keys as the user has written it.</param>
+    internal IEnumerable<string> GetProblems(Func<string, string> nameOf)
     {
         const string NeedsAllocations = "needs 'by' or 'start'; add one, or remove it";
         (string Key, string Problem, bool IsWrong)[] rules =
@@ -104,6 +114,6 @@ public sealed record WorkerGroupOptions
             ("max", NeedsAllocations, !HasAllocations && Max != 1),
             ("walltime", NeedsAllocations, !HasAllocations && Walltime != TimeSpan.FromHours(1)),
         ];
-        return rules.Where(rule => rule.IsWrong).Select(rule => $"'{key}.{rule.Key}' {rule.Problem}");
+        return rules.Where(rule => rule.IsWrong).Select(rule => $"'{nameOf(rule.Key)}' {rule.Problem}");
     }
 }

@@ -5,7 +5,7 @@ namespace Swarm.Agent.Configuration;
 /// <summary>The settings of an agent's workers: processes on other nodes that lend it their cores.</summary>
 public sealed record WorkerOptions
 {
-    private const int MaxGroups = 32;
+    internal const int MaxGroups = 32;
 
     /// <summary>
     /// Whether the agent runs no program itself that a worker could run, as on a login node. Default false: it fills
@@ -38,6 +38,6 @@ public sealed record WorkerOptions
         .. Groups.Count > MaxGroups || Groups.DistinctBy(group => group.Name).Count() < Groups.Count
             ? [$"'workers.groups' needs a different name for each of at most {MaxGroups} groups"]
             : Array.Empty<string>(),
-        .. Groups.SelectMany((group, i) => group.GetProblems($"workers.groups.{i}")),
+        .. Groups.SelectMany((group, i) => group.GetProblems(key => $"workers.groups.{i}.{key}")),
     ];
 }

@@ -29,6 +29,7 @@ internal sealed class ControlService(
     InvitationRequestHandler invitations,
     RetirementHandler retirement,
     WorkerRequestHandler workers,
+    WorkerGroupRequestHandler groups,
     TriggerRequestHandler triggers,
     SiteRequestHandler sites,
     OverlayRequestHandler overlay,
@@ -241,6 +242,10 @@ internal sealed class ControlService(
 
     public override Task<V1.WorkerTokenReply> WorkerToken(V1.WorkerTokenRequest request, ServerCallContext context) =>
         OperateAsync(context, affectsSwarm: false, token => workers.TokenAsync(request, token));
+
+    public override Task<V1.ChangeWorkerGroupReply> ChangeWorkerGroup(
+        V1.ChangeWorkerGroupRequest request, ServerCallContext context) => OperateAsync(
+        context, affectsSwarm: false, token => groups.ChangeAsync(request, context.GetHttpContext().IsLocal(), token));
 
     public override Task<V1.StopReply> Stop(V1.StopRequest request, ServerCallContext context) =>
         OperateAsync(context, affectsSwarm: false, token => agents.StopAsync(request, token));

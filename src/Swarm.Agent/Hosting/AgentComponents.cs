@@ -235,6 +235,8 @@ internal static class AgentComponents
     private static void AddWorkers(IServiceCollection services, AgentOptions options) => services
         .AddSingleton(new WorkerAuthority(options.State))
         .AddSingleton<WorkerGrants>()
+        .AddSingleton<GroupStore>()
+        .AddSingleton<WorkerGroupRequestHandler>()
         .AddSingleton<WorkerPool>()
         .AddSingleton<WorkerGroups>()
         .AddSingleton<WorkerLinkService>()

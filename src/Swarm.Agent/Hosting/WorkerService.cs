@@ -1,10 +1,8 @@
 using Microsoft.Extensions.Hosting;
-using Swarm.Agent.Configuration;
 using Swarm.Agent.Execution.Context;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Workers.Allocations;
 using Swarm.Agent.Workers.Pool;
-using Swarm.Core.Messages;
 
 namespace Swarm.Agent.Hosting;
 
@@ -13,22 +11,17 @@ namespace Swarm.Agent.Hosting;
 /// and stops after it, so that attempts can still fetch their checkpoints.
 /// </summary>
 internal sealed class WorkerService(
-    AgentOptions options, WorkerPool pool, WorkerGroups groups, RunRecords records, AgentMailbox mailbox,
-    AgentLifetime lifetime) : IHostedService, IAsyncDisposable
+    WorkerPool pool, WorkerGroups groups, RunRecords records, AgentLifetime lifetime)
+    : IHostedService, IAsyncDisposable
 {
     private static readonly TimeSpan s_stopLimit = TimeSpan.FromSeconds(20);
 
-    private readonly IReadOnlyList<WorkerGroup> _groups = groups.All;
     private readonly CancellationTokenSource _stopping = new();
     private Task[] _running = [];
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        if (options.Workers.Offer is { } offer)
-        {
-            await mailbox.PostAsync(new AgentInput.WorkersConfigured(offer), cancellationToken);
-        }
-
+        await groups.RefreshAsync();
         _running = [RunPoolAsync(), groups.RunAsync(_stopping.Token)];
         Array.ForEach(_running, lifetime.SuperviseUntilCanceled);
     }
@@ -37,7 +30,7 @@ internal sealed class WorkerService(
     {
         await EndAsync();
         using CancellationTokenSource limit = new(s_stopLimit, pool.Time);
-        await Task.WhenAll(_groups.Select(group => group.StopUnusedAsync(limit.Token)))
+        await Task.WhenAll(groups.All.Select(group => group.StopUnusedAsync(limit.Token)))
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 

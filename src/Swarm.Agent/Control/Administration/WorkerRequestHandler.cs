@@ -20,9 +20,11 @@ internal sealed class WorkerRequestHandler(
     private static readonly TimeSpan s_maxValid = TimeSpan.FromDays(3650);
 
     /// <summary>The groups that are configured or have had a worker; at least one if only workers run.</summary>
-    internal IEnumerable<V1.WorkerGroupStatus> Groups => options.Workers.All.Select(StatusOf).Where((group, i) =>
-        i < options.Workers.Groups.Count || (i == 0 && options.Workers.Only) || group.Workers > 0
+    internal IEnumerable<V1.WorkerGroupStatus> Groups => Settings.All.Select(StatusOf).Where((group, i) =>
+        i < Settings.Groups.Count || (i == 0 && Settings.Only) || group.Workers > 0
         || group.UsedCoreHours + group.IdleCoreHours > 0);
+
+    private WorkerOptions Settings => pool.Groups.Current;
 
     private IEnumerable<Row.Worker> Unreachable => pool.Runs.GetAbsent().GroupBy(run => run.Worker)
         .ExceptBy(pool.Sessions.Select(one => one.Name), runs => runs.Key)
@@ -39,7 +41,7 @@ internal sealed class WorkerRequestHandler(
 
     internal V1.ListWorkersReply List(bool showsTokens) => new()
     {
-        Groups = { Groups },
+        Groups = { Groups.Select(group => WithDetails(group, showsTokens)) },
         Workers =
         {
             pool.Sessions.OrderBy(one => one.Name, StringComparer.Ordinal).Select(one => new Row.Worker
@@ -85,7 +87,7 @@ internal sealed class WorkerRequestHandler(
             HealthFindings.Worker, options.Name, $"worker group '{group}' of {options.Name}: {what}", remedy);
         return
         [
-            .. (protocol < ProtocolVersion.Workers ? options.Workers.Offer?.Shapes ?? [] : []).Select(shape =>
+            .. (protocol < ProtocolVersion.Workers ? Settings.Offer?.Shapes ?? [] : []).Select(shape =>
                 Problem(shape.Group, $"it needs protocol {ProtocolVersion.Workers}", "upgrade all agents")),
             .. groups.All.Where(group => group.Problem is not null).Select(group =>
                 Problem(group.Options.Name, group.Problem!, "correct that; the agent tries again while work waits")),
@@ -122,10 +124,22 @@ internal sealed class WorkerRequestHandler(
     {
         V1.WorkerGroupStatus status = pool.Meter.Read(group.Name);
         status.Agent = options.Name;
-        status.IsWorkersOnly = options.Workers.Only;
+        status.IsWorkersOnly = Settings.Only;
         status.PendingAllocations = groups.All.Where(one => one.Options.Name == group.Name)
             .SelectMany(one => one.Allocations)
             .Count(one => one.Stage != PilotStage.Working && !one.Ending.IsCancellationRequested);
+        return status;
+    }
+
+    private V1.WorkerGroupStatus WithDetails(V1.WorkerGroupStatus status, bool isOperator)
+    {
+        if (groups.All.FirstOrDefault(one => one.Options.Name == status.Group) is { } group)
+        {
+            status.Problem = group.Problem ?? "";
+            status.Settings =
+                GroupCodec.Write(isOperator ? group.Options : group.Options with { With = [], Launcher = [] });
+        }
+
         return status;
     }
 
@@ -149,11 +163,11 @@ internal sealed class WorkerRequestHandler(
 
     private V1.WorkerTokenReply Make(V1.WorkerTokenRequest request)
     {
-        if (options.Workers.All.Where(one => request.Group.Length > 0 ? one.Name == request.Group : !one.HasAllocations)
+        if (Settings.All.Where(one => request.Group.Length > 0 ? one.Name == request.Group : !one.HasAllocations)
             .ToArray() is not [var group])
         {
             throw Bad($"name one of the worker groups of {options.Name}: "
-                + string.Join(", ", options.Workers.All.Select(one => one.Name)));
+                + string.Join(", ", Settings.All.Select(one => one.Name)));
         }
 
         string? problem = request.ValidMicros <= 0 || request.ValidMicros > s_maxValid.TotalMicroseconds

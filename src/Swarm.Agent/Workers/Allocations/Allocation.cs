@@ -32,7 +32,10 @@ internal sealed class Allocation(WorkerGrant grant, long since)
     /// <summary>Whether an attempt waits for one of its workers to return.</summary>
     internal bool IsAwaited { get; set; }
 
-    /// <summary>Whether its submission was refused.</summary>
+    /// <summary>Why the last listing said that it can never start; null if it may.</summary>
+    internal string? Obstacle { get; set; }
+
+    /// <summary>Whether its submission was refused, or it can never start.</summary>
     internal bool IsRefused { get; set; }
 
     /// <summary>Whether stopping it has failed, as its note says.</summary>

@@ -11,10 +11,14 @@ namespace Swarm.Agent.Workers.Allocations;
 internal sealed class BatchAllocator(WorkerGroupOptions group, IPilotHost host, IReadOnlyList<string> swarm)
     : IAllocator
 {
+    /// <summary>The memory that a job asks for beyond what its worker lends.</summary>
+    internal const int OverheadMib = 128;
+
     private const string Prefix = "swarm-workers-";
-    private const int OverheadMib = 128;
+    private const int TrialListings = 3;
 
     private static readonly TimeSpan s_endLimit = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan s_trialLimit = TimeSpan.FromSeconds(15);
 
     /// <summary>The environment variables that the job sets for its workers.</summary>
     internal IEnumerable<KeyValuePair<string, string>> Variables { get; init; } = [];
@@ -44,7 +48,8 @@ internal sealed class BatchAllocator(WorkerGroupOptions group, IPilotHost host, 
     ];
 
     public async Task<string> StartAsync(
-        string name, string tokenFile, Action<string> onWaiting, CancellationToken cancellationToken)
+        string name, string tokenFile, string[] excluded, Action<string> onWaiting,
+        CancellationToken cancellationToken)
     {
         string script = Path.ChangeExtension(tokenFile, ".sh");
         string[] words =
@@ -56,12 +61,42 @@ internal sealed class BatchAllocator(WorkerGroupOptions group, IPilotHost host, 
         string runtime = Environment.GetEnvironmentVariable("DOTNET_ROOT") is { Length: > 0 } root
             ? $"export DOTNET_ROOT={JobEnclosure.Quote(root)}\n" : "";
         string exports = string.Concat(Variables.Select(one => $"export {one.Key}={JobEnclosure.Quote(one.Value)}\n"));
-        DurableFile.Replace(
-            script, $"#!/bin/sh\n#SBATCH --no-kill\n{runtime}{exports}exec {JobEnclosure.Quote(words)}\n");
+        string exclusion = excluded.Length > 0 ? $" --exclude={string.Join(',', excluded)}" : "";
+        PilotOrder order = Write(
+            name, script, $"#SBATCH --no-kill{exclusion}\n{runtime}{exports}exec {JobEnclosure.Quote(words)}");
+        return await host.SubmitPilotAsync(order, onWaiting, cancellationToken);
+    }
 
-        // LSF executes the file itself, where other systems copy it.
-        FileCalls.SetMode(script, FileStat.PrivateFolder);
-        return await host.SubmitPilotAsync(new PilotOrder(Prefix + name, script, Needs), onWaiting, cancellationToken);
+    /// <summary>Submits a job of the group's shape that does nothing, and cancels it again.</summary>
+    /// <returns>Why it cannot be checked now; null if the batch system has accepted it.</returns>
+    /// <exception cref="SwarmException">The batch system refuses it, or will never start it.</exception>
+    internal async Task<string?> TryOutAsync(string folder, TimeProvider time, CancellationToken cancellationToken)
+    {
+        (string name, string delay, string? id) = ($"trial-{Guid.NewGuid():N}", "it does not answer in time", null);
+        using CancellationTokenSource limit = new(s_trialLimit, time);
+        await using CancellationTokenRegistration canceled = cancellationToken.Register(limit.Cancel);
+        try
+        {
+            id = await host.SubmitPilotAsync(
+                Write(name, Path.Combine(folder, "trial.sh"), "exit 0"), why => delay = why, limit.Token);
+
+            // A scheduler may need a moment to give its reason.
+            PilotJob? job = null;
+            for (int i = 0; i < TrialListings && (i == 0 || job is { HasBegun: false, Note: "" }); i++)
+            {
+                job = (await ListAsync(limit.Token))?.GetValueOrDefault(name);
+            }
+
+            return job?.Obstacle is { } never ? throw new SwarmException(ErrorCode.PluginRefused, never) : null;
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return delay;
+        }
+        finally
+        {
+            _ = id is null || await host.EndPilotsAsync([id], s_endLimit);
+        }
     }
 
     public async Task<IReadOnlyDictionary<string, PilotJob>?> ListAsync(CancellationToken cancellationToken) =>
@@ -76,5 +111,14 @@ internal sealed class BatchAllocator(WorkerGroupOptions group, IPilotHost host, 
         {
             throw new SwarmException(ErrorCode.PluginFailed, $"job {job} could not be canceled");
         }
+    }
+
+    private PilotOrder Write(string name, string script, string commands)
+    {
+        DurableFile.Replace(script, $"#!/bin/sh\n{commands}\n");
+
+        // LSF executes the file itself, where other systems copy it.
+        FileCalls.SetMode(script, FileStat.PrivateFolder);
+        return new PilotOrder(Prefix + name, script, Needs);
     }
 }

@@ -11,7 +11,8 @@ internal sealed class CommandAllocator(
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(10);
 
     public Task<string> StartAsync(
-        string name, string tokenFile, Action<string> onWaiting, CancellationToken cancellationToken)
+        string name, string tokenFile, string[] excluded, Action<string> onWaiting,
+        CancellationToken cancellationToken)
     {
         // A command that traces itself would put the token into a message.
         string[] masked = [Platform.ProcFile.Read(tokenFile)!.Trim().Split('.')[^1]];

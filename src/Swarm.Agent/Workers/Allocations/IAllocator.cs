@@ -8,11 +8,13 @@ internal interface IAllocator
 {
     /// <summary>Asks for an allocation.</summary>
     /// <param name="tokenFile">Its token. The allocation's other files differ only in their extension.</param>
+    /// <param name="excluded">The nodes that it should not get, by the batch system's names.</param>
     /// <param name="onWaiting">Gets the reason of each delay.</param>
     /// <returns>Its job's id.</returns>
     /// <exception cref="SwarmException">It was refused.</exception>
     Task<string> StartAsync(
-        string name, string tokenFile, Action<string> onWaiting, CancellationToken cancellationToken);
+        string name, string tokenFile, string[] excluded, Action<string> onWaiting,
+        CancellationToken cancellationToken);
 
     /// <summary>The jobs that have not ended, by their allocation's name; null if that is unknown.</summary>
     Task<IReadOnlyDictionary<string, PilotJob>?> ListAsync(CancellationToken cancellationToken);

@@ -19,12 +19,15 @@ internal sealed class WorkerGroup(
     private const int MaxAtOnce = 8;
 
     private static readonly TimeSpan s_startLimit = TimeSpan.FromMinutes(15);
+    private static readonly TimeSpan s_connectLimit = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan s_stopPause = TimeSpan.FromSeconds(30);
 
     private readonly ConcurrentDictionary<string, Allocation> _allocations = [];
-    private readonly PilotAutoscaler _autoscaler =
-        new(new AutoscaleRules(options.Min, options.Max, options.Nodes, (long)options.Idle.TotalMicroseconds));
 
+    // The batch system's name for the host of each allocation of one node.
+    private readonly Dictionary<string, string> _nodeNames = [];
+    private PilotAutoscaler? _autoscaler;
+    private bool _isRefusal;
     private (Task<IReadOnlyDictionary<string, PilotJob>?> Jobs, long At)? _listing;
 
     internal WorkerGroupOptions Options => options;
@@ -34,6 +37,10 @@ internal sealed class WorkerGroup(
     /// <summary>Why its last allocation failed; null once another has begun.</summary>
     internal string? Problem { get; private set; }
 
+    /// <summary>Whether that leaves it without a worker of its size.</summary>
+    internal bool IsBlocked => Problem is not null && !pool.Sessions.Any(
+        one => one.Shape.Group == options.Name && options.Shape.Resources.FitsIn(one.Shape.Resources));
+
     /// <summary>How many nodes it could add to those that work.</summary>
     internal int RoomNodes =>
         Math.Max(0, options.Max - Allocations.Count(one => one.Stage == PilotStage.Working && !one.Use.IsIdle))
@@ -41,14 +48,23 @@ internal sealed class WorkerGroup(
 
     private TimeProvider Time => pool.Time;
 
+    private PilotAutoscaler Autoscaler => _autoscaler ??=
+        new(new AutoscaleRules(options.Min, options.Max, options.Nodes, (long)options.Idle.TotalMicroseconds));
+
+    /// <summary>Takes other settings, which are tried at once.</summary>
+    internal void Change(WorkerGroupOptions settings, IAllocator by) =>
+        (options, allocator, _autoscaler, Problem) = (settings, by, null, null);
+
     /// <summary>Takes over the allocations of an earlier process.</summary>
     internal void Recover() =>
         Array.ForEach([.. grants.All.Where(one => one.IsAllocation && one.Group == options.Name)], one => Track(one));
 
     /// <summary>Follows its allocations, and starts and stops some. It waits for no other program.</summary>
+    /// <param name="avoided">The hosts that the waiting work avoids.</param>
     /// <param name="workers">The number of connected workers, by allocation.</param>
     internal async Task StepAsync(
-        int wantedNodes, IReadOnlyDictionary<string, int> workers, Instant now, CancellationToken cancellationToken)
+        int wantedNodes, string[] avoided, IReadOnlyDictionary<string, int> workers, Instant now,
+        CancellationToken cancellationToken)
     {
         try
         {
@@ -60,6 +76,8 @@ internal sealed class WorkerGroup(
                 await FollowAsync(one, workers.GetValueOrDefault(one.Name), now, cancellationToken);
             }
 
+            await RetireUnwantedAsync();
+
             // A permanent allocation makes way when its remaining time is too short for the work that waits.
             if (wantedNodes > 0 && _allocations.Count >= options.Max
                 && Allocations.All(one => one.Stage == PilotStage.Working && !one.Ending.IsCancellationRequested)
@@ -68,7 +86,7 @@ internal sealed class WorkerGroup(
                 await useless.Ending.CancelAsync();
             }
 
-            AutoscaleAction action = _autoscaler.Next(wantedNodes, [.. Allocations.Select(one => one.Snapshot)], now);
+            AutoscaleAction action = Autoscaler.Next(wantedNodes, [.. Allocations.Select(one => one.Snapshot)], now);
             await Task.WhenAll(action.ToCancel.Select(spare => _allocations[spare.Text].Ending.CancelAsync()));
 
             // After a failure, one allocation has to begin before more are tried.
@@ -76,10 +94,14 @@ internal sealed class WorkerGroup(
                 : 1 - Allocations.Count(one => one.Stage != PilotStage.Working);
             for (int i = 0; i < Math.Min(more, action.Permanent + action.Elastic); i++)
             {
-                (string token, WorkerGrant grant) =
-                    grants.Add(new WorkerGrant("", options.Name, "", null) { IsPermanent = i < action.Permanent });
+                (string token, WorkerGrant grant) = grants.Add(new WorkerGrant("", options.Name, "", null)
+                {
+                    IsPermanent = i < action.Permanent,
+                    Terms = options.Terms,
+                });
+                string[] excluded = [.. avoided.Select(host => _nodeNames.GetValueOrDefault(host)).OfType<string>()];
                 Allocation added = Track(grant);
-                added.Work = SubmitAsync(added, token, cancellationToken);
+                added.Work = SubmitAsync(added, token, excluded, cancellationToken);
             }
         }
         catch (Exception failure) when (IsExpected(failure))
@@ -114,15 +136,58 @@ internal sealed class WorkerGroup(
         return allocation;
     }
 
-    private void Report(string problem)
+    // Allocations with other settings or beyond the limits take no more work, and end with their last attempts.
+    private async Task RetireUnwantedAsync()
     {
+        (int all, int permanent) = (0, 0);
+        foreach (Allocation one in Allocations.Where(one => !one.Ending.IsCancellationRequested)
+            .OrderByDescending(one => one.Stage).ThenBy(one => one.SubmittedAt))
+        {
+            if (grants.Find(one.Name) is { } grant && (grant.IsOutdatedBy(options) || ++all > options.Max
+                || (grant.IsPermanent && ++permanent > options.Min)))
+            {
+                await (grant.Began is null ? one.Ending.CancelAsync() : Task.WhenAll(pool.Sessions
+                    .Where(worker => worker.Grant.Id == one.Name)
+                    .Select(worker => pool.RetireAsync(worker, "its group has changed"))));
+            }
+        }
+
+        if (options.IsRemoved && _allocations.IsEmpty)
+        {
+            pool.Groups.Forget(options.Name);
+        }
+    }
+
+    private void Refuse(Allocation one, string reason)
+    {
+        one.IsRefused = true;
+        if (grants.Find(one.Name)?.IsOutdatedBy(options) == false)
+        {
+            bool isConfigured = pool.Groups.IsConfigured(options.Name);
+            Report(options.IsBatch ? GroupRemedies.ForRefusal(reason, options.Name, isConfigured) : reason, true);
+        }
+    }
+
+    private void Delay(Allocation one, string reason)
+    {
+        one.Note = reason;
+        if (Allocations.All(other => grants.Find(other.Name)?.Job is null or ""))
+        {
+            Report(reason, isRefusal: true);
+        }
+    }
+
+    private void Report(string problem, bool isRefusal = false)
+    {
+        _isRefusal = isRefusal;
         if (problem != Problem)
         {
             Log.Failed(logger, options.Name, Problem = problem);
         }
     }
 
-    private async Task SubmitAsync(Allocation allocation, string token, CancellationToken cancellationToken)
+    private async Task SubmitAsync(
+        Allocation allocation, string token, string[] excluded, CancellationToken cancellationToken)
     {
         using CancellationTokenSource either =
             CancellationTokenSource.CreateLinkedTokenSource(allocation.Ending.Token, cancellationToken);
@@ -130,14 +195,14 @@ internal sealed class WorkerGroup(
         {
             string file = FileOf(allocation.Name, ".token");
             DurableFile.Replace(file, token + "\n");
-            string job = await allocator.StartAsync(allocation.Name, file, why => allocation.Note = why, either.Token);
+            string job = await allocator.StartAsync(
+                allocation.Name, file, excluded, why => Delay(allocation, why), either.Token);
             grants.Update(allocation.Name, grant => grant with { Job = job });
             Log.Submitted(logger, allocation.Name, options.Name, job);
         }
         catch (Exception failure) when (IsExpected(failure))
         {
-            allocation.IsRefused = true;
-            Report(failure.Message);
+            Refuse(allocation, failure.Message);
         }
         catch (OperationCanceledException)
         {
@@ -156,10 +221,7 @@ internal sealed class WorkerGroup(
             foreach (Allocation one in Allocations.Where(
                 one => jobs != null && one.Work.IsCompleted && one.SubmittedAt < at))
             {
-                PilotJob? job = jobs!.GetValueOrDefault(one.Name);
-                (one.IsGone, one.Note) = (job is null, job?.Note ?? "");
-                one.Stage = one.Stage == PilotStage.Queued && job is { HasBegun: true }
-                    ? PilotStage.Starting : one.Stage;
+                OnListed(one, jobs!.GetValueOrDefault(one.Name));
             }
         }
 
@@ -167,6 +229,28 @@ internal sealed class WorkerGroup(
         {
             long now = Time.GetTimestamp();
             _listing = (allocator.ListAsync(cancellationToken), now);
+        }
+    }
+
+    private void OnListed(Allocation one, PilotJob? job)
+    {
+        // One listing may show a reason that is just being replaced.
+        if (job?.Obstacle is { } obstacle && obstacle == one.Obstacle)
+        {
+            Refuse(one, obstacle);
+        }
+        else if (_isRefusal && job is { Obstacle: null, Note.Length: > 0 } && one.Stage == PilotStage.Queued)
+        {
+            Problem = null;
+        }
+
+        (one.IsGone, one.Note, one.Obstacle) = (job is null, job?.Note ?? "", job?.Obstacle);
+        one.Stage = one.Stage == PilotStage.Queued && job is { HasBegun: true } ? PilotStage.Starting : one.Stage;
+        if (options is { By: "slurm", Nodes: 1 } && job is { HasBegun: true }
+            && Names.IsToken(job.Note.ToLowerInvariant(), AgentId.MaxLength)
+            && pool.Sessions.FirstOrDefault(worker => worker.Grant.Id == one.Name) is { } session)
+        {
+            _nodeNames[WorkerNames.HostOf(session.Name)] = job.Note;
         }
     }
 
@@ -189,12 +273,14 @@ internal sealed class WorkerGroup(
 
         bool isExcused = one.IsAwaited || Time.GetUtcNow() - pool.Stalls.LastEnd < timeout;
         one.SeenAt = workers > 0 || isExcused || one.Stage == PilotStage.Queued ? Time.GetTimestamp() : one.SeenAt;
-        bool isOver = workers == 0 && (one.IsGone || one.IsRefused || (one.Use.IsEnding && !one.IsAwaited)
+        bool isCutOff = options.IsBatch && grant.Began is null && Time.GetElapsedTime(one.SeenAt) > s_connectLimit
+            && !one.Ending.IsCancellationRequested && ReportSilence(one, FileOf(one.Name, ".log"));
+        bool isOver = workers == 0 && (one.IsGone || one.IsRefused || isCutOff || (one.Use.IsEnding && !one.IsAwaited)
             || Time.GetElapsedTime(one.SeenAt) > (grant.Began is null ? s_startLimit : 2 * timeout));
         if (isOver && !one.Ending.IsCancellationRequested)
         {
             await one.Ending.CancelAsync();
-            _autoscaler.OnEnded(one.Use.HasWorked || (grant.IsPermanent && grant.Began is not null), now);
+            Autoscaler.OnEnded(one.Use.HasWorked || (grant.IsPermanent && grant.Began is not null), now);
             if (grant.Began is null && !one.IsRefused)
             {
                 ReportUnused(one);
@@ -226,7 +312,19 @@ internal sealed class WorkerGroup(
             File.Move(log, kept, overwrite: true);
         }
 
-        Report($"no worker of allocation {one.Name} connected to {grants.Address}{(hasLog ? $" (see {kept})" : "")}");
+        ReportSilence(one, hasLog ? kept : log);
+    }
+
+    /// <returns>Whether its workers say that they cannot reach this agent, and are not just slow.</returns>
+    private bool ReportSilence(Allocation one, string log)
+    {
+        string said = GroupRemedies.LastLineOf(log);
+        bool isCutOff = said.Contains("No connection to", StringComparison.Ordinal);
+        Report($"no worker of allocation {one.Name} connected to {grants.Address}"
+            + (File.Exists(log) ? $" (see {log})" : "") + (said.Length > 0 ? $": {said}" : "")
+            + (isCutOff ? $"; {GroupRemedies.ForAddress(grants.Address)}"
+                : options.IsBatch && !File.Exists(log) ? "; the nodes must see the agent's 'fabric.root'" : ""));
+        return isCutOff;
     }
 
     private async Task StopOrPauseAsync(Allocation one, CancellationToken cancellationToken) =>

@@ -8,6 +8,7 @@ using Swarm.Agent.Runtime;
 using Swarm.Agent.Workers.Pool;
 using Swarm.Core;
 using Swarm.Core.Primitives;
+using Swarm.Core.Views;
 using Swarm.Plugins;
 
 namespace Swarm.Agent.Workers.Allocations;
@@ -25,25 +26,46 @@ internal sealed class WorkerGroups(
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
 
+    private (WorkerOptions? Settings, (string, string)[] Problems) _offered = (null, []);
+
+    internal IReadOnlyList<WorkerGroup> All { get; private set; } = [];
+
+    /// <summary>Follows the changes of the groups and of their problems, and tells the core.</summary>
     /// <exception cref="SwarmException">The settings of one can never work.</exception>
-    internal IReadOnlyList<WorkerGroup> All => field ??=
-    [
-        .. options.Workers.Groups.Where(group => group.HasAllocations)
-            .Select(group => new WorkerGroup(group, AllocatorOf(group), grants, pool, logger)),
-    ];
+    internal async Task RefreshAsync()
+    {
+        WorkerOptions settings = pool.Groups.Current;
+        bool isChanged = !ReferenceEquals(settings, _offered.Settings);
+        All = isChanged ? [.. settings.Groups.Where(group => group.HasAllocations).Select(GroupFor)] : All;
+        (string, string)[] problems =
+        [
+            .. All.Where(one => one.IsBlocked)
+                .Select(one => (one.Options.Name, Printable.Of(one.Problem, WorkerOffer.MaxProblemLength))),
+        ];
+        if ((isChanged || !problems.SequenceEqual(_offered.Problems)) && pool.Groups.Offer is { } offer)
+        {
+            _offered = (settings, problems);
+            await pool.OfferAsync(offer with { Problems = problems });
+        }
+    }
 
     internal async Task RunAsync(CancellationToken cancellationToken)
     {
-        Array.ForEach([.. All], group => group.Recover());
         try
         {
             while (true)
             {
-                await Task.Delay(All.Count > 0 ? s_interval : Timeout.InfiniteTimeSpan, pool.Time, cancellationToken);
+                Task changed = pool.Groups.Changed.Next;
+                await RefreshAsync();
+                await (All.Count == 0 ? changed.WaitAsync(cancellationToken)
+                    : Task.Delay(s_interval, pool.Time, cancellationToken));
+                await RefreshAsync();
                 Dictionary<string, int> workers = pool.Sessions.CountBy(session => session.Grant.Id).ToDictionary();
                 foreach ((WorkerGroup group, int nodes) in All.Zip(await reader.QueryAsync(Wanted, cancellationToken)))
                 {
-                    await group.StepAsync(nodes, workers, reader.Now, cancellationToken);
+                    string[] avoided = nodes == 0 ? [] : await reader.QueryAsync(
+                        (core, _) => core.Queries.Workers.GetAvoidedHosts(group.Options.Shape), cancellationToken);
+                    await group.StepAsync(nodes, avoided, workers, reader.Now, cancellationToken);
                 }
             }
         }
@@ -68,7 +90,24 @@ internal sealed class WorkerGroups(
             ? all : [.. all.Zip(Divide(one => one.Problem is null), Math.Max)];
     }
 
-    private IAllocator AllocatorOf(WorkerGroupOptions group)
+    private WorkerGroup GroupFor(WorkerGroupOptions settings)
+    {
+        WorkerGroup? group = All.FirstOrDefault(one => one.Options.Name == settings.Name);
+        if (group is null)
+        {
+            group = new WorkerGroup(settings, AllocatorOf(settings), grants, pool, logger);
+            group.Recover();
+        }
+        else if (!ReferenceEquals(group.Options, settings))
+        {
+            group.Change(settings, AllocatorOf(settings));
+        }
+
+        return group;
+    }
+
+    /// <exception cref="SwarmException">The settings can never work.</exception>
+    internal IAllocator AllocatorOf(WorkerGroupOptions group)
     {
         if (!group.IsBatch)
         {

@@ -1,3 +1,6 @@
+using System.Text.Json.Serialization;
+using Swarm.Agent.Configuration;
+
 namespace Swarm.Agent.Workers.Pool;
 
 /// <summary>What the holders of one token may be. Each allocation has its own, which is also its record.</summary>
@@ -15,9 +18,16 @@ internal sealed record WorkerGrant(string Key, string Group, string Owner, DateT
     /// <summary>When its allocation's first worker connected.</summary>
     public DateTimeOffset? Began { get; init; }
 
+    /// <summary>The digest of its group's settings when its allocation was asked for; null if unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Terms { get; init; }
+
     internal string Id => IdOf(Key);
 
     internal bool IsAllocation => Expires is null;
+
+    /// <summary>Whether its allocation has other settings than its group has now.</summary>
+    internal bool IsOutdatedBy(WorkerGroupOptions group) => group.IsRemoved || (Terms ?? group.Terms) != group.Terms;
 
     internal static string IdOf(string key) => $"w{key[..12]}";
 }

@@ -167,7 +167,7 @@ internal sealed class WorkerLinkService(
 
     private async Task<WorkerGroupOptions> RequireGroupAsync(WorkerGrant grant, Hello hello, CancellationToken closed)
     {
-        WorkerGroupOptions? group = options.Workers.All.FirstOrDefault(one => one.Name == grant.Group);
+        WorkerGroupOptions? group = pool.Groups.Find(grant.Group);
         Resources size = ModelCodec.Decode(hello.Resources ?? new());
         WorkerRun[] runs = pool.Runs.On(hello.Name);
         string? refusal = hello.Version != LinkCodec.Version || hello.Process.Length > MaxProcessLength
@@ -199,6 +199,9 @@ internal sealed class WorkerLinkService(
             DateTimeOffset? began =
                 grant.IsAllocation ? grants.Update(grant.Id, one => one with { Began = one.Began ?? now })?.Began
                     : null;
+
+            // A batch job knows the wall time that it was submitted with.
+            began = group.IsBatch && grant.IsOutdatedBy(group) ? null : began;
             return new Welcome
             {
                 Agent = options.Name,

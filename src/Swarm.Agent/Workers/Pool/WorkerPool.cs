@@ -17,6 +17,7 @@ namespace Swarm.Agent.Workers.Pool;
 internal sealed class WorkerPool(
     AgentOptions options,
     WorkerGrants grants,
+    GroupStore groups,
     DataFabric fabric,
     AgentMailbox mailbox,
     ICoreReader reader,
@@ -34,6 +35,8 @@ internal sealed class WorkerPool(
     private bool _isClosed;
 
     internal AgentOptions Options => options;
+
+    internal GroupStore Groups => groups;
 
     internal DataFabric Fabric => fabric;
 
@@ -117,7 +120,7 @@ internal sealed class WorkerPool(
     internal string? GetLossReason(WorkerRun run) => run.LossReason ?? run.Session?.ExitReason
         ?? (!run.IsKept ? "its connection has ended"
             : grants.Find(run.Place.Grant) is null ? "its token or its allocation has ended"
-            : options.Workers.All.All(group => group.Name != run.Shape.Group) ? "its group was removed" : null);
+            : groups.Find(run.Shape.Group) is null ? "its group was removed" : null);
 
     internal Task<bool> CanMoveAsync(WorkerRun run, CancellationToken cancellationToken) => reader.QueryAsync(
         (core, now) => core.Queries.Workers.CanMove(run.Activity, options.Id, run.Worker, now), cancellationToken);
@@ -162,6 +165,9 @@ internal sealed class WorkerPool(
 
     /// <summary>Lets the core place work on a worker.</summary>
     internal Task OfferAsync(WorkerSession session) => PostAsync(session.Joined);
+
+    /// <summary>Tells the core of the groups.</summary>
+    internal Task OfferAsync(Core.Views.WorkerOffer offer) => PostAsync(new AgentInput.WorkersConfigured(offer));
 
     /// <summary>Gives a worker no more work.</summary>
     internal Task RetireAsync(WorkerSession session, string why)

@@ -1,0 +1,45 @@
+namespace Swarm.Agent.Workers.Allocations;
+
+/// <summary>Says what to do about an allocation that has failed.</summary>
+internal static class GroupRemedies
+{
+    private const int TailBytes = 2048;
+
+    // The words by which batch systems name a limit, in order of precedence.
+    private static readonly (string Word, string Flag, string Key)[] s_settings =
+    [
+        ("TimeLimit", "--walltime", "walltime"), ("time limit", "--walltime", "walltime"),
+        ("Wall", "--walltime", "walltime"), ("NodeLimit", "--nodes", "nodes"), ("Node count", "--nodes", "nodes"),
+        ("Mem", "--memory", "memoryMib"), ("gres", "--gpus", "gpus"), ("CPU", "--cores", "cores"),
+        ("processors", "--cores", "cores"), ("account", "--with account=NAME", "with"),
+        ("invalid partition", "--with partition=NAME", "with"), ("qos", "--with qos=NAME", "with"),
+    ];
+
+    /// <summary>The flag or the key that a batch system's reason is about.</summary>
+    internal static string SettingIn(string reason, bool isFlag) =>
+        s_settings.Where(one => reason.Contains(one.Word, StringComparison.OrdinalIgnoreCase))
+            .Select(one => isFlag ? one.Flag : $"'{one.Key}'").FirstOrDefault("its size or options");
+
+    /// <summary>A refusal with the way to change its group.</summary>
+    internal static string ForRefusal(string reason, string group, bool isConfigured) =>
+        $"{reason}; correct {SettingIn(reason, !isConfigured)} " + (isConfigured
+            ? "in the agent's configuration, and run 'swarm agent restart'" : $"with 'swarm worker set {group}'");
+
+    /// <summary>The remedy for nodes that do not reach an address.</summary>
+    internal static string ForAddress(string address) => HostPort.Read(address) is { IsLocal: true }
+        ? "other hosts cannot reach a loopback address: start the agent with 'swarm init', or set its 'listen'"
+        : "let the nodes reach that port, or set the agent's 'advertise' to an address that they reach";
+
+    /// <summary>The last line of a job's log; empty if there is none.</summary>
+    internal static string LastLineOf(string log)
+    {
+        if (!File.Exists(log))
+        {
+            return "";
+        }
+
+        using StreamReader file = new(File.Open(log, FileMode.Open, FileAccess.Read, FileShare.ReadWrite));
+        file.BaseStream.Position = Math.Max(0, file.BaseStream.Length - TailBytes);
+        return Printable.Of(file.ReadToEnd().Trim().Split('\n')[^1].Split(". Trying for ")[0].TrimEnd('.'), 300);
+    }
+}
