@@ -82,6 +82,8 @@ internal static class SwarmCommands
                 binder.WithLocal(Data.TransfersCommand.Create(binder))),
             Group(
                 "worker", "Lend an agent the cores of other nodes",
+                Worker.GroupCommand.CreateAdd(binder), Worker.GroupCommand.CreateSet(binder),
+                Worker.GroupCommand.CreateRemove(binder),
                 Worker.StartCommand.Create(binder), Worker.TokenCommand.Create(binder),
                 Worker.ListCommand.Create(binder), Worker.TokenCommand.CreateRevoke(binder)),
             Group(

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Swarm.Cli.Output;
+using Swarm.Model;
 using Swarm.Sdk;
 using Swarm.Sdk.Views;
 
@@ -19,7 +20,8 @@ internal static class ListCommand
             if (all.Groups.Count == 0 && context.Form == OutputForm.Table)
             {
                 context.Terminal.WriteMessage(
-                    "No workers. Add one with 'swarm worker token' and 'swarm worker start'.");
+                    "No workers. Add one with 'swarm worker token' and 'swarm worker start', or the nodes of a "
+                    + "cluster with 'swarm worker add'.");
             }
 
             return ExitCode.Done;
@@ -39,6 +41,8 @@ internal static class ListCommand
 
     private static Report ReportOf(WorkerReport all) => new Report()
         .Table("groups", "groups", GridOf(all.Groups))
+        .Table("settings", "settings", GroupCommand.GridOf(
+            [.. all.Groups.Select(one => one.Settings).OfType<WorkerGroupSettings>()]))
         .Table("workers", "workers", Grid.Of(
             all.Workers,
             new Column<WorkerReport.Worker>("name", "name", one => Cell.Of(one.Name)),
@@ -63,5 +67,9 @@ internal static class ListCommand
             new("group", "group", one => Cell.Of(one.Group)),
             new("owner", "owner", one => Cell.Of(one.Owner)),
             new("expiresMicros", "expires", one => Cell.Of(one.Expires))))
+        .Lines("problems", "problems", [
+            .. all.Groups.Where(one => one.Problem.Length > 0)
+                .Select(one => Printable.Of($"{one.Name}: {one.Problem}", 2000)),
+        ])
         .WithQuiet(all.Workers.Select(one => one.Name));
 }

@@ -60,14 +60,19 @@ internal sealed class StartOptions
             Copies = parsed.GetValue(_copy),
         };
 
-        int? Number(Option<string?> option, int min, int max) => parsed.GetValue(option) is not { } text ? null
-            : int.TryParse(text, CultureInfo.InvariantCulture, out int number) && number >= min && number <= max
-                ? number : throw new FormatException($"{option.Name} must be a whole number from {min} to {max}.");
-
-        TimeSpan? Duration(Option<string?> option) => parsed.GetValue(option) is not { } text ? null
-            : DurationParser.Read(text) is { TotalSeconds: >= 1 } span ? span
-            : throw new FormatException($"{option.Name} must be 1s or more, such as {DurationParser.Forms}.");
+        int? Number(Option<string?> option, int min, int max) => NumberIn(parsed, option, min, max);
+        TimeSpan? Duration(Option<string?> option) => DurationIn(parsed, option);
     }
+
+    internal static int? NumberIn(ParseResult parsed, Option<string?> option, int min, int max) =>
+        parsed.GetValue(option) is not { } text ? null
+        : int.TryParse(text, CultureInfo.InvariantCulture, out int number) && number >= min && number <= max
+            ? number : throw new FormatException($"{option.Name} must be a whole number from {min} to {max}.");
+
+    internal static TimeSpan? DurationIn(ParseResult parsed, Option<string?> option) =>
+        parsed.GetValue(option) is not { } text ? null
+        : DurationParser.Read(text) is { TotalSeconds: >= 1 } span ? span
+        : throw new FormatException($"{option.Name} must be 1s or more, such as {DurationParser.Forms}.");
 
     /// <summary>Runs a worker to its end.</summary>
     internal static async Task<int> RunAsync(
@@ -78,6 +83,6 @@ internal sealed class StartOptions
         return 0;
     }
 
-    private static Option<string?> Text(string name, string value, string description) =>
+    internal static Option<string?> Text(string name, string value, string description) =>
         new(name) { Description = description, HelpName = value };
 }

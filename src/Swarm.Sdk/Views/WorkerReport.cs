@@ -9,7 +9,12 @@ internal sealed record WorkerReport(
 {
     internal sealed record Group(
         string Agent, string Name, int Workers, double Cores, double BusyCores, int PendingAllocations,
-        double UsedCoreHours, double IdleCoreHours, double LostCoreHours, bool IsWorkersOnly = false);
+        double UsedCoreHours, double IdleCoreHours, double LostCoreHours, bool IsWorkersOnly = false)
+    {
+        internal WorkerGroupSettings? Settings { get; init; }
+
+        internal string Problem { get; init; } = "";
+    }
 
     internal sealed record Worker(
         string Name, string Group, Resources Resources, string Owner, bool IsShared, string Token, int Attempts,
