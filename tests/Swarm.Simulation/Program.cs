@@ -38,6 +38,7 @@ using Swarm.Simulation.Sites;
 //   moves                                                                      a resume in a moved project
 //   leases                                                                     long work through each kind of outage
 //   waits                                                                      many activities, and a server is down
+//   bad-nodes                                                                  an agent fails every run of a step
 //   healing [--seeds N]                                                        the end of a total partition
 //   network [--only NAME] [--seeds N]                                          reroutes, and membership on the rings
 //   takeover [--seeds N]                                                       joiners without any live member
@@ -60,6 +61,7 @@ try
         ["approvals"] => ApprovalCommand.Run(Console.WriteLine),
         ["moves"] => MoveCommand.Run(Console.WriteLine),
         ["leases"] => LeaseCommand.Run(Console.WriteLine),
+        ["bad-nodes"] => BadNodeCommand.Run(Console.WriteLine),
         ["waits"] => WaitCommand.Run(Console.WriteLine),
         ["healing", .. string[] rest] => HealingCommand.Run(rest, Console.WriteLine),
         ["network", .. string[] rest] => NetworkCommand.Run(rest, Console.WriteLine),

@@ -6,7 +6,7 @@ namespace Swarm.Simulation.World;
 
 /// <summary>
 /// Gives every agent workers, and checks what is placed on them. Unless the work is a bag, they differ, they come and
-/// go, and agents also append stale and shrinking offers.
+/// go, some fail every run, and agents also append stale and shrinking offers.
 /// </summary>
 internal sealed class SimWorkers(SimWorld world, Rng rng, int count, bool areSteady)
 {
@@ -62,6 +62,11 @@ internal sealed class SimWorkers(SimWorld world, Rng rng, int count, bool areSte
         if (node.IsLost)
         {
             EndRuns(node);
+        }
+        else if (!areSteady && !node.IsUniversal && order.Worker[^1] is '2' or '7')
+        {
+            world.Runs.End(process, order, new ActivityOutcome.Failed(
+                ErrorCode.ExitCode, $"exit code 12{order.Worker[^1]}", RunFigures.None.OnWorker(order.Worker)));
         }
 
         void Require(bool holds, string otherwise)

@@ -354,6 +354,12 @@ internal sealed class ScriptedLog
         ];
         Append("b", new LogEntry.WorkersOffered(_b.Incarnation, new(shapes, new Resources(9000, 10 << 20, 11), true)));
         TakeSnapshot();
+        if (_log.State.Views.Protocol >= ProtocolVersion.WorkerGroups)
+        {
+            WorkerOffer shrunk = new(shapes[..1], new Resources(0), true) { Problems = [("cpu", "refused")] };
+            Append("b", new LogEntry.WorkersOffered(_b.Incarnation, shrunk));
+            TakeSnapshot();
+        }
     }
 
     private void RequestSite(V1.SiteOrder.Types.Verb verb, string site, Digest pin, SiteTrust? trust)

@@ -1,0 +1,108 @@
+using Xunit;
+using Xunit.Abstractions;
+using static Swarm.EndToEndTests.Support.FunctionRuns;
+
+namespace Swarm.EndToEndTests;
+
+/// <summary>On a real Slurm of two nodes, no mistake in a worker group becomes a silent wait.</summary>
+[Trait("Tier", "Full")]
+public sealed class SlurmWorkerGroupTests(TestPrograms programs, SlurmFixture slurm, ITestOutputHelper output)
+    : IClassFixture<TestPrograms>, IClassFixture<SlurmFixture>, IAsyncLifetime
+{
+    // The node v1 lacks the tool.
+    private const string Campaign = """
+        var c = new Swarm.Sdk.Campaign("many");
+        foreach (int i in Enumerable.Range(0, 12))
+            c.Step("work", i).Bash($"case $SWARM_WORKER in v1*) mytool;; esac").On("group:cpu");
+        await c.DispatchAsync();
+        """;
+
+    private readonly TestSwarm _swarm = TestSwarm.Empty(programs, output);
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
+    {
+        await _swarm.DisposeAsync();
+        await slurm.Cluster.RunAsync("scancel", "--me");
+    }
+
+    [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
+    [Trait("Run", "CI")]
+    public async Task A_pipeline_finishes_despite_a_mistyped_wall_time_and_a_broken_node()
+    {
+        await StartAsync();
+        (await AddAsync("--walltime", "40h")).AssertRefused(2, "PartitionTimeLimit", "--walltime", "at most 1:00:00");
+        (await AddAsync("--with", "partition=none")).AssertRefused(2, "Invalid partition");
+        Assert.Contains("4 cores", (await AddAsync("--walltime", "40m", "--nodes", "2")).AssertSuccess().Output);
+        (await _swarm.RunAsync("worker", "set", "cpu", "--min", "1")).AssertSuccess();
+        await ShowsAsync("working", "worker", "list");
+
+        CommandResult run = (await RunAsync(_swarm.Home, Campaign)).AssertSuccess();
+
+        Assert.All(["avoids node v1", "Completed on login/v2"], text => Assert.Contains(text, run.Error));
+        Assert.Contains("Node 'v1' of 'login' fails", (await _swarm.RunAsync("campaign", "analyze", "last")).Output);
+        (await _swarm.RunAsync("worker", "remove", "cpu")).AssertSuccess();
+        Assert.Contains("no agent has that worker group", (await RunAsync(_swarm.Home, Campaign)).Error);
+        await slurm.Cluster.HoldsAsync(async () => (await slurm.Cluster.JobsAsync()).Length == 0, "no job is left");
+    }
+
+    [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
+    public async Task A_group_outlasts_its_agent_and_a_new_limit_is_reported_until_the_group_is_changed()
+    {
+        TestAgent agent = await StartAsync();
+        await slurm.Cluster.RunAsync("scontrol", "create", "PartitionName=short", "Nodes=v2", "MaxTime=30");
+        (await AddAsync("--with", "partition=short")).AssertSuccess();
+        await agent.KillAsync();
+        await slurm.Cluster.RunAsync("scontrol", "update", "PartitionName=short", "MaxTime=10");
+        await agent.StartAsync();
+        string id = await _swarm.DispatchAsync("login", "one", "--bash", "one", "true");
+
+        await ReportsAsync("PartitionTimeLimit");
+        (await _swarm.RunAsync("worker", "set", "cpu", "--walltime", "10m")).AssertSuccess();
+
+        Assert.Equal("Completed", (await _swarm.WaitForEndAsync(id, "login")).State);
+        Assert.DoesNotContain("PartitionTimeLimit", (await _swarm.RunAsync("status")).Output);
+    }
+
+    [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
+    public async Task Nodes_that_cannot_reach_the_agent_are_reported()
+    {
+        await StartAsync();
+        (await AddAsync("--launcher", "unshare --map-current-user --net")).AssertSuccess();
+        await _swarm.DispatchAsync("login", "one", "--bash", "one", "true");
+
+        await ReportsAsync("connected");
+
+        Assert.Matches(@"No\s+connection[\s\S]*loopback", (await _swarm.RunAsync("status")).Output);
+    }
+
+    [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
+    public async Task A_stopped_agent_leaves_nothing_queued()
+    {
+        await StartAsync();
+        (await AddAsync("--min", "1", "--with", "flags=--hold")).AssertSuccess();
+        await ShowsAsync("JobHeld", "worker", "list");
+
+        (await _swarm.RunAsync("agent", "stop", "login")).AssertSuccess();
+
+        Assert.Empty(await slurm.Cluster.JobsAsync());
+    }
+
+    private Task<TestAgent> StartAsync() =>
+        _swarm.AddAsync("login", new AgentLaunchOptions([], [new("SLURM_CONF", slurm.Cluster.Configuration)], []));
+
+    private Task<CommandResult> AddAsync(params string[] flags) => _swarm.RunAsync(["worker", "add", "cpu", .. flags]);
+
+    private Task ShowsAsync(string text, params string[] command) => Until.HoldsAsync(
+        async () => (await _swarm.RunAsync(command)).Output.Contains(text), Limit, $"{command[^1]} says {text}");
+
+    private async Task ReportsAsync(string reason)
+    {
+        await ShowsAsync(reason, "worker", "list");
+        await ShowsAsync("gets no nodes", "campaign", "analyze", "last");
+        await ShowsAsync(reason, "campaign", "show", "last");
+        await ShowsAsync(reason, "activity", "explain", "last/one");
+        await ShowsAsync(reason, "status");
+    }
+}
