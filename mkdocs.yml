@@ -84,7 +84,6 @@ nav:
       - operators/batch-sites.md
       - operators/login-nodes.md
       - operators/workers.md
-      - operators/pilots.md
       - operators/monitoring.md
       - operators/outages.md
       - operators/upgrade.md
@@ -109,6 +108,7 @@ nav:
       - reference/plugin-protocol.md
       - reference/plugin-api.md
       - reference/policy-api.md
+      - reference/pilots.md
       - reference/glossary.md
       - compatibility.md
       - not-supported.md
