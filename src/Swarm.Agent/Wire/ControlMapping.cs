@@ -28,6 +28,7 @@ internal static class ControlMapping
             RanMicros = figures.RunMicros,
             Usage = ModelCodec.Encode(figures.Usage),
             Reused = figures.IsReused,
+            Worker = figures.Worker ?? "",
         };
     }
 }

@@ -63,6 +63,7 @@ internal static class CampaignMapper
         {
             Usage = ModelCodec.Decode(wire.Usage),
             IsReused = wire.Reused,
+            Environment = wire.Worker.Length > 0 ? Model.RunFigures.None.OnWorker(wire.Worker).Environment : "",
         });
 
     internal static CampaignPlan Of(PlanReply wire) =>

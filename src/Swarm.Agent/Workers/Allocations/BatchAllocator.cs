@@ -95,7 +95,10 @@ internal sealed class BatchAllocator(WorkerGroupOptions group, IPilotHost host, 
         }
         finally
         {
-            _ = id is null || await host.EndPilotsAsync([id], s_endLimit);
+            if (id is not null)
+            {
+                await host.EndPilotsAsync([id], s_endLimit);
+            }
         }
     }
 
