@@ -27,4 +27,7 @@ public sealed class PluginSite
 
     /// <summary>The least time that the operator wants between two status queries to a batch system.</summary>
     public TimeSpan PollInterval { get; init; }
+
+    /// <summary>The needs that jobs must not request from a batch system: <c>memory</c> and <c>gpus</c>.</summary>
+    internal IReadOnlyList<string> BatchOmits { get; init; } = [];
 }

@@ -1,3 +1,5 @@
+using Swarm.Plugins.Batch;
+
 namespace Swarm.Agent.Configuration;
 
 /// <summary>How activities are run on this agent.</summary>
@@ -25,6 +27,12 @@ public sealed record ExecutionOptions
     /// after a change, and up to 10 s otherwise.
     /// </summary>
     public TimeSpan? BatchPollInterval { get; init; }
+
+    /// <summary>
+    /// The needs that no batch job requests, for a site that gives whole nodes and refuses such requests:
+    /// <c>memory</c>, <c>gpus</c> or both. Default: none. A job then has what the nodes of its queue have.
+    /// </summary>
+    public IReadOnlyList<string> BatchOmits { get; init; } = [];
 
     /// <summary>
     /// How long to wait for a required output that is not visible when its batch job has ended. Default 60 s, and none
@@ -126,6 +134,11 @@ public sealed record ExecutionOptions
     /// <summary>The configuration errors, each with its key.</summary>
     internal IEnumerable<string> GetProblems()
     {
+        if (BatchOmits.Any(need => need is not (OmittedNeeds.Memory or OmittedNeeds.Gpus)))
+        {
+            yield return $"'execution.batchOmits' can list only {OmittedNeeds.Memory} and {OmittedNeeds.Gpus}";
+        }
+
         foreach ((int i, SecretOptions secret) in Secrets.Index())
         {
             if (!EnvironmentOptions.IsSecretName(secret.Name) || !Path.IsPathRooted(secret.File)

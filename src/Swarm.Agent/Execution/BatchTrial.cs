@@ -44,6 +44,7 @@ public sealed class BatchTrial(AgentOptions options, Action<string> note, TimePr
                 Processes = runner,
                 Time = time,
                 PollInterval = options.Execution.BatchPollInterval ?? TimeSpan.Zero,
+                BatchOmits = options.Execution.BatchOmits,
             });
             await using IAsyncDisposable? open = plugin as IAsyncDisposable;
             ActivitySpec needs = new()

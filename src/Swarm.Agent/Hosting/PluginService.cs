@@ -58,6 +58,7 @@ internal sealed class PluginService(
             Processes = processes,
             Time = time,
             PollInterval = options.Execution.BatchPollInterval ?? TimeSpan.Zero,
+            BatchOmits = options.Execution.BatchOmits,
         });
         string[] usable =
         [

@@ -58,6 +58,9 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
     /// <summary>Begins an attempt's wait for the batch system.</summary>
     internal ControllerWait WaitOf(ActivityContext context) => new(system, context, site.Time);
 
+    /// <summary>The part of a job's needs that this site is asked for.</summary>
+    internal JobRequirements RequestOf(JobRequirements needs) => OmittedNeeds.Apply(needs, site);
+
     /// <summary>The first of the batch system's commands that is not on PATH; null if all are.</summary>
     internal string? MissingTool()
     {
@@ -101,7 +104,7 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
         Func<string, bool> tryShrink,
         CancellationToken cancellationToken)
     {
-        job = job with { Variables = _environment.Keys };
+        job = job with { Variables = _environment.Keys, Needs = RequestOf(job.Needs) };
         for (int limitRetries = 0; ;)
         {
             ProcessResult result = await SubmitOnceAsync(job, cancellationToken);
@@ -123,7 +126,7 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
             bool isUncertain = isAccepted || result.End == ProcessEnd.Signaled;
             if (!isUncertain && (tryShrink(all) || !isTransient))
             {
-                return (null, error);
+                return (null, error + OmittedNeeds.RemedyFor(job.Needs, all));
             }
 
             onRefused(error, system.IsUserJobLimit(all));

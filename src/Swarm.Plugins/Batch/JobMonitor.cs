@@ -154,7 +154,8 @@ internal sealed class JobMonitor(
 
     private bool IsUnsatisfiable(JobStatus status, JobListing listing) => status.IsUnsatisfiable
         || (status.DoubtfulQueues.Length > 0
-            && system.FitsNoQueue(status, _needs ??= new BatchJobRequest(context.Spec, system).Needs, listing.Offers));
+            && system.FitsNoQueue(
+                status, _needs ??= queue.RequestOf(new BatchJobRequest(context.Spec, system).Needs), listing.Offers));
 
     private void ReportStatus(JobStatus? status, string? pollError)
     {

@@ -38,4 +38,11 @@ public sealed class BatchEnvironmentTests
 
         static Dictionary<string, string> Only(string name) => new() { [name] = "/local" };
     }
+
+    [Fact]
+    public void Only_memory_and_GPUs_can_be_omitted()
+    {
+        Assert.Empty(new ExecutionOptions { BatchOmits = ["memory", "gpus"] }.GetProblems());
+        Assert.Single(new ExecutionOptions { BatchOmits = ["mem"] }.GetProblems());
+    }
 }
