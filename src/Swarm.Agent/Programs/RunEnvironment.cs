@@ -29,9 +29,12 @@ internal sealed class RunEnvironment
     /// <summary>Keeps conda's Python from preferring the packages in <c>~/.local</c> to its own.</summary>
     internal const string NoUserSiteVariable = "PYTHONNOUSERSITE";
 
-    /// <summary>Where to find modules. The agent's own modules are not passed on.</summary>
+    /// <summary>Where to find modules, and the site's defaults. The agent's own are not passed on.</summary>
     internal static readonly string[] ModuleSettings =
-        ["MODULEPATH", "MODULEPATH_ROOT", "MODULERCFILE", "LMOD_RC", "LMOD_MODULERCFILE", "LMOD_PACKAGE_PATH"];
+    [
+        "MODULEPATH", "MODULEPATH_ROOT", "MODULERCFILE", "LMOD_RC", "LMOD_MODULERCFILE", "LMOD_PACKAGE_PATH",
+        "LMOD_SYSTEM_DEFAULT_MODULES",
+    ];
 
     // Centres name a user's folders by these. A batch command passes them on to its job.
     private static readonly string[] s_siteFolders =

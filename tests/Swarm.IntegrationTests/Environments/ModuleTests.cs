@@ -120,6 +120,23 @@ public sealed class ModuleTests : EnvironmentTestBase
         Assert.True(EnvironmentTools.SetsUpModules(script));
     }
 
+    [RequiresTool(RequiresToolAttribute.Lmod, "lua5.3")]
+    public async Task The_default_modules_of_the_site_come_first_and_a_job_has_reset_and_ml()
+    {
+        AddLua("1.0");
+        Folder.Write("modules/site/1.lua", "setenv('SITE', 'here')\n");
+        Folder.Write("lmod/init/bash", $"export LMOD_SYSTEM_DEFAULT_MODULES=site\n. {LmodHome}/init/bash\n");
+        TestSite site = Net.Add("alpha", OptionsFor(Folder.Below("lmod")));
+        const string Show = "echo $SITE $LOADEDMODULES > x";
+
+        Assert.Equal("here site/1:beam/1.0", await RunAsync(site, Line("shell", Show, (Option, "beam"))));
+        Assert.Equal("here site/1:beam/1.0", await RunAsync(site, Job("ml beam")));
+        Assert.Equal("here site/1", await RunAsync(site, Job("module load beam; module reset")));
+
+        static ActivitySpec Job(string script) =>
+            Orders.Spec("pbs", [$"set -euo pipefail; {script}; {Show}"], "x", ("shell", "/bin/bash"));
+    }
+
     private ExecutionOptions OptionsFor(string? home) =>
         new() { Modules = new ModuleOptions { Home = home, Paths = [Folder.Below("modules")] } };
 

@@ -28,6 +28,10 @@ internal static class Activation
             [[ :$PATH: == *:"$swarm_part":* ]] || PATH=$PATH:$swarm_part
           done
           [ "$swarm_folders" ] && export MODULEPATH=$swarm_folders${MODULEPATH:+:$MODULEPATH}
+
+          # Sites load their default modules in a profile script, which init/bash does not read.
+          [ "$LOADEDMODULES" ] || [ -z "$LMOD_CMD" ] || [ -z "$LMOD_SYSTEM_DEFAULT_MODULES" ] ||
+            module --initial_load --quiet reset >&2
         """;
 
     // Arguments: the setup file, more module folders, the conda folder, then the modules.

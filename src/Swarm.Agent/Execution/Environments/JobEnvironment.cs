@@ -9,13 +9,31 @@ namespace Swarm.Agent.Execution.Environments;
 /// <summary>Adapts an attempt's variables to a batch job, which runs on another host than the agent.</summary>
 internal static class JobEnvironment
 {
-    /// <summary>Writes a file for <c>BASH_ENV</c> that defines the command <c>module</c>.</summary>
+    /// <summary>The text of a file for <c>BASH_ENV</c> that defines <c>module</c> and <c>ml</c>.</summary>
+    /// <returns>Null if this host has no module system.</returns>
+    /// <remarks>The system is set up at the first call, so a script that loads no module is not affected.</remarks>
+    internal static string? ModuleCommandOf(ExecutionOptions options) =>
+        EnvironmentTools.FindModuleSetup(options) is not { } setup ? null : $$"""
+            declare -F module >/dev/null && return
+            swarm_with_modules() {
+              local - swarm_path=$PATH swarm_setup={{JobEnclosure.Quote(setup)}}
+              local swarm_folders={{JobEnclosure.Quote(string.Join(':', options.Modules.Paths))}}
+              set +eu
+              unset -f module ml
+            {{Activation.ModuleSetup}}
+              "$@"
+            }
+            module() { swarm_with_modules module "$@"; }
+            ml() { swarm_with_modules ml "$@"; }
+
+            """;
+
+    /// <summary>Writes that file into a workspace.</summary>
     /// <returns>Its path; null if the agent has no module system.</returns>
-    /// <remarks>The system is set up at the first call, so a job that loads no module is not affected.</remarks>
     /// <exception cref="SwarmException">The disk is full.</exception>
     internal static string? WriteModuleCommand(Workspace workspace, ExecutionOptions options)
     {
-        if (EnvironmentTools.FindModuleSetup(options) is not { } setup)
+        if (ModuleCommandOf(options) is not { } text)
         {
             return null;
         }
@@ -23,17 +41,7 @@ internal static class JobEnvironment
         string path = Path.Combine(workspace.Root, "module.bash");
         try
         {
-            File.WriteAllText(path, $$"""
-                declare -F module >/dev/null || module() {
-                  local - swarm_path=$PATH swarm_setup={{JobEnclosure.Quote(setup)}}
-                  local swarm_folders={{JobEnclosure.Quote(string.Join(':', options.Modules.Paths))}}
-                  set +eu
-                  unset -f module
-                {{Activation.ModuleSetup}}
-                  module "$@"
-                }
-
-                """);
+            File.WriteAllText(path, text);
             return path;
         }
         catch (IOException failure)

@@ -15,6 +15,7 @@ public sealed class BatchEnvironmentTests
     [InlineData("CONDOR_CONFIG", true)]
     [InlineData("SCRATCH", true)]
     [InlineData("MODULEPATH", true)]
+    [InlineData("LMOD_SYSTEM_DEFAULT_MODULES", true)]
     [InlineData("LOADEDMODULES", false)]
     [InlineData("SBATCH_WAIT", false)]
     [InlineData("SQUEUE_PARTITION", false)]
