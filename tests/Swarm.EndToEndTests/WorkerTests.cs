@@ -109,6 +109,32 @@ public sealed class WorkerTests(TestPrograms programs, ITestOutputHelper output)
             Until.HoldsAsync(() => swarm.Executions().Count >= lines, TimeSpan.FromMinutes(1), $"{lines} lines");
     }
 
+    [RequiresTool("nats-server", "/usr/share/modules/init/bash")]
+    [Trait("Tier", "Full")]
+    public async Task A_script_gets_module_and_only_the_listed_variables_of_its_worker()
+    {
+        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output);
+        Directory.CreateDirectory(swarm.Home.File("modules"));
+        swarm.Home.File("modules/beam", "#%Module\nsetenv BEAM 7\n");
+        string[] agent =
+        [
+            "env", "SWARM_WORKERS__ONLY=true", "MODULESHOME=/usr/share/modules",
+            $"SWARM_EXECUTION__MODULES__PATHS__0={swarm.Home.File("modules")}",
+        ];
+        await swarm.AddAsync("a", new AgentLaunchOptions(agent, [], []));
+        (await swarm.RunAsync("worker", "token", "--to", "token")).AssertSuccess();
+        await using ChildProgram worker = swarm.Home.Start(
+            ["worker", "start", "--token-file", "token", "--scratch", "scratch", "--copy"],
+            new KeyValuePair<string, string?>("SCRATCH", "/fast"),
+            new KeyValuePair<string, string?>("UNLISTED", "seen"));
+
+        string id = await swarm.DispatchAsync(
+            "a", "c", "--bash", "a", "module load beam; echo $BEAM $SCRATCH ${UNLISTED-unset}");
+
+        await swarm.WaitForEndAsync(id, "a");
+        Assert.Equal("7 /fast unset", (await swarm.RunAsync("activity", "logs", $"{id}/a")).Output.Trim());
+    }
+
     private static void WriteTool(TestSwarm swarm, string line) => File.SetUnixFileMode(
         swarm.Home.File("tool", $"#!/bin/sh\n{line}\n"),
         UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);

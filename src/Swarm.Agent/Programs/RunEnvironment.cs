@@ -90,6 +90,9 @@ internal sealed class RunEnvironment
         _passedLocale = [];
     }
 
+    /// <summary>The names of the site's variables that a batch job inherits.</summary>
+    internal static IEnumerable<string> JobNames => [.. s_clusters, .. s_siteFolders, .. ModuleSettings];
+
     /// <summary>The variables that this process passes to programs.</summary>
     internal static Dictionary<string, string> Read(ExecutionOptions options, IEnumerable<string> more) =>
         Select(Environment.GetEnvironmentVariables(), options, more);
@@ -100,7 +103,7 @@ internal sealed class RunEnvironment
 
     /// <summary>Which of an agent's variables the commands of batch systems and other tools get.</summary>
     internal static Dictionary<string, string> SelectForTools(IDictionary variables, ExecutionOptions options) =>
-        WithAbsolutePath(Select(variables, options, [.. s_clusters, .. s_siteFolders, .. ModuleSettings]));
+        WithAbsolutePath(Select(variables, options, JobNames));
 
     /// <summary>The variables of a helper program, which must not find its tools in its working directory.</summary>
     internal static Dictionary<string, string> ForHelpers(ExecutionOptions options, IEnumerable<string> more) =>

@@ -39,10 +39,14 @@ internal static partial class EnvironmentTools
             ?? Find("mamba", options) ?? Find("conda", options)
             ?? Find(Environment.GetEnvironmentVariable("CONDA_EXE"), options);
 
+    /// <summary>The folder of the module system; null if only the system's profile can know it.</summary>
+    internal static string? ModulesHomeOf(ExecutionOptions options) =>
+        options.Modules.Home ?? Environment.GetEnvironmentVariable("MODULESHOME");
+
     /// <summary>The shell file that defines the command <c>module</c>; null if there is none.</summary>
     internal static string? FindModuleSetup(ExecutionOptions options)
     {
-        if ((options.Modules.Home ?? Environment.GetEnvironmentVariable("MODULESHOME")) is { Length: > 0 } home)
+        if (ModulesHomeOf(options) is { Length: > 0 } home)
         {
             string setup = Path.Combine(home, "init", "bash");
             return File.Exists(setup) ? setup : null;

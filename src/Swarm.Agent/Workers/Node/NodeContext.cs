@@ -15,7 +15,7 @@ internal sealed record NodeContext(
     AgentFolders Agent,
     AgentFolders? Own,
     InputCache Cache,
-    IReadOnlyDictionary<string, string> Variables,
+    NodeVariables Variables,
     IReadOnlyList<string> Hidden,
     Func<string> WhyLeaving,
     CancellationToken Leaving)

@@ -21,6 +21,7 @@ internal sealed class NodePrograms(NodeContext node, Workspace workspace) : IAsy
     private readonly Dictionary<string, Started> _started = [];
     private readonly CancellationTokenSource _ending = new();
     private LocalPrograms? _programs;
+    private Dictionary<string, string> _inherited = [];
     private Task? _enclosing;
     private Task<Collected>? _end;
 
@@ -119,6 +120,8 @@ internal sealed class NodePrograms(NodeContext node, Workspace workspace) : IAsy
         {
             throw new SwarmException(refusal.Code, refusal.Message);
         }
+
+        _inherited = node.Variables.Of(workspace.Order.Spec, _programs.IsSandboxed);
     }
 
     private async Task<Collected> EndOnceAsync(bool hasSucceeded)
@@ -142,7 +145,7 @@ internal sealed class NodePrograms(NodeContext node, Workspace workspace) : IAsy
     private ProcessSpec ProcessOf(Program order)
     {
         bool namesGpus = GpuPool.Variables.Any(workspace.Order.Spec.Environment.ContainsKey);
-        return LinkCodec.Read(order, Localize, (namesGpus ? [] : _programs!.GpuVariables).Concat(node.Variables)) with
+        return LinkCodec.Read(order, Localize, (namesGpus ? [] : _programs!.GpuVariables).Concat(_inherited)) with
         {
             InputPath = order.ReadsInput ? _programs!.StandardInputPath : null,
             OutputPath = order.LogsOutput ? OutputLog : null,

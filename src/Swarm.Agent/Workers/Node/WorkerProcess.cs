@@ -4,7 +4,6 @@ using Swarm.Agent.Configuration;
 using Swarm.Agent.Execution.Isolation;
 using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Platform;
-using Swarm.Agent.Programs;
 using Swarm.Agent.Security.Workers;
 using Swarm.Agent.Workers.Transport;
 using Swarm.Plugins.Batch;
@@ -214,7 +213,7 @@ public sealed class WorkerProcess : IDisposable
         new AgentFolders(welcome.Root),
         isShared ? null : _folder.Folders,
         _cache,
-        new Dictionary<string, string>(RunEnvironment.Read(runner.Options, [])) { [NodeFolder.Variable] = _name },
+        new NodeVariables(runner.Options, _folder.Folders.Own, _name),
         [
             Path.GetFullPath(_settings.TokenFile), _folder.Folders.Root,
             .. Sandbox.AccountFolders(),

@@ -1,4 +1,5 @@
 using Swarm.Agent.Configuration;
+using Swarm.Agent.Execution.Environments;
 using Swarm.Agent.Storage.Workspaces;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
@@ -41,6 +42,8 @@ internal static class LinkCodec
         Containers = { options.Containers },
         ContainerRun = { options.ContainerRun },
         ContainerMounts = { options.ContainerMounts },
+        ModulesHome = EnvironmentTools.ModulesHomeOf(options) ?? "",
+        ModulePaths = { options.Modules.Paths },
     };
 
     internal static ExecutionOptions Read(Raw.Execution wire) => new()
@@ -57,6 +60,11 @@ internal static class LinkCodec
         Containers = wire.Containers,
         ContainerRun = wire.ContainerRun,
         ContainerMounts = wire.ContainerMounts,
+        Modules = new ModuleOptions
+        {
+            Home = Directory.Exists(wire.ModulesHome) ? wire.ModulesHome : null,
+            Paths = wire.ModulePaths,
+        },
     };
 
     internal static Protocol.V1.Activity Write(ActivitySpec spec) => ActivityWriter.Write(spec);
