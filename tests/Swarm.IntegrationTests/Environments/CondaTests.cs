@@ -179,6 +179,69 @@ public sealed class CondaTests : EnvironmentTestBase
             """;
     }
 
+    [RequiresTool("micromamba", "bzip2")]
+    public Task Micromamba_replaces_a_purged_environment() => ReplacesAfterPurgeAsync("micromamba");
+
+    [RequiresTool("conda", "bzip2")]
+    public Task Conda_replaces_a_purged_environment() => ReplacesAfterPurgeAsync("conda");
+
+    [RequiresTool("micromamba", "bzip2")]
+    public async Task An_environment_with_an_empty_mark_is_used_until_it_loses_a_file()
+    {
+        Net.ProgramTime = new SteppedTime();
+        TestSite site = SiteWith("micromamba");
+        ActivitySpec spec = Line("shell", "beam && echo $CONDA_PREFIX > x", (Packages, "beam"));
+        string first = await RunAsync(site, spec);
+
+        File.WriteAllText($"{first}.complete", "");
+        Assert.Equal((first, 1), (await RunAsync(site, spec), Builds));
+
+        File.WriteAllText($"{first}.complete", "");
+        Purge(site);
+        Assert.Equal($"{first}-1", await RunAsync(site, spec));
+    }
+
+    [RequiresTool("micromamba", "bzip2")]
+    public async Task A_replacement_takes_another_version_if_it_must_and_old_ones_do_not_pile_up()
+    {
+        Net.ProgramTime = new SteppedTime();
+        TestSite site = SiteWith("micromamba");
+        string elsewhere = Directory.CreateDirectory(Folder.Below("elsewhere")).FullName;
+        Directory.CreateSymbolicLink(site.Folders.Environments, elsewhere);
+        ActivitySpec spec = Line("shell", "beam > x", (Packages, "beam"));
+        await RunAsync(site, spec);
+        _channel.Index.Clear();
+        _channel.AddPackage("3.0");
+
+        for (int i = 0; i < 3; i++)
+        {
+            Purge(site);
+            Assert.Equal("3.0 7", await RunAsync(site, spec));
+        }
+
+        Assert.Equal(3, Directory.GetFiles(elsewhere, "*.complete").Length);
+    }
+
+    // It also reaches the package cache.
+    private static void Purge(TestSite site) =>
+        Array.ForEach(Directory.GetFiles(site.Folders.Environments, "beam", SearchOption.AllDirectories), File.Delete);
+
+    private async Task ReplacesAfterPurgeAsync(string tool)
+    {
+        // By this clock a check takes no time, so each attempt makes one.
+        Net.ProgramTime = new SteppedTime();
+        TestSite site = SiteWith(tool);
+        RunOrder first = Orders.Single(Line("shell", "echo $CONDA_PREFIX > x", (Packages, "beam")));
+        string folder = await RunAsync(site, first);
+        _channel.AddPackage("3.0");
+
+        Purge(site);
+
+        Assert.Equal("2.0 7", await RunAsync(site, Line("shell", "beam > x", (Packages, "beam"))));
+        Assert.Equal(("", 2), (await ResumeAsync(site, first), Builds));
+        Assert.True(File.Exists($"{folder}/etc/conda/activate.d/beam.sh"), "a running job keeps what it had");
+    }
+
     private async Task BuildsFromEachSourceAsync(string tool, string? name = null)
     {
         TestSite site = SiteWith(tool, name: name);

@@ -15,15 +15,22 @@ internal sealed partial class CondaBuilder(ProcessRunner runner, AgentFolders fo
     : IDisposable
 {
     private const int MaxRemembered = 1000;
-    private const string MarkSuffix = ".complete";
+
+    // Checking the files of an environment that is in use takes 1 % of the time.
+    private const int CheckPauseFactor = 100;
 
     private static readonly TimeSpan s_buildLimit = TimeSpan.FromHours(4);
-    private static readonly TimeSpan s_maxIdle = TimeSpan.FromDays(90);
 
+    private readonly CondaStore _store = new(folders.Environments, runner.Time);
+    private readonly SharedWork<string, Location> _located = new(MaxRemembered);
     private readonly SharedWork<string, CondaPrefix> _built = new(MaxRemembered);
 
     /// <inheritdoc/>
-    public void Dispose() => _built.Dispose();
+    public void Dispose()
+    {
+        _located.Dispose();
+        _built.Dispose();
+    }
 
     /// <summary>The environment, which is built first if necessary.</summary>
     /// <param name="request">What it consists of.</param>
@@ -38,14 +45,19 @@ internal sealed partial class CondaBuilder(ProcessRunner runner, AgentFolders fo
             throw new SwarmException(ErrorCode.PluginRefused, problem);
         }
 
-        string folder = Path.Combine(folders.Environments, request.Key);
-        await (TryUse(folder) ? ValueTask.CompletedTask : announce());
-        return await _built.GetAsync(folder, _ => TryUse(folder), MakeAsync, cancellationToken);
+        Location location = await _located.GetAsync(
+            request.Key,
+            known => runner.Time.GetElapsedTime(known.CheckedAt) < known.CheckTime * CheckPauseFactor,
+            () => Task.FromResult(Locate(request.Key)),
+            cancellationToken);
+        string folder = location.Folder;
+        await (_store.TryUse(folder) ? ValueTask.CompletedTask : announce());
+        return await _built.GetAsync(folder, _ => _store.TryUse(folder), MakeAsync, cancellationToken);
 
         async Task<CondaPrefix> MakeAsync()
         {
-            await (TryUse(folder) ? Task.CompletedTask
-                : servers.CallAsync(ServersOf(request), () => BuildAsync(request, folder, cancellationToken)));
+            await (_store.TryUse(folder) ? Task.CompletedTask
+                : servers.CallAsync(ServersOf(request), () => ProvideAsync(request, location, cancellationToken)));
             return CondaPrefix.Read(folder);
         }
     }
@@ -63,24 +75,36 @@ internal sealed partial class CondaBuilder(ProcessRunner runner, AgentFolders fo
     [GeneratedRegex(@"CondaHTTPError: HTTP 000 |Download error \((5|6|7|18|28|52|55|56)\)")]
     private static partial Regex SilentChannel();
 
-    // The time of the mark is that of the last use.
-    private bool TryUse(string folder)
+    private Location Locate(string key)
     {
-        if (!File.Exists(folder + MarkSuffix) || !Directory.Exists(folder))
-        {
-            return false;
-        }
+        long start = runner.Time.GetTimestamp();
+        (string folder, IReadOnlyList<string> replaced) = _store.Locate(key);
+        return new Location(folder, replaced, start, runner.Time.GetElapsedTime(start));
+    }
 
-        File.SetLastWriteTimeUtc(folder + MarkSuffix, runner.Time.GetUtcNow().UtcDateTime);
-        return true;
+    // A replacement has the same versions while the channels have them, so that earlier results stay valid.
+    private async Task ProvideAsync(CondaRequest request, Location location, CancellationToken cancellationToken)
+    {
+        bool isReplacement = location.Replaced.Count > 0;
+        try
+        {
+            await BuildAsync(
+                isReplacement ? request with { Pins = location.Replaced } : request,
+                location.Folder,
+                cancellationToken);
+        }
+        catch (SwarmException gone) when (isReplacement && gone is { Code: ErrorCode.PluginRefused, Outage: null })
+        {
+            await BuildAsync(request, location.Folder, cancellationToken);
+        }
     }
 
     private async Task BuildAsync(CondaRequest request, string folder, CancellationToken cancellationToken)
     {
         string source = Path.Combine(folders.Environments, "source");
         Directory.CreateDirectory(folders.Environments);
-        RemoveIdle();
-        Remove(folder);
+        _store.CleanUp();
+        CondaStore.Remove(folder);
         FolderRemoval.Remove(source);
         Directory.CreateDirectory(source);
         try
@@ -108,20 +132,22 @@ internal sealed partial class CondaBuilder(ProcessRunner runner, AgentFolders fo
             bool isConda = await HasCondasCommandsAsync(build, cancellationToken);
             build = build with { Arguments = request.ArgumentsFor(isConda, folder) };
             ProcessResult built = await RunInScratchAsync(build, cancellationToken);
+            _store.RecordCache();
             EnvironmentTools.Require(
                 built,
                 $"{Path.GetFileName(tool)} cannot build its environment; check the packages and their channels",
                 BusyChannel().IsMatch(built.ErrorTail) ? Outage.BusyServer
                     : SilentChannel().IsMatch(built.ErrorTail) ? Outage.SilentServer : null);
-            CondaPrefix.Read(folder).RequireUsable();
+            CondaPrefix prefix = CondaPrefix.Read(folder);
+            prefix.RequireUsable();
 
             // The mark must not reach the disk before the files do.
             await runner.RunAsync(build with { FileName = "sync", Arguments = ["-f", folder] }, cancellationToken);
-            DurableFile.Replace(folder + MarkSuffix, "");
+            CondaStore.Mark(prefix);
         }
         catch
         {
-            Remove(folder);
+            CondaStore.Remove(folder);
             throw;
         }
     }
@@ -157,26 +183,11 @@ internal sealed partial class CondaBuilder(ProcessRunner runner, AgentFolders fo
         variables["MAMBA_PINNED_PACKAGES"] = string.Join(',', isOfPip[false]);
     }
 
-    private static void Remove(string folder)
-    {
-        File.Delete(folder + MarkSuffix);
-        FolderRemoval.Remove(folder);
-    }
-
-    private void RemoveIdle()
-    {
-        foreach (string mark in Directory.GetFiles(folders.Environments, "*" + MarkSuffix)
-            .Where(mark => runner.Time.GetUtcNow().UtcDateTime - File.GetLastWriteTimeUtc(mark) > s_maxIdle))
-        {
-            Remove(mark[..^MarkSuffix.Length]);
-        }
-    }
-
     private Dictionary<string, string> VariablesFor(CondaRequest request)
     {
         Dictionary<string, string> variables = EnvironmentTools.NetworkVariables(runner.Options);
         variables["MAMBA_ROOT_PREFIX"] = Path.Combine(folders.Environments, "cache");
-        variables["CONDA_PKGS_DIRS"] = Path.Combine(folders.Environments, "cache", "pkgs");
+        variables["CONDA_PKGS_DIRS"] = _store.Cache;
         variables[RunEnvironment.NoUserSiteVariable] = "1";
         variables["CONDA_REGISTER_ENVS"] = "false";
         variables["CONDA_NOTIFY_OUTDATED_CONDA"] = "false";
@@ -188,4 +199,6 @@ internal sealed partial class CondaBuilder(ProcessRunner runner, AgentFolders fo
 
         return variables;
     }
+
+    private sealed record Location(string Folder, IReadOnlyList<string> Replaced, long CheckedAt, TimeSpan CheckTime);
 }

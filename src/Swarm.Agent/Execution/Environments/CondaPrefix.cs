@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
+using Swarm.Agent.Platform;
 
 namespace Swarm.Agent.Execution.Environments;
 
@@ -40,6 +41,17 @@ internal sealed record CondaPrefix(
                 + $"; list the packages, or make the lock file for {s_ownPlatform}");
         }
     }
+
+    /// <summary>Whether it has records of conda, and all files that they list.</summary>
+    internal bool HasRecordedFiles() => Checksums.Count > 0
+        && Directory.GetFiles(Path.Combine(Folder, "conda-meta"), "*.json").All(record =>
+        {
+            using JsonDocument document = JsonDocument.Parse(File.ReadAllBytes(record));
+            return !document.RootElement.TryGetProperty("files", out JsonElement files)
+                || files.ValueKind != JsonValueKind.Array
+                || files.EnumerateArray().Select(file => Path.Combine(Folder, file.ToString()))
+                    .All(path => !FileInventory.IsNeeded(path) || FileCalls.Stat(path, follow: false) is not null);
+        });
 
     /// <summary>Reads the records that conda and pip have left in a folder.</summary>
     /// <exception cref="SwarmException">One is malformed.</exception>
