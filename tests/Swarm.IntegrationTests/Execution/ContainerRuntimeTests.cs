@@ -237,6 +237,23 @@ public sealed class ContainerRuntimeTests : IAsyncLifetime, IDisposable
         Assert.Equal("ready\nsaved\n", await File.ReadAllTextAsync(log));
     }
 
+    [RequiresTool("apptainer")]
+    public async Task Apptainer_gets_back_the_files_that_a_purge_took_from_its_image()
+    {
+        TestSite site = await SiteAsync(LocalApptainer.Options);
+        await site.Succeed(Orders.Single(Inside("shell", "ls > x")));
+        string image = Assert.Single(Directory.GetDirectories(site.Folders.Images));
+
+        File.Delete($"{image}/bin/ls");
+        File.SetLastWriteTimeUtc($"{image}.count", DateTime.UnixEpoch);
+        await site.Succeed(Orders.Single(Inside("shell", "ls > x")));
+
+        // An image of 0.3.0 has no count.
+        Directory.Delete($"{image}/bin", recursive: true);
+        File.Delete($"{image}.count");
+        await site.Succeed(Orders.Single(Inside("pbs", "ls > x")));
+    }
+
     private async Task WaitsForWritersAsync(ExecutionOptions options)
     {
         TestSite site = await SiteAsync(options);

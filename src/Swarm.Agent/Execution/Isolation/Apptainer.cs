@@ -25,12 +25,21 @@ internal sealed class Apptainer(
 
         image=$1 folder=$2 work=$3; shift 3
         command -v "$1" >/dev/null || { echo "there is no '$1' to run containers with; install it"; exit 1; }
-        [ -e "$folder" ] && exit
+
+        # The purge of a scratch file system removes single files. Counting them is too slow for every start.
+        count() { find "$1" | wc -l; }
+        is_whole() {
+          [ -f "$folder" ] && return
+          [ -d "$folder" ] && [ -s "$folder.count" ] || return
+          [ "$(find "$folder.count" -mmin -10)" ] && return
+          [ "$(count "$folder")" -ge "$(cat "$folder.count")" ] && touch "$folder.count"
+        }
+        is_whole && exit
 
         # Concurrent jobs wait while one unpacks, if the file system supports locks.
         mkdir -p "${folder%/*}" && exec 9>"$folder.lock" || exit
         command -v flock >/dev/null && flock -w 1200 9
-        [ -e "$folder" ] && exit
+        is_whole && exit
 
         # Unpack in the workspace, so that a partial image is deleted with it.
         new=$(mktemp -d "$work/image-XXXXXX") || exit
@@ -54,7 +63,17 @@ internal sealed class Apptainer(
             } ;;
         esac
         why=$(unpack "$@" 2>&1) || { echo "$1 cannot load its image: $why"; exit 1; }
-        mv -T "$new/root" "$folder" 2>/dev/null || [ -e "$folder" ]
+        files=$(count "$new/root")
+        if ! mv -T "$new/root" "$folder" 2>/dev/null; then
+          # Running containers use the folder, so add only what it lacks. Links are faster, where they are possible.
+          cp -aln "$new/root/." "$folder" 2>/dev/null
+          cd "$new/root" && find . -exec /bin/sh -c 'for file; do
+              if [ -e "$0/$file" ] || [ -L "$0/$file" ]; then :
+              elif [ -d "$file" ] && [ ! -L "$file" ]; then mkdir -p "$0/$file"
+              else mv -T "$file" "$0/$file"; fi || exit
+            done' "$folder" {} + || { echo "its image cannot be restored; free space, or delete '$folder'"; exit 1; }
+        fi
+        echo "$files" >"$folder.count"
         """;
 
     // Without --silent, Apptainer writes warnings about minimal images into the program's log.
