@@ -10,4 +10,10 @@ public sealed record CondaOptions
     /// The channels for a list of packages, and for a file that names none, as names or URLs. Default: conda-forge.
     /// </summary>
     public IReadOnlyList<string> Channels { get; init; } = [];
+
+    /// <summary>
+    /// The CUDA version of the nodes' drivers, for which the packages of activities with GPUs are chosen. Default: the
+    /// agent's variable <c>CONDA_OVERRIDE_CUDA</c>, else that of its host's driver, else 12.
+    /// </summary>
+    public string? Cuda { get; init; }
 }

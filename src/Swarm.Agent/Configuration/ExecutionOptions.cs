@@ -139,6 +139,11 @@ public sealed record ExecutionOptions
             yield return $"'execution.batchOmits' can list only {OmittedNeeds.Memory} and {OmittedNeeds.Gpus}";
         }
 
+        if (Conda.Cuda is { Length: > 0 } cuda && !Version.TryParse($"{cuda}.0", out _))
+        {
+            yield return "'execution.conda.cuda' must be a version such as 12.4, as nvidia-smi shows it on a node";
+        }
+
         foreach ((int i, SecretOptions secret) in Secrets.Index())
         {
             if (!EnvironmentOptions.IsSecretName(secret.Name) || !Path.IsPathRooted(secret.File)

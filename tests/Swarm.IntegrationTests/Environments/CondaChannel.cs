@@ -10,6 +10,9 @@ internal sealed class CondaChannel(TempFolder folder)
 {
     internal JsonObject Index { get; } = [];
 
+    /// <summary>What the packages that are added from now on depend on.</summary>
+    internal string[] Depends { get; set; } = [];
+
     internal string Url => $"file://{folder.Below("channel")}";
 
     // The tool counts its builds. The alias keeps any channel that it knows by name off the network.
@@ -42,7 +45,7 @@ internal sealed class CondaChannel(TempFolder folder)
             ["build_number"] = 0,
             ["subdir"] = "noarch",
             ["noarch"] = "generic",
-            ["depends"] = new JsonArray(),
+            ["depends"] = new JsonArray([.. Depends]),
         };
         folder.Write($"{source}/info/index.json", record.ToJsonString());
         folder.Write($"{source}/info/files", string.Join('\n', files) + "\n");

@@ -2,6 +2,7 @@ using System.IO.Compression;
 using System.Runtime.InteropServices;
 using System.Text.Json.Nodes;
 using Swarm.Agent.Configuration;
+using Swarm.Agent.Programs;
 using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Execution;
 using Swarm.IntegrationTests.Staging;
@@ -220,6 +221,42 @@ public sealed class CondaTests : EnvironmentTestBase
         }
 
         Assert.Equal(3, Directory.GetFiles(elsewhere, "*.complete").Length);
+    }
+
+    [RequiresTool("micromamba", "bzip2")]
+    public async Task An_activity_with_GPUs_gets_the_builds_for_CUDA_on_a_host_without_a_driver()
+    {
+        TestSite site = SiteWith("micromamba");
+        foreach (string cuda in new[] { "12", "13" })
+        {
+            _channel.Depends = [$"__cuda >={cuda}"];
+            _channel.AddPackage(cuda);
+        }
+
+        CondaOptions newer = new() { Program = Folder.Below("bin/micromamba"), Channels = [Channel], Cuda = "13.1" };
+        ActivitySpec plain = Line("shell", "beam > x", (Packages, "beam"));
+        ActivitySpec train = plain with { Resources = new Resources(Gpus: 1) };
+        Dictionary<string, string> own = new() { ["CONDA_OVERRIDE_CUDA"] = "13" };
+
+        Assert.Equal("13 7", await RunAsync(Net.Add("beta", new ExecutionOptions { Conda = newer }), train));
+        Assert.Equal("13 7", await RunAsync(site, plain with { Environment = own }));
+        if (!File.Exists(GpuDevices.Nvidia) && !File.Exists(GpuDevices.Amd))
+        {
+            Assert.Equal(["2.0 7", "12 7"], [await RunAsync(site, plain), await RunAsync(site, train)]);
+        }
+    }
+
+    [RequiresTool("micromamba", "bzip2")]
+    public async Task An_environment_that_already_has_CUDA_also_serves_activities_with_GPUs()
+    {
+        TestSite site = SiteWith("micromamba");
+        _channel.Pack("beam-cuda", "1.0", "1.0", "bin/beam");
+        ActivitySpec plain = Line("shell", "beam > x", (Packages, "beam-cuda"));
+
+        await RunAsync(site, plain);
+        await RunAsync(site, plain with { Resources = new Resources(Gpus: 1) });
+
+        Assert.Equal(1, Builds);
     }
 
     // It also reaches the package cache.

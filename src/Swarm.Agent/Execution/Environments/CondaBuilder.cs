@@ -45,6 +45,15 @@ internal sealed partial class CondaBuilder(ProcessRunner runner, AgentFolders fo
             throw new SwarmException(ErrorCode.PluginRefused, problem);
         }
 
+        // A guess does not replace an environment that already has builds for GPUs, and with it its results.
+        CondaRequest plain = request with { Cuda = null, IsCudaAssumed = false };
+        if (request.IsCudaAssumed && !_store.Has(request.Key) && _store.Has(plain.Key)
+            && await GetAsync(plain, announce, cancellationToken) is var built && built.Packages.Any(ForGpus().IsMatch)
+            && !built.Packages.Any(package => package.Contains("=cpu", StringComparison.Ordinal)))
+        {
+            return built;
+        }
+
         Location location = await _located.GetAsync(
             request.Key,
             known => runner.Time.GetElapsedTime(known.CheckedAt) < known.CheckTime * CheckPauseFactor,
@@ -74,6 +83,9 @@ internal sealed partial class CondaBuilder(ProcessRunner runner, AgentFolders fo
     // The numbers are libcurl's for a failed lookup, and for a connection that is refused, broken or too slow.
     [GeneratedRegex(@"CondaHTTPError: HTTP 000 |Download error \((5|6|7|18|28|52|55|56)\)")]
     private static partial Regex SilentChannel();
+
+    [GeneratedRegex("cuda|rocm")]
+    private static partial Regex ForGpus();
 
     private Location Locate(string key)
     {
@@ -192,6 +204,11 @@ internal sealed partial class CondaBuilder(ProcessRunner runner, AgentFolders fo
         variables["CONDA_REGISTER_ENVS"] = "false";
         variables["CONDA_NOTIFY_OUTDATED_CONDA"] = "false";
         variables["CONDA_NUMBER_CHANNEL_NOTICES"] = "0";
+        if (request.Cuda is { } cuda)
+        {
+            variables[CondaRequest.CudaVariable] = cuda;
+        }
+
         if (request.Channels.Count > 0)
         {
             variables["CONDA_CHANNELS"] = string.Join(',', request.Channels);

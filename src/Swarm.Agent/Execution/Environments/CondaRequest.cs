@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Swarm.Agent.Configuration;
+using Swarm.Agent.Programs;
 
 namespace Swarm.Agent.Execution.Environments;
 
@@ -12,6 +13,11 @@ namespace Swarm.Agent.Execution.Environments;
 internal sealed partial record CondaRequest(
     IReadOnlyList<string> Packages, string FileName, string Text, IReadOnlyList<string> Channels)
 {
+    /// <summary>Tells the tools which driver to choose packages for, in place of their host's.</summary>
+    internal const string CudaVariable = "CONDA_OVERRIDE_CUDA";
+
+    // Newer drivers run the builds for this version too.
+    private const string AssumedCuda = "12";
     private const string EnvironmentFile = "environment.yml";
     private const string LockFile = "conda-lock.yml";
     private const string ListFile = "packages.txt";
@@ -19,9 +25,16 @@ internal sealed partial record CondaRequest(
     /// <summary>The versions that any of these packages must have, as in <see cref="CondaPrefix.Packages"/>.</summary>
     internal IReadOnlyList<string> Pins { get; init; } = [];
 
+    /// <summary>The value of <see cref="CudaVariable"/>; null to leave that to the tool.</summary>
+    internal string? Cuda { get; init; }
+
+    /// <summary>Whether nobody has named that version.</summary>
+    internal bool IsCudaAssumed { get; init; }
+
     /// <summary>The name of its folder. It is short because the path is written into programs.</summary>
     internal string Key => Digest.Of(Encoding.UTF8.GetBytes(
-        string.Join('\0', [FileName, Text, .. Channels, "", .. Packages, .. Pins]))).ToString()[..32];
+        string.Join('\0', [FileName, Text, .. Channels, "", .. Packages, .. Pins])
+        + (Cuda is null ? "" : $"\0__cuda={Cuda}"))).ToString()[..32];
 
     /// <summary>A request for packages. The channel of one, as in <c>bioconda::bwa</c>, serves all.</summary>
     internal static CondaRequest Of(string[] packages, CondaOptions options) => new(
@@ -40,6 +53,17 @@ internal sealed partial record CondaRequest(
         string name = keys.Contains("dependencies") ? EnvironmentFile : keys.Contains("package") ? LockFile : ListFile;
         bool hasChannels = keys.Contains("channels") || name == LockFile;
         return new CondaRequest([], name, text, hasChannels ? [] : ChannelsOf(options));
+    }
+
+    /// <summary>The request for an activity. A login node has no driver, so its tools choose builds for CPUs.</summary>
+    internal CondaRequest For(ActivitySpec spec, CondaOptions options)
+    {
+        bool hasGpus = spec.Resources.Gpus > 0;
+        string? named = spec.Environment.GetValueOrDefault(CudaVariable)
+            ?? (hasGpus ? options.Cuda ?? Environment.GetEnvironmentVariable(CudaVariable) : null);
+        bool isAssumed = named is null && hasGpus && !File.Exists(GpuDevices.Nvidia) && !File.Exists(GpuDevices.Amd);
+        bool isLocked = FileName == LockFile || Text.Contains("@EXPLICIT", StringComparison.Ordinal);
+        return isLocked ? this : this with { Cuda = isAssumed ? AssumedCuda : named, IsCudaAssumed = isAssumed };
     }
 
     /// <summary>The arguments that build it, in a folder that has the file.</summary>

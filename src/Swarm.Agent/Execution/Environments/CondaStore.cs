@@ -31,6 +31,9 @@ internal sealed class CondaStore(string root, TimeProvider time)
     internal static void Mark(CondaPrefix built) => DurableFile.Replace(
         built.Folder + MarkSuffix, $"{string.Join(' ', built.Packages)}\n{FileInventory.Of(built.Folder)}");
 
+    /// <summary>Whether an environment has been built.</summary>
+    internal bool Has(string key) => MarksOf(key).Length > 0;
+
     /// <summary>Whether a folder has an environment. The time of its mark is that of the last use.</summary>
     internal bool TryUse(string folder)
     {

@@ -57,7 +57,7 @@ internal sealed class EnvironmentResolver(ProcessRunner runner, DataFabric fabri
         }
 
         CondaPrefix? conda = !EnvironmentOptions.HasConda(spec) ? null : await _conda.GetAsync(
-            await CondaRequestOfAsync(order, pins, transfers, cancellationToken),
+            (await CondaRequestOfAsync(order, pins, transfers, cancellationToken)).For(spec, runner.Options.Conda),
             () => announce("building its conda environment"),
             cancellationToken);
         string[] modules = EnvironmentOptions.WordsOf(spec, EnvironmentOptions.Modules);

@@ -126,7 +126,7 @@ internal sealed class SoftwareRecreator(
                 runner.Options.Conda);
         using CondaBuilder builder = new(runner, folders, _servers);
         return await builder.GetAsync(
-            request with { Pins = isPinned ? recorded.Packages : [] },
+            request.For(Spec, runner.Options.Conda) with { Pins = isPinned ? recorded.Packages : [] },
             () =>
             {
                 note($"Building its conda environment {(isPinned ? "with the recorded versions" : "as declared")}");
