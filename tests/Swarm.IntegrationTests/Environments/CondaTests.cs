@@ -259,6 +259,16 @@ public sealed class CondaTests : EnvironmentTestBase
         Assert.Equal(1, Builds);
     }
 
+    [RequiresTool("micromamba", "bzip2")]
+    public async Task A_channel_whose_terms_are_not_accepted_is_explained()
+    {
+        TestSite site = SiteWith("micromamba", "echo CondaToSNonInteractiveError: >&2; exit 1");
+
+        ActivityOutcome.Failed failed = await site.Fail(Orders.Single(Line("shell", "true", (Packages, "beam"))));
+
+        Assert.Contains("the channels of the agent's .condarc", failed.Message, StringComparison.Ordinal);
+    }
+
     // It also reaches the package cache.
     private static void Purge(TestSite site) =>
         Array.ForEach(Directory.GetFiles(site.Folders.Environments, "beam", SearchOption.AllDirectories), File.Delete);

@@ -71,6 +71,13 @@ internal sealed partial class CondaBuilder(ProcessRunner runner, AgentFolders fo
         }
     }
 
+    // 'conda env create' has no way to leave out the channels of its own configuration.
+    private static string RemedyFor(ProcessResult built) =>
+        built.ErrorTail.Contains("CondaToS", StringComparison.Ordinal)
+            ? "it also uses the channels of the agent's .condarc files, and the terms of one are not accepted; remove "
+                + "that channel ('conda config --show-sources'), run 'conda tos accept', or install micromamba"
+            : "check the packages and their channels";
+
     // A channel's path may hold a token.
     private static string ServersOf(CondaRequest request) => request.Channels.Count == 0
         ? $"the channels of conda environment {request.Key[..8]}"
@@ -147,7 +154,7 @@ internal sealed partial class CondaBuilder(ProcessRunner runner, AgentFolders fo
             _store.RecordCache();
             EnvironmentTools.Require(
                 built,
-                $"{Path.GetFileName(tool)} cannot build its environment; check the packages and their channels",
+                $"{Path.GetFileName(tool)} cannot build its environment; {RemedyFor(built)}",
                 BusyChannel().IsMatch(built.ErrorTail) ? Outage.BusyServer
                     : SilentChannel().IsMatch(built.ErrorTail) ? Outage.SilentServer : null);
             CondaPrefix prefix = CondaPrefix.Read(folder);
