@@ -21,8 +21,11 @@ public sealed class HostTrials(ExecutionOptions options, TimeProvider time)
     public Task<string?> ProgramAsync(CancellationToken cancellationToken) => RunAsync(_ => [], cancellationToken);
 
     /// <summary>Makes the namespaces and mounts of a sandbox.</summary>
-    public Task<string?> SandboxAsync(CancellationToken cancellationToken) =>
-        RunAsync(_ => Sandbox.TrialCommand(options), cancellationToken);
+    public async Task<string?> SandboxAsync(CancellationToken cancellationToken)
+    {
+        string? why = await RunAsync(_ => Sandbox.TrialCommand(options), cancellationToken);
+        return SandboxHint.For(why ?? "") is { } hint ? $"{why} ({hint})" : why;
+    }
 
     /// <summary>Starts a container that has the host's programs, and so needs no image.</summary>
     public async Task<string?> ContainerAsync(string runtime, CancellationToken cancellationToken)

@@ -42,7 +42,7 @@ internal static partial class ScriptHints
             .Concat(spec.Inputs.Where(input => input.Executable).Select(input => input.Name))
             .Distinct().Take(MaxNames)
             .Select(name => HintFor(name, folder, outcome.Message)).FirstOrDefault(found => found is not null)
-            ?? otherHint(outcome.Message);
+            ?? SandboxHint.For(outcome.Message) ?? otherHint(outcome.Message);
         return hint is null || outcome.Message.Contains(hint, StringComparison.Ordinal)
             ? outcome : outcome with { Message = $"{outcome.Message}\nhint: {hint}" };
     }

@@ -254,6 +254,15 @@ public sealed class ContainerRuntimeTests : IAsyncLifetime, IDisposable
         await site.Succeed(Orders.Single(Inside("pbs", "ls > x")));
     }
 
+    [Fact]
+    public async Task A_sandbox_that_AppArmor_denies_names_the_profile()
+    {
+        ActivityOutcome.Failed failed = await _net.Add("alpha").Fail(Orders.Single(
+            Sh("use", "echo 'bwrap: loopback: Failed RTM_NEWADDR: Operation not permitted' >&2; exit 1")));
+
+        Assert.Contains("bwrap-userns-restrict", failed.Message, StringComparison.Ordinal);
+    }
+
     private async Task WaitsForWritersAsync(ExecutionOptions options)
     {
         TestSite site = await SiteAsync(options);
