@@ -117,6 +117,22 @@ public sealed class RegistryTests : EnvironmentTestBase
         Assert.NotEqual(0, anonymous);
     }
 
+    [RequiresTool("docker-registry", "skopeo", "podman", "runc")]
+    public async Task An_image_of_schema_1_is_refused_with_a_command_that_converts_it()
+    {
+        const string Converted = "alpha://image.tar";
+        TestSite site = SiteWith("alpha", PrivatePodman.OptionsIn(Folder));
+        await using ToolDaemon registry = await StartAsync("compatibility: {schema1: {enabled: true}}");
+        await PushAsync("one", "v2s1");
+
+        string refusal = (await site.Fail(Orders.Single(In(Image, "shell")))).Message;
+
+        string command = Assert.Single(refusal.Split('\''), one => one.StartsWith("skopeo", StringComparison.Ordinal));
+        await PrivatePodman.MakeAsync(Folder, $"{command} -q --src-tls-verify=false", $"{site.Root}/image.tar");
+        Assert.Equal(
+            "one", await RunAsync(site, Line("shell", "cat /word > x", ("container", Converted)).Reads(Converted)));
+    }
+
     private static ActivitySpec In(string image, string plugin) =>
         Line(plugin, "cat /word > x", ("environment.image", image));
 

@@ -39,6 +39,10 @@ internal sealed record ImageManifest(Digest Digest, IReadOnlyList<(Digest Digest
             ErrorCode.PluginRefused, $"its image is not built for linux/{Architecture}; use another");
     });
 
+    /// <summary>Whether it has Docker's first format, which names neither a configuration nor sizes.</summary>
+    /// <exception cref="SwarmException">It is malformed.</exception>
+    internal static bool IsSchema1(byte[] bytes) => Read(bytes, root => root.TryGetProperty("fsLayers", out _));
+
     /// <summary>Reads a manifest.</summary>
     /// <exception cref="SwarmException">It is malformed.</exception>
     internal static ImageManifest Parse(byte[] bytes) => Read(bytes, root => new ImageManifest(

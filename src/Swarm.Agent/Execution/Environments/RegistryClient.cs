@@ -66,6 +66,14 @@ internal sealed class RegistryClient
         string file = Path.Combine(scratch, Name);
         byte[] bytes = new FileInfo(file).Length <= MaxManifestBytes
             ? await File.ReadAllBytesAsync(file, cancellationToken) : [];
+        if (ImageManifest.IsSchema1(bytes))
+        {
+            throw new SwarmException(
+                ErrorCode.PluginRefused,
+                $"the image {image} has Docker's obsolete schema 1; use a newer build, or convert it with "
+                + $"'skopeo copy {image.Source} docker-archive:image.tar' and write .Container(\"image.tar\")");
+        }
+
         return image.Digest is not { } expected || Digest.Of(bytes) == expected ? bytes : throw new SwarmException(
             ErrorCode.PluginRefused, $"the registry sent another manifest than that of {image}; tell its operator");
     }
