@@ -19,6 +19,9 @@ public static class CommonOptions
     /// </summary>
     internal const string Mounts = "container.mounts";
 
+    /// <summary>With the value <c>yes</c>, the image's entry point starts each program of its container.</summary>
+    internal const string EntryPoint = "container.entrypoint";
+
     /// <summary>Returns the activity without the common options, as its plugin sees it.</summary>
     public static ActivitySpec Without(ActivitySpec activity) =>
         activity.Options.Keys.Any(Includes)
@@ -42,7 +45,7 @@ public static class CommonOptions
     }
 
     private static bool Includes(string option) =>
-        option is Sandbox or Container or Mounts || EnvironmentOptions.Includes(option);
+        option is Sandbox or Container or Mounts or EntryPoint || EnvironmentOptions.Includes(option);
 
     private static DataRef? Parse(string text)
     {

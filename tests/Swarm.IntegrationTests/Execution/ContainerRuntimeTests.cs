@@ -263,6 +263,32 @@ public sealed class ContainerRuntimeTests : IAsyncLifetime, IDisposable
         Assert.Contains("bwrap-userns-restrict", failed.Message, StringComparison.Ordinal);
     }
 
+    [RequiresTool("podman", "runc", "apptainer")]
+    public async Task An_option_keeps_the_entry_point_that_activates_an_image()
+    {
+        ExecutionOptions options = PrivatePodman.OptionsIn(_folder);
+        string podman = string.Join(' ', options.Containers);
+        TestSite alpha = await SiteAsync(options, $"""
+            {PrivatePodman.SmallImage}
+            echo 'export BEAM=7; exec "$@"' > r/activate; tar -C r -cf image.tar .
+            {podman} import --quiet --change 'ENTRYPOINT ["/bin/sh", "/activate"]' image.tar localhost/tool:1
+            rm image.tar; {podman} save --quiet --output image.tar localhost/tool:1
+            """);
+        foreach (TestSite site in new[] { alpha, _net.Add("beta", LocalApptainer.Options) })
+        {
+            foreach (string plugin in new[] { "shell", "pbs" })
+            {
+                (string, string)[] kept = [(CommonOptions.Container, Image), (CommonOptions.EntryPoint, "yes")];
+                RunOrder order =
+                    Orders.Single(Spec(plugin, ["sh", "-c", "echo $BEAM '$a\"' > x"], "x", kept).Reads(Image));
+
+                await site.Succeed(order);
+
+                Assert.Equal("7 $a\"\n", Made(site, order));
+            }
+        }
+    }
+
     private async Task WaitsForWritersAsync(ExecutionOptions options)
     {
         TestSite site = await SiteAsync(options);

@@ -35,6 +35,8 @@ public sealed class EnvironmentTests
         ["the name of a secret has"] = it => it.Secret("a b"),
         ["'LD_PRELOAD' is invalid or taken"] = it => it.Secret("a", "LD_PRELOAD"),
         ["'A' is invalid or taken"] = it => it.Env("A", "1").Secret("a"),
+        ["entrypoint needs a container"] = it => it.With("container.entrypoint", "yes"),
+        ["and the value yes"] = it => it.Container("docker://example.org/a").With("container.entrypoint", "no"),
         ["a container sees neither"] = it => it.Conda("bwa").Container("docker://example.org/a"),
         ["plugin 'noop' cannot give"] = it => it.By("noop").Modules("bwa"),
         ["would replace what .Conda"] = it => it.By("python").With("venv", "v").Conda("bwa"),

@@ -76,9 +76,6 @@ internal sealed class Apptainer(
         echo "$files" >"$folder.count"
         """;
 
-    // Without --silent, Apptainer writes warnings about minimal images into the program's log.
-    private static readonly string[] s_exec = ["--silent", "exec", "--workdir"];
-
     /// <inheritdoc/>
     internal override bool IsOutsideProcessTree => false;
 
@@ -87,6 +84,9 @@ internal sealed class Apptainer(
         [LoadScript, Shell, ImagePath, Folder, Workspace.Root, .. Command];
 
     private string Folder => Path.Combine(Workspace.Images, ImageDigest);
+
+    // Without --silent, Apptainer writes warnings about minimal images into the program's log.
+    private string[] Start => ["--silent", KeepsEntryPoint ? "run" : "exec", "--workdir"];
 
     /// <inheritdoc/>
     internal override ValueTask<ProcessResult> RunAsync(
@@ -109,7 +109,7 @@ internal sealed class Apptainer(
             FileName = Command[0],
             Arguments =
             [
-                .. Command.Skip(1), .. s_exec, scratch, "--bind", $"{Workspace.Root}:{Workspace.Root}:ro",
+                .. Command.Skip(1), .. Start, scratch, "--bind", $"{Workspace.Root}:{Workspace.Root}:ro",
                 .. GpuDevices.ForApptainer(Workspace.Order.Spec.Resources, Options),
                 "--containall", .. ExecArguments(process.WorkingDirectory), process.FileName, .. process.Arguments,
             ],
@@ -133,7 +133,7 @@ internal sealed class Apptainer(
             {{GpuDevices.ScriptForApptainer(Workspace.Order.Spec.Resources, Options)}}
             swarm_contain=--containall
             [ "${{MpiRanks.SharesNode}}" ] && swarm_contain='--contain --cleanenv'
-            exec {{JobEnclosure.Quote([.. Command, .. s_exec])}} "$scratch" $swarm_gpus $swarm_contain \
+            exec {{JobEnclosure.Quote([.. Command, .. Start])}} "$scratch" $swarm_gpus $swarm_contain \
               {{MpiRanks.OptionsOf("--bind /dev", "--bind")}} \
               {{JobEnclosure.Quote(ExecArguments(Workspace.WorkingDir))}} "$@"
             """;
@@ -149,7 +149,7 @@ internal sealed class Apptainer(
         # A shell in a PID namespace could not give the terminal back to its caller.
         swarm_contain=--containall
         [ -t 0 ] && swarm_contain='--contain --cleanenv --ipc'
-        {{JobEnclosure.Quote([.. Command, .. s_exec])}} "$swarm_scratch" $swarm_contain \
+        {{JobEnclosure.Quote([.. Command, .. Start])}} "$swarm_scratch" $swarm_contain \
           --bind {{JobEnclosure.Quote($"{Workspace.Root}:{Workspace.Root}:ro")}} \
           {{JobEnclosure.Quote(ExecArguments(Workspace.WorkingDir))}} "$@"
         """;

@@ -68,6 +68,8 @@ internal abstract class Container(
 
     protected ExecutionOptions Options => runner.Options;
 
+    protected bool KeepsEntryPoint => Workspace.Order.Spec.Options.ContainsKey(CommonOptions.EntryPoint);
+
     protected string ImagePath => image.Paths[0];
 
     /// <summary>The image's digest; empty until <see cref="CheckAsync"/> has run.</summary>
@@ -86,6 +88,12 @@ internal abstract class Container(
     /// <summary>Why no agent could give an activity its container; null if one could, or it asks for none.</summary>
     internal static string? GetRefusalReason(ActivitySpec spec)
     {
+        if (spec.Options.TryGetValue(CommonOptions.EntryPoint, out string? value)
+            && (value is not ("yes" or "true") || !EnvironmentOptions.HasContainer(spec)))
+        {
+            return $"the option {CommonOptions.EntryPoint} needs a container and the value yes; correct or remove it";
+        }
+
         if (!spec.Options.TryGetValue(CommonOptions.Container, out string? image))
         {
             return EnvironmentOptions.HasContainer(spec) ? CheckVariables(spec) : null;

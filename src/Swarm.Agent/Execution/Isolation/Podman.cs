@@ -196,7 +196,7 @@ internal sealed class Podman(
         return
         [
             // The image's ENTRYPOINT would run first, with the activity's command as its arguments.
-            "--entrypoint", "",
+            .. KeepsEntryPoint ? Array.Empty<string>() : ["--entrypoint", ""],
 
             // Podman would copy all output to the system journal or its store, where nothing masks the secrets.
             "--log-driver", "none",
