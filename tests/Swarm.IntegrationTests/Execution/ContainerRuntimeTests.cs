@@ -289,6 +289,21 @@ public sealed class ContainerRuntimeTests : IAsyncLifetime, IDisposable
         }
     }
 
+    [RequiresTool("podman", "runc", "apptainer")]
+    public async Task A_container_can_use_its_memory_as_shared_memory()
+    {
+        ExecutionOptions options = PrivatePodman.OptionsIn(_folder);
+        TestSite site = await SiteAsync(options);
+        TestSite sharing = _net.Add("beta", options with { ContainerRun = [.. options.ContainerRun, "--ipc=host"] });
+        const string Fill = "head -c 80M /dev/zero > /dev/shm/a && echo > x";
+        Resources needs = new(1000, 256 << 20);
+
+        await site.Succeed(Orders.Single(Inside("shell", Fill) with { Resources = needs }));
+        await site.Succeed(Orders.Single(Inside("pbs", Fill) with { Resources = needs }));
+        await sharing.Succeed(Orders.Single(Inside("shell", "echo > x") with { Resources = needs }));
+        await _net.Add("gamma", LocalApptainer.Options).Succeed(Orders.Single(Inside("shell", Fill)));
+    }
+
     private async Task WaitsForWritersAsync(ExecutionOptions options)
     {
         TestSite site = await SiteAsync(options);

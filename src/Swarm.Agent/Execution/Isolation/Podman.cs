@@ -37,6 +37,11 @@ internal sealed class Podman(
 
     private string Tag => $"{PodmanImageLoader.Repository}:{ImageDigest}";
 
+    // The default is 64 MiB. Podman refuses a size for a container that has the host's shared memory.
+    private string[] SharedMemory => Workspace.Order.Spec.Resources.MemoryBytes is > 0 and long bytes
+        && !Options.ContainerRun.Any(option => option.Split('=')[0] is "--ipc" or "--shm-size")
+            ? [string.Create(CultureInfo.InvariantCulture, $"--shm-size={bytes}")] : [];
+
     /// <inheritdoc/>
     internal override async ValueTask<string?> PrepareAsync(CancellationToken cancellationToken)
     {
@@ -94,7 +99,7 @@ internal sealed class Podman(
             [
                 .. Command.Skip(1), "run", "--rm", "--name", Name(id), "--conmon-pidfile", conmon,
                 "--volume", $"{Workspace.Root}:{Workspace.Root}:ro",
-                .. GpuDevices.ForPodman(Workspace.Order.Spec.Resources, Options),
+                .. GpuDevices.ForPodman(Workspace.Order.Spec.Resources, Options), .. SharedMemory,
                 .. RunArguments(variables, process.WorkingDirectory, Workspace.WorkFolders),
                 process.FileName, .. process.Arguments,
             ],
@@ -131,9 +136,12 @@ internal sealed class Podman(
             }
             trap 'end >/dev/null 2>&1' TERM INT
             {{GpuDevices.ScriptForPodman(Workspace.Order.Spec.Resources, Options)}}
+            swarm_shm={{string.Concat(SharedMemory)}}
+            [ "${{MpiRanks.SharesNode}}" ] && swarm_shm=
+
             # A background command would read /dev/null.
             exec 8<&0
-            {{podman}} run --rm --name "$name" --conmon-pidfile "$swarm_keeper" $swarm_gpus \
+            {{podman}} run --rm --name "$name" --conmon-pidfile "$swarm_keeper" $swarm_gpus $swarm_shm \
               {{mpi}} {{run}} "$@" <&8 8<&- &
             swarm_podman=$!
             watch_keeper "$swarm_keeper" $swarm_podman {{JobEnclosure.Quote(ConmonUsageSampler.FileOf(Workspace))}} &
@@ -152,7 +160,7 @@ internal sealed class Podman(
         string podman = JobEnclosure.Quote(Command);
         string run = JobEnclosure.Quote(
         [
-            "--volume", $"{Workspace.Root}:{Workspace.Root}:ro",
+            "--volume", $"{Workspace.Root}:{Workspace.Root}:ro", .. SharedMemory,
             .. RunArguments("/dev/null", Workspace.WorkingDir, Workspace.WorkFolders),
         ]);
         return $$"""
