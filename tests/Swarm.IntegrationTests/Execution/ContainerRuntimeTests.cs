@@ -2,6 +2,7 @@ using Swarm.Agent.Configuration;
 using Swarm.Agent.Execution;
 using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Batch;
+using Swarm.IntegrationTests.Movers;
 using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Swarm.Testbed;
@@ -302,6 +303,28 @@ public sealed class ContainerRuntimeTests : IAsyncLifetime, IDisposable
         await site.Succeed(Orders.Single(Inside("pbs", Fill) with { Resources = needs }));
         await sharing.Succeed(Orders.Single(Inside("shell", "echo > x") with { Resources = needs }));
         await _net.Add("gamma", LocalApptainer.Options).Succeed(Orders.Single(Inside("shell", Fill)));
+    }
+
+    [RequiresTool("podman", "runc")]
+    public async Task A_podman_whose_rm_has_no_time_option_leaves_no_container()
+    {
+        ExecutionOptions options = PrivatePodman.OptionsIn(_folder);
+        string old = _folder.Write("old/podman", """
+            #!/bin/sh
+            case " $* " in *" rm "*" --time "*) echo 'unknown flag: --time' >&2; exit 125 ;; esac
+            exec podman "$@"
+            """, executable: true);
+        TestSite site = await SiteAsync(options with { Containers = [old, .. options.Containers.Skip(1)] });
+        RunOrder order = Orders.Single(Inside("shell", "trap '' TERM; echo ready; sleep 60") with { Outputs = [] });
+        _ = site.Start(order);
+        string log = site.Folders.OutputLog(order.Activity, order.Attempt);
+        await Until.HoldsAsync(() => File.Exists(log), TimeSpan.FromMinutes(2), "it has started");
+
+        site.Runner.Cancel(order.Activity, order.Attempt, "no longer wanted");
+        await site.WaitUntilIdleAsync();
+
+        ToolDaemon.Run("sh", ["-c", $"{string.Join(' ', options.Containers)} ps --quiet > {_folder.Below("left")}"]);
+        Assert.Equal("", await File.ReadAllTextAsync(_folder.Below("left")));
     }
 
     private async Task WaitsForWritersAsync(ExecutionOptions options)

@@ -131,7 +131,7 @@ internal sealed class Podman(
             end() {
               kill -KILL $! $swarm_podman
               wait
-              {{podman}} rm --force --ignore --time 0 "$name"
+              {{podman}} rm --force --ignore "$name"
               exit 143
             }
             trap 'end >/dev/null 2>&1' TERM INT
@@ -170,7 +170,7 @@ internal sealed class Podman(
 
             # The first process of a container ignores Ctrl-C.
             swarm_name={{JobEnclosure.Quote(Name(JobId))}}-$$
-            end() { {{podman}} rm --force --ignore --time 0 "$swarm_name" >/dev/null; exit 130; }
+            end() { {{podman}} rm --force --ignore "$swarm_name" >/dev/null; exit 130; }
             trap end INT TERM HUP
             {{podman}} run --rm --interactive --sig-proxy=false --name "$swarm_name" "$@" <&0 &
             wait $!
@@ -190,7 +190,7 @@ internal sealed class Podman(
     }
 
     private string[] RemovalOf(string[] ids) =>
-        [.. Command.Skip(1), "rm", "--force", "--ignore", "--time", "0", .. ids.Select(Name)];
+        [.. Command.Skip(1), "rm", "--force", "--ignore", .. ids.Select(Name)];
 
     // Podman reports a signal only through the exit code. With a memory limit and no cancellation, SIGKILL means the
     // OOM killer.
@@ -208,6 +208,9 @@ internal sealed class Podman(
 
             // Podman would copy all output to the system journal or its store, where nothing masks the secrets.
             "--log-driver", "none",
+
+            // This makes 'rm --force' kill at once. Its own option for that needs podman 4.
+            "--stop-timeout", "0",
 
             // SELinux would deny the workspace, and relabelling it would also change the stored files linked into it.
             .. Options.ContainerRun.Any(option => option.Contains("label=", StringComparison.Ordinal))
