@@ -6,6 +6,8 @@ namespace Swarm.Plugins.Movers;
 /// <summary>Downloads files from anonymous FTP servers. Only a transfer loads the client's assembly.</summary>
 internal sealed class FtpMover(MoverTools tools) : IDataMover
 {
+    private const int TriesForMissing = 5;
+
     private readonly ConcurrentDictionary<string, FtpServerQueue> _servers = new();
 
     /// <inheritdoc/>
@@ -65,8 +67,18 @@ internal sealed class FtpMover(MoverTools tools) : IDataMover
         _servers.GetOrAdd(remote.Rest.Split('/')[0], _ => new FtpServerQueue(tools.Time)).RunAsync(
             async () =>
             {
-                await using FtpSession session = new(remote, tools);
-                return await operation(session);
+                for (int tries = 1; ; tries++)
+                {
+                    try
+                    {
+                        await using FtpSession session = new(remote, tools);
+                        return await operation(session);
+                    }
+                    catch (SwarmException none) when (none.Code == ErrorCode.InputMissing && tries < TriesForMissing)
+                    {
+                        // An archive has several servers behind one name, and one may have lost its mount.
+                    }
+                }
             },
             cancellationToken);
 }

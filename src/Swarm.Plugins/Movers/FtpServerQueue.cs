@@ -1,4 +1,3 @@
-using FluentFTP.Exceptions;
 using Swarm.Model;
 
 namespace Swarm.Plugins.Movers;
@@ -57,6 +56,5 @@ internal sealed class FtpServerQueue(TimeProvider time)
         }
     }
 
-    private static bool IsBusy(SwarmException failure) =>
-        failure.InnerException is FtpCommandException { CompletionCode: "421" };
+    private static bool IsBusy(SwarmException failure) => FtpSession.IsBusy(failure.InnerException);
 }

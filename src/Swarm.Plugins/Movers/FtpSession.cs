@@ -12,6 +12,8 @@ internal sealed class FtpSession : IAsyncDisposable
 {
     private const int ChunkSizeBytes = 256 * 1024;
 
+    private static readonly string[] s_limitWords = ["maximum", "too many", "try again", "connection limit"];
+
     private readonly DataRef.Uri _remote;
     private readonly MoverTools _tools;
     private readonly string _path;
@@ -56,6 +58,11 @@ internal sealed class FtpSession : IAsyncDisposable
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _client.DisposeAsync();
+
+    /// <summary>Whether a server has too many clients. ProFTPD says so with the code of a refused login.</summary>
+    internal static bool IsBusy(Exception? reply) => reply is FtpCommandException { CompletionCode: "421" }
+        || (reply is FtpCommandException { CompletionCode: "530" }
+            && s_limitWords.Any(words => reply.Message.Contains(words, StringComparison.OrdinalIgnoreCase)));
 
     /// <summary>A failure that names the reference.</summary>
     internal SwarmException Failure(ErrorCode code, string why, Exception? cause = null, Outage? outage = null) =>
@@ -130,15 +137,16 @@ internal sealed class FtpSession : IAsyncDisposable
                     (ErrorCode.TransferFailed, $"no progress for {_tools.StallTimeout.TotalSeconds} s"),
                 FtpCommandException { CompletionCode: "550" } =>
                     (ErrorCode.InputMissing, "there is no such readable file; name a file, not a folder"),
-                FtpCommandException { CompletionCode: "530" } =>
+                FtpCommandException { CompletionCode: "530" } when !IsBusy(failure) =>
                     (ErrorCode.PeerRefused, "the server refuses an anonymous login; use https:// or sftp://"),
                 FtpCommandException { CompletionCode: "500" or "502" } =>
                     (ErrorCode.BadReference, "the server rejects a needed command; use its https:// address"),
-                SocketException or TimeoutException or FtpCommandException { CompletionCode: "421" } =>
+                _ when failure is SocketException or TimeoutException || IsBusy(failure) =>
                     (ErrorCode.PeerUnreachable, "the server is busy or unreachable; behind a proxy, use https://"),
                 _ => (ErrorCode.TransferFailed, "the request failed"),
             };
-            Outage? outage = failure is FtpCommandException { CompletionCode: ['4', ..] } ? Outage.BusyServer
+            Outage? outage = failure is FtpCommandException { CompletionCode: ['4', ..] } || IsBusy(failure)
+                ? Outage.BusyServer
                 : late.IsCancellationRequested || failure is IOException ? Outage.SilentServer : null;
             throw Failure(code, $"{why} ({Printable.Of(failure.Message, 200)})", failure, outage);
         }

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Swarm.IntegrationTests.Agents;
 using Swarm.IntegrationTests.Sites;
 using Swarm.IntegrationTests.Staging;
@@ -126,6 +128,51 @@ public sealed class FtpMoverTests : TestWithPrograms
             Assert.True(failure.Code == code, failure.Message);
             Assert.DoesNotContain("hunter2", failure.Message, StringComparison.Ordinal);
         }
+    }
+
+    [Theory]
+    [Trait("Tier", "Full")]
+    [InlineData("PASS", "530 The maximum number of clients is connected")]
+    [InlineData("SIZE", "550 No such file")]
+    public async Task An_error_of_only_some_connections_is_not_final(string command, string error)
+    {
+        using TcpListener listener = new(IPAddress.Loopback, 0);
+        using CancellationTokenSource limit = new(TimeSpan.FromMinutes(1));
+        listener.Start();
+        Task serving = ServeAsync();
+
+        Assert.Equal(3, Assert.Single(await _mover.ListAsync($"ftp://{listener.LocalEndpoint}/x")).SizeBytes);
+        await serving;
+
+        async Task ServeAsync()
+        {
+            foreach (bool fails in new[] { true, true, false })
+            {
+                using TcpClient client = await listener.AcceptTcpClientAsync(limit.Token);
+                using StreamReader requests = new(client.GetStream());
+                await using StreamWriter replies = new(client.GetStream()) { AutoFlush = true, NewLine = "\r\n" };
+                await replies.WriteLineAsync("220 Ready");
+                while ((await requests.ReadLineAsync(limit.Token))?.Split(' ')[0] is { } verb)
+                {
+                    await replies.WriteLineAsync(fails && verb == command ? error
+                        : verb switch { "USER" => "331 Go on", "SIZE" => "213 3", _ => "200 Done" });
+                }
+            }
+        }
+    }
+
+    [RequiresTool("vsftpd", "nats-server")]
+    [Trait("Tier", "Full")]
+    public async Task A_name_with_a_number_sign_stays_whole()
+    {
+        await using FtpHost host = await FtpHost.StartAsync(_files);
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        _files.Write("7_1#2.cram", "a");
+
+        await swarm["alpha"].RunAsync(Orders.Graph(
+            [], Orders.Sh("use", "grep -H a *.cram > out", "out").Reads($"{host.UrlOf(_files.Path)}/7_1#2.cram")));
+
+        Assert.True(swarm["alpha"].Holds(Digest.Of("7_1#2.cram:a\n"u8)));
     }
 
     private async Task<MoveRequest> MoveOfAsync(string url, string partial) =>

@@ -55,6 +55,7 @@ public sealed class ServerOutageTests : TestWithPrograms
     [InlineData(null, false)]
     [InlineData("", false)]
     [InlineData("421 Too many users\r\n", true)]
+    [InlineData("530 Too many users\r\n", true)]
     [InlineData("530 Not for you\r\n", null)]
     public async Task An_ftp_server_is_awaited(string? greeting, bool? isConfirmed)
     {
