@@ -169,6 +169,7 @@ internal sealed class GlobusMover(GlobusOptions options, HttpTransport transport
         ["sync_level"] = 3,
         ["verify_checksum"] = true,
         ["encrypt_data"] = true,
+        ["fail_on_quota_errors"] = true,
         ["notify_on_succeeded"] = false,
         ["notify_on_failed"] = false,
         ["notify_on_inactive"] = false,

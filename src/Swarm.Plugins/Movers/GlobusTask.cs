@@ -105,9 +105,11 @@ internal sealed class GlobusTask(GlobusClient calls, string? statePath, MoverToo
                             + "expired; renew it in Globus' web application");
                 }
 
-                // Globus runs only a few transfers of a user at a time, and an administrator can pause them.
+                // Globus runs only a few transfers of a user at a time, and an administrator can pause them. A recall
+                // from tape moves no byte for hours, without an error.
                 double counted = s_counters.Sum(counter => (double)(task.Number(counter) ?? 0));
-                bool isWaiting = task.IsTrue("is_paused") || task.Text("nice_status") is "Queued" or "PAUSED_BY_ADMIN";
+                bool isWaiting = task.IsTrue("is_paused")
+                    || task.Text("nice_status") is "OK" or "Queued" or "PAUSED_BY_ADMIN";
                 lastProgress = counted > progress ? lastAnswer : lastProgress;
                 lastActive = counted > progress || isWaiting ? lastAnswer : lastActive;
                 progress = Math.Max(progress, counted);

@@ -34,6 +34,7 @@ public sealed class GlobusFaultTests : TestWithPrograms, IAsyncLifetime
 
     [Theory]
     [InlineData("\"nice_status\":\"Queued\"", 0)]
+    [InlineData("\"nice_status\":\"OK\"", 0)]
     [InlineData("\"is_paused\":true", 0)]
     [InlineData("\"nice_status\":\"CONNECT_FAILED\"", 1)]
     public async Task Only_a_task_that_is_stuck_is_canceled(string state, int canceled)
@@ -126,6 +127,19 @@ public sealed class GlobusFaultTests : TestWithPrograms, IAsyncLifetime
         _globus.Override = url => Has(url, "/stat") && refusals-- > 0 ? (403, refusal) : null;
 
         Assert.Single(await _mover.ListAsync(Input));
+    }
+
+    [Fact]
+    public async Task A_full_quota_is_reported_at_once_and_awaited_like_any_full_destination()
+    {
+        _globus.Override = url => !url.EndsWith("/task-0", StringComparison.Ordinal) ? null
+            : (bool?)_globus.Submitted!["fail_on_quota_errors"] == true
+                ? (200, """{"status":"FAILED","fatal_error":{"description":"storage quota exceeded"}}""")
+            : (200, """{"status":"ACTIVE","nice_status":"QUOTA_EXCEEDED"}""");
+
+        SwarmException full = await Assert.ThrowsAsync<SwarmException>(FetchAsync);
+
+        Assert.Equal((Outage.BusyServer, TimeSpan.Zero), (full.Outage, _time.Skipped));
     }
 
     private static bool Has(string url, string part) => url.Contains(part, StringComparison.Ordinal);

@@ -28,6 +28,9 @@ internal sealed class GlobusSimulator : IAsyncDisposable
     /// <summary>The number of transfers performed.</summary>
     internal int Transfers { get; private set; }
 
+    /// <summary>The last transfer that was submitted.</summary>
+    internal JsonNode? Submitted { get; private set; }
+
     internal ConcurrentQueue<string> Canceled { get; } = new();
 
     /// <summary>How many of the next calls fail with an expired token.</summary>
@@ -169,6 +172,7 @@ internal sealed class GlobusSimulator : IAsyncDisposable
 
     private (int, JsonObject) Submit(JsonNode transfer)
     {
+        Submitted = transfer;
         string submission = (string)transfer["submission_id"]!;
         bool isNew = _tasks.TryAdd(submission, $"task-{_tasks.Count}");
         if (isNew && Status == "SUCCEEDED")
