@@ -35,8 +35,8 @@ internal sealed class NodeProbe(Func<string, string?> variable, TimeProvider tim
     /// <summary>The rest of its job's wall time; null if it has no end, or that is unknown.</summary>
     internal async Task<TimeSpan?> GetRemainingAsync() =>
         Number("SLURM_JOB_END_TIME") is { } end ? DateTimeOffset.FromUnixTimeSeconds(end) - time.GetUtcNow()
-        : Number("PBS_WALLTIME") is { } seconds ? TimeSpan.FromSeconds(seconds)
-        : variable("SLURM_JOB_ID") is { } job ? ParseTimeLeft(await AskSlurmAsync(job))
+        : variable("SLURM_JOB_ID") is { } job ? ParseTimeLeft(await AskAsync("squeue", "-h", "-j", job, "-o", "%L"))
+        : variable("PBS_JOBID") is { } id ? ParsePbsTimeLeft(await AskAsync("qstat", "-f", id))
         : null;
 
     /// <summary>Reads <c>[[DAYS-]HOURS:]MINUTES:SECONDS</c>; null for a word such as UNLIMITED.</summary>
@@ -46,16 +46,24 @@ internal sealed class NodeProbe(Func<string, string?> variable, TimeProvider tim
                 Enumerable.Reverse(parts).Zip([1, 60, 3600, 86_400], (part, unit) => (Parse(part) ?? 0) * unit).Sum())
             : null;
 
+    /// <summary>Reads the output of <c>qstat -f</c>, which has no used time for a job that has just begun.</summary>
+    internal static TimeSpan? ParsePbsTimeLeft(string job) => ParseTimeLeft(ValueIn(job, "Resource_List.walltime"))
+        - (ParseTimeLeft(ValueIn(job, "resources_used.walltime")) ?? TimeSpan.Zero);
+
+    private static string ValueIn(string lines, string name) => lines.Split('\n')
+        .Select(line => line.Split('=', 2, StringSplitOptions.TrimEntries))
+        .FirstOrDefault(pair => pair[0] == name)?[^1] ?? "";
+
     private static long? Parse(string? text) =>
         uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out uint number) && number > 0
             ? number : null;
 
     private long? Number(string name) => Parse(variable(name));
 
-    private async Task<string> AskSlurmAsync(string job)
+    private async Task<string> AskAsync(string program, params string[] arguments)
     {
         using Process query = new();
-        query.StartInfo = new("squeue", ["-h", "-j", job, "-o", "%L"]) { RedirectStandardOutput = true };
+        query.StartInfo = new(program, arguments) { RedirectStandardOutput = true };
         try
         {
             HostProgram.Start(query);
