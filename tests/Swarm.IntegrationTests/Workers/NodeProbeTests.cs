@@ -1,4 +1,5 @@
 using Swarm.Agent.Workers.Node;
+using Swarm.IntegrationTests.Execution;
 using Xunit;
 
 namespace Swarm.IntegrationTests.Workers;
@@ -13,4 +14,23 @@ public sealed class NodeProbeTests
     [InlineData("", null)]
     public void The_time_that_a_PBS_job_has_used_is_not_left(string job, double? minutes) =>
         Assert.Equal(minutes, NodeProbe.ParsePbsTimeLeft(job)?.TotalMinutes);
+
+    [Theory]
+    [InlineData("LSB_MCPU_HOSTS=other 9 HOST.example.org 5 ", "", 5)]
+    [InlineData("NCPUS=1,PBS_NODEFILE=FILE", "HOST\nHOST\nHOST\nother\n", 3)]
+    [InlineData("NCPUS=1,PBS_NODEFILE=FILE,MPI_LOCALNRANKS=3", "HOST\nHOST\nHOST\n", 1)]
+    [InlineData("NCPUS=7,PBS_NODEFILE=FILE", "HOST\n", 7)]
+    [InlineData("_CONDOR_MACHINE_AD=FILE", "TotalCpus = 64.0\nCpus = 3\nMemory = 700\n", 3)]
+    public void A_worker_lends_the_share_of_its_job(string job, string file, int cores)
+    {
+        using TempFolder folder = new();
+        string path = folder.Write("file", OnHost(file));
+        Dictionary<string, string> variables = job.Split(',').Select(one => one.Split('='))
+            .ToDictionary(pair => pair[0], pair => pair[1] == "FILE" ? path : OnHost(pair[1]));
+        NodeProbe probe = new(variables.GetValueOrDefault, TimeProvider.System);
+
+        Assert.Equal((cores, variables.ContainsKey("_CONDOR_MACHINE_AD")), (probe.Cores, probe.MemoryMib == 700));
+
+        static string OnHost(string text) => text.Replace("HOST", Environment.MachineName, StringComparison.Ordinal);
+    }
 }

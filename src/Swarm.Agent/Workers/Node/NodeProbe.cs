@@ -17,11 +17,11 @@ internal sealed class NodeProbe(Func<string, string?> variable, TimeProvider tim
 
     internal int Cores => (int)Math.Max(
         1,
-        Number("SLURM_CPUS_PER_TASK") ?? (Number("SLURM_CPUS_ON_NODE") / Tasks) ?? Number("NCPUS")
-            ?? Environment.ProcessorCount);
+        Number("SLURM_CPUS_PER_TASK") ?? (Number("SLURM_CPUS_ON_NODE") / Tasks) ?? PbsCores ?? (LsfSlots / Tasks)
+            ?? OfCondorSlot("Cpus") ?? Environment.ProcessorCount);
 
     internal long MemoryMib => (Number("SLURM_MEM_PER_NODE") / Tasks) ?? (Number("SLURM_MEM_PER_CPU") * Cores)
-        ?? ((GC.GetGCMemoryInfo().TotalAvailableMemoryBytes >> 20) / Tasks);
+        ?? OfCondorSlot("Memory") ?? ((GC.GetGCMemoryInfo().TotalAvailableMemoryBytes >> 20) / Tasks);
 
     // A job without such a variable was given none of the node's devices.
     internal int Gpus => GpuPool.Variables.Select(variable).OfType<string>().FirstOrDefault() is { } listed
@@ -29,8 +29,17 @@ internal sealed class NodeProbe(Func<string, string?> variable, TimeProvider tim
         : SignalSkew.IsInBatchJob(variable) ? 0
         : Enumerable.Range(0, 64).Count(number => File.Exists($"/dev/nvidia{number}"));
 
-    // The workers of one srun on this node. The variable looks like "2(x3),1".
-    private long Tasks => Parse(variable("SLURM_STEP_TASKS_PER_NODE")?.Split('(', ',')[0]) ?? 1;
+    // The workers of one launcher on this node. The first variable looks like "2(x3),1".
+    private long Tasks => Parse(variable("SLURM_STEP_TASKS_PER_NODE")?.Split('(', ',')[0])
+        ?? Number("OMPI_COMM_WORLD_LOCAL_SIZE") ?? Number("MPI_LOCALNRANKS") ?? Number("PALS_LOCAL_SIZE") ?? 1;
+
+    // NCPUS counts the threads of one MPI process, and the file has a line for each process.
+    private long? PbsCores => FileOf("PBS_NODEFILE").Split('\n').Count(IsThisHost) is > 1 and int processes
+        ? Math.Max(processes / Tasks, Number("NCPUS") ?? 1) : Number("NCPUS");
+
+    // The variable looks like "first 4 second 8".
+    private long? LsfSlots => variable("LSB_MCPU_HOSTS")?.Split(' ', StringSplitOptions.RemoveEmptyEntries).Chunk(2)
+        .Where(pair => IsThisHost(pair[0])).Sum(pair => Parse(pair[^1])) is long slots and > 0 ? slots : null;
 
     /// <summary>The rest of its job's wall time; null if it has no end, or that is unknown.</summary>
     internal async Task<TimeSpan?> GetRemainingAsync() =>
@@ -57,6 +66,13 @@ internal sealed class NodeProbe(Func<string, string?> variable, TimeProvider tim
     private static long? Parse(string? text) =>
         uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out uint number) && number > 0
             ? number : null;
+
+    private static bool IsThisHost(string name) =>
+        name.Split('.')[0].Equals(Environment.MachineName, StringComparison.OrdinalIgnoreCase);
+
+    private string FileOf(string name) => variable(name) is { } path ? ProcFile.Read(path) ?? "" : "";
+
+    private long? OfCondorSlot(string name) => Parse(ValueIn(FileOf("_CONDOR_MACHINE_AD"), name));
 
     private long? Number(string name) => Parse(variable(name));
 
