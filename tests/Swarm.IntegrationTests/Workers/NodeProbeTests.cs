@@ -33,4 +33,22 @@ public sealed class NodeProbeTests
 
         static string OnHost(string text) => text.Replace("HOST", Environment.MachineName, StringComparison.Ordinal);
     }
+
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    public async Task A_worker_warns_of_cores_that_it_cannot_use()
+    {
+        await using LendingAgent lender = await LendingAgent.StartAsync();
+        WorkerSettings settings = new(await lender.NewTokenAsync()) { Scratch = lender.PathOf("scratch") };
+        foreach (int more in new[] { 0, 1 })
+        {
+            List<string> said = [];
+            using WorkerProcess worker =
+                new(settings with { Cores = Environment.ProcessorCount + more }, said.Add, TimeProvider.System);
+
+            await worker.RunAsync(new CancellationToken(canceled: true));
+
+            Assert.Equal(more, said.Count(line => line.Contains("--bind-to none", StringComparison.Ordinal)));
+        }
+    }
 }

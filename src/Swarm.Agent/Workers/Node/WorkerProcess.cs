@@ -72,6 +72,13 @@ public sealed class WorkerProcess : IDisposable
             _leaving.Cancel();
         });
         EndWithin(_settings.Walltime ?? await _probe.GetRemainingAsync());
+        if (_resources.Cores > Environment.ProcessorCount)
+        {
+            _say($"Warning: this worker offers {_resources.Cores} cores, but can run on only "
+                + $"{Environment.ProcessorCount}. Turn off its launcher's CPU binding (mpirun --bind-to none), or "
+                + "lower --cores.");
+        }
+
         using NodeRunners runners = new(_folder.Folders, _resources.Gpus, _time);
         await using NodeRuns runs = new();
         for (long reported = 0; !_leaving.IsCancellationRequested;)
