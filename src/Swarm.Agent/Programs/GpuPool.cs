@@ -7,12 +7,17 @@ internal sealed class GpuPool
 {
     private const string Cuda = "CUDA_VISIBLE_DEVICES";
     private const string Rocr = "ROCR_VISIBLE_DEVICES";
+    private const string Intel = "ZE_AFFINITY_MASK";
+    private const string IntelHierarchy = "ZE_FLAT_DEVICE_HIERARCHY";
 
     private readonly Lock _gate = new();
     private readonly SortedSet<int> _free;
     private readonly int _count;
     private readonly string[]? _cuda;
     private readonly string[]? _rocr;
+    private readonly string[]? _intel;
+    private readonly string? _hierarchy;
+    private readonly bool _mayBeIntel;
     private readonly bool _isAmd;
     private TaskCompletionSource _released = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -27,11 +32,14 @@ internal sealed class GpuPool
         _free = [.. Enumerable.Range(0, count)];
         _cuda = variable(Cuda)?.Split(',', Trimmed);
         _rocr = variable(Rocr)?.Split(',', Trimmed);
+        _intel = variable(Intel)?.Split(',', Trimmed) is [_, ..] mask ? mask : null;
+        _hierarchy = variable(IntelHierarchy);
+        _mayBeIntel = !exists(GpuDevices.Nvidia) && !exists(GpuDevices.Amd);
         _isAmd = !exists(GpuDevices.Nvidia) && (exists(GpuDevices.Amd) || (_rocr is not null && _cuda is null));
     }
 
     /// <summary>The variables that list the visible devices.</summary>
-    internal static IReadOnlyList<string> Variables { get; } = [Cuda, Rocr];
+    internal static IReadOnlyList<string> Variables { get; } = [Cuda, Rocr, Intel];
 
     /// <summary>The pool of this process.</summary>
     internal static GpuPool OfHost(int count) => new(count, Environment.GetEnvironmentVariable, File.Exists);
@@ -100,6 +108,16 @@ internal sealed class GpuPool
         if (!_isAmd || slots.Count == 0)
         {
             yield return new(Cuda, Names(slots, _cuda ?? _rocr));
+        }
+
+        // Intel's mask has no value for no device. The hierarchy decides whether its numbers are cards or tiles.
+        if (_mayBeIntel && slots.Count > 0)
+        {
+            yield return new(Intel, Names(slots, _intel));
+            if (_hierarchy is not null)
+            {
+                yield return new(IntelHierarchy, _hierarchy);
+            }
         }
     }
 

@@ -196,12 +196,12 @@ internal sealed class RunEnvironment
             }
         }
 
-        // One of these restricts the other, so an explicit one replaces both.
+        // One of these restricts another, so an explicit one replaces them all.
         if (!GpuPool.Variables.Any(variables.ContainsKey))
         {
             foreach ((string name, string value) in gpuVariables)
             {
-                variables[name] = value;
+                variables.TryAdd(name, value);
             }
         }
 

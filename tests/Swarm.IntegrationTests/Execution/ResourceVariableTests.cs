@@ -85,6 +85,18 @@ public sealed class ResourceVariableTests : IAsyncLifetime
             }));
     }
 
+    [Fact]
+    public async Task Intel_GPUs_are_assigned_by_their_mask()
+    {
+        const string Mask = "ZE_AFFINITY_MASK";
+        _net.Gpus = Pool(Mask);
+        TestSite site = _net.Add("alpha");
+
+        Assert.Equal("2", await ValueAsync(site, Mask, new Resources(Gpus: 1)));
+        Assert.Equal("unset", await ValueAsync(site, Mask, Resources.OneCore));
+        Assert.Equal("5", new GpuPool(6, _ => null, _ => false).VariablesOf([5]).ToDictionary()[Mask]);
+    }
+
     private static GpuPool Pool(string variable) => new(2, name => name == variable ? "2, 3" : null, _ => false);
 
     private static async Task<string> ValueAsync(

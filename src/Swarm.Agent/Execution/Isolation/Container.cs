@@ -32,9 +32,9 @@ internal abstract class Container(
     // The image defines these itself.
     private static readonly string[] s_imageVariables = ["PATH", "HOME", "USER", "TMPDIR"];
 
-    // Batch systems also name a job's GPUs by these, for HIP, OpenCL and Intel's Level Zero.
+    // Batch systems also name a job's GPUs by these, for HIP and OpenCL.
     private static readonly string[] s_jobGpuVariables =
-        ["CUDA_DEVICE_ORDER", "HIP_VISIBLE_DEVICES", "GPU_DEVICE_ORDINAL", "ZE_AFFINITY_MASK"];
+        ["CUDA_DEVICE_ORDER", "HIP_VISIBLE_DEVICES", "GPU_DEVICE_ORDINAL"];
 
     private int _unnamed;
 
