@@ -2,6 +2,7 @@ using NATS.Client.JetStream;
 using NATS.Client.JetStream.Models;
 using Swarm.Agent.EventLog.Connection;
 using Swarm.Core.Messages;
+using Swarm.Model;
 using Xunit;
 
 namespace Swarm.UnitTests.EventLog;
@@ -29,4 +30,10 @@ public sealed class BrokerVersionTests
     [InlineData(null, false)]
     public void Releases_that_bypass_publish_permissions_get_a_warning(string? version, bool warns) =>
         Assert.Equal(warns, BrokerAdvisory.For(version) is not null);
+
+    [Fact]
+    public void No_agent_has_a_permission_to_restore_which_2_10_would_extend_to_all_streams() => Assert.All(
+        BrokerPermissions.Publish(new LogSubjects("lab"), AgentId.Parse("a"))
+            .Where(subject => subject.StartsWith("$JS.", StringComparison.Ordinal)),
+        subject => Assert.Matches(@"^\$JS\.API\.(STREAM\.(INFO|MSG\.GET)|CONSUMER)\.", subject));
 }
