@@ -3,6 +3,7 @@
 # Its image needs /opt/swarm/swarm-worker from the tarball, and the programs that your activities run.
 # No real cloud was tried.
 users:
+  - default  # the image's usual account, which gets your SSH key
   - name: swarm
 
 write_files:
