@@ -147,7 +147,8 @@ async def end_during_a_call(how: str) -> None:
     send("initialize", {"protocolVersion": "2025-06-18", "capabilities": {}, "clientInfo": client}, id=1)
     await replies.readline()
     send("notifications/initialized", {})
-    send("tools/call", {"name": "check_campaign", "arguments": {"file": "endless.cs"}}, id=2)
+    meta = {"progressToken": "check"} if how == "cancel" else {}
+    send("tools/call", {"name": "check_campaign", "arguments": {"file": "endless.cs"}, "_meta": meta}, id=2)
     await until(Path("pids").exists)
     processes = Path("pids").read_text().split()
     Path("pids").unlink()
@@ -155,6 +156,8 @@ async def end_during_a_call(how: str) -> None:
     assert not streams & {Path(os.path.realpath(link)).name for link in Path(f"/proc/{processes[0]}/fd").iterdir()}
 
     if how == "cancel":
+        progress = json.loads(await asyncio.wait_for(replies.readline(), 50))
+        assert (progress["method"], progress["params"]["progressToken"]) == ("notifications/progress", "check")
         send("notifications/cancelled", {"requestId": 2})
     elif how == "close":
         requests.close()

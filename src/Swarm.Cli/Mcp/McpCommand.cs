@@ -54,7 +54,7 @@ internal static class McpCommand
         await using CommandRunner runner = new(agentFlags, context.Time);
         ToolSet tools = new(
             [.. DocTools.Create(), .. QueryTools.Create(runner), .. RunTools.Create(runner)], options.AllowsRun);
-        await ProtocolServer.RunAsync(tools, cancellationToken);
+        await ProtocolServer.RunAsync(tools, context.Time, cancellationToken);
         return cancellationToken.IsCancellationRequested ? ExitCode.Interrupted : ExitCode.Done;
     }
 
