@@ -51,7 +51,7 @@ internal sealed class ProfileBinder(List<CampaignProblem> problems, List<string>
 
     private static bool IsOfBatchSystem(string option) => !EnvironmentOptions.Includes(option)
         && option is not (Campaign.ShellOption or ElementGrid.Option or "count" or "conda" or "module"
-            or CommonOptions.Sandbox or CommonOptions.Container);
+            or CommonOptions.Sandbox or CommonOptions.Container or CommonOptions.EntryPoint);
 
     private static void ApplyEnvironment(StepProfile entry, Activity activity)
     {
@@ -67,6 +67,11 @@ internal sealed class ProfileBinder(List<CampaignProblem> problems, List<string>
             {
                 activity.Draft.Options.Remove("conda");
                 activity.Draft.Options.Remove("module");
+            }
+
+            if (entry.Container is null or "")
+            {
+                activity.Draft.Options.Remove(CommonOptions.EntryPoint);
             }
 
             activity.Conda(entry.Conda ?? []).Modules(entry.Modules ?? []).Container(entry.Container ?? "");
