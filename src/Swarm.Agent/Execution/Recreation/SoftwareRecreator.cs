@@ -41,8 +41,8 @@ internal sealed class SoftwareRecreator(
             : PythonEnvironment.Activate(Spec, workspace.WorkingDir, variables);
         List<string> passed = [.. RunEnvironment.PassedNames(runner.Options)];
 
-        // The script of a batch job can load modules itself.
-        if (container is null && Spec.Plugin is not ("shell" or "python" or "function")
+        // A script in a batch job or on a worker can load modules itself.
+        if (container is null && Spec.Plugin is not ("python" or "function")
             && JobEnvironment.WriteModuleCommand(workspace, runner.Options) is { } moduleCommand)
         {
             variables.TryAdd("BASH_ENV", moduleCommand);
