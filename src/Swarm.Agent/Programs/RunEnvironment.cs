@@ -29,9 +29,12 @@ internal sealed class RunEnvironment
     /// <summary>Keeps conda's Python from preferring the packages in <c>~/.local</c> to its own.</summary>
     internal const string NoUserSiteVariable = "PYTHONNOUSERSITE";
 
-    /// <summary>Where to find modules. The agent's own modules are not passed on.</summary>
+    /// <summary>Where to find modules, and the site's defaults. The agent's own are not passed on.</summary>
     internal static readonly string[] ModuleSettings =
-        ["MODULEPATH", "MODULEPATH_ROOT", "MODULERCFILE", "LMOD_RC", "LMOD_MODULERCFILE", "LMOD_PACKAGE_PATH"];
+    [
+        "MODULEPATH", "MODULEPATH_ROOT", "MODULERCFILE", "LMOD_RC", "LMOD_MODULERCFILE", "LMOD_PACKAGE_PATH",
+        "LMOD_SYSTEM_DEFAULT_MODULES",
+    ];
 
     // Centres name a user's folders by these. A batch command passes them on to its job.
     private static readonly string[] s_siteFolders =
@@ -87,6 +90,9 @@ internal sealed class RunEnvironment
         _passedLocale = [];
     }
 
+    /// <summary>The names of the site's variables that a batch job inherits.</summary>
+    internal static IEnumerable<string> JobNames => [.. s_clusters, .. s_siteFolders, .. ModuleSettings];
+
     /// <summary>The variables that this process passes to programs.</summary>
     internal static Dictionary<string, string> Read(ExecutionOptions options, IEnumerable<string> more) =>
         Select(Environment.GetEnvironmentVariables(), options, more);
@@ -97,7 +103,7 @@ internal sealed class RunEnvironment
 
     /// <summary>Which of an agent's variables the commands of batch systems and other tools get.</summary>
     internal static Dictionary<string, string> SelectForTools(IDictionary variables, ExecutionOptions options) =>
-        WithAbsolutePath(Select(variables, options, [.. s_clusters, .. s_siteFolders, .. ModuleSettings]));
+        WithAbsolutePath(Select(variables, options, JobNames));
 
     /// <summary>The variables of a helper program, which must not find its tools in its working directory.</summary>
     internal static Dictionary<string, string> ForHelpers(ExecutionOptions options, IEnumerable<string> more) =>
@@ -190,12 +196,12 @@ internal sealed class RunEnvironment
             }
         }
 
-        // One of these restricts the other, so an explicit one replaces both.
+        // One of these restricts another, so an explicit one replaces them all.
         if (!GpuPool.Variables.Any(variables.ContainsKey))
         {
             foreach ((string name, string value) in gpuVariables)
             {
-                variables[name] = value;
+                variables.TryAdd(name, value);
             }
         }
 

@@ -2,6 +2,7 @@ using System.IO.Compression;
 using System.Runtime.InteropServices;
 using System.Text.Json.Nodes;
 using Swarm.Agent.Configuration;
+using Swarm.Agent.Programs;
 using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Execution;
 using Swarm.IntegrationTests.Staging;
@@ -177,6 +178,115 @@ public sealed class CondaTests : EnvironmentTestBase
               category: main
               optional: false
             """;
+    }
+
+    [RequiresTool("micromamba", "bzip2")]
+    public Task Micromamba_replaces_a_purged_environment() => ReplacesAfterPurgeAsync("micromamba");
+
+    [RequiresTool("conda", "bzip2")]
+    public Task Conda_replaces_a_purged_environment() => ReplacesAfterPurgeAsync("conda");
+
+    [RequiresTool("micromamba", "bzip2")]
+    public async Task An_environment_with_an_empty_mark_is_used_until_it_loses_a_file()
+    {
+        Net.ProgramTime = new SteppedTime();
+        TestSite site = SiteWith("micromamba");
+        ActivitySpec spec = Line("shell", "beam && echo $CONDA_PREFIX > x", (Packages, "beam"));
+        string first = await RunAsync(site, spec);
+
+        File.WriteAllText($"{first}.complete", "");
+        Assert.Equal((first, 1), (await RunAsync(site, spec), Builds));
+
+        File.WriteAllText($"{first}.complete", "");
+        Purge(site);
+        Assert.Equal($"{first}-1", await RunAsync(site, spec));
+    }
+
+    [RequiresTool("micromamba", "bzip2")]
+    public async Task A_replacement_takes_another_version_if_it_must_and_old_ones_do_not_pile_up()
+    {
+        Net.ProgramTime = new SteppedTime();
+        TestSite site = SiteWith("micromamba");
+        string elsewhere = Directory.CreateDirectory(Folder.Below("elsewhere")).FullName;
+        Directory.CreateSymbolicLink(site.Folders.Environments, elsewhere);
+        ActivitySpec spec = Line("shell", "beam > x", (Packages, "beam"));
+        await RunAsync(site, spec);
+        _channel.Index.Clear();
+        _channel.AddPackage("3.0");
+
+        for (int i = 0; i < 3; i++)
+        {
+            Purge(site);
+            Assert.Equal("3.0 7", await RunAsync(site, spec));
+        }
+
+        Assert.Equal(3, Directory.GetFiles(elsewhere, "*.complete").Length);
+    }
+
+    [RequiresTool("micromamba", "bzip2")]
+    public async Task An_activity_with_GPUs_gets_the_builds_for_CUDA_on_a_host_without_a_driver()
+    {
+        TestSite site = SiteWith("micromamba");
+        foreach (string cuda in new[] { "12", "13" })
+        {
+            _channel.Depends = [$"__cuda >={cuda}"];
+            _channel.AddPackage(cuda);
+        }
+
+        CondaOptions newer = new() { Program = Folder.Below("bin/micromamba"), Channels = [Channel], Cuda = "13.1" };
+        ActivitySpec plain = Line("shell", "beam > x", (Packages, "beam"));
+        ActivitySpec train = plain with { Resources = new Resources(Gpus: 1) };
+        Dictionary<string, string> own = new() { ["CONDA_OVERRIDE_CUDA"] = "13" };
+
+        Assert.Equal("13 7", await RunAsync(Net.Add("beta", new ExecutionOptions { Conda = newer }), train));
+        Assert.Equal("13 7", await RunAsync(site, plain with { Environment = own }));
+        if (!File.Exists(GpuDevices.Nvidia) && !File.Exists(GpuDevices.Amd))
+        {
+            Assert.Equal(["2.0 7", "12 7"], [await RunAsync(site, plain), await RunAsync(site, train)]);
+        }
+    }
+
+    [RequiresTool("micromamba", "bzip2")]
+    public async Task An_environment_that_already_has_CUDA_also_serves_activities_with_GPUs()
+    {
+        TestSite site = SiteWith("micromamba");
+        _channel.Pack("beam-cuda", "1.0", "1.0", "bin/beam");
+        ActivitySpec plain = Line("shell", "beam > x", (Packages, "beam-cuda"));
+
+        await RunAsync(site, plain);
+        await RunAsync(site, plain with { Resources = new Resources(Gpus: 1) });
+
+        Assert.Equal(1, Builds);
+    }
+
+    [RequiresTool("micromamba", "bzip2")]
+    public async Task A_channel_whose_terms_are_not_accepted_is_explained()
+    {
+        TestSite site = SiteWith("micromamba", "echo CondaToSNonInteractiveError: >&2; exit 1");
+
+        ActivityOutcome.Failed failed = await site.Fail(Orders.Single(Line("shell", "true", (Packages, "beam"))));
+
+        Assert.Contains("the channels of the agent's .condarc", failed.Message, StringComparison.Ordinal);
+    }
+
+    // It also reaches the package cache.
+    private static void Purge(TestSite site) =>
+        Array.ForEach(Directory.GetFiles(site.Folders.Environments, "beam", SearchOption.AllDirectories), File.Delete);
+
+    private async Task ReplacesAfterPurgeAsync(string tool)
+    {
+        // By this clock a check takes no time, so each attempt makes one.
+        Net.ProgramTime = new SteppedTime();
+        TestSite site = SiteWith(tool);
+        RunOrder first = Orders.Single(Line("shell", "echo $CONDA_PREFIX > x", (Packages, "beam")));
+        string folder = await RunAsync(site, first);
+        _channel.AddPackage("3.0");
+
+        Purge(site);
+
+        Assert.Equal("2.0 7", await RunAsync(site, Line("shell", "beam > x", (Packages, "beam"))));
+        Assert.Equal(("", 2), (await ResumeAsync(site, first), Builds));
+        Assert.True(File.Exists($"{folder}/etc/conda/activate.d/beam.sh"), "a running job keeps what it had");
     }
 
     private async Task BuildsFromEachSourceAsync(string tool, string? name = null)

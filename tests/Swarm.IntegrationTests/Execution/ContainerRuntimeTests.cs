@@ -2,6 +2,7 @@ using Swarm.Agent.Configuration;
 using Swarm.Agent.Execution;
 using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Batch;
+using Swarm.IntegrationTests.Movers;
 using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Swarm.Testbed;
@@ -235,6 +236,95 @@ public sealed class ContainerRuntimeTests : IAsyncLifetime, IDisposable
         await site.WaitUntilIdleAsync();
 
         Assert.Equal("ready\nsaved\n", await File.ReadAllTextAsync(log));
+    }
+
+    [RequiresTool("apptainer")]
+    public async Task Apptainer_gets_back_the_files_that_a_purge_took_from_its_image()
+    {
+        TestSite site = await SiteAsync(LocalApptainer.Options);
+        await site.Succeed(Orders.Single(Inside("shell", "ls > x")));
+        string image = Assert.Single(Directory.GetDirectories(site.Folders.Images));
+
+        File.Delete($"{image}/bin/ls");
+        File.SetLastWriteTimeUtc($"{image}.count", DateTime.UnixEpoch);
+        await site.Succeed(Orders.Single(Inside("shell", "ls > x")));
+
+        // An image of 0.3.0 has no count.
+        Directory.Delete($"{image}/bin", recursive: true);
+        File.Delete($"{image}.count");
+        await site.Succeed(Orders.Single(Inside("pbs", "ls > x")));
+    }
+
+    [Fact]
+    public async Task A_sandbox_that_AppArmor_denies_names_the_profile()
+    {
+        ActivityOutcome.Failed failed = await _net.Add("alpha").Fail(Orders.Single(
+            Sh("use", "echo 'bwrap: loopback: Failed RTM_NEWADDR: Operation not permitted' >&2; exit 1")));
+
+        Assert.Contains("bwrap-userns-restrict", failed.Message, StringComparison.Ordinal);
+    }
+
+    [RequiresTool("podman", "runc", "apptainer")]
+    public async Task An_option_keeps_the_entry_point_that_activates_an_image()
+    {
+        ExecutionOptions options = PrivatePodman.OptionsIn(_folder);
+        string podman = string.Join(' ', options.Containers);
+        TestSite alpha = await SiteAsync(options, $"""
+            {PrivatePodman.SmallImage}
+            echo 'export BEAM=7; exec "$@"' > r/activate; tar -C r -cf image.tar .
+            {podman} import --quiet --change 'ENTRYPOINT ["/bin/sh", "/activate"]' image.tar localhost/tool:1
+            rm image.tar; {podman} save --quiet --output image.tar localhost/tool:1
+            """);
+        foreach (TestSite site in new[] { alpha, _net.Add("beta", LocalApptainer.Options) })
+        {
+            foreach (string plugin in new[] { "shell", "pbs" })
+            {
+                (string, string)[] kept = [(CommonOptions.Container, Image), (CommonOptions.EntryPoint, "yes")];
+                RunOrder order =
+                    Orders.Single(Spec(plugin, ["sh", "-c", "echo $BEAM '$a\"' > x"], "x", kept).Reads(Image));
+
+                await site.Succeed(order);
+
+                Assert.Equal("7 $a\"\n", Made(site, order));
+            }
+        }
+    }
+
+    [RequiresTool("podman", "runc", "apptainer")]
+    public async Task A_container_can_use_its_memory_as_shared_memory()
+    {
+        ExecutionOptions options = PrivatePodman.OptionsIn(_folder);
+        TestSite site = await SiteAsync(options);
+        TestSite sharing = _net.Add("beta", options with { ContainerRun = [.. options.ContainerRun, "--ipc=host"] });
+        const string Fill = "head -c 80M /dev/zero > /dev/shm/a && echo > x";
+        Resources needs = new(1000, 256 << 20);
+
+        await site.Succeed(Orders.Single(Inside("shell", Fill) with { Resources = needs }));
+        await site.Succeed(Orders.Single(Inside("pbs", Fill) with { Resources = needs }));
+        await sharing.Succeed(Orders.Single(Inside("shell", "echo > x") with { Resources = needs }));
+        await _net.Add("gamma", LocalApptainer.Options).Succeed(Orders.Single(Inside("shell", Fill)));
+    }
+
+    [RequiresTool("podman", "runc")]
+    public async Task A_podman_whose_rm_has_no_time_option_leaves_no_container()
+    {
+        ExecutionOptions options = PrivatePodman.OptionsIn(_folder);
+        string old = _folder.Write("old/podman", """
+            #!/bin/sh
+            case " $* " in *" rm "*" --time "*) echo 'unknown flag: --time' >&2; exit 125 ;; esac
+            exec podman "$@"
+            """, executable: true);
+        TestSite site = await SiteAsync(options with { Containers = [old, .. options.Containers.Skip(1)] });
+        RunOrder order = Orders.Single(Inside("shell", "trap '' TERM; echo ready; sleep 60") with { Outputs = [] });
+        _ = site.Start(order);
+        string log = site.Folders.OutputLog(order.Activity, order.Attempt);
+        await Until.HoldsAsync(() => File.Exists(log), TimeSpan.FromMinutes(2), "it has started");
+
+        site.Runner.Cancel(order.Activity, order.Attempt, "no longer wanted");
+        await site.WaitUntilIdleAsync();
+
+        ToolDaemon.Run("sh", ["-c", $"{string.Join(' ', options.Containers)} ps --quiet > {_folder.Below("left")}"]);
+        Assert.Equal("", await File.ReadAllTextAsync(_folder.Below("left")));
     }
 
     private async Task WaitsForWritersAsync(ExecutionOptions options)

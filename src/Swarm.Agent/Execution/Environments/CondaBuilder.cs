@@ -15,15 +15,22 @@ internal sealed partial class CondaBuilder(ProcessRunner runner, AgentFolders fo
     : IDisposable
 {
     private const int MaxRemembered = 1000;
-    private const string MarkSuffix = ".complete";
+
+    // Checking the files of an environment that is in use takes 1 % of the time.
+    private const int CheckPauseFactor = 100;
 
     private static readonly TimeSpan s_buildLimit = TimeSpan.FromHours(4);
-    private static readonly TimeSpan s_maxIdle = TimeSpan.FromDays(90);
 
+    private readonly CondaStore _store = new(folders.Environments, runner.Time);
+    private readonly SharedWork<string, Location> _located = new(MaxRemembered);
     private readonly SharedWork<string, CondaPrefix> _built = new(MaxRemembered);
 
     /// <inheritdoc/>
-    public void Dispose() => _built.Dispose();
+    public void Dispose()
+    {
+        _located.Dispose();
+        _built.Dispose();
+    }
 
     /// <summary>The environment, which is built first if necessary.</summary>
     /// <param name="request">What it consists of.</param>
@@ -38,17 +45,38 @@ internal sealed partial class CondaBuilder(ProcessRunner runner, AgentFolders fo
             throw new SwarmException(ErrorCode.PluginRefused, problem);
         }
 
-        string folder = Path.Combine(folders.Environments, request.Key);
-        await (TryUse(folder) ? ValueTask.CompletedTask : announce());
-        return await _built.GetAsync(folder, _ => TryUse(folder), MakeAsync, cancellationToken);
+        // A guess does not replace an environment that already has builds for GPUs, and with it its results.
+        CondaRequest plain = request with { Cuda = null, IsCudaAssumed = false };
+        if (request.IsCudaAssumed && !_store.Has(request.Key) && _store.Has(plain.Key)
+            && await GetAsync(plain, announce, cancellationToken) is var built && built.Packages.Any(ForGpus().IsMatch)
+            && !built.Packages.Any(package => package.Contains("=cpu", StringComparison.Ordinal)))
+        {
+            return built;
+        }
+
+        Location location = await _located.GetAsync(
+            request.Key,
+            known => runner.Time.GetElapsedTime(known.CheckedAt) < known.CheckTime * CheckPauseFactor,
+            () => Task.FromResult(Locate(request.Key)),
+            cancellationToken);
+        string folder = location.Folder;
+        await (_store.TryUse(folder) ? ValueTask.CompletedTask : announce());
+        return await _built.GetAsync(folder, _ => _store.TryUse(folder), MakeAsync, cancellationToken);
 
         async Task<CondaPrefix> MakeAsync()
         {
-            await (TryUse(folder) ? Task.CompletedTask
-                : servers.CallAsync(ServersOf(request), () => BuildAsync(request, folder, cancellationToken)));
+            await (_store.TryUse(folder) ? Task.CompletedTask
+                : servers.CallAsync(ServersOf(request), () => ProvideAsync(request, location, cancellationToken)));
             return CondaPrefix.Read(folder);
         }
     }
+
+    // 'conda env create' has no way to leave out the channels of its own configuration.
+    private static string RemedyFor(ProcessResult built) =>
+        built.ErrorTail.Contains("CondaToS", StringComparison.Ordinal)
+            ? "it also uses the channels of the agent's .condarc files, and the terms of one are not accepted; remove "
+                + "that channel ('conda config --show-sources'), run 'conda tos accept', or install micromamba"
+            : "check the packages and their channels";
 
     // A channel's path may hold a token.
     private static string ServersOf(CondaRequest request) => request.Channels.Count == 0
@@ -63,24 +91,39 @@ internal sealed partial class CondaBuilder(ProcessRunner runner, AgentFolders fo
     [GeneratedRegex(@"CondaHTTPError: HTTP 000 |Download error \((5|6|7|18|28|52|55|56)\)")]
     private static partial Regex SilentChannel();
 
-    // The time of the mark is that of the last use.
-    private bool TryUse(string folder)
-    {
-        if (!File.Exists(folder + MarkSuffix) || !Directory.Exists(folder))
-        {
-            return false;
-        }
+    [GeneratedRegex("cuda|rocm")]
+    private static partial Regex ForGpus();
 
-        File.SetLastWriteTimeUtc(folder + MarkSuffix, runner.Time.GetUtcNow().UtcDateTime);
-        return true;
+    private Location Locate(string key)
+    {
+        long start = runner.Time.GetTimestamp();
+        (string folder, IReadOnlyList<string> replaced) = _store.Locate(key);
+        return new Location(folder, replaced, start, runner.Time.GetElapsedTime(start));
+    }
+
+    // A replacement has the same versions while the channels have them, so that earlier results stay valid.
+    private async Task ProvideAsync(CondaRequest request, Location location, CancellationToken cancellationToken)
+    {
+        bool isReplacement = location.Replaced.Count > 0;
+        try
+        {
+            await BuildAsync(
+                isReplacement ? request with { Pins = location.Replaced } : request,
+                location.Folder,
+                cancellationToken);
+        }
+        catch (SwarmException gone) when (isReplacement && gone is { Code: ErrorCode.PluginRefused, Outage: null })
+        {
+            await BuildAsync(request, location.Folder, cancellationToken);
+        }
     }
 
     private async Task BuildAsync(CondaRequest request, string folder, CancellationToken cancellationToken)
     {
         string source = Path.Combine(folders.Environments, "source");
         Directory.CreateDirectory(folders.Environments);
-        RemoveIdle();
-        Remove(folder);
+        _store.CleanUp();
+        CondaStore.Remove(folder);
         FolderRemoval.Remove(source);
         Directory.CreateDirectory(source);
         try
@@ -108,20 +151,22 @@ internal sealed partial class CondaBuilder(ProcessRunner runner, AgentFolders fo
             bool isConda = await HasCondasCommandsAsync(build, cancellationToken);
             build = build with { Arguments = request.ArgumentsFor(isConda, folder) };
             ProcessResult built = await RunInScratchAsync(build, cancellationToken);
+            _store.RecordCache();
             EnvironmentTools.Require(
                 built,
-                $"{Path.GetFileName(tool)} cannot build its environment; check the packages and their channels",
+                $"{Path.GetFileName(tool)} cannot build its environment; {RemedyFor(built)}",
                 BusyChannel().IsMatch(built.ErrorTail) ? Outage.BusyServer
                     : SilentChannel().IsMatch(built.ErrorTail) ? Outage.SilentServer : null);
-            CondaPrefix.Read(folder).RequireUsable();
+            CondaPrefix prefix = CondaPrefix.Read(folder);
+            prefix.RequireUsable();
 
             // The mark must not reach the disk before the files do.
             await runner.RunAsync(build with { FileName = "sync", Arguments = ["-f", folder] }, cancellationToken);
-            DurableFile.Replace(folder + MarkSuffix, "");
+            CondaStore.Mark(prefix);
         }
         catch
         {
-            Remove(folder);
+            CondaStore.Remove(folder);
             throw;
         }
     }
@@ -157,30 +202,20 @@ internal sealed partial class CondaBuilder(ProcessRunner runner, AgentFolders fo
         variables["MAMBA_PINNED_PACKAGES"] = string.Join(',', isOfPip[false]);
     }
 
-    private static void Remove(string folder)
-    {
-        File.Delete(folder + MarkSuffix);
-        FolderRemoval.Remove(folder);
-    }
-
-    private void RemoveIdle()
-    {
-        foreach (string mark in Directory.GetFiles(folders.Environments, "*" + MarkSuffix)
-            .Where(mark => runner.Time.GetUtcNow().UtcDateTime - File.GetLastWriteTimeUtc(mark) > s_maxIdle))
-        {
-            Remove(mark[..^MarkSuffix.Length]);
-        }
-    }
-
     private Dictionary<string, string> VariablesFor(CondaRequest request)
     {
         Dictionary<string, string> variables = EnvironmentTools.NetworkVariables(runner.Options);
         variables["MAMBA_ROOT_PREFIX"] = Path.Combine(folders.Environments, "cache");
-        variables["CONDA_PKGS_DIRS"] = Path.Combine(folders.Environments, "cache", "pkgs");
+        variables["CONDA_PKGS_DIRS"] = _store.Cache;
         variables[RunEnvironment.NoUserSiteVariable] = "1";
         variables["CONDA_REGISTER_ENVS"] = "false";
         variables["CONDA_NOTIFY_OUTDATED_CONDA"] = "false";
         variables["CONDA_NUMBER_CHANNEL_NOTICES"] = "0";
+        if (request.Cuda is { } cuda)
+        {
+            variables[CondaRequest.CudaVariable] = cuda;
+        }
+
         if (request.Channels.Count > 0)
         {
             variables["CONDA_CHANNELS"] = string.Join(',', request.Channels);
@@ -188,4 +223,6 @@ internal sealed partial class CondaBuilder(ProcessRunner runner, AgentFolders fo
 
         return variables;
     }
+
+    private sealed record Location(string Folder, IReadOnlyList<string> Replaced, long CheckedAt, TimeSpan CheckTime);
 }

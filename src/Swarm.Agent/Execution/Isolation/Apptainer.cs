@@ -25,12 +25,21 @@ internal sealed class Apptainer(
 
         image=$1 folder=$2 work=$3; shift 3
         command -v "$1" >/dev/null || { echo "there is no '$1' to run containers with; install it"; exit 1; }
-        [ -e "$folder" ] && exit
+
+        # The purge of a scratch file system removes single files. Counting them is too slow for every start.
+        count() { find "$1" | wc -l; }
+        is_whole() {
+          [ -f "$folder" ] && return
+          [ -d "$folder" ] && [ -s "$folder.count" ] || return
+          [ "$(find "$folder.count" -mmin -10)" ] && return
+          [ "$(count "$folder")" -ge "$(cat "$folder.count")" ] && touch "$folder.count"
+        }
+        is_whole && exit
 
         # Concurrent jobs wait while one unpacks, if the file system supports locks.
         mkdir -p "${folder%/*}" && exec 9>"$folder.lock" || exit
         command -v flock >/dev/null && flock -w 1200 9
-        [ -e "$folder" ] && exit
+        is_whole && exit
 
         # Unpack in the workspace, so that a partial image is deleted with it.
         new=$(mktemp -d "$work/image-XXXXXX") || exit
@@ -54,11 +63,18 @@ internal sealed class Apptainer(
             } ;;
         esac
         why=$(unpack "$@" 2>&1) || { echo "$1 cannot load its image: $why"; exit 1; }
-        mv -T "$new/root" "$folder" 2>/dev/null || [ -e "$folder" ]
+        files=$(count "$new/root")
+        if ! mv -T "$new/root" "$folder" 2>/dev/null; then
+          # Running containers use the folder, so add only what it lacks. Links are faster, where they are possible.
+          cp -aln "$new/root/." "$folder" 2>/dev/null
+          cd "$new/root" && find . -exec /bin/sh -c 'for file; do
+              if [ -e "$0/$file" ] || [ -L "$0/$file" ]; then :
+              elif [ -d "$file" ] && [ ! -L "$file" ]; then mkdir -p "$0/$file"
+              else mv -T "$file" "$0/$file"; fi || exit
+            done' "$folder" {} + || { echo "its image cannot be restored; free space, or delete '$folder'"; exit 1; }
+        fi
+        echo "$files" >"$folder.count"
         """;
-
-    // Without --silent, Apptainer writes warnings about minimal images into the program's log.
-    private static readonly string[] s_exec = ["--silent", "exec", "--workdir"];
 
     /// <inheritdoc/>
     internal override bool IsOutsideProcessTree => false;
@@ -68,6 +84,9 @@ internal sealed class Apptainer(
         [LoadScript, Shell, ImagePath, Folder, Workspace.Root, .. Command];
 
     private string Folder => Path.Combine(Workspace.Images, ImageDigest);
+
+    // Without --silent, Apptainer writes warnings about minimal images into the program's log.
+    private string[] Start => ["--silent", KeepsEntryPoint ? "run" : "exec", "--workdir"];
 
     /// <inheritdoc/>
     internal override ValueTask<ProcessResult> RunAsync(
@@ -90,7 +109,7 @@ internal sealed class Apptainer(
             FileName = Command[0],
             Arguments =
             [
-                .. Command.Skip(1), .. s_exec, scratch, "--bind", $"{Workspace.Root}:{Workspace.Root}:ro",
+                .. Command.Skip(1), .. Start, scratch, "--bind", $"{Workspace.Root}:{Workspace.Root}:ro",
                 .. GpuDevices.ForApptainer(Workspace.Order.Spec.Resources, Options),
                 "--containall", .. ExecArguments(process.WorkingDirectory), process.FileName, .. process.Arguments,
             ],
@@ -114,7 +133,7 @@ internal sealed class Apptainer(
             {{GpuDevices.ScriptForApptainer(Workspace.Order.Spec.Resources, Options)}}
             swarm_contain=--containall
             [ "${{MpiRanks.SharesNode}}" ] && swarm_contain='--contain --cleanenv'
-            exec {{JobEnclosure.Quote([.. Command, .. s_exec])}} "$scratch" $swarm_gpus $swarm_contain \
+            exec {{JobEnclosure.Quote([.. Command, .. Start])}} "$scratch" $swarm_gpus $swarm_contain \
               {{MpiRanks.OptionsOf("--bind /dev", "--bind")}} \
               {{JobEnclosure.Quote(ExecArguments(Workspace.WorkingDir))}} "$@"
             """;
@@ -130,7 +149,7 @@ internal sealed class Apptainer(
         # A shell in a PID namespace could not give the terminal back to its caller.
         swarm_contain=--containall
         [ -t 0 ] && swarm_contain='--contain --cleanenv --ipc'
-        {{JobEnclosure.Quote([.. Command, .. s_exec])}} "$swarm_scratch" $swarm_contain \
+        {{JobEnclosure.Quote([.. Command, .. Start])}} "$swarm_scratch" $swarm_contain \
           --bind {{JobEnclosure.Quote($"{Workspace.Root}:{Workspace.Root}:ro")}} \
           {{JobEnclosure.Quote(ExecArguments(Workspace.WorkingDir))}} "$@"
         """;

@@ -32,9 +32,9 @@ internal abstract class Container(
     // The image defines these itself.
     private static readonly string[] s_imageVariables = ["PATH", "HOME", "USER", "TMPDIR"];
 
-    // Batch systems also name a job's GPUs by these, for HIP, OpenCL and Intel's Level Zero.
+    // Batch systems also name a job's GPUs by these, for HIP and OpenCL.
     private static readonly string[] s_jobGpuVariables =
-        ["CUDA_DEVICE_ORDER", "HIP_VISIBLE_DEVICES", "GPU_DEVICE_ORDINAL", "ZE_AFFINITY_MASK"];
+        ["CUDA_DEVICE_ORDER", "HIP_VISIBLE_DEVICES", "GPU_DEVICE_ORDINAL"];
 
     private int _unnamed;
 
@@ -68,6 +68,8 @@ internal abstract class Container(
 
     protected ExecutionOptions Options => runner.Options;
 
+    protected bool KeepsEntryPoint => Workspace.Order.Spec.Options.ContainsKey(CommonOptions.EntryPoint);
+
     protected string ImagePath => image.Paths[0];
 
     /// <summary>The image's digest; empty until <see cref="CheckAsync"/> has run.</summary>
@@ -86,6 +88,12 @@ internal abstract class Container(
     /// <summary>Why no agent could give an activity its container; null if one could, or it asks for none.</summary>
     internal static string? GetRefusalReason(ActivitySpec spec)
     {
+        if (spec.Options.TryGetValue(CommonOptions.EntryPoint, out string? value)
+            && (value is not ("yes" or "true") || !EnvironmentOptions.HasContainer(spec)))
+        {
+            return $"the option {CommonOptions.EntryPoint} needs a container and the value yes; correct or remove it";
+        }
+
         if (!spec.Options.TryGetValue(CommonOptions.Container, out string? image))
         {
             return EnvironmentOptions.HasContainer(spec) ? CheckVariables(spec) : null;

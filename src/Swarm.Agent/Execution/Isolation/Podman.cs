@@ -37,6 +37,11 @@ internal sealed class Podman(
 
     private string Tag => $"{PodmanImageLoader.Repository}:{ImageDigest}";
 
+    // The default is 64 MiB. Podman refuses a size for a container that has the host's shared memory.
+    private string[] SharedMemory => Workspace.Order.Spec.Resources.MemoryBytes is > 0 and long bytes
+        && !Options.ContainerRun.Any(option => option.Split('=')[0] is "--ipc" or "--shm-size")
+            ? [string.Create(CultureInfo.InvariantCulture, $"--shm-size={bytes}")] : [];
+
     /// <inheritdoc/>
     internal override async ValueTask<string?> PrepareAsync(CancellationToken cancellationToken)
     {
@@ -94,7 +99,7 @@ internal sealed class Podman(
             [
                 .. Command.Skip(1), "run", "--rm", "--name", Name(id), "--conmon-pidfile", conmon,
                 "--volume", $"{Workspace.Root}:{Workspace.Root}:ro",
-                .. GpuDevices.ForPodman(Workspace.Order.Spec.Resources, Options),
+                .. GpuDevices.ForPodman(Workspace.Order.Spec.Resources, Options), .. SharedMemory,
                 .. RunArguments(variables, process.WorkingDirectory, Workspace.WorkFolders),
                 process.FileName, .. process.Arguments,
             ],
@@ -126,14 +131,17 @@ internal sealed class Podman(
             end() {
               kill -KILL $! $swarm_podman
               wait
-              {{podman}} rm --force --ignore --time 0 "$name"
+              {{podman}} rm --force --ignore "$name"
               exit 143
             }
             trap 'end >/dev/null 2>&1' TERM INT
             {{GpuDevices.ScriptForPodman(Workspace.Order.Spec.Resources, Options)}}
+            swarm_shm={{string.Concat(SharedMemory)}}
+            [ "${{MpiRanks.SharesNode}}" ] && swarm_shm=
+
             # A background command would read /dev/null.
             exec 8<&0
-            {{podman}} run --rm --name "$name" --conmon-pidfile "$swarm_keeper" $swarm_gpus \
+            {{podman}} run --rm --name "$name" --conmon-pidfile "$swarm_keeper" $swarm_gpus $swarm_shm \
               {{mpi}} {{run}} "$@" <&8 8<&- &
             swarm_podman=$!
             watch_keeper "$swarm_keeper" $swarm_podman {{JobEnclosure.Quote(ConmonUsageSampler.FileOf(Workspace))}} &
@@ -152,7 +160,7 @@ internal sealed class Podman(
         string podman = JobEnclosure.Quote(Command);
         string run = JobEnclosure.Quote(
         [
-            "--volume", $"{Workspace.Root}:{Workspace.Root}:ro",
+            "--volume", $"{Workspace.Root}:{Workspace.Root}:ro", .. SharedMemory,
             .. RunArguments("/dev/null", Workspace.WorkingDir, Workspace.WorkFolders),
         ]);
         return $$"""
@@ -162,7 +170,7 @@ internal sealed class Podman(
 
             # The first process of a container ignores Ctrl-C.
             swarm_name={{JobEnclosure.Quote(Name(JobId))}}-$$
-            end() { {{podman}} rm --force --ignore --time 0 "$swarm_name" >/dev/null; exit 130; }
+            end() { {{podman}} rm --force --ignore "$swarm_name" >/dev/null; exit 130; }
             trap end INT TERM HUP
             {{podman}} run --rm --interactive --sig-proxy=false --name "$swarm_name" "$@" <&0 &
             wait $!
@@ -182,7 +190,7 @@ internal sealed class Podman(
     }
 
     private string[] RemovalOf(string[] ids) =>
-        [.. Command.Skip(1), "rm", "--force", "--ignore", "--time", "0", .. ids.Select(Name)];
+        [.. Command.Skip(1), "rm", "--force", "--ignore", .. ids.Select(Name)];
 
     // Podman reports a signal only through the exit code. With a memory limit and no cancellation, SIGKILL means the
     // OOM killer.
@@ -196,10 +204,13 @@ internal sealed class Podman(
         return
         [
             // The image's ENTRYPOINT would run first, with the activity's command as its arguments.
-            "--entrypoint", "",
+            .. KeepsEntryPoint ? Array.Empty<string>() : ["--entrypoint", ""],
 
             // Podman would copy all output to the system journal or its store, where nothing masks the secrets.
             "--log-driver", "none",
+
+            // This makes 'rm --force' kill at once. Its own option for that needs podman 4.
+            "--stop-timeout", "0",
 
             // SELinux would deny the workspace, and relabelling it would also change the stored files linked into it.
             .. Options.ContainerRun.Any(option => option.Contains("label=", StringComparison.Ordinal))

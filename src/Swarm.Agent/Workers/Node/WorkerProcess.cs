@@ -4,7 +4,6 @@ using Swarm.Agent.Configuration;
 using Swarm.Agent.Execution.Isolation;
 using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Platform;
-using Swarm.Agent.Programs;
 using Swarm.Agent.Security.Workers;
 using Swarm.Agent.Workers.Transport;
 using Swarm.Plugins.Batch;
@@ -73,6 +72,13 @@ public sealed class WorkerProcess : IDisposable
             _leaving.Cancel();
         });
         EndWithin(_settings.Walltime ?? await _probe.GetRemainingAsync());
+        if (_resources.Cores > Environment.ProcessorCount)
+        {
+            _say($"Warning: this worker offers {_resources.Cores} cores, but can run on only "
+                + $"{Environment.ProcessorCount}. Turn off its launcher's CPU binding (mpirun --bind-to none), or "
+                + "lower --cores.");
+        }
+
         using NodeRunners runners = new(_folder.Folders, _resources.Gpus, _time);
         await using NodeRuns runs = new();
         for (long reported = 0; !_leaving.IsCancellationRequested;)
@@ -214,7 +220,7 @@ public sealed class WorkerProcess : IDisposable
         new AgentFolders(welcome.Root),
         isShared ? null : _folder.Folders,
         _cache,
-        new Dictionary<string, string>(RunEnvironment.Read(runner.Options, [])) { [NodeFolder.Variable] = _name },
+        new NodeVariables(runner.Options, _folder.Folders.Own, _name),
         [
             Path.GetFullPath(_settings.TokenFile), _folder.Folders.Root,
             .. Sandbox.AccountFolders(),

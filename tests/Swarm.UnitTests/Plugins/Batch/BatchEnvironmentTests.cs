@@ -15,6 +15,7 @@ public sealed class BatchEnvironmentTests
     [InlineData("CONDOR_CONFIG", true)]
     [InlineData("SCRATCH", true)]
     [InlineData("MODULEPATH", true)]
+    [InlineData("LMOD_SYSTEM_DEFAULT_MODULES", true)]
     [InlineData("LOADEDMODULES", false)]
     [InlineData("SBATCH_WAIT", false)]
     [InlineData("SQUEUE_PARTITION", false)]
@@ -37,5 +38,12 @@ public sealed class BatchEnvironmentTests
         Assert.Equal(isSet, JobEnvironment.Of(Only("TMPDIR"), job, options, null).ContainsKey("TMPDIR"));
 
         static Dictionary<string, string> Only(string name) => new() { [name] = "/local" };
+    }
+
+    [Fact]
+    public void Only_memory_and_GPUs_can_be_omitted()
+    {
+        Assert.Empty(new ExecutionOptions { BatchOmits = ["memory", "gpus"] }.GetProblems());
+        Assert.Single(new ExecutionOptions { BatchOmits = ["mem"] }.GetProblems());
     }
 }
