@@ -53,6 +53,11 @@ internal sealed partial record CatalogSet(
         ?? Named(name.Name).FirstOrDefault(
             one => one.Name.Namespace == name.Namespace && (one.Name.Version is null || name.Version is null));
 
+    /// <summary>The same from the first catalog that has it for one of these sites, if any does.</summary>
+    internal Transformation? FindTransformation(TransformationName name, IReadOnlyList<string> sites) =>
+        FindTransformation(name) is not { } first ? null : Named(name.Name).FirstOrDefault(
+            one => one.Name == first.Name && sites.Any(site => one.EntryAt(site) is not null), first);
+
     /// <summary>The transformations with this name, in any namespace and version.</summary>
     internal IEnumerable<Transformation> Named(string name) =>
         Catalogs.SelectMany(catalog => catalog.Transformations.GetValueOrDefault(name) ?? []);

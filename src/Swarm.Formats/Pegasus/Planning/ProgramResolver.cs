@@ -60,7 +60,7 @@ internal sealed class ProgramResolver(ImportContext context, CatalogSet catalogs
 
     private ResolvedProgram[] FindChoices(TransformationName name, Profiles profiles, Position at)
     {
-        Transformation? program = catalogs.FindTransformation(name);
+        Transformation? program = catalogs.FindTransformation(name, profiles.Site is { } own ? [own] : allowedSites);
         if (profiles.Pfn is { } pfn)
         {
             string site = profiles.Site ?? (allowedSites.Count > 0 ? allowedSites[0] : DefaultSite);

@@ -40,7 +40,16 @@ internal sealed class SiteSelector(ImportContext context, CatalogSet catalogs, I
             .Concat(catalogs.SiteNames.Where(site => site != PhysicalFile.LocalSite))
             .Concat(context.Options.FollowsPlanner ? [ProgramResolver.DefaultSite] : [])
             .Concat(program.Sites.Select(entry => entry.File.Site));
-        string[] capable = [.. known.Distinct().Where(site => program.EntryAt(site) is not null)];
+        string[] wanted = WantedSites(required);
+
+        // A container brings its program to a wanted site, unless the program is listed for one of them.
+        string[] byContainer = wanted.Any(program.IsListedFor)
+            ? [] : [.. wanted.Where(site => program.EntryAt(site) is not null)];
+        string[] capable =
+        [
+            .. known.Distinct().Where(site => byContainer.Contains(site)
+                || (program.IsListedFor(site) && (byContainer.Length == 0 || mapping.ContainsKey(site)))),
+        ];
         capable = capable.Any(allowedSites.Contains) ? [.. capable.Where(allowedSites.Contains)] : capable;
         if (capable.Length == 0)
         {
@@ -81,4 +90,10 @@ internal sealed class SiteSelector(ImportContext context, CatalogSet catalogs, I
 
         return mapped.Length > 0 ? mapped : [capable[0]];
     }
+
+    private string[] WantedSites(string? required) =>
+        required is not null ? [required]
+        : allowedSites.Count > 0 ? [.. allowedSites]
+        : [.. context.Options.Sites.Keys.Union(context.Options.FollowsPlanner ? catalogs.SiteNames : [])
+            .Where(site => site != PhysicalFile.LocalSite)];
 }

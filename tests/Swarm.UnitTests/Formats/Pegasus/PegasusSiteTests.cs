@@ -32,6 +32,52 @@ public sealed class PegasusSiteTests : IDisposable
         _folder.AssertErrors(Workflow, "--sites: no catalog has the site 'neww'; did you mean 'new'?");
     }
 
+    [Theory]
+    [InlineData("image", "cluster", "", "slurm queue=long")]
+    [InlineData("local", "cluster", "", "slurm queue=long")]
+    [InlineData("image", "", "execution.site: cluster", "slurm queue=long")]
+    [InlineData("image", "", "", "slurm queue=long")]
+    [InlineData("image", "local", "", "shell")]
+    [InlineData("other", "", "", "shell")]
+    public void A_container_brings_its_program_to_the_chosen_site(
+        string listed, string chosen, string selector, string expected)
+    {
+        _folder.Options = new() { FollowsPlanner = true, ExecutionSites = chosen == "" ? [] : [chosen] };
+        _folder.Write("sites.yml", $$"""
+            sites:
+            - {name: cluster, profiles: {condor: {grid_resource: batch slurm}, pegasus: {queue: long} } }
+            - {name: {{(listed == "other" ? listed : "local")}} }
+            """);
+
+        ActivitySpec job = _folder.Import($$"""
+            transformationCatalog:
+              transformations: [{name: t, sites: [{name: {{listed}}, pfn: /t, type: installed, container: box}]}]
+              containers: [{name: box, image: 'docker:///box'}]
+            jobs: [{id: a, name: t, profiles: {selector: { {{selector}} } } }]
+            """).Activities[0];
+
+        Assert.True(EnvironmentOptions.HasContainer(job));
+        Assert.Equal(
+            expected, Describe(job with { Options = job.Options.Where(one => one.Key == "queue").ToDictionary() }));
+        _folder.AssertWarnings();
+    }
+
+    [Theory]
+    [InlineData("condorpool", "/bin/tool")]
+    [InlineData("local", "/own")]
+    public void A_program_comes_from_the_catalog_that_has_it_for_the_chosen_site(string site, string path)
+    {
+        _folder.Options = new() { ExecutionSites = [site] };
+
+        CampaignGraph graph = _folder.Import("""
+            transformationCatalog: {transformations: [{name: tool, sites: [{name: local, pfn: /own}]}]}
+            jobs: [{id: a, name: tool}]
+            """);
+
+        Assert.Equal([path], graph.Activities[0].Arguments);
+        _folder.AssertWarnings();
+    }
+
     [Fact]
     public void A_pinned_program_is_at_the_pinned_site()
     {
