@@ -141,6 +141,7 @@ internal sealed class PegasusFlags
             KeepsWords = parsed.GetValue(_arguments) == "exact",
             IsStrict = parsed.GetValue(_strict),
             CurrentFolder = Environment.CurrentDirectory,
+            VariableNames = [.. Environment.GetEnvironmentVariables().Keys.Cast<string>()],
             TransformationsFolder = parsed.GetValue(_programs) is { } programs ? Existing(_programs, programs) : null,
             FollowsPlanner = parsed.GetValue(_asPegasus),
             Clustering = Words(parsed, _clustering),

@@ -15,6 +15,7 @@ namespace Swarm.Formats.Pegasus;
 internal sealed class PegasusImporter(PegasusOptions options, Func<string, string?> environment)
 {
     private readonly Diagnostics _diagnostics = new();
+    private Property[] _properties = [];
 
     /// <summary>The chosen sites and the skipped jobs, in words.</summary>
     internal IEnumerable<string> Decisions { get; private set; } = [];
@@ -126,21 +127,24 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
         return new ActivityInput(new DataRef.Output(copy.Name, Name), replica.Name);
     }
 
-    private Variables NewVariables() => new(name => PlannerVariables.Read(name, environment, options), _diagnostics)
+    private Variables NewVariables() => new(ReadVariable, _diagnostics)
     {
         UnusedKeys = options.FollowsPlanner ? ["contact"] : ["grids", "directories"],
     };
 
+    private string? ReadVariable(string name) => PlannerVariables.Read(name, environment, options)
+        ?? Array.FindLast(_properties, one => one.Key == "env." + name)?.Value;
+
     private WorkflowScope? Open(ImportContext context, string file, CampaignId id)
     {
         DocumentLoader loader = context.Loader;
+        string folder = Path.GetDirectoryName(file)!;
+        Property[] properties = _properties = PropertyLayers.Read(context, folder, environment);
         if (loader.ReadWorkflow(file) is not { } workflow)
         {
             return null;
         }
 
-        string folder = Path.GetDirectoryName(file)!;
-        Property[] properties = PropertyLayers.Read(context, folder, environment("HOME"));
         context.Options = options with
         {
             Sites = Maps.Merge(options.Sites, SiteSelector.MappingOf(properties, _diagnostics)),

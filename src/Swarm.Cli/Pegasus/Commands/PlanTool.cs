@@ -111,6 +111,7 @@ internal sealed class PlanTool(ToolArguments given, CommandContext context)
             FollowsPlanner = true,
             DefersMissingFiles = true,
             CurrentFolder = Environment.CurrentDirectory,
+            VariableNames = [.. Environment.GetEnvironmentVariables().Keys.Cast<string>()],
             Definitions = [.. given.All("define").Select(Definition)],
             Properties = given.Value("conf") is { } conf ? Path.GetFullPath(conf) : null,
             ExecutionSites = [.. given.List("sites").Where(site => site != "*")],

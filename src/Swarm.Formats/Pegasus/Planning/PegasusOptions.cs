@@ -22,6 +22,9 @@ internal sealed record PegasusOptions
     /// <summary>The properties of <c>-Dkey=value</c>, which take precedence over those of files.</summary>
     internal IReadOnlyList<KeyValuePair<string, string>> Definitions { get; init; } = [];
 
+    /// <summary>The names of the command's environment variables, some of which may set properties.</summary>
+    internal IReadOnlyList<string> VariableNames { get; init; } = [];
+
     /// <summary>The sites that may run jobs; empty for all.</summary>
     internal IReadOnlyList<string> ExecutionSites { get; init; } = [];
 

@@ -145,8 +145,9 @@ internal sealed class SubWorkflowPlanner(ImportContext context, WorkflowScope sc
         }
 
         PlannerArguments arguments = new(job, Folder, context.Diagnostics, context.PlacesOutputs);
+        bool mayBeAbsent = context.Options.FollowsPlanner && !context.IsGenerated;
         IReadOnlyList<Property> properties =
-            arguments.PropertiesFile is { } conf && Locate(conf, job, inputs) is { } path
+            arguments.PropertiesFile is { } conf && Locate(conf, job, inputs, mayBeAbsent) is { } path
                 ? context.Loader.ReadProperties(path) : [];
         CatalogSet catalogs = new CatalogAssembler(context).Assemble(
             workflow,
@@ -168,7 +169,7 @@ internal sealed class SubWorkflowPlanner(ImportContext context, WorkflowScope sc
     }
 
     // A file for planning is an input of the job, has a replica, or is beside the enclosing workflow.
-    private string? Locate(string name, Job job, Dictionary<string, FileSource> inputs)
+    private string? Locate(string name, Job job, Dictionary<string, FileSource> inputs, bool mayBeAbsent = false)
     {
         if (!inputs.TryGetValue(name, out FileSource? source)
             && job.Uses.Any(use => use.Lfn == name && !use.IsOptional))
@@ -181,7 +182,12 @@ internal sealed class SubWorkflowPlanner(ImportContext context, WorkflowScope sc
             : (scope.Catalogs.FindReplica(name, job.At, context.Diagnostics)?.Copies ?? [])
                 .Select(SourceResolver.PathOf).Concat(context.Options.PathsOf(name, Folder))
                 .FirstOrDefault(File.Exists);
-        if (path is null)
+        if (path is null && mayBeAbsent && source is null
+            && scope.Catalogs.FindReplica(name, job.At, context.Diagnostics) is null)
+        {
+            PropertyLayers.WarnOfMissing(name, job.At, context.Diagnostics);
+        }
+        else if (path is null)
         {
             context.Diagnostics.Error(
                 job.At, $"the file {Diagnostics.Quote(name)} of the sub-workflow is not on this machine",

@@ -52,6 +52,48 @@ public sealed class PegasusLookupTests : IDisposable
         Assert.Equal("hpcd", string.Concat(job.Environment.OrderBy(one => one.Key).Select(one => one.Value)));
     }
 
+    [Fact]
+    public void The_planner_also_has_the_properties_of_its_installation_and_of_variables()
+    {
+        (_folder.Variables["HOME"], _folder.Variables["PEGASUS_HOME"]) = (_folder.PathOf("home"), _folder.PathOf("p"));
+        (_folder.Variables["_PEGASUS__CORES"], _folder.Variables["_PEGASUS__GPUS"]) = ("3", "3");
+        _folder.Write("p/etc/pegasus.properties", "dagman.retry=7\npegasus.memory=1");
+        _folder.Write("home/.pegasusrc", "pegasus.memory=2\npegasus.cores=2");
+        _folder.Options = new()
+        {
+            FollowsPlanner = true,
+            VariableNames = [.. _folder.Variables.Keys],
+            Definitions = [new("pegasus.gpus", "4")],
+        };
+
+        ActivitySpec job = _folder.Import(OneJob).Activities[0];
+
+        Assert.Equal((7, new Resources(3000, 2 << 20, 4)), (job.Retries, job.Resources));
+    }
+
+    [Fact]
+    public void The_planner_skips_absent_properties_files()
+    {
+        _folder.Options = new() { FollowsPlanner = true, Properties = _folder.PathOf("gone") };
+        _folder.WriteWorkflow(OneJob, "inner.yml");
+
+        _folder.Import("jobs: [{id: s, type: pegasusWorkflow, file: inner.yml, arguments: [--conf, lost]}]");
+
+        _folder.AssertWarnings(
+            "--conf: the properties file 'gone' does not exist", "workflow.yml:3: the properties file 'lost' does not");
+    }
+
+    [Fact]
+    public void A_variable_that_is_not_exported_comes_from_the_properties()
+    {
+        _folder.Variables["A"] = "exported";
+        _folder.Write("pegasus.properties", "\uFEFFenv.B = b\r\nenv.A = a\r\n");
+
+        CampaignGraph graph = _folder.Import("jobs: [{id: a, name: tool, arguments: ['${A}', '${B}']}]");
+
+        Assert.Equal(["/bin/tool", "exported", "b"], graph.Activities[0].Arguments);
+    }
+
     [Theory]
     [InlineData("transformations.yml", "")]
     [InlineData("conf/tc.yml", "pegasus.catalog.transformation.file = conf/tc.yml")]
