@@ -11,6 +11,9 @@ internal static class PegasusConversion
     /// <summary>Its name where an agent of 0.2.0 has to refuse the context, because it would ignore a part.</summary>
     internal const string PlannerOption = "planner-context";
 
+    /// <summary>The same for an agent of 0.3.0, which would ignore a hosted catalog and the tags of sites.</summary>
+    internal const string SitesOption = "sites-context";
+
     /// <summary>The verb of <c>swarm campaign</c> that reads <see cref="ContextFile"/> and writes the result.</summary>
     internal const string Command = "convert-pegasus";
 

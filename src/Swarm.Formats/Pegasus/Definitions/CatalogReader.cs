@@ -137,6 +137,22 @@ internal sealed class CatalogReader(Catalog catalog)
             ? new SiteDirectory(site, type, Path.GetFullPath(path, entry.File.Folder), url, entry.At) : null;
     }
 
+    private static Dictionary<string, Profiles>? ReadTags(YamlSection site)
+    {
+        Dictionary<string, Profiles>? tags = null;
+
+        // Other tools may use this extension key for anything else.
+        foreach (YamlValue item in site.Take("x-tags")?.Items?.Where(one => one.Entries is not null) ?? [])
+        {
+            if (YamlSection.Of(item, "x-tags", site.File) is { } tag && tag.Text("name") is { } name)
+            {
+                (tags ??= [])[name] = ProfileReader.Read(tag);
+            }
+        }
+
+        return tags;
+    }
+
     private void ReadReplica(YamlSection entry)
     {
         List<PhysicalFile> copies = [];
@@ -195,7 +211,7 @@ internal sealed class CatalogReader(Catalog catalog)
             gateway.Add("condor", "grid_resource", $"batch {grid.Text("scheduler")}", grid.At, entry.File.Folder);
         }
 
-        Profiles profiles = ProfileReader.Read(entry).Over(gateway.Result);
+        Profiles profiles = ProfileReader.Read(entry).Over(gateway.Result) with { Tags = ReadTags(entry) };
         if (entry.RequiredText("name") is { } name)
         {
             catalog.Sites.TryAdd(name, profiles);

@@ -52,6 +52,12 @@ internal sealed record Profiles
     /// <summary>The profiles whose meaning depends on the job's site, by <c>namespace.key</c>.</summary>
     public IReadOnlyDictionary<string, Property> Settings { get; init; } = ReadOnlyDictionary<string, Property>.Empty;
 
+    /// <summary>A site's further profiles for the jobs with a tag, by the tag.</summary>
+    public IReadOnlyDictionary<string, Profiles>? Tags { get; init; }
+
+    /// <summary>The tag of a job or transformation.</summary>
+    internal Property? Tag => Settings.GetValueOrDefault("pegasus.tag");
+
     /// <summary>The value of one of <see cref="Settings"/>.</summary>
     internal string? Text(string name) => Settings.GetValueOrDefault(name)?.Value;
 
@@ -83,5 +89,8 @@ internal sealed record Profiles
             FailureMessages = [.. FailureMessages.Union(lower.FailureMessages)],
             SuccessMessages = [.. SuccessMessages.Union(lower.SuccessMessages)],
             SharesFileSystem = SharesFileSystem ?? lower.SharesFileSystem,
+            Tags = Tags is null || lower.Tags is null ? Tags ?? lower.Tags : Maps.Merge(
+                Tags.ToDictionary(tag => tag.Key, tag => tag.Value.Over(lower.Tags.GetValueOrDefault(tag.Key, None))),
+                lower.Tags),
         };
 }

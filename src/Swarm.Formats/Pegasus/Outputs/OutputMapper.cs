@@ -118,11 +118,7 @@ internal sealed class OutputMapper(ImportContext context, WorkflowScope scope, O
 
     private IEnumerable<string> StorageOf(string site)
     {
-        SiteDirectory[] all =
-        [
-            .. (scope.Catalogs.Catalogs.FirstOrDefault(catalog => catalog.Sites.ContainsKey(site))?.Directories ?? [])
-                .Where(one => one.Site == site),
-        ];
+        SiteDirectory[] all = [.. scope.Catalogs.DirectoriesOf(site)];
         SiteDirectory? storage = all.FirstOrDefault(one => one.Type == "localStorage")
             ?? all.FirstOrDefault(one => one.Type == "sharedStorage");
         if (site == PhysicalFile.LocalSite && (options.Folder is not null || storage is null))

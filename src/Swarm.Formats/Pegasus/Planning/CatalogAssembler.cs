@@ -38,13 +38,15 @@ internal sealed partial class CatalogAssembler(ImportContext context)
         IEnumerable<Catalog> own = context.Options.Catalogs.Select(context.Loader.ReadCatalog).Append(workflow.Catalog)
             .Concat(outer is null ? finder.OfRoot() : finder.OfSubWorkflow());
         outer ??= CatalogSet.Empty with { InputFolders = context.Options.InputFolders };
+        IReadOnlyDictionary<string, Property> merged = Maps.Merge(byKey, outer.Properties);
         return new CatalogSet(
             [.. own.Concat(outer.Catalogs).Distinct()],
             [.. outer.InputFolders, .. finder.InputFolders],
             defaults.Result.Over(outer.Defaults),
             Maps.Merge(sites.ToDictionary(site => site.Key, site => site.Value.Result), outer.SiteOverrides))
         {
-            Properties = Maps.Merge(byKey, outer.Properties),
+            Properties = merged,
+            Hosted = new HostedCatalogFinder(context, folder, merged).Find(outer.Hosted),
         };
     }
 
@@ -52,6 +54,7 @@ internal sealed partial class CatalogAssembler(ImportContext context)
     private bool IsForPlanner(Property property) =>
         (CatalogProperty().Match(property.Key) is { Success: true } catalog && (catalog.Groups[2].Success
             || property.Value.ToLowerInvariant() is "yaml" or "file" or "simplefile" or "regex" or "directory"))
+        || HostedCatalogFinder.Reads(property.Key)
         || property.Key.StartsWith(SiteSelector.MappingPrefix, StringComparison.Ordinal)
         || property.Key.StartsWith(BatchMapping.PluginPrefix, StringComparison.Ordinal)
         || (context.Options.FollowsPlanner && property.Key.StartsWith("pegasus.dir.storage", StringComparison.Ordinal));

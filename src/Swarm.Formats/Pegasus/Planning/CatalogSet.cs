@@ -22,9 +22,12 @@ internal sealed partial record CatalogSet(
     internal IReadOnlyDictionary<string, Property> Properties { get; init; } =
         ReadOnlyDictionary<string, Property>.Empty;
 
-    internal IEnumerable<SiteDirectory> Directories => Catalogs.SelectMany(catalog => catalog.Directories);
+    /// <summary>The hosted site catalog; null for none.</summary>
+    public HostedCatalog? Hosted { get; init; }
 
-    internal IEnumerable<string> SiteNames => Catalogs.SelectMany(catalog => catalog.Sites.Keys).Distinct();
+    internal IEnumerable<SiteDirectory> Directories => WithHosted(Catalogs).SelectMany(catalog => catalog.Directories);
+
+    internal IEnumerable<string> SiteNames => WithHosted(Catalogs).SelectMany(catalog => catalog.Sites.Keys).Distinct();
 
     /// <summary>All copies of a file; null if there is no entry.</summary>
     internal Replica? FindReplica(string lfn, Position at, Diagnostics diagnostics)
@@ -65,9 +68,20 @@ internal sealed partial record CatalogSet(
     internal Container? FindContainer(string name) =>
         Catalogs.Select(catalog => catalog.Containers.GetValueOrDefault(name)).FirstOrDefault(one => one is not null);
 
-    internal Profiles ProfilesOf(string site) => SiteOverrides.GetValueOrDefault(site, Profiles.None).Over(
-        Catalogs.Select(catalog => catalog.Sites.GetValueOrDefault(site)).FirstOrDefault(one => one is not null)
-        ?? Profiles.None);
+    internal Profiles ProfilesOf(string site) => Describing(site).Aggregate(
+        SiteOverrides.GetValueOrDefault(site, Profiles.None),
+        (upper, catalog) => upper.Over(catalog.Sites.GetValueOrDefault(site, Profiles.None)));
+
+    /// <summary>The directories of a site, in order of precedence.</summary>
+    internal IEnumerable<SiteDirectory> DirectoriesOf(string site) =>
+        Describing(site).SelectMany(catalog => catalog.Directories).Where(one => one.Site == site);
+
+    // Of the user's own entries for a site, the first replaces the others.
+    private IEnumerable<Catalog> Describing(string site) =>
+        WithHosted(Catalogs.Where(catalog => catalog.Sites.ContainsKey(site)).Take(1));
+
+    private IEnumerable<Catalog> WithHosted(IEnumerable<Catalog> own) =>
+        Hosted is null ? own : own.Append(Hosted.Catalog);
 
     [GeneratedRegex(@"\[([0-9]{1,3})\]")]
     private static partial Regex GroupReference();

@@ -12,7 +12,7 @@ internal sealed class DocumentLoader(
     private readonly Dictionary<string, Property[]> _properties = [];
 
     /// <summary>Whether a catalog could not be read at all.</summary>
-    internal bool HasFailed { get; private set; }
+    internal bool HasFailed { get; set; }
 
     /// <summary>The catalogs that have been read, also inline ones.</summary>
     internal IEnumerable<Catalog> AllCatalogs =>

@@ -99,7 +99,10 @@ internal sealed class GeneratedWorkflowPlanner(ImportContext context, WorkflowSc
 
     private string AddConverter(JobLinks links, Inheritance inheritance, string join)
     {
-        string option = NeedsPlanner ? PegasusConversion.PlannerOption : PegasusConversion.ContextOption;
+        CatalogSet catalogs = scope.Catalogs;
+        bool hasTags = catalogs.SiteNames.Any(site => catalogs.ProfilesOf(site).Tags is not null);
+        string option = catalogs.Hosted is not null || hasTags ? PegasusConversion.SitesOption
+            : NeedsPlanner ? PegasusConversion.PlannerOption : PegasusConversion.ContextOption;
         ActivitySpec converter = new()
         {
             Name = context.Activities.Reserve("plan_" + join, links.Job.At),

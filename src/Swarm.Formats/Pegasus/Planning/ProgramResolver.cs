@@ -16,7 +16,8 @@ internal sealed class ProgramResolver(ImportContext context, CatalogSet catalogs
 
     private static readonly string[] s_registries = ["shub:", "library:", "oras:", "shifter:"];
 
-    private readonly Dictionary<(TransformationName, string? Site, string? Pfn), ResolvedProgram[]> _choices = [];
+    private readonly Dictionary<(TransformationName, string? Site, string? Pfn, string? Tag), ResolvedProgram[]>
+        _choices = [];
 
     private Diagnostics Diagnostics => context.Diagnostics;
 
@@ -33,7 +34,8 @@ internal sealed class ProgramResolver(ImportContext context, CatalogSet catalogs
     /// <param name="profiles">Its own profiles and the defaults.</param>
     internal ResolvedProgram? Resolve(Job job, Profiles profiles)
     {
-        (TransformationName name, string? site, string? pfn) key = (job.Program!.Value, profiles.Site, profiles.Pfn);
+        (TransformationName name, string? site, string? pfn, string? tag) key =
+            (job.Program!.Value, profiles.Site, profiles.Pfn, profiles.Tag?.Value);
         if (!_choices.TryGetValue(key, out ResolvedProgram[]? choices))
         {
             _choices[key] = choices = FindChoices(key.name, profiles, job.At);
@@ -86,7 +88,7 @@ internal sealed class ProgramResolver(ImportContext context, CatalogSet catalogs
             context.IsGenerated ? program with { Sites = [.. program.Sites.Select(InstalledUnlessSent)] } : program;
         string[] sites = new SiteSelector(context, catalogs, allowedSites)
             .SitesFor(program, program.Sites[0].Annotations.Profiles.Site ?? profiles.Site, at);
-        return [.. sites.Select(site => Build(program, site)).OfType<ResolvedProgram>()];
+        return [.. sites.Select(site => Build(program, site, profiles.Tag)).OfType<ResolvedProgram>()];
     }
 
     // The submitting machine can no longer send a program that only a generated catalog names.
@@ -115,7 +117,7 @@ internal sealed class ProgramResolver(ImportContext context, CatalogSet catalogs
             + "add it with a site, or put it into the folder 'transformations'");
     }
 
-    private ResolvedProgram? Build(Transformation program, string site)
+    private ResolvedProgram? Build(Transformation program, string site, Property? tag)
     {
         TransformationSite entry = program.EntryAt(site)!;
         List<ActivityInput> inputs = [];
@@ -156,7 +158,7 @@ internal sealed class ProgramResolver(ImportContext context, CatalogSet catalogs
             inputs,
             image,
             context.Options.Sites.GetValueOrDefault(site, Placement.Anywhere),
-            annotations.Over(Annotations.None with { Profiles = catalogs.ProfilesOf(site) }))
+            annotations.Over(Annotations.None with { Profiles = ProfilesAt(site, annotations.Profiles.Tag ?? tag) }))
         {
             Site = site,
             Mounts = mounts,
@@ -164,6 +166,26 @@ internal sealed class ProgramResolver(ImportContext context, CatalogSet catalogs
                 : [.. annotations.Profiles.Environment.Where(one => ResolvedProgram.IsImageVariable(one.Key))],
             RegistryImage = registryImage,
         };
+    }
+
+    private Profiles ProfilesAt(string site, Property? tag)
+    {
+        Profiles general = catalogs.ProfilesOf(site);
+        if ((tag ?? general.Tag) is not { } named)
+        {
+            return general;
+        }
+
+        Profiles? tagged = general.Tags?.GetValueOrDefault(named.Value);
+        if (tagged is null)
+        {
+            Diagnostics.Warn(
+                named.At,
+                $"the tag {Diagnostics.Quote(named.Value)} is ignored: it is not in 'x-tags' of the site "
+                + Diagnostics.Quote(site));
+        }
+
+        return tagged?.Over(general) ?? general;
     }
 
     private void AddFiles(Transformation main, string site, List<ActivityInput> inputs)
