@@ -146,6 +146,24 @@ public sealed class PegasusMeaningTests : IAsyncLifetime
         Assert.Equal("1\n", Result("res"));
     }
 
+    [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
+    [Trait("Tier", "Full")]
+    public async Task A_batch_job_continues_from_the_checkpoint_of_its_failed_attempt()
+    {
+        const string Job = """
+            jobs:
+            - {id: a, name: sh, arguments: [-c, 'echo leg >>in; test $(wc -l <in) = 3'],
+               uses: [{lfn: in, type: checkpoint}]}
+            """;
+        await using SlurmCluster cluster = await SlurmCluster.StartAsync(nodes: 1);
+        _variables["SLURM_CONF"] = cluster.Configuration;
+        _variables["SWARM_PLUGINS"] += ",slurm";
+
+        (await RunAsync(Job, "condor.grid_resource = batch slurm\ndagman.retry = 1")).AssertSuccess();
+
+        Assert.Equal("data\nleg\nleg\n", Result("in"));
+    }
+
     private string Result(string name) => File.ReadAllText(Home.File("out/" + name));
 
     private async Task<CommandResult> RunAsync(string jobs, string properties)

@@ -89,6 +89,25 @@ public sealed class CheckpointTests
         Assert.Matches(@"\(limit 100 MiB, peak [0-9.]+ MiB\)", campaign.RootCauseMessage);
     }
 
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    public async Task Only_a_Pegasus_job_continues_from_what_a_failed_attempt_left()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        const string Legs = "printf x >> state; cp state result; case $SWARM_ATTEMPT in 1) exit 85;; 2) kill $$;; esac";
+        ActivitySpec spec =
+            Orders.Sh("legs", Legs, "result") with { Retries = 2, Checkpoint = new CheckpointPolicy(["state"]) };
+        CampaignSettings plain = new();
+        CampaignSettings imported = new() { Metadata = new Dictionary<string, string>([PegasusTerms.Mark]) };
+
+        foreach ((CampaignSettings settings, string result) in new[] { (imported, "xxx"), (plain, "x") })
+        {
+            CampaignGraph graph = CampaignGraph.Create(CampaignId.New(), "legs", [spec], [], settings);
+            await swarm["alpha"].RunAsync(graph);
+            Assert.Equal(result, swarm["alpha"].Read($"campaigns/{graph.Id}/legs/result"));
+        }
+    }
+
     private static ActivitySpec Spec(TimeSpan? interval, bool traps) => Orders.Sh("long", Resumable, "result") with
     {
         Environment = new Dictionary<string, string> { ["SAVES"] = traps ? "yes" : "" },

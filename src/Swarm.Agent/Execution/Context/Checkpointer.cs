@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Staging.Reuse;
 using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 
 namespace Swarm.Agent.Execution.Context;
 
@@ -85,6 +86,17 @@ internal sealed class Checkpointer(
             }
         }
     }
+
+    /// <summary>Whether the files that a program leaves with this outcome are a checkpoint.</summary>
+    internal bool SavesAfter(ActivityOutcome outcome) => outcome switch
+    {
+        ActivityOutcome.Released { Code: ErrorCode.Draining or ErrorCode.JobLost } => true,
+        ActivityOutcome.Failed { Code: ErrorCode.TimedOut or ErrorCode.JobLost } => true,
+
+        // A Pegasus job asks to be continued by failing. Any other program may have failed while it wrote the files.
+        ActivityOutcome.Failed { Code: ErrorCode.ExitCode or ErrorCode.Signal } => PegasusTerms.ApplyTo(order.Graph),
+        _ => false,
+    };
 
     /// <summary>Saves the files that the ended program left.</summary>
     /// <returns>Why they were not saved; null if they were.</returns>

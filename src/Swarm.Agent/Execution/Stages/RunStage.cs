@@ -48,9 +48,7 @@ internal sealed class RunStage(AttemptScope attempt, PluginSession session, IExe
     /// <returns>The outcome, with whether a checkpoint was saved in its message.</returns>
     internal async ValueTask<ActivityOutcome> SaveCheckpointAsync(ActivityOutcome outcome, bool isStopping)
     {
-        if (attempt.Checkpointer is null || !session.HasStarted || !executor.HasFinalFiles || outcome is not
-            (ActivityOutcome.Released { Code: ErrorCode.Draining or ErrorCode.JobLost }
-                or ActivityOutcome.Failed { Code: ErrorCode.TimedOut or ErrorCode.JobLost }))
+        if (attempt.Checkpointer?.SavesAfter(outcome) != true || !session.HasStarted || !executor.HasFinalFiles)
         {
             return outcome;
         }
