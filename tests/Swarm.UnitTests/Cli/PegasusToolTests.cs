@@ -113,6 +113,24 @@ public sealed class PegasusToolTests : IDisposable
         Assert.Contains("another program", await RunAsync(2, "setup", _folder.PathOf("p")));
     }
 
+    [Fact]
+    public async Task Config_names_folders_that_exist_and_keeps_the_API_on_the_Python_path()
+    {
+        string home = _folder.Variables["PEGASUS_HOME"] = _folder.PathOf("my p");
+        Task<string> ConfigAsync(params string[] words) => RunAsync(0, ["exec", "--", "config", .. words]);
+        await RunAsync(0, "setup", home);
+
+        Assert.True(File.Exists(await ConfigAsync("--noeoln", "--bin") + "/pegasus-config"));
+        Assert.True(Directory.Exists(await ConfigAsync("--python-externals", "--noeoln")));
+        Assert.Contains($"export PEGASUS_SHARE_DIR='{home}/share/pegasus';\n", await ConfigAsync("--sh-dump"));
+        Assert.Contains($"pegasus_conf_dir = \"{home}/etc\"\n", await ConfigAsync("--python-dump"));
+        Assert.Contains("--bin", await RunAsync(1, "exec", "--", "config"));
+
+        _folder.Write("lib/Pegasus/api/__init__.py", "");
+        _folder.Variables["PYTHONPATH"] = $"{home}::{_folder.PathOf("lib")}";
+        Assert.Equal(_folder.PathOf("lib\n"), await ConfigAsync("--python"));
+    }
+
     private async Task<StoredPlan> PlanAsync(string body)
     {
         await RunAsync(

@@ -11,7 +11,7 @@ internal static class ExecCommand
     internal static Tool[] Tools =>
     [
         PlanTool.Tool, RunTool.Tool, StatusTool.Tool, RemoveTool.Tool, AnalyzerTool.Tool, StatisticsTool.Tool,
-        GraphvizTool.Tool,
+        GraphvizTool.Tool, ConfigTool.Tool,
         new("version", "", "full,f long,l version,V", (given, context, _) => context.Terminal.Output.WriteLineAsync(
             Braindump.PegasusVersion + (given.Has("full") || given.Has("long") ? "-swarm" : ""))),
     ];

@@ -56,7 +56,11 @@ internal static class SetupCommand
             throw new FormatException($"'{other}' is another program, and is not replaced. Name a new folder.");
         }
 
-        Directory.CreateDirectory(bin);
+        foreach (string folder in ConfigTool.FoldersIn(home))
+        {
+            Directory.CreateDirectory(folder);
+        }
+
         foreach ((string file, string script) in scripts)
         {
             File.WriteAllText(file, $"#!/bin/sh\n{Marker}\n{script}\n");
