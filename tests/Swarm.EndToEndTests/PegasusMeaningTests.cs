@@ -164,6 +164,33 @@ public sealed class PegasusMeaningTests : IAsyncLifetime
         Assert.Equal("data\nleg\nleg\n", Result("in"));
     }
 
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    public async Task The_mail_hook_gives_sendmail_the_event()
+    {
+        const string Workflow = """
+            hooks:
+              shell:
+              - {_on: end, cmd: "${PEGASUS_SHARE_DIR}/notification/email -t ada --to=bo -fme --report pegasus-analyzer"}
+            jobs: [{id: a, name: sh, arguments: [-c, 'exit 1']}]
+            """;
+        await using ChildProgram setup =
+            ChildProgram.Start([.. SwarmBinary.Command, "pegasus", "setup", "p"], [.. Home.Variables], Home.Folder);
+        (await setup.WaitAsync(TimeSpan.FromMinutes(1))).AssertSuccess();
+        File.SetUnixFileMode(
+            Home.File("p/bin/sendmail", $"#!/bin/sh\ncat >>{Home.File("mail")}\n"),
+            UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        _variables["PEGASUS_HOME"] = Home.File("p");
+        _variables["PATH"] = $"{Home.File("p/bin")}:{Environment.GetEnvironmentVariable("PATH")}";
+
+        Assert.Equal(1, (await RunAsync(Workflow, "")).ExitCode);
+
+        Assert.Matches(
+            @"^From: me\nTo: ada, bo\nSubject: Workflow meaning: error\n\nCampaign: (\S+)\nEvent: error\nJob: sh_a\n"
+            + @".*swarm campaign analyze \1\n$",
+            File.ReadAllText(Home.File("mail")));
+    }
+
     private string Result(string name) => File.ReadAllText(Home.File("out/" + name));
 
     private async Task<CommandResult> RunAsync(string jobs, string properties)

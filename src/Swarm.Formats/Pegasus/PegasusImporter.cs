@@ -151,8 +151,8 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
             Plugins = BatchMapping.PluginsOf(properties, _diagnostics),
             Run = options.FollowsPlanner ? id.Text : null,
             DefaultScratch = options.FollowsPlanner ? Path.Combine(options.CurrentFolder ?? folder, "scratch") : null,
-            HasHTCondor = options.FollowsPlanner
-                && (environment("PATH") ?? "").Split(':').Any(bin => File.Exists(Path.Combine(bin, "condor_submit"))),
+            HasHTCondor = options.FollowsPlanner && IsOnPath("condor_submit"),
+            HasSendmail = IsOnPath("sendmail") || File.Exists("/usr/sbin/sendmail"),
         };
         CatalogSet catalogs = new CatalogAssembler(context).Assemble(workflow, folder, properties, null, _ => null);
 
@@ -164,6 +164,9 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
             IsForced = options.IsForced,
         };
     }
+
+    private bool IsOnPath(string program) =>
+        (environment("PATH") ?? "").Split(':').Any(bin => File.Exists(Path.Combine(bin, program)));
 
     private void ReportUnusedFlags(WorkflowScope scope, ImportContext context)
     {

@@ -131,6 +131,24 @@ public sealed class PegasusToolTests : IDisposable
         Assert.Equal(_folder.PathOf("lib\n"), await ConfigAsync("--python"));
     }
 
+    [Fact]
+    public async Task The_mail_hook_travels_with_a_workflow_and_a_missing_hook_is_named()
+    {
+        using WorkflowFolder home = new();
+        string hook = home.PathOf("share/pegasus/notification/email");
+        string workflow = $"hooks: {{shell: [{{_on: end, cmd: {hook}}}]}}\njobs: [{{id: a, name: tool}}]";
+        _folder.Import(workflow);
+        _folder.AssertWarnings($"workflow.yml:3: the hook's program '{hook}' is not on this machine; run 'swarm");
+
+        await RunAsync(0, "setup", home.PathOf(""));
+        Assert.Equal("email", Assert.Single(_folder.Import(workflow).Files).Path);
+        _folder.AssertWarnings(File.Exists("/usr/sbin/sendmail") ? [] : ["workflow.yml:3: the mail hook needs"]);
+
+        _folder.Variables["PATH"] = Path.GetDirectoryName(home.Write("bin/sendmail", ""))!;
+        _folder.Import(workflow);
+        _folder.AssertWarnings();
+    }
+
     private async Task<StoredPlan> PlanAsync(string body)
     {
         await RunAsync(

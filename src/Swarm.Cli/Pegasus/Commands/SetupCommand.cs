@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Swarm.Cli.Agent;
 using Swarm.Cli.Output;
+using Swarm.Formats.Pegasus.Planning;
 using Swarm.Sdk;
 
 namespace Swarm.Cli.Pegasus.Commands;
@@ -51,12 +52,14 @@ internal static class SetupCommand
             echo "condor_q: HTCondor is not installed. pegasus-status lists your workflows." >&2
             exit 127
             """;
+        string mail = Path.Join(home, HookPlanner.MailProgram);
+        scripts[mail] = MailHook.Script;
         if (scripts.Keys.FirstOrDefault(file => Path.Exists(file) && !IsLauncher(file)) is { } other)
         {
             throw new FormatException($"'{other}' is another program, and is not replaced. Name a new folder.");
         }
 
-        foreach (string folder in ConfigTool.FoldersIn(home))
+        foreach (string folder in ConfigTool.FoldersIn(home).Append(Path.GetDirectoryName(mail)!))
         {
             Directory.CreateDirectory(folder);
         }

@@ -1,4 +1,5 @@
 using Swarm.Formats.Pegasus.Definitions;
+using Swarm.Formats.Yaml;
 using Swarm.Model;
 
 namespace Swarm.Formats.Pegasus.Planning;
@@ -6,6 +7,9 @@ namespace Swarm.Formats.Pegasus.Planning;
 /// <summary>Converts hooks to activities, one for each event.</summary>
 internal sealed class HookPlanner(ImportContext context, WorkflowScope scope)
 {
+    /// <summary>Where an installation of Pegasus has the hook that sends mail.</summary>
+    internal const string MailProgram = "/share/pegasus/notification/email";
+
     private static readonly Resources s_needs = new(MilliCores: 100);
 
     private static readonly (HookEvents Flag, HookEvent Event, string Name)[] s_events =
@@ -14,6 +18,8 @@ internal sealed class HookPlanner(ImportContext context, WorkflowScope scope)
         (HookEvents.Success, HookEvent.Success, "success"),
         (HookEvents.Error, HookEvent.Failure, "error"),
     ];
+
+    private string Folder => Path.GetDirectoryName(scope.Ancestry.Last().File)!;
 
     /// <summary>The hooks that have one of these events, without their other events.</summary>
     internal static Hook[] Select(IEnumerable<Hook> hooks, HookEvents events) =>
@@ -24,6 +30,7 @@ internal sealed class HookPlanner(ImportContext context, WorkflowScope scope)
     {
         foreach ((int index, Hook hook) in hooks.Index())
         {
+            WarnOfMissingProgram(hook);
             foreach ((_, HookEvent on, string name) in s_events.Where(one => hook.On.HasFlag(one.Flag)))
             {
                 Dictionary<string, string> environment = new() { ["PEGASUS_EVENT"] = name };
@@ -51,13 +58,42 @@ internal sealed class HookPlanner(ImportContext context, WorkflowScope scope)
         }
     }
 
-    // Pegasus runs hooks on the submit host, so a script in the workflow's folder has to travel.
+    private static bool SendsMail(string path) => path.EndsWith(MailProgram, StringComparison.Ordinal);
+
+    private string? PathOf(Hook hook) =>
+        hook.Command[0].Contains('/') ? SourceResolver.PathOf(new("", hook.Command[0], Folder)) : null;
+
+    // A failed hook does not fail the workflow, so its user would wait for a notification in vain.
+    private void WarnOfMissingProgram(Hook hook)
+    {
+        if (context.IsGenerated || hook.On == default || PathOf(hook) is not { } path)
+        {
+            return;
+        }
+
+        if (!File.Exists(path))
+        {
+            context.Diagnostics.Caution(
+                hook.At,
+                $"the hook's program {Diagnostics.Quote(path)} is not on this machine; " + (SendsMail(path)
+                    ? "run 'swarm pegasus setup DIR', and name the one below DIR"
+                    : "correct the path, or install it on the agents"));
+        }
+        else if (SendsMail(path) && !context.Options.HasSendmail
+            && !context.Options.Sites.ContainsKey(PhysicalFile.LocalSite))
+        {
+            context.Diagnostics.Caution(
+                hook.At,
+                "the mail hook needs sendmail, which is not on this machine; set the property "
+                + $"{SiteSelector.MappingPrefix}{PhysicalFile.LocalSite} to an agent that has it");
+        }
+    }
+
+    // Pegasus runs hooks on the submit host, so its mail hook and a script in the workflow's folder have to travel.
     private ActivitySpec WithCommand(Hook hook, ActivitySpec activity)
     {
         string program = hook.Command[0];
-        string folder = Path.GetDirectoryName(scope.Ancestry.Last().File)!;
-        if (program.Contains('/') && SourceResolver.PathOf(new("", program, folder)) is { } path
-            && RefPath.IsWithin(path, folder)
+        if (PathOf(hook) is { } path && (RefPath.IsWithin(path, Folder) || SendsMail(path))
             && WorkflowReader.Normalize(Path.GetFileName(path)) is { } name
             && context.Files.Add(path, name, out _) is { } script)
         {

@@ -58,6 +58,9 @@ internal sealed record PegasusOptions
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasHTCondor { get; init; }
 
+    /// <summary>Whether the planner's machine can send the mail of a hook.</summary>
+    internal bool HasSendmail { get; init; }
+
     /// <summary>What distinguishes the <c>sharedfs</c> folders of this run; null without the planner.</summary>
     public string? Run { get; init; }
 
