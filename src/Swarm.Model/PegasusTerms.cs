@@ -14,6 +14,13 @@ internal static partial class PegasusTerms
     /// <summary>A message in the terms of its campaign's author.</summary>
     internal static string For(CampaignGraph graph, string text) => ApplyTo(graph) ? Translate(text) : text;
 
+    /// <summary>What follows the message that no agent has the plugin of a batch site's job; otherwise empty.</summary>
+    internal static string RemedyForPlugin(CampaignGraph graph, ActivitySpec job) =>
+        !ApplyTo(graph) || job.Plugin is not ("slurm" or "htcondor" or "lsf" or "pbs" or "flux") ? ""
+            : "; to let agents run the site's jobs themselves, add 'swarm.plugin."
+                + Printable.Of(job.Environment.GetValueOrDefault("PEGASUS_SITE", "SITE"), 60)
+                + " = shell' to ~/.pegasusrc and plan again";
+
     internal static string Translate(string text) => SdkCall().Replace(
         Example().Replace(text, ""),
         call => TermFor(call.Groups[1].Value, call.Groups[2].Value) is { } term

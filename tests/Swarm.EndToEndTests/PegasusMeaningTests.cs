@@ -191,6 +191,20 @@ public sealed class PegasusMeaningTests : IAsyncLifetime
             File.ReadAllText(Home.File("mail")));
     }
 
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    public async Task The_refusal_of_a_batch_site_names_the_property_that_runs_it_on_agents()
+    {
+        const string Grid = "condor.grid_resource = batch condor";
+        const string Remedy = "swarm.plugin.condorpool = shell";
+
+        CommandResult refused = await RunAsync(Jobs, Grid);
+        Assert.Contains($"add '{Remedy}' to ~/.pegasusrc", refused.Error);
+
+        Home.File(".pegasusrc", Remedy);
+        (await RunAsync(Jobs, Grid)).AssertSuccess();
+    }
+
     private string Result(string name) => File.ReadAllText(Home.File("out/" + name));
 
     private async Task<CommandResult> RunAsync(string jobs, string properties)

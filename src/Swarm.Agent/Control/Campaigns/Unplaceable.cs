@@ -67,16 +67,18 @@ internal static class Unplaceable
             "; ",
             reasons.Concat(
                 sites.Links.Select(link => $"site {link.Site}: {sites.GetRefusalReason(link, graph, owner, spec)}"))
-                .Take(MaxProblems)) + RemedyFor(spec, queries);
+                .Take(MaxProblems)) + RemedyFor(graph, spec, queries);
     }
 
-    private static string RemedyFor(ActivitySpec spec, CoreQueries queries)
+    private static string RemedyFor(CampaignGraph graph, ActivitySpec spec, CoreQueries queries)
     {
         IReadOnlyList<Member> members = queries.View.Members;
         Member[] placed = [.. members.Where(one => one.Capabilities.MatchesPlacement(one.Agent, spec.Placement))];
         return placed.Length == 0 ? Hint(spec.Placement, queries)
-            : spec.Plugin is "shell" or "transfer" && !placed.Any(one => one.Capabilities.Plugins.Contains(spec.Plugin))
-                ? $"; an agent with a 'plugins' list has only those, so add '{spec.Plugin}' or 'built-in' to it" : "";
+            : placed.Any(one => one.Capabilities.Plugins.Contains(spec.Plugin)) ? ""
+            : spec.Plugin is "shell" or "transfer"
+                ? $"; an agent with a 'plugins' list has only those, so add '{spec.Plugin}' or 'built-in' to it"
+                : PegasusTerms.RemedyForPlugin(graph, spec);
     }
 
     // Detects an input at an agent, tag or site that does not exist, which could never be staged.
