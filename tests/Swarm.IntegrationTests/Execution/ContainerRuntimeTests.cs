@@ -237,6 +237,36 @@ public sealed class ContainerRuntimeTests : IAsyncLifetime, IDisposable
         Assert.Equal("ready\nsaved\n", await File.ReadAllTextAsync(log));
     }
 
+    [RequiresTool("podman", "runc", "xz")]
+    public Task Podman_runs_a_compressed_archive() => RunsCompressedAsync(PrivatePodman.OptionsIn(_folder));
+
+    [RequiresTool("apptainer", "xz")]
+    public Task Apptainer_runs_a_compressed_archive() => RunsCompressedAsync(LocalApptainer.Options);
+
+    private async Task RunsCompressedAsync(ExecutionOptions options)
+    {
+        const string Save = """
+            mv image.tar layer.tar
+            printf '{"architecture":"%s","os":"linux","rootfs":{"type":"layers","diff_ids":["sha256:%s"]}}' \
+              "$(uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/')" "$(sha256sum <layer.tar | cut -c1-64)" >c.json
+            echo '[{"Config":"c.json","RepoTags":["localhost/packed:1"],"Layers":["layer.tar"]}]' >manifest.json
+            tar -c manifest.json c.json layer.tar
+            """;
+        TestSite site = _net.Add("alpha", options);
+        foreach ((string tool, string plugin) in new[] { ("gzip", "shell"), ("xz", "pbs") })
+        {
+            using TempFolder folder = new();
+            string image = Path.Combine(site.Root, "image.tar");
+            File.Delete(image);
+            await PrivatePodman.MakeAsync(folder, $"{PrivatePodman.SmallImage}\n{Save} | {tool} -1 >image.tar", image);
+            RunOrder order = Orders.Single(Inside(plugin, "echo ran > x"));
+
+            await site.Succeed(order);
+
+            Assert.Equal("ran\n", Made(site, order));
+        }
+    }
+
     private async Task WaitsForWritersAsync(ExecutionOptions options)
     {
         TestSite site = await SiteAsync(options);

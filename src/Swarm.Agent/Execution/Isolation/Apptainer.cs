@@ -39,7 +39,7 @@ internal sealed class Apptainer(
         unpack() { "$@" --silent build --disable-cache --fix-perms --sandbox "$new/root" "$from"; }
         format=$(format_of "$image")
         case $format in
-          *-archive) from=$format:$new/image ;;
+          *-archive) from=$format:$new/image; decompress "$new/image" || exit ;;
           *)
             # Ordinary users cannot create devices, and mounts need mount points.
             unpack() {
@@ -54,6 +54,7 @@ internal sealed class Apptainer(
             } ;;
         esac
         why=$(unpack "$@" 2>&1) || { echo "$1 cannot load its image: $why"; exit 1; }
+        rm -f "$new/image"
         mv -T "$new/root" "$folder" 2>/dev/null || [ -e "$folder" ]
         """;
 
