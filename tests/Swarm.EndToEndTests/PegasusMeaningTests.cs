@@ -205,14 +205,35 @@ public sealed class PegasusMeaningTests : IAsyncLifetime
         (await RunAsync(Jobs, Grid)).AssertSuccess();
     }
 
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    public async Task The_jobs_of_a_label_share_a_folder_with_the_inputs_of_all()
+    {
+        const string Partners = """
+            jobs:
+            - {id: a, name: sh, arguments: [-ec, 'cat in; echo spoiled >in'], stdout: a}
+            - {id: b, name: sh, arguments: [-ec, 'cat a >>in'], uses: [{lfn: in, type: inout}]}
+            jobDependencies: [{id: a, children: [b]}]
+            """;
+
+        (await RunAsync(Jobs, "pegasus.label = all", "--cluster", "label")).AssertSuccess();
+        Assert.Equal("data\nv2 condorpool\n1\n", Result("my res/a"));
+
+        (await RunAsync(Partners, "", "--cluster", "whole")).AssertSuccess();
+        Assert.Equal("data\ndata\n", Result("in"));
+    }
+
     private string Result(string name) => File.ReadAllText(Home.File("out/" + name));
 
-    private async Task<CommandResult> RunAsync(string jobs, string properties)
+    private async Task<CommandResult> RunAsync(string jobs, string properties, params string[] flags)
     {
         Home.File("flow.dax", Head + jobs);
         Home.File("pegasus.properties", $"dagman.retry = 0\npegasus.pegasus_lite_env_source = setup.sh\n{properties}");
         await using ChildProgram run = ChildProgram.Start(
-            [.. SwarmBinary.Command, "campaign", "run", "flow.dax", "--as-pegasus", "--local", "--results", "out"],
+            [
+                .. SwarmBinary.Command, "campaign", "run", "flow.dax", "--as-pegasus", "--local", "--results", "out",
+                .. flags,
+            ],
             [.. Home.Variables, .. _variables],
             Home.Folder);
         return await run.WaitAsync(TimeSpan.FromMinutes(4));

@@ -23,7 +23,7 @@ internal sealed class PegasusFlags
 
     private readonly Option<string[]> _executionSites = Repeatable("--sites", "SITE,...", "the sites that run jobs");
 
-    private readonly Option<string[]> _clustering = Repeatable("--cluster", "HOW", "how batch jobs are merged")
+    private readonly Option<string[]> _clustering = Repeatable("--cluster", "HOW", "how jobs are merged")
         .AcceptOnlyFromAmong("horizontal", "label", "whole");
 
     private readonly Option<string[]> _images =

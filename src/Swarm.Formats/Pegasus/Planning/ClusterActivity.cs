@@ -5,12 +5,13 @@ using Swarm.Sdk;
 namespace Swarm.Formats.Pegasus.Planning;
 
 /// <summary>
-/// One activity that runs several jobs in turn, each in a folder of its own. Each job keeps an activity that receives
-/// its outputs, so that its readers, metadata and stage-out stay the same.
+/// One activity that runs several jobs in turn. Each job keeps an activity that receives its outputs, so that its
+/// readers, metadata and stage-out stay the same.
 /// </summary>
 /// <param name="name">The cluster's name.</param>
 /// <param name="jobs">The jobs' activities, each after those that it depends on.</param>
-internal sealed class ClusterActivity(string name, IReadOnlyList<ActivitySpec> jobs)
+/// <param name="sharesFolder">Whether they run in one folder with the inputs of all, or each in a new one.</param>
+internal sealed class ClusterActivity(string name, IReadOnlyList<ActivitySpec> jobs, bool sharesFolder)
 {
     /// <summary>The script is one argument, which Linux limits to 128 KiB.</summary>
     internal const int MaxScriptBytes = 100_000;
@@ -34,8 +35,12 @@ internal sealed class ClusterActivity(string name, IReadOnlyList<ActivitySpec> j
         job.Options.Where(option => option.Key != Sdk.Campaign.ShellOption);
 
     /// <summary>About how much a job adds to the script.</summary>
-    internal static long ScriptBytesOf(ActivitySpec job) =>
-        new ClusterActivity("", [job]).LinesOf(0).Sum(line => Encoding.UTF8.GetByteCount(line) + 8L);
+    internal static long ScriptBytesOf(ActivitySpec job, bool sharesFolder)
+    {
+        ClusterActivity alone = new("", [job], sharesFolder);
+        IEnumerable<string> sharing = sharesFolder ? FilesOf(job).Select(one => alone.Put(one) + Remove(one)) : [];
+        return alone.LinesOf(0).Concat(sharing).Sum(line => Encoding.UTF8.GetByteCount(line) + 8L);
+    }
 
     /// <summary>The cluster's activity.</summary>
     internal ActivitySpec Build(TimeSpan? timeLimit)
@@ -58,7 +63,11 @@ internal sealed class ClusterActivity(string name, IReadOnlyList<ActivitySpec> j
             OptionalOutputs = [.. outputs.Where(output => output.IsOptional).Select(output => output.Ref)],
             After = [.. jobs.SelectMany(job => job.After).Except(_indexes.Keys)],
             Placement = first.Placement,
-            Resources = jobs.MaxBy(job => job.Resources.MemoryBytes)!.Resources,
+            Resources = jobs.MaxBy(job => job.Resources.MemoryBytes)!.Resources with
+            {
+                MilliCores = jobs.Max(job => job.Resources.MilliCores),
+                Gpus = jobs.Max(job => job.Resources.Gpus),
+            },
             Retries = jobs.Max(job => job.Retries),
             Priority = jobs.Max(job => job.Priority),
             Limits = first.Limits,
@@ -103,15 +112,48 @@ internal sealed class ClusterActivity(string name, IReadOnlyList<ActivitySpec> j
         static string Redirect(string sign, string? file) => file is null ? "" : $" {sign}{JobCommand.Quote(file)}";
     }
 
+    private static IEnumerable<ActivityInput> FilesOf(ActivitySpec job)
+    {
+        DataRef? image = CommonOptions.ImageOf(job);
+        return job.Inputs.Where(input => input.Ref != image);
+    }
+
+    private static string LogicalNameOf(ActivityInput input) =>
+        input.Name.StartsWith(JobCommand.OriginalPrefix, StringComparison.Ordinal)
+            ? input.Name[JobCommand.OriginalPrefix.Length..] : input.Name;
+
+    private static string Remove(ActivityInput input)
+    {
+        string[] paths = ["job/" + input.Name, "job/" + LogicalNameOf(input)];
+        return $"rm -rf {string.Join(' ', paths.Distinct().Select(ShellWords.Quote))} || exit";
+    }
+
+    private string Put(ActivityInput input) =>
+        $"put {ShellWords.Quote(SourceOf(input))} {JobCommand.Quote(input.Name)}";
+
+    private IEnumerable<string> Preparation(int index)
+    {
+        string job = ShellWords.Quote(jobs[index].Name);
+        ActivityInput[] own = [.. FilesOf(jobs[index])];
+        if (sharesFolder && index > 0)
+        {
+            // An earlier job may have changed a file, or had another version of it.
+            return [$"job={job}", .. own.Select(Remove), .. own.Select(Put)];
+        }
+
+        IEnumerable<ActivityInput> others = !sharesFolder ? [] : jobs.SelectMany(FilesOf)
+            .Where(input => input.Ref is not DataRef.Output made || !_indexes.ContainsKey(made.Activity))
+            .ExceptBy(own.Select(LogicalNameOf), LogicalNameOf)
+            .Select(input => input with { Name = LogicalNameOf(input) });
+        return [$"begin {job}", .. own.Concat(others).Select(Put)];
+    }
+
     private IEnumerable<string> LinesOf(int index)
     {
         ActivitySpec job = jobs[index];
-        DataRef? image = CommonOptions.ImageOf(job);
         return
         [
-            $"begin {ShellWords.Quote(job.Name)}",
-            .. job.Inputs.Where(input => input.Ref != image)
-                .Select(input => $"put {ShellWords.Quote(SourceOf(input))} {JobCommand.Quote(input.Name)}"),
+            .. Preparation(index),
             .. job.Outputs.Select(PathOf).Concat([job.StandardOutput, job.StandardError]).OfType<string>()
                 .Where(path => path.Contains('/')).Select(path => $"folder {JobCommand.Quote(path)}"),
             $"(cd job && exec {CommandOf(job)}) || fail failed $?",

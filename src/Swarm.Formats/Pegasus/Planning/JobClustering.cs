@@ -4,7 +4,7 @@ using Swarm.Model;
 
 namespace Swarm.Formats.Pegasus.Planning;
 
-/// <summary>Decides by their clustering profiles which batch jobs are submitted as one.</summary>
+/// <summary>Decides by their clustering profiles which jobs run as one activity.</summary>
 internal sealed class JobClustering(ActivityList activities, Diagnostics diagnostics)
 {
     private const string Size = "pegasus.clusters.size";
@@ -24,7 +24,10 @@ internal sealed class JobClustering(ActivityList activities, Diagnostics diagnos
         string? label = scope.Clustering.Contains("whole") ? "" : Uses("label") ? profiles.Text("pegasus.label") : null;
         bool isHorizontal =
             Uses("horizontal") && (profiles.Count(Size) ?? profiles.Count(Number) ?? profiles.Count(MaxRuntime)) > 0;
-        if (activity.Plugin == BatchMapping.Shell || (label is null && !isHorizontal))
+
+        // Agents gain no time from a cluster, but jobs that their author has put together may need each other's files.
+        bool sharesFolder = label is not null && scope.Clustering.Count > 0;
+        if ((activity.Plugin == BatchMapping.Shell && !sharesFolder) || (label is null && !isHorizontal))
         {
             return;
         }
@@ -40,9 +43,10 @@ internal sealed class JobClustering(ActivityList activities, Diagnostics diagnos
             '\n',
             ClusterActivity.OptionsOf(activity).Select(option => $"{option}").Order(StringComparer.Ordinal)
                 .Concat(activity.Limits.Select(limit => limit.Name))
-                .Append($"{activity.Plugin} {activity.Placement} {activity.Resources with { MemoryBytes = 0 }}"));
-        _candidates[activity.Name] =
-            new Candidate(new Kind(scope.Suffix, label, label is null ? job.Program : null, request), profiles, job.At);
+                .Append($"{activity.Plugin} {activity.Placement}")
+                .Append(sharesFolder ? "" : $"{activity.Resources with { MemoryBytes = 0 }}"));
+        Kind kind = new(scope.Suffix, label, label is null ? job.Program : null, request, sharesFolder);
+        _candidates[activity.Name] = new Candidate(kind, profiles, job.At);
     }
 
     /// <summary>Replaces the activities of the clustered jobs.</summary>
@@ -53,21 +57,20 @@ internal sealed class JobClustering(ActivityList activities, Diagnostics diagnos
             return;
         }
 
-        // The level rises along every edge but those within a label, so merging within a level makes no cycle.
-        Dictionary<string, int> levels = [];
-        foreach (ActivitySpec spec in activities.Specs)
-        {
-            levels[spec.Name] = spec.Dependencies().Select(parent => levels.GetValueOrDefault(parent)
-                + (KindOf(spec.Name) is { Label: not null } kind && kind == KindOf(parent) ? 0 : 1)).Append(0).Max();
-        }
-
+        Dictionary<string, int> levels = Levels();
+        List<ActivitySpec>[] clusters =
+        [
+            .. activities.Specs.Where(spec => _candidates.ContainsKey(spec.Name))
+                .GroupBy(spec => (KindOf(spec.Name), levels[spec.Name])).SelectMany(same => Split([.. same]))
+                .Where(jobs => jobs.Count > 0),
+        ];
+        WarnOfSplits(clusters.Select(jobs => _candidates[jobs[0].Name]));
         Dictionary<string, ActivitySpec[]> replaced = [];
-        foreach (List<ActivitySpec> jobs in activities.Specs.Where(spec => _candidates.ContainsKey(spec.Name))
-            .GroupBy(spec => (KindOf(spec.Name), levels[spec.Name])).SelectMany(same => Split([.. same]))
-            .Where(jobs => jobs.Count > 1))
+        foreach (List<ActivitySpec> jobs in clusters.Where(jobs => jobs.Count > 1))
         {
+            Candidate first = _candidates[jobs[0].Name];
             ClusterActivity cluster =
-                new(activities.Reserve("merge_" + jobs[0].Name, _candidates[jobs[0].Name].At), jobs);
+                new(activities.Reserve("merge_" + jobs[0].Name, first.At), jobs, first.Kind.SharesFolder);
             foreach ((int index, ActivitySpec job) in jobs.Index())
             {
                 replaced[job.Name] = index > 0
@@ -81,6 +84,68 @@ internal sealed class JobClustering(ActivityList activities, Diagnostics diagnos
     }
 
     private Kind? KindOf(string activity) => _candidates.GetValueOrDefault(activity)?.Kind;
+
+    // The level rises along every edge but those within a label, so merging within a level makes no cycle.
+    private Dictionary<string, int> Levels()
+    {
+        Dictionary<string, int> levels = [];
+        foreach (ActivitySpec[] group in GroupsInOrder())
+        {
+            Kind? kind = KindOf(group[0].Name);
+            int level = group.SelectMany(spec => spec.Dependencies()).Select(parent => levels.GetValueOrDefault(parent)
+                + (kind is { Label: not null } && kind == KindOf(parent) ? 0 : 1)).Append(0).Max();
+            Array.ForEach(group, spec => levels[spec.Name] = level);
+        }
+
+        return levels;
+    }
+
+    // Parents come first. Jobs that share a folder are one group, unless that makes a cycle or follows one.
+    private IEnumerable<ActivitySpec[]> GroupsInOrder()
+    {
+        ActivitySpec[][] groups =
+        [
+            .. activities.Specs
+                .GroupBy(spec => KindOf(spec.Name) is { SharesFolder: true } kind ? kind : (object)spec.Name)
+                .Select(same => same.ToArray()),
+        ];
+        Dictionary<string, int> groupOf = groups.SelectMany((group, index) => group.Select(spec => (spec.Name, index)))
+            .ToDictionary();
+        int[][] parents =
+        [
+            .. groups.Select((group, index) => group.SelectMany(spec => spec.Dependencies())
+                .Select(parent => groupOf.GetValueOrDefault(parent, index)).Except([index]).ToArray()),
+        ];
+        ILookup<int, int> children = parents.SelectMany((some, child) => some.Select(parent => (parent, child)))
+            .ToLookup(edge => edge.parent, edge => edge.child);
+        int[] waiting = [.. parents.Select(some => some.Length)];
+        List<int> order = [.. Enumerable.Range(0, groups.Length).Where(index => waiting[index] == 0)];
+        for (int i = 0; i < order.Count; i++)
+        {
+            foreach (int child in children[order[i]])
+            {
+                if (--waiting[child] == 0)
+                {
+                    order.Add(child);
+                }
+            }
+        }
+
+        return order.Select(index => groups[index])
+            .Concat(activities.Specs.Where(spec => waiting[groupOf[spec.Name]] > 0).Select(spec => new[] { spec }));
+    }
+
+    private void WarnOfSplits(IEnumerable<Candidate> firstJobs)
+    {
+        foreach (Candidate apart in firstJobs.Where(job => job.Kind.SharesFolder)
+            .GroupBy(job => (job.Kind.Scope, job.Kind.Label)).SelectMany(parts => parts.Skip(1)))
+        {
+            diagnostics.Caution(
+                apart.At,
+                "a cluster is split at this job, because of its batch request, container, dependencies or size; its "
+                + "parts share no folder, so list all of a job's files in 'uses'");
+        }
+    }
 
     private TimeSpan? TimeLimitOf(List<ActivitySpec> jobs) =>
         jobs.Max(job => _candidates[job.Name].Profiles.WallTime)
@@ -96,7 +161,8 @@ internal sealed class JobClustering(ActivityList activities, Diagnostics diagnos
         (double seconds, long bytes) = (0, 0);
         foreach (ActivitySpec job in jobs)
         {
-            (double runtime, long length) = (job.ExpectedTime?.TotalSeconds ?? 0, ClusterActivity.ScriptBytesOf(job));
+            double runtime = job.ExpectedTime?.TotalSeconds ?? 0;
+            long length = ClusterActivity.ScriptBytesOf(job, first.Kind.SharesFolder);
             if (cluster.Count == size || seconds + runtime > hints.Count(MaxRuntime)
                 || bytes + length > ClusterActivity.MaxScriptBytes)
             {
@@ -111,7 +177,8 @@ internal sealed class JobClustering(ActivityList activities, Diagnostics diagnos
         yield return cluster;
     }
 
-    private sealed record Kind(string Scope, string? Label, TransformationName? Program, string Request);
+    private sealed record Kind(
+        string Scope, string? Label, TransformationName? Program, string Request, bool SharesFolder);
 
     private sealed record Candidate(Kind Kind, Profiles Profiles, Position At);
 }

@@ -7,6 +7,9 @@ namespace Swarm.Formats.Pegasus.Planning;
 /// <summary>Builds a job's command: its program alone, or a shell script if there is more to do.</summary>
 internal sealed class JobCommand(string program, JobArguments arguments)
 {
+    /// <summary>What precedes the name under which a file is staged that the job will change.</summary>
+    internal const string OriginalPrefix = BundledFiles.PrivateFolder + "/inputs/";
+
     private static readonly string[] s_folders = ["@agentdir", "@workingdir", "@outputdir"];
 
     private readonly List<string> _before = [];
@@ -29,7 +32,7 @@ internal sealed class JobCommand(string program, JobArguments arguments)
     /// <returns>The name under which to stage the original, which is read-only.</returns>
     internal string CopyIn(FileUse use)
     {
-        string original = $"{BundledFiles.PrivateFolder}/inputs/{use.Lfn}";
+        string original = OriginalPrefix + use.Lfn;
         string file = Quote(use.Lfn);
 
         // A restored checkpoint is newer than the original, and an optional original may be missing.

@@ -172,6 +172,29 @@ public sealed class PegasusSiteTests : IDisposable
         Assert.Equal(minutes, string.Join(' ', submitted.Select(one => one.TimeLimit!.Value.TotalMinutes)));
     }
 
+    [Theory]
+    [InlineData("label", "", true)]
+    [InlineData("label", "stdin: a", false)]
+    [InlineData("horizontal", "", false)]
+    [InlineData("", "", false)]
+    public void Agents_run_a_label_as_one_job_on_request_unless_it_has_a_cycle(
+        string technique, string between, bool isMerged)
+    {
+        _folder.Options = new() { FollowsPlanner = true, Clustering = technique == "" ? [] : [technique] };
+
+        CampaignGraph graph = _folder.Import($$"""
+            jobs:
+            - {id: a, name: tool, stdout: a, profiles: {pegasus: {label: x, memory: 5, clusters.size: 2} } }
+            - {id: b, name: tool, stdout: b, {{between}} }
+            - {id: c, name: tool, stdin: b, profiles: {pegasus: {label: x, cores: 2} } }
+            """);
+
+        Assert.Equal(
+            isMerged ? [new Resources(2000, 5 << 20)] : [],
+            graph.Activities.Where(one => one.Name == "merge_tool_a").Select(one => one.Resources));
+        _folder.AssertWarnings(between == "" ? [] : ["workflow.yml:6: a cluster is split at this job"]);
+    }
+
     private static string Describe(ActivitySpec job) =>
         string.Join(' ', job.Options.Select(one => $"{one.Key}={one.Value}").Order().Prepend(job.Plugin));
 }
