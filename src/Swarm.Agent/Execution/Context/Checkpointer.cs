@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Staging.Reuse;
 using Swarm.Core.Messages;
-using Swarm.Core.Primitives;
 
 namespace Swarm.Agent.Execution.Context;
 
