@@ -89,9 +89,6 @@ internal sealed partial class ProfileReader(Diagnostics diagnostics)
             or "pegasus.pegasus_lite_env_source" or "pegasus.gridstart.launcher" or "pegasus.enable_for_data_reuse"
             or "pegasus.gridstart.launcher.arguments" or "pegasus.data.reuse.scope" or "pegasus.tag" =>
             Keep(to, setting),
-
-        // Agents pass this flag for every job that has GPUs.
-        "pegasus.container.arguments" when setting.Value == "--nv" && to.Gpus > 0 => to,
         "globus.queue" or "condor.batch_queue" => Keep(to, setting with { Name = "pegasus.queue" }),
         "globus.project" or "condor.+projectname" => Keep(to, setting with { Name = "pegasus.project" }),
         "pegasus.nodes" or "pegasus.ppn" or "pegasus.clusters.size" or "pegasus.clusters.num"
