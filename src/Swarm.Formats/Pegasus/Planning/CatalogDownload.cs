@@ -1,4 +1,5 @@
 using Swarm.Model;
+using Swarm.Plugins;
 using Swarm.Plugins.Movers;
 
 namespace Swarm.Formats.Pegasus.Planning;
