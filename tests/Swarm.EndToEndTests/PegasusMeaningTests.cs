@@ -146,14 +146,94 @@ public sealed class PegasusMeaningTests : IAsyncLifetime
         Assert.Equal("1\n", Result("res"));
     }
 
+    [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
+    [Trait("Tier", "Full")]
+    public async Task A_batch_job_continues_from_the_checkpoint_of_its_failed_attempt()
+    {
+        const string Job = """
+            jobs:
+            - {id: a, name: sh, arguments: [-c, 'echo leg >>in; test $(wc -l <in) = 3'],
+               uses: [{lfn: in, type: checkpoint}]}
+            """;
+        await using SlurmCluster cluster = await SlurmCluster.StartAsync(nodes: 1);
+        _variables["SLURM_CONF"] = cluster.Configuration;
+        _variables["SWARM_PLUGINS"] += ",slurm";
+
+        (await RunAsync(Job, "condor.grid_resource = batch slurm\ndagman.retry = 1")).AssertSuccess();
+
+        Assert.Equal("data\nleg\nleg\n", Result("in"));
+    }
+
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    public async Task The_mail_hook_gives_sendmail_the_event()
+    {
+        const string Workflow = """
+            hooks:
+              shell:
+              - {_on: end, cmd: "${PEGASUS_SHARE_DIR}/notification/email -t ada --to=bo -fme --report pegasus-analyzer"}
+            jobs: [{id: a, name: sh, arguments: [-c, 'exit 1']}]
+            """;
+        await using ChildProgram setup =
+            ChildProgram.Start([.. SwarmBinary.Command, "pegasus", "setup", "p"], [.. Home.Variables], Home.Folder);
+        (await setup.WaitAsync(TimeSpan.FromMinutes(1))).AssertSuccess();
+        File.SetUnixFileMode(
+            Home.File("p/bin/sendmail", $"#!/bin/sh\ncat >>{Home.File("mail")}\n"),
+            UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        _variables["PEGASUS_HOME"] = Home.File("p");
+        _variables["PATH"] = $"{Home.File("p/bin")}:{Environment.GetEnvironmentVariable("PATH")}";
+
+        Assert.Equal(1, (await RunAsync(Workflow, "")).ExitCode);
+
+        Assert.Matches(
+            @"^From: me\nTo: ada, bo\nSubject: Workflow meaning: error\n\nCampaign: (\S+)\nEvent: error\nJob: sh_a\n"
+            + @".*swarm campaign analyze \1\n$",
+            File.ReadAllText(Home.File("mail")));
+    }
+
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    public async Task The_refusal_of_a_batch_site_names_the_property_that_runs_it_on_agents()
+    {
+        const string Grid = "condor.grid_resource = batch condor";
+        const string Remedy = "swarm.plugin.condorpool = shell";
+
+        CommandResult refused = await RunAsync(Jobs, Grid);
+        Assert.Contains($"add '{Remedy}' to ~/.pegasusrc", refused.Error);
+
+        Home.File(".pegasusrc", Remedy);
+        (await RunAsync(Jobs, Grid)).AssertSuccess();
+    }
+
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    public async Task The_jobs_of_a_label_share_a_folder_with_the_inputs_of_all()
+    {
+        const string Partners = """
+            jobs:
+            - {id: a, name: sh, arguments: [-ec, 'cat in; echo spoiled >in'], stdout: a}
+            - {id: b, name: sh, arguments: [-ec, 'cat a >>in'], uses: [{lfn: in, type: inout}]}
+            jobDependencies: [{id: a, children: [b]}]
+            """;
+
+        (await RunAsync(Jobs, "pegasus.label = all", "--cluster", "label")).AssertSuccess();
+        Assert.Equal("data\nv2 condorpool\n1\n", Result("my res/a"));
+
+        (await RunAsync(Partners, "", "--cluster", "whole")).AssertSuccess();
+        Assert.Equal("data\ndata\n", Result("in"));
+    }
+
     private string Result(string name) => File.ReadAllText(Home.File("out/" + name));
 
-    private async Task<CommandResult> RunAsync(string jobs, string properties)
+    private async Task<CommandResult> RunAsync(string jobs, string properties, params string[] flags)
     {
         Home.File("flow.dax", Head + jobs);
         Home.File("pegasus.properties", $"dagman.retry = 0\npegasus.pegasus_lite_env_source = setup.sh\n{properties}");
         await using ChildProgram run = ChildProgram.Start(
-            [.. SwarmBinary.Command, "campaign", "run", "flow.dax", "--as-pegasus", "--local", "--results", "out"],
+            [
+                .. SwarmBinary.Command, "campaign", "run", "flow.dax", "--as-pegasus", "--local", "--results", "out",
+                .. flags,
+            ],
             [.. Home.Variables, .. _variables],
             Home.Folder);
         return await run.WaitAsync(TimeSpan.FromMinutes(4));

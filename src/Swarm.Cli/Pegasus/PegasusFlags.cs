@@ -23,7 +23,7 @@ internal sealed class PegasusFlags
 
     private readonly Option<string[]> _executionSites = Repeatable("--sites", "SITE,...", "the sites that run jobs");
 
-    private readonly Option<string[]> _clustering = Repeatable("--cluster", "HOW", "how batch jobs are merged")
+    private readonly Option<string[]> _clustering = Repeatable("--cluster", "HOW", "how jobs are merged")
         .AcceptOnlyFromAmong("horizontal", "label", "whole");
 
     private readonly Option<string[]> _images =
@@ -141,6 +141,7 @@ internal sealed class PegasusFlags
             KeepsWords = parsed.GetValue(_arguments) == "exact",
             IsStrict = parsed.GetValue(_strict),
             CurrentFolder = Environment.CurrentDirectory,
+            VariableNames = [.. Environment.GetEnvironmentVariables().Keys.Cast<string>()],
             TransformationsFolder = parsed.GetValue(_programs) is { } programs ? Existing(_programs, programs) : null,
             FollowsPlanner = parsed.GetValue(_asPegasus),
             Clustering = Words(parsed, _clustering),

@@ -15,6 +15,7 @@ namespace Swarm.Formats.Pegasus;
 internal sealed class PegasusImporter(PegasusOptions options, Func<string, string?> environment)
 {
     private readonly Diagnostics _diagnostics = new();
+    private Property[] _properties = [];
 
     /// <summary>The chosen sites and the skipped jobs, in words.</summary>
     internal IEnumerable<string> Decisions { get; private set; } = [];
@@ -126,29 +127,32 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
         return new ActivityInput(new DataRef.Output(copy.Name, Name), replica.Name);
     }
 
-    private Variables NewVariables() => new(name => PlannerVariables.Read(name, environment, options), _diagnostics)
+    private Variables NewVariables() => new(ReadVariable, _diagnostics)
     {
         UnusedKeys = options.FollowsPlanner ? ["contact"] : ["grids", "directories"],
     };
 
+    private string? ReadVariable(string name) => PlannerVariables.Read(name, environment, options)
+        ?? Array.FindLast(_properties, one => one.Key == "env." + name)?.Value;
+
     private WorkflowScope? Open(ImportContext context, string file, CampaignId id)
     {
         DocumentLoader loader = context.Loader;
+        string folder = Path.GetDirectoryName(file)!;
+        Property[] properties = _properties = PropertyLayers.Read(context, folder, environment);
         if (loader.ReadWorkflow(file) is not { } workflow)
         {
             return null;
         }
 
-        string folder = Path.GetDirectoryName(file)!;
-        Property[] properties = PropertyLayers.Read(context, folder, environment("HOME"));
         context.Options = options with
         {
             Sites = Maps.Merge(options.Sites, SiteSelector.MappingOf(properties, _diagnostics)),
             Plugins = BatchMapping.PluginsOf(properties, _diagnostics),
             Run = options.FollowsPlanner ? id.Text : null,
             DefaultScratch = options.FollowsPlanner ? Path.Combine(options.CurrentFolder ?? folder, "scratch") : null,
-            HasHTCondor = options.FollowsPlanner
-                && (environment("PATH") ?? "").Split(':').Any(bin => File.Exists(Path.Combine(bin, "condor_submit"))),
+            HasHTCondor = options.FollowsPlanner && IsOnPath("condor_submit"),
+            HasSendmail = IsOnPath("sendmail") || File.Exists("/usr/sbin/sendmail"),
         };
         CatalogSet catalogs = new CatalogAssembler(context).Assemble(workflow, folder, properties, null, _ => null);
 
@@ -160,6 +164,9 @@ internal sealed class PegasusImporter(PegasusOptions options, Func<string, strin
             IsForced = options.IsForced,
         };
     }
+
+    private bool IsOnPath(string program) =>
+        (environment("PATH") ?? "").Split(':').Any(bin => File.Exists(Path.Combine(bin, program)));
 
     private void ReportUnusedFlags(WorkflowScope scope, ImportContext context)
     {

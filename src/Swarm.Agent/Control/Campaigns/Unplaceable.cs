@@ -67,19 +67,21 @@ internal static class Unplaceable
             "; ",
             reasons.Concat(
                 sites.Links.Select(link => $"site {link.Site}: {sites.GetRefusalReason(link, graph, owner, spec)}"))
-                .Take(MaxProblems)) + RemedyFor(spec, queries);
+                .Take(MaxProblems)) + RemedyFor(graph, spec, queries);
     }
 
-    private static string RemedyFor(ActivitySpec spec, CoreQueries queries)
+    private static string RemedyFor(CampaignGraph graph, ActivitySpec spec, CoreQueries queries)
     {
         IReadOnlyList<Member> members = queries.View.Members;
         Member[] placed = [.. members.Where(one => one.Capabilities.MatchesPlacement(one.Agent, spec.Placement))];
         return placed.Length == 0 && spec.Placement.Group is not null
                 ? "; no agent has that worker group: 'swarm status' lists them, and 'swarm worker add' adds one"
             : placed.Length == 0 ? Hint(spec.Placement, queries)
-            : spec.Plugin is "shell" or "transfer" && !placed.Any(one => one.Capabilities.Plugins.Contains(spec.Plugin))
+            : placed.Any(one => one.Capabilities.Plugins.Contains(spec.Plugin))
+                ? (placed.Any(Fits) ? "" : "; ask for less in .Needs(…), or override it in a profile (--profile)")
+            : spec.Plugin is "shell" or "transfer"
                 ? $"; an agent with a 'plugins' list has only those, so add '{spec.Plugin}' or 'built-in' to it"
-            : placed.Any(Fits) ? "" : "; ask for less in .Needs(…), or override it in a profile (--profile)";
+                : PegasusTerms.RemedyForPlugin(graph, spec);
 
         bool Fits(Member one) => one.Capabilities is var own
             && (own.Pilots is not null || own.Workers?.Shapes.Any(node => spec.Resources.FitsIn(node.Resources)) == true

@@ -22,6 +22,9 @@ internal sealed record PegasusOptions
     /// <summary>The properties of <c>-Dkey=value</c>, which take precedence over those of files.</summary>
     internal IReadOnlyList<KeyValuePair<string, string>> Definitions { get; init; } = [];
 
+    /// <summary>The names of the command's environment variables, some of which may set properties.</summary>
+    internal IReadOnlyList<string> VariableNames { get; init; } = [];
+
     /// <summary>The sites that may run jobs; empty for all.</summary>
     internal IReadOnlyList<string> ExecutionSites { get; init; } = [];
 
@@ -54,6 +57,9 @@ internal sealed record PegasusOptions
     /// <summary>Whether the jobs of a pool go to HTCondor, because the planner's machine has it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasHTCondor { get; init; }
+
+    /// <summary>Whether the planner's machine can send the mail of a hook.</summary>
+    internal bool HasSendmail { get; init; }
 
     /// <summary>What distinguishes the <c>sharedfs</c> folders of this run; null without the planner.</summary>
     public string? Run { get; init; }

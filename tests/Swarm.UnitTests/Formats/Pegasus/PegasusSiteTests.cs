@@ -32,6 +32,52 @@ public sealed class PegasusSiteTests : IDisposable
         _folder.AssertErrors(Workflow, "--sites: no catalog has the site 'neww'; did you mean 'new'?");
     }
 
+    [Theory]
+    [InlineData("image", "cluster", "", "slurm queue=long")]
+    [InlineData("local", "cluster", "", "slurm queue=long")]
+    [InlineData("image", "", "execution.site: cluster", "slurm queue=long")]
+    [InlineData("image", "", "", "slurm queue=long")]
+    [InlineData("image", "local", "", "shell")]
+    [InlineData("other", "", "", "shell")]
+    public void A_container_brings_its_program_to_the_chosen_site(
+        string listed, string chosen, string selector, string expected)
+    {
+        _folder.Options = new() { FollowsPlanner = true, ExecutionSites = chosen == "" ? [] : [chosen] };
+        _folder.Write("sites.yml", $$"""
+            sites:
+            - {name: cluster, profiles: {condor: {grid_resource: batch slurm}, pegasus: {queue: long} } }
+            - {name: {{(listed == "other" ? listed : "local")}} }
+            """);
+
+        ActivitySpec job = _folder.Import($$"""
+            transformationCatalog:
+              transformations: [{name: t, sites: [{name: {{listed}}, pfn: /t, type: installed, container: box}]}]
+              containers: [{name: box, image: 'docker:///box'}]
+            jobs: [{id: a, name: t, profiles: {selector: { {{selector}} } } }]
+            """).Activities[0];
+
+        Assert.True(EnvironmentOptions.HasContainer(job));
+        Assert.Equal(
+            expected, Describe(job with { Options = job.Options.Where(one => one.Key == "queue").ToDictionary() }));
+        _folder.AssertWarnings();
+    }
+
+    [Theory]
+    [InlineData("condorpool", "/bin/tool")]
+    [InlineData("local", "/own")]
+    public void A_program_comes_from_the_catalog_that_has_it_for_the_chosen_site(string site, string path)
+    {
+        _folder.Options = new() { ExecutionSites = [site] };
+
+        CampaignGraph graph = _folder.Import("""
+            transformationCatalog: {transformations: [{name: tool, sites: [{name: local, pfn: /own}]}]}
+            jobs: [{id: a, name: tool}]
+            """);
+
+        Assert.Equal([path], graph.Activities[0].Arguments);
+        _folder.AssertWarnings();
+    }
+
     [Fact]
     public void A_pinned_program_is_at_the_pinned_site()
     {
@@ -124,6 +170,29 @@ public sealed class PegasusSiteTests : IDisposable
 
         IEnumerable<ActivitySpec> submitted = graph.Activities.Where(one => one.Plugin == "slurm");
         Assert.Equal(minutes, string.Join(' ', submitted.Select(one => one.TimeLimit!.Value.TotalMinutes)));
+    }
+
+    [Theory]
+    [InlineData("label", "", true)]
+    [InlineData("label", "stdin: a", false)]
+    [InlineData("horizontal", "", false)]
+    [InlineData("", "", false)]
+    public void Agents_run_a_label_as_one_job_on_request_unless_it_has_a_cycle(
+        string technique, string between, bool isMerged)
+    {
+        _folder.Options = new() { FollowsPlanner = true, Clustering = technique == "" ? [] : [technique] };
+
+        CampaignGraph graph = _folder.Import($$"""
+            jobs:
+            - {id: a, name: tool, stdout: a, profiles: {pegasus: {label: x, memory: 5, clusters.size: 2} } }
+            - {id: b, name: tool, stdout: b, {{between}} }
+            - {id: c, name: tool, stdin: b, profiles: {pegasus: {label: x, cores: 2} } }
+            """);
+
+        Assert.Equal(
+            isMerged ? [new Resources(2000, 5 << 20)] : [],
+            graph.Activities.Where(one => one.Name == "merge_tool_a").Select(one => one.Resources));
+        _folder.AssertWarnings(between == "" ? [] : ["workflow.yml:6: a cluster is split at this job"]);
     }
 
     private static string Describe(ActivitySpec job) =>
