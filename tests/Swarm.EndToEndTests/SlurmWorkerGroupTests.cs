@@ -32,7 +32,7 @@ public sealed class SlurmWorkerGroupTests(TestPrograms programs, SlurmFixture sl
     public async Task A_pipeline_finishes_despite_a_mistyped_wall_time_and_a_broken_node()
     {
         await StartAsync();
-        (await AddAsync("--walltime", "40h")).AssertRefused(2, "PartitionTimeLimit", "--walltime", "at most 1:00:00");
+        (await AddAsync("--walltime", "40h")).AssertRefused(2, "never run", "--walltime", "at most 1:00:00");
         (await AddAsync("--with", "partition=none")).AssertRefused(2, "Invalid partition");
         Assert.Contains("4 cores", (await AddAsync("--walltime", "40m", "--nodes", "2")).AssertSuccess().Output);
         (await _swarm.RunAsync("worker", "set", "cpu", "--min", "1")).AssertSuccess();
@@ -45,6 +45,19 @@ public sealed class SlurmWorkerGroupTests(TestPrograms programs, SlurmFixture sl
         (await _swarm.RunAsync("worker", "remove", "cpu")).AssertSuccess();
         Assert.Contains("no agent has that worker group", (await RunAsync(_swarm.Home, Campaign)).Error);
         await slurm.Cluster.HoldsAsync(async () => (await slurm.Cluster.JobsAsync()).Length == 0, "no job is left");
+    }
+
+    [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
+    public async Task If_the_only_node_is_broken_the_summary_says_how_to_get_another()
+    {
+        await StartAsync();
+        (await AddAsync("--exclude", "v2")).AssertSuccess();
+
+        CommandResult failed = await RunAsync(_swarm.Home, Campaign);
+
+        Assert.Contains("swarm worker set cpu --exclude v1", failed.Output);
+        (await _swarm.RunAsync("worker", "set", "cpu", "--exclude", "v1")).AssertSuccess();
+        (await RunAsync(_swarm.Home, Campaign, "--resume")).AssertSuccess();
     }
 
     [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]

@@ -48,6 +48,9 @@ public sealed record WorkerGroupOptions
     /// <summary>The batch plugin's options for its jobs, such as <c>partition=gpu</c>. Default none.</summary>
     public IReadOnlyList<string> With { get; init; } = [];
 
+    /// <summary>The Slurm nodes that its jobs must not get, such as <c>n7,n[10-12]</c>. Default none.</summary>
+    public string Exclude { get; init; } = "";
+
     /// <summary>The words that start a program once on each node of a job. Default: srun, for Slurm.</summary>
     public IReadOnlyList<string> Launcher { get; init; } = [];
 
@@ -70,7 +73,8 @@ public sealed record WorkerGroupOptions
 
     /// <summary>A digest of the settings that an allocation keeps from its start.</summary>
     internal string Terms => Digest.Of(Encoding.UTF8.GetBytes(string.Join(
-        '\0', [$"{Cores} {MemoryMib} {Gpus} {Nodes} {Walltime} {Owner} {Secrets} {KeptData}", .. With, .. Launcher])))
+        '\0',
+        [$"{Cores} {MemoryMib} {Gpus} {Nodes} {Walltime} {Owner} {Secrets} {KeptData}", Exclude, .. With, .. Launcher])))
         .ToString()[^16..];
 
     /// <summary>What a new worker is expected to be. A batch job reads its script from the agent's root.</summary>
@@ -106,6 +110,9 @@ public sealed record WorkerGroupOptions
             ("with", "must set each option once, and leave nodes, tasks, walltime and launcher to the group",
                 With.CountBy(option => option.Split('=')[0]).Any(one =>
                     one.Value > 1 || one.Key is "nodes" or "tasks-per-node" or "walltime" or "launcher")),
+            ("exclude", "needs Slurm; elsewhere use the option 'flags'", Exclude.Length > 0 && By != "slurm"),
+            ("exclude", "must list nodes without spaces, such as n7,n[10-12]",
+                !Exclude.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.' or ',' or '[' or ']')),
             ("launcher", "needs 'by'; add that, or remove it", Launcher.Count > 0 && !IsBatch),
             ("launcher", "is missing: name the command that starts a program once on each node",
                 IsBatch && By != "slurm" && Nodes > 1 && Launcher.Count == 0),

@@ -134,9 +134,7 @@ internal sealed class FailedActivityRule(AnalysisScope scope, OutcomeTable succe
         }
 
         // The agent's successes may have been on other nodes.
-        if (group.Select(one => WorkerNames.HostOf(one.Attempt?.Worker ?? "")).Distinct().ToArray() is [[_, ..] node]
-            && !scope.Trace.Activities.Any(one => one is { State: ActivityState.Completed, Latest.Worker: { } worker }
-                && one.Definition.Kind == group[0].Activity.Definition.Kind && WorkerNames.HostOf(worker) == node))
+        if (UnprovenNodeOf(group) is { } node)
         {
             return (FaultOrigin.Undetermined,
                 $"It failed only on node {AnalysisScope.Quoted(node)}, where this step has never succeeded.");
@@ -152,6 +150,13 @@ internal sealed class FailedActivityRule(AnalysisScope scope, OutcomeTable succe
                 $"This step succeeded only on other agents than {agent}; a retry shows whether that agent is at fault.")
             : (FaultOrigin.Undetermined, "");
     }
+
+    // The one node of these failures, unless their step has also succeeded there.
+    private string? UnprovenNodeOf(List<Setback> group) =>
+        group.Select(one => WorkerNames.HostOf(one.Attempt?.Worker ?? "")).Distinct().ToArray() is [[_, ..] node]
+        && !scope.Trace.Activities.Any(one => one is { State: ActivityState.Completed, Latest.Worker: { } worker }
+            && one.Definition.Kind == group[0].Activity.Definition.Kind && WorkerNames.HostOf(worker) == node)
+            ? node : null;
 
     private IEnumerable<string> Details(Setback first, FailureRule rule)
     {
@@ -190,6 +195,12 @@ internal sealed class FailedActivityRule(AnalysisScope scope, OutcomeTable succe
         yield return new NextStep(Advice(first.Activity.Definition, rule, group));
         if (first.IsFinal)
         {
+            if (rule.Origin == FaultOrigin.Undetermined && UnprovenNodeOf(group) is { } node)
+            {
+                yield return new NextStep(
+                    $"If that node is broken, leave it out: swarm worker set GROUP --exclude {Printable.Of(node, 64)}");
+            }
+
             yield return rule.ChangesCampaign
                 ? scope.ResumeStep() : scope.RetryStep("If the campaign itself needs no change, retry it");
         }

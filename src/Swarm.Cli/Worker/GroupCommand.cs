@@ -28,6 +28,7 @@ internal sealed class GroupCommand
         HelpName = "KEY=VALUE",
     };
 
+    private readonly Option<string?> _exclude = Text("--exclude", "NODE,...", "Slurm nodes to leave out; '' for none");
     private readonly Option<string?> _launcher =
         Text("--launcher", "WORDS", "What starts a program once on each node (default: srun in Slurm)");
     private readonly Option<string?> _owner = Text("--owner", "USER", "Give it only this user's work");
@@ -54,14 +55,15 @@ internal sealed class GroupCommand
         new("min", "min", one => Cell.Of(one.Min ?? 0), IsNumber: true),
         new("max", "max", one => Cell.Of(one.Max ?? 0), IsNumber: true),
         new("idleMicros", "idle", one => Cell.Of(one.Idle ?? default), IsNumber: true),
-        new("with", "with", one => Cell.Of(one.With)));
+        new("with", "with", one => Cell.Of(one.With)),
+        new("exclude", groups.Any(one => one.Exclude is [_, ..]) ? "exclude" : "", one => Cell.Of(one.Exclude)));
 
     private Command Create(CommandBinder binder, string verb, string description)
     {
         Command command = new(verb, description) { _name };
         Option[] options = verb == "remove" ? [] :
         [
-            _cores, _memory, _gpus, _nodes, _max, _min, _walltime, _idle, _with, _by, _launcher, _owner,
+            _cores, _memory, _gpus, _nodes, _max, _min, _walltime, _idle, _with, _exclude, _by, _launcher, _owner,
             _secrets, _kept,
         ];
         Array.ForEach(options, command.Add);
@@ -86,9 +88,14 @@ internal sealed class GroupCommand
             ? throw new FormatException("--with takes KEY=VALUE, such as partition=gpu or exclusive=true.")
             : new WorkerGroupSettings(
                 parsed.GetRequiredValue(_name), parsed.GetValue(_by), Count(_cores), MemoryIn(parsed), Count(_gpus),
-                Count(_nodes), Count(_min), Count(_max), DurationIn(parsed, _walltime), DurationIn(parsed, _idle), with,
-                parsed.GetValue(_launcher), parsed.GetValue(_owner), parsed.GetValue(_secrets), parsed.GetValue(_kept));
+                Count(_nodes), Count(_min), Count(_max), WalltimeIn(parsed), DurationIn(parsed, _idle), with,
+                parsed.GetValue(_launcher), parsed.GetValue(_owner), parsed.GetValue(_secrets), parsed.GetValue(_kept),
+                parsed.GetValue(_exclude));
     }
+
+    // Slurm's 30 and 30:00 are minutes, but other batch systems read them differently.
+    private TimeSpan? WalltimeIn(ParseResult parsed) => parsed.GetValue(_walltime) is not { } text ? null
+        : DurationParser.Read(text) ?? throw new FormatException("--walltime needs a unit, as in 30m, 4h or 2d.");
 
     private long? MemoryIn(ParseResult parsed) => parsed.GetValue(_memory) is not { } text ? null
         : Sdk.Authoring.NeedsDraft.BytesOf(text) is (0 or >= 1 << 20) and long bytes ? bytes >> 20

@@ -68,7 +68,7 @@ internal sealed class WorkerClient(FailoverConnection connection)
     private static GroupSettings Read(WireSettings wire) => new(
         wire.Name, wire.By, wire.Cores, wire.MemoryMib, wire.Gpus, wire.Nodes, wire.Min, wire.Max,
         TimeSpan.FromMicroseconds(wire.WalltimeMicros), TimeSpan.FromMicroseconds(wire.IdleMicros), wire.With,
-        wire.Launcher, wire.Owner, wire.Secrets, wire.KeptData);
+        wire.Launcher, wire.Owner, wire.Secrets, wire.KeptData, wire.Exclude);
 
     private static WireSettings Write(GroupSettings change)
     {
@@ -86,6 +86,7 @@ internal sealed class WorkerClient(FailoverConnection connection)
         Set<string>(change.Owner, value => wire.Owner = value);
         Set<bool>(change.Secrets, value => wire.Secrets = value);
         Set<bool>(change.KeptData, value => wire.KeptData = value);
+        Set<string>(change.Exclude, value => wire.Exclude = value);
         return wire;
 
         static void Set<T>(object? value, Action<T> assign)

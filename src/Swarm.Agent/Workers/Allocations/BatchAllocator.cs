@@ -61,9 +61,7 @@ internal sealed class BatchAllocator(WorkerGroupOptions group, IPilotHost host, 
         string runtime = Environment.GetEnvironmentVariable("DOTNET_ROOT") is { Length: > 0 } root
             ? $"export DOTNET_ROOT={JobEnclosure.Quote(root)}\n" : "";
         string exports = string.Concat(Variables.Select(one => $"export {one.Key}={JobEnclosure.Quote(one.Value)}\n"));
-        string exclusion = excluded.Length > 0 ? $" --exclude={string.Join(',', excluded)}" : "";
-        PilotOrder order = Write(
-            name, script, $"#SBATCH --no-kill{exclusion}\n{runtime}{exports}exec {JobEnclosure.Quote(words)}");
+        PilotOrder order = Write(name, script, excluded, $"{runtime}{exports}exec {JobEnclosure.Quote(words)}");
         return await host.SubmitPilotAsync(order, onWaiting, cancellationToken);
     }
 
@@ -78,7 +76,7 @@ internal sealed class BatchAllocator(WorkerGroupOptions group, IPilotHost host, 
         try
         {
             id = await host.SubmitPilotAsync(
-                Write(name, Path.Combine(folder, "trial.sh"), "exit 0"), why => delay = why, limit.Token);
+                Write(name, Path.Combine(folder, "trial.sh"), [], "exit 0"), why => delay = why, limit.Token);
 
             // A scheduler may need a moment to give its reason.
             PilotJob? job = null;
@@ -116,9 +114,11 @@ internal sealed class BatchAllocator(WorkerGroupOptions group, IPilotHost host, 
         }
     }
 
-    private PilotOrder Write(string name, string script, string commands)
+    private PilotOrder Write(string name, string script, string[] excluded, string commands)
     {
-        DurableFile.Replace(script, $"#!/bin/sh\n{commands}\n");
+        string nodes = string.Join(',', excluded.Append(group.Exclude)).Trim(',');
+        string exclusion = nodes.Length > 0 ? $" --exclude={nodes}" : "";
+        DurableFile.Replace(script, $"#!/bin/sh\n#SBATCH --no-kill{exclusion}\n{commands}\n");
 
         // LSF executes the file itself, where other systems copy it.
         FileCalls.SetMode(script, FileStat.PrivateFolder);

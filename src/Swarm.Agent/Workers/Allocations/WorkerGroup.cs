@@ -86,6 +86,7 @@ internal sealed class WorkerGroup(
                 await useless.Ending.CancelAsync();
             }
 
+            await (_allocations.Count >= options.Max ? RetireAvoidedAsync(avoided) : Task.CompletedTask);
             AutoscaleAction action = Autoscaler.Next(wantedNodes, [.. Allocations.Select(one => one.Snapshot)], now);
             await Task.WhenAll(action.ToCancel.Select(spare => _allocations[spare.Text].Ending.CancelAsync()));
 
@@ -157,6 +158,16 @@ internal sealed class WorkerGroup(
             pool.Groups.Forget(options.Name);
         }
     }
+
+    // An idle allocation of bad nodes makes way for another, if that can be told to leave them out.
+    private Task RetireAvoidedAsync(string[] avoided) => avoided.Length == 0 ? Task.CompletedTask : Task.WhenAll(
+        from worker in pool.Sessions
+        where _allocations.GetValueOrDefault(worker.Grant.Id)?.Stage == PilotStage.Working
+        group worker by worker.Grant.Id into together
+        where together.All(one => one.Attempts == 0 && WorkerNames.HostOf(one.Name) is var host
+            && avoided.Contains(host) && _nodeNames.ContainsKey(host))
+        from worker in together
+        select pool.RetireAsync(worker, "the waiting work avoids its node"));
 
     private void Refuse(Allocation one, string reason)
     {

@@ -23,6 +23,7 @@ internal static class GroupCodec
         Owner = group.Owner,
         Secrets = group.Secrets,
         KeptData = group.KeptData,
+        Exclude = group.Exclude,
     };
 
     /// <summary>A group with the settings that a message has.</summary>
@@ -47,6 +48,7 @@ internal static class GroupCodec
         Owner = wire.HasOwner ? wire.Owner : group.Owner,
         Secrets = wire.HasSecrets ? wire.Secrets : group.Secrets,
         KeptData = wire.HasKeptData ? wire.KeptData : group.KeptData,
+        Exclude = wire.HasExclude ? wire.Exclude : group.Exclude,
     };
 
     private static string KeyOf(string option) => option.Split('=')[0];

@@ -40,6 +40,10 @@ internal sealed class BadHosts(CampaignLedger ledger, IEnumerable<WorkerNode> no
     internal bool HasSuspects(CampaignId campaign) =>
         _campaigns.Count > 0 && _campaigns.GetValueOrDefault(campaign)?.Suspects.Count > 0;
 
+    /// <summary>Whether a step keeps failing on this host and no other.</summary>
+    internal bool IsOnlySuspect(WorkerNode node, CampaignRecord campaign, int index) => _campaigns[campaign.Graph.Id]
+        .Suspects.GetValueOrDefault(campaign.KindOf(index))?.SetEquals([node.Host]) == true;
+
     internal void OnJoined(WorkerNode node)
     {
         foreach (Steps steps in _campaigns.Values)

@@ -187,6 +187,16 @@ internal sealed class WorkerTable(
                 : new ActivityOutcome.Released(
                     failed.Code, node is null ? message : $"{WorkerNames.Prefix}{node.Name}: {message}");
         }
+        else if (outcome is ActivityOutcome.Failed last && node is { Shape: { LifetimeMicros: > 0, IsShared: true } }
+            && Bad.IsOnlySuspect(node, campaign, index))
+        {
+            // Another node would cost a wait in the queue, which a mistake in the script does not deserve.
+            outcome = last with
+            {
+                Message = $"{last.Message}\nhint: no other node was there to try. If {node.Host} is broken, run "
+                    + $"'swarm worker set {node.Shape.Group} --exclude {node.Host}'",
+            };
+        }
 
         return result with { Outcome = outcome };
     }
