@@ -32,7 +32,7 @@ internal sealed class BatchPilots(IBatchSystem system, BatchQueue queue)
             throw new SwarmException(ErrorCode.PluginRefused, $"{system.Title} refuses the job: {refusal}");
         }
 
-        _queued[id] = job.Needs;
+        _queued[id] = queue.RequestOf(job.Needs);
         queue.Expect(new JobStatus(id, job.Name, JobState.Queued));
         return id;
     }

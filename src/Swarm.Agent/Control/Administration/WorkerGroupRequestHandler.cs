@@ -68,32 +68,6 @@ internal sealed class WorkerGroupRequestHandler(
 
     private static string FlagOf(string key) => key == "name" ? "NAME" : key == "memoryMib" ? "--memory" : $"--{key}";
 
-    // By default a job takes a whole node, or the memory that goes with its cores. A tenth may be the system's.
-    private static WorkerGroupOptions WithDefaults(
-        WorkerGroupOptions group, V1.WorkerGroupSettings given, PluginReport site)
-    {
-        string[] named =
-        [
-            .. group.With.SelectMany(
-                one => one.Split('=', 2) is ["partition" or "queue", var all] ? all.Split(',') : []),
-        ];
-        if (site.Queues.Where(one => named is [] ? one.IsDefault : named.Contains(one.Name))
-            .MinBy(one => (one.Cores, one.MemoryMib)) is not { } node)
-        {
-            return group;
-        }
-
-        int cores = given.HasCores ? group.Cores : node.Cores;
-        long share = node.MemoryMib * Math.Min(cores, node.Cores) / node.Cores * 9 / 10;
-        return group with
-        {
-            Cores = cores,
-            MemoryMib = given.HasMemoryMib ? group.MemoryMib : Math.Max(0, share - BatchAllocator.OverheadMib),
-            Walltime = !given.HasWalltimeMicros && node.MaxMinutes < group.Walltime.TotalMinutes
-                ? TimeSpan.FromMinutes(node.MaxMinutes.Value) : group.Walltime,
-        };
-    }
-
     private WorkerGroupOptions? Find(Verb verb, string name)
     {
         WorkerGroupOptions? old = pool.Groups.Find(name) is { IsRemoved: false } found ? found : null;
@@ -128,15 +102,15 @@ internal sealed class WorkerGroupRequestHandler(
         WorkerGroupOptions group = GroupCodec.Apply(given, old ?? new());
         IActivityPlugin system = SystemOf(group);
         PluginReport site = await system.ReportAsync(cancellationToken);
-        group = (old is null ? WithDefaults(group, given, site) : group) with { By = system.Name };
+        group = (old is null ? new QueueFit(group, site).WithDefaults(given) : group) with { By = system.Name };
         if (group.GetProblems(FlagOf).ToArray() is [_, ..] problems)
         {
             throw Bad(string.Join("; ", problems));
         }
 
-        BatchAllocator batch = (BatchAllocator)groups.AllocatorOf(group);
         try
         {
+            BatchAllocator batch = (BatchAllocator)groups.AllocatorOf(group);
             if (group.Terms != old?.Terms
                 && await batch.TryOutAsync(pool.Fabric.Folders.Workers, pool.Time, cancellationToken) is { } why)
             {
@@ -147,7 +121,10 @@ internal sealed class WorkerGroupRequestHandler(
         }
         catch (SwarmException refused)
         {
-            throw Bad($"{refused.Message}; correct {GroupRemedies.SettingIn(refused.Message, isFlag: true)}"
+            string remedy = new QueueFit(group, site).FindLimits() is [_, ..] most
+                ? $"use at most {most}, or another partition with --with partition=NAME"
+                : $"correct {GroupRemedies.SettingIn(refused.Message, isFlag: true)}";
+            throw Bad($"{refused.Message}; {remedy}"
                 + (site.Offers is [] ? "" : $". It has {string.Join("; ", site.Offers.Take(MaxOffers))}"));
         }
     }

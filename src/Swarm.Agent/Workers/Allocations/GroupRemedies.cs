@@ -8,6 +8,7 @@ internal static class GroupRemedies
     // The words by which batch systems name a limit, in order of precedence.
     private static readonly (string Word, string Flag, string Key)[] s_settings =
     [
+        ("option", "--with", "with"), ("node name", "--exclude", "exclude"),
         ("TimeLimit", "--walltime", "walltime"), ("time limit", "--walltime", "walltime"),
         ("Wall", "--walltime", "walltime"), ("NodeLimit", "--nodes", "nodes"), ("Node count", "--nodes", "nodes"),
         ("Mem", "--memory", "memoryMib"), ("gres", "--gpus", "gpus"), ("CPU", "--cores", "cores"),
@@ -18,7 +19,7 @@ internal static class GroupRemedies
     /// <summary>The flag or the key that a batch system's reason is about.</summary>
     internal static string SettingIn(string reason, bool isFlag) =>
         s_settings.Where(one => reason.Contains(one.Word, StringComparison.OrdinalIgnoreCase))
-            .Select(one => isFlag ? one.Flag : $"'{one.Key}'").FirstOrDefault("its size or options");
+            .Select(one => isFlag ? one.Flag : $"'{one.Key}'").FirstOrDefault("its wall time, size or options");
 
     /// <summary>A refusal with the way to change its group.</summary>
     internal static string ForRefusal(string reason, string group, bool isConfigured) =>

@@ -35,6 +35,7 @@ internal static class PartitionLimits
     internal static QueueSize SizeIn(string[] cells) => new(
         cells[0].TrimEnd('*'),
         cells[0].EndsWith('*'),
+        NumberIn(cells[3]) ?? 0,
         (int)Math.Clamp(NumberIn(cells[4].TrimEnd('+')) ?? 1, 1, int.MaxValue),
         NumberIn(cells[5].TrimEnd('+')) ?? 0,
         MinutesIn(cells[2]));
