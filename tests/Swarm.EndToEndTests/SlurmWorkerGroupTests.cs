@@ -91,6 +91,16 @@ public sealed class SlurmWorkerGroupTests(TestPrograms programs, SlurmFixture sl
     }
 
     [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
+    public async Task A_node_without_a_worker_is_reported()
+    {
+        await StartAsync();
+
+        (await AddAsync("--min", "1", "--nodes", "2", "--launcher", "env")).AssertSuccess();
+
+        await ShowsAsync("only 1 of the 2 workers", "status");
+    }
+
+    [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
     public async Task A_stopped_agent_leaves_nothing_queued()
     {
         await StartAsync();

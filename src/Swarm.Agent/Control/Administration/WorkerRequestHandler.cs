@@ -63,7 +63,9 @@ internal sealed class WorkerRequestHandler(
                     Name = one.Name,
                     Group = group.Options.Name,
                     Job = grants.Find(one.Name)?.Job ?? "",
-                    State = one.Ending.IsCancellationRequested ? "ending" : one.Stage.ToString().ToLowerInvariant(),
+                    State = one.Ending.IsCancellationRequested
+                        || grants.Find(one.Name)?.IsOutdatedBy(group.Options) == true
+                        ? "ending" : one.Stage.ToString().ToLowerInvariant(),
                     Note = one.Note,
                 })),
         },
@@ -93,6 +95,8 @@ internal sealed class WorkerRequestHandler(
                 Problem(group.Options.Name, group.Problem!, "correct that; the agent tries again while work waits")),
             .. groups.All.SelectMany(group => group.Allocations.Where(one => one.IsStuck)
                 .Select(one => Problem(group.Options.Name, $"allocation {one.Name}: {one.Note}", Forget))),
+            .. groups.All.SelectMany(group => group.Allocations.Select(one => one.Shortage).OfType<string>()
+                .Select(what => Problem(group.Options.Name, what, "repair those nodes, or exclude them"))),
             .. grants.All.Where(one => one.IsAllocation && groups.All.All(group => group.Options.Name != one.Group))
                 .Select(one => Problem(one.Group, $"it is gone, and has left allocation {one.Id} ({one.Job})", Forget)),
         ];
@@ -135,7 +139,7 @@ internal sealed class WorkerRequestHandler(
     {
         if (groups.All.FirstOrDefault(one => one.Options.Name == status.Group) is { } group)
         {
-            status.Problem = group.Problem ?? "";
+            status.Problem = group.Problem ?? group.Allocations.Max(one => one.Shortage) ?? "";
             status.Settings =
                 GroupCodec.Write(isOperator ? group.Options : group.Options with { With = [], Launcher = [] });
         }

@@ -38,6 +38,15 @@ internal sealed class Allocation(WorkerGrant grant, long since)
     /// <summary>Whether its submission was refused, or it can never start.</summary>
     internal bool IsRefused { get; set; }
 
+    /// <summary>The most workers that it has had at once.</summary>
+    internal int MostWorkers { get; set; }
+
+    /// <summary>Says that some of its nodes have not connected; null if all have, or none.</summary>
+    internal string? Shortage { get; set; }
+
+    /// <summary>Until when its nodes without a worker have been counted as idle.</summary>
+    internal long CountedAt { get; set; } = since;
+
     /// <summary>Whether stopping it has failed, as its note says.</summary>
     internal bool IsStuck { get; set; }
 

@@ -3,8 +3,6 @@ namespace Swarm.Agent.Workers.Allocations;
 /// <summary>Says what to do about an allocation that has failed.</summary>
 internal static class GroupRemedies
 {
-    private const int TailBytes = 2048;
-
     // The words by which batch systems name a limit, in order of precedence.
     private static readonly (string Word, string Flag, string Key)[] s_settings =
     [
@@ -30,17 +28,4 @@ internal static class GroupRemedies
     internal static string ForAddress(string address) => HostPort.Read(address) is { IsLocal: true }
         ? "other hosts cannot reach a loopback address: start the agent with 'swarm init', or set its 'listen'"
         : "let the nodes reach that port, or set the agent's 'advertise' to an address that they reach";
-
-    /// <summary>The last line of a job's log; empty if there is none.</summary>
-    internal static string LastLineOf(string log)
-    {
-        if (!File.Exists(log))
-        {
-            return "";
-        }
-
-        using StreamReader file = new(File.Open(log, FileMode.Open, FileAccess.Read, FileShare.ReadWrite));
-        file.BaseStream.Position = Math.Max(0, file.BaseStream.Length - TailBytes);
-        return Printable.Of(file.ReadToEnd().Trim().Split('\n')[^1].Split(". Trying for ")[0].TrimEnd('.'), 300);
-    }
 }

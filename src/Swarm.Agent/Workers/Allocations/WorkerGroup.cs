@@ -19,7 +19,6 @@ internal sealed class WorkerGroup(
     private const int MaxAtOnce = 8;
 
     private static readonly TimeSpan s_startLimit = TimeSpan.FromMinutes(15);
-    private static readonly TimeSpan s_connectLimit = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan s_stopPause = TimeSpan.FromSeconds(30);
 
     private readonly ConcurrentDictionary<string, Allocation> _allocations = [];
@@ -275,18 +274,21 @@ internal sealed class WorkerGroup(
             return;
         }
 
+        AllocationCheck check = new(one, options, pool, grants.Address);
+        check.CountMissing(workers, grant);
         TimeSpan timeout = pool.Options.Workers.Timeout;
         if (workers > 0 && one.Stage != PilotStage.Working)
         {
             bool isComplete = workers >= options.Nodes || Time.GetUtcNow() - grant.Began > timeout;
-            (one.Stage, Problem) = (isComplete ? PilotStage.Working : PilotStage.Starting, ShortfallOf(one));
+            (one.Stage, Problem) = (isComplete ? PilotStage.Working : PilotStage.Starting, check.Shortfall);
         }
 
         bool isExcused = one.IsAwaited || Time.GetUtcNow() - pool.Stalls.LastEnd < timeout;
         one.SeenAt = workers > 0 || isExcused || one.Stage == PilotStage.Queued ? Time.GetTimestamp() : one.SeenAt;
-        bool isCutOff = options.IsBatch && grant.Began is null && Time.GetElapsedTime(one.SeenAt) > s_connectLimit
-            && !one.Ending.IsCancellationRequested && ReportSilence(one, FileOf(one.Name, ".log"));
-        bool isOver = workers == 0 && (one.IsGone || one.IsRefused || isCutOff || (one.Use.IsEnding && !one.IsAwaited)
+        bool isLate = options.IsBatch && grant.Began is null && !one.Ending.IsCancellationRequested
+            && Time.GetElapsedTime(one.SeenAt) > AllocationCheck.ConnectLimit;
+        bool isOver = workers == 0 && (one.IsGone || one.IsRefused || (isLate && check.IsCutOff)
+            || (one.Use.IsEnding && !one.IsAwaited)
             || Time.GetElapsedTime(one.SeenAt) > (grant.Began is null ? s_startLimit : 2 * timeout));
         if (isOver && !one.Ending.IsCancellationRequested)
         {
@@ -294,8 +296,13 @@ internal sealed class WorkerGroup(
             Autoscaler.OnEnded(one.Use.HasWorked || (grant.IsPermanent && grant.Began is not null), now);
             if (grant.Began is null && !one.IsRefused)
             {
-                ReportUnused(one);
+                check.KeepLog();
+                Report(check.DescribeSilence());
             }
+        }
+        else if (isLate)
+        {
+            Report(check.DescribeSilence());
         }
 
         if (one.Ending.IsCancellationRequested && Allocations.Count(IsStopping) < MaxAtOnce)
@@ -304,38 +311,6 @@ internal sealed class WorkerGroup(
         }
 
         static bool IsStopping(Allocation other) => other.Ending.IsCancellationRequested && !other.Work.IsCompleted;
-    }
-
-    // The work that it was started for may fit none of its workers.
-    private string? ShortfallOf(Allocation one) => pool.Sessions
-        .Where(worker => worker.Grant.Id == one.Name && !options.Shape.Resources.FitsIn(worker.Shape.Resources))
-        .Select(worker => worker.Shape.Resources)
-        .Select(size => $"a worker has only {size.Cores} cores, {size.MemoryBytes >> 20} MiB and {size.Gpus} GPUs, "
-            + "which is less than the group's settings say")
-        .FirstOrDefault();
-
-    private void ReportUnused(Allocation one)
-    {
-        (string log, string kept) = (FileOf(one.Name, ".log"), FileOf(options.Name, ".failed.log"));
-        bool hasLog = File.Exists(log);
-        if (hasLog)
-        {
-            File.Move(log, kept, overwrite: true);
-        }
-
-        ReportSilence(one, hasLog ? kept : log);
-    }
-
-    /// <returns>Whether its workers say that they cannot reach this agent, and are not just slow.</returns>
-    private bool ReportSilence(Allocation one, string log)
-    {
-        string said = GroupRemedies.LastLineOf(log);
-        bool isCutOff = said.Contains("No connection to", StringComparison.Ordinal);
-        Report($"no worker of allocation {one.Name} connected to {grants.Address}"
-            + (File.Exists(log) ? $" (see {log})" : "") + (said.Length > 0 ? $": {said}" : "")
-            + (isCutOff ? $"; {GroupRemedies.ForAddress(grants.Address)}"
-                : options.IsBatch && !File.Exists(log) ? "; the nodes must see the agent's 'fabric.root'" : ""));
-        return isCutOff;
     }
 
     private async Task StopOrPauseAsync(Allocation one, CancellationToken cancellationToken) =>

@@ -51,6 +51,16 @@ internal sealed class CoreHourMeter(string path, TimeProvider time)
         }
     }
 
+    /// <summary>Counts the time of allocated cores that no worker lends.</summary>
+    internal void CountIdle(string group, int cores, TimeSpan idle)
+    {
+        lock (_groups)
+        {
+            Advance(group).IdleCoreHours += idle.TotalHours * cores;
+            _isSaved = false;
+        }
+    }
+
     internal void Save()
     {
         Dictionary<string, double[]> hours;
