@@ -134,7 +134,7 @@ internal static class BadAgentRule
             NextSteps =
             [
                 scope.LogsStep(first.Activity, first.Attempt),
-                isNode ? new NextStep("Have that node repaired; this campaign avoids it while it has others")
+                isNode ? new NextStep("Report that node to its administrator; a retry already avoids it")
                     : scope.HostStep("Stop giving the agent work until it is repaired", "drain", agent),
                 .. failed.Length == 0 ? [] : new[] { scope.RetryStep("Then run the failed activities again") },
             ],

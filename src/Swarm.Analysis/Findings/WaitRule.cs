@@ -30,7 +30,7 @@ internal sealed record WaitRule(string Id, string Phrase, string Problem, string
         s_noAgent,
         new("no-quorum", "has no quorum", "too few agents are reachable to agree on an assignment",
             "Restart the unreachable agents, or repair the network between them", true),
-        new("worker-group-failing", "' gets no nodes: ", "their worker group gets no nodes",
+        new("worker-group-failing", "' gets no nodes: ", "the worker group gets no nodes",
             "Correct the group; 'swarm worker list' at its agent has the whole reason", true),
         new("waiting-for-pilot", "it waits for a pilot", "no pilot job has started",
             "Check the pilot jobs in the batch system"),

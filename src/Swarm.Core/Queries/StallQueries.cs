@@ -74,6 +74,12 @@ public sealed class StallQueries
     private static string RemedyFor(AgentId absent) =>
         $"start {absent} or repair its network; if it is gone for good, run 'swarm agent evict {absent}'";
 
+    private static string? RemedyForWithdrawn(Member member, CampaignOwner owner, ActivitySpec spec) =>
+        member.Capabilities.Workers?.Withdrawn.LastOrDefault(old => old.LifetimeMicros > 0 && old.CanRun(owner, spec))
+            is { } gone && member.Capabilities.WithWithdrawn.CanRun(member.Agent, owner, spec)
+            ? $"restore the group '{Printable.Of(gone.Group, 40)}' at {member.Agent} with 'swarm worker add' or 'set'"
+            : null;
+
     // In an open attempt, only a result or the submission of a batch job waits for an outage.
     private static bool HasResult(CampaignRecord campaign, int index) =>
         campaign.Activities[index] is var record && record.State.IsOpen() && !record.Holder.Agent.IsSite
@@ -144,7 +150,7 @@ public sealed class StallQueries
     {
         if (_core.GetRefusalReason(member, owner, spec) is { } reason)
         {
-            return (reason, null);
+            return (reason, RemedyForWithdrawn(member, owner, spec));
         }
 
         if (draining.Contains(member.Agent))
@@ -163,7 +169,8 @@ public sealed class StallQueries
             ? null
             : able.Select(workers.ProblemOf).OfType<string>().FirstOrDefault() is { } problem
                 ? (problem, $"correct that worker group at {member.Agent}")
-            : ("no worker is connected", $"add a worker to {member.Agent} with 'swarm worker start'");
+            : ("no worker is connected", RemedyForWithdrawn(member, owner, spec)
+                ?? $"add a worker to {member.Agent} with 'swarm worker start'");
     }
 
     private bool CanRun(CampaignRecord campaign, ActivitySpec spec, IReadOnlyList<AgentId> draining) =>

@@ -96,7 +96,7 @@ public sealed class BadNodeTests
         ActivityOutcome.Failed failed = Assert.IsType<ActivityOutcome.Failed>(Run(0, s_cut, 58 * Minute));
 
         Assert.False(failed.Code.IsRetryable());
-        Assert.StartsWith("it outlasted a whole allocation (58 min)", failed.Message);
+        Assert.StartsWith("it outlasted a whole allocation after 58 min", failed.Message);
     }
 
     [Fact]

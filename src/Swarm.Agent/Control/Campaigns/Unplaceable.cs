@@ -76,12 +76,20 @@ internal static class Unplaceable
         Member[] placed = [.. members.Where(one => one.Capabilities.MatchesPlacement(one.Agent, spec.Placement))];
         return placed.Length == 0 && spec.Placement.Group is not null
                 ? "; no agent has that worker group: 'swarm status' lists them, and 'swarm worker add' adds one"
+            : placed.Length == 0 && members.Any(
+                one => one.Capabilities.Workers?.Shapes.Any(shape => shape.Group == spec.Placement.Agent) == true)
+                ? $"; did you mean 'group:{spec.Placement.Agent}'?"
             : placed.Length == 0 ? Hint(spec.Placement, queries)
             : placed.Any(one => one.Capabilities.Plugins.Contains(spec.Plugin))
                 ? (placed.Any(Fits) ? "" : "; ask for less in .Needs(…), or override it in a profile (--profile)")
+                    + (WorkerShape.IsProgram(spec) && placed.Any(HasAllocations)
+                        ? "; 'swarm worker set' changes a group's size, wall time and terms" : "")
             : spec.Plugin is "shell" or "transfer"
                 ? $"; an agent with a 'plugins' list has only those, so add '{spec.Plugin}' or 'built-in' to it"
                 : PegasusTerms.RemedyForPlugin(graph, spec);
+
+        static bool HasAllocations(Member one) =>
+            one.Capabilities.Workers?.Shapes.Any(shape => shape.LifetimeMicros > 0) == true;
 
         bool Fits(Member one) => one.Capabilities is var own
             && (own.Pilots is not null || own.Workers?.Shapes.Any(node => spec.Resources.FitsIn(node.Resources)) == true

@@ -25,7 +25,8 @@ internal sealed class LongRuns
     }
 
     /// <summary>The outcome to report: a failure if no worker could give the run more time.</summary>
-    internal ActivityOutcome OnEnded(RunResult result, long ranMicros, WorkerDemand demand, WorkerOffer? offer)
+    internal ActivityOutcome OnEnded(
+        WorkerNode node, RunResult result, long ranMicros, WorkerDemand demand, WorkerOffer? offer)
     {
         // A map keeps its finished elements.
         if (result.Outcome is not ActivityOutcome.Released { Code: ErrorCode.JobLost } lost
@@ -44,9 +45,9 @@ internal sealed class LongRuns
         return demand.SuitsAgent || HasLonger(demand, offer, ranMicros) ? lost
             : new ActivityOutcome.Failed(
                 ErrorCode.PluginRefused,
-                $"{WorkerNames.Outlasted} ({ranMicros / 60_000_000} min), and another would end it too: raise the "
-                + "worker group's walltime, or give it a checkpoint",
-                new RunFigures(RunMicros: ranMicros).OnWorker(WorkerNames.In(lost.Message) ?? ""));
+                $"{WorkerNames.Outlasted} after {(ranMicros + 30_000_000) / 60_000_000} min of work; give it a "
+                + $"checkpoint, or more time with 'swarm worker set {node.Shape.Group} --walltime TIME'",
+                new RunFigures(RunMicros: ranMicros).OnWorker(node.Name));
     }
 
     private static bool HasLonger(WorkerDemand demand, WorkerOffer? offer, long ranMicros) =>

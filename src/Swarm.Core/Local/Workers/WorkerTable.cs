@@ -178,12 +178,14 @@ internal sealed class WorkerTable(
         (CampaignRecord campaign, int index) = (state.Ledger.Find(result.Activity.Campaign)!, result.Activity.Index);
         bool mayMove = Bad.Add(node, campaign, index, result.Outcome);
         WorkerDemand next = DemandOf(campaign, index);
-        ActivityOutcome outcome = _long.OnEnded(result, ranMicros, next, _offer);
+        ActivityOutcome outcome = node is null ? result.Outcome : _long.OnEnded(node, result, ranMicros, next, _offer);
         if (outcome is ActivityOutcome.Failed failed && next.Avoided?.Contains(node?.Host ?? BadHosts.Own) == true)
         {
             string place = node is null ? "the agent's own cores" : $"node {node.Host}";
-            string message = FailureMessage.AfterCause(failed.Message, $"; its step now avoids {place}");
-            outcome = !mayMove || campaign.Activities[index].Releases >= MaxMoves ? failed with { Message = message }
+            mayMove &= campaign.Activities[index].Releases < MaxMoves;
+            string message = FailureMessage.AfterCause(
+                failed.Message, $"; its step now avoids {place}{(mayMove ? "" : ", also in 'swarm campaign retry'")}");
+            outcome = !mayMove ? failed with { Message = message }
                 : new ActivityOutcome.Released(
                     failed.Code, node is null ? message : $"{WorkerNames.Prefix}{node.Name}: {message}");
         }
