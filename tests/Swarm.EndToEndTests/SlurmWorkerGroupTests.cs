@@ -79,7 +79,7 @@ public sealed class SlurmWorkerGroupTests(TestPrograms programs, SlurmFixture sl
     }
 
     [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
-    public async Task Nodes_that_cannot_reach_the_agent_are_reported()
+    public async Task A_node_that_cannot_reach_the_agent_is_reported_and_another_is_tried()
     {
         await StartAsync();
         (await AddAsync("--launcher", "unshare --map-current-user --net")).AssertSuccess();
@@ -88,6 +88,22 @@ public sealed class SlurmWorkerGroupTests(TestPrograms programs, SlurmFixture sl
         await ReportsAsync("connected");
 
         Assert.Matches(@"No\s+connection[\s\S]*loopback", (await _swarm.RunAsync("status")).Output);
+        await slurm.Cluster.HoldsAsync(
+            async () => await slurm.Cluster.RunAsync("squeue", "-h", "-o", "%N %x") is "v2 v1" or "v1 v2", "it moves");
+    }
+
+    [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
+    public async Task A_closed_partition_is_reported_until_it_opens()
+    {
+        await StartAsync();
+        await slurm.Cluster.RunAsync("scontrol", "create", "PartitionName=closed", "Nodes=v2", "State=DOWN");
+        (await AddAsync("--with", "partition=closed")).AssertSuccess();
+        string id = await _swarm.DispatchAsync("login", "one", "--bash", "one", "true");
+
+        await ReportsAsync("PartitionDown");
+        await slurm.Cluster.RunAsync("scontrol", "update", "PartitionName=closed", "State=UP");
+
+        Assert.Equal("Completed", (await _swarm.WaitForEndAsync(id, "login")).State);
     }
 
     [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]

@@ -74,8 +74,8 @@ public sealed record WorkerGroupOptions
     /// <summary>A digest of the settings that an allocation keeps from its start.</summary>
     internal string Terms => Digest.Of(Encoding.UTF8.GetBytes(string.Join(
         '\0',
-        [$"{Cores} {MemoryMib} {Gpus} {Nodes} {Walltime} {Owner} {Secrets} {KeptData}", Exclude, .. With, .. Launcher])))
-        .ToString()[^16..];
+        [$"{Cores} {MemoryMib} {Gpus} {Nodes} {Walltime} {Owner} {Secrets} {KeptData} {Exclude}", .. With,
+            .. Launcher]))).ToString()[^16..];
 
     /// <summary>What a new worker is expected to be. A batch job reads its script from the agent's root.</summary>
     internal WorkerShape Shape => new(Name, new Resources(Cores * 1000, MemoryMib << 20, Gpus))

@@ -98,7 +98,7 @@ public sealed class WorkerQueries
                 + $"(group {string.Join(" or ", able.Select(one => Printable.Of(one.Group, 40)).Distinct())}); "
                 + (member.Capabilities.Workers!.Total.MilliCores == 0 ? "none is connected, and " : "")
                 + (able.Any(one => one.LifetimeMicros > 0)
-                    ? "'swarm status' shows the pending allocations" : "'swarm worker start' adds one");
+                    ? "'swarm worker list' shows the pending allocations" : "'swarm worker start' adds one");
     }
 
     private static bool TryPack(Resources needs, List<Resources> free, (WorkerShape Shape, int MaxNodes) group)

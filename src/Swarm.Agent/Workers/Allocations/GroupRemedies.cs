@@ -14,6 +14,11 @@ internal static class GroupRemedies
         ("invalid partition", "--with partition=NAME", "with"), ("qos", "--with qos=NAME", "with"),
     ];
 
+    /// <summary>Whether Slurm's reason for a queued job is a closed partition, a hold or a spent budget.</summary>
+    internal static bool NeedsAdministrator(string reason) =>
+        reason is "PartitionDown" or "PartitionInactive" or "JobHeldAdmin" or "AssocGrpCPUMinutesLimit"
+            or "QOSGrpCPUMinutesLimit" or "AssocGrpBillingMinutes" or "QOSGrpBillingMinutes";
+
     /// <summary>The flag or the key that a batch system's reason is about.</summary>
     internal static string SettingIn(string reason, bool isFlag) =>
         s_settings.Where(one => reason.Contains(one.Word, StringComparison.OrdinalIgnoreCase))

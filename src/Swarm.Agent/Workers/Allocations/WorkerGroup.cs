@@ -22,9 +22,7 @@ internal sealed class WorkerGroup(
     private static readonly TimeSpan s_stopPause = TimeSpan.FromSeconds(30);
 
     private readonly ConcurrentDictionary<string, Allocation> _allocations = [];
-
-    // The batch system's name for the host of each allocation of one node.
-    private readonly Dictionary<string, string> _nodeNames = [];
+    private NodeExclusions _exclusions = new();
     private PilotAutoscaler? _autoscaler;
     private bool _isRefusal;
     private (Task<IReadOnlyDictionary<string, PilotJob>?> Jobs, long At)? _listing;
@@ -52,7 +50,7 @@ internal sealed class WorkerGroup(
 
     /// <summary>Takes other settings, which are tried at once.</summary>
     internal void Change(WorkerGroupOptions settings, IAllocator by) =>
-        (options, allocator, _autoscaler, Problem) = (settings, by, null, null);
+        (options, allocator, _autoscaler, _exclusions, Problem) = (settings, by, null, new(), null);
 
     /// <summary>Takes over the allocations of an earlier process.</summary>
     internal void Recover() =>
@@ -99,9 +97,8 @@ internal sealed class WorkerGroup(
                     IsPermanent = i < action.Permanent,
                     Terms = options.Terms,
                 });
-                string[] excluded = [.. avoided.Select(host => _nodeNames.GetValueOrDefault(host)).OfType<string>()];
                 Allocation added = Track(grant);
-                added.Work = SubmitAsync(added, token, excluded, cancellationToken);
+                added.Work = SubmitAsync(added, token, _exclusions.For(avoided), cancellationToken);
             }
         }
         catch (Exception failure) when (IsExpected(failure))
@@ -164,14 +161,14 @@ internal sealed class WorkerGroup(
         where _allocations.GetValueOrDefault(worker.Grant.Id)?.Stage == PilotStage.Working
         group worker by worker.Grant.Id into together
         where together.All(one => one.Attempts == 0 && WorkerNames.HostOf(one.Name) is var host
-            && avoided.Contains(host) && _nodeNames.ContainsKey(host))
+            && avoided.Contains(host) && _exclusions.Knows(host))
         from worker in together
         select pool.RetireAsync(worker, "the waiting work avoids its node"));
 
     private void Refuse(Allocation one, string reason)
     {
         one.IsRefused = true;
-        if (grants.Find(one.Name)?.IsOutdatedBy(options) == false)
+        if (grants.Find(one.Name)?.IsOutdatedBy(options) == false && !_exclusions.ForgetSilent())
         {
             bool isConfigured = pool.Groups.IsConfigured(options.Name);
             Report(options.IsBatch ? GroupRemedies.ForRefusal(reason, options.Name, isConfigured) : reason, true);
@@ -249,6 +246,10 @@ internal sealed class WorkerGroup(
         {
             Refuse(one, obstacle);
         }
+        else if (job is { HasBegun: false } && GroupRemedies.NeedsAdministrator(job.Note))
+        {
+            Report($"its jobs wait for an administrator ({job.Note}); ask, or use another partition", true);
+        }
         else if (_isRefusal && job is { Obstacle: null, Note.Length: > 0 } && one.Stage == PilotStage.Queued)
         {
             Problem = null;
@@ -256,11 +257,9 @@ internal sealed class WorkerGroup(
 
         (one.IsGone, one.Note, one.Obstacle) = (job is null, job?.Note ?? "", job?.Obstacle);
         one.Stage = one.Stage == PilotStage.Queued && job is { HasBegun: true } ? PilotStage.Starting : one.Stage;
-        if (options is { By: "slurm", Nodes: 1 } && job is { HasBegun: true }
-            && Names.IsToken(job.Note.ToLowerInvariant(), AgentId.MaxLength)
-            && pool.Sessions.FirstOrDefault(worker => worker.Grant.Id == one.Name) is { } session)
+        if (job is { HasBegun: true } && pool.Sessions.FirstOrDefault(its => its.Grant.Id == one.Name) is { } worker)
         {
-            _nodeNames[WorkerNames.HostOf(session.Name)] = job.Note;
+            _exclusions.AddWorker(worker.Name, one, options);
         }
     }
 
@@ -296,6 +295,7 @@ internal sealed class WorkerGroup(
             Autoscaler.OnEnded(one.Use.HasWorked || (grant.IsPermanent && grant.Began is not null), now);
             if (grant.Began is null && !one.IsRefused)
             {
+                _exclusions.AddSilent(one, options);
                 check.KeepLog();
                 Report(check.DescribeSilence());
             }

@@ -63,7 +63,7 @@ internal sealed class WorkerGroups(
                 Dictionary<string, int> workers = pool.Sessions.CountBy(session => session.Grant.Id).ToDictionary();
                 foreach ((WorkerGroup group, int nodes) in All.Zip(await reader.QueryAsync(Wanted, cancellationToken)))
                 {
-                    string[] avoided = nodes == 0 ? [] : await reader.QueryAsync(
+                    string[] avoided = await reader.QueryAsync(
                         (core, _) => core.Queries.Workers.GetAvoidedHosts(group.Options.Shape), cancellationToken);
                     await group.StepAsync(nodes, avoided, workers, reader.Now, cancellationToken);
                 }
