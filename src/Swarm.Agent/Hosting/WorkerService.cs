@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Hosting;
 using Swarm.Agent.Execution.Context;
-using Swarm.Agent.Runtime;
 using Swarm.Agent.Workers.Allocations;
 using Swarm.Agent.Workers.Pool;
 

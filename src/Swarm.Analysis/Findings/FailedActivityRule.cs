@@ -137,7 +137,7 @@ internal sealed class FailedActivityRule(AnalysisScope scope, OutcomeTable succe
         if (UnprovenNodeOf(group) is { } node)
         {
             return (FaultOrigin.Undetermined,
-                $"It failed only on node {AnalysisScope.Quoted(node)}, where this step has never succeeded.");
+                $"It failed only on node {AnalysisScope.Quoted(node)}; a run on another shows whether that is at fault.");
         }
 
         OutcomeTable.KindRuns runs = successes[group[0].Activity.Definition.Kind];
@@ -151,11 +151,12 @@ internal sealed class FailedActivityRule(AnalysisScope scope, OutcomeTable succe
             : (FaultOrigin.Undetermined, "");
     }
 
-    // The one node of these failures, unless their step has also succeeded there.
+    // The one node of these failures, unless their step has succeeded there. A node can lose a program, though.
     private string? UnprovenNodeOf(List<Setback> group) =>
         group.Select(one => WorkerNames.HostOf(one.Attempt?.Worker ?? "")).Distinct().ToArray() is [[_, ..] node]
-        && !scope.Trace.Activities.Any(one => one is { State: ActivityState.Completed, Latest.Worker: { } worker }
-            && one.Definition.Kind == group[0].Activity.Definition.Kind && WorkerNames.HostOf(worker) == node)
+        && (group[0].Cause.Rule == FailureRule.CommandNotFound
+            || !scope.Trace.Activities.Any(one => one is { State: ActivityState.Completed, Latest.Worker: { } worker }
+                && one.Definition.Kind == group[0].Activity.Definition.Kind && WorkerNames.HostOf(worker) == node))
             ? node : null;
 
     private IEnumerable<string> Details(Setback first, FailureRule rule)

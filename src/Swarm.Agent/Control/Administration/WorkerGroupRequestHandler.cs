@@ -47,7 +47,7 @@ internal sealed class WorkerGroupRequestHandler(
             V1.ChangeWorkerGroupReply reply = new();
             WorkerGroupOptions? old = Find(request.Verb, request.Settings?.Name ?? "");
             WorkerGroupOptions group = request.Verb == Verb.Remove ? old! with { Min = 0, Max = 0 }
-                : await CheckAsync(request.Settings ?? new(), old, reply.Notes, cancellationToken);
+                : await CheckAsync(request.Settings ?? new(), old, reply, cancellationToken);
             reply.Notes.AddRange(NotesOn(group, old));
             pool.Groups.Put(group);
             reply.Settings = GroupCodec.Write(group);
@@ -96,7 +96,7 @@ internal sealed class WorkerGroupRequestHandler(
     }
 
     private async Task<WorkerGroupOptions> CheckAsync(
-        V1.WorkerGroupSettings given, WorkerGroupOptions? old, ICollection<string> notes,
+        V1.WorkerGroupSettings given, WorkerGroupOptions? old, V1.ChangeWorkerGroupReply reply,
         CancellationToken cancellationToken)
     {
         WorkerGroupOptions group = GroupCodec.Apply(given, old ?? new());
@@ -114,7 +114,7 @@ internal sealed class WorkerGroupRequestHandler(
             if (group.Terms != old?.Terms
                 && await batch.TryOutAsync(pool.Fabric.Folders.Workers, pool.Time, cancellationToken) is { } why)
             {
-                notes.Add($"The batch system has not checked it: {why}. 'swarm status' will show a refusal.");
+                reply.Notes.Add($"The batch system has not checked it: {why}. 'swarm status' will show a refusal.");
             }
 
             return group;

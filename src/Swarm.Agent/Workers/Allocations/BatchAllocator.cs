@@ -122,6 +122,13 @@ internal sealed class BatchAllocator(WorkerGroupOptions group, IPilotHost host, 
 
         // LSF executes the file itself, where other systems copy it.
         FileCalls.SetMode(script, FileStat.PrivateFolder);
-        return new PilotOrder(Prefix + name, script, Needs);
+
+        // A flag of the user's would replace that of the script.
+        return new PilotOrder(Prefix + name, script, nodes.Length == 0 ? Needs : Needs with
+        {
+            Options = Needs.Options.ToDictionary(
+                one => one.Key,
+                one => one.Value.Replace("--exclude=", $"--exclude={nodes},", StringComparison.Ordinal)),
+        });
     }
 }

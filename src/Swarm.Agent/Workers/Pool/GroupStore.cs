@@ -71,6 +71,6 @@ internal sealed class GroupStore
     private void Use(WorkerGroupOptions[] added) => Current = _configured with
     {
         Groups = [.. _configured.Groups, .. added],
-        Only = Current.Only || added.Length > 0,
+        Only = Current.Only || added.Any(one => !one.IsRemoved),
     };
 }
