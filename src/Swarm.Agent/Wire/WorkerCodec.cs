@@ -21,6 +21,7 @@ internal static class WorkerCodec
         Shapes = { offer.Shapes.Select(Write) },
         Total = ModelCodec.Encode(offer.Total),
         IsExclusive = offer.IsExclusive,
+        Pending = { offer.Pending },
         Problems =
         {
             offer.Problems.Select(one => new V1.WorkerOffer.Types.Problem { Group = one.Group, Text = one.Problem }),
@@ -31,6 +32,7 @@ internal static class WorkerCodec
         ? new WorkerOffer([.. wire.Shapes.Select(Read)], Read(wire.Total), wire.IsExclusive)
         {
             Problems = [.. wire.Problems.Take(WorkerOffer.MaxShapes).Select(one => (one.Group, one.Text))],
+            Pending = [.. wire.Pending],
         }
         : throw new FormatException($"an offer has more than {WorkerOffer.MaxShapes} shapes of workers");
 

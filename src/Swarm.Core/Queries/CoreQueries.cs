@@ -463,6 +463,7 @@ public sealed class CoreQueries
         string[] limits = [.. QueueExplainer.FullLimits(_state.Ledger, campaign, index)];
         IEnumerable<string> reasons = limits.Length > 0 ? limits
             : eligible.Select(member => WorkerQueries.Explain(member, campaign.Owner, spec)).OfType<string>()
+                .Concat(Workers.ExplainAvoided(campaign, index))
                 .Concat(ExplainUndecided(id, [.. eligible.Where(HasCores).Select(one => one.Agent)], now, draining))
                 .Concat(QueueExplainer.Ahead(_state.Ledger, campaign, index))
                 .Concat(ExplainReservation(campaign, index));

@@ -14,6 +14,8 @@ public sealed class WorkerQueries
     // First fit looks only at the last few nodes, so that thousands of them cost no more than a few.
     private const int MaxOpenNodes = 8;
     private const int MaxScanned = 1 << 15;
+    private const int MaxUrgent = 1 << 10;
+    private const int MaxNamed = 8;
 
     private readonly ReplicatedState _state;
     private readonly WorkerTable _workers;
@@ -70,14 +72,32 @@ public sealed class WorkerQueries
         return [.. nodes.Select(group => group.Count)];
     }
 
-    /// <summary>The hosts that the most urgent ready activity for a group avoids.</summary>
-    public string[] GetAvoidedHosts(WorkerShape group) => !_workers.HasSuspects ? [] :
-    [
-        .. _state.Ledger.Ready.ScanAll().Activities.Take(MaxScanned)
-            .Select(ready => _workers.DemandOf(_state.Ledger.Find(ready.Campaign)!, ready.Index))
-            .Where(demand => group.CanRun(demand.Owner, demand.Spec)).Take(1)
-            .SelectMany(demand => demand.Avoided ?? Enumerable.Empty<string>()),
-    ];
+    /// <summary>Finds what a group's allocations lack for the ready work.</summary>
+    public UnfitWorkers FindUnfit(AgentId self, WorkerShape group, Instant now)
+    {
+        foreach (ReadyActivity ready in _state.Ledger.Ready.ScanAll().Activities.Take(MaxUrgent))
+        {
+            CampaignRecord campaign = _state.Ledger.Find(ready.Campaign)!;
+            WorkerDemand demand = _workers.DemandOf(campaign, ready.Index);
+            if (group.CanRun(demand.Owner, demand.Spec)
+                && _authorizer.GetRefusalReason(campaign, ready.Index, self, _state.Clock.EstimateMicros(now)) is null)
+            {
+                return new(
+                    [.. demand.Avoided ?? Enumerable.Empty<string>()],
+                    _workers.Available(now).Where(node => node.Free == node.Shape.Resources
+                        && !node.CouldRun(demand with { FailedOn = null, Avoided = null }, now))
+                        .Select(node => node.Name).ToHashSet());
+            }
+        }
+
+        return new([], new HashSet<string>());
+    }
+
+    /// <summary>Names the hosts of this agent's workers that a ready activity avoids.</summary>
+    internal IEnumerable<string> ExplainAvoided(CampaignRecord campaign, int index) =>
+        _workers.DemandOf(campaign, index).Avoided?.Where(host => host.Length > 0).Order(StringComparer.Ordinal)
+            .Take(MaxNamed).ToArray() is [_, ..] hosts
+            ? [$"its step has failed on {string.Join(", ", hosts)}, so it waits for another node"] : [];
 
     /// <summary>How long an agent is avoided for its failures, which no lost worker may prolong.</summary>
     internal long BackoffMicros(AgentId agent, CampaignId campaign) =>

@@ -20,6 +20,9 @@ public sealed record WorkerOffer(IReadOnlyList<WorkerShape> Shapes, Resources To
     /// <summary>The groups that get no workers, each with the reason and the remedy.</summary>
     public IReadOnlyList<(string Group, string Problem)> Problems { get; init; } = [];
 
+    /// <summary>The groups that expect more workers. Only the agent's own core learns this.</summary>
+    public IReadOnlyList<string> Pending { get; init; } = [];
+
     /// <summary>The latest shapes that this incarnation no longer offers. The state adds them.</summary>
     internal IReadOnlyList<WorkerShape> Withdrawn { get; init; } = [];
 

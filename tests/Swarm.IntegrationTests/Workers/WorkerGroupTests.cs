@@ -69,7 +69,7 @@ public sealed class WorkerGroupTests
         {
             Workers = options.Workers with
             {
-                Groups = [Group(it, "cpu") with { Min = 1, Max = 1, Nodes = 1, Idle = TimeSpan.FromSeconds(1) }],
+                Groups = [Group(it, "cpu") with { Min = 1, Max = 1, Nodes = 1 }],
             },
         });
         string[] Calls() => File.ReadAllLines(lender.PathOf("cpu"));

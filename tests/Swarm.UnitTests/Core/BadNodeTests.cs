@@ -61,6 +61,21 @@ public sealed class BadNodeTests
     }
 
     [Fact]
+    public void A_step_waits_briefly_for_an_allocation_that_is_queued()
+    {
+        WorkerOffer offer = new([s_shape], new Resources(0), IsExclusive: true) { Pending = ["g"] };
+        WorkerNode node = Place(0)!;
+        BadHosts bad = new(_log.State.Ledger, [node]);
+        bad.Add(node, _campaign, 0, Exit(127));
+        WorkerDemand demand = _workers.DemandOf(_campaign, 1);
+
+        Assert.Equal(["bad"], bad.Restrict(demand, _campaign, 1, offer).Avoided!);
+        Assert.Null(bad.Restrict(demand, _campaign, 1, offer with { Pending = [] }).Avoided);
+        bad.Now = new Instant(3 * Minute);
+        Assert.Null(bad.Restrict(demand, _campaign, 1, offer).Avoided);
+    }
+
+    [Fact]
     public void A_misspelled_command_does_not_repeat_a_long_run() =>
         Assert.IsType<ActivityOutcome.Failed>(Run(0, Exit(127) with { Figures = new(RunMicros: 10 * Minute) }));
 

@@ -15,7 +15,8 @@ internal sealed class NodeExclusions
     private string[] _silent = [];
 
     /// <summary>Those of some hosts of workers, and those whose workers never connected.</summary>
-    internal string[] For(string[] hosts) => [.. hosts.Where(Knows).Select(host => _byHost[host]).Union(_silent)];
+    internal string[] For(IEnumerable<string> hosts) =>
+        [.. hosts.Where(Knows).Select(host => _byHost[host]).Union(_silent)];
 
     internal bool Knows(string host) => _byHost.ContainsKey(host);
 

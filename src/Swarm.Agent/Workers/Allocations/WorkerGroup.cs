@@ -5,6 +5,7 @@ using Swarm.Agent.Platform;
 using Swarm.Agent.Workers.Pool;
 using Swarm.Core.Local.Pilots;
 using Swarm.Core.Primitives;
+using Swarm.Core.Queries;
 using Swarm.Plugins;
 
 namespace Swarm.Agent.Workers.Allocations;
@@ -38,6 +39,10 @@ internal sealed class WorkerGroup(
     internal bool IsBlocked => Problem is not null && !pool.Sessions.Any(
         one => one.Shape.Group == options.Name && options.Shape.Resources.FitsIn(one.Shape.Resources));
 
+    /// <summary>Whether more workers are on their way.</summary>
+    internal bool IsPending => Problem is null
+        && Allocations.Any(one => one.Stage != PilotStage.Working && !one.Ending.IsCancellationRequested);
+
     /// <summary>How many nodes it could add to those that work.</summary>
     internal int RoomNodes =>
         Math.Max(0, options.Max - Allocations.Count(one => one.Stage == PilotStage.Working && !one.Use.IsIdle))
@@ -57,10 +62,9 @@ internal sealed class WorkerGroup(
         Array.ForEach([.. grants.All.Where(one => one.IsAllocation && one.Group == options.Name)], one => Track(one));
 
     /// <summary>Follows its allocations, and starts and stops some. It waits for no other program.</summary>
-    /// <param name="avoided">The hosts that the waiting work avoids.</param>
     /// <param name="workers">The number of connected workers, by allocation.</param>
     internal async Task StepAsync(
-        int wantedNodes, string[] avoided, IReadOnlyDictionary<string, int> workers, Instant now,
+        int wantedNodes, UnfitWorkers unfit, IReadOnlyDictionary<string, int> workers, Instant now,
         CancellationToken cancellationToken)
     {
         try
@@ -83,7 +87,7 @@ internal sealed class WorkerGroup(
                 await useless.Ending.CancelAsync();
             }
 
-            await (_allocations.Count >= options.Max ? RetireAvoidedAsync(avoided) : Task.CompletedTask);
+            await RetireUnfitAsync(unfit);
             AutoscaleAction action = Autoscaler.Next(wantedNodes, [.. Allocations.Select(one => one.Snapshot)], now);
             await Task.WhenAll(action.ToCancel.Select(spare => _allocations[spare.Text].Ending.CancelAsync()));
 
@@ -98,7 +102,7 @@ internal sealed class WorkerGroup(
                     Terms = options.Terms,
                 });
                 Allocation added = Track(grant);
-                added.Work = SubmitAsync(added, token, _exclusions.For(avoided), cancellationToken);
+                added.Work = SubmitAsync(added, token, _exclusions.For(unfit.Hosts), cancellationToken);
             }
         }
         catch (Exception failure) when (IsExpected(failure))
@@ -155,15 +159,16 @@ internal sealed class WorkerGroup(
         }
     }
 
-    // An idle allocation of bad nodes makes way for another, if that can be told to leave them out.
-    private Task RetireAvoidedAsync(string[] avoided) => avoided.Length == 0 ? Task.CompletedTask : Task.WhenAll(
-        from worker in pool.Sessions
-        where _allocations.GetValueOrDefault(worker.Grant.Id)?.Stage == PilotStage.Working
-        group worker by worker.Grant.Id into together
-        where together.All(one => one.Attempts == 0 && WorkerNames.HostOf(one.Name) is var host
-            && avoided.Contains(host) && _exclusions.Knows(host))
-        from worker in together
-        select pool.RetireAsync(worker, "the waiting work avoids its node"));
+    // At the limit, an idle allocation that is of no use to the waiting work makes way for one that would be.
+    private Task RetireUnfitAsync(UnfitWorkers unfit) =>
+        _allocations.Count < options.Max || Problem is not null || IsPending ? Task.CompletedTask : Task.WhenAll(
+            from worker in pool.Sessions
+            where _allocations.GetValueOrDefault(worker.Grant.Id) is { IsAwaited: false }
+            group worker by worker.Grant.Id into together
+            where together.All(one => one.Attempts == 0 && (unfit.Workers.Contains(one.Name)
+                || (WorkerNames.HostOf(one.Name) is var host && unfit.Hosts.Contains(host) && _exclusions.Knows(host))))
+            from worker in together
+            select pool.RetireAsync(worker, "the waiting work needs another allocation"));
 
     private void Refuse(Allocation one, string reason)
     {

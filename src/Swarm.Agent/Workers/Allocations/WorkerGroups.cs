@@ -8,6 +8,7 @@ using Swarm.Agent.Runtime;
 using Swarm.Agent.Workers.Pool;
 using Swarm.Core;
 using Swarm.Core.Primitives;
+using Swarm.Core.Queries;
 using Swarm.Core.Views;
 using Swarm.Plugins;
 
@@ -26,7 +27,7 @@ internal sealed class WorkerGroups(
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
 
-    private (WorkerOptions? Settings, (string, string)[] Problems) _offered = (null, []);
+    private (WorkerOptions? Settings, (string, string)[] Problems, string[] Pending) _offered = (null, [], []);
 
     internal IReadOnlyList<WorkerGroup> All { get; private set; } = [];
 
@@ -42,10 +43,12 @@ internal sealed class WorkerGroups(
             .. All.Where(one => one.IsBlocked)
                 .Select(one => (one.Options.Name, Printable.Of(one.Problem, WorkerOffer.MaxProblemLength))),
         ];
-        if ((isChanged || !problems.SequenceEqual(_offered.Problems)) && pool.Groups.Offer is { } offer)
+        string[] pending = [.. All.Where(one => one.IsPending).Select(one => one.Options.Name)];
+        if ((isChanged || !problems.SequenceEqual(_offered.Problems) || !pending.SequenceEqual(_offered.Pending))
+            && pool.Groups.Offer is { } offer)
         {
-            _offered = (settings, problems);
-            await pool.OfferAsync(offer with { Problems = problems });
+            _offered = (settings, problems, pending);
+            await pool.OfferAsync(offer with { Problems = problems, Pending = pending });
         }
     }
 
@@ -63,9 +66,10 @@ internal sealed class WorkerGroups(
                 Dictionary<string, int> workers = pool.Sessions.CountBy(session => session.Grant.Id).ToDictionary();
                 foreach ((WorkerGroup group, int nodes) in All.Zip(await reader.QueryAsync(Wanted, cancellationToken)))
                 {
-                    string[] avoided = await reader.QueryAsync(
-                        (core, _) => core.Queries.Workers.GetAvoidedHosts(group.Options.Shape), cancellationToken);
-                    await group.StepAsync(nodes, avoided, workers, reader.Now, cancellationToken);
+                    UnfitWorkers unfit = await reader.QueryAsync(
+                        (core, now) => core.Queries.Workers.FindUnfit(options.Id, group.Options.Shape, now),
+                        cancellationToken);
+                    await group.StepAsync(nodes, unfit, workers, reader.Now, cancellationToken);
                 }
             }
         }

@@ -14,9 +14,13 @@ internal sealed class BadHosts(CampaignLedger ledger, IEnumerable<WorkerNode> no
     // A batch system may hand out the same node every time.
     private const int MaxReturns = 3;
 
+    // A mistake in a script must not wait for hours in the queue.
+    private const long SecondOpinionMicros = 180_000_000;
+
     private readonly Dictionary<CampaignId, Steps> _campaigns = [];
 
-    internal bool HasAny => _campaigns.Values.Any(steps => steps.Suspects.Count > 0);
+    /// <summary>The time of the core's last step.</summary>
+    internal Instant Now { get; set; }
 
     /// <summary>Adds the hosts to avoid, unless the activity could then run nowhere.</summary>
     internal WorkerDemand Restrict(WorkerDemand demand, CampaignRecord campaign, int index, WorkerOffer? offer)
@@ -27,10 +31,12 @@ internal sealed class BadHosts(CampaignLedger ledger, IEnumerable<WorkerNode> no
             return demand;
         }
 
-        // An allocation may bring back a node on which the step has succeeded.
+        // A pending allocation may bring another node, and a new one a node on which the step has succeeded.
         bool suitsAgent = demand.SuitsAgent && !suspects.Contains(Own);
         bool IsHealthy(WorkerNode one) => !suspects.Contains(one.Host) && one.Shape.CanRun(demand.Owner, demand.Spec);
         return suitsAgent || nodes.Any(IsHealthy)
+            || (suspects.Count == 1 && Now.Since(steps.SuspectedAt) < SecondOpinionMicros && offer!.Shapes.Any(
+                shape => offer.Pending.Contains(shape.Group) && shape.CanRun(demand.Owner, demand.Spec)))
             || (steps.Proven.GetValueOrDefault(campaign.KindOf(index)) is ({ } proven, < MaxReturns)
                 && IsHealthy(proven)
                 && offer!.Shapes.Any(shape => shape.Group == proven.Shape.Group && offer.ProblemOf(shape) is null))
@@ -71,9 +77,10 @@ internal sealed class BadHosts(CampaignLedger ledger, IEnumerable<WorkerNode> no
         {
             mayMove = steps.Failures.MayMove(step, host, failed);
             steps.Failures.Add(step, host, index, failed);
-            if (steps.Failures.IsSuspect(step, host))
+            if (steps.Failures.IsSuspect(step, host)
+                && (steps.Suspects.GetValueOrDefault(step) ?? (steps.Suspects[step] = [])).Add(host))
             {
-                (steps.Suspects.GetValueOrDefault(step) ?? (steps.Suspects[step] = [])).Add(host);
+                steps.SuspectedAt = Now;
             }
         }
         else if (outcome is ActivityOutcome.Succeeded { Figures.IsReused: false })
@@ -94,6 +101,8 @@ internal sealed class BadHosts(CampaignLedger ledger, IEnumerable<WorkerNode> no
         internal StepFailures Failures { get; } = new();
 
         internal Dictionary<WorkKind, HashSet<string>> Suspects { get; } = [];
+
+        internal Instant SuspectedAt { get; set; }
 
         /// <summary>The allocated node of each step's last success, and how often a bad one came since.</summary>
         internal Dictionary<WorkKind, (WorkerNode Node, int Returns)> Proven { get; } = [];

@@ -45,8 +45,6 @@ internal sealed class WorkerTable(
 
     internal int FreeMilliCores => _open.Sum(node => node.Free.MilliCores);
 
-    internal bool HasSuspects => Bad.HasAny;
-
     private BadHosts Bad => field ??= new BadHosts(state.Ledger, _nodes.Values);
 
     internal bool Has(string name) => _nodes.ContainsKey(name);
@@ -112,12 +110,13 @@ internal sealed class WorkerTable(
     /// <summary>Appends the offer if the log has another.</summary>
     internal void Offer(MemberKey self, Instant now, Outbox outbox)
     {
+        Bad.Now = now;
         if (_offer is not null && now >= _offersFrom && state.Views.Protocol >= ProtocolVersion.Workers
             && (state.Views.Protocol < ProtocolVersion.WorkerGroups ? _offer with { Problems = [] } : _offer)
                 is var sent && !sent.IsSameAs(state.View.Find(self.Agent)?.Capabilities.Workers))
         {
             _offersFrom = now.Plus(OfferPaceMicros);
-            LogEntry.WorkersOffered entry = new(self.Incarnation, sent);
+            LogEntry.WorkersOffered entry = new(self.Incarnation, sent with { Pending = [] });
             appends.TryAppend(new AppendKey(AppendPurpose.Workers), entry, now, outbox);
         }
     }

@@ -32,6 +32,7 @@ internal sealed class WorkerOffers
         _offers[author] = (key, entry.Offer with
         {
             Problems = protocol < ProtocolVersion.WorkerGroups ? [] : entry.Offer.Problems,
+            Pending = [],
             Withdrawn =
             [
                 .. earlier.Withdrawn.Concat(earlier.Shapes).Where(old => !entry.Offer.Shapes.Any(by => by.Covers(old)))
