@@ -1,3 +1,4 @@
+using Swarm.EndToEndTests.Support;
 using Xunit;
 using Xunit.Abstractions;
 
