@@ -295,7 +295,9 @@ public sealed class ContainerRuntimeTests : IAsyncLifetime, IDisposable
     {
         ExecutionOptions options = PrivatePodman.OptionsIn(_folder);
         TestSite site = await SiteAsync(options);
-        TestSite sharing = _net.Add("beta", options with { ContainerRun = [.. options.ContainerRun, "--ipc=host"] });
+        string settings = _folder.Write("containers.conf", "[containers]\nipcns = \"host\"\n");
+        TestSite sharing = _net.Add(
+            "beta", options with { Containers = ["env", $"CONTAINERS_CONF={settings}", .. options.Containers] });
         const string Fill = "head -c 80M /dev/zero > /dev/shm/a && echo > x";
         Resources needs = new(1000, 256 << 20);
 

@@ -37,10 +37,11 @@ internal sealed class Podman(
 
     private string Tag => $"{PodmanImageLoader.Repository}:{ImageDigest}";
 
-    // The default is 64 MiB. Podman refuses a size for a container that has the host's shared memory.
+    // The default is 64 MiB. Podman would refuse --shm-size where containers.conf shares the host's IPC namespace.
     private string[] SharedMemory => Workspace.Order.Spec.Resources.MemoryBytes is > 0 and long bytes
-        && !Options.ContainerRun.Any(option => option.Split('=')[0] is "--ipc" or "--shm-size")
-            ? [string.Create(CultureInfo.InvariantCulture, $"--shm-size={bytes}")] : [];
+        && !Options.ContainerRun.Concat(Mounts).SelectMany(option => option.Split('=', ':', ','))
+            .Any(word => word is "--ipc" or "--shm-size" or "/dev/shm")
+            ? [string.Create(CultureInfo.InvariantCulture, $"--tmpfs=/dev/shm:size={bytes},mode=1777")] : [];
 
     /// <inheritdoc/>
     internal override async ValueTask<string?> PrepareAsync(CancellationToken cancellationToken)
