@@ -39,11 +39,18 @@ internal static class PodmanImageLoader
 
         {{ImageArchive.Function}}
 
+        # Podman 4.3 misreads a gzipped archive.
+        load() {
+          if tool=$(compressor_of "$image"); then "$tool" -dc <"$image" | "$@" load --quiet
+          else "$@" load --quiet --input "$image"
+          fi
+        }
+
         # Without subordinate ids a rootless podman cannot give a file to another user. It can then keep them all as
         # the user's own, which is how Apptainer unpacks every image.
         take() {
           verb=$1; shift
-          case $verb in load) one() { "$@" load --quiet --input "$image"; } ;;
+          case $verb in load) one() { load "$@"; } ;;
             *) one() { "$@" import --quiet "$image" "$tag"; } ;;
           esac
           said=$(one "$@" 2>&1 9<&-) && return
