@@ -137,7 +137,7 @@ internal sealed class FailedActivityRule(AnalysisScope scope, OutcomeTable succe
         if (UnprovenNodeOf(group) is { } node)
         {
             return (FaultOrigin.Undetermined,
-                $"It failed only on node {AnalysisScope.Quoted(node)}; a run on another shows whether that is at fault.");
+                $"It failed only on node {AnalysisScope.Quoted(node)}; a run elsewhere shows if that is at fault.");
         }
 
         OutcomeTable.KindRuns runs = successes[group[0].Activity.Definition.Kind];
