@@ -209,13 +209,14 @@ internal sealed class JobMonitor(
             int code = exit ?? (status.Code == ErrorCode.Signal ? SignalBase + status.ExitCode : status.ExitCode);
             // The two logs hold the output of all elements, so their tails cannot be attributed to one.
             bool isAlone = index is null;
-            return ProcessOutcome.Describe(
+            PluginOutcome own = ProcessOutcome.Describe(
                 new ProcessResult(
                     code > SignalBase ? ProcessEnd.Signaled : ProcessEnd.Exited,
                     code > SignalBase ? code - SignalBase : code,
                     isAlone ? Tail(context.OutputLogPath) : "",
                     isAlone ? Tail(context.ErrorLogPath) : ""),
                 null);
+            return status.Remedy.Length == 0 ? own : own with { Message = $"{own.Message}\nhint: {status.Remedy}" };
         }
 
         string why = status.Code switch

@@ -17,7 +17,7 @@ internal sealed record JobStatus(string Id, string Name, JobState State)
     /// <summary>The batch system's pending reason, node list or exit reason; may be empty.</summary>
     internal string Note { get; init; } = "";
 
-    /// <summary>What the pending reason means and what the user can do about it; may be empty.</summary>
+    /// <summary>What the user can do about the pending reason or the failure; may be empty.</summary>
     internal string Remedy { get; init; } = "";
 
     /// <summary>Why it failed; <see cref="ErrorCode.None"/> unless it did.</summary>

@@ -39,6 +39,7 @@ public sealed class SlurmTests(SlurmFixture slurm) : SlurmTestBase(slurm), IClas
         (string Line, (string, string)[] Options, ErrorCode Code, string Says)[] ends =
         [
             ("echo oh >&2; exit 7", [], ErrorCode.ExitCode, "exit code 7; stderr ends:\noh"),
+            ("no-such-tool", [], ErrorCode.ExitCode, "--exclude=v"),
             ("kill -9 $$", [], ErrorCode.Signal, "SIGKILL"),
             ("true", [("partition", "nope")], ErrorCode.PluginRefused, "partition"),
             ("true", [("nodes", "9")], ErrorCode.PluginRefused, tooManyNodes),

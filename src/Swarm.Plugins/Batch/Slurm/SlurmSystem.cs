@@ -171,6 +171,15 @@ internal sealed class SlurmSystem : IBatchSystem
         };
         JobStatus? status = WithState(job with { Note = cells[4] }, cells[1].Trim(), reason, WaitStatusIn(cells[3]));
 
+        // The program is missing or not executable, which may be so on only this node.
+        if (status is { Code: ErrorCode.ExitCode, ExitCode: 126 or 127 } && cells[4] is [_, ..] nodes)
+        {
+            return status with
+            {
+                Remedy = $"it ran on {nodes}. If that is broken, use .With(\"flags\", \"--exclude={nodes}\")",
+            };
+        }
+
         // Slurm also gives this reason while nodes are down, so only the partition's limits can tell.
         if (status is { State: JobState.Queued, Note: PartitionLimits.NodeLimit })
         {
