@@ -21,9 +21,10 @@ internal sealed partial class CondaBuilder(ProcessRunner runner, AgentFolders fo
 
     private static readonly TimeSpan s_buildLimit = TimeSpan.FromHours(4);
 
-    private readonly CondaStore _store = new(folders.Environments, runner.Time);
     private readonly SharedWork<string, Location> _located = new(MaxRemembered);
     private readonly SharedWork<string, CondaPrefix> _built = new(MaxRemembered);
+
+    private CondaStore Store => field ??= new(folders.Environments, runner.Time);
 
     /// <inheritdoc/>
     public void Dispose()
@@ -47,7 +48,7 @@ internal sealed partial class CondaBuilder(ProcessRunner runner, AgentFolders fo
 
         // A guess does not replace an environment that already has builds for GPUs, and with it its results.
         CondaRequest plain = request with { Cuda = null, IsCudaAssumed = false };
-        if (request.IsCudaAssumed && !_store.Has(request.Key) && _store.Has(plain.Key)
+        if (request.IsCudaAssumed && !Store.Has(request.Key) && Store.Has(plain.Key)
             && await GetAsync(plain, announce, cancellationToken) is var built && built.Packages.Any(ForGpus().IsMatch)
             && !built.Packages.Any(package => package.Contains("=cpu", StringComparison.Ordinal)))
         {
@@ -60,12 +61,12 @@ internal sealed partial class CondaBuilder(ProcessRunner runner, AgentFolders fo
             () => Task.FromResult(Locate(request.Key)),
             cancellationToken);
         string folder = location.Folder;
-        await (_store.TryUse(folder) ? ValueTask.CompletedTask : announce());
-        return await _built.GetAsync(folder, _ => _store.TryUse(folder), MakeAsync, cancellationToken);
+        await (Store.TryUse(folder) ? ValueTask.CompletedTask : announce());
+        return await _built.GetAsync(folder, _ => Store.TryUse(folder), MakeAsync, cancellationToken);
 
         async Task<CondaPrefix> MakeAsync()
         {
-            await (_store.TryUse(folder) ? Task.CompletedTask
+            await (Store.TryUse(folder) ? Task.CompletedTask
                 : servers.CallAsync(ServersOf(request), () => ProvideAsync(request, location, cancellationToken)));
             return CondaPrefix.Read(folder);
         }
@@ -97,7 +98,7 @@ internal sealed partial class CondaBuilder(ProcessRunner runner, AgentFolders fo
     private Location Locate(string key)
     {
         long start = runner.Time.GetTimestamp();
-        (string folder, IReadOnlyList<string> replaced) = _store.Locate(key);
+        (string folder, IReadOnlyList<string> replaced) = Store.Locate(key);
         return new Location(folder, replaced, start, runner.Time.GetElapsedTime(start));
     }
 
@@ -122,7 +123,7 @@ internal sealed partial class CondaBuilder(ProcessRunner runner, AgentFolders fo
     {
         string source = Path.Combine(folders.Environments, "source");
         Directory.CreateDirectory(folders.Environments);
-        _store.CleanUp();
+        Store.CleanUp();
         CondaStore.Remove(folder);
         FolderRemoval.Remove(source);
         Directory.CreateDirectory(source);
@@ -151,7 +152,7 @@ internal sealed partial class CondaBuilder(ProcessRunner runner, AgentFolders fo
             bool isConda = await HasCondasCommandsAsync(build, cancellationToken);
             build = build with { Arguments = request.ArgumentsFor(isConda, folder) };
             ProcessResult built = await RunInScratchAsync(build, cancellationToken);
-            _store.RecordCache();
+            Store.RecordCache();
             EnvironmentTools.Require(
                 built,
                 $"{Path.GetFileName(tool)} cannot build its environment; {RemedyFor(built)}",
@@ -206,7 +207,7 @@ internal sealed partial class CondaBuilder(ProcessRunner runner, AgentFolders fo
     {
         Dictionary<string, string> variables = EnvironmentTools.NetworkVariables(runner.Options);
         variables["MAMBA_ROOT_PREFIX"] = Path.Combine(folders.Environments, "cache");
-        variables["CONDA_PKGS_DIRS"] = _store.Cache;
+        variables["CONDA_PKGS_DIRS"] = Store.Cache;
         variables[RunEnvironment.NoUserSiteVariable] = "1";
         variables["CONDA_REGISTER_ENVS"] = "false";
         variables["CONDA_NOTIFY_OUTDATED_CONDA"] = "false";
