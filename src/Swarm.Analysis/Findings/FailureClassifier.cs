@@ -63,7 +63,8 @@ internal static partial class FailureClassifier
 
     /// <summary>A message without its last line, if that names the kept workspace.</summary>
     internal static ReadOnlySpan<char> WithoutWorkspace(ReadOnlySpan<char> message) =>
-        message.LastIndexOf('\n') is >= 0 and int last && message[last..].StartsWith(WorkspaceNote)
+        message.LastIndexOf(WorkspaceNote) is >= 0 and int last
+        && message[(last + 1)..].IndexOf('\n') == message[(last + 1)..].IndexOf("\nhint: ")
             ? message[..last] : message;
 
     /// <summary>The words of a message that name a script's line, such as "in line 2 (sort)"; else empty.</summary>

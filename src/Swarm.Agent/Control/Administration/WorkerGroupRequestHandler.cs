@@ -50,6 +50,11 @@ internal sealed class WorkerGroupRequestHandler(
                 : await CheckAsync(request.Settings ?? new(), old, reply, cancellationToken);
             reply.Notes.AddRange(NotesOn(group, old));
             pool.Groups.Put(group);
+
+            // The campaign that is submitted next must not reach the workers of the old settings.
+            await Task.WhenAll(pool.Sessions
+                .Where(one => one.Shape.Group == group.Name && one.Grant.IsOutdatedBy(group))
+                .Select(one => pool.RetireAsync(one, "its group has changed")));
             reply.Settings = GroupCodec.Write(group);
             await AwaitOfferAsync(group, cancellationToken);
             return reply;
