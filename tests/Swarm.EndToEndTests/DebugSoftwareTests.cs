@@ -165,7 +165,7 @@ public sealed class DebugSoftwareTests : IAsyncLifetime
             $"""
             mkdir -p r; echo {word} > r/word
             {PrivatePodman.SmallImage}
-            skopeo copy --quiet --dest-tls-verify=false tarball:image.tar {image}
+            skopeo copy --quiet --dest-no-creds --dest-tls-verify=false tarball:image.tar {image}
             """,
             Home.File($"{word}.tar"));
     }

@@ -23,6 +23,7 @@ public sealed class FlowContainerTests : IAsyncLifetime, IDisposable
           psutil sortedcontainers tblib tlz toolz tornado typing_extensions.py yaml zict; do
           ls -d usr/lib/python3/*/$p
         done | tar -c --exclude='config-*' --exclude=test --exclude=tests -T - usr/lib/python3.*) | tar -C r -x
+        rm -rf r/usr/lib/python3.*/dist-packages/numpy   # a stub that would be imported as an empty package
         for f in $(find r -name '*.so' -o -name python3 -type f -o -name sh | xargs ldd |
           awk '/\(0x/ {print $(NF - 1)}' | grep ^/ | sort -u); do mkdir -p "r$(dirname "$f")"; cp -L "$f" "r$f"; done
         tar -C r -cf image.tar .
