@@ -55,6 +55,26 @@ public sealed class WorkerLossTests
     }
 
     [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    public async Task A_Pegasus_job_can_delete_its_checkpoint_but_does_not_lose_it_when_it_is_killed()
+    {
+        await using LendingAgent lender = await LendingAgent.StartAsync();
+        await lender.AddAsync();
+        CampaignSettings imported = new() { Metadata = new Dictionary<string, string>([PegasusTerms.Mark]) };
+
+        foreach ((string end, string result) in new[] { ("exit 1", "3"), ("kill -9 $$", "13") })
+        {
+            string legs = "printf $SWARM_ATTEMPT >> state; cp state x; "
+                + $"case $SWARM_ATTEMPT in 1) exit 85;; 2) rm state; {end};; esac";
+            ActivitySpec spec = Sh("a", legs, "x") with { Retries = 2, Checkpoint = new(["state"]) };
+            CampaignGraph graph = CampaignGraph.Create(CampaignId.New(), "legs", [spec], [], imported);
+            await lender.Agent.SubmitAsync(graph);
+
+            Assert.Equal(result, await lender.ResultAsync(graph.Id, "a/x"));
+        }
+    }
+
+    [RequiresTool("nats-server")]
     public async Task A_preempted_map_continues_with_the_files_of_its_finished_elements()
     {
         await using LendingAgent lender = await LendingAgent.StartAsync();

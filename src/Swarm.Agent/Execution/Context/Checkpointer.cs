@@ -12,6 +12,7 @@ internal sealed class Checkpointer(
     RunOrder order, Digest inputs, CheckpointReplicator replicator, TimeProvider time, ILogger logger)
 {
     private const int MaxTries = 3;
+    private const string NoFiles = "the program has not created the files";
 
     private static readonly TimeSpan s_defaultInterval = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
@@ -27,6 +28,7 @@ internal sealed class Checkpointer(
     private static readonly TimeSpan s_replicationTimeoutAtStop = TimeSpan.FromSeconds(10);
 
     private Digest? _replicated;
+    private bool _wasSkipped;
 
     /// <summary>The checkpoint that this attempt saved last, or null.</summary>
     internal SavedCheckpoint? Latest { get; private set; }
@@ -43,7 +45,7 @@ internal sealed class Checkpointer(
     /// <exception cref="SwarmException">A transfer failed or the disk is full; another attempt may succeed.</exception>
     internal async Task<string> RestoreAsync(CheckpointFiles files, CancellationToken cancellationToken)
     {
-        if (order.Checkpoint is not { } checkpoint)
+        if (order.Checkpoint is not { } checkpoint || IsDeleted(checkpoint))
         {
             return "";
         }
@@ -62,6 +64,7 @@ internal sealed class Checkpointer(
             problem = "no agent holds the checkpoint";
         }
 
+        _wasSkipped = true;
         Log.CheckpointNotRestored(logger, order.Activity, order.Attempt, problem);
         return $"starts from the beginning: {problem}";
     }
@@ -98,13 +101,24 @@ internal sealed class Checkpointer(
     };
 
     /// <summary>Saves the files that the ended program left.</summary>
-    /// <returns>Why they were not saved; null if they were.</returns>
-    internal Task<string?> SaveLastAsync(CheckpointFiles files, bool isStopping) => SaveAsync(
-        files,
-        fetch: null,
-        isLast: true,
-        isStopping ? s_replicationTimeoutAtStop : s_replicationTimeoutAtEnd,
-        CancellationToken.None);
+    /// <returns>What became of the checkpoint, as a clause.</returns>
+    internal async Task<string> SaveLastAsync(CheckpointFiles files, ActivityOutcome outcome, bool isStopping)
+    {
+        TimeSpan limit = isStopping ? s_replicationTimeoutAtStop : s_replicationTimeoutAtEnd;
+        string? problem = await SaveAsync(files, fetch: null, isLast: true, limit, CancellationToken.None);
+
+        // A program that was killed may have been about to write the files again.
+        if (problem == NoFiles && outcome is ActivityOutcome.Failed { Code: ErrorCode.ExitCode }
+            && (Latest ?? order.Checkpoint) is { } last && !IsDeleted(last) && (Latest is not null || !_wasSkipped))
+        {
+            Latest = new SavedCheckpoint(OutputManifest.Empty, inputs);
+            return "it deleted its checkpoint, so the next attempt starts from the beginning";
+        }
+
+        return problem is null ? "its checkpoint was saved" : $"no checkpoint was saved at its end: {problem}";
+    }
+
+    private static bool IsDeleted(SavedCheckpoint checkpoint) => checkpoint.Files.Digest == OutputManifest.Empty.Digest;
 
     private async Task<string?> SaveAsync(
         CheckpointFiles files,
@@ -128,7 +142,7 @@ internal sealed class Checkpointer(
 
                 if (saved.All(file => file.IsDirectory))
                 {
-                    return "the program has not created the files";
+                    return NoFiles;
                 }
 
                 OutputManifest manifest = OutputManifest.Of(saved);

@@ -54,8 +54,7 @@ internal sealed class RunStage(AttemptScope attempt, PluginSession session, IExe
         }
 
         CheckpointFiles files = attempt.CheckpointFilesIn(attempt.Workspace, attempt.Watch);
-        string note = await attempt.Checkpointer.SaveLastAsync(files, isStopping) is { } problem
-            ? $"; no checkpoint was saved at its end: {problem}" : "; its checkpoint was saved";
+        string note = "; " + await attempt.Checkpointer.SaveLastAsync(files, outcome, isStopping);
         return outcome switch
         {
             ActivityOutcome.Failed failed => failed with { Message = FailureMessage.AfterCause(failed.Message, note) },
