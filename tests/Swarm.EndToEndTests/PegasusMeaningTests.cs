@@ -211,16 +211,18 @@ public sealed class PegasusMeaningTests : IAsyncLifetime
     {
         const string Partners = """
             jobs:
-            - {id: a, name: sh, arguments: [-ec, 'cat in; echo spoiled >in'], stdout: a}
+            - {id: a, name: sh, arguments: [-ec, 'cat in; echo spoiled >in; mkdir made'], stdout: a}
             - {id: b, name: sh, arguments: [-ec, 'cat a >>in'], uses: [{lfn: in, type: inout}]}
-            jobDependencies: [{id: a, children: [b]}]
+            - {id: c, name: sh, arguments: [-ec, 'echo c >made/c; mkdir own; echo d >own/c'],
+               uses: [{lfn: made/c, type: output}, {lfn: own/c, type: output}]}
+            jobDependencies: [{id: a, children: [b, c]}]
             """;
 
         (await RunAsync(Jobs, "pegasus.label = all", "--cluster", "label")).AssertSuccess();
         Assert.Equal("data\nv2 condorpool\n1\n", Result("my res/a"));
 
         (await RunAsync(Partners, "", "--cluster", "whole")).AssertSuccess();
-        Assert.Equal("data\ndata\n", Result("in"));
+        Assert.Equal(("data\ndata\n", "c\n", "d\n"), (Result("in"), Result("made/c"), Result("own/c")));
     }
 
     private string Result(string name) => File.ReadAllText(Home.File("out/" + name));

@@ -150,11 +150,15 @@ internal sealed class ClusterActivity(string name, IReadOnlyList<ActivitySpec> j
 
     private IEnumerable<string> LinesOf(int index)
     {
-        ActivitySpec job = jobs[index];
+        // In a shared folder, an empty folder may be the work of an earlier job.
+        ActivitySpec? bare = sharesFolder ? JobCommand.WithoutFolderRemoval(jobs[index]) : null;
+        ActivitySpec job = bare ?? jobs[index];
+        IEnumerable<string> written = bare is null ? job.Outputs.Select(PathOf)
+            : FilesOf(job).Where(input => LogicalNameOf(input) != input.Name).Select(LogicalNameOf);
         return
         [
             .. Preparation(index),
-            .. job.Outputs.Select(PathOf).Concat([job.StandardOutput, job.StandardError]).OfType<string>()
+            .. written.Concat([job.StandardOutput, job.StandardError]).OfType<string>()
                 .Where(path => path.Contains('/')).Select(path => $"folder {JobCommand.Quote(path)}"),
             $"(cd job && exec {CommandOf(job)}) || fail failed $?",
             .. job.Outputs.Select((output, number) => (job.OptionalOutputs.Contains(output) ? "take" : "need")

@@ -10,6 +10,9 @@ internal sealed class JobCommand(string program, JobArguments arguments)
     /// <summary>What precedes the name under which a file is staged that the job will change.</summary>
     internal const string OriginalPrefix = BundledFiles.PrivateFolder + "/inputs/";
 
+    private const string MakeFolders = "mkdir -p ";
+    private const string RemoveFolders = "rmdir -p ";
+
     private static readonly string[] s_folders = ["@agentdir", "@workingdir", "@outputdir"];
 
     private readonly List<string> _before = [];
@@ -50,7 +53,7 @@ internal sealed class JobCommand(string program, JobArguments arguments)
             return;
         }
 
-        _before.Insert(0, $"mkdir -p {FoldersOf(files)} || exit");
+        _before.Insert(0, $"{MakeFolders}{FoldersOf(files)} || exit");
         IEnumerable<string> required = files.Where(file => !file.IsOptional).Select(file => Quote(file.Lfn));
         _after.Add(
             $"for file in {string.Join(' ', required)}; do "
@@ -62,7 +65,7 @@ internal sealed class JobCommand(string program, JobArguments arguments)
     {
         if (FoldersOf(files) is { Length: > 0 } folders)
         {
-            _before.Add($"rmdir -p {folders} 2>/dev/null");
+            _before.Add($"{RemoveFolders}{folders} 2>/dev/null");
         }
     }
 
@@ -110,6 +113,24 @@ internal sealed class JobCommand(string program, JobArguments arguments)
                 [Sdk.Campaign.ShellOption] = _shell,
             },
         };
+    }
+
+    /// <summary>
+    /// The activity without the lines that make the folders of its outputs and remove them again; null if it keeps
+    /// those folders.
+    /// </summary>
+    internal static ActivitySpec? WithoutFolderRemoval(ActivitySpec activity)
+    {
+        List<string> lines = [.. activity.Arguments[0].Split('\n')];
+        int removal = lines.FindIndex(line => line.StartsWith(RemoveFolders, StringComparison.Ordinal));
+        if (removal < 0)
+        {
+            return null;
+        }
+
+        lines.RemoveAt(removal);
+        int made = removal > 0 && lines[0].StartsWith(MakeFolders, StringComparison.Ordinal) ? 1 : 0;
+        return activity with { Arguments = [string.Join('\n', lines[made..])] };
     }
 
     /// <summary>A path below the current folder, as a word that is no option.</summary>
