@@ -77,6 +77,29 @@ public sealed class WorkerAccessTests
 
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]
+    public async Task A_worker_of_0_3_0_gets_no_container_whose_entry_point_it_would_skip()
+    {
+        const string Image = "a://image.tar";
+        await using LendingAgent lender = await LendingAgent.StartAsync(
+            (_, options) => options with { Execution = options.Execution with { Containers = ["podman"] } });
+        File.WriteAllText(Path.Combine(lender.Agent.Options.Fabric.Root, "image.tar"), "never opened");
+        WorkerToken token = WorkerToken.Read(await lender.NewTokenAsync());
+        using var channel = new AgentDialer(token.Address, token, TcpDialer.Direct).Open();
+        using var session = new Link.LinkClient(channel).Connect();
+        await session.RequestStream.WriteAsync(
+            new() { Hello = new() { Version = 1, Name = "w", Resources = new() { MilliCores = 1000 } } });
+        await session.RequestStream.WriteAsync(new() { Ready = new() });
+
+        CampaignId id = await lender.SubmitAsync(
+            Spec("shell", ["true"], "x", ("container", Image), ("container.entrypoint", "yes")).Reads(Image));
+
+        Assert.Equal(ActivityState.Failed, (await lender.Agent.WaitForEndAsync(id)).State);
+        Protocol.V1.ShowCampaignRequest show = new() { Campaign = id.Text };
+        Assert.Contains("older than 0.4.0", $"{await lender.Agent.ShowAsync(show)}");
+    }
+
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
     [Trait("Run", "CI")]
     public async Task A_worker_that_writes_outside_its_work_folder_or_falls_silent_only_loses_its_attempt()
     {

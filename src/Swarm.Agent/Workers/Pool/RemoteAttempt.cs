@@ -90,6 +90,7 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
         await (UncollectedMark is { } mark ? File.WriteAllTextAsync(mark, "", cancellationToken) : Task.CompletedTask);
         await NoteFaultAsync(async () =>
         {
+            RequireCurrentWorker(order.Spec.Options.ContainsKey(CommonOptions.EntryPoint), CommonOptions.EntryPoint);
             await (_inputs?.SendAsync(cancellationToken) ?? Task.CompletedTask);
             return await CallAsync(
                 call => call.AskAsync(new Order { Enclose = enclose }, cancellationToken),
@@ -109,6 +110,7 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
         ProcessResult result = await NoteFaultAsync(async () =>
         {
             await (_lateInputs ?? Task.CompletedTask);
+            RequireCurrentWorker(process.FileName == FunctionCalls.Program, "C# functions");
             Exit exit = await CallAsync(
                 call => RunThereAsync(call, process, cancellationToken),
                 left => left.Programs.TryGetValue(process.Key ?? "", out Exit? known) ? known : null,
@@ -231,6 +233,17 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
         {
             await call.SendAsync(new Order { Stop = start.Id });
             await call.WhileOpenAsync(answer, CancellationToken.None);
+        }
+    }
+
+    // Workers keep their runs since 0.4.0.
+    private void RequireCurrentWorker(bool isUsed, string feature)
+    {
+        if (isUsed && !run.IsKept)
+        {
+            throw new SwarmException(
+                ErrorCode.PluginRefused,
+                $"it is older than 0.4.0, and does not support {feature}; start the agent's 'swarm-worker' instead");
         }
     }
 
