@@ -152,6 +152,9 @@ public sealed class ContainerRuntimeTests : IAsyncLifetime, IDisposable
         string[] known = ["--nv", "--rocm", "nvidia.com/gpu=all", "/dev/kfd", "/dev/dri"];
         Assert.Equal(passed, string.Join(' ', (await File.ReadAllLinesAsync(record)).Where(known.Contains)));
         Assert.Equal(runtime == "podman", (await File.ReadAllLinesAsync(record)).Contains("label=disable"));
+        Assert.Equal(
+            runtime == "podman" && !Environment.IsPrivilegedProcess,
+            (await File.ReadAllLinesAsync(record)).Contains("run.oci.keep_original_groups=1"));
     }
 
     [RequiresTool("apptainer")]

@@ -18,6 +18,7 @@ internal sealed class Podman(
     private const int Killed = 128 + Libc.SignalKill;
     private const string VariablesFile = "variables-";
     private const string JobId = "0";
+    private const string KeepGroups = "run.oci.keep_original_groups=1";
 
     private static readonly TimeSpan s_removeTimeout = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan s_infoTimeout = TimeSpan.FromSeconds(30);
@@ -209,6 +210,10 @@ internal sealed class Podman(
 
             // Podman would copy all output to the system journal or its store, where nothing masks the secrets.
             "--log-driver", "none",
+
+            // Project folders and GPUs may need the user's other groups. Unlike '--group-add keep-groups', this
+            // conflicts with no option of the operator's.
+            .. Environment.IsPrivilegedProcess ? Array.Empty<string>() : ["--annotation", KeepGroups],
 
             // This makes 'rm --force' kill at once. Its own option for that needs podman 4.
             "--stop-timeout", "0",
