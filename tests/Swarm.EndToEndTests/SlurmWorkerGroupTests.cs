@@ -128,6 +128,19 @@ public sealed class SlurmWorkerGroupTests(TestPrograms programs, SlurmFixture sl
         Assert.Empty(await slurm.Cluster.JobsAsync());
     }
 
+    [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
+    public async Task A_flag_that_excludes_a_node_adds_to_the_nodes_that_the_group_excludes()
+    {
+        await StartAsync();
+
+        foreach (string flag in new[] { "--exclude=v2", "--exclude v2", "-x v2" })
+        {
+            (await AddAsync("--exclude", "v1", "--with", $"flags={flag}")).AssertRefused(2, "not available");
+        }
+
+        (await AddAsync("--exclude", "v1", "--with", "flags=-x v1")).AssertSuccess();
+    }
+
     private Task<TestAgent> StartAsync() =>
         _swarm.AddAsync("login", new AgentLaunchOptions([], [new("SLURM_CONF", slurm.Cluster.Configuration)], []));
 

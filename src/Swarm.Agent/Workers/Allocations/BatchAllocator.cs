@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Execution.Isolation;
 using Swarm.Agent.Platform;
@@ -8,7 +9,7 @@ namespace Swarm.Agent.Workers.Allocations;
 
 /// <summary>Runs allocations as batch jobs, with one worker on each node.</summary>
 /// <param name="swarm">The words that start this program.</param>
-internal sealed class BatchAllocator(WorkerGroupOptions group, IPilotHost host, IReadOnlyList<string> swarm)
+internal sealed partial class BatchAllocator(WorkerGroupOptions group, IPilotHost host, IReadOnlyList<string> swarm)
     : IAllocator
 {
     /// <summary>The memory that a job asks for beyond what its worker lends.</summary>
@@ -124,11 +125,14 @@ internal sealed class BatchAllocator(WorkerGroupOptions group, IPilotHost host, 
         FileCalls.SetMode(script, FileStat.PrivateFolder);
 
         // A flag of the user's would replace that of the script.
-        return new PilotOrder(Prefix + name, script, nodes.Length == 0 ? Needs : Needs with
+        return new PilotOrder(Prefix + name, script, nodes.Length == 0 || group.By != "slurm" ? Needs : Needs with
         {
             Options = Needs.Options.ToDictionary(
                 one => one.Key,
-                one => one.Value.Replace("--exclude=", $"--exclude={nodes},", StringComparison.Ordinal)),
+                one => ExcludeFlag().Replace(one.Value, flag => $"{flag}{nodes},")),
         });
     }
+
+    [GeneratedRegex(@"(?<=^|\s)(--exclude(=|\s+)|-x\s*)")]
+    private static partial Regex ExcludeFlag();
 }
