@@ -141,6 +141,29 @@ public sealed class SlurmWorkerGroupTests(TestPrograms programs, SlurmFixture sl
         (await AddAsync("--exclude", "v1", "--with", "flags=-x v1")).AssertSuccess();
     }
 
+    [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
+    public async Task A_stop_counts_work_as_lost_and_an_agent_without_groups_uses_its_own_cores_again()
+    {
+        TestAgent agent = await StartAsync();
+        (await AddAsync()).AssertSuccess();
+        string runs = _swarm.Home.File("runs");
+        string id = await _swarm.DispatchAsync(
+            "login", "one", "--bash", "one", $"[ -z \"${{SWARM_WORKER-}}\" ] || {{ touch {runs}; sleep 600; }}");
+        await Until.HoldsAsync(() => File.Exists(runs), Limit, "it runs on a worker");
+
+        (await _swarm.RunAsync("agent", "stop", "login", "--grace", "5")).AssertSuccess();
+        await agent.WaitForExitAsync(Limit);
+        await agent.StartAsync();
+        var group = (await _swarm.JsonAsync("worker", "list")).GetProperty("groups")[0];
+        Assert.True(group.GetProperty("lostCoreHours").GetDouble() > 0, $"{group}");
+
+        (await _swarm.RunAsync("worker", "remove", "cpu")).AssertSuccess();
+        await slurm.Cluster.RunAsync("scancel", "--me");
+        await agent.KillAsync();
+        await agent.StartAsync();
+        Assert.Equal("Completed", (await _swarm.WaitForEndAsync(id, "login")).State);
+    }
+
     private Task<TestAgent> StartAsync() =>
         _swarm.AddAsync("login", new AgentLaunchOptions([], [new("SLURM_CONF", slurm.Cluster.Configuration)], []));
 
