@@ -55,7 +55,7 @@ internal sealed class HostedCatalogFinder(
     }
 
     // Another planner may be reading the copy, and the user may have edited it.
-    private static void Store(string copy, string text)
+    private void Store(string copy, string text)
     {
         string partial = $"{copy}.{Guid.NewGuid():N}";
         try
@@ -64,6 +64,10 @@ internal sealed class HostedCatalogFinder(
             if (File.Exists(copy) && File.ReadAllText(copy) != text)
             {
                 File.Copy(copy, copy + ".old", overwrite: true);
+                Diagnostics.Caution(
+                    properties[FileKey].At,
+                    "the hosted site catalog has replaced a copy that differs, which is now "
+                    + $"{Diagnostics.Quote(Path.GetFileName(copy) + ".old")}; put your own changes into sites.yml");
             }
 
             File.Move(partial, copy, overwrite: true);

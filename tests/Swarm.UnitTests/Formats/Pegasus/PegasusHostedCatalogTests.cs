@@ -151,7 +151,9 @@ public sealed class PegasusHostedCatalogTests : IDisposable
         };
 
         Assert.Equal(["slurm short lab 0"], Plan(OneJob));
+        _folder.AssertWarnings("pegasus.properties:1: the hosted site catalog has replaced a copy that differs");
         Assert.Equal(["slurm short lab 0"], Plan(OneJob));
+        _folder.AssertWarnings();
         Assert.Equal("edited", File.ReadAllText(_folder.PathOf("campus.yml.old")));
     }
 
