@@ -225,6 +225,19 @@ public sealed class PegasusMeaningTests : IAsyncLifetime
         Assert.Equal(("data\ndata\n", "c\n", "d\n"), (Result("in"), Result("made/c"), Result("own/c")));
     }
 
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    public async Task A_job_that_has_run_out_of_retries_at_a_checkpoint_is_told_how_to_continue()
+    {
+        const string Job = """
+            jobs: [{id: a, name: sh, arguments: [-c, 'echo >>s; exit 85'], uses: [{lfn: s, type: checkpoint}]}]
+            """;
+
+        Assert.Equal(1, (await RunAsync(Job, "")).ExitCode);
+
+        Assert.Matches(@"raise\s+dagman.retry", (await Home.RunAsync("campaign", "analyze", "last", "--local")).Output);
+    }
+
     private string Result(string name) => File.ReadAllText(Home.File("out/" + name));
 
     private async Task<CommandResult> RunAsync(string jobs, string properties, params string[] flags)

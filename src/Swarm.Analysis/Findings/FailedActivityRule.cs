@@ -193,6 +193,12 @@ internal sealed class FailedActivityRule(AnalysisScope scope, OutcomeTable succe
         yield return first.Attempt is { Figures.RunMicros: > 0 } attempt && first.Code != ErrorCode.CannotStart
             ? scope.LogsStep(first.Activity, attempt)
             : scope.ActivityStep("See its inputs and attempts", "show", first.Activity);
+        if (first.IsFinal && scope.Trace.IsFromPegasus
+            && first.Message.Contains(PegasusTerms.CheckpointSaved, StringComparison.Ordinal))
+        {
+            yield return scope.RetryStep("If it only stopped for a checkpoint, raise dagman.retry, or continue it now");
+        }
+
         yield return new NextStep(Advice(first.Activity.Definition, rule, group));
         if (first.IsFinal)
         {

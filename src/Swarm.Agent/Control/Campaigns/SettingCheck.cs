@@ -38,7 +38,7 @@ internal sealed class SettingCheck(PluginCatalog own)
     /// <summary>One warning for each kind of setting that has no effect.</summary>
     internal IEnumerable<string> WarningsFor(CampaignGraph graph) =>
         from spec in graph.Activities.SelectMany(activity => activity.WithBodies())
-        from ignored in IgnoredIn(spec)
+        from ignored in IgnoredIn(spec, PegasusTerms.ApplyTo(graph))
         group (spec.Name, ignored.Call) by ignored.Why into same
         let first = same.First()
         select PegasusTerms.For(graph, $"{first.Call} has no effect on '{Printable.Of(first.Name, 60)}': {same.Key}");
@@ -66,7 +66,7 @@ internal sealed class SettingCheck(PluginCatalog own)
         return objections;
     }
 
-    private IEnumerable<(string Call, string Why)> IgnoredIn(ActivitySpec spec)
+    private IEnumerable<(string Call, string Why)> IgnoredIn(ActivitySpec spec, bool isFromPegasus)
     {
         if (spec.Plugin == Expansion.Plugin && (spec.IsRepeatable || spec.Checkpoint is not null))
         {
@@ -109,7 +109,10 @@ internal sealed class SettingCheck(PluginCatalog own)
 
             if (spec.Checkpoint is { Grace: not null })
             {
-                yield return ("the grace period", "a job gets that of its batch system; remove it");
+                yield return isFromPegasus
+                    ? ("the wall time after checkpoint.time", "a job must save its checkpoint within the batch "
+                        + "system's delay between SIGTERM and SIGKILL")
+                    : ("the grace period", "a job gets that of its batch system; remove it");
             }
         }
     }

@@ -115,7 +115,7 @@ internal sealed class Checkpointer(
             return "it deleted its checkpoint, so the next attempt starts from the beginning";
         }
 
-        return problem is null ? "its checkpoint was saved" : $"no checkpoint was saved at its end: {problem}";
+        return problem is null ? PegasusTerms.CheckpointSaved : $"no checkpoint was saved at its end: {problem}";
     }
 
     private static bool IsDeleted(SavedCheckpoint checkpoint) => checkpoint.Files.Digest == OutputManifest.Empty.Digest;
