@@ -31,7 +31,9 @@ public sealed class DaemonTests : IAsyncLifetime, IAsyncDisposable
 
         await using TestAgent timedOut = new(_home, "vain");
         timedOut.Launch(join);
-        Assert.Equal(3, (await timedOut.WaitForExitAsync(s_limit)).ExitCode);
+
+        // On a busy host it tries for up to ten times its usual 15 s.
+        Assert.Equal(3, (await timedOut.WaitForExitAsync(s_limit + TimeSpan.FromSeconds(150))).ExitCode);
 
         await using TestAgent patient = new(_home, "patient");
         patient.Launch(join);
