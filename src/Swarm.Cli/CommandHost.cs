@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Runtime.InteropServices;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
@@ -9,7 +10,7 @@ using Swarm.Sdk;
 namespace Swarm.Cli;
 
 /// <summary>Runs one command line: parses it, cancels it on a signal, and returns its exit code.</summary>
-internal sealed class CommandHost : IDisposable
+internal sealed partial class CommandHost : IDisposable
 {
     /// <summary>Disables response files, because an argument that starts with '@' selects by index.</summary>
     private static readonly ParserConfiguration s_noResponseFiles = new() { ResponseFileTokenReplacer = null };
@@ -115,14 +116,17 @@ internal sealed class CommandHost : IDisposable
         return ExitCode.Usage;
     }
 
-    // The parser would name the enum's type.
+    // The parser would name the value's type.
     private static string MessageOf(ParseError error) =>
         ((error.SymbolResult as ArgumentResult)?.Parent ?? error.SymbolResult)
             is OptionResult { Option: { ValueType.IsEnum: true } option, Tokens: [{ } token] }
         && !Enum.TryParse(option.ValueType, token.Value, ignoreCase: true, out _)
             ? $"'{Printable.Of(token.Value)}' is not a value of {option.Name}; use one of "
                 + string.Join(", ", Enum.GetNames(option.ValueType).Select(JsonNamingPolicy.CamelCase.ConvertName))
-            : error.Message.Replace("expected type 'System.Int32'", "a whole number", StringComparison.Ordinal);
+            : NumberType().Replace(error.Message, type => type.Groups[1].Success ? "a whole number" : "a number");
+
+    [GeneratedRegex(@"expected type '(?:System\.Nullable`1\[)?System\.(?:(U?Int\d+)|Double)\]?'")]
+    private static partial Regex NumberType();
 
     private static string Hint(string word, Command command) =>
         Help.CommandHints.Meant(word, command) is not { } meant ? "."

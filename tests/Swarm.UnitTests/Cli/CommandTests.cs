@@ -34,6 +34,7 @@ public sealed class CommandTests : IAsyncLifetime
     [InlineData("campaign show --limit many", "many")]
     [InlineData("campaign list --output xml", "'xml' is not a value of --output; use one of table, json, quiet")]
     [InlineData("campaign list -n x", "a whole number")]
+    [InlineData("agent stop --grace soon", "as a number")]
     [InlineData("campaign", "Required command")]
     [InlineData("completion fish", "fish")]
     public async Task Wrong_usage_says_what_is_wrong_and_where_help_is(string line, string word)
