@@ -125,7 +125,8 @@ internal sealed class HostedCatalogFinder(
             YamlReader reader = new(trial, new Variables(_ => "x", trial.Diagnostics), context.Cancellation);
             if (reader.Read(text)?.Has("sites") != true)
             {
-                return "it is not a site catalog";
+                return "it is not a site catalog"
+                    + (trial.Diagnostics.HasErrors ? $" ({trial.Diagnostics.ToException().Problems[0].What})" : "");
             }
 
             Store(copy, text);

@@ -107,7 +107,7 @@ public sealed class PegasusHostedCatalogTests : IDisposable
 
     [Theory]
     [InlineData(404, 0, "the server answered 404")]
-    [InlineData(200, 0, "it is not a site catalog")]
+    [InlineData(200, 0, "it is not a site catalog (campus.yml:1: the file is not a YAML mapping)")]
     [InlineData(200, CatalogDownload.MaxBytes, "it is larger than 1 MiB")]
     public async Task A_failed_download_is_an_error_unless_there_is_an_old_copy(int status, int unsentBytes, string why)
     {
@@ -120,6 +120,15 @@ public sealed class PegasusHostedCatalogTests : IDisposable
         served = ServeAsync(status, "<p>Log in</p>", unsentBytes);
         Assert.Equal(["slurm short lab 0"], Plan(OneJob));
         _folder.AssertWarnings($"pegasus.properties:1: the hosted site catalog {problem}the earlier copy");
+        await served;
+    }
+
+    [Fact]
+    public async Task A_syntax_error_in_a_download_is_given_with_its_line()
+    {
+        Task served = ServeAsync(200, "sites:\n\t- name: a");
+
+        Assert.Contains("campus.yml:2", Assert.Throws<CampaignInvalidException>(() => Plan(OneJob)).Message);
         await served;
     }
 
