@@ -164,6 +164,21 @@ public sealed class SlurmWorkerGroupTests(TestPrograms programs, SlurmFixture sl
         Assert.Equal("Completed", (await _swarm.WaitForEndAsync(id, "login")).State);
     }
 
+    [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
+    public async Task The_allocation_of_the_last_node_is_not_given_up_for_another()
+    {
+        await StartAsync();
+        await slurm.Cluster.RunAsync("scontrol", "create", "PartitionName=late", "Nodes=v1");
+        (await AddAsync("--with", "partition=late")).AssertSuccess();
+        await RunAsync(_swarm.Home, Campaign);
+        (await _swarm.RunAsync("worker", "set", "cpu", "--cores", "1")).AssertSuccess();
+
+        string id = (await _swarm.RunAsync("campaign", "retry", "last", "-o", "quiet")).AssertSuccess().Output.Trim();
+
+        Assert.Equal("Failed", (await _swarm.WaitForEndAsync(id, "login")).State);
+        Assert.DoesNotContain(_swarm["login"].Log, line => line.Contains("needs another allocation"));
+    }
+
     private Task<TestAgent> StartAsync() =>
         _swarm.AddAsync("login", new AgentLaunchOptions([], [new("SLURM_CONF", slurm.Cluster.Configuration)], []));
 

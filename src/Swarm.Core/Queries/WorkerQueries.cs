@@ -75,22 +75,25 @@ public sealed class WorkerQueries
     /// <summary>Finds what a group's allocations lack for the ready work.</summary>
     public UnfitWorkers FindUnfit(AgentId self, WorkerShape group, Instant now)
     {
-        foreach (ReadyActivity ready in _state.Ledger.Ready.ScanAll().Activities.Take(MaxUrgent))
+        HashSet<string>? unable = null;
+        foreach (ReadyActivity ready in _state.Ledger.Ready.ScanAll().Activities.Take(MaxUrgent)
+            .Where(one => unable is null || _workers.HasSuspects(one.Campaign)))
         {
             CampaignRecord campaign = _state.Ledger.Find(ready.Campaign)!;
             WorkerDemand demand = _workers.DemandOf(campaign, ready.Index);
             if (group.CanRun(demand.Owner, demand.Spec)
                 && _authorizer.GetRefusalReason(campaign, ready.Index, self, _state.Clock.EstimateMicros(now)) is null)
             {
-                return new(
-                    [.. demand.Avoided ?? Enumerable.Empty<string>()],
-                    _workers.Available(now).Where(node => node.Free == node.Shape.Resources
-                        && !node.CouldRun(demand with { FailedOn = null, Avoided = null }, now))
-                        .Select(node => node.Name).ToHashSet());
+                unable ??= [.. _workers.Available(now).Where(node => node.Free == node.Shape.Resources
+                    && !node.CouldRun(demand with { FailedOn = null, Avoided = null }, now)).Select(node => node.Name)];
+                if (demand.Avoided is { Count: > 0 } hosts)
+                {
+                    return new([.. hosts], unable);
+                }
             }
         }
 
-        return new([], new HashSet<string>());
+        return new([], unable ?? []);
     }
 
     /// <summary>Names the hosts of this agent's workers that a ready activity avoids.</summary>

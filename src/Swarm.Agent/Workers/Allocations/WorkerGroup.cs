@@ -67,6 +67,8 @@ internal sealed class WorkerGroup(
         int wantedNodes, UnfitWorkers unfit, IReadOnlyDictionary<string, int> workers, Instant now,
         CancellationToken cancellationToken)
     {
+        // The core has judged by this, and may avoid a node in the hope of the allocation that has just brought it.
+        bool wasPending = IsPending;
         try
         {
             await ListAsync(cancellationToken);
@@ -87,7 +89,7 @@ internal sealed class WorkerGroup(
                 await useless.Ending.CancelAsync();
             }
 
-            await RetireUnfitAsync(unfit);
+            await (wasPending ? Task.CompletedTask : RetireUnfitAsync(unfit));
             AutoscaleAction action = Autoscaler.Next(wantedNodes, [.. Allocations.Select(one => one.Snapshot)], now);
             await Task.WhenAll(action.ToCancel.Select(spare => _allocations[spare.Text].Ending.CancelAsync()));
 
@@ -161,7 +163,7 @@ internal sealed class WorkerGroup(
 
     // At the limit, an idle allocation that is of no use to the waiting work makes way for one that would be.
     private Task RetireUnfitAsync(UnfitWorkers unfit) =>
-        _allocations.Count < options.Max || Problem is not null || IsPending ? Task.CompletedTask : Task.WhenAll(
+        _allocations.Count < options.Max || Problem is not null ? Task.CompletedTask : Task.WhenAll(
             from worker in pool.Sessions
             where _allocations.GetValueOrDefault(worker.Grant.Id) is { IsAwaited: false }
             group worker by worker.Grant.Id into together

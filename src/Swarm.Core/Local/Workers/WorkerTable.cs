@@ -49,6 +49,8 @@ internal sealed class WorkerTable(
 
     internal bool Has(string name) => _nodes.ContainsKey(name);
 
+    internal bool HasSuspects(CampaignId campaign) => Bad.HasSuspects(campaign);
+
     /// <summary>Takes the current groups. The shapes of the workers that were started by hand stay.</summary>
     internal void OnConfigured(WorkerOffer offer)
     {
