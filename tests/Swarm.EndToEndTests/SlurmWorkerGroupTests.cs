@@ -179,6 +179,22 @@ public sealed class SlurmWorkerGroupTests(TestPrograms programs, SlurmFixture sl
         Assert.DoesNotContain(_swarm["login"].Log, line => line.Contains("needs another allocation"));
     }
 
+    [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
+    public async Task A_new_minimum_neither_ends_an_allocation_nor_asks_for_one_too_many()
+    {
+        await StartAsync();
+        (await AddAsync()).AssertSuccess();
+
+        foreach (string min in new[] { "0", "1", "0" })
+        {
+            (await _swarm.RunAsync("worker", "set", "cpu", "--min", min)).AssertSuccess();
+            await _swarm.WaitForEndAsync(await _swarm.DispatchAsync("login", "c", "--bash", "a", "sleep 3"), "login");
+        }
+
+        Assert.Single(_swarm["login"].Log, line => line.Contains("cpu was submitted"));
+        Assert.Single(await slurm.Cluster.JobsAsync());
+    }
+
     private Task<TestAgent> StartAsync() =>
         _swarm.AddAsync("login", new AgentLaunchOptions([], [new("SLURM_CONF", slurm.Cluster.Configuration)], []));
 

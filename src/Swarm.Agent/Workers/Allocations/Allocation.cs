@@ -8,7 +8,8 @@ internal sealed class Allocation(WorkerGrant grant, long since)
 {
     internal string Name => grant.Id;
 
-    internal WorkerPool.AllocationUse Use { get; } = new() { HasWorked = grant.Began is not null };
+    internal WorkerPool.AllocationUse Use { get; } =
+        new() { HasWorked = grant.Began is not null, IsPermanent = grant.IsPermanent };
 
     internal PilotStage Stage { get; set; } = PilotStage.Queued;
 
@@ -50,5 +51,5 @@ internal sealed class Allocation(WorkerGrant grant, long since)
     /// <summary>Whether stopping it has failed, as its note says.</summary>
     internal bool IsStuck { get; set; }
 
-    internal PilotSnapshot Snapshot => new(AgentId.Parse(Name), grant.IsPermanent, Stage);
+    internal PilotSnapshot Snapshot => new(AgentId.Parse(Name), Use.IsPermanent, Stage);
 }

@@ -139,19 +139,24 @@ internal sealed class WorkerGroup(
         return allocation;
     }
 
-    // Allocations with other settings or beyond the limits take no more work, and end with their last attempts.
+    // Allocations with other settings or beyond the maximum take no more work, and end with their last attempts.
+    // Of the others, the oldest make up the minimum.
     private async Task RetireUnwantedAsync()
     {
-        (int all, int permanent) = (0, 0);
+        int rank = 0;
         foreach (Allocation one in Allocations.Where(one => !one.Ending.IsCancellationRequested)
             .OrderByDescending(one => one.Stage).ThenBy(one => one.SubmittedAt))
         {
-            if (grants.Find(one.Name) is { } grant && (grant.IsOutdatedBy(options) || ++all > options.Max
-                || (grant.IsPermanent && ++permanent > options.Min)))
+            if (grants.Find(one.Name) is { } grant && (grant.IsOutdatedBy(options) || ++rank > options.Max))
             {
                 await (grant.Began is null ? one.Ending.CancelAsync() : Task.WhenAll(pool.Sessions
                     .Where(worker => worker.Grant.Id == one.Name)
                     .Select(worker => pool.RetireAsync(worker, "its group has changed"))));
+            }
+            else
+            {
+                one.Use.IsPermanent = rank <= options.Min;
+                one.Use.IsIdle &= one.Use.IsPermanent;
             }
         }
 
@@ -299,7 +304,7 @@ internal sealed class WorkerGroup(
         if (isOver && !one.Ending.IsCancellationRequested)
         {
             await one.Ending.CancelAsync();
-            Autoscaler.OnEnded(one.Use.HasWorked || (grant.IsPermanent && grant.Began is not null), now);
+            Autoscaler.OnEnded(one.Use.HasWorked || (one.Use.IsPermanent && grant.Began is not null), now);
             if (grant.Began is null && !one.IsRefused)
             {
                 _exclusions.AddSilent(one, options);

@@ -264,15 +264,15 @@ internal sealed class WorkerPool(
         }
 
         HashSet<string> awaited = [.. Runs.GetAbsent().Select(run => run.Place.Grant)];
-        foreach (IGrouping<string, WorkerSession> kept in
-            Sessions.Where(one => one.Grant.IsPermanent).GroupBy(one => one.Grant.Id))
+        bool IsPermanent(WorkerSession one) => Uses.GetValueOrDefault(one.Grant.Id) is { IsPermanent: true };
+        foreach (IGrouping<string, WorkerSession> kept in Sessions.Where(IsPermanent).GroupBy(one => one.Grant.Id))
         {
             Uses.GetValueOrDefault(kept.Key)?.IsIdle =
                 !awaited.Contains(kept.Key) && kept.All(one => one.IsIdleTooLong);
         }
 
         // An allocation is charged for all its nodes until it ends, so its workers leave together.
-        foreach (WorkerSession idle in Sessions.Where(one => !one.Grant.IsPermanent)
+        foreach (WorkerSession idle in Sessions.Where(one => !IsPermanent(one))
             .GroupBy(one => one.Grant.IsAllocation ? one.Grant.Id : $"/{one.Name}")
             .Where(together => !awaited.Contains(together.Key) && together.All(one => one.IsIdleTooLong))
             .SelectMany(together => together))
@@ -288,6 +288,9 @@ internal sealed class WorkerPool(
     /// <summary>What the workers of an allocation have done.</summary>
     internal sealed class AllocationUse
     {
+        /// <summary>Whether it is now one of its group's minimum, and so stays without work.</summary>
+        internal bool IsPermanent { get; set; }
+
         internal bool HasWorked { get; set; }
 
         /// <summary>Whether they stay only because the allocation is permanent.</summary>
