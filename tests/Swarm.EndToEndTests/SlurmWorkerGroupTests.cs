@@ -56,6 +56,7 @@ public sealed class SlurmWorkerGroupTests(TestPrograms programs, SlurmFixture sl
         CommandResult failed = await RunAsync(_swarm.Home, Campaign);
 
         Assert.Contains("swarm worker set cpu --exclude v1", failed.Output);
+        (await _swarm.RunAsync("worker", "set", "cpu", "--exclude", "")).AssertSuccess();
         (await _swarm.RunAsync("worker", "set", "cpu", "--exclude", "v1")).AssertSuccess();
         (await RunAsync(_swarm.Home, Campaign, "--resume")).AssertSuccess();
     }
@@ -139,6 +140,7 @@ public sealed class SlurmWorkerGroupTests(TestPrograms programs, SlurmFixture sl
         }
 
         (await AddAsync("--exclude", "v1", "--with", "flags=-x v1")).AssertSuccess();
+        (await _swarm.RunAsync("worker", "set", "cpu", "--exclude", "v2")).AssertRefused(2, "Without v1,v2");
     }
 
     [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]

@@ -28,7 +28,8 @@ internal sealed class GroupCommand
         HelpName = "KEY=VALUE",
     };
 
-    private readonly Option<string?> _exclude = Text("--exclude", "NODE,...", "Slurm nodes to leave out; '' for none");
+    private readonly Option<string?> _exclude =
+        Text("--exclude", "NODE,...", "Adds Slurm nodes to leave out; '' clears the list");
     private readonly Option<string?> _launcher =
         Text("--launcher", "WORDS", "What starts a program once on each node (default: srun in Slurm)");
     private readonly Option<string?> _owner = Text("--owner", "USER", "Give it only this user's work");

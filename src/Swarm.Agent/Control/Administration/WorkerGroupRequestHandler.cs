@@ -130,6 +130,8 @@ internal sealed class WorkerGroupRequestHandler(
                 ? $"use at most {most}, or another partition with --with partition=NAME"
                 : $"correct {GroupRemedies.SettingIn(refused.Message, isFlag: true)}";
             throw Bad($"{refused.Message}; {remedy}"
+                + (group.Exclude is [] ? ""
+                    : $". Without {group.Exclude} too few nodes may be left: lower --nodes, or use --exclude ''")
                 + (site.Offers is [] ? "" : $". It has {string.Join("; ", site.Offers.Take(MaxOffers))}"));
         }
     }

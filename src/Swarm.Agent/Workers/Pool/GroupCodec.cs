@@ -48,7 +48,10 @@ internal static class GroupCodec
         Owner = wire.HasOwner ? wire.Owner : group.Owner,
         Secrets = wire.HasSecrets ? wire.Secrets : group.Secrets,
         KeptData = wire.HasKeptData ? wire.KeptData : group.KeptData,
-        Exclude = wire.HasExclude ? wire.Exclude : group.Exclude,
+        Exclude = !wire.HasExclude ? group.Exclude
+            : wire.Exclude.Length == 0 || group.Exclude.Length == 0 ? wire.Exclude
+            : $",{group.Exclude},".Contains($",{wire.Exclude},", StringComparison.Ordinal) ? group.Exclude
+            : $"{group.Exclude},{wire.Exclude}",
     };
 
     private static string KeyOf(string option) => option.Split('=')[0];
