@@ -56,6 +56,7 @@ public sealed class SlurmWorkerGroupTests(TestPrograms programs, SlurmFixture sl
         CommandResult failed = await RunAsync(_swarm.Home, Campaign);
 
         Assert.Contains("swarm worker set cpu --exclude v1", failed.Output);
+        Assert.Contains("cpu --exclude v1", (await RunAsync(_swarm.Home, Campaign.Replace("mytool", "false"))).Output);
         (await _swarm.RunAsync("worker", "set", "cpu", "--exclude", "")).AssertSuccess();
         (await _swarm.RunAsync("worker", "set", "cpu", "--exclude", "v1")).AssertSuccess();
         (await RunAsync(_swarm.Home, Campaign, "--resume")).AssertSuccess();

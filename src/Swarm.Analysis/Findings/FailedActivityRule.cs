@@ -153,7 +153,8 @@ internal sealed class FailedActivityRule(AnalysisScope scope, OutcomeTable succe
 
     // The one node of these failures, unless their step has succeeded there. A node can lose a program, though.
     private string? UnprovenNodeOf(List<Setback> group) =>
-        group.Select(one => WorkerNames.HostOf(one.Attempt?.Worker ?? "")).Distinct().ToArray() is [[_, ..] node]
+        group.SelectMany(one => one.Activity.Attempts.Where(attempt => attempt.Code == one.Code))
+            .Select(attempt => WorkerNames.HostOf(attempt.Worker ?? "")).Distinct().ToArray() is [[_, ..] node]
         && (group[0].Cause.Rule == FailureRule.CommandNotFound
             || !scope.Trace.Activities.Any(one => one is { State: ActivityState.Completed, Latest.Worker: { } worker }
                 && one.Definition.Kind == group[0].Activity.Definition.Kind && WorkerNames.HostOf(worker) == node))

@@ -31,7 +31,7 @@ internal sealed partial class FailureGroups(string campaign, string agentFlag)
             [.. FailureCauses.Group([.. failed.Where(one => one.Message.Length > 0).OrderByDescending(IsFirst)])];
         foreach (ActivitySummary[] group in groups.Take(MaxGroups))
         {
-            report.Lines("", TitleOf(group), LinesOf(group[0]), Tone.Bad);
+            report.Lines("", TitleOf(group), LinesOf(group), Tone.Bad);
         }
 
         int others = groups.Skip(MaxGroups).Sum(group => group.Length);
@@ -50,9 +50,13 @@ internal sealed partial class FailureGroups(string campaign, string agentFlag)
             : $"{group.Length} activities failed with the same error: {string.Join(", ", names)}{more}. The first one:";
     }
 
-    private string[] LinesOf(ActivitySummary activity)
+    private string[] LinesOf(ActivitySummary[] group)
     {
-        IEnumerable<string> message = CampaignReports.LinesOf(activity.Message)
+        // A node is suspected only after its first few failures.
+        ActivitySummary activity = group[0];
+        string hint = NodeHint.In(activity.Message).Length > 0 ? ""
+            : group.Select(one => NodeHint.In(one.Message)).FirstOrDefault(text => text.Length > 0, "");
+        IEnumerable<string> message = CampaignReports.LinesOf(activity.Message + hint)
             .Select((line, index) => index == 0 || Workspace().IsMatch("\n" + line) ? line : "  " + line);
         string selector = ShellWords.Quote($"{campaign}/{Printable.Of(activity.Name, 200)}");
         string[] debug =

@@ -194,11 +194,7 @@ internal sealed class WorkerTable(
             && Bad.IsOnlySuspect(node, campaign, index))
         {
             // Another node would cost a wait in the queue, which a mistake in the script does not deserve.
-            outcome = last with
-            {
-                Message = $"{last.Message}\nhint: no other node was there to try. If {node.Host} is broken, run "
-                    + $"'swarm worker set {node.Shape.Group} --exclude {node.Host}'",
-            };
+            outcome = last with { Message = last.Message + NodeHint.For(node.Shape.Group, node.Host) };
         }
 
         return result with { Outcome = outcome };
