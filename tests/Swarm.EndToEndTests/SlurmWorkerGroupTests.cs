@@ -154,7 +154,8 @@ public sealed class SlurmWorkerGroupTests(TestPrograms programs, SlurmFixture sl
             "login", "one", "--bash", "one", $"[ -z \"${{SWARM_WORKER-}}\" ] || {{ touch {runs}; sleep 600; }}");
         await Until.HoldsAsync(() => File.Exists(runs), Limit, "it runs on a worker");
 
-        (await _swarm.RunAsync("agent", "stop", "login", "--grace", "5")).AssertSuccess();
+        CommandResult stop = (await _swarm.RunAsync("agent", "stop", "login", "--grace", "5")).AssertSuccess();
+        Assert.Contains("keep their batch jobs", stop.Error);
         await agent.WaitForExitAsync(Limit);
         await agent.StartAsync();
         var group = (await _swarm.JsonAsync("worker", "list")).GetProperty("groups")[0];

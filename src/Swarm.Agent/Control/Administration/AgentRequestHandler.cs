@@ -136,8 +136,10 @@ internal sealed class AgentRequestHandler(
         string work = await reader.QueryAsync((core, _) => DescribeWork(core.Queries), cancellationToken);
         if (work.Length > 0 && !keeper.IsRetiring)
         {
+            string jobs = state.Workers() == 0 ? "" : ". Workers keep their batch jobs for 5 minutes by default, in "
+                + "case the agent returns; cancel the jobs if it will not";
             warning = $"stopping ends {work} within {request.GraceMicros / 1_000_000} s; 'swarm agent restart' keeps "
-                + $"an agent's work running\n{warning}".TrimEnd();
+                + $"an agent's work running{jobs}\n{warning}".TrimEnd();
         }
 
         state.StopRequested(new ShutdownRequest(TimeSpan.FromMicroseconds(request.GraceMicros), request.WithBroker));
