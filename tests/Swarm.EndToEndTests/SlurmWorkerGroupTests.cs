@@ -199,6 +199,33 @@ public sealed class SlurmWorkerGroupTests(TestPrograms programs, SlurmFixture sl
         Assert.Single(await slurm.Cluster.JobsAsync());
     }
 
+    [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
+    public async Task The_time_that_a_job_runs_without_its_agent_counts_as_idle()
+    {
+        TestAgent agent = await StartAsync();
+        (await AddAsync("--min", "1", "--cores", "2")).AssertSuccess();
+        await ShowsAsync("working", "worker", "list");
+        (await _swarm.RunAsync("agent", "stop", "login")).AssertSuccess();
+        await agent.WaitForExitAsync(Limit);
+        await slurm.Cluster.RunAsync("scancel", "--me");
+        await slurm.Cluster.HoldsAsync(async () => (await slurm.Cluster.JobsAsync()).Length == 0, "the job has ended");
+
+        // The agent stopped three hours ago, and the job ended an hour later.
+        string Find(string name) => Directory.GetFiles(agent.StateFolder, name, SearchOption.AllDirectories).Single();
+        DateTime now = TimeProvider.System.GetUtcNow().UtcDateTime;
+        File.SetLastWriteTimeUtc(Find("core-hours.json"), now.AddHours(-3));
+        File.SetLastWriteTimeUtc(Find("w*.log"), now.AddHours(-2));
+        string grants = Directory.GetFiles($"{agent.StateFolder}/workers", "w*.json").Single();
+        File.WriteAllText(grants, File.ReadAllText(grants).Replace($"\"{now.Year}-", "\"2000-"));
+        await agent.StartAsync();
+
+        await Until.HoldsAsync(
+            async () => (await _swarm.JsonAsync("worker", "list")).GetProperty("groups")[0]
+                .GetProperty("idleCoreHours").GetDouble() is >= 2 and < 2.2,
+            Limit,
+            "two core-hours are counted");
+    }
+
     private Task<TestAgent> StartAsync() =>
         _swarm.AddAsync("login", new AgentLaunchOptions([], [new("SLURM_CONF", slurm.Cluster.Configuration)], []));
 

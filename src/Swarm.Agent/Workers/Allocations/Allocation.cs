@@ -48,6 +48,9 @@ internal sealed class Allocation(WorkerGrant grant, long since)
     /// <summary>Until when its nodes without a worker have been counted as idle.</summary>
     internal long CountedAt { get; set; } = since;
 
+    /// <summary>Whether the time that it ran while the agent was down has been counted.</summary>
+    internal bool IsGapCounted { get; set; }
+
     /// <summary>Whether stopping it has failed, as its note says.</summary>
     internal bool IsStuck { get; set; }
 

@@ -27,6 +27,9 @@ internal sealed class AllocationCheck(Allocation one, WorkerGroupOptions group, 
             + "which is less than the group's settings say")
         .FirstOrDefault();
 
+    private bool AwaitsAdoption => pool.Sessions.Where(worker => worker.Grant.Id == one.Name)
+        .SelectMany(worker => pool.Runs.On(worker.Name)).Any(run => run.MilliCores == 0);
+
     private string Said => field ??= ReadLog();
 
     /// <summary>Says that only some of its workers have connected, with the reason that its log has.</summary>
@@ -56,12 +59,31 @@ internal sealed class AllocationCheck(Allocation one, WorkerGroupOptions group, 
             && !grant.IsOutdatedBy(group) ? group.Nodes - one.MostWorkers : 0;
         if (missing > 0)
         {
-            pool.Meter.CountIdle(group.Name, missing * group.Cores, pool.Time.GetElapsedTime(one.CountedAt));
+            pool.Meter.CountUnlent(group.Name, missing * group.Cores, pool.Time.GetElapsedTime(one.CountedAt));
         }
 
         one.CountedAt = pool.Time.GetTimestamp();
         one.Shortage = missing > 0 && workers > 0 && pool.Time.GetUtcNow() - grant.Began > ConnectLimit
             ? one.Shortage ?? DescribeSilence(workers) : null;
+    }
+
+    /// <summary>Counts the time that its job ran without an agent, once it has returned or ended.</summary>
+    internal void CountGap(int workers, WorkerGrant grant)
+    {
+        if (one.IsGapCounted || grant.Began is not { } began || (workers == 0 ? !one.IsGone : AwaitsAdoption))
+        {
+            return;
+        }
+
+        // The last line of the log says why the job has ended.
+        (DateTimeOffset from, DateTimeOffset until) = pool.Meter.Gap;
+        DateTimeOffset ended = workers > 0 ? until : File.GetLastWriteTimeUtc(_log);
+        TimeSpan span = (ended < until ? ended : until) - (began > from ? began : from);
+        one.IsGapCounted = true;
+        if (span > TimeSpan.Zero)
+        {
+            pool.Meter.CountUnlent(group.Name, group.Nodes * group.Cores, span, one.Use.AdoptedMilliCores);
+        }
     }
 
     private string ReadLog()

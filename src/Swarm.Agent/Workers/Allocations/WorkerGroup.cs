@@ -287,6 +287,7 @@ internal sealed class WorkerGroup(
 
         AllocationCheck check = new(one, options, pool, grants.Address);
         check.CountMissing(workers, grant);
+        check.CountGap(workers, grant);
         TimeSpan timeout = pool.Options.Workers.Timeout;
         if (workers > 0 && one.Stage != PilotStage.Working)
         {

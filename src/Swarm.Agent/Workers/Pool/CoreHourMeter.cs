@@ -10,6 +10,10 @@ internal sealed class CoreHourMeter(string path, TimeProvider time)
     private readonly Dictionary<string, (V1.WorkerGroupStatus Sums, long At)> _groups = Load(path);
     private bool _isSaved = true;
 
+    /// <summary>The time between the last count of the agent's previous process and the start of this one.</summary>
+    internal (DateTimeOffset From, DateTimeOffset Until) Gap { get; } =
+        (File.GetLastWriteTimeUtc(path), time.GetUtcNow());
+
     internal V1.WorkerGroupStatus Read(string group)
     {
         lock (_groups)
@@ -52,11 +56,14 @@ internal sealed class CoreHourMeter(string path, TimeProvider time)
     }
 
     /// <summary>Counts the time of allocated cores that no worker lends.</summary>
-    internal void CountIdle(string group, int cores, TimeSpan idle)
+    internal void CountUnlent(string group, int cores, TimeSpan span, int busyMilliCores = 0)
     {
         lock (_groups)
         {
-            Advance(group).IdleCoreHours += idle.TotalHours * cores;
+            V1.WorkerGroupStatus sums = Advance(group);
+            double busy = Math.Min(cores, busyMilliCores / 1000.0);
+            sums.UsedCoreHours += span.TotalHours * busy;
+            sums.IdleCoreHours += span.TotalHours * (cores - busy);
             _isSaved = false;
         }
     }

@@ -110,6 +110,7 @@ internal sealed class WorkerPool(
             Session = session ?? found?.Session,
             LossReason = found?.LossReason,
         };
+        Uses.GetValueOrDefault(place.Grant)?.AddAdopted(order.IsAdopted ? run.MilliCores : 0);
         Runs.Add(run, found);
         Meter.CountBusy(run.Shape.Group, run.MilliCores);
         Uses.GetValueOrDefault(place.Grant)?.HasWorked = true;
@@ -288,15 +289,22 @@ internal sealed class WorkerPool(
     /// <summary>What the workers of an allocation have done.</summary>
     internal sealed class AllocationUse
     {
+        private int _adopted;
+
         /// <summary>Whether it is now one of its group's minimum, and so stays without work.</summary>
         internal bool IsPermanent { get; set; }
 
         internal bool HasWorked { get; set; }
+
+        /// <summary>What the runs hold that an earlier process of the agent has left there.</summary>
+        internal int AdoptedMilliCores => _adopted;
 
         /// <summary>Whether they stay only because the allocation is permanent.</summary>
         internal bool IsIdle { get; set; }
 
         /// <summary>Whether one has left in order, so that the others are not expected back.</summary>
         internal bool IsEnding { get; set; }
+
+        internal void AddAdopted(int milliCores) => Interlocked.Add(ref _adopted, milliCores);
     }
 }
