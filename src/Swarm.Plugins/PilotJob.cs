@@ -9,4 +9,7 @@ public sealed record PilotJob(string Id, string Name, bool HasBegun, string Note
 {
     /// <summary>Why the batch system will never start it; null if it may.</summary>
     internal string? Obstacle { get; init; }
+
+    /// <summary>Whether it has begun, and the batch system has stopped its processes for now.</summary>
+    internal bool IsSuspended { get; init; }
 }

@@ -109,6 +109,25 @@ public sealed class SlurmWorkerGroupTests(TestPrograms programs, SlurmFixture sl
     }
 
     [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
+    public async Task A_suspended_job_is_reported_until_it_is_resumed()
+    {
+        await StartAsync();
+        (await AddAsync("--min", "1")).AssertSuccess();
+        await ShowsAsync("working", "worker", "list");
+        string job = await slurm.Cluster.RunAsync("squeue", "-h", "-o", "%i");
+
+        await slurm.Cluster.RunAsync("scontrol", "suspend", job);
+
+        await ShowsAsync("suspended on v", "worker", "list");
+        Assert.Matches($@"suspended\s+job\s+{job}\b", (await _swarm.RunAsync("status")).Output);
+        string id = await _swarm.DispatchAsync("login", "one", "--bash", "one", "true");
+        await slurm.Cluster.RunAsync("scontrol", "resume", job);
+        Assert.Equal("Completed", (await _swarm.WaitForEndAsync(id, "login")).State);
+        await Until.HoldsAsync(
+            async () => !(await _swarm.RunAsync("status")).Output.Contains("suspended"), Limit, "the report ends");
+    }
+
+    [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
     public async Task A_node_without_a_worker_is_reported()
     {
         await StartAsync();

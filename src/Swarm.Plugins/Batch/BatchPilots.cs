@@ -54,6 +54,7 @@ internal sealed class BatchPilots(IBatchSystem system, BatchQueue queue)
                 .Select(job => new PilotJob(job.Id, job.Name, job.State == JobState.Active, job.Note)
                 {
                     Obstacle = ObstacleOf(job, round.Offers),
+                    IsSuspended = job.IsSuspended,
                 }),
         ];
     }

@@ -168,7 +168,8 @@ internal sealed class JobMonitor(
         string line = pollError is not null ? $"{system.Title} is not responding: {pollError}"
             : status is null && isWaiting ? $"submitted as {job}"
             : isWaiting ? $"queued as {job}{(note.Length > 0 ? $": {note}" : "")}{RemedyOf(status)}"
-            : $"running as {job}{(note.Length > 0 ? $" on {note}" : "")}";
+            : $"{(status is { IsSuspended: true } ? "suspended" : "running")} as {job}"
+                + (note.Length > 0 ? $" on {note}" : "");
         context.Progress.Report(new ActivityProgress(line) { IsWaiting = isWaiting });
     }
 

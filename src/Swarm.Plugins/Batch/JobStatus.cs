@@ -32,6 +32,9 @@ internal sealed record JobStatus(string Id, string Name, JobState State)
     /// <summary>Its queues, if only their limits can tell whether it will ever start; otherwise empty.</summary>
     internal string DoubtfulQueues { get; init; } = "";
 
+    /// <summary>Whether it has started, and its processes are stopped until it is resumed.</summary>
+    internal bool IsSuspended { get; init; }
+
     /// <summary>Whether it has failed but stays in the queue until it is canceled.</summary>
     internal bool NeedsCancel { get; init; }
 

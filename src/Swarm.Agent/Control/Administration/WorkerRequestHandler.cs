@@ -66,7 +66,7 @@ internal sealed class WorkerRequestHandler(
                     State = one.Ending.IsCancellationRequested
                         || grants.Find(one.Name)?.IsOutdatedBy(group.Options) == true
                         ? "ending" : one.Stage.ToString().ToLowerInvariant(),
-                    Note = one.Note,
+                    Note = one.Suspension is null ? one.Note : $"suspended on {one.Note}",
                 })),
         },
         Tokens =
@@ -97,6 +97,9 @@ internal sealed class WorkerRequestHandler(
                 .Select(one => Problem(group.Options.Name, $"allocation {one.Name}: {one.Note}", Forget))),
             .. groups.All.SelectMany(group => group.Allocations.Select(one => one.Shortage).OfType<string>()
                 .Select(what => Problem(group.Options.Name, what, "repair those nodes, or exclude them"))),
+            .. groups.All.SelectMany(group => group.Allocations.Select(one => (one.Name, Why: one.Suspension))
+                .Where(one => one.Why is not null).Select(one => Problem(
+                    group.Options.Name, one.Why!, $"wait, or replace it with 'swarm worker revoke {one.Name}'"))),
             .. grants.All.Where(one => one.IsAllocation && groups.All.All(group => group.Options.Name != one.Group))
                 .Select(one => Problem(one.Group, $"it is gone, and has left allocation {one.Id} ({one.Job})", Forget)),
         ];
@@ -139,7 +142,7 @@ internal sealed class WorkerRequestHandler(
     {
         if (groups.All.FirstOrDefault(one => one.Options.Name == status.Group) is { } group)
         {
-            status.Problem = group.Problem ?? group.Allocations.Max(one => one.Shortage) ?? "";
+            status.Problem = group.Problem ?? group.Allocations.Max(one => one.Suspension ?? one.Shortage) ?? "";
             status.Settings =
                 GroupCodec.Write(isOperator ? group.Options : group.Options with { With = [], Launcher = [] });
         }

@@ -30,6 +30,9 @@ internal sealed class Allocation(WorkerGrant grant, long since)
     /// <summary>Whether the batch system no longer has its job.</summary>
     internal bool IsGone { get; set; }
 
+    /// <summary>Says that the batch system has suspended its job; null if it has not.</summary>
+    internal string? Suspension { get; set; }
+
     /// <summary>Whether an attempt waits for one of its workers to return.</summary>
     internal bool IsAwaited { get; set; }
 

@@ -35,9 +35,10 @@ internal sealed class WorkerGroup(
     /// <summary>Why its last allocation failed; null once another has begun.</summary>
     internal string? Problem { get; private set; }
 
-    /// <summary>Whether that leaves it without a worker of its size.</summary>
-    internal bool IsBlocked => Problem is not null && !pool.Sessions.Any(
-        one => one.Shape.Group == options.Name && options.Shape.Resources.FitsIn(one.Shape.Resources));
+    /// <summary>The failure or suspension that leaves it without a worker of its size; null if there is none.</summary>
+    internal string? Blockage => (Problem ?? Allocations.Max(one => one.Suspension)) is { } why && !pool.Sessions.Any(
+        one => one.Shape.Group == options.Name && options.Shape.Resources.FitsIn(one.Shape.Resources)
+            && _allocations.GetValueOrDefault(one.Grant.Id)?.Suspension is null) ? why : null;
 
     /// <summary>Whether more workers are on their way.</summary>
     internal bool IsPending => Problem is null
@@ -268,6 +269,7 @@ internal sealed class WorkerGroup(
         }
 
         (one.IsGone, one.Note, one.Obstacle) = (job is null, job?.Note ?? "", job?.Obstacle);
+        one.Suspension = job is { IsSuspended: true } ? $"the batch system has suspended job {job.Id}" : null;
         one.Stage = one.Stage == PilotStage.Queued && job is { HasBegun: true } ? PilotStage.Starting : one.Stage;
         if (job is { HasBegun: true } && pool.Sessions.FirstOrDefault(its => its.Grant.Id == one.Name) is { } worker)
         {

@@ -40,8 +40,8 @@ internal sealed class WorkerGroups(
         All = isChanged ? [.. settings.Groups.Where(group => group.HasAllocations).Select(GroupFor)] : All;
         (string, string)[] problems =
         [
-            .. All.Where(one => one.IsBlocked)
-                .Select(one => (one.Options.Name, Printable.Of(one.Problem, WorkerOffer.MaxProblemLength))),
+            .. All.Select(one => (one.Options.Name, one.Blockage)).Where(one => one.Blockage is not null)
+                .Select(one => (one.Name, Printable.Of(one.Blockage, WorkerOffer.MaxProblemLength))),
         ];
         string[] pending = [.. All.Where(one => one.IsPending).Select(one => one.Options.Name)];
         if ((isChanged || !problems.SequenceEqual(_offered.Problems) || !pending.SequenceEqual(_offered.Pending))

@@ -19,6 +19,7 @@ internal static class JobAds
     private const int Removed = 3;
     private const int Completed = 4;
     private const int Held = 5;
+    private const int Suspended = 7;
 
     private const int HeldByUser = 1;
     private const int SubmittedOnHold = 15;
@@ -83,7 +84,7 @@ internal static class JobAds
                 (_, 0) => job with { State = JobState.Completed },
                 (_, var code) => Failed(job, ErrorCode.ExitCode, "") with { ExitCode = code ?? 0 },
             },
-            _ => job with { Note = host },
+            _ => job with { Note = host, IsSuspended = status == Suspended },
         };
     }
 

@@ -122,7 +122,11 @@ internal sealed partial class LsfSystem : IBatchSystem
             "ZOMBI" => job with { State = JobState.Failed, Code = ErrorCode.JobLost, Note = state },
 
             // A machine may be named once for each slot.
-            _ => job with { Note = string.Join(':', hosts.Split(':').Distinct()) },
+            _ => job with
+            {
+                Note = string.Join(':', hosts.Split(':').Distinct()),
+                IsSuspended = state is "USUSP" or "SSUSP",
+            },
         };
     }
 

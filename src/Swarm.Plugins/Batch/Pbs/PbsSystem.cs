@@ -135,7 +135,7 @@ internal sealed partial class PbsSystem : IBatchSystem
         {
             "Q" or "W" or "T" or "H" or "M" => status with { State = JobState.Queued },
             "F" or "X" or "C" => WithExitStatus(status with { State = JobState.Failed }, job),
-            _ => status with { Note = Text(job, "exec_host") },
+            var state => status with { Note = Text(job, "exec_host"), IsSuspended = state is "S" or "U" },
         };
     }
 

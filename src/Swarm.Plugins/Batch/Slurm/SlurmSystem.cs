@@ -226,7 +226,7 @@ internal sealed class SlurmSystem : IBatchSystem
         // A sibling cluster has started the job; the script's markers will show how it ends.
         "REVOKED" => job with { Note = Elsewhere },
         "CANCELLED" => job with { State = JobState.Canceled, Code = ErrorCode.Canceled, Note = reason },
-        _ => job,
+        _ => job with { IsSuspended = state is "SUSPENDED" or "STOPPED" },
     };
 
     private static JobStatus Failed(JobStatus job, ErrorCode code, string state) =>

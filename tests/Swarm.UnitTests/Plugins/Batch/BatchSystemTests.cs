@@ -85,6 +85,18 @@ public sealed class BatchSystemTests
         Check(Assert.Single(new LsfSystem().ReadList(0, line + "\n", "")!), state, code, exit, note);
 
     [Theory]
+    [InlineData("RUNNING", "RUN", "R", false)]
+    [InlineData("SUSPENDED", "SSUSP", "S", true)]
+    [InlineData("STOPPED", "USUSP", "U", true)]
+    public void A_suspended_job_stays_active(string slurm, string lsf, string pbs, bool isSuspended) => Assert.All(
+        [
+            new SlurmSystem().ReadList(0, $"7|{slurm}|None|0|v1|p|a;\n", "")![0],
+            new LsfSystem().ReadList(0, $"7|0|{lsf}|-|-|-|h|a\n", "")![0],
+            new PbsSystem().ReadList(0, $"Job Id: 7.server\n    Job_Name = a\n    job_state = {pbs}\n\n", "")![0],
+        ],
+        job => Assert.Equal((JobState.Active, isSuspended), (job.State, job.IsSuspended)));
+
+    [Theory]
     [InlineData( // argonne-lcf/user-guides#340
         "7", "Q;comment = Not Running: Node is in an inelig\n\tible state: down", "Queued", "None", 0,
         "Not Running: Node is in an ineligible state: down")]
