@@ -92,7 +92,8 @@ internal sealed record FailureRule(
 
     internal static readonly FailureRule Permission = new(
         "permission-denied", "the program was denied access to a file",
-        "Give the agent's user access, or write into the working directory; inputs are read-only");
+        "Give the agent's user access, or write into the working directory; inputs are read-only. "
+        + "In rootless podman, the user's groups count only with the runtime crun");
 
     internal static readonly FailureRule Network = new(
         "network", "a host is unreachable", "Check the address, and that the agent can reach it");
