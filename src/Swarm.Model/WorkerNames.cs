@@ -13,6 +13,9 @@ internal static class WorkerNames
     /// <summary>The failure of an activity that no worker has time for.</summary>
     internal const string Outlasted = "it outlasted a whole allocation";
 
+    /// <summary>The failure of an activity that would most likely do the same.</summary>
+    internal const string StepOutlasted = "it was not started, because others of its step outlasted whole allocations";
+
     /// <summary>The worker that a note or a message begins with; null for none.</summary>
     internal static string? In(string text) =>
         text.StartsWith(Prefix, StringComparison.Ordinal) ? text.Split([' ', ',', ':', ';'], 3)[1] : null;

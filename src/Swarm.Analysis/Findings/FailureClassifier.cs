@@ -49,7 +49,8 @@ internal static partial class FailureClassifier
             ErrorCode.PeerRefused => signal?.Rule == FailureRule.Tls ? FailureRule.Tls : FailureRule.Credentials,
             ErrorCode.NotAllowed =>
                 signal?.Rule == FailureRule.Credentials ? FailureRule.Credentials : FailureRule.NotAllowed,
-            ErrorCode.PluginRefused when head.StartsWith(WorkerNames.Outlasted) => FailureRule.Outlasted,
+            ErrorCode.PluginRefused when head.StartsWith(WorkerNames.Outlasted)
+                || head.StartsWith(WorkerNames.StepOutlasted) => FailureRule.Outlasted,
             ErrorCode.PluginRefused =>
                 head.StartsWith("cannot load the module") ? FailureRule.MissingModule : FailureRule.PluginRefused,
             ErrorCode.PluginFailed => FailureRule.PluginFailed,

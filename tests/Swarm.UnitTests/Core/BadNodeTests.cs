@@ -1,4 +1,5 @@
 using Swarm.Core.Authorisation;
+using Swarm.Core.Local.Runs;
 using Swarm.Core.Local.Workers;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
@@ -115,6 +116,32 @@ public sealed class BadNodeTests
     }
 
     [Fact]
+    public void After_three_activities_have_outlasted_allocations_the_rest_of_their_step_starts_only_in_a_retry()
+    {
+        Array.ForEach([0, 0, 1], index => Run(index, s_cut, 58 * Minute));
+        Assert.True(Starts(2));
+
+        Run(2, s_cut, 58 * Minute);
+
+        Assert.Equal([false, false, true, true, true], new[] { 3, 4, 9, 3, 0 }.Select(Starts).ToArray());
+    }
+
+    [Theory]
+    [InlineData(9, 57, false)]
+    [InlineData(8, 57, true)]
+    [InlineData(9, 120, true)]
+    public void A_step_that_has_outlasted_allocations_goes_on_after_a_success_or_with_more_time(
+        int succeeded, int minutes, bool starts)
+    {
+        Array.ForEach([0, 1, 2], index => Run(index, s_cut, 58 * Minute));
+
+        _log.Run(_campaign.Graph, succeeded, s_done);
+        _workers.OnConfigured(new([s_shape with { LifetimeMicros = minutes * Minute }], new Resources(0), true));
+
+        Assert.Equal(starts, Starts(3));
+    }
+
+    [Fact]
     public void A_retry_asks_for_no_more_than_a_worker_has()
     {
         MemberKey login = _log.Join("b", new Capabilities(["python"], [], [], new Resources(1000, 1000), 1000));
@@ -148,6 +175,19 @@ public sealed class BadNodeTests
         }
 
         return node;
+    }
+
+    private bool Starts(int index)
+    {
+        WorkAuthorizer authorizer =
+            new(_log.Settings with { Capabilities = new(["shell"], [], [], Resources.OneCore, 1000) }, _log.State);
+        LocalRunQueue queue = new(_log.Settings, _log.State, null!, authorizer, _workers);
+        (ActivityId activity, Outbox outbox) = (new(_campaign.Graph.Id, index), new());
+        queue.Add(activity, Attempt.First, default);
+        queue.StartWhatFits(_log.State.View.Members[0].Key, default, outbox);
+        Assert.Equal(queue.Running == 0, queue.HasResults);
+        queue.OnClosed(activity, Attempt.First, accepted: false, outbox);
+        return outbox.Effects[0] is Effect.Run;
     }
 
     private ActivityOutcome Run(int index, ActivityOutcome outcome, long micros = 0) =>

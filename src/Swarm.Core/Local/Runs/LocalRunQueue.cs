@@ -260,6 +260,12 @@ internal sealed partial class LocalRunQueue(
                 continue;
             }
 
+            if (run.Worker is { } worker && workers.Refuse(worker, campaign, run.Order.Activity.Index) is { } failure)
+            {
+                End(run, failure);
+                continue;
+            }
+
             _queue.RemoveAt(i);
             _queued = _queued.Minus(needs);
             Start(run, run.Order, now, outbox);
@@ -417,11 +423,13 @@ internal sealed partial class LocalRunQueue(
         now < _lingersUntil && AreRunsBrief && _queue.Count > 0 && _unconfirmed.Count == 0
         && _results.TrueForAll(result => result.Outcome is ActivityOutcome.Succeeded);
 
-    private void Release(Run run, ErrorCode code, string reason)
+    private void Release(Run run, ErrorCode code, string reason) =>
+        End(run, new ActivityOutcome.Released(code, reason));
+
+    private void End(Run run, ActivityOutcome outcome)
     {
         Remove(run);
-        _results.Add(new RunResult(
-            run.Order.Activity, run.Order.Attempt, new ActivityOutcome.Released(code, reason)));
+        _results.Add(new RunResult(run.Order.Activity, run.Order.Attempt, outcome));
     }
 
     private void ReportProgress(MemberKey self, Instant now, Outbox outbox)

@@ -28,10 +28,9 @@ internal sealed class LongRuns
     internal ActivityOutcome OnEnded(
         WorkerNode node, RunResult result, long ranMicros, WorkerDemand demand, WorkerOffer? offer)
     {
-        // A map keeps its finished elements.
         if (result.Outcome is not ActivityOutcome.Released { Code: ErrorCode.JobLost } lost
             || !lost.Message.Contains(WorkerNames.TimeIsUp, StringComparison.Ordinal)
-            || demand.Spec is { Checkpoint: not null } or { Plugin: "map" })
+            || KeepsProgress(demand.Spec))
         {
             _ranMicros.Remove(result.Activity);
             return result.Outcome;
@@ -42,16 +41,22 @@ internal sealed class LongRuns
             _ranMicros[result.Activity] = ranMicros;
         }
 
-        return demand.SuitsAgent || HasLonger(demand, offer, ranMicros) ? lost
+        return HasLonger(demand, offer, ranMicros) ? lost
             : new ActivityOutcome.Failed(
                 ErrorCode.PluginRefused,
-                $"{WorkerNames.Outlasted} after {(ranMicros + 30_000_000) / 60_000_000} min of work; give it a "
-                + $"checkpoint, or more time with 'swarm worker set {node.Shape.Group} --walltime TIME'",
+                $"{WorkerNames.Outlasted} after {(ranMicros + 30_000_000) / 60_000_000} min of work; "
+                + RemedyAt(node),
                 new RunFigures(RunMicros: ranMicros).OnWorker(node.Name));
     }
 
-    private static bool HasLonger(WorkerDemand demand, WorkerOffer? offer, long ranMicros) =>
-        LifetimesFor(demand, offer).Any(micros => micros == 0 || micros > ranMicros);
+    /// <summary>Whether an activity continues where it was cut short. A map keeps its finished elements.</summary>
+    internal static bool KeepsProgress(ActivitySpec spec) => spec is { Checkpoint: not null } or { Plugin: "map" };
+
+    internal static string RemedyAt(WorkerNode node) =>
+        $"give it a checkpoint, or more time with 'swarm worker set {node.Shape.Group} --walltime TIME'";
+
+    internal static bool HasLonger(WorkerDemand demand, WorkerOffer? offer, long ranMicros) =>
+        demand.SuitsAgent || LifetimesFor(demand, offer).Any(micros => micros == 0 || micros > ranMicros);
 
     private static IEnumerable<long> LifetimesFor(WorkerDemand demand, WorkerOffer? offer) => (offer?.Shapes ?? [])
         .Where(shape => shape.CanRun(demand.Owner, demand.Spec)).Select(shape => shape.LifetimeMicros).DefaultIfEmpty();

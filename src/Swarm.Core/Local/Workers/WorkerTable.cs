@@ -47,6 +47,8 @@ internal sealed class WorkerTable(
 
     private BadHosts Bad => field ??= new BadHosts(state.Ledger, _nodes.Values);
 
+    private LongSteps Steps => field ??= new LongSteps(state.Ledger);
+
     internal bool Has(string name) => _nodes.ContainsKey(name);
 
     internal bool HasSuspects(CampaignId campaign) => Bad.HasSuspects(campaign);
@@ -168,6 +170,10 @@ internal sealed class WorkerTable(
     /// <summary>Returns what <see cref="TryTake"/> or <see cref="Adopt"/> took.</summary>
     internal void Release(WorkerNode node, Resources needs) => SetTaken(node.Name, TakenOn(node.Name).Minus(needs));
 
+    /// <inheritdoc cref="LongSteps.Refuse"/>
+    internal ActivityOutcome.Failed? Refuse(WorkerNode node, CampaignRecord campaign, int index) =>
+        Steps.IsEmpty ? null : Steps.Refuse(campaign, index, node, DemandOf(campaign, index), _offer);
+
     /// <summary>Learns from a run on a worker or, for null, on the agent's cores, and returns what to report.</summary>
     internal RunResult Review(WorkerNode? node, RunResult result, long ranMicros)
     {
@@ -180,6 +186,11 @@ internal sealed class WorkerTable(
         bool mayMove = Bad.Add(node, campaign, index, result.Outcome);
         WorkerDemand next = DemandOf(campaign, index);
         ActivityOutcome outcome = node is null ? result.Outcome : _long.OnEnded(node, result, ranMicros, next, _offer);
+        if (result.Outcome is ActivityOutcome.Released && outcome is ActivityOutcome.Failed)
+        {
+            Steps.OnOutlasted(campaign, index, ranMicros);
+        }
+
         if (outcome is ActivityOutcome.Failed failed && next.Avoided?.Contains(node?.Host ?? BadHosts.Own) == true)
         {
             string place = node is null ? "the agent's own cores" : $"node {node.Host}";
