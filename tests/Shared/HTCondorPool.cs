@@ -54,18 +54,15 @@ internal sealed class HTCondorPool : IAsyncDisposable
     /// <summary>Polls until a condition holds; a timeout reports the pool's logs.</summary>
     internal async Task HoldsAsync(Func<Task<bool>> condition, string what)
     {
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(200));
-        long begun = Stopwatch.GetTimestamp();
-        while (!await condition())
+        try
         {
-            if (Stopwatch.GetElapsedTime(begun) > s_timeout)
-            {
-                IEnumerable<string> logs =
-                    Directory.GetFiles($"{_folder}/log", "*Log").SelectMany(log => File.ReadLines(log).TakeLast(10));
-                throw new TimeoutException($"not within {s_timeout.TotalSeconds} s: {what}\n{string.Join('\n', logs)}");
-            }
-
-            await timer.WaitForNextTickAsync();
+            await Testbed.Until.HoldsAsync(condition, s_timeout, what);
+        }
+        catch (TimeoutException late)
+        {
+            IEnumerable<string> logs =
+                Directory.GetFiles($"{_folder}/log", "*Log").SelectMany(log => File.ReadLines(log).TakeLast(10));
+            throw new TimeoutException($"{late.Message}\n{string.Join('\n', logs)}", late);
         }
     }
 

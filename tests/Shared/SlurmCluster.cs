@@ -137,18 +137,13 @@ internal sealed class SlurmCluster : IAsyncDisposable
     /// <summary>Polls until a condition holds; a timeout reports the controller's log.</summary>
     internal async Task HoldsAsync(Func<Task<bool>> condition, string what)
     {
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(50));
-        long begun = Stopwatch.GetTimestamp();
-        while (!await condition())
+        try
         {
-            if (Stopwatch.GetElapsedTime(begun) > s_timeout)
-            {
-                throw new TimeoutException(
-                    $"not within {s_timeout.TotalSeconds} s: {what}\n"
-                    + (File.Exists(Log) ? File.ReadAllText(Log) : ""));
-            }
-
-            await timer.WaitForNextTickAsync();
+            await Testbed.Until.HoldsAsync(condition, s_timeout, what);
+        }
+        catch (TimeoutException late) when (File.Exists(Log))
+        {
+            throw new TimeoutException($"{late.Message}\n{File.ReadAllText(Log)}", late);
         }
     }
 

@@ -7,7 +7,6 @@ namespace Swarm.IntegrationTests.Broker;
 internal static class Until
 {
     private const int SigStop = 19;
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
 
     /// <summary>Returns once a condition holds.</summary>
     /// <exception cref="TimeoutException">The timeout expired.</exception>
@@ -15,20 +14,8 @@ internal static class Until
         HoldsAsync(() => Task.FromResult(condition()), limit, what);
 
     /// <summary>Returns once an asynchronous condition holds.</summary>
-    public static async Task HoldsAsync(Func<Task<bool>> condition, TimeSpan limit, string what)
-    {
-        using PeriodicTimer timer = new(PollInterval);
-        long begun = TimeProvider.System.GetTimestamp();
-        while (!await condition())
-        {
-            if (TimeProvider.System.GetElapsedTime(begun) > limit)
-            {
-                throw new TimeoutException($"not within {limit.TotalSeconds} s: {what}");
-            }
-
-            await timer.WaitForNextTickAsync();
-        }
-    }
+    public static Task HoldsAsync(Func<Task<bool>> condition, TimeSpan limit, string what) =>
+        Testbed.Until.HoldsAsync(condition, limit, what);
 
     /// <summary>Whether any thread of a process is running. A zombie does not count.</summary>
     public static bool IsAlive(int pid) => ProcessStat.Read(pid) is { IsGone: false };
