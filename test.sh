@@ -65,6 +65,7 @@ unset SWARM_PUBLISHED SWARM_PREBUILT
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 # Hundreds of short-lived processes start faster without profiling and without remapping each page of compiled code.
 export DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0
+export DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0   # an idle thread that spins takes a core from another process
 export VSTEST_CONNECTION_TIMEOUT=900   # a test host of the lowest priority is slow to start
 
 trap '{ stop_jobs; dotnet build-server shutdown; } >/dev/null 2>&1' EXIT
@@ -110,8 +111,8 @@ fi
 build build dotnet build "${projects[@]}" -c Release -nologo -v quiet -clp:NoSummary
 
 cores=$(nproc)
-# These test hosts would spend a sixth of their CPU time on spinning, and on optimising code that seldom runs again.
-frugal=(DOTNET_TC_CallCountThreshold=0x1000 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0)
+# These test hosts would optimise much code that seldom runs again.
+frugal=(DOTNET_TC_CallCountThreshold=0x1000)
 
 # The simulations and linters have no deadlines, so they fill the time in which the other parts wait.
 # What a simulation allocates dies young.
@@ -140,7 +141,7 @@ finish unit
 start_tests end-to-end 0 EndToEndTests $((cores + 4)) scripts/as-user.sh scripts/with-compiler.sh
 start_tests integration 0 IntegrationTests $((cores + 2)) "${frugal[@]}"
 start_tests root 0 EndToEndTests 1 "${frugal[@]}"
-finish integration root
+finish root
 start_tests browser 0 BrowserTests 1 "${frugal[@]}" scripts/as-user.sh
 finish "${parts[@]}"
 

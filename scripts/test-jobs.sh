@@ -92,7 +92,7 @@ finish() {
   for awaited in "$@"; do
     while [ -n "${running[$awaited]:-}" ]; do
       if ((SECONDS - reported >= 30)); then progress; reported=$SECONDS; fi
-      ! is_running "$awaited" || sleep 0.2
+      ! is_running "$awaited" || sleep 1
       for name in "${!running[@]}"; do
         is_running "$name" || report "$name"
       done

@@ -11,16 +11,18 @@ internal sealed class ClassGate(int maxClasses)
     private const double CoresToKeep = 0.15;
 
     private readonly Lock _lock = new();
-    private readonly Queue<TaskCompletionSource> _waiting = [];
+    private readonly PriorityQueue<TaskCompletionSource, (int Rank, int Arrival)> _waiting = new();
     private int _limit = 1;
     private int _running;
+    private int _arrivals;
 
-    internal Task EnterAsync()
+    /// <summary>Waits for a turn. Longer classes go first, so that no run ends with one of them alone.</summary>
+    internal Task EnterAsync(int length = 0)
     {
         TaskCompletionSource turn = new(TaskCreationOptions.RunContinuationsAsynchronously);
         lock (_lock)
         {
-            _waiting.Enqueue(turn);
+            _waiting.Enqueue(turn, (-length, _arrivals++));
             Admit();
         }
 
@@ -49,7 +51,7 @@ internal sealed class ClassGate(int maxClasses)
 
     private void Admit()
     {
-        while (_running < _limit && _waiting.TryDequeue(out TaskCompletionSource? turn))
+        while (_running < _limit && _waiting.TryDequeue(out TaskCompletionSource? turn, out _))
         {
             _running++;
             turn.SetResult();

@@ -10,6 +10,7 @@ internal sealed class OverlappingRunner(
     ITestFrameworkExecutionOptions options) : XunitTestAssemblyRunner(assembly, tests, diagnostics, messages, options)
 {
     private const double TicksPerSecond = 100;
+    private const int SlowTestLength = 10;
 
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(4);
     private static readonly ConcurrentStack<IAsyncDisposable> s_shared = [];
@@ -40,7 +41,7 @@ internal sealed class OverlappingRunner(
         IMessageBus messageBus, ITestCollection testCollection, IEnumerable<IXunitTestCase> testCases,
         CancellationTokenSource cancellationTokenSource)
     {
-        await _gate.EnterAsync();
+        await _gate.EnterAsync(testCases.All(IsSlow) ? int.MaxValue : testCases.Sum(LengthOf));
         try
         {
             return await base.RunTestCollectionAsync(messageBus, testCollection, testCases, cancellationTokenSource);
@@ -60,6 +61,10 @@ internal sealed class OverlappingRunner(
 
         await base.BeforeTestAssemblyFinishedAsync();
     }
+
+    private static bool IsSlow(IXunitTestCase test) => test.Traits.GetValueOrDefault("Tier")?.Contains("Full") == true;
+
+    private static int LengthOf(IXunitTestCase test) => IsSlow(test) ? SlowTestLength : 1;
 
     // The columns nice and idle: work of a low priority gives way to a test.
     private static double ReadFreeSeconds()

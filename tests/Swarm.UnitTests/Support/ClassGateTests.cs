@@ -36,6 +36,16 @@ public sealed class ClassGateTests
     }
 
     [Fact]
+    public void The_longest_class_that_waits_is_next()
+    {
+        Task[] later = [_gate.EnterAsync(length: 1), _gate.EnterAsync(length: 2)];
+
+        _gate.Leave();
+
+        Assert.Equal((1, false, true), (Started, later[0].IsCompleted, later[1].IsCompleted));
+    }
+
+    [Fact]
     public void One_class_runs_even_on_a_saturated_machine()
     {
         _gate.Observe(freeCores: 0);
