@@ -143,7 +143,7 @@ internal sealed class SlurmCluster : IAsyncDisposable
         }
         catch (TimeoutException late) when (File.Exists(Log))
         {
-            throw new TimeoutException($"{late.Message}\n{File.ReadAllText(Log)}", late);
+            throw new TimeoutException($"{late.Message}\n{string.Join('\n', File.ReadLines(Log).TakeLast(100))}", late);
         }
     }
 

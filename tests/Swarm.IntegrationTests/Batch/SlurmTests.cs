@@ -331,13 +331,12 @@ public sealed class SlurmTests(SlurmFixture slurm) : SlurmTestBase(slurm), IClas
         await cluster.RunAsync("scontrol", "setdebug", "debug5");
 
         // More than an unread pipe can hold.
-        await cluster.HoldsAsync(
-            async () =>
-            {
-                await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => cluster.JobsAsync()));
-                return cluster.LoggedBytes > 256 * 1024;
-            },
-            "it logged much");
+        using CancellationTokenSource late = new(TimeSpan.FromSeconds(60));
+        while (cluster.LoggedBytes <= 256 * 1024)
+        {
+            await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => cluster.JobsAsync())).WaitAsync(late.Token);
+        }
+
         Assert.Equal("v1", await cluster.RunAsync("sinfo", "-h", "-o", "%N"));
     }
 
