@@ -8,6 +8,14 @@ internal sealed class TestHome : IAsyncDisposable
 {
     internal static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(30);
 
+    // Parsing the public CAs and compiling ahead on a second core each take a tenth of a short run's CPU time.
+    // The scripts, tutorials and installations, which use only Variables, still do both.
+    private static readonly KeyValuePair<string, string?>[] s_frugal =
+    [
+        new("SSL_CERT_FILE", "/dev/null"), new("SSL_CERT_DIR", "/dev/null"),
+        new("DOTNET_MultiCoreJitMinNumCpus", "FFF"),
+    ];
+
     internal TestHome()
     {
         Folder = Directory.CreateTempSubdirectory("swarm-e2e-").FullName;
@@ -63,12 +71,14 @@ internal sealed class TestHome : IAsyncDisposable
 
     /// <summary>Starts <c>swarm</c> without waiting.</summary>
     internal ChildProgram Start(IEnumerable<string> arguments, params KeyValuePair<string, string?>[] variables) =>
-        ChildProgram.Start([.. SwarmBinary.Command, .. arguments], [.. Variables, .. variables], Folder);
+        Start(new AgentLaunchOptions([], variables, []), arguments);
 
     /// <summary>Starts <c>swarm</c> with launch options, without waiting.</summary>
     internal ChildProgram Start(AgentLaunchOptions launch, IEnumerable<string> arguments) =>
         ChildProgram.Start(
-            [.. launch.Prefix, .. SwarmBinary.Command, .. arguments], [.. Variables, .. launch.Variables], Folder);
+            [.. launch.Prefix, .. SwarmBinary.Command, .. arguments],
+            [.. Variables, .. s_frugal, .. launch.Variables],
+            Folder);
 
     /// <summary>Runs <c>swarm</c> to completion.</summary>
     internal async Task<CommandResult> RunAsync(params string[] arguments)

@@ -6,11 +6,13 @@ namespace Swarm.Tests;
 public sealed class TestPrograms : IAsyncLifetime
 {
     // A server that a build starts would outlive it and hold its output open, so builds use only the one of
-    // scripts/with-compiler.sh. The solution's build has run the analyzers.
+    // scripts/with-compiler.sh. The solution's build has run the analyzers. NuGet needs the public CAs.
     internal static readonly KeyValuePair<string, string?>[] BuildVariables =
     [
         new("MSBUILDDISABLENODEREUSE", "1"), new("RunAnalyzers", "false"),
         new("UseSharedCompilation", $"{Environment.GetEnvironmentVariable("SharedCompilationId") is not null}"),
+        new("SSL_CERT_FILE", Environment.GetEnvironmentVariable("SSL_CERT_FILE")),
+        new("SSL_CERT_DIR", Environment.GetEnvironmentVariable("SSL_CERT_DIR")),
     ];
 
     private readonly string _folder = Directory.CreateTempSubdirectory("swarm-shape-").FullName;
