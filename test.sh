@@ -83,9 +83,9 @@ start_tests() {
     -- "xUnit.MaxParallelThreads=$4" RunConfiguration.TreatNoTestsAsError=true
 }
 
-# build NAME COMMAND...: a step without which the tests cannot go on.
+# build NAME COMMAND...: a step without which the tests cannot go on. Its compilers collect garbage less often.
 build() {
-  start "$1" 5 "${@:2}"
+  start "$1" 10 DOTNET_gcConcurrent=0 DOTNET_GCDynamicAdaptationMode=0 DOTNET_GCgen0size=0x8000000 "${@:2}"
   finish "$1"
   grep -qsx 0 "$results/$1.code" || { echo "the build failed"; echo "0 passed, 1 failed"; exit 1; }
 }
@@ -96,7 +96,7 @@ needs() {
     grep '^ *Swarm\.' >/dev/null
 }
 
-# 2. The builds, beside the parts that start no agents
+# 2. The builds, beside the parts that do not need the published command
 
 say building
 if has analyzers; then
@@ -115,11 +115,13 @@ cores=$(nproc)
 frugal=(DOTNET_TC_CallCountThreshold=0x1000)
 
 # The simulations and linters have no deadlines, so they fill the time in which the other parts wait.
-# What a simulation allocates dies young.
-hang_limit=45m start_tests core 19 UnitTests "$cores" DOTNET_GCgen0size=0x4000000
+# What a simulation allocates dies young, and it runs long enough for profiling to pay.
+hang_limit=45m start_tests core 19 UnitTests "$cores" DOTNET_GCgen0size=0x4000000 DOTNET_TieredPGO=1
 ! has lint || start lint 19 scripts/lint.sh --quick
 ! has analyzers || start analyzers 19 scripts/lint.sh --format
 start_tests unit 0 UnitTests "$cores" "${frugal[@]}"
+# This part and end-to-end have real timeouts, and start more classes only while a core is free (tests/Scheduling).
+start_tests integration 0 IntegrationTests $((cores + 2)) "${frugal[@]}"
 
 if has end-to-end root browser; then
   # The tests drive the published command. The demo and the packages copy it.
@@ -136,10 +138,9 @@ if has end-to-end && [ "$tier" != --default ]; then
 fi
 finish unit
 
-# 3. The parts with real timeouts. The first two start more classes only while a core is free (tests/Scheduling).
+# 3. The parts that drive the published command
 
-start_tests end-to-end 0 EndToEndTests $((cores + 4)) scripts/as-user.sh scripts/with-compiler.sh
-start_tests integration 0 IntegrationTests $((cores + 2)) "${frugal[@]}"
+start_tests end-to-end 0 EndToEndTests $((cores + 6)) scripts/as-user.sh scripts/with-compiler.sh
 start_tests root 0 EndToEndTests 1 "${frugal[@]}"
 finish root
 start_tests browser 0 BrowserTests 1 "${frugal[@]}" scripts/as-user.sh
