@@ -102,8 +102,11 @@ public sealed class ExpiryTests(ITestOutputHelper output) : IAsyncLifetime
             export SWARM_AGENT=first
             swarm pool replicate --auto
             swarm invite b | swarm join --port 0
+            cp state/swarm/b/seeds .
             swarm invite a --trusted | swarm join --port 0 --set broker.executable=$PWD/nats
+            until grep -qs standby state/swarm/b/replicas.json; do sleep 0.1; done
             swarm agent stop b
+            cp seeds state/swarm/b   # as if it had stopped before it saved the new member's address
             swarm agent stop first --with-broker
             rm -r state/swarm/first data/swarm/ca
             swarm pool recover --name a --force

@@ -94,8 +94,7 @@ internal sealed class EventLogService(
             : isReplica ? OwnReplica()
             : isFounder ? LocationAt(Movable(await StartBrokerAsync(cancellationToken)))
             : await FindLogAsync(
-                [.. seeds.Union(replicas.Current.Servers().Select(server => server.Endpoint))
-                    .Union(survivor is null ? [] : [survivor.Endpoint]).Except([options.Endpoint])],
+                [.. seeds.Union(replicas.Current.Hosts().Select(host => host.Endpoint)).Except([options.Endpoint])],
                 cancellationToken);
         _location = location;
         hosting.LogName = location.Swarm;
