@@ -115,6 +115,9 @@ public sealed class RecoveryTests(TestPrograms programs, ITestOutputHelper outpu
         await Until.HoldsAsync(
             () => File.Exists(Path.Combine(swarm["a"].StateFolder, "seeds")), Replicas.Timeout, "a saves the members");
         await Task.WhenAll(replicas.Select(name => swarm[name].KillHostAsync()));
+
+        // As if b had died just after its server received the log.
+        File.Delete(Directory.GetDirectories(swarm["b"].StateFolder, "replica-*").Single() + "/open");
         string[] recover = ["pool", "recover", "--name", "b", .. Replicas.Launch.Flags];
         (await swarm.Home.RunAsync(recover)).AssertRefused(2, "only each other", "Switch those hosts off");
         (await swarm.Home.RunAsync([.. recover, "--force"])).AssertSuccess();

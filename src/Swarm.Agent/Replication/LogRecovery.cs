@@ -82,7 +82,8 @@ public static class LogRecovery
         // The copy of a server that is still replacing another may be incomplete.
         IReadOnlyList<Replica> servers = set.Replicas.Count > 0 ? set.Replicas : set.Servers();
         if (servers.FirstOrDefault(server => server.Agent == options.Name) is { } own
-            && BrokerFiles.OfReplica(options.State, own.SinceMicros) is var files && File.Exists(files.OpenMarker))
+            && BrokerFiles.OfReplica(options.State, own.SinceMicros) is var files
+            && ReplicaServer.HoldsLog(files, LogHosting.ReadLogName(options)))
         {
             return (own, [.. servers.Where(server => server.Agent != own.Agent)], files);
         }

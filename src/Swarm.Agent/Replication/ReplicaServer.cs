@@ -120,6 +120,10 @@ internal sealed class ReplicaServer : IAsyncDisposable
     internal async Task<bool> IsAnnouncedAsync(CancellationToken cancellationToken) =>
         (await Admin.InfoAsync(_subjects.Stream, cancellationToken))?["config"]?["metadata"]?[OpenKey] is not null;
 
+    /// <summary>Whether a store holds the log, even if its agent stopped before it saw the announcement.</summary>
+    internal static bool HoldsLog(BrokerFiles files, string logName) => File.Exists(files.OpenMarker)
+        || files.ReadDefinition(new LogSubjects(logName).Stream)?["metadata"]?[OpenKey] is not null;
+
     /// <summary>Admits agents from now on, also after a restart.</summary>
     internal async Task OpenAsync(CancellationToken cancellationToken)
     {

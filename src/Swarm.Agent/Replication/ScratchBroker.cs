@@ -1,5 +1,4 @@
 using System.Net;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
 using Swarm.Agent.Configuration;
@@ -98,19 +97,8 @@ internal sealed class ScratchBroker(
         await RemoveAsync(options.State, time);
     }
 
-    private long? ReadMaxBytes(BrokerFiles replica)
-    {
-        try
-        {
-            string definition = File.ReadAllText(Path.Combine(replica.FolderOf(_subjects.Stream), "meta.inf"));
-            return (long?)JsonNode.Parse(definition)?["max_bytes"] is > 0 and long limit ? limit : null;
-        }
-        catch (Exception e) when (e is JsonException or FileNotFoundException)
-        {
-            // A crash can destroy the definition, which must not prevent saving the entries.
-            return null;
-        }
-    }
+    private long? ReadMaxBytes(BrokerFiles replica) =>
+        (long?)replica.ReadDefinition(_subjects.Stream)?["max_bytes"] is > 0 and long limit ? limit : null;
 
     private async Task<BrokerAccess> StartAsync(CancellationToken cancellationToken)
     {

@@ -1,3 +1,5 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
 using Swarm.Agent.Platform;
 
 namespace Swarm.Agent.EventLog.Broker;
@@ -71,6 +73,19 @@ internal sealed class BrokerFiles
         [new BrokerFiles(stateFolder), .. ReplicasIn(stateFolder), OfScratch(stateFolder)];
 
     internal string FolderOf(string stream) => Path.Combine(Streams, "streams", stream);
+
+    /// <summary>A stream's stored definition; null if there is none, or a crash has destroyed it.</summary>
+    internal JsonNode? ReadDefinition(string stream)
+    {
+        try
+        {
+            return JsonNode.Parse(File.ReadAllText(Path.Combine(FolderOf(stream), "meta.inf")));
+        }
+        catch (Exception e) when (e is JsonException or FileNotFoundException or DirectoryNotFoundException)
+        {
+            return null;
+        }
+    }
 
     /// <summary>Creates the directories.</summary>
     /// <exception cref="SwarmException">They cannot be created or written.</exception>
