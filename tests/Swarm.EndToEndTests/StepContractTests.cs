@@ -177,8 +177,10 @@ public sealed class StepContractTests(TestPrograms programs, ITestOutputHelper o
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
         string data = swarm.Home.File("d");
         await RunAsync(swarm.Home, "sh", "-ec", "mkdir d; truncate -s 1025M d/large");
+
+        // Without the shell, the parent would be a thread of the pool, which may end at any time.
         await swarm.AddAsync("a", new AgentLaunchOptions(
-            ["bwrap", "--die-with-parent", "--dev-bind", "/", "/", "--ro-bind", data, data],
+            ["sh", "-c", "bwrap --die-with-parent --dev-bind / / \"$@\"; exit", "-", "--ro-bind", data, data],
             [new("SWARM_EXECUTION__SANDBOX", "never"), new("SWARM_FABRIC__ALLOWEDFILEROOTS", data)],
             []));
         swarm.Home.File("c.cs", $"""

@@ -27,6 +27,11 @@ public sealed class ThirdReleaseStateTests(TestPrograms programs, ITestOutputHel
         JsonFields json = new(swarm.Home) { Agent = "alpha" };
 
         await AssertGrowsToItsEndAsync(swarm);
+        await Until.HoldsAsync(
+            async () => (await swarm.JsonAsync("trigger", "list")).EnumerateArray()
+                .All(trigger => trigger.GetProperty("backlog").ValueKind == JsonValueKind.Number),
+            TestHome.CommandTimeout,
+            "the triggers have scanned their folders");
         await AssertAsReleasedAsync(swarm, "*");
         await AssertTrimmedAsync(swarm);
         string allocation = await AssertWorkerRecordsAsync(swarm, JsonElement.Parse(hours));
