@@ -12,14 +12,16 @@ public static class HostProgram
     private const int NoSuchFile = 2;
     private const string DefaultPath = "/usr/bin:/bin";
 
+    private static readonly Lock s_gate = new();
+    private static readonly List<(int Pid, long Start)> s_started = [];
+
     /// <summary>Starts a program that is named by a path, or is beside this one or on <c>PATH</c>.</summary>
     /// <exception cref="Win32Exception">There is no such program, or it cannot be run.</exception>
     public static Process Start(ProcessStartInfo start)
     {
-        start.FileName = Locate(start.FileName);
-#pragma warning disable RS0030 // The name is a path now.
-        return Process.Start(start)!;
-#pragma warning restore RS0030
+        Process process = new() { StartInfo = start };
+        Start(process);
+        return process;
     }
 
     /// <summary>Starts such a program in a process object that the caller has prepared.</summary>
@@ -27,9 +29,23 @@ public static class HostProgram
     public static void Start(Process process)
     {
         process.StartInfo.FileName = Locate(process.StartInfo.FileName);
+        lock (s_gate)
+        {
+            s_started.RemoveAll(one => !Directory.Exists($"/proc/{one.Pid}"));
 #pragma warning disable RS0030 // The name is a path now.
-        process.Start();
+            process.Start();
 #pragma warning restore RS0030
+            s_started.Add((process.Id, ProcessStat.Read(process.Id)?.Start ?? 0));
+        }
+    }
+
+    /// <summary>Whether a child was started here. The runtime aborts if anything else reaps such a one.</summary>
+    internal static bool HasStarted(int pid, long start)
+    {
+        lock (s_gate)
+        {
+            return s_started.Contains((pid, start));
+        }
     }
 
     /// <summary>The folders of a <c>PATH</c>, without the empty and relative ones.</summary>

@@ -23,7 +23,7 @@ public sealed class LeftoverSweepTests : IDisposable
     {
         ProcessStartInfo start =
             new("setsid", ["sh", "-c", "sleep 300 & echo ready; wait"]) { RedirectStandardOutput = true };
-        using Process leader = Process.Start(start)!;
+        using Process leader = HostProgram.Start(start);
         Assert.Equal("ready", await leader.StandardOutput.ReadLineAsync());
         using (PidRegistry earlier = new(_folders))
         {
@@ -42,7 +42,7 @@ public sealed class LeftoverSweepTests : IDisposable
     [Fact]
     public async Task An_unrelated_process_with_a_reused_pid_is_not_killed()
     {
-        using Process unrelated = Process.Start("setsid", ["sleep", "300"]);
+        using Process unrelated = HostProgram.Start(new ProcessStartInfo("setsid", ["sleep", "300"]));
         using (PidRegistry earlier = new(_folders))
         {
             earlier.Set(earlier.Reserve(), unrelated.Id);

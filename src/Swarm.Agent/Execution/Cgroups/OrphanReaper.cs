@@ -43,7 +43,7 @@ internal sealed class OrphanReaper(TimeProvider time)
             && (seen.Session == program || (!MemoryMonitor.Has(seen.Session) && IsOf(runFolder, pid))));
 
     // Orphans become children of the main thread. Programs that we started are registered, and helper tools are in our
-    // session.
+    // session, except for the broker.
     private static bool KillOnce(string? runFolder)
     {
         bool any = false;
@@ -57,7 +57,7 @@ internal sealed class OrphanReaper(TimeProvider time)
 
             if (seen.IsDead)
             {
-                _ = Libc.WaitPid(pid, out _, Libc.DoNotWait);
+                _ = HostProgram.HasStarted(pid, seen.Start) ? 0 : Libc.WaitPid(pid, out _, Libc.DoNotWait);
             }
             else if (runFolder is not null && IsOf(runFolder, pid))
             {
