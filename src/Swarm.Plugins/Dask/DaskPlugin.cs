@@ -49,10 +49,9 @@ internal sealed class DaskPlugin : IActivityPlugin
     /// <inheritdoc/>
     public async ValueTask<PluginReport> ReportAsync(CancellationToken cancellationToken)
     {
-        const string VersionQuery = "from importlib.metadata import version; print(version('distributed'))";
         foreach (string python in s_pythons)
         {
-            if (await ToolProbe.RunAsync(_site, python, ["-c", VersionQuery], cancellationToken) is { } version)
+            if (await PythonPackage.VersionAsync(_site, python, "distributed", cancellationToken) is { } version)
             {
                 _python = python;
                 return new PluginReport(true, $"distributed {version}", [$"uses {python}"]);

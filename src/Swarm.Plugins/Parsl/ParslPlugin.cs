@@ -42,7 +42,6 @@ internal sealed class ParslPlugin : IActivityPlugin
     /// <summary>Starts no Python unless Parsl's programs are on PATH, so other agents start without delay.</summary>
     public async ValueTask<PluginReport> ReportAsync(CancellationToken cancellationToken)
     {
-        const string VersionQuery = "from importlib.metadata import version; print(version('parsl'))";
         if (FindPython() is not { } python)
         {
             return new PluginReport(
@@ -51,7 +50,7 @@ internal sealed class ParslPlugin : IActivityPlugin
                 [$"Parsl's {WorkerProgram} is not on PATH; run 'pip install parsl', or add its bin folder to PATH"]);
         }
 
-        return await ToolProbe.RunAsync(_site, python, ["-c", VersionQuery], cancellationToken) is { } version
+        return await PythonPackage.VersionAsync(_site, python, "parsl", cancellationToken) is { } version
             ? new PluginReport(true, $"parsl {version}", [$"uses {python}"])
             : new PluginReport(
                 false, "", [$"{python} has no package 'parsl'; run 'pip install parsl' with Python 3.8 or later"]);

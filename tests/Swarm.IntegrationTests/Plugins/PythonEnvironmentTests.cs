@@ -1,4 +1,5 @@
 using Swarm.Core.Messages;
+using Swarm.IntegrationTests.Execution;
 using Swarm.IntegrationTests.Movers;
 using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
@@ -81,6 +82,28 @@ public sealed class PythonEnvironmentTests : IAsyncLifetime
 
     [RequiresTool(Python)]
     public Task A_dask_that_is_too_old_is_named() => IsTooOldAsync("dask", "distributed", "2021.3.0", "2022.10");
+
+    [RequiresTool(Python)]
+    public async Task The_version_of_Dask_is_found_in_every_layout_without_importing_it()
+    {
+        string[] layouts =
+        [
+            "a/distributed-9.1.dist-info/METADATA", "a/distributed-9.1-py3.8.egg-info/PKG-INFO",
+            "a/distributed.egg-info/PKG-INFO", "b/distributed-9.1.dist-info/METADATA",
+        ];
+        foreach ((int index, string metadata) in layouts.Index())
+        {
+            using TempFolder folder = new();
+            folder.Write("a/distributed/__init__.py", "raise SystemExit(1)");
+            folder.Write("a/distributed_extra-2.dist-info/METADATA", "Name: distributed_extra\nVersion: 2\n");
+            folder.Write(metadata, "Name: distributed\nVersion: 9.1\n");
+            _net.Variables["PYTHONPATH"] = $"{folder.Below("a")}:{folder.Below("b")}";
+
+            TestSite site = _net.Add($"site{index}");
+
+            Assert.Equal("distributed 9.1", (await site.Plugin("dask").ReportAsync(CancellationToken.None)).Version);
+        }
+    }
 
     private async Task IsTooOldAsync(string plugin, string name, string version, string minimum)
     {
