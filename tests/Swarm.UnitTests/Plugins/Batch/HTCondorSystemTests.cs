@@ -28,6 +28,7 @@ public sealed class HTCondorSystemTests
         JobStatus job = Assert.Single(new HTCondorSystem().ReadList(0, listing, "")!);
 
         Assert.Equal((state, code, needsCancel), (job.State.ToString(), job.Code.ToString(), job.NeedsCancel));
+        Assert.Equal(status == "7", job.IsSuspended);
     }
 
     [Theory]
