@@ -84,8 +84,9 @@ start_tests() {
 }
 
 # build NAME COMMAND...: a step without which the tests cannot go on. Its compilers collect garbage less often.
+# At this priority the builds end about when the integration tests do, and leave core to fill the waits of end-to-end.
 build() {
-  start "$1" 10 DOTNET_gcConcurrent=0 DOTNET_GCDynamicAdaptationMode=0 DOTNET_GCgen0size=0x8000000 "${@:2}"
+  start "$1" 5 DOTNET_gcConcurrent=0 DOTNET_GCDynamicAdaptationMode=0 DOTNET_GCgen0size=0x8000000 "${@:2}"
   finish "$1"
   grep -qsx 0 "$results/$1.code" || { echo "the build failed"; echo "0 passed, 1 failed"; exit 1; }
 }

@@ -5,7 +5,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 packages=$PWD/artifacts/test-packages
 rm -rf "$packages"
-export RunAnalyzers=false
+export RunAnalyzers=false GZIP=-1
 
 # The agent is native only if that of SWARM_PUBLISHED is. Without the release's archive, nats-server is Debian's.
 NATIVE_AGENT=false NATS_ARCHIVE=$packages/no-download scripts/pack-tarball.sh "$packages/tarball"

@@ -77,6 +77,9 @@ internal sealed class LiveSwarm : IAsyncDisposable
             Join = [.. _agents.Values.Take(1).Select(other => $"127.0.0.1:{other.Options.Port}")],
             AcceptDataLoss = true,
             Cores = 2,
+
+            // Looking for Dask starts Python twice, and no test here needs it.
+            Plugins = [.. Swarm.Plugins.BuiltInPlugins.All().Select(plugin => plugin.Name).Except(["dask"])],
             Pool = _pool with { Url = _broker.Url },
             Fabric = change?.Invoke(fabric) ?? fabric,
             Execution = new ExecutionOptions { KillGrace = TimeSpan.FromMilliseconds(200) },
