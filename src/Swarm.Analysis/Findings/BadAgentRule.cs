@@ -37,7 +37,7 @@ internal static class BadAgentRule
         [
             .. setbacks.Where(one => !one.IsExplained && one.Attempt is not null
                 && one.Activity.Code != ErrorCode.Quarantined && one.Cause.Rule != FailureRule.WorkerLost
-                && one.Code != ErrorCode.WaitExpired
+                && one.Cause.Rule != FailureRule.Outlasted && one.Code != ErrorCode.WaitExpired
                 && (one.Activity.State == ActivityState.Completed
                     ? placeOf(one.Activity.Latest!) != Place(one) : !HasFailedElsewhere(one, placeOf))),
         ];

@@ -125,6 +125,18 @@ public sealed class FailureFindingTests
     }
 
     [Fact]
+    public void A_node_is_not_blamed_for_a_wall_time_that_was_too_short()
+    {
+        for (int i = 0; i < 4; i++)
+        {
+            _campaign.Succeed(_campaign.Add($"align-{i}"), "later");
+            _campaign.Fail(_campaign.Add($"align-x{i}"), WorkerNames.Outlasted, "first", ErrorCode.PluginRefused);
+        }
+
+        Assert.Equal("allocation-too-short", Assert.Single(_campaign.Findings()).Rule);
+    }
+
+    [Fact]
     public void An_agent_is_not_blamed_for_a_kind_that_ran_only_there_or_fails_everywhere()
     {
         for (int i = 0; i < 10; i++)
