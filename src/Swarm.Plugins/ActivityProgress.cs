@@ -13,4 +13,7 @@ public sealed record ActivityProgress(string Line, double? Fraction = null)
 
     /// <summary>In the first report that is not waiting: how long the attempt has already been running.</summary>
     internal TimeSpan Elapsed { get; init; }
+
+    /// <summary>Whether the batch system has suspended the attempt's job.</summary>
+    internal bool IsSuspended { get; init; }
 }

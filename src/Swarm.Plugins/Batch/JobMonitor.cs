@@ -170,7 +170,8 @@ internal sealed class JobMonitor(
             : isWaiting ? $"queued as {job}{(note.Length > 0 ? $": {note}" : "")}{RemedyOf(status)}"
             : $"{(status is { IsSuspended: true } ? "suspended" : "running")} as {job}"
                 + (note.Length > 0 ? $" on {note}" : "");
-        context.Progress.Report(new ActivityProgress(line) { IsWaiting = isWaiting });
+        context.Progress.Report(
+            new ActivityProgress(line) { IsWaiting = isWaiting, IsSuspended = status is { IsSuspended: true } });
     }
 
     private PluginOutcome OutcomeOf(JobStatus status, int? index, int? exit)

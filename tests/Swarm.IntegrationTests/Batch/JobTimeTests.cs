@@ -32,6 +32,28 @@ public sealed class JobTimeTests(SlurmFixture slurm) : SlurmTestBase(slurm), ICl
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
+    public async Task A_timeout_names_the_suspension_that_it_includes()
+    {
+        string gate = Path.Combine(_site.Root, "gate");
+        Task<ActivityOutcome.Failed> run = _site.Fail(Job(
+            $"echo $SLURM_JOB_ID >{gate}.new; mv {gate}.new {gate}; while [ -e {gate} ]; do sleep 0.1; done; "
+            + "touch -d '-2 hours' ../../job0/began",
+            600));
+        await Cluster.HoldsAsync(() => Task.FromResult(File.Exists(gate)), "it runs");
+        string job = _site.Read("gate").Trim();
+
+        await Cluster.RunAsync("scontrol", "suspend", job);
+        await Cluster.HoldsAsync(
+            () => Task.FromResult(_site.Seen.OfType<AgentInput.RunAdvanced>().Any(seen =>
+                seen.Report.Note.StartsWith($"suspended as job {job}", StringComparison.Ordinal))),
+            "the suspension is reported");
+        await Cluster.RunAsync("scontrol", "resume", job);
+        File.Delete(gate);
+
+        Assert.Matches("limit of 600 s, which includes a suspension.*walltime", (await run).Message);
+    }
+
+    [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
     public async Task A_job_that_ended_in_time_while_its_agent_was_away_succeeds_with_its_real_times()
     {
         RunOrder order = Job("while [ ! -e ../../go ]; do sleep 0.1; done", 600);

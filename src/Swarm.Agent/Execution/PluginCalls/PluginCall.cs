@@ -5,6 +5,9 @@ namespace Swarm.Agent.Execution.PluginCalls;
 /// <summary>Calls a <see cref="GuardedPlugin"/> for an attempt, and enforces the time limits.</summary>
 internal static class PluginCall
 {
+    private const string SuspensionHint =
+        ", which includes a suspension; to let the batch system count, replace .Within by .With(\"walltime\", …)";
+
     private static readonly TimeSpan s_timeLimitSlack = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_maxTimeLimit = TimeSpan.FromDays(40);
     private static readonly TimeSpan s_cancellationTimeout = TimeSpan.FromMinutes(5);
@@ -54,23 +57,26 @@ internal static class PluginCall
 
         // A batch system counts in whole minutes, so the limit of a job is the agent's to enforce.
         progress.WhenStarted(() => deadline.CancelAfter(plugin.WaitsElsewhere ? Left() : limit + s_timeLimitSlack));
-        PluginOutcome timedOut = new(ErrorCode.TimedOut, $"ran longer than its limit of {limit.TotalSeconds} s");
         try
         {
             PluginOutcome? outcome = await CallAsync(context, RunAsync, either.Token);
 
             // A job can overrun and end before the agent stops it.
             return outcome is { Ran: var (start, end) } && end - start > limit
-                ? timedOut with { Usage = outcome.Usage, Ran = outcome.Ran } : outcome;
+                ? TimedOut() with { Usage = outcome.Usage, Ran = outcome.Ran } : outcome;
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return timedOut;
+            return TimedOut();
         }
         finally
         {
             progress.WhenStarted(null);
         }
+
+        PluginOutcome TimedOut() => new(
+            ErrorCode.TimedOut,
+            $"ran longer than its limit of {limit.TotalSeconds} s{(progress.WasSuspended ? SuspensionHint : "")}");
 
         TimeSpan Left() => TimeSpan.FromTicks(Math.Max(0, (limit - context.Time.GetElapsedTime(progress.Since)).Ticks));
 

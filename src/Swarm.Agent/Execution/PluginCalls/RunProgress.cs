@@ -26,6 +26,8 @@ internal sealed class RunProgress(
     /// <summary>When the attempt began to run, or began to wait if it still does.</summary>
     internal long Since { get; private set; } = time.GetTimestamp();
 
+    internal bool WasSuspended { get; private set; }
+
     /// <summary>Staging and preparation are over: they do not count as running.</summary>
     /// <param name="elapsed">How long it has run under earlier processes.</param>
     internal void Restart(TimeSpan elapsed = default)
@@ -57,6 +59,7 @@ internal sealed class RunProgress(
 
             // A running attempt never goes back to waiting.
             _latest = (_latest.IsWaiting && value.IsWaiting, line);
+            WasSuspended |= value.IsSuspended;
             StartSending();
         }
     }
