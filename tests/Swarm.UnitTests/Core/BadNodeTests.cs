@@ -116,6 +116,16 @@ public sealed class BadNodeTests
     }
 
     [Fact]
+    public void A_run_that_a_suspension_has_cut_short_gets_one_more_allocation()
+    {
+        ActivityOutcome cut =
+            new ActivityOutcome.Released(ErrorCode.JobLost, $"worker bad-1: {WorkerNames.TimeIsUpAfterSuspension}");
+
+        Assert.Same(cut, Run(0, cut, 58 * Minute));
+        Assert.IsType<ActivityOutcome.Failed>(Run(0, cut, 58 * Minute));
+    }
+
+    [Fact]
     public void After_three_activities_have_outlasted_allocations_the_rest_of_their_step_starts_only_in_a_retry()
     {
         Array.ForEach([0, 0, 1], index => Run(index, s_cut, 58 * Minute));

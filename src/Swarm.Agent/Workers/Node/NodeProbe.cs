@@ -44,7 +44,11 @@ internal sealed class NodeProbe(Func<string, string?> variable, TimeProvider tim
     /// <summary>The rest of its job's wall time; null if it has no end, or that is unknown.</summary>
     internal async Task<TimeSpan?> GetRemainingAsync() =>
         Number("SLURM_JOB_END_TIME") is { } end ? DateTimeOffset.FromUnixTimeSeconds(end) - time.GetUtcNow()
-        : variable("SLURM_JOB_ID") is { } job ? ParseTimeLeft(await AskAsync("squeue", "-h", "-j", job, "-o", "%L"))
+        : await AskRemainingAsync();
+
+    /// <summary>The same from the batch system itself, which knows of suspensions.</summary>
+    internal async Task<TimeSpan?> AskRemainingAsync() =>
+        variable("SLURM_JOB_ID") is { } job ? ParseTimeLeft(await AskAsync("squeue", "-h", "-j", job, "-o", "%L"))
         : variable("PBS_JOBID") is { } id ? ParsePbsTimeLeft(await AskAsync("qstat", "-f", id))
         : null;
 

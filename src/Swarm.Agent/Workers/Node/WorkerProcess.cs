@@ -19,9 +19,6 @@ public sealed class WorkerProcess : IDisposable
 
     private static readonly TimeSpan s_greetingLimit = TimeSpan.FromSeconds(30);
 
-    // A later end exceeds the range of timers, and counts as none.
-    private static readonly TimeSpan s_maxLifetime = TimeSpan.FromDays(49);
-
     private readonly WorkerSettings _settings;
     private readonly Action<string> _say;
     private readonly TimeProvider _time;
@@ -33,10 +30,9 @@ public sealed class WorkerProcess : IDisposable
     private readonly Resources _resources;
     private readonly NodeFolder _folder;
     private readonly InputCache _cache;
-    private readonly CancellationTokenSource _leaving;
-    private readonly long _began;
-    private TimeSpan _lifetime = s_maxLifetime;
-    private string _whyLeaving = WorkerNames.TimeIsUp;
+    private readonly CancellationTokenSource _leaving = new();
+    private readonly WallTime _wallTime;
+    private string _whyLeaving = "it was stopped";
     private long _connectedAt;
 
     /// <param name="say">Gets a line for each connection and each outage.</param>
@@ -45,7 +41,7 @@ public sealed class WorkerProcess : IDisposable
     public WorkerProcess(WorkerSettings settings, Action<string> say, TimeProvider time)
     {
         (_settings, _say, _time) = (settings, say, time);
-        _began = _connectedAt = time.GetTimestamp();
+        _connectedAt = time.GetTimestamp();
         _token = WorkerToken.Read(settings.TokenFile);
         _dialer = new AgentDialer(Address, _token, _peers.Dialer);
         _probe = new NodeProbe(Environment.GetEnvironmentVariable, time);
@@ -54,7 +50,7 @@ public sealed class WorkerProcess : IDisposable
             (settings.Cores ?? _probe.Cores) * 1000,
             (settings.MemoryMib ?? _probe.MemoryMib) << 20,
             settings.Gpus ?? _probe.Gpus);
-        _leaving = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
+        _wallTime = new WallTime(_probe.AskRemainingAsync, time);
         _folder = new NodeFolder(settings.Scratch ?? Path.GetTempPath(), _name);
         string cache = Directory.CreateDirectory(_folder.Folders.Content).FullName;
         _cache = new InputCache(cache, (settings.CacheMib << 20) ?? (DiskFailure.FreeBytes(cache) / 4));
@@ -66,12 +62,8 @@ public sealed class WorkerProcess : IDisposable
     /// <exception cref="SwarmException">The agent refuses it, or stays away.</exception>
     public async Task<string> RunAsync(CancellationToken cancellationToken)
     {
-        await using CancellationTokenRegistration stopped = cancellationToken.Register(() =>
-        {
-            _whyLeaving = "it was stopped";
-            _leaving.Cancel();
-        });
-        EndWithin(_settings.Walltime ?? await _probe.GetRemainingAsync());
+        await using CancellationTokenRegistration stopped = cancellationToken.Register(_leaving.Cancel);
+        _wallTime.EndWithin(_settings.Walltime ?? await _probe.GetRemainingAsync());
         if (_resources.Cores > Environment.ProcessorCount)
         {
             _say($"Warning: this worker offers {_resources.Cores} cores, but can run on only "
@@ -81,6 +73,27 @@ public sealed class WorkerProcess : IDisposable
 
         using NodeRunners runners = new(_folder.Folders, _resources.Gpus, _time);
         await using NodeRuns runs = new();
+        using CancellationTokenSource done = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        Task timing = LeaveInTimeAsync(runs, done.Token);
+        try
+        {
+            return await ServeAsync(runners, runs);
+        }
+        finally
+        {
+            await done.CancelAsync();
+            await timing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    public void Dispose()
+    {
+        _folder.Dispose();
+        _leaving.Dispose();
+    }
+
+    private async Task<string> ServeAsync(NodeRunners runners, NodeRuns runs)
+    {
         for (long reported = 0; !_leaving.IsCancellationRequested;)
         {
             (string? dismissal, Status? failure) = await ConnectAsync(runners, runs);
@@ -109,12 +122,6 @@ public sealed class WorkerProcess : IDisposable
         return _whyLeaving;
     }
 
-    public void Dispose()
-    {
-        _folder.Dispose();
-        _leaving.Dispose();
-    }
-
     private string RequireHope(Status? failure, TimeSpan away, bool hasRuns)
     {
         string why = (failure is { StatusCode: StatusCode.Cancelled } ? "the agent does not answer"
@@ -133,15 +140,15 @@ public sealed class WorkerProcess : IDisposable
             : why;
     }
 
-    private void EndWithin(TimeSpan? remaining)
+    private async Task LeaveInTimeAsync(NodeRuns runs, CancellationToken cancellationToken)
     {
-        TimeSpan age = _time.GetElapsedTime(_began);
-        if (remaining is { } left && left - new[] { left / 5, LinkCodec.LeavingTime }.Min() is var usable
-            && usable < _lifetime - age)
+        while (await _wallTime.TickAsync(hasRuns: runs.Ids.Count > 0) is { Ticks: > 0 } pause)
         {
-            _lifetime = age + usable;
-            _leaving.CancelAfter(usable > TimeSpan.Zero ? usable : TimeSpan.Zero);
+            await Task.Delay(pause, _time, cancellationToken);
         }
+
+        _whyLeaving = _wallTime.Reason;
+        await _leaving.CancelAsync();
     }
 
     private async Task<(string? Dismissal, Status? Failure)> ConnectAsync(NodeRunners runners, NodeRuns runs)
@@ -156,7 +163,7 @@ public sealed class WorkerProcess : IDisposable
             return (null, pipe.Failure);
         }
 
-        EndWithin(welcome.RemainingMicros > 0 ? TimeSpan.FromMicroseconds(welcome.RemainingMicros) : null);
+        _wallTime.EndWithin(welcome.RemainingMicros > 0 ? TimeSpan.FromMicroseconds(welcome.RemainingMicros) : null);
         if (!welcome.KeepsRuns)
         {
             runs.EndAll();
@@ -168,8 +175,7 @@ public sealed class WorkerProcess : IDisposable
             Dead = { welcome.Awaited.Where(NodeIdentity.HasEnded) },
             Probe = ReadProbe(welcome.Probe),
             Path = Environment.GetEnvironmentVariable("PATH") ?? "",
-            RemainingMicros = _lifetime == s_maxLifetime
-                ? 0 : Math.Max(1, (long)(_lifetime - _time.GetElapsedTime(_began)).TotalMicroseconds),
+            RemainingMicros = _wallTime.RemainingMicros,
         };
         ProcessRunner runner = runners.For(welcome.Execution);
         TimeSpan timeout = TimeSpan.FromMicroseconds(welcome.TimeoutMicros);

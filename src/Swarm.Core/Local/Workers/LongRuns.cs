@@ -36,12 +36,15 @@ internal sealed class LongRuns
             return result.Outcome;
         }
 
+        // Only once, because a site may suspend every job.
+        bool isExcused = lost.Message.Contains(WorkerNames.TimeIsUpAfterSuspension, StringComparison.Ordinal)
+            && _ranMicros.Count < MaxRuns && _ranMicros.TryAdd(result.Activity, ranMicros);
         if (_ranMicros.Count < MaxRuns)
         {
             _ranMicros[result.Activity] = ranMicros;
         }
 
-        return HasLonger(demand, offer, ranMicros) ? lost
+        return isExcused || HasLonger(demand, offer, ranMicros) ? lost
             : new ActivityOutcome.Failed(
                 ErrorCode.PluginRefused,
                 $"{WorkerNames.Outlasted} after {(ranMicros + 30_000_000) / 60_000_000} min of work; "
