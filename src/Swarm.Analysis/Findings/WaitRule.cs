@@ -27,6 +27,8 @@ internal sealed record WaitRule(string Id, string Phrase, string Problem, string
     /// <summary>In order of precedence.</summary>
     internal static readonly WaitRule[] All =
     [
+        new("waiting-for-worker", WorkerNames.Suspended, "the workers' job is suspended",
+            "Wait until that job is resumed or replaced"),
         s_noAgent,
         new("no-quorum", "has no quorum", "too few agents are reachable to agree on an assignment",
             "Restart the unreachable agents, or repair the network between them", true),

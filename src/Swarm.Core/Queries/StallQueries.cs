@@ -168,7 +168,8 @@ public sealed class StallQueries
         return able.Any(one => one.LifetimeMicros > 0 ? workers.ProblemOf(one) is null : workers.Total.MilliCores > 0)
             ? null
             : able.Select(workers.ProblemOf).OfType<string>().FirstOrDefault() is { } problem
-                ? (problem, $"correct that worker group at {member.Agent}")
+                ? (problem, problem.Contains(WorkerNames.Suspended, StringComparison.Ordinal)
+                    ? "wait until that job is resumed or replaced" : $"correct that worker group at {member.Agent}")
             : ("no worker is connected", RemedyForWithdrawn(member, owner, spec)
                 ?? $"add a worker to {member.Agent} with 'swarm worker start'");
     }
@@ -222,7 +223,8 @@ public sealed class StallQueries
             string worker = LeaseNote.Reported(note).Split(' ', ',') is ["worker", var name, ..] ? name : "NAME";
             return Create(
                 campaign, index, cause, $"at a worker of {holder}: {note}",
-                $"repair the worker's network; if it is gone for good, run 'swarm worker revoke {worker}' at {holder}");
+                "repair the worker's network, unless 'swarm worker list' shows that its job is suspended; "
+                + $"if it is gone for good, run 'swarm worker revoke {worker}' at {holder}");
         }
 
         if (HasResult(campaign, index))

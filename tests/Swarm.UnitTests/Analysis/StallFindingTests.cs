@@ -21,6 +21,9 @@ public sealed class StallFindingTests
     [InlineData("agents-busy", Severity.Warning, Draining, Busy)]
     [InlineData(
         "waiting-for-pilot", Severity.Warning, "it waits for a pilot of a: 'swarm agent status' there shows them")]
+    [InlineData(
+        "waiting-for-worker", Severity.Warning,
+        "no current member can run it: a: worker group 'g' gets no nodes: the batch system has suspended job 7")]
     [InlineData("concurrency-limit", Severity.Warning, "it waits for the limit 'db', which allows 1 at a time")]
     [InlineData("retry-delay", Severity.Warning, Busy, "it failed and is retried in 300 s")]
     public void The_explanation_of_a_waiting_activity_gives_the_rule(

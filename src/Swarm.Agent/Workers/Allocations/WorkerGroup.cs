@@ -21,6 +21,7 @@ internal sealed class WorkerGroup(
 
     private static readonly TimeSpan s_startLimit = TimeSpan.FromMinutes(15);
     private static readonly TimeSpan s_stopPause = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_suspensionGrace = TimeSpan.FromSeconds(10);
 
     private readonly ConcurrentDictionary<string, Allocation> _allocations = [];
     private NodeExclusions _exclusions = new();
@@ -269,7 +270,7 @@ internal sealed class WorkerGroup(
         }
 
         (one.IsGone, one.Note, one.Obstacle) = (job is null, job?.Note ?? "", job?.Obstacle);
-        one.Suspension = job is { IsSuspended: true } ? $"the batch system has suspended job {job.Id}" : null;
+        one.Suspension = job is { IsSuspended: true } ? $"{WorkerNames.Suspended} {job.Id}" : null;
         one.Stage = one.Stage == PilotStage.Queued && job is { HasBegun: true } ? PilotStage.Starting : one.Stage;
         if (job is { HasBegun: true } && pool.Sessions.FirstOrDefault(its => its.Grant.Id == one.Name) is { } worker)
         {
@@ -301,9 +302,12 @@ internal sealed class WorkerGroup(
         one.SeenAt = workers > 0 || isExcused || one.Stage == PilotStage.Queued ? Time.GetTimestamp() : one.SeenAt;
         bool isLate = options.IsBatch && grant.Began is null && !one.Ending.IsCancellationRequested
             && Time.GetElapsedTime(one.SeenAt) > AllocationCheck.ConnectLimit;
+
+        // A suspended job will not dial again, but its runs need a moment to count as awaited.
+        TimeSpan patience = one.Suspension is null ? 2 * timeout : s_suspensionGrace;
         bool isOver = workers == 0 && (one.IsGone || one.IsRefused || (isLate && check.IsCutOff)
             || (one.Use.IsEnding && !one.IsAwaited)
-            || Time.GetElapsedTime(one.SeenAt) > (grant.Began is null ? s_startLimit : 2 * timeout));
+            || Time.GetElapsedTime(one.SeenAt) > (grant.Began is null ? s_startLimit : patience));
         if (isOver && !one.Ending.IsCancellationRequested)
         {
             await one.Ending.CancelAsync();
