@@ -53,8 +53,10 @@ internal sealed class BlobClient : IDisposable
         {
             response = await _http.SendAsync(request, cancellationToken);
         }
-        catch (HttpRequestException error)
+        catch (Exception error) when (error is HttpRequestException
+            || (error is OperationCanceledException && !cancellationToken.IsCancellationRequested))
         {
+            // The handler reports its connect timeout as a cancellation.
             string reason = error.GetBaseException().Message;
             throw new RpcException(new Status(StatusCode.Unavailable, reason, error));
         }
