@@ -85,6 +85,13 @@ public sealed class RoutingTests : TlsTestBase
             await connection.Transport.Input.CopyToAsync(Stream.Null, Ct);
         };
 
+        // The honest forwarder answers later than the usual head start.
+        mesh['c'].Hop = async connection =>
+        {
+            await Testbed.Until.DelayAsync(TimeSpan.FromSeconds(1));
+            await mesh['c'].Routes.Hops.ServeAsync(connection);
+        };
+
         Assert.Equal(PeerMesh.Content, await mesh.ReadAsync('a', 'z', Ct));
         await mesh.UntilPathAsync('a', "z", "c");
     }

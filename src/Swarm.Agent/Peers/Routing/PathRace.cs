@@ -90,7 +90,9 @@ internal sealed class PathRace(
         return _attempts.Count >= MaxAttempts ? null : ways().Where(IsNew).MinBy(Misleads);
     }
 
-    private bool Misleads(Way way) => way != route.InUse?.Way && route.Failures.Misleads(way);
+    // While the link works, that includes a forwarder that has just failed: it may accept connections and drop them.
+    private bool Misleads(Way way) => way != route.InUse?.Way && (route.Failures.Misleads(way)
+        || (way.IsRelayed && route.InUse is { Health.IsStalled: false } && route.Failures.FailedAt(way) is not null));
 
     // A way that misleads would otherwise win every race against a slower one. Each forwarder adds a handshake.
     private TimeSpan HeadStartOver(Way? next) => routes.Load.IsOverloaded || (next is not null && Misleads(next))
