@@ -182,14 +182,14 @@ public sealed class BrokerConnectionTests : ExternalBrokerTestBase
         Task guarding = new StallGuard(connection, Logged, time).RunAsync(stop.Token);
         long began = time.GetTimestamp();
 
-        await Until.HoldsAsync(
-            () =>
-            {
-                time.Advance(TimeSpan.FromMilliseconds(500));
-                return Logged.Of(Disconnected).Count > 0;
-            },
-            s_limit,
-            "the connection is closed");
+        // The guard takes one sample in each step, so the steps must not back off like polls.
+        using CancellationTokenSource late = new(s_limit);
+        using PeriodicTimer step = new(TimeSpan.FromMilliseconds(10));
+        while (Logged.Of(Disconnected).Count == 0 && await step.WaitForNextTickAsync(late.Token))
+        {
+            time.Advance(TimeSpan.FromMilliseconds(500));
+        }
+
         await stop.CancelAsync();
         await guarding.ConfigureAwait(
             ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
