@@ -84,7 +84,7 @@ start_tests() {
 }
 
 # build NAME COMMAND...: a step without which the tests cannot go on. Its compilers collect garbage less often.
-# At this priority the builds end about when the integration tests do, and leave core to fill the waits of end-to-end.
+# It gives way to the tests with timeouts, but not so far that it is left to run alone.
 build() {
   start "$1" 5 DOTNET_gcConcurrent=0 DOTNET_GCDynamicAdaptationMode=0 DOTNET_GCgen0size=0x8000000 "${@:2}"
   finish "$1"
@@ -93,6 +93,7 @@ build() {
 
 # needs BUILD: whether one of the selected end-to-end tests has the trait Needs=BUILD.
 needs() {
+  has end-to-end && [ "$tier" != --default ] || return 1
   dotnet test "$(library EndToEndTests)" --list-tests --filter "($(cat "$results/end-to-end.todo"))&Needs=$1" |
     grep '^ *Swarm\.' >/dev/null
 }
@@ -133,16 +134,15 @@ if has end-to-end root browser; then
   fi
   export SWARM_PUBLISHED=$PWD/artifacts/swarm SWARM_PREBUILT=1
 fi
-if has end-to-end && [ "$tier" != --default ]; then
-  ! needs Demo || build demo ./demo.sh --build-only
-  ! needs Packages || build packages tests/build-packages.sh
-fi
-finish unit
 
 # 3. The parts that drive the published command
 
-start_tests end-to-end 0 EndToEndTests $((cores + 6)) scripts/as-user.sh scripts/with-compiler.sh
+! needs Demo || build demo ./demo.sh --build-only
 start_tests root 0 EndToEndTests 1 "${frugal[@]}"
+! needs Packages || build packages tests/build-packages.sh
+finish unit
+
+start_tests end-to-end 0 EndToEndTests $((cores + 6)) scripts/as-user.sh scripts/with-compiler.sh
 finish root
 start_tests browser 0 BrowserTests 1 "${frugal[@]}" scripts/as-user.sh
 finish "${parts[@]}"

@@ -11,6 +11,7 @@ internal sealed class OverlappingRunner(
 {
     private const double TicksPerSecond = 100;
     private const int SlowTestLength = 10;
+    private const int SlowClassLength = 20;
 
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(4);
     private static readonly ConcurrentStack<IAsyncDisposable> s_shared = [];
@@ -41,7 +42,7 @@ internal sealed class OverlappingRunner(
         IMessageBus messageBus, ITestCollection testCollection, IEnumerable<IXunitTestCase> testCases,
         CancellationTokenSource cancellationTokenSource)
     {
-        await _gate.EnterAsync(testCases.All(IsSlow) ? int.MaxValue : testCases.Sum(LengthOf));
+        await _gate.EnterAsync(testCases.Sum(LengthOf) + (testCases.All(IsSlow) ? SlowClassLength : 0));
         try
         {
             return await base.RunTestCollectionAsync(messageBus, testCollection, testCases, cancellationTokenSource);
