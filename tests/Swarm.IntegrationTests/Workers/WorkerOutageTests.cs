@@ -1,3 +1,4 @@
+using Swarm.Agent.Configuration;
 using Swarm.Agent.Workers.Pool;
 using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Agents;
@@ -69,12 +70,13 @@ public sealed class WorkerOutageTests
     public async Task An_allocation_stays_until_an_operator_gives_its_worker_up_and_that_gives_up_its_agent()
     {
         const string Start = "cp $SWARM_TOKEN_FILE $0; echo vm";
+        WorkerGroupOptions group = new() { Name = "g", Cores = 1, Walltime = TimeSpan.FromDays(1) };
         await using LendingAgent lender = await LendingAgent.StartAsync((it, options) => options with
         {
             Workers = options.Workers with
             {
                 Timeout = TimeSpan.FromSeconds(3),
-                Groups = [new() { Name = "g", Cores = 1, Start = ["sh", "-c", Start, it.PathOf("t")] }],
+                Groups = [group with { Start = ["sh", "-c", Start, it.PathOf("t")] }],
             },
         });
         await using WideAreaLink path = new(lender.Agent.Options.Port);
