@@ -158,7 +158,7 @@ public sealed class StepContractTests(TestPrograms programs, ITestOutputHelper o
         Assert.Equal(1, unlocked.ExitCode);
         Assert.Contains("unlocked", unlocked.Output, StringComparison.Ordinal);
 
-        Task<CommandResult> ChangeCopyAsync(string agent, string file)
+        async Task<CommandResult> ChangeCopyAsync(string agent, string file)
         {
             home.File("c.cs", $"""
                 using Swarm.Sdk;
@@ -167,7 +167,9 @@ public sealed class StepContractTests(TestPrograms programs, ITestOutputHelper o
                     .Reads("file://{home.File("d")}".ReadOnly()).On("{agent}").Saves("links");
                 await c.DispatchAsync();
                 """);
-            return swarm.RunAsync("campaign", "run", "c.cs", "--agent", "a", "--results", $"{agent}-{file}");
+            await using ChildProgram run =
+                home.Start(["campaign", "run", "c.cs", "--agent", "a", "--results", $"{agent}-{file}"]);
+            return await run.WaitAsync(s_limit);
         }
     }
 
