@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Net;
-using System.Net.Sockets;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Configuration;
@@ -17,8 +16,6 @@ namespace Swarm.Cli.Agent;
 /// <summary>Builds an agent's host and runs it until it is stopped.</summary>
 internal static class AgentHost
 {
-    private const string PortFileName = "port";
-
     /// <summary>The options type that defines all settings.</summary>
     internal static Type Options => typeof(AgentOptions);
 
@@ -166,11 +163,11 @@ internal static class AgentHost
     {
         IPAddress address = Validate(options);
         string root = PrepareRoot(options);
-        int port = options.Port == 0 ? ChooseAndSavePort(options.State, address) : options.Port;
-        RequireFree(address, port);
+        int port = options.Port == 0 ? AgentPorts.ChooseAndSave(options.State, address) : options.Port;
+        AgentPorts.RequireFree(address, port);
         if (options.Metrics.Port is { } metricsPort)
         {
-            RequireFreeForMetrics(options.Metrics.Listen, metricsPort);
+            AgentPorts.RequireFreeForMetrics(options.Metrics.Listen, metricsPort);
         }
 
         return options with
@@ -216,75 +213,4 @@ internal static class AgentHost
             : Directory.Exists(Path.GetDirectoryName(recording)) ? recording
             : throw new HostConfigurationException(
                 $"The folder of the recording '{recording}' does not exist. Create it, or name another with --record.");
-
-    /// <summary>The port that <c>port: 0</c> chose last; null if there is none.</summary>
-    internal static int? SavedPort(string state) =>
-        Path.Combine(state, PortFileName) is var file && File.Exists(file)
-        && int.TryParse(File.ReadAllText(file), out int port) ? port : null;
-
-    /// <summary>Chooses a port and stores it, so that peers find this agent there after a restart.</summary>
-    internal static int ChooseAndSavePort(string state, IPAddress address)
-    {
-        string file = Path.Combine(state, PortFileName);
-        if (SavedPort(state) is { } kept && ProbePort(address, kept) is null)
-        {
-            return kept;
-        }
-
-        // The server binds the port seconds later. Until then any outgoing connection could take an ephemeral port, so
-        // this range lies below those, and below the broker's.
-        int port = Enumerable.Range(0, 100).Select(_ => Random.Shared.Next(12_000, 20_000))
-            .FirstOrDefault(candidate => ProbePort(address, candidate) is null);
-        if (port == 0)
-        {
-            using Socket probe = new(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-            probe.Bind(new IPEndPoint(address, 0));
-            port = ((IPEndPoint)probe.LocalEndPoint!).Port;
-        }
-
-        File.WriteAllText(file, port.ToString());
-        return port;
-    }
-
-    internal static void RequireFreeForMetrics(string listen, int port)
-    {
-        if (ProbePort(IPAddress.Parse(listen), port) is { } refused)
-        {
-            throw new HostConfigurationException(
-                $"The metrics port {port} of {listen} cannot be bound: {refused.Message}. Correct 'metrics.port' or "
-                + "'metrics.listen'.");
-        }
-    }
-
-    internal static void RequireFree(IPAddress address, int port)
-    {
-        if (ProbePort(address, port) is { } refused)
-        {
-            throw new HostConfigurationException(refused.SocketErrorCode == SocketError.AddressAlreadyInUse
-                ? $"Port {port} is in use by another program. Choose another with --port PORT; 0 takes any free one."
-                : $"Port {port} of {address} cannot be bound: {refused.Message}. Correct 'port' or 'listen'.");
-        }
-    }
-
-    /// <summary>The error from binding the port; null if it is free.</summary>
-    internal static SocketException? ProbePort(IPAddress address, int port)
-    {
-        try
-        {
-            using Socket probe = new(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-            if (address.Equals(IPAddress.IPv6Any))
-            {
-                probe.DualMode = true;
-            }
-
-            // As the server itself does: a port whose last connections are still closing counts as free.
-            probe.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, true);
-            probe.Bind(new IPEndPoint(address, port));
-            return null;
-        }
-        catch (SocketException refused)
-        {
-            return refused;
-        }
-    }
 }

@@ -109,14 +109,14 @@ internal sealed record BatchJobCheck(string System, IReadOnlyList<string> With, 
     private static TcpListener? Listen(ResolvedAgentConfig config, AgentOptions options, out string endpoint)
     {
         IPAddress address = IPAddress.Parse(options.Listen);
-        int port = options.Port != 0 ? options.Port : AgentHost.SavedPort(config.StateFolder) ?? 0;
+        int port = options.Port != 0 ? options.Port : AgentPorts.Saved(config.StateFolder) ?? 0;
         TcpListener? listener = null;
         if (port is < 0 or > ushort.MaxValue)
         {
             throw new FormatException($"{port} is not a valid port");
         }
 
-        if (port == 0 || AgentHost.ProbePort(address, port) is null)
+        if (port == 0 || AgentPorts.Probe(address, port) is null)
         {
             listener = address.Equals(IPAddress.IPv6Any) ? TcpListener.Create(port) : new TcpListener(address, port);
             listener.Start();

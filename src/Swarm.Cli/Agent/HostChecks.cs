@@ -167,7 +167,7 @@ internal sealed class HostChecks(ResolvedAgentConfig config, CommandContext cont
             return DoctorFinding.Error("port", $"'listen' is '{Options.Listen}', which is not an IP address");
         }
 
-        return AgentHost.ProbePort(address, port) switch
+        return AgentPorts.Probe(address, port) switch
         {
             null => DoctorFinding.Ok("port", port == 0 ? "any free port" : $"{port} is free"),
             { SocketErrorCode: SocketError.AddressAlreadyInUse } =>

@@ -37,10 +37,10 @@ internal static class RestartCheck
 
         // Of a port that the running agent holds, only the address can be tried.
         int ToProbe(int port) => before.Skip(s_fixedKeys.Length).Contains($"{port}") ? 0 : port;
-        AgentHost.RequireFree(address, ToProbe(options.Port));
+        AgentPorts.RequireFree(address, ToProbe(options.Port));
         if (options.Metrics.Port is { } metrics)
         {
-            AgentHost.RequireFreeForMetrics(options.Metrics.Listen, ToProbe(metrics));
+            AgentPorts.RequireFreeForMetrics(options.Metrics.Listen, ToProbe(metrics));
         }
 
         _ = options.Record is { } record ? AgentHost.RequireNew(Path.GetFullPath(record)) : null;

@@ -37,15 +37,16 @@ internal sealed class HostSetup(AgentCommandLine commandLine, bool asService, Co
             _commandLine = RememberedSettings.WithFixedSocket(_commandLine, Config, context.Locator);
         }
 
-        int port = Options.Port > 0 ? Options.Port : AgentHost.ChooseAndSavePort(Config.StateFolder, IPAddress.Any);
+        // The servers of an agent that was set up before may have outlived it.
+        IReadOnlyList<string> brokerPorts = isTrusted && !Config.IsRemembered ? NetworkDefaults.BrokerPorts : [];
+        int port = Options.Port > 0 ? Options.Port
+            : AgentPorts.ChooseAndSave(Config.StateFolder, IPAddress.Any, 1 + brokerPorts.Count);
         Add(NetworkDefaults.For(Config.Settings, port, OwnAddress.Find(member)));
         IPAddress listen = AgentHost.Validate(Options);
-        AgentHost.RequireFree(listen, port);
-
-        // The servers of an agent that was set up before may have outlived it.
-        foreach (string key in isTrusted && !Config.IsRemembered ? NetworkDefaults.BrokerPorts : [])
+        AgentPorts.RequireFree(listen, port);
+        foreach (string key in brokerPorts)
         {
-            AgentHost.RequireFree(listen, int.TryParse(Config.Settings.Get(key), out int other) ? other : 0);
+            AgentPorts.RequireFree(listen, int.TryParse(Config.Settings.Get(key), out int other) ? other : 0);
         }
 
         await (asService ? AgentService.PrepareAsync(cancellationToken) : Task.CompletedTask);

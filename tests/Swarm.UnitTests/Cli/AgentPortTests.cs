@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using Swarm.Cli.Agent;
 using Xunit;
 
@@ -13,5 +14,21 @@ public sealed class AgentPortTests : IDisposable
 
     [Fact]
     public void The_port_is_below_the_ephemeral_and_broker_ranges() =>
-        Assert.InRange(AgentHost.ChooseAndSavePort(_state.FullName, IPAddress.Loopback), 12_000, 19_999);
+        Assert.InRange(AgentPorts.ChooseAndSave(_state.FullName, IPAddress.Loopback), 12_000, 19_999);
+
+    [Fact]
+    public void The_ports_of_the_log_that_follow_it_are_free_too()
+    {
+        int first = AgentPorts.ChooseAndSave(_state.FullName, IPAddress.Loopback, 4);
+        using TcpListener other = new(IPAddress.Loopback, first + 2);
+        other.Start();
+
+        Assert.Equal(first, AgentPorts.ChooseAndSave(_state.FullName, IPAddress.Loopback));
+        Assert.NotInRange(AgentPorts.ChooseAndSave(_state.FullName, IPAddress.Loopback, 4), first - 1, first + 2);
+    }
+
+    [Fact]
+    public void Agents_that_do_not_listen_yet_choose_different_ports() => Assert.Distinct(
+        Enumerable.Range(0, 100).SelectMany(i => Enumerable.Range(
+            AgentPorts.ChooseAndSave(_state.CreateSubdirectory($"{i}").FullName, IPAddress.Loopback, 4), 4)).ToList());
 }

@@ -1,0 +1,102 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Sockets;
+
+namespace Swarm.Cli.Agent;
+
+/// <summary>Chooses and checks the ports of an agent.</summary>
+internal static class AgentPorts
+{
+    private const string PortFileName = "port";
+
+    private static readonly ConcurrentBag<Socket> s_claims = [];
+
+    /// <summary>The port that <c>port: 0</c> chose last; null if there is none.</summary>
+    internal static int? Saved(string state) =>
+        Path.Combine(state, PortFileName) is var file && File.Exists(file)
+        && int.TryParse(File.ReadAllText(file), out int port) ? port : null;
+
+    /// <summary>Chooses a port and stores it, so that peers find this agent there after a restart.</summary>
+    /// <param name="count">How many ports in a row it needs.</param>
+    internal static int ChooseAndSave(string state, IPAddress address, int count = 1)
+    {
+        if (Saved(state) is { } kept && Enumerable.Range(kept, count).All(one => Probe(address, one) is null))
+        {
+            return kept;
+        }
+
+        // The server binds the port seconds later. Until then any outgoing connection could take an ephemeral port, so
+        // this range lies below those, and below the broker's.
+        int port = Enumerable.Range(0, 100).Select(_ => Random.Shared.Next(12_000, 20_000 - count)).FirstOrDefault(
+            first => Enumerable.Range(first, count).All(one => Probe(address, one) is null && TryClaim(one)));
+        if (port == 0)
+        {
+            using Socket probe = new(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+            probe.Bind(new IPEndPoint(address, 0));
+            port = ((IPEndPoint)probe.LocalEndPoint!).Port;
+        }
+
+        File.WriteAllText(Path.Combine(state, PortFileName), port.ToString());
+        return port;
+    }
+
+    internal static void RequireFreeForMetrics(string listen, int port)
+    {
+        if (Probe(IPAddress.Parse(listen), port) is { } refused)
+        {
+            throw new HostConfigurationException(
+                $"The metrics port {port} of {listen} cannot be bound: {refused.Message}. Correct 'metrics.port' or "
+                + "'metrics.listen'.");
+        }
+    }
+
+    internal static void RequireFree(IPAddress address, int port)
+    {
+        if (Probe(address, port) is { } refused)
+        {
+            throw new HostConfigurationException(refused.SocketErrorCode == SocketError.AddressAlreadyInUse
+                ? $"Port {port} is in use by another program. Choose another with --port PORT; 0 takes any free one."
+                : $"Port {port} of {address} cannot be bound: {refused.Message}. Correct 'port' or 'listen'.");
+        }
+    }
+
+    /// <summary>The error from binding the port; null if it is free.</summary>
+    internal static SocketException? Probe(IPAddress address, int port)
+    {
+        try
+        {
+            using Socket probe = new(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+            if (address.Equals(IPAddress.IPv6Any))
+            {
+                probe.DualMode = true;
+            }
+
+            // As the server itself does: a port whose last connections are still closing counts as free.
+            probe.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, true);
+            probe.Bind(new IPEndPoint(address, port));
+            return null;
+        }
+        catch (SocketException refused)
+        {
+            return refused;
+        }
+    }
+
+    // Agents that start together must not choose one port. An abstract socket is unique in the same network namespace,
+    // and goes with its process.
+    private static bool TryClaim(int port)
+    {
+        Socket claim = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        try
+        {
+            claim.Bind(new UnixDomainSocketEndPoint($"\0swarm-port-{port}"));
+            s_claims.Add(claim);
+            return true;
+        }
+        catch (SocketException refused)
+        {
+            claim.Dispose();
+            return refused.SocketErrorCode != SocketError.AddressAlreadyInUse;
+        }
+    }
+}
