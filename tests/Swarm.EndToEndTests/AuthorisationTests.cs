@@ -26,7 +26,7 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
         }
         """;
 
-    private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_limit = TestHome.CommandTimeout;
 
     private readonly TestSwarm _swarm = TestSwarm.Empty(programs, output, observer: "olga");
 

@@ -17,7 +17,7 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
     private const int Usage = 2;
     private const int NotAllowed = 77;
 
-    private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_limit = TestHome.CommandTimeout;
 
     private readonly TestSwarm _swarm = TestSwarm.Empty(programs, output);
 

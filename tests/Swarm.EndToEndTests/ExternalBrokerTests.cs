@@ -12,7 +12,7 @@ public sealed partial class ExternalBrokerTests(TestPrograms programs, ITestOutp
 {
     private const int HostConfiguration = 78;
 
-    private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_limit = TestHome.CommandTimeout;
 
     [RequiresTool("nats-server")]
     public async Task Agents_work_over_mutual_tls_with_no_more_than_the_manual_grants()

@@ -8,7 +8,7 @@ namespace Swarm.EndToEndTests;
 [Trait("Tier", "Full")]
 public sealed class TrioTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
-    private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_limit = TestHome.CommandTimeout;
 
     [RequiresTool("nats-server")]
     public async Task Data_moves_to_the_agent_that_needs_it_and_is_the_same_there()

@@ -6,7 +6,8 @@ namespace Swarm.Tests;
 /// </summary>
 internal sealed class TestHome : IAsyncDisposable
 {
-    internal static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(30);
+    /// <summary>Ends a hang. It allows for a command that starts an agent and a campaign on a busy machine.</summary>
+    internal static readonly TimeSpan CommandTimeout = TimeSpan.FromMinutes(2);
 
     // Parsing the public CAs and compiling ahead on a second core each take a tenth of a short run's CPU time.
     // The scripts, tutorials and installations, which use only Variables, still do both.

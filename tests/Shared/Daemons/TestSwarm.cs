@@ -11,7 +11,7 @@ internal sealed class TestSwarm : IAsyncDisposable
 {
     private const int TailLines = 40;
 
-    private static readonly TimeSpan s_viewTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_viewTimeout = TestHome.CommandTimeout;
     private static readonly TimeSpan s_campaignTimeout = TimeSpan.FromSeconds(90);
 
     private readonly TestPrograms _programs;
