@@ -76,7 +76,7 @@ public sealed class AgentLocator(Func<string, string?> variable)
         {
             throw new SwarmException(
                 ErrorCode.PeerUnreachable,
-                DescribeElsewhere() is { } elsewhere ? $"No agent runs on this machine. {elsewhere}" :
+                (DescribeElsewhere() ?? DescribeDead()) is { } hint ? $"No agent runs on this machine. {hint}" :
                 "No agent runs on this machine. Add --local to use a private one, as in 'swarm campaign run FILE "
                     + "--local'. Or start one with 'swarm agent start', or name another with --agent or SWARM_AGENT.");
         }
@@ -107,6 +107,12 @@ public sealed class AgentLocator(Func<string, string?> variable)
     internal string? DescribeElsewhere(string? name = null) => !Directory.Exists(StateRoot) ? null
         : Directory.GetDirectories(StateRoot).Where(folder => name is null || Path.GetFileName(folder) == name)
             .Order(StringComparer.Ordinal).Select(LeaseRecord.DescribeElsewhere).FirstOrDefault(one => one is not null);
+
+    // An agent that is stopped removes its socket.
+    private string? DescribeDead() => Sockets().Select(found => Printable.Of(found.Name)).FirstOrDefault() is { } name
+        ? $"Agent '{name}' has ended without being stopped. Start it as before, or with 'swarm agent start --name "
+            + $"{name} --detach', and its campaigns go on. For a private agent, add --local."
+        : null;
 
     private AgentAddress Parse(string text)
     {

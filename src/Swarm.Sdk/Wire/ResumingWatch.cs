@@ -73,7 +73,12 @@ internal sealed class ResumingWatch(FailoverConnection link, string campaign, lo
         }
         catch (RpcException failure)
         {
-            throw RpcErrors.Of(failure, _failedAgent);
+            SwarmException error = RpcErrors.Of(failure, _failedAgent);
+            throw error.Code != ErrorCode.PeerUnreachable ? error : new SwarmException(
+                error.Code,
+                $"{error.Message} The campaign is kept: follow it with 'swarm campaign watch {campaign}', or run its "
+                + $"file again with --id {campaign} to get its values and results.",
+                failure);
         }
     }
 

@@ -54,6 +54,15 @@ public sealed class AgentLocatorTests : IDisposable
     }
 
     [Fact]
+    public void An_agent_that_was_killed_is_named()
+    {
+        CreateStaleSocket("run/swarm/login.sock");
+
+        Assert.Matches(
+            "'login' has ended.*start --name login", Assert.Throws<SwarmException>(() => Locator.Locate(null)).Message);
+    }
+
+    [Fact]
     public void Names_sockets_and_ports_may_be_mixed()
     {
         Listen("run/swarm/hpc.sock");

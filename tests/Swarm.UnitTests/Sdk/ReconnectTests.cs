@@ -1,3 +1,5 @@
+using Swarm.Model;
+using Swarm.Sdk;
 using Swarm.Sdk.Wire;
 using Xunit;
 
@@ -16,6 +18,17 @@ public sealed class ReconnectTests
 
         Assert.Equal([100, 200, 400, 800, 1600, 3000, 3000], time.Waits.Take(7));
         Assert.InRange(time.Waits.Sum(), 120_000, 123_000);
+    }
+
+    [Fact]
+    public async Task A_watch_that_gives_up_says_how_to_get_the_values()
+    {
+        using SwarmClient client = new([AgentAddress.OfSocket("gone", "/nowhere/agent.sock")], new SkippingTime());
+
+        SwarmException error = await Assert.ThrowsAsync<SwarmException>(
+            async () => await new ResumingWatch(client.Connection, "fit", 0, 0).ReadAsync(default).ToListAsync());
+
+        Assert.Matches("^No agent answers at .*again with --id fit ", error.Message);
     }
 
     [Fact]
