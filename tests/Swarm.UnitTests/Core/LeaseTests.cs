@@ -1,4 +1,5 @@
 using Swarm.Core.Authorisation;
+using Swarm.Core.Local.Runs;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.State;
@@ -148,6 +149,22 @@ public sealed class LeaseTests
 
         Assert.Empty(Ledger.OverdueIn(0));
         Assert.Equal(ActivityState.Running, _campaign.Activities[0].State);
+    }
+
+    [Theory]
+    [InlineData(0, ActivityState.Running)]
+    [InlineData(120, ActivityState.StagingIn)]
+    public void A_run_that_is_adopted_beyond_its_time_limit_is_not_reported_as_running(int minutes, ActivityState state)
+    {
+        Start(s_job with { TimeLimit = TimeSpan.FromMinutes(5) });
+        Work(ActivityState.Running, 4);
+        Work(ActivityState.StagingIn, minutes);
+        LocalRunQueue queue =
+            new(_log.Settings, _log.State, null!, null!, new(_log.Settings, _log.State, null!, (_, spec) => spec));
+
+        queue.OnReturned(_run.Activity, _run.Attempt, default, new());
+
+        Assert.Equal(state, Assert.Single(queue.Held).State);
     }
 
     private void Start(ActivitySpec job, int protocol = ProtocolVersion.Latest)

@@ -36,7 +36,11 @@ internal sealed partial class LocalRunQueue
             if (campaign.Activities[activity.Index] is { State: not ActivityState.Assigned } record)
             {
                 run.Since = now.Plus(record.BeganMicros - state.BrokerMicros);
-                run.State = run.Reported = record.State;
+                run.Reported = record.State;
+
+                // Beyond its time limit it is storing or was suspended, and reporting it as running would revoke it.
+                bool isInOvertime = now.Since(run.Since) > run.Order.Spec.TimeLimit?.TotalMicroseconds;
+                run.State = isInOvertime ? ActivityState.StagingIn : record.State;
             }
         }
 
