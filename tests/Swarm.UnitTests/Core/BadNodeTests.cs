@@ -116,24 +116,33 @@ public sealed class BadNodeTests
     }
 
     [Fact]
-    public void A_run_that_a_suspension_has_cut_short_gets_one_more_allocation()
+    public void The_time_of_a_suspension_is_no_work()
     {
-        ActivityOutcome cut =
-            new ActivityOutcome.Released(ErrorCode.JobLost, $"worker bad-1: {WorkerNames.TimeIsUpAfterSuspension}");
-
-        Assert.Same(cut, Run(0, cut, 58 * Minute));
-        Assert.IsType<ActivityOutcome.Failed>(Run(0, cut, 58 * Minute));
+        Assert.Same(s_cut, Run(0, s_cut, 600 * Minute, began: 40 * Minute));
+        Assert.Contains("after 59 min", Assert.IsType<ActivityOutcome.Failed>(Run(0, s_cut, 600 * Minute)).Message);
     }
 
     [Fact]
-    public void After_three_activities_have_outlasted_allocations_the_rest_of_their_step_starts_only_in_a_retry()
+    public void A_run_that_began_late_in_a_short_allocation_gets_one_more()
     {
-        Array.ForEach([0, 0, 1], index => Run(index, s_cut, 58 * Minute));
-        Assert.True(Starts(2));
+        _workers.OnConfigured(new([s_shape with { LifetimeMicros = 2 * Minute }], new Resources(0), true));
+        Array.ForEach(["bad-1", "good-1"], name => _workers.OnJoined(new(name, s_shape, 4 * Minute), default));
 
-        Run(2, s_cut, 58 * Minute);
+        Assert.Same(s_cut, Run(0, s_cut, 3 * Minute, began: Minute));
+        Assert.IsType<ActivityOutcome.Failed>(Run(0, s_cut, 3 * Minute, began: Minute));
+    }
 
-        Assert.Equal([false, false, true, true, true], new[] { 3, 4, 9, 3, 0 }.Select(Starts).ToArray());
+    [Theory]
+    [InlineData(0, 1, 2, 3)]
+    [InlineData(0, 0, 1, 2)]
+    public void After_a_second_allocation_was_outlasted_the_rest_of_the_step_starts_only_in_a_retry(params int[] first)
+    {
+        Array.ForEach(first, index => Run(index, s_cut, 58 * Minute));
+        Assert.True(Starts(4));
+
+        OutlastNextAllocation(4);
+
+        Assert.Equal([false, false, true, true, true], new[] { 5, 6, 9, 5, 0 }.Select(Starts).ToArray());
     }
 
     [Theory]
@@ -144,6 +153,7 @@ public sealed class BadNodeTests
         int succeeded, int minutes, bool starts)
     {
         Array.ForEach([0, 1, 2], index => Run(index, s_cut, 58 * Minute));
+        OutlastNextAllocation(4);
 
         _log.Run(_campaign.Graph, succeeded, s_done);
         _workers.OnConfigured(new([s_shape with { LifetimeMicros = minutes * Minute }], new Resources(0), true));
@@ -200,6 +210,14 @@ public sealed class BadNodeTests
         return outbox.Effects[0] is Effect.Run;
     }
 
-    private ActivityOutcome Run(int index, ActivityOutcome outcome, long micros = 0) =>
-        _workers.Review(Place(index), new(new(_campaign.Graph.Id, index), Attempt.First, outcome), micros).Outcome;
+    private void OutlastNextAllocation(int index)
+    {
+        Array.ForEach(
+            ["bad-1", "good-1"], name => _workers.OnJoined(new(name, s_shape, 59 * Minute), new(60 * Minute)));
+        Run(index, s_cut, 58 * Minute, began: 60 * Minute);
+    }
+
+    private ActivityOutcome Run(int index, ActivityOutcome outcome, long micros = 0, long began = 0) => _workers.Review(
+        Place(index), new(new(_campaign.Graph.Id, index), Attempt.First, outcome), new(began), new(began + micros))
+        .Outcome;
 }

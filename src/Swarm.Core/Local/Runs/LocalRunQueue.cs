@@ -328,7 +328,7 @@ internal sealed partial class LocalRunQueue(
         }
 
         Remove(run);
-        _results.Add(run.Order.Reuse is null ? workers.Review(run.Worker, result, now.Since(run.Since)) : result);
+        _results.Add(run.Order.Reuse is null ? workers.Review(run.Worker, result, run.Since, now) : result);
         if (run.Worker is { } worker)
         {
             workers.OnEnded(worker, result, now);

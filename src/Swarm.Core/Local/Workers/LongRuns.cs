@@ -36,8 +36,8 @@ internal sealed class LongRuns
             return result.Outcome;
         }
 
-        // Only once, because a site may suspend every job.
-        bool isExcused = lost.Message.Contains(WorkerNames.TimeIsUpAfterSuspension, StringComparison.Ordinal)
+        // Only once, because the next worker promises no more than its group's lifetime.
+        bool isExcused = !node.IsWhole(ranMicros)
             && _ranMicros.Count < MaxRuns && _ranMicros.TryAdd(result.Activity, ranMicros);
         if (_ranMicros.Count < MaxRuns)
         {
@@ -47,8 +47,8 @@ internal sealed class LongRuns
         return isExcused || HasLonger(demand, offer, ranMicros) ? lost
             : new ActivityOutcome.Failed(
                 ErrorCode.PluginRefused,
-                $"{WorkerNames.Outlasted} after {(ranMicros + 30_000_000) / 60_000_000} min of work; "
-                + RemedyAt(node),
+                $"{WorkerNames.Outlasted} after {(ranMicros + 30_000_000) / 60_000_000} min of work "
+                + $"(a worker leaves a minute before its job ends); {RemedyAt(node)}",
                 new RunFigures(RunMicros: ranMicros).OnWorker(node.Name));
     }
 

@@ -29,6 +29,13 @@ internal sealed class WorkerNode(AgentInput.WorkerJoined joined, long number, In
     /// <summary>How many runs have failed since its last success.</summary>
     internal int Failures { get; set; }
 
+    /// <summary>How long a run has worked until this worker's end, which a suspension delays.</summary>
+    internal long WorkedMicros(Instant began, Instant ended) => joined.RemainingMicros == 0 ? ended.Since(began)
+        : Math.Min(ended.Since(began), joined.RemainingMicros - began.Since(since));
+
+    /// <summary>Whether a run had nearly all of this worker's time.</summary>
+    internal bool IsWhole(long workedMicros) => workedMicros >= joined.RemainingMicros / 10 * 9;
+
     /// <summary>Whether it could run an activity if it had nothing else to do.</summary>
     internal bool CouldRun(WorkerDemand demand, Instant now)
     {

@@ -175,7 +175,7 @@ internal sealed class WorkerTable(
         Steps.IsEmpty ? null : Steps.Refuse(campaign, index, node, DemandOf(campaign, index), _offer);
 
     /// <summary>Learns from a run on a worker or, for null, on the agent's cores, and returns what to report.</summary>
-    internal RunResult Review(WorkerNode? node, RunResult result, long ranMicros)
+    internal RunResult Review(WorkerNode? node, RunResult result, Instant began, Instant now)
     {
         if (_offer is null || state.Views.Protocol < ProtocolVersion.BadNodes)
         {
@@ -185,10 +185,11 @@ internal sealed class WorkerTable(
         (CampaignRecord campaign, int index) = (state.Ledger.Find(result.Activity.Campaign)!, result.Activity.Index);
         bool mayMove = Bad.Add(node, campaign, index, result.Outcome);
         WorkerDemand next = DemandOf(campaign, index);
+        long ranMicros = node?.WorkedMicros(began, now) ?? 0;
         ActivityOutcome outcome = node is null ? result.Outcome : _long.OnEnded(node, result, ranMicros, next, _offer);
         if (result.Outcome is ActivityOutcome.Released && outcome is ActivityOutcome.Failed)
         {
-            Steps.OnOutlasted(campaign, index, ranMicros);
+            Steps.OnOutlasted(campaign, index, ranMicros, began, now);
         }
 
         if (outcome is ActivityOutcome.Failed failed && next.Avoided?.Contains(node?.Host ?? BadHosts.Own) == true)
