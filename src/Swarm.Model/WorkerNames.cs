@@ -10,9 +10,6 @@ internal static class WorkerNames
     /// <summary>Why a worker leaves at the end of its job.</summary>
     internal const string TimeIsUp = "its wall time has ended";
 
-    /// <summary>The same, if its programs stood still for a part of that time.</summary>
-    internal const string TimeIsUpAfterSuspension = TimeIsUp + " after a suspension";
-
     /// <summary>The failure of an activity that no worker has time for.</summary>
     internal const string Outlasted = "it outlasted a whole allocation";
 
@@ -21,6 +18,9 @@ internal static class WorkerNames
 
     /// <summary>What precedes a job's id in the problem of its group.</summary>
     internal const string Suspended = "the batch system has suspended job";
+
+    /// <summary>How the note of an attempt begins whose own batch job is suspended.</summary>
+    internal const string SuspendedAs = "suspended as ";
 
     /// <summary>The worker that a note or a message begins with; null for none.</summary>
     internal static string? In(string text) =>

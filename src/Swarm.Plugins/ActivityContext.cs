@@ -118,6 +118,9 @@ public sealed class ActivityContext
     /// <summary>How long the attempt had run when it was adopted.</summary>
     internal TimeSpan Elapsed { get; init; }
 
+    /// <summary>How long its programs have been suspended, which does not count against its time limit.</summary>
+    internal Func<TimeSpan> GetSuspended { get; init; } = () => TimeSpan.Zero;
+
     /// <summary>Is told of each map element that is in the journal.</summary>
     internal Action<int>? OnElementRecorded { get; init; }
 

@@ -109,20 +109,40 @@ public sealed class SlurmWorkerGroupTests(TestPrograms programs, SlurmFixture sl
     }
 
     [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
-    public async Task A_suspended_job_is_reported_until_it_is_resumed()
+    public async Task A_suspended_job_is_reported_and_its_time_counts_against_no_limit()
     {
         await StartAsync();
-        (await AddAsync("--min", "1")).AssertSuccess();
+        (await AddAsync("--min", "1", "--cores", "2")).AssertSuccess();
         await ShowsAsync("working", "worker", "list");
         string job = await slurm.Cluster.RunAsync("squeue", "-h", "-o", "%i");
+        (string runs, string gate) = (_swarm.Home.File("runs", ""), _swarm.Home.File("gate"));
+        string line = $"echo >> {runs}; until [ -e {gate} ]; do sleep 0.2; done; sleep 0.5";
+        Task<CommandResult> run = RunAsync(_swarm.Home, $$"""
+            var c = new Swarm.Sdk.Campaign("paused");
+            var (limit, lease) = (TimeSpan.FromSeconds(30), TimeSpan.FromHours(1));
+            c.Step("job").Bash("{{line}}").By("slurm");
+            c.Step("script").Bash("{{line}}").Within(limit).Lease(lease);
+            c.Map("map", "sh -c '{{line}}'").With("count", "2").Within(limit).Lease(lease);
+            await c.DispatchAsync();
+            """);
+        await Until.HoldsAsync(() => File.ReadAllLines(runs).Length == 3 || run.IsCompleted, Limit, "all run");
+        Assert.False(run.IsCompleted, run.IsCompleted ? (await run).Error : "");
+        string jobs = string.Join(',', await slurm.Cluster.JobsAsync());
 
-        await slurm.Cluster.RunAsync("scontrol", "suspend", job);
+        await slurm.Cluster.RunAsync("scontrol", "suspend", jobs);
 
+        long since = TimeProvider.System.GetTimestamp();
         await ShowsAsync("suspended on v", "worker", "list");
-        Assert.Matches($@"suspended\s+job\s+{job}\b", (await _swarm.RunAsync("status")).Output);
-        string id = await _swarm.DispatchAsync("login", "one", "--bash", "one", "true");
-        await slurm.Cluster.RunAsync("scontrol", "resume", job);
-        Assert.Equal("Completed", (await _swarm.WaitForEndAsync(id, "login")).State);
+        await ShowsAsync("'job' waits for a suspended batch job", "campaign", "analyze", "last");
+        string status = (await _swarm.RunAsync("status")).Output;
+        Assert.Matches($@"suspended\s+job\s+{job}\b", status);
+        Assert.Matches(@"suspended\s+as\s+job", status);
+        await Until.HoldsAsync(
+            () => TimeProvider.System.GetElapsedTime(since).TotalSeconds > 32, Limit, "the limits have passed");
+        File.WriteAllText(gate, "");
+        await slurm.Cluster.RunAsync("scontrol", "resume", jobs);
+        (await run).AssertSuccess();
+        Assert.Equal(4, File.ReadAllLines(runs).Length);
         await Until.HoldsAsync(
             async () => !(await _swarm.RunAsync("status")).Output.Contains("suspended"), Limit, "the report ends");
     }

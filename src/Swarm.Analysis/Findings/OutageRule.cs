@@ -10,7 +10,8 @@ internal static class OutageRule
     // StallRule explains the work that no agent can run.
     internal static IEnumerable<Finding> Find(AnalysisScope scope) =>
         from wait in scope.Context.Waits
-        where wait.Remedy.Length > 0 && wait.Reason.Contains("waiting until", StringComparison.Ordinal)
+        where wait.Remedy.Length > 0
+            && (wait.Reason.Contains("waiting until", StringComparison.Ordinal) || WaitText.IsSuspension(wait.Reason))
         from first in scope.Trace.Activities.Where(one => one.Name == wait.Activity).Take(1)
         where !first.State.IsFinal()
         let what = AnalysisScope.Line(WaitText.Describe(wait.Reason))

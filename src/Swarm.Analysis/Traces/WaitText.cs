@@ -27,8 +27,12 @@ public static partial class WaitText
     /// <summary>The name of the evicted agent that could have run an activity; null for none.</summary>
     internal static string? EvictedIn(string reason) => First(Evicted(), reason);
 
+    /// <summary>Whether the wait is for a batch job to be resumed, and so has no deadline.</summary>
+    internal static bool IsSuspension(string reason) =>
+        reason.Split(": ", 2)[^1].StartsWith(WorkerNames.SuspendedAs, StringComparison.Ordinal);
+
     /// <summary>What a wait is for and when it ends, such as "for disk space until …".</summary>
-    internal static string Describe(string reason) =>
+    internal static string Describe(string reason) => IsSuspension(reason) ? "for a suspended batch job" :
         $"for {First(Lease(), reason) ?? Outage.SubjectIn(reason) ?? "an unreachable host"}"
         + (First(Deadline(), reason) is { } time ? $" until {time}" : "");
 

@@ -12,6 +12,7 @@ public sealed class StallQueries
     private const int MaxPerCampaign = 10;
     private const int MaxNamed = 3;
     private const string NoAgent = "no current member can run it";
+    private const string Suspension = "a suspended job";
 
     // A try that outlasts the timeouts of connections is making progress.
     private const long LongTryMicros = 180_000_000;
@@ -199,7 +200,9 @@ public sealed class StallQueries
         if (note.Length > 0)
         {
             return note.Contains(LeaseNote.Prefix, StringComparison.Ordinal)
-                ? campaign.Activities[index].Holder.Agent.Text : Outage.SubjectIn(note);
+                ? campaign.Activities[index].Holder.Agent.Text
+                : note.StartsWith(WorkerNames.SuspendedAs, StringComparison.Ordinal) ? Suspension
+                : Outage.SubjectIn(note);
         }
 
         return _state.Ledger.Outages.Find(new ActivityId(campaign.Graph.Id, index)) is { } wait
@@ -240,7 +243,8 @@ public sealed class StallQueries
         string reason =
             campaign.NoteOf(index).Length > 0 && campaign.Activities[index].State.IsOpen() ? $"at {holder}: {note}"
             : cause == Outage.FullDisk.Subject && tried.Length > 0 ? $"tried at {tried}: {note}" : note;
-        string remedy = !isLease ? RemedyFor(cause)
+        string remedy = cause == Suspension ? "wait until the batch system resumes it, or cancel the work"
+            : !isLease ? RemedyFor(cause)
             : holder.IsSite && LeaseNote.Reported(note) == note ? "ask that site's operator to bring the host back"
             : holder.IsSite ? "repair the link, or run 'swarm site unlink' if that site is gone for good"
             : _state.Ledger.IsRestarting(campaign.Activities[index].Holder)

@@ -21,7 +21,14 @@ internal sealed class JobMonitor(
         ["exceeded memory limit", "exceeded job memory limit", "oom-kill", "oom_kill", "TERM_MEMLIMIT", "killed: mem"];
 
     private readonly string _name = BatchPlugin.NameOf(context);
-    private readonly JobStartWatcher _start = new(context, script, $"running as job {id} of {system.Title}");
+    private readonly JobStartWatcher _start = new(
+        context,
+        script,
+        new($"running as job {id} of {system.Title}")
+        {
+            LimitIsWalltime = new BatchJobRequest(context.Spec, system).LimitIsWalltime,
+        });
+
     private JobRequirements? _needs;
 
     /// <summary>Waits for a single job to end.</summary>
@@ -53,7 +60,7 @@ internal sealed class JobMonitor(
                 if (!hasBegun)
                 {
                     ReportStatus(status, pollError);
-                    hasBegun = pollError is null && status is { State: not JobState.Queued };
+                    hasBegun = pollError is null && status is { State: not JobState.Queued, IsSuspended: false };
                 }
             },
             cancellationToken);
@@ -168,7 +175,7 @@ internal sealed class JobMonitor(
         string line = pollError is not null ? $"{system.Title} is not responding: {pollError}"
             : status is null && isWaiting ? $"submitted as {job}"
             : isWaiting ? $"queued as {job}{(note.Length > 0 ? $": {note}" : "")}{RemedyOf(status)}"
-            : $"{(status is { IsSuspended: true } ? "suspended" : "running")} as {job}"
+            : (status is { IsSuspended: true } ? WorkerNames.SuspendedAs : "running as ") + job
                 + (note.Length > 0 ? $" on {note}" : "");
         context.Progress.Report(
             new ActivityProgress(line) { IsWaiting = isWaiting, IsSuspended = status is { IsSuspended: true } });

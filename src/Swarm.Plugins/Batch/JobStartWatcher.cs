@@ -3,8 +3,8 @@ namespace Swarm.Plugins.Batch;
 /// <summary>Reports when a job started, from its marker, so that its time limit does not wait for a poll.</summary>
 /// <param name="context">The attempt.</param>
 /// <param name="script">The job's script.</param>
-/// <param name="line">The progress line of a running job.</param>
-internal sealed class JobStartWatcher(ActivityContext context, JobScript script, string line)
+/// <param name="running">The progress of a running job.</param>
+internal sealed class JobStartWatcher(ActivityContext context, JobScript script, ActivityProgress running)
 {
     private const double MaxPauseSeconds = 10;
     private const double PauseGrowth = 1.1;
@@ -50,7 +50,7 @@ internal sealed class JobStartWatcher(ActivityContext context, JobScript script,
 
         // Some file systems stamp a file with its writer's clock. A node whose clock is behind must not lose time.
         TimeSpan most = _waitingAt is { } last ? context.Time.GetElapsedTime(last) : elapsed;
-        context.Progress.Report(new ActivityProgress(line) { Elapsed = elapsed < most ? elapsed : most });
+        context.Progress.Report(running with { Elapsed = elapsed < most ? elapsed : most });
         return HasStarted = true;
     }
 }

@@ -62,7 +62,7 @@ internal sealed class MapPlugin : IActivityPlugin
         // The limit is for the whole map. Each element gets what is left, which holds also while the agent is away.
         TimeSpan? limit = context.Spec.TimeLimit;
         long start = context.Time.GetTimestamp();
-        TimeSpan? Left() => limit is not { } whole ? null
+        TimeSpan? Left() => limit + context.GetSuspended() is not { } whole ? null
             : new TimeSpan(Math.Max(0, (whole - context.Elapsed - context.Time.GetElapsedTime(start)).Ticks));
         ParallelOptions options = new()
         {

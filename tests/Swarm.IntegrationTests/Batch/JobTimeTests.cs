@@ -32,31 +32,36 @@ public sealed class JobTimeTests(SlurmFixture slurm) : SlurmTestBase(slurm), ICl
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
-    public async Task A_timeout_names_the_suspension_that_it_includes()
+    public async Task The_limit_of_a_suspended_job_is_left_to_the_batch_system_if_that_has_the_same()
     {
-        string gate = Path.Combine(_site.Root, "gate");
-        Task<ActivityOutcome.Failed> run = _site.Fail(Job(
-            $"echo $SLURM_JOB_ID >{gate}.new; mv {gate}.new {gate}; while [ -e {gate} ]; do sleep 0.1; done; "
-            + "touch -d '-2 hours' ../../job0/began",
-            600));
-        await Cluster.HoldsAsync(() => Task.FromResult(File.Exists(gate)), "it runs");
-        string job = _site.Read("gate").Trim();
+        Assert.IsType<ActivityOutcome.Succeeded>(await RunSuspendedAsync(600));
+        Assert.Matches(
+            "limit of 590 s, which includes a suspension.*walltime",
+            Assert.IsType<ActivityOutcome.Failed>(await RunSuspendedAsync(590)).Message);
+    }
 
-        await Cluster.RunAsync("scontrol", "suspend", job);
-        await Cluster.HoldsAsync(
-            () => Task.FromResult(_site.Seen.OfType<AgentInput.RunAdvanced>().Any(seen =>
-                seen.Report.Note.StartsWith($"suspended as job {job}", StringComparison.Ordinal))),
-            "the suspension is reported");
-        await Cluster.RunAsync("scontrol", "resume", job);
-        File.Delete(gate);
+    [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
+    public async Task A_job_goes_on_that_was_suspended_beyond_its_limit_while_its_agent_was_away()
+    {
+        RunOrder order = Job("while [ ! -e ../../go ]; do sleep 0.1; done", 600);
+        string folder = await DetachAsync(order);
+        string began = $"{folder}/job0/began";
+        Directory.SetLastWriteTimeUtc(began, Directory.GetLastWriteTimeUtc(began).AddHours(-2));
+        RunReport[] Reports() => [.. _site.Seen.OfType<AgentInput.RunAdvanced>().Select(seen => seen.Report)
+            .Where(report => report.Attempt.Number == 2 && report.Note.StartsWith("running as"))];
 
-        Assert.Matches("limit of 600 s, which includes a suspension.*walltime", (await run).Message);
+        Task<ActivityOutcome> run = _site.Start(order with { Attempt = new Attempt(2) });
+        await Cluster.HoldsAsync(() => Task.FromResult(Reports().Length > 0), "it is followed again");
+        await File.WriteAllTextAsync($"{folder}/go", "");
+
+        Assert.IsType<ActivityOutcome.Succeeded>(await run);
+        Assert.All(Reports(), report => Assert.Equal(ActivityState.StagingIn, report.State));
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
     public async Task A_job_that_ended_in_time_while_its_agent_was_away_succeeds_with_its_real_times()
     {
-        RunOrder order = Job("while [ ! -e ../../go ]; do sleep 0.1; done", 600);
+        RunOrder order = Job("while [ ! -e ../../go ]; do sleep 0.1; done", 590);
         string folder = await DetachAsync(order);
         await File.WriteAllTextAsync($"{folder}/go", "");
         await EarlierJobsAreGoneAsync();
@@ -74,7 +79,7 @@ public sealed class JobTimeTests(SlurmFixture slurm) : SlurmTestBase(slurm), ICl
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
     public async Task Reattaching_does_not_restart_the_limit()
     {
-        RunOrder order = Job("sleep 3000", 3000);
+        RunOrder order = Job("sleep 3000", 2990);
         string began = $"{await DetachAsync(order)}/job0/began";
         Directory.SetLastWriteTimeUtc(began, Directory.GetLastWriteTimeUtc(began).AddHours(-2));
 
@@ -85,7 +90,7 @@ public sealed class JobTimeTests(SlurmFixture slurm) : SlurmTestBase(slurm), ICl
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
     public async Task A_job_that_was_killed_while_its_agent_was_away_has_not_timed_out()
     {
-        RunOrder order = Job("sleep 3000", 3000);
+        RunOrder order = Job("sleep 3000", 2990);
         string began = $"{await DetachAsync(order)}/job0/began";
         await Cluster.RunAsync("scancel", await Cluster.JobsAsync());
         await EarlierJobsAreGoneAsync();
@@ -103,6 +108,26 @@ public sealed class JobTimeTests(SlurmFixture slurm) : SlurmTestBase(slurm), ICl
             Outputs = [],
             TimeLimit = TimeSpan.FromSeconds(limitSeconds),
         });
+
+    private async Task<ActivityOutcome> RunSuspendedAsync(int limitSeconds)
+    {
+        string gate = Path.Combine(_site.Root, "gate");
+        Task<ActivityOutcome> run = _site.Start(Job(
+            $"echo $SLURM_JOB_ID >{gate}.new; mv {gate}.new {gate}; while [ -e {gate} ]; do sleep 0.1; done; "
+            + "touch -d '-2 hours' ../../job0/began",
+            limitSeconds));
+        await Cluster.HoldsAsync(() => Task.FromResult(File.Exists(gate)), "it runs");
+        string job = _site.Read("gate").Trim();
+
+        await Cluster.RunAsync("scontrol", "suspend", job);
+        await Cluster.HoldsAsync(
+            () => Task.FromResult(_site.Seen.OfType<AgentInput.RunAdvanced>().Any(seen =>
+                seen.Report.Note.StartsWith($"suspended as job {job}", StringComparison.Ordinal))),
+            "the suspension is reported");
+        await Cluster.RunAsync("scontrol", "resume", job);
+        File.Delete(gate);
+        return await run;
+    }
 
     // Leaves a job running without its attempt, and returns its folder.
     private async Task<string> DetachAsync(RunOrder order)

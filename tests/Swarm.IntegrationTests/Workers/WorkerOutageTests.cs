@@ -94,13 +94,55 @@ public sealed class WorkerOutageTests
         Assert.Equal(Assert.Single(awaited.Workers).Token, Assert.Single(awaited.Allocations).Name);
         await AwaitedViews.AssertAsync(
             lender.Agent, id, "a", awaited.Workers[0].Note, $"swarm worker revoke {awaited.Workers[0].Name}");
-        time.Jump = TimeSpan.FromHours(1);
+        time.Pass(TimeSpan.FromHours(1));
         await lender.Agent.Client.WorkerTokenAsync(new() { Revoke = awaited.Workers[0].Name });
         await lender.AddAsync();
 
         Assert.Equal("2\n", await lender.ResultAsync(id, "a/x"));
         await Assert.ThrowsAsync<SwarmException>(() => worker.WaitAsync(LendingAgent.Limit));
         Assert.False(Runs(lender, "a"));
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task A_suspended_worker_keeps_its_attempt_beyond_its_time_limit_and_its_original_end()
+    {
+        await using LendingAgent lender = await LendingAgent.StartAsync(
+            (_, options) => options with { Workers = options.Workers with { Timeout = TimeSpan.FromSeconds(18) } });
+        await using WideAreaLink path = new(lender.Agent.Options.Port);
+        JumpingTime time = new();
+        lender.Start(new(await lender.NewTokenAsync()) { Address = path.Address, Walltime = new(3, 0, 0) }, time);
+        CampaignId id = await lender.SubmitAsync(Gated(lender, "a") with { TimeLimit = TimeSpan.FromHours(1) });
+        await LendingAgent.UntilAsync(() => Runs(lender, "a"));
+
+        time.Jump = TimeSpan.FromDays(1);
+        Backdate(lender, time.Jump + new TimeSpan(4, 0, 0));
+
+        // In this state the log does not revoke it.
+        await lender.UntilAsync(queries => queries.Runs.Single().State == ActivityState.StagingIn);
+        await path.CutAsync();
+        await lender.UntilAsync(queries => queries.Find(id)!.Activity(0).Note.StartsWith(Awaited));
+        File.WriteAllText(lender.PathOf("a.gate"), "");
+        path.Mend();
+        Assert.Equal("1\n", await lender.ResultAsync(id, "a/x"));
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task Two_days_of_work_in_a_suspended_job_are_awaited_for_two_days()
+    {
+        await using LendingAgent lender = await LendingAgent.StartAsync();
+        await using WideAreaLink path = new(lender.Agent.Options.Port);
+        lender.Start(new(await lender.NewTokenAsync()) { Address = path.Address });
+        await lender.SubmitAsync(Gated(lender, "a"));
+        await LendingAgent.UntilAsync(() => Runs(lender, "a"));
+        WorkerRun run = Backdate(lender, TimeSpan.FromDays(2));
+        await lender.AddAsync();
+        double? MinutesLeft() => (run.AwaitedUntil - TimeProvider.System.GetUtcNow())?.TotalMinutes;
+
+        await path.CutAsync();
+        await LendingAgent.UntilAsync(() => MinutesLeft() is > 35 and <= 40);
+        lender.Agent.Get<WorkerPool>().Uses.GetOrAdd(run.Place.Grant, _ => new()).OnListed(isSuspended: true, default);
+
+        await LendingAgent.UntilAsync(() => MinutesLeft() / 60 is > 47.9 and < 48.1);
     }
 
     [RequiresTool("nats-server")]
@@ -173,6 +215,15 @@ public sealed class WorkerOutageTests
         Assert.Empty(pool.Runs.On("w"));
     }
 
+    private static WorkerRun Backdate(LendingAgent lender, TimeSpan span)
+    {
+        WorkerPool pool = lender.Agent.Get<WorkerPool>();
+        WorkerRun run = pool.Runs.On(pool.Sessions.Single().Name).Single();
+        run.Place.BeganMillis -= (long)span.TotalMilliseconds;
+        run.Place.EndsMillis = Math.Max(0, run.Place.EndsMillis - (long)span.TotalMilliseconds);
+        return run;
+    }
+
     private static ActivitySpec Gated(LendingAgent lender, string name) => Sh(
         name,
         $"f={lender.PathOf(name)}; echo before; [ $SWARM_ATTEMPT != 1 ] || {{ ln -s /proc/$$/cwd $f; "
@@ -183,7 +234,24 @@ public sealed class WorkerOutageTests
 
     private sealed class JumpingTime : TimeProvider
     {
+        private Action _tick = () => { };
+
+        /// <summary>A worker takes a sudden change for a suspension.</summary>
         internal TimeSpan Jump { get; set; }
+
+        internal void Pass(TimeSpan span)
+        {
+            for (TimeSpan end = Jump + span; Jump < end; _tick())
+            {
+                Jump += TimeSpan.FromSeconds(1);
+            }
+        }
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            _tick = period > TimeSpan.Zero ? () => callback(state) : _tick;
+            return base.CreateTimer(callback, state, dueTime, period);
+        }
 
         public override long GetTimestamp() => base.GetTimestamp() + (long)(Jump.TotalSeconds * TimestampFrequency);
     }

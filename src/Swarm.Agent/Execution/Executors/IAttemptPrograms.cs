@@ -10,6 +10,12 @@ internal interface IAttemptPrograms : IProcessRunner, IAsyncDisposable
     /// <summary>The total usage of the programs that have exited.</summary>
     ProgramUsage Usage { get; }
 
+    /// <summary>How long they are known to have been suspended, which is no run time.</summary>
+    TimeSpan Suspended => TimeSpan.Zero;
+
+    /// <summary>Whether the time limit has elapsed, but they may not have run for all of it.</summary>
+    bool IsInOvertime => false;
+
     /// <summary>The file for standard input; null for none.</summary>
     string? StandardInputPath { get; }
 

@@ -48,6 +48,7 @@ internal static class PluginContext
             Processes = keys,
             IsAdopted = order.IsAdopted && attempt.Handover.Inherited is null,
             Elapsed = attempt.Elapsed,
+            GetSuspended = () => programs.Suspended,
             OnElementRecorded = keys.OnElementRecorded,
             HasNetwork = !programs.IsSandboxed,
             Time = attempt.Services.Time,

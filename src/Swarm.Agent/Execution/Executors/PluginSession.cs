@@ -14,13 +14,14 @@ internal sealed class PluginSession
     private readonly RefusalLines _refusals = new();
     private GrowingOutputs? _growing;
     private ProgramKeys? _keys;
+    private IAttemptPrograms? _programs;
 
     internal PluginSession(AttemptScope attempt, IActivityPlugin plugin, CancellationToken canceled)
     {
         _attempt = attempt;
         Plugin = plugin;
         _progress = new RunProgress(
-            (state, note) => attempt.ReportAsync(state, Secrets.Mask(note)),
+            (state, note) => ReportAsync(state, Secrets.Mask(note)),
             plugin.WaitsElsewhere,
             attempt.Services.Time,
             canceled);
@@ -37,9 +38,16 @@ internal sealed class PluginSession
     /// <summary>Whether a run has started, and may have left logs and a checkpoint.</summary>
     internal bool HasStarted { get; private set; }
 
+    /// <inheritdoc cref="IAttemptPrograms.IsInOvertime"/>
+    internal bool IsInOvertime => _progress.IsInOvertime || _programs is { IsInOvertime: true };
+
+    /// <summary>Reports the run. The log revokes one that is reported as running long after its time limit.</summary>
+    internal ValueTask ReportAsync(ActivityState state, string note) =>
+        _attempt.ReportAsync(IsInOvertime ? ActivityState.StagingIn : state, note);
+
     internal PluginRequest RequestFor(StagedAttempt staged, IAttemptPrograms programs)
     {
-        Secrets = staged.Secrets;
+        (Secrets, _programs) = (staged.Secrets, programs);
         _keys = new ProgramKeys(
             staged.Inputs.AreAnyShared ? _refusals.Watch(programs) : programs, _attempt.Services.Time);
         return new PluginRequest(staged, PluginContext.Of(_attempt, Plugin, staged, programs, _keys, _progress));
@@ -50,7 +58,7 @@ internal sealed class PluginSession
     internal async ValueTask<PluginRequest> PrepareAsync(
         StagedAttempt staged, IAttemptPrograms programs, ActivityState state, CancellationToken cancellationToken)
     {
-        Secrets = staged.Secrets;
+        (Secrets, _programs) = (staged.Secrets, programs);
         if (await programs.EncloseAsync(staged.Inputs.Locations, cancellationToken) is { } refusal)
         {
             throw new SwarmException(refusal.Code, refusal.Message);
@@ -63,7 +71,7 @@ internal sealed class PluginSession
             throw new SwarmException(refused.Code, Secrets.Mask(refused.Message));
         }
 
-        await _attempt.ReportAsync(state, staged.StartNote);
+        await ReportAsync(state, staged.StartNote);
         _attempt.Recorder.Begin(staged);
         _progress.Restart(_attempt.Elapsed);
         return request;

@@ -22,10 +22,11 @@ internal static class RunEvaluation
         RefusedWrites refused = new(staged.Inputs);
         outcome = ScriptHints.Add(programs.Explain(outcome), workspace, refused.HintFor);
         outcome = staged.Secrets.IsEmpty ? outcome : Mask(outcome, staged.Secrets, workspace);
+        long suspendedMicros = (long)programs.Suspended.TotalMicroseconds;
         attempt.Meter.SetRun(
             outcome.Ran is var (start, end)
                 ? Math.Max(1, (long)(end - start).TotalMicroseconds)
-                : Math.Max(0, attempt.Meter.MicrosSince(started) - unnoticedMicros),
+                : Math.Max(0, attempt.Meter.MicrosSince(started) - suspendedMicros - unnoticedMicros),
             programs.Usage.Plus(outcome.Usage),
             outcome.Ran is { } ran
                 ? (long)SharedFiles.AgeOf(ran.End, workspace.Root).TotalMicroseconds : unnoticedMicros);

@@ -13,10 +13,12 @@ internal sealed class WorkerExecutor(
     : IExecutor, IWorkerLease.IHolder
 {
     private static readonly TimeSpan s_lastFetchLimit = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan s_overtimePoll = TimeSpan.FromSeconds(5);
 
     private bool _isRunning = attempt.Order.IsAdopted;
     private bool _isInterrupted;
     private string _note = "";
+    private DateTimeOffset? _awaitedUntil;
 
     public long? SavedAt => attempt.Checkpointer?.SavedAt;
 
@@ -64,10 +66,11 @@ internal sealed class WorkerExecutor(
         return session.Evaluate(outcome!, staged, programs);
     }
 
-    // The log revokes a run that is reported as running long after its time limit. By then only its files are awaited.
-    public ValueTask ReportAsync(DateTimeOffset? until) => attempt.ReportAsync(
-        !_isRunning || worker.Age > attempt.Spec.TimeLimit ? ActivityState.StagingIn : ActivityState.Running,
-        until is { } end ? LeaseNote.Of(end.ToUnixTimeMilliseconds() * 1000, _note) : _note);
+    public ValueTask ReportAsync(DateTimeOffset? until)
+    {
+        _awaitedUntil = until;
+        return ReportAsync();
+    }
 
     public async Task FetchAsync(Func<Task> fetch)
     {
@@ -94,13 +97,33 @@ internal sealed class WorkerExecutor(
         return null;
     }
 
+    private ValueTask ReportAsync() => session.ReportAsync(
+        _isRunning ? ActivityState.Running : ActivityState.StagingIn,
+        _awaitedUntil is { } end ? LeaseNote.Of(end.ToUnixTimeMilliseconds() * 1000, _note) : _note);
+
+    // No other report need follow when the time limit passes.
+    private async Task ReportOvertimeAsync(Task call)
+    {
+        while (attempt.Spec.TimeLimit is not null && !call.IsCompleted)
+        {
+            await call.WaitAsync(s_overtimePoll, Services.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (session.IsInOvertime)
+            {
+                await ReportAsync().AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                return;
+            }
+        }
+    }
+
     private async ValueTask<PluginOutcome?> CallAsync(PluginRequest request, CancellationToken cancellationToken)
     {
         LateOutputs? late = !worker.IsShared ? null
             : LateOutputs.Of(request.Staged.Inputs.Layout, Services.Options, Services.Fabric.Folders, Services.Time);
         try
         {
-            PluginOutcome? outcome = await session.CallAsync(request, cancellationToken);
+            Task<PluginOutcome?> call = session.CallAsync(request, cancellationToken).AsTask();
+            await ReportOvertimeAsync(call);
+            PluginOutcome? outcome = await call;
             _isRunning = false;
             await (CopiesWorkspace && attempt.Spec.TimeLimit is not null ? ReportAsync(null) : default);
             await worker.FinishAsync(outcome is { IsDone: true }, cancellationToken);

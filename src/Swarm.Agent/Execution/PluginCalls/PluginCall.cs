@@ -52,17 +52,25 @@ internal static class PluginCall
         }
 
         using CancellationTokenSource deadline = new(Timeout.InfiniteTimeSpan, context.Time);
-        using CancellationTokenSource either =
-            CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        using CancellationTokenRegistration due = deadline.Token.Register(OnDue);
 
-        // A batch system counts in whole minutes, so the limit of a job is the agent's to enforce.
-        progress.WhenStarted(() => deadline.CancelAfter(plugin.WaitsElsewhere ? Left() : limit + s_timeLimitSlack));
+        // A batch system is late by up to a minute, so the agent enforces the limit of a job where it can.
+        progress.WhenStarted(() =>
+        {
+            if (IsLeftToBatchSystem() && Left() == TimeSpan.Zero)
+            {
+                progress.BeginOvertime();
+            }
+
+            deadline.CancelAfter(plugin.WaitsElsewhere ? Left() : limit + s_timeLimitSlack);
+        });
         try
         {
             PluginOutcome? outcome = await CallAsync(context, RunAsync, either.Token);
 
             // A job can overrun and end before the agent stops it.
-            return outcome is { Ran: var (start, end) } && end - start > limit
+            return outcome is { Ran: var (start, end) } && end - start > limit && !IsLeftToBatchSystem()
                 ? TimedOut() with { Usage = outcome.Usage, Ran = outcome.Ran } : outcome;
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
@@ -72,6 +80,21 @@ internal static class PluginCall
         finally
         {
             progress.WhenStarted(null);
+        }
+
+        // Only that knows how long a job has run that was suspended, or that no agent has watched.
+        bool IsLeftToBatchSystem() => progress.LimitIsWalltime && (progress.WasSuspended || handle is not null);
+
+        void OnDue()
+        {
+            if (IsLeftToBatchSystem())
+            {
+                progress.BeginOvertime();
+            }
+            else
+            {
+                either.Cancel();
+            }
         }
 
         PluginOutcome TimedOut() => new(

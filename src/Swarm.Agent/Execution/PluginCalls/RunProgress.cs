@@ -28,6 +28,18 @@ internal sealed class RunProgress(
 
     internal bool WasSuspended { get; private set; }
 
+    /// <inheritdoc cref="ActivityProgress.LimitIsWalltime"/>
+    internal bool LimitIsWalltime { get; private set; }
+
+    /// <summary>Whether the time limit has passed, and is left to the batch system.</summary>
+    internal bool IsInOvertime { get; private set; }
+
+    internal void BeginOvertime()
+    {
+        IsInOvertime = true;
+        Repeat();
+    }
+
     /// <summary>Staging and preparation are over: they do not count as running.</summary>
     /// <param name="elapsed">How long it has run under earlier processes.</param>
     internal void Restart(TimeSpan elapsed = default)
@@ -51,6 +63,8 @@ internal sealed class RunProgress(
                 return;
             }
 
+            WasSuspended |= value.IsSuspended;
+            LimitIsWalltime |= value.LimitIsWalltime;
             if (_latest.IsWaiting && !value.IsWaiting)
             {
                 Since = time.GetTimestamp() - (long)(value.Elapsed.TotalSeconds * time.TimestampFrequency);
@@ -59,7 +73,6 @@ internal sealed class RunProgress(
 
             // A running attempt never goes back to waiting.
             _latest = (_latest.IsWaiting && value.IsWaiting, line);
-            WasSuspended |= value.IsSuspended;
             StartSending();
         }
     }

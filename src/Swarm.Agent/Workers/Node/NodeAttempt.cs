@@ -19,6 +19,8 @@ internal sealed class NodeAttempt(NodeContext node) : IAsyncDisposable
     private Task _calls = Task.CompletedTask;
     private Workspace? _workspace;
 
+    internal RunningClock Clock => node.Clock;
+
     internal NodePrograms? Programs { get; private set; }
 
     /// <summary>Null if the worker shares the agent's workspace.</summary>

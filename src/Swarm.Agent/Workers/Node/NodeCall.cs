@@ -77,6 +77,7 @@ internal sealed class NodeCall(NodeAttempt attempt, MessagePipe<Order, Report> p
         }
 
         answer?.Id = id;
+        answer?.SuspendedMicros = attempt.Clock.SuspendedMicros;
         await (answer is null ? Task.CompletedTask : pipe.TrySendAsync(answer));
     }
 

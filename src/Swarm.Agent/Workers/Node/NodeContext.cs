@@ -12,6 +12,7 @@ namespace Swarm.Agent.Workers.Node;
 /// <param name="Leaving">Ends all programs, because the worker is about to end.</param>
 internal sealed record NodeContext(
     ProcessRunner Runner,
+    RunningClock Clock,
     AgentFolders Agent,
     AgentFolders? Own,
     InputCache Cache,

@@ -51,12 +51,12 @@ internal sealed class NodeSession(
 
     private async Task BeatAsync(CancellationToken closed)
     {
-        TimeProvider time = node.Runner.Time;
+        RunningClock time = node.Clock;
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(closed, node.Leaving);
         while (!either.IsCancellationRequested)
         {
             await Task.Delay(timeout / 6, time, either.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await pipe.SendAsync(new FromWorker());
+            await pipe.SendAsync(new FromWorker { SuspendedMicros = time.SuspendedMicros });
         }
 
         // Its attempts still deliver their checkpoints and finished outputs.

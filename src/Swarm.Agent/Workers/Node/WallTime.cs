@@ -2,31 +2,22 @@ using Swarm.Agent.Workers.Transport;
 
 namespace Swarm.Agent.Workers.Node;
 
-/// <summary>
-/// When a worker has to leave. Its running attempts get back the time that it was suspended, as far as the batch system
-/// has moved the job's end.
-/// </summary>
+/// <summary>When a worker has to leave.</summary>
 /// <param name="askRemaining">Asks the batch system for the rest of the job's time; null if it does not tell.</param>
-internal sealed class WallTime(Func<Task<TimeSpan?>> askRemaining, TimeProvider time)
+internal sealed class WallTime(Func<Task<TimeSpan?>> askRemaining, RunningClock time)
 {
     private static readonly TimeSpan s_tick = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan s_minSuspension = TimeSpan.FromSeconds(15);
 
     // A later end counts as none.
     private static readonly TimeSpan s_maxLifetime = TimeSpan.FromDays(49);
 
     private readonly long _began = time.GetTimestamp();
     private TimeSpan _lifetime = s_maxLifetime;
-    private TimeSpan? _tickedAt;
-    private TimeSpan _suspended;
-    private TimeSpan _extension;
+    private long _confirmedMicros;
 
     /// <summary>The time that is left for new work; 0 if there is no end.</summary>
     internal long RemainingMicros =>
         _lifetime == s_maxLifetime ? 0 : Math.Max(1, (long)(_lifetime - Age).TotalMicroseconds);
-
-    /// <summary>Why it leaves.</summary>
-    internal string Reason => _suspended > TimeSpan.Zero ? WorkerNames.TimeIsUpAfterSuspension : WorkerNames.TimeIsUp;
 
     private TimeSpan Age => time.GetElapsedTime(_began);
 
@@ -42,21 +33,23 @@ internal sealed class WallTime(Func<Task<TimeSpan?>> askRemaining, TimeProvider 
     }
 
     /// <returns>The time until the next tick is due; zero or less when the worker has to leave.</returns>
-    internal async Task<TimeSpan> TickAsync(bool hasRuns)
+    internal async Task<TimeSpan> TickAsync()
     {
-        _suspended += Age - _tickedAt is { } gap && gap >= s_minSuspension ? gap : TimeSpan.Zero;
         if (_lifetime == s_maxLifetime)
         {
             return s_tick;
         }
 
-        if (hasRuns && Age >= _lifetime + _extension && Age < _lifetime + _suspended
-            && await askRemaining() is { } left)
+        // A batch system does not give back the time of every stop. It is asked only once the answer matters.
+        if (time.SuspendedMicros is var suspended && suspended - _confirmedMicros >= RemainingMicros)
         {
-            _extension = new[] { _suspended, Age + left - LinkCodec.LeavingTime - _lifetime }.Min();
+            _confirmedMicros = suspended;
+            if (await askRemaining() is { } left)
+            {
+                _lifetime = new[] { _lifetime, Age + left - LinkCodec.LeavingTime }.Min();
+            }
         }
 
-        _tickedAt = Age;
-        return new[] { s_tick, _lifetime + (hasRuns ? _extension : TimeSpan.Zero) - Age }.Min();
+        return new[] { s_tick, _lifetime - Age }.Min();
     }
 }

@@ -21,7 +21,7 @@ public sealed class WorkerProcess : IDisposable
 
     private readonly WorkerSettings _settings;
     private readonly Action<string> _say;
-    private readonly TimeProvider _time;
+    private readonly RunningClock _time;
     private readonly WorkerToken _token;
     private readonly PeerOptions _peers = PeerOptions.FromVariables(Environment.GetEnvironmentVariable);
     private readonly AgentDialer _dialer;
@@ -34,14 +34,14 @@ public sealed class WorkerProcess : IDisposable
     private readonly WallTime _wallTime;
     private string _whyLeaving = "it was stopped";
     private long _connectedAt;
+    private bool _wasWelcomed;
 
     /// <param name="say">Gets a line for each connection and each outage.</param>
     /// <exception cref="FormatException">A setting is unusable.</exception>
     /// <exception cref="SwarmException">The token file is unreadable, or open to other users.</exception>
     public WorkerProcess(WorkerSettings settings, Action<string> say, TimeProvider time)
     {
-        (_settings, _say, _time) = (settings, say, time);
-        _connectedAt = time.GetTimestamp();
+        (_settings, _say) = (settings, say);
         _token = WorkerToken.Read(settings.TokenFile);
         _dialer = new AgentDialer(Address, _token, _peers.Dialer);
         _probe = new NodeProbe(Environment.GetEnvironmentVariable, time);
@@ -50,10 +50,12 @@ public sealed class WorkerProcess : IDisposable
             (settings.Cores ?? _probe.Cores) * 1000,
             (settings.MemoryMib ?? _probe.MemoryMib) << 20,
             settings.Gpus ?? _probe.Gpus);
-        _wallTime = new WallTime(_probe.AskRemainingAsync, time);
         _folder = new NodeFolder(settings.Scratch ?? Path.GetTempPath(), _name);
         string cache = Directory.CreateDirectory(_folder.Folders.Content).FullName;
         _cache = new InputCache(cache, (settings.CacheMib << 20) ?? (DiskFailure.FreeBytes(cache) / 4));
+        _time = new RunningClock(time);
+        _connectedAt = _time.GetTimestamp();
+        _wallTime = new WallTime(_probe.AskRemainingAsync, _time);
     }
 
     private string Address => _settings.Address ?? _token.Address;
@@ -74,7 +76,7 @@ public sealed class WorkerProcess : IDisposable
         using NodeRunners runners = new(_folder.Folders, _resources.Gpus, _time);
         await using NodeRuns runs = new();
         using CancellationTokenSource done = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Task timing = LeaveInTimeAsync(runs, done.Token);
+        Task timing = LeaveInTimeAsync(done.Token);
         try
         {
             return await ServeAsync(runners, runs);
@@ -90,6 +92,7 @@ public sealed class WorkerProcess : IDisposable
     {
         _folder.Dispose();
         _leaving.Dispose();
+        _time.Dispose();
     }
 
     private async Task<string> ServeAsync(NodeRunners runners, NodeRuns runs)
@@ -140,14 +143,14 @@ public sealed class WorkerProcess : IDisposable
             : why;
     }
 
-    private async Task LeaveInTimeAsync(NodeRuns runs, CancellationToken cancellationToken)
+    private async Task LeaveInTimeAsync(CancellationToken cancellationToken)
     {
-        while (await _wallTime.TickAsync(hasRuns: runs.Ids.Count > 0) is { Ticks: > 0 } pause)
+        while (await _wallTime.TickAsync() is { Ticks: > 0 } pause)
         {
             await Task.Delay(pause, _time, cancellationToken);
         }
 
-        _whyLeaving = _wallTime.Reason;
+        _whyLeaving = WorkerNames.TimeIsUp;
         await _leaving.CancelAsync();
     }
 
@@ -163,7 +166,10 @@ public sealed class WorkerProcess : IDisposable
             return (null, pipe.Failure);
         }
 
-        _wallTime.EndWithin(welcome.RemainingMicros > 0 ? TimeSpan.FromMicroseconds(welcome.RemainingMicros) : null);
+        // The agent's later figures would count suspended time.
+        _wallTime.EndWithin(
+            welcome.RemainingMicros > 0 && !_wasWelcomed ? TimeSpan.FromMicroseconds(welcome.RemainingMicros) : null);
+        _wasWelcomed = true;
         if (!welcome.KeepsRuns)
         {
             runs.EndAll();
@@ -176,6 +182,7 @@ public sealed class WorkerProcess : IDisposable
             Probe = ReadProbe(welcome.Probe),
             Path = Environment.GetEnvironmentVariable("PATH") ?? "",
             RemainingMicros = _wallTime.RemainingMicros,
+            SuspendedMicros = _time.SuspendedMicros,
         };
         ProcessRunner runner = runners.For(welcome.Execution);
         TimeSpan timeout = TimeSpan.FromMicroseconds(welcome.TimeoutMicros);
@@ -223,6 +230,7 @@ public sealed class WorkerProcess : IDisposable
 
     private NodeContext ContextOf(ProcessRunner runner, Welcome welcome, bool isShared) => new(
         runner,
+        _time,
         new AgentFolders(welcome.Root),
         isShared ? null : _folder.Folders,
         _cache,

@@ -162,6 +162,7 @@ internal sealed class AttemptCall : IAsyncDisposable
                     throw new FormatException("it sent a report that was not asked for");
                 }
 
+                Session.OnSuspended(report.SuspendedMicros);
                 asked.Answer.SetResult(report);
                 return asked.Order.Collect is not { IsLast: true };
         }

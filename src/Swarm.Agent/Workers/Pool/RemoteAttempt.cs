@@ -27,6 +27,8 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
     private Collected? _end;
     private long _ended;
     private TimeSpan _held;
+    private TimeSpan _ageAtStart;
+    private TimeSpan _suspendedBeforeStart;
     private bool _isFinishing;
 
     public bool IsShared => run.Shape.IsShared;
@@ -34,6 +36,11 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
     public string Place => run.SavedPlace;
 
     public TimeSpan Age => pool.Time.GetUtcNow() - run.Began;
+
+    public TimeSpan Suspended => run.Suspended - _suspendedBeforeStart;
+
+    public bool IsInOvertime =>
+        Age - _ageAtStart > order.Spec.TimeLimit && (run.WasAwaited || Suspended > TimeSpan.Zero);
 
     public bool DiffersFromAgent { get; private set; }
 
@@ -97,6 +104,11 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
                 _ => new Report(),
                 cancellationToken);
         });
+        if (!order.IsAdopted)
+        {
+            (_ageAtStart, _suspendedBeforeStart) = (Age, run.Suspended);
+        }
+
         return null;
     }
 

@@ -112,6 +112,7 @@ internal sealed class WorkerLinkService(
         {
             closing.CancelAfter(options.Workers.Timeout);
             session.HeardAt = time.GetUtcNow();
+            session.OnSuspended(message.SuspendedMicros);
             if (message.HasLeaving)
             {
                 await pool.RetireAsync(session, session.ExitReason = Printable.Of(message.Leaving));

@@ -250,6 +250,7 @@ internal sealed class WorkerPool(
             Process = session.Hello.Process,
             Shape = WorkerCodec.Write(session.Shape),
             BeganMillis = now,
+            SuspendedMicros = session.SuspendedMicros,
             EndsMillis = session.RemainingMicros is > 0 and long left ? now + (left / 1000) : 0,
         };
     }
@@ -304,6 +305,12 @@ internal sealed class WorkerPool(
 
         /// <summary>Whether one has left in order, so that the others are not expected back.</summary>
         internal bool IsEnding { get; set; }
+
+        /// <summary>By when they are back from a suspension of their job; the maximum while that lasts.</summary>
+        internal DateTimeOffset BackBy { get; private set; }
+
+        internal void OnListed(bool isSuspended, DateTimeOffset now) =>
+            BackBy = isSuspended ? DateTimeOffset.MaxValue : new[] { BackBy, now + WorkerWait.RedialTime }.Min();
 
         internal void AddAdopted(int milliCores) => Interlocked.Add(ref _adopted, milliCores);
     }

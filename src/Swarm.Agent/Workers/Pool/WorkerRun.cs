@@ -24,6 +24,10 @@ internal sealed class WorkerRun(ActivityId activity, Attempt attempt, string wor
 
     internal DateTimeOffset Began => DateTimeOffset.FromUnixTimeMilliseconds(place.BeganMillis);
 
+    /// <summary>How long its worker is known to have been suspended since then.</summary>
+    internal TimeSpan Suspended =>
+        TimeSpan.FromMicroseconds(Math.Max(0, (Session?.SuspendedMicros ?? 0) - place.SuspendedMicros));
+
     /// <summary>Its place, as the agent's record of the attempt stores it.</summary>
     internal string SavedPlace => place.ToByteString().ToBase64();
 
@@ -38,6 +42,9 @@ internal sealed class WorkerRun(ActivityId activity, Attempt attempt, string wor
 
     /// <summary>The end of its lease while its worker is unreachable; otherwise null.</summary>
     internal DateTimeOffset? AwaitedUntil { get; set; }
+
+    /// <summary>Whether its worker has ever been unreachable.</summary>
+    internal bool WasAwaited { get; set; }
 
     /// <summary>Raised when its worker connects, or is given up.</summary>
     internal Signal Changed { get; } = new();

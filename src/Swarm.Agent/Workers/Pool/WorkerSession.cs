@@ -22,6 +22,7 @@ internal sealed class WorkerSession(
     private readonly TaskSet _posts = new();
     private readonly long _since = time.GetTimestamp();
     private long _changedAt = time.GetTimestamp();
+    private long _suspendedMicros;
 
     internal AgentInput.WorkerJoined Joined => joined;
 
@@ -65,8 +66,23 @@ internal sealed class WorkerSession(
 
     internal bool IsIdleTooLong => Attempts == 0 && time.GetElapsedTime(_changedAt) >= idle;
 
-    internal long RemainingMicros => joined.RemainingMicros == 0
-        ? 0 : Math.Max(1, joined.RemainingMicros - (long)time.GetElapsedTime(_since).TotalMicroseconds);
+    /// <summary>How long its job has been suspended since the worker started.</summary>
+    internal long SuspendedMicros => Math.Max(_suspendedMicros, SuspendedBeforeMicros);
+
+    internal long RemainingMicros => joined.RemainingMicros == 0 ? 0 : Math.Max(
+        1,
+        joined.RemainingMicros + SuspendedMicros - SuspendedBeforeMicros
+            - (long)time.GetElapsedTime(_since).TotalMicroseconds);
+
+    private long SuspendedBeforeMicros => Math.Clamp(Ready.SuspendedMicros, 0, LinkCodec.MaxMicros);
+
+    internal void OnSuspended(long totalMicros)
+    {
+        lock (_gate)
+        {
+            _suspendedMicros = Math.Clamp(totalMicros, _suspendedMicros, LinkCodec.MaxMicros);
+        }
+    }
 
     /// <summary>Sends a message after those before it, without waiting for a slow connection.</summary>
     internal void Post(ToWorker message)

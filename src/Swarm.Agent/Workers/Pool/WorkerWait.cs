@@ -33,6 +33,7 @@ internal sealed class WorkerWait(WorkerPool pool, WorkerRun run, Workspace works
                     + (run.AwaitedUntil is null ? "" : ", and it did not return in time"));
             }
 
+            run.WasAwaited = true;
             await holder.ReportAsync(run.AwaitedUntil = until);
             await Signal.WaitAsync([changed], s_poll, pool.Time, cancellationToken);
         }
@@ -63,9 +64,16 @@ internal sealed class WorkerWait(WorkerPool pool, WorkerRun run, Workspace works
             // When a network comes back, the first worker that returns must not take the work of the others.
             _movableSince is { } movable && (lost + (movable - _since)).TotalMicroseconds >= LeaseRule.MinMicros
                 ? movable + RedialTime : _since,
+
+            // A suspended worker is not lost, so the wait for it has no ceiling.
+            spec.Lease is null && pool.Uses.GetValueOrDefault(run.Place.Grant) is { } use
+                ? new[] { _since + lost, use.BackBy }.Min() : _since,
         ];
-        DateTimeOffset exit = DateTimeOffset.FromUnixTimeMilliseconds(run.Place.EndsMillis)
+
+        // A suspension may be moving the worker's end. So a job's listing decides, and no work is dropped for nothing.
+        bool isListed = pool.Uses.ContainsKey(run.Place.Grant) && pool.Groups.Find(run.Shape.Group)?.IsBatch == true;
+        DateTimeOffset exit = DateTimeOffset.FromUnixTimeMilliseconds(run.Place.EndsMillis) + run.Suspended
             + (run.Shape.IsShared ? LinkCodec.LeavingTime : TimeSpan.Zero);
-        return run.Place.EndsMillis == 0 ? ends.Max() : new[] { ends.Max(), exit }.Min();
+        return run.Place.EndsMillis == 0 || isListed || !canMove ? ends.Max() : new[] { ends.Max(), exit }.Min();
     }
 }
