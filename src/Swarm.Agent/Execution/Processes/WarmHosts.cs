@@ -34,7 +34,7 @@ internal sealed class WarmHosts(ProcessRunner runner) : IDisposable
     {
         if (!call.Environment.ContainsKey(FunctionCalls.CallVariable) || BundledRuntime.Command is not { } command
             || !call.Arguments.Prepend(call.FileName).Take(command.Count).SequenceEqual(command)
-            || confinement is not { MemoryBytes: 0, Cores.Count: 0 }
+            || confinement is not { MemoryBytes: 0, Cores.Count: 0, Grace: null }
             || call is not { InputPath: null, OutputFile: null, ErrorFile: null, FailurePatterns: [], Masked: [] }
             || FunctionHost.RequestOf(call.WorkingDirectory, call.Environment.Where(IsOfCall))
                 is not { Length: <= MaxRequestBytes } request)
