@@ -1,4 +1,5 @@
 using Swarm.Agent.Control.Campaigns;
+using Swarm.Core.Authorisation;
 using Swarm.Core.Queries;
 using Swarm.Model;
 using Swarm.UnitTests.Core;
@@ -9,6 +10,19 @@ namespace Swarm.UnitTests.Control;
 public sealed class CampaignSelectorTests
 {
     private readonly SoloSwarm _swarm = new();
+
+    [Fact]
+    public void A_selector_is_refused_as_a_new_id_with_the_id_that_it_stands_for()
+    {
+        const string Generated = "01a2d5d997a97b79b8f6b1773cd903e0";
+        Array.ForEach(["2027010210", Generated], id => _swarm.Submit(CampaignOwner.Local, id));
+        string? RefusalOf(string id) => Record.Exception(
+            () => CampaignSelector.RequireNewId(_swarm.Core.Queries, CampaignId.Parse(id), CampaignOwner.Local))
+            ?.Message;
+
+        Assert.All(["last", Generated[..12]], id => Assert.EndsWith($"whole id, {Generated}", RefusalOf(id)));
+        Assert.All(["20270102", "01", Generated], id => Assert.Null(RefusalOf(id)));
+    }
 
     [Fact]
     public void A_mistyped_name_gets_a_suggestion()

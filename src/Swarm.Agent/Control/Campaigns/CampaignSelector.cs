@@ -10,6 +10,7 @@ namespace Swarm.Agent.Control.Campaigns;
 internal static class CampaignSelector
 {
     private const int MinPrefix = 4;
+    private const int MinCopiedPrefix = 6;
 
     // The search blocks the event loop, and a campaign may have a million activities.
     private const int MaxCompared = 10_000;
@@ -23,10 +24,10 @@ internal static class CampaignSelector
     /// <exception cref="SwarmException">It matches no campaign, or several.</exception>
     internal static CampaignHeader Header(CoreQueries queries, string selector)
     {
-        if (CampaignId.TryParse(selector, out CampaignId id) && queries.HeaderOf(id) is { } exact)
+        if (WithId(queries, selector) is { } exact)
         {
             return exact.IsDeleted
-                ? throw new SwarmException(ErrorCode.UnknownCampaign, $"campaign {id} was deleted") : exact;
+                ? throw new SwarmException(ErrorCode.UnknownCampaign, $"campaign {exact.Id} was deleted") : exact;
         }
 
         HeaderList all = queries.Headers;
@@ -56,7 +57,7 @@ internal static class CampaignSelector
     /// </summary>
     internal static CampaignHeader? MeantBy(CoreQueries queries, string selector, CampaignOwner caller)
     {
-        if (CampaignId.TryParse(selector, out CampaignId id) && queries.HeaderOf(id) is not null)
+        if (WithId(queries, selector) is not null)
         {
             return null;
         }
@@ -69,6 +70,23 @@ internal static class CampaignSelector
         // Another user's id must not hide the caller's own name.
         bool isPrefix = !isLast && BegunBy(own is null ? all : all.OwnedBy(caller.Name), selector).Any();
         return isPrefix ? null : own ?? named.NewestFirst().FirstOrDefault();
+    }
+
+    /// <summary>Checks that a new campaign's id is not meant as a selector, which it would hide.</summary>
+    /// <exception cref="SwarmException">It is <c>last</c>, or the start of a generated id.</exception>
+    internal static void RequireNewId(CoreQueries queries, CampaignId id, CampaignOwner caller)
+    {
+        CampaignHeader? meant = id.Text == "last" ? MeantBy(queries, id.Text, caller)
+            : id.Text.Length < MinCopiedPrefix || !id.Text.All(char.IsAsciiHexDigit) ? null
+            : BegunBy(queries.Headers, id.Text).Take(MaxCompared)
+                .FirstOrDefault(one => one.Id != id && Guid.TryParseExact(one.Id.Text, "N", out _));
+        if (meant is not null || id.Text == "last")
+        {
+            throw new SwarmException(
+                ErrorCode.CampaignConflict,
+                $"'{id}' selects an earlier campaign, so it cannot be the id of a new one; "
+                + (meant is null ? "use another id" : $"to continue with that one, use its whole id, {meant.Id}"));
+        }
     }
 
     /// <summary>Resolves an activity selector to an index.</summary>
@@ -100,6 +118,11 @@ internal static class CampaignSelector
                 + $"'swarm campaign stats {campaign.Graph.Id}' lists them");
         }
     }
+
+    // Releases before 0.4.0 accepted the id 'last'. Deleting that campaign gives the word back.
+    private static CampaignHeader? WithId(CoreQueries queries, string selector) =>
+        CampaignId.TryParse(selector, out CampaignId id) && queries.HeaderOf(id) is { } found
+        && !(found.IsDeleted && selector == "last") ? found : null;
 
     private static IEnumerable<CampaignHeader> BegunBy(HeaderList headers, string selector) =>
         selector.Length >= MinPrefix ? headers.WithIdPrefix(selector).NewestFirst() : [];

@@ -99,7 +99,8 @@ internal sealed class SubmissionHandler(
             ? new V1.SubmitReply { CampaignId = id.Text, AlreadyKnown = isKnown, Warnings = { warnings } }
             : throw new SwarmException(
                 ErrorCode.CampaignConflict,
-                $"campaign id {id} is taken by another campaign; 'swarm campaign show {id}' shows it, use another id");
+                $"campaign id {id} is taken by another campaign, whose owner, code, parameters or files differ; undo "
+                + $"the change, fetch that one's results with 'swarm data get {id} DIR', or use another id");
     }
 
     /// <summary>
@@ -203,6 +204,7 @@ internal sealed class SubmissionHandler(
                         ErrorCode.NotReady, "the agent has not joined its swarm yet; try again soon");
                 }
 
+                CampaignSelector.RequireNewId(core.Queries, document.Graph.Id, document.Owner);
                 CampaignPreconditions.Require(document.Graph, document.Owner, core.Queries);
                 IReadOnlyList<string> problems = allowUnplaceable
                     ? [] : Unplaceable.In(document.Graph, document.Owner, core.Queries);
