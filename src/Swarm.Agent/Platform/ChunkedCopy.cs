@@ -14,6 +14,7 @@ internal static class ChunkedCopy
     internal static async Task RunAsync(string source, string target, CancellationToken cancellationToken)
     {
         await using FileStream from = new(source, FileMode.Open, FileAccess.Read, FileShare.Read, bufferSize: 0);
+        DiskFailure.RequireRoom(target, from.Length);
         UnixFileMode mode = File.GetUnixFileMode(from.SafeFileHandle)
             & ~(UnixFileMode.SetUser | UnixFileMode.SetGroup | UnixFileMode.StickyBit);
         await using FileStream to = new(

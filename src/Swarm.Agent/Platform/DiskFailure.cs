@@ -15,6 +15,16 @@ internal static class DiskFailure
     /// <summary>Whether the error is ENOSPC or EDQUOT.</summary>
     internal static bool IsFull(IOException failure) => failure.HResult is NoSpace or OverQuota;
 
+    /// <summary>Fails as the write would, but before it has filled the disk for all other work.</summary>
+    /// <exception cref="IOException">Less is free. A file system that reports nothing is tried.</exception>
+    internal static void RequireRoom(string path, long sizeBytes)
+    {
+        if (FreeBytes(path) is > 0 and long free && free < sizeBytes)
+        {
+            throw new IOException(Marshal.GetPInvokeErrorMessage(NoSpace), NoSpace);
+        }
+    }
+
     /// <summary>Whether the disk of a path has less than 1 MiB free.</summary>
     internal static bool IsNearlyFull(string path) => FreeBytes(path) < MinFreeBytes;
 

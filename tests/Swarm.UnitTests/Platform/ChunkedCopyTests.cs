@@ -47,4 +47,17 @@ public sealed class ChunkedCopyTests : IDisposable
 
         Assert.False(File.Exists(Target));
     }
+
+    [Fact]
+    public async Task A_file_that_cannot_fit_is_refused_before_it_fills_the_disk()
+    {
+        await using (FileStream sparse = File.Create(Source))
+        {
+            sparse.SetLength(DiskFailure.FreeBytes(Source) + (1L << 40));
+        }
+
+        // Without the refusal, the canceled token keeps the disk safe.
+        Assert.True(DiskFailure.IsFull(
+            await Assert.ThrowsAsync<IOException>(() => ChunkedCopy.RunAsync(Source, Target, new(true)))));
+    }
 }

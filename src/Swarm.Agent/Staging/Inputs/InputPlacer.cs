@@ -105,11 +105,7 @@ internal sealed class InputPlacer(
         }
         catch (SwarmException full) when (full.Code == ErrorCode.DiskFull)
         {
-            throw new SwarmException(
-                full.Code,
-                $"its input '{Printable.Of(file.Target)}' needs a copy of {file.SizeBytes} bytes"
-                + $"{AlternativeTo(item)}, and {full.Message}",
-                full);
+            throw NoRoomFor(item, full);
         }
 
         // What was only fetched for its readers needs no second copy, if they promise to leave it alone.
@@ -117,6 +113,12 @@ internal sealed class InputPlacer(
             && !_keptCopies.Value.Contains(content) && FileCalls.Stat(source, follow: false)?.Permissions == mode
                 ? store.Shared.TryLend(source, content) : null;
     }
+
+    private SwarmException NoRoomFor(Item item, SwarmException full) => new(
+        full.Code,
+        $"its input '{Printable.Of(item.File.Target)}' needs a copy of {item.File.SizeBytes} bytes"
+        + $"{AlternativeTo(item)}, and {full.Message}",
+        full);
 
     private string AlternativeTo(Item copied) => !copied.Input.IsReadOnly ? ", which .ReadOnly() can avoid"
         : !store.LinksOwnInputs && _rules.IsLinkable(plans.First(files => files.Contains(copied.File)))
@@ -159,7 +161,9 @@ internal sealed class InputPlacer(
         {
             string[] targets = [.. files.Select(file => _folders.Prepare(file.Target))];
             await FileBatch.ForAsync(
-                files.Count, (i, token) => PutAsync(targets[i], files[i], ways[i], token), cancellationToken);
+                files.Count,
+                (i, token) => PutAsync(targets[i], new Item(input, files[i], ways[i]), token),
+                cancellationToken);
             _mounts.AddRange(isWhole
                 ? tops.Select(top => new InputMount(top, top))
                 : files.Where((_, i) => ways[i] == InputForm.Mount).Select(MountOf));
@@ -229,9 +233,9 @@ internal sealed class InputPlacer(
         }
     }
 
-    private async ValueTask PutAsync(
-        string target, PlannedFile file, InputForm way, CancellationToken cancellationToken)
+    private async ValueTask PutAsync(string target, Item item, CancellationToken cancellationToken)
     {
+        (_, PlannedFile file, InputForm way) = item;
         if (FileCalls.Stat(target, follow: false) is { } there && !(there.IsFolder && file.IsDirectory))
         {
             throw new SwarmException(
@@ -245,7 +249,14 @@ internal sealed class InputPlacer(
         }
         else if (way is InputForm.WritableCopy or InputForm.ReadOnlyCopy)
         {
-            await CopyAsync(file, target, way == InputForm.WritableCopy, cancellationToken);
+            try
+            {
+                await CopyAsync(file, target, way == InputForm.WritableCopy, cancellationToken);
+            }
+            catch (SwarmException full) when (full.Code == ErrorCode.DiskFull && file.SizeBytes > store.CheapCopyBytes)
+            {
+                throw NoRoomFor(item, full);
+            }
         }
         else if (way == InputForm.SharedCopy)
         {
