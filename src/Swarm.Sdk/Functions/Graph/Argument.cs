@@ -17,6 +17,9 @@ internal sealed partial class Argument(Campaign scope) : ValueSink
     private const int MaxInlineLength = 2048;
     private const int MaxNesting = 32;
 
+    // It passes through one string.
+    private const int MaxJsonBytes = 1_000_000_000;
+
     // Many calls may capture one large array. A fast hash notices a change, and spares the digest.
     private static readonly ConditionalWeakTable<Array, Tuple<int, string>> s_stored = [];
 
@@ -73,7 +76,7 @@ internal sealed partial class Argument(Campaign scope) : ValueSink
     internal JsonNode SourceOf(object? value, Type type)
     {
         using MemoryStream bytes = new();
-        using (Utf8JsonWriter writer = new(bytes, ValueContracts.WriterOptions))
+        using (Utf8JsonWriter writer = new(new StreamBuffer(bytes, MaxJsonBytes), ValueContracts.WriterOptions))
         {
             Write(writer, value, type);
         }

@@ -117,7 +117,7 @@ internal sealed class ResultWriter(string folder, string name) : ValueSink
     private void WriteFile(string path, Action<Utf8JsonWriter> write)
     {
         using FileStream file = File.Create(Path.Combine(folder, path), 1 << 16);
-        using (Utf8JsonWriter writer = new(file, ValueContracts.WriterOptions))
+        using (Utf8JsonWriter writer = new(new StreamBuffer(file), ValueContracts.WriterOptions))
         {
             write(writer);
         }

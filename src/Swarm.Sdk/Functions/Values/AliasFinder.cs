@@ -69,7 +69,7 @@ internal sealed class AliasFinder(AliasFinder? earlier = null)
 
     private IEnumerable<JsonNode> Visit(object? value, Place place, bool mayEnumerate)
     {
-        if (value is null or Array { Length: 0 } || !ValueContracts.MayHaveIdentity(place.Type))
+        if (value is null or Array { LongLength: 0 } || !ValueContracts.MayHaveIdentity(place.Type))
         {
             return [];
         }

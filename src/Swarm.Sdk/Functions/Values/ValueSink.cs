@@ -27,6 +27,10 @@ internal abstract class ValueSink
                 "use indexes in place of references",
                 cycle);
         }
+        catch (ArgumentException large) when (large.Message.StartsWith("The JSON value of", StringComparison.Ordinal))
+        {
+            throw new UnsendableException("a string has more than 166 million characters", "use a file", large);
+        }
         finally
         {
             s_current = outer;

@@ -152,6 +152,26 @@ public sealed class ValueTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
+    public void An_array_may_have_billions_of_elements_and_a_huge_string_is_refused_with_its_limit()
+    {
+        Assert.Empty(new AliasFinder().Find(new byte[1300, 1300, 1300], typeof(byte[,,])));
+        Assert.Contains("166 million characters; use a file", Refusal(new string('\0', 167_000_000)));
+    }
+
+    [Fact]
+    public void Json_is_passed_on_while_it_is_written_and_stops_at_a_limit()
+    {
+        using MemoryStream bytes = new();
+        using System.Text.Json.Utf8JsonWriter writer = new(new StreamBuffer(bytes, 100_000));
+
+        Assert.Throws<UnsendableException>(() => new ResultWriter(_folder, "x").Write(
+            writer, Enumerable.Range(0, 1_000_000).ToList(), typeof(List<int>)));
+
+        Assert.InRange(bytes.Length, 100_000, 110_000);
+    }
+
+    [Fact]
     public void A_result_cannot_name_a_file_outside_its_folder()
     {
         File.WriteAllText(Path.Combine(_folder, ValueFiles.Value), "\"../secret\"");
