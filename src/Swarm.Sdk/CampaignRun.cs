@@ -21,6 +21,7 @@ public sealed class CampaignRun : IDisposable
         _client = client;
         _ownsClient = ownsClient;
         Id = id.Text;
+        Holders = new HolderWait(client, Id);
     }
 
     /// <summary>The campaign's id.</summary>
@@ -44,6 +45,8 @@ public sealed class CampaignRun : IDisposable
     }
 
     internal SwarmClient Client => _client;
+
+    internal HolderWait Holders { get; }
 
     /// <summary>Tells the futures that are awaited when their activities end.</summary>
     internal ActivityEnds Ends

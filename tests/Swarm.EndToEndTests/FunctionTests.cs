@@ -388,6 +388,44 @@ public sealed class FunctionTests(TestPrograms programs, ITestOutputHelper outpu
     }
 
     [RequiresTool("nats-server")]
+    public async Task A_call_has_the_grace_of_its_checkpoint_and_its_value_is_awaited_while_its_agent_is_away()
+    {
+        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a", "b");
+        swarm.Home.File("c.cs", $$"""
+            using System.Runtime.InteropServices;
+            var c = new Swarm.Sdk.Campaign("away");
+            var fit = c.Step("fit").Call(Fit).On("b").Configure(a => a.Checkpoint("state"));
+            await (await c.DispatchAsync()).Completion;
+            Console.WriteLine("= ended");
+            while (!File.Exists("gate")) await Task.Delay(100);
+            Console.WriteLine($"= {await fit}");
+            static string Fit()
+            {
+                using var term = PosixSignalRegistration.Create(
+                    PosixSignal.SIGTERM, _ => { Thread.Sleep(4000); File.WriteAllText("state", "saved"); });
+                File.AppendAllText("{{swarm.ExecutionLog}}", "fit 1 b\n");
+                Thread.Sleep(Environment.GetEnvironmentVariable("SWARM_ATTEMPT") == "1" ? -1 : 0);
+                return File.ReadAllText("state");
+            }
+            """);
+        await using ChildProgram run = swarm.Home.Start(["campaign", "run", "c.cs", "--agent", "a"]);
+        await swarm.WaitForRunsAsync("fit", 1);
+        (await swarm.RunAsync("agent", "stop", "b")).AssertSuccess();
+        await swarm["b"].WaitForExitAsync(Limit);
+        await swarm["b"].StartAsync(swarm.JoinFlags);
+        await Until.HoldsAsync(() => run.Output.Contains("= ended"), Limit, "the campaign has ended");
+
+        await swarm["b"].KillAsync();
+        swarm.Open("gate");
+        await Until.HoldsAsync(
+            () => run.HasExited || run.Error.Any(line => line.Contains("waits for agent 'b'")), Limit, "it waits");
+        Assert.False(run.HasExited, string.Join('\n', run.Error));
+        await swarm["b"].StartAsync(swarm.JoinFlags);
+
+        Assert.Equal(["= ended", "= saved"], LinesOf((await run.WaitAsync(Limit)).AssertSuccess()));
+    }
+
+    [RequiresTool("nats-server")]
     public async Task A_published_library_runs_on_the_bundled_runtime()
     {
         await using TestHome home = new();

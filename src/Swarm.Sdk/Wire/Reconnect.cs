@@ -8,7 +8,7 @@ namespace Swarm.Sdk.Wire;
 /// Retries the reads of one stream with exponential backoff, from 100 ms to 3 s. It waits for an agent as long as the
 /// stream has lasted, from two minutes to three days.
 /// </summary>
-internal sealed class Reconnect(TimeProvider time)
+internal sealed class Reconnect(TimeProvider time, long? began = null)
 {
     private static readonly TimeSpan s_firstDelay = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan s_longestDelay = TimeSpan.FromSeconds(3);
@@ -18,7 +18,7 @@ internal sealed class Reconnect(TimeProvider time)
     // Longer than a connection takes to fail, and than its pings take to find a dead agent.
     private static readonly TimeSpan s_contactTime = TimeSpan.FromSeconds(30);
 
-    private readonly long _began = time.GetTimestamp();
+    private readonly long _began = began ?? time.GetTimestamp();
     private long _lostAt;
 
     /// <summary>How long the current outage may last.</summary>

@@ -45,27 +45,35 @@ internal sealed class FutureReader(CampaignRun run, Type type, bool hasAttachmen
             await RequireCompletedAsync(activity, cancellationToken).ConfigureAwait(false);
         }
 
-        // A program may await thousands of futures at once.
-        (DataHandle output, object?[] values) = (run[activity].Output, []);
         try
         {
-            await run.Client.Connection.Fetches.RunAsync(
-                FetchSlots.MediumBytes,
-                async () => values = isJoin || hasAttachments
-                    ? await ListAndDownloadAsync(output, isJoin, cancellationToken).ConfigureAwait(false)
-                    : [await FetchAsync(output[ValueFiles.Value].Reference, null, new(""), cancellationToken)
-                        .ConfigureAwait(false)],
-                cancellationToken).ConfigureAwait(false);
-            return values;
+            return await run.Holders.FetchAsync(
+                activity, () => FetchAsync(run[activity].Output, isJoin, cancellationToken), cancellationToken)
+                .ConfigureAwait(false);
         }
-        catch (SwarmException lost) when (lost.Code == ErrorCode.InputMissing)
+        catch (IOException refused)
         {
             throw new SwarmException(
-                lost.Code,
-                $"The value of '{Printable.Of(activity, 60)}' cannot be fetched ({lost.Message}). Start the agents "
-                + "that are down ('swarm agent list --all'), and run the file again with --resume.",
-                lost);
+                ErrorCode.DiskFull,
+                $"The value of '{Printable.Of(activity, 60)}' cannot be received ({refused.Message}). Its files and "
+                + "arrays need room in TMPDIR, and the rest may have 2 GiB as JSON. Run the file again with --id "
+                + $"{run.Id} and another TMPDIR, or use 'swarm data get {run.Id}/{Printable.Of(activity)} DIR'.",
+                refused);
         }
+    }
+
+    // A program may await thousands of futures at once.
+    private async Task<object?[]> FetchAsync(DataHandle output, bool isJoin, CancellationToken cancellationToken)
+    {
+        object?[] values = [];
+        await run.Client.Connection.Fetches.RunAsync(
+            FetchSlots.MediumBytes,
+            async () => values = isJoin || hasAttachments
+                ? await ListAndDownloadAsync(output, isJoin, cancellationToken).ConfigureAwait(false)
+                : [await FetchAsync(output[ValueFiles.Value].Reference, null, new(""), cancellationToken)
+                    .ConfigureAwait(false)],
+            cancellationToken).ConfigureAwait(false);
+        return values;
     }
 
     private async Task<object?[]> ListAndDownloadAsync(
@@ -73,29 +81,40 @@ internal sealed class FutureReader(CampaignRun run, Type type, bool hasAttachmen
     {
         DataPlaces places = await output.LocateAsync(cancellationToken).ConfigureAwait(false);
         ILookup<string, OutputFile> parts = places.Files.ToLookup(file => isJoin ? $"{file.Path.Split('/')[0]}/" : "");
+        string folder = places.Files.Any(file => file.Path.Contains(ValueFiles.Attachments, StringComparison.Ordinal))
+            ? Path.Combine(AwaitedFiles.Folder, Path.GetRandomFileName()) : "";
         List<object?> values = [];
-        foreach (IGrouping<string, OutputFile> part in parts.OrderBy(one => one.Key, StringComparer.Ordinal))
+        try
         {
-            values.Add(await DownloadAsync(part.Key, part, cancellationToken).ConfigureAwait(false));
+            foreach (IGrouping<string, OutputFile> part in parts.OrderBy(one => one.Key, StringComparer.Ordinal))
+            {
+                values.Add(await DownloadAsync(part.Key, part, $"{folder}/{values.Count}", cancellationToken)
+                    .ConfigureAwait(false));
+            }
+        }
+        catch when (Directory.Exists(folder))
+        {
+            Directory.Delete(folder, recursive: true);
+            throw;
         }
 
         return [.. values];
     }
 
     private async Task<object?> DownloadAsync(
-        string prefix, IEnumerable<OutputFile> files, CancellationToken cancellationToken)
+        string prefix, IEnumerable<OutputFile> files, string folder, CancellationToken cancellationToken)
     {
         OutputFile[] attachments =
             [.. files.Where(file => RefPath.IsWithin(file.Path, prefix + ValueFiles.Attachments))];
-        ValueReader reader =
-            new(attachments.Length == 0 ? "" : Path.Combine(AwaitedFiles.Folder, Path.GetRandomFileName()));
-        foreach (OutputFile attachment in attachments)
+        ValueReader reader = new(attachments.Length == 0 ? "" : folder);
+        ParallelOptions options = new() { MaxDegreeOfParallelism = MaxFetches, CancellationToken = cancellationToken };
+        await Parallel.ForEachAsync(attachments, options, async (attachment, token) =>
         {
             string path = reader.PathOf(attachment.Path[prefix.Length..]);
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);
             using FileStream file = File.Create(path);
-            await run.Client.FetchAsync(attachment.Digest, file, _ => { }, cancellationToken).ConfigureAwait(false);
-        }
+            await run.Client.FetchAsync(attachment.Digest, file, _ => { }, token).ConfigureAwait(false);
+        }).ConfigureAwait(false);
 
         Digest digest = files.First(file => file.Path == prefix + ValueFiles.Value).Digest;
         object? value = await FetchAsync($"{digest}", digest, reader, cancellationToken).ConfigureAwait(false);

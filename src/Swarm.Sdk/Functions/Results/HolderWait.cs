@@ -1,0 +1,80 @@
+using System.Collections.Concurrent;
+using Swarm.Sdk.Wire;
+
+namespace Swarm.Sdk.Functions.Results;
+
+/// <summary>Repeats the download of a value while the agent that holds it is away.</summary>
+internal sealed class HolderWait(SwarmClient client, string campaign)
+{
+    // An agent that is cut off counts as a member for a while.
+    private static readonly TimeSpan s_detectionTime = TimeSpan.FromMinutes(1);
+
+    private readonly long _began = client.Connection.Time.GetTimestamp();
+    private readonly ConcurrentDictionary<string, bool> _announced = [];
+
+    /// <exception cref="SwarmException">The value is gone, or its agent has not come back in time.</exception>
+    internal async Task<T> FetchAsync<T>(string activity, Func<Task<T>> fetch, CancellationToken cancellationToken)
+    {
+        TimeProvider time = client.Connection.Time;
+        Reconnect reconnect = new(time, _began);
+        long? awayAt = null;
+        try
+        {
+            return await reconnect.RunAsync(
+                TryAsync,
+                failure => IsMissing(failure) && time.GetElapsedTime(awayAt!.Value) < s_detectionTime,
+                cancellationToken).ConfigureAwait(false);
+        }
+        catch (SwarmException lost) when (IsMissing(lost))
+        {
+            throw new SwarmException(
+                lost.Code,
+                $"The value of '{Printable.Of(activity, 60)}' cannot be fetched ({lost.Message}). Start the agents "
+                + $"that are down ('swarm agent list --all'), and run the file again with --id {campaign}. If the "
+                + "value is lost for good, --resume computes it again.",
+                lost);
+        }
+
+        async Task<T> TryAsync(CancellationToken token)
+        {
+            try
+            {
+                return await fetch().ConfigureAwait(false);
+            }
+            catch (SwarmException lost) when (IsMissing(lost))
+            {
+                string? awaited = await FindAwaitedAsync(activity, token).ConfigureAwait(false);
+                if (awaited is not null && awayAt is not null && _announced.TryAdd(awaited, true))
+                {
+                    client.Connection.OnNote?.Invoke(
+                        $"Note: the value of '{Printable.Of(activity, 60)}' waits for {awaited}, for up to "
+                        + $"{(int)reconnect.Limit.TotalMinutes} minutes.");
+                }
+
+                awayAt = awaited is null && awayAt is not null ? awayAt : time.GetTimestamp();
+                throw;
+            }
+        }
+    }
+
+    private static bool IsMissing(Exception failure) => failure
+        is SwarmException { Code: ErrorCode.InputMissing or ErrorCode.PeerUnreachable or ErrorCode.TransferFailed };
+
+    // Null if nothing shows that the value may come back.
+    private async Task<string?> FindAwaitedAsync(string activity, CancellationToken cancellationToken)
+    {
+        try
+        {
+            Views.ActivitySummary made =
+                (await client.ShowActivityAsync(campaign, activity, cancellationToken).ConfigureAwait(false)).Summary;
+            bool isAway = !(await client.AgentsAsync(all: true, cancellationToken).ConfigureAwait(false)).Agents
+                .Any(one => one.Agent == made.Agent && one.State is "self" or "member" or "evicted");
+            return !made.State.IsFinal() ? "its call to run again"
+                : isAway && made.State == ActivityState.Completed ? $"agent '{Printable.Of(made.Agent)}'" : null;
+        }
+        catch (SwarmException away) when (away.Code is ErrorCode.PeerUnreachable or ErrorCode.NotReady)
+        {
+            return "any agent to answer";
+        }
+    }
+}
