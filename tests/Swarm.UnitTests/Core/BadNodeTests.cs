@@ -104,6 +104,19 @@ public sealed class BadNodeTests
     }
 
     [Fact]
+    public void A_bad_node_stays_avoided_when_more_wall_time_retires_the_node_that_runs_the_step()
+    {
+        Run(0, Exit(127));
+        Assert.True(Starts(0));
+        Run(0, s_cut, 40 * Minute);
+
+        _workers.OnLeft("good-1");
+        _workers.OnConfigured(new([s_shape with { LifetimeMicros = 600 * Minute }], new Resources(0), true));
+
+        Assert.All([0, 1], index => Assert.Equal(["bad"], _workers.DemandOf(_campaign, index).Avoided!));
+    }
+
+    [Fact]
     public void A_run_that_an_allocation_has_cut_short_gets_more_time_or_fails()
     {
         Assert.Equal(s_cut, Run(0, s_cut, 20 * Minute));

@@ -56,8 +56,12 @@ internal sealed class WorkerGroup(
         new(new AutoscaleRules(options.Min, options.Max, options.Nodes, (long)options.Idle.TotalMicroseconds));
 
     /// <summary>Takes other settings, which are tried at once.</summary>
-    internal void Change(WorkerGroupOptions settings, IAllocator by) =>
-        (options, allocator, _autoscaler, _exclusions, Problem) = (settings, by, null, new(), null);
+    internal void Change(WorkerGroupOptions settings, IAllocator by)
+    {
+        _exclusions = (settings.By, settings.Nodes) == (options.By, options.Nodes) ? _exclusions : new();
+        _exclusions.ForgetSilent();
+        (options, allocator, _autoscaler, Problem) = (settings, by, null, null);
+    }
 
     /// <summary>Takes over the allocations of an earlier process.</summary>
     internal void Recover() =>

@@ -212,8 +212,13 @@ internal sealed partial class LocalRunQueue(
         _used = run.Worker is null ? _used.Plus(order.Spec.Resources) : _used;
         run.State = ActivityState.StagingIn;
         run.Since = now;
-        outbox.Add(new Effect.Run(
-            run.Worker is not { } worker ? order : order with { Worker = worker.Name, WorkerShape = worker.Shape }));
+        if (run.Worker is { } worker)
+        {
+            workers.OnStarted(worker, order.Activity);
+            order = order with { Worker = worker.Name, WorkerShape = worker.Shape };
+        }
+
+        outbox.Add(new Effect.Run(order));
     }
 
     /// <summary>

@@ -31,15 +31,16 @@ internal sealed class BadHosts(CampaignLedger ledger, IEnumerable<WorkerNode> no
             return demand;
         }
 
-        // A pending allocation may bring another node, and a new one a node on which the step has succeeded.
+        // A pending allocation may bring another node, and a new one a node on which the step has worked.
         bool suitsAgent = demand.SuitsAgent && !suspects.Contains(Own);
         bool IsHealthy(WorkerNode one) => !suspects.Contains(one.Host) && one.Shape.CanRun(demand.Owner, demand.Spec);
         return suitsAgent || nodes.Any(IsHealthy)
             || (suspects.Count == 1 && Now.Since(steps.SuspectedAt) < SecondOpinionMicros && offer!.Shapes.Any(
                 shape => offer.Pending.Contains(shape.Group) && shape.CanRun(demand.Owner, demand.Spec)))
-            || (steps.Proven.GetValueOrDefault(campaign.KindOf(index)) is ({ } proven, < MaxReturns)
-                && IsHealthy(proven)
-                && offer!.Shapes.Any(shape => shape.Group == proven.Shape.Group && offer.ProblemOf(shape) is null))
+            || (steps.Good.GetValueOrDefault(campaign.KindOf(index)) is { Returns: < MaxReturns } good
+                && good.Hosts.Any(one => !suspects.Contains(one.Key) && offer!.Shapes.Any(shape =>
+                    shape.Group == one.Value.Group && shape.CanRun(demand.Owner, demand.Spec)
+                    && offer.ProblemOf(shape) is null)))
             ? demand with { Avoided = suspects, SuitsAgent = suitsAgent } : demand;
     }
 
@@ -54,27 +55,27 @@ internal sealed class BadHosts(CampaignLedger ledger, IEnumerable<WorkerNode> no
     {
         foreach (Steps steps in _campaigns.Values)
         {
-            foreach (WorkKind step in steps.Suspects.Where(one => one.Value.Contains(node.Host)).Select(one => one.Key)
-                .Where(steps.Proven.ContainsKey))
+            foreach (WorkKind step in steps.Suspects.Where(one => one.Value.Contains(node.Host)).Select(one => one.Key))
             {
-                steps.Proven[step] = (steps.Proven[step].Node, steps.Proven[step].Returns + 1);
+                steps.GoodFor(step).Returns++;
             }
         }
     }
+
+    /// <summary>An allocated node counts as good from a run's start, because a success may be days away.</summary>
+    internal void OnStarted(WorkerNode node, CampaignRecord campaign, int index) => _ = node.Shape.LifetimeMicros > 0
+        && StepsOf(campaign).GoodFor(campaign.KindOf(index)).Hosts.TryAdd(node.Host, (node.Shape.Group, false));
 
     /// <summary>Adds the outcome of a run on a worker or, for null, on the agent's own cores.</summary>
     /// <returns>Whether it is a failure that may be repeated elsewhere without a retry.</returns>
     internal bool Add(WorkerNode? node, CampaignRecord campaign, int index, ActivityOutcome outcome)
     {
-        if (!_campaigns.TryGetValue(campaign.Graph.Id, out Steps? steps))
-        {
-            _campaigns.RemoveWhere((id, _) => ledger.Find(id) is null);
-            _campaigns[campaign.Graph.Id] = steps = new Steps();
-        }
-
+        Steps steps = StepsOf(campaign);
         (WorkKind step, string host, bool mayMove) = (campaign.KindOf(index), node?.Host ?? Own, false);
+        GoodHosts good = steps.GoodFor(step);
         if (outcome is ActivityOutcome.Failed failed)
         {
+            _ = good.Hosts.GetValueOrDefault(host).HasSucceeded || good.Hosts.Remove(host);
             mayMove = steps.Failures.MayMove(step, host, failed);
             steps.Failures.Add(step, host, index, failed);
             if (steps.Failures.IsSuspect(step, host)
@@ -89,11 +90,22 @@ internal sealed class BadHosts(CampaignLedger ledger, IEnumerable<WorkerNode> no
             steps.Suspects.GetValueOrDefault(step)?.Remove(host);
             if (node is { Shape.LifetimeMicros: > 0 })
             {
-                steps.Proven[step] = (node, 0);
+                (good.Hosts[host], good.Returns) = ((node.Shape.Group, true), 0);
             }
         }
 
         return mayMove;
+    }
+
+    private Steps StepsOf(CampaignRecord campaign)
+    {
+        if (!_campaigns.TryGetValue(campaign.Graph.Id, out Steps? steps))
+        {
+            _campaigns.RemoveWhere((id, _) => ledger.Find(id) is null);
+            _campaigns[campaign.Graph.Id] = steps = new Steps();
+        }
+
+        return steps;
     }
 
     private sealed class Steps
@@ -104,7 +116,17 @@ internal sealed class BadHosts(CampaignLedger ledger, IEnumerable<WorkerNode> no
 
         internal Instant SuspectedAt { get; set; }
 
-        /// <summary>The allocated node of each step's last success, and how often a bad one came since.</summary>
-        internal Dictionary<WorkKind, (WorkerNode Node, int Returns)> Proven { get; } = [];
+        internal Dictionary<WorkKind, GoodHosts> Good { get; } = [];
+
+        internal GoodHosts GoodFor(WorkKind step) => Good.GetValueOrDefault(step) ?? (Good[step] = new GoodHosts());
+    }
+
+    /// <summary>The allocated nodes on which a step has succeeded, or has run without failing.</summary>
+    private sealed class GoodHosts
+    {
+        internal Dictionary<string, (string Group, bool HasSucceeded)> Hosts { get; } = [];
+
+        /// <summary>How often a bad one has come since the last success.</summary>
+        internal int Returns { get; set; }
     }
 }

@@ -174,6 +174,9 @@ internal sealed class WorkerTable(
     internal ActivityOutcome.Failed? Refuse(WorkerNode node, CampaignRecord campaign, int index) =>
         Steps.IsEmpty ? null : Steps.Refuse(campaign, index, node, DemandOf(campaign, index), _offer);
 
+    internal void OnStarted(WorkerNode node, ActivityId activity) =>
+        Bad.OnStarted(node, state.Ledger.Find(activity.Campaign)!, activity.Index);
+
     /// <summary>Learns from a run on a worker or, for null, on the agent's cores, and returns what to report.</summary>
     internal RunResult Review(WorkerNode? node, RunResult result, Instant began, Instant now)
     {
