@@ -17,6 +17,9 @@ public sealed record ActivityProgress(string Line, double? Fraction = null)
     /// <summary>Whether the batch system has suspended the attempt's job.</summary>
     internal bool IsSuspended { get; init; }
 
+    /// <summary>How long the job has been suspended in all.</summary>
+    internal TimeSpan Suspended { get; init; }
+
     /// <summary>Whether the batch system enforces the very time limit of the attempt.</summary>
     internal bool LimitIsWalltime { get; init; }
 }

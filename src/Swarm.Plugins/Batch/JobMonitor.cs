@@ -21,15 +21,17 @@ internal sealed class JobMonitor(
         ["exceeded memory limit", "exceeded job memory limit", "oom-kill", "oom_kill", "TERM_MEMLIMIT", "killed: mem"];
 
     private readonly string _name = BatchPlugin.NameOf(context);
-    private readonly JobStartWatcher _start = new(
+    private readonly JobSuspensions _suspensions = new(script.SuspensionsPath, context.Time);
+    private JobRequirements? _needs;
+
+    private JobStartWatcher Start => field ??= new(
         context,
         script,
         new($"running as job {id} of {system.Title}")
         {
             LimitIsWalltime = new BatchJobRequest(context.Spec, system).LimitIsWalltime,
+            Suspended = _suspensions.Total,
         });
-
-    private JobRequirements? _needs;
 
     /// <summary>Waits for a single job to end.</summary>
     /// <returns>The outcome; null if the batch system does not know the job and it left no exit record.</returns>
@@ -79,7 +81,7 @@ internal sealed class JobMonitor(
             JobListing listing;
             try
             {
-                listing = await _start.WaitAsync(queue.NextAsync(), cancellationToken);
+                listing = await Start.WaitAsync(queue.NextAsync(), cancellationToken);
             }
             catch (OperationCanceledException) when (open.All(HasExited) && !context.TryLeaveRunning())
             {
@@ -92,10 +94,12 @@ internal sealed class JobMonitor(
                 // PBS has no arrays of one element: that is a plain job.
                 part.Status = IgnoreIfForeign(listing.Jobs.GetValueOrDefault((id, part.Index))
                     ?? (indices.Length == 1 ? listing.Jobs.GetValueOrDefault((id, null)) : null));
+                _suspensions.OnPolled(listing.Error is null ? part is { Index: null, Status.IsSuspended: true } : null);
                 (part.HasEnded, PluginOutcome? outcome) = CheckPart(part, listing, listing.PolledAt > began);
                 if (part.HasEnded)
                 {
-                    ended(part.Index, outcome is null ? null : outcome with { Ran = script.ReadTimes(part.Index) });
+                    (DateTime, DateTime)? ran = _suspensions.Deduct(script.ReadTimes(part.Index));
+                    ended(part.Index, outcome is null ? null : outcome with { Ran = ran });
                 }
             }
 
@@ -168,7 +172,7 @@ internal sealed class JobMonitor(
     {
         string job = $"job {id} of {system.Title}";
         bool isListedWaiting = status is null or { State: JobState.Queued };
-        bool isWaiting = isListedWaiting && !_start.HasStarted;
+        bool isWaiting = isListedWaiting && !Start.HasStarted;
 
         // A listing can be older than the marker.
         string note = isWaiting == isListedWaiting ? status?.Note ?? "" : "";
@@ -177,8 +181,12 @@ internal sealed class JobMonitor(
             : isWaiting ? $"queued as {job}{(note.Length > 0 ? $": {note}" : "")}{RemedyOf(status)}"
             : (status is { IsSuspended: true } ? WorkerNames.SuspendedAs : "running as ") + job
                 + (note.Length > 0 ? $" on {note}" : "");
-        context.Progress.Report(
-            new ActivityProgress(line) { IsWaiting = isWaiting, IsSuspended = status is { IsSuspended: true } });
+        context.Progress.Report(new ActivityProgress(line)
+        {
+            IsWaiting = isWaiting,
+            IsSuspended = _suspensions.IsSuspended,
+            Suspended = _suspensions.Total,
+        });
     }
 
     private PluginOutcome OutcomeOf(JobStatus status, int? index, int? exit)

@@ -61,6 +61,9 @@ internal sealed class JobScript(string folder)
     /// <summary>The file for the batch system's own output about the job.</summary>
     internal string SystemLogPath => Below("words");
 
+    /// <summary>The file of <see cref="JobSuspensions"/>.</summary>
+    internal string SuspensionsPath => Below("suspended");
+
     /// <summary>Writes the script of a single job.</summary>
     /// <param name="job">The job's name, exported as <c>SWARM_JOB</c>.</param>
     /// <param name="context">Supplies the working directory and environment.</param>

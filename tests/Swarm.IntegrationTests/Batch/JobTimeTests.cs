@@ -32,12 +32,26 @@ public sealed class JobTimeTests(SlurmFixture slurm) : SlurmTestBase(slurm), ICl
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
-    public async Task The_limit_of_a_suspended_job_is_left_to_the_batch_system_if_that_has_the_same()
+    public async Task A_suspension_counts_neither_against_the_limit_nor_as_run_time()
     {
-        Assert.IsType<ActivityOutcome.Succeeded>(await RunSuspendedAsync(600));
-        Assert.Matches(
-            "limit of 590 s, which includes a suspension.*walltime",
-            Assert.IsType<ActivityOutcome.Failed>(await RunSuspendedAsync(590)).Message);
+        // Each job suspends itself, so that a slow test does not use up its time.
+        string gate = Path.Combine(_site.Root, "gate");
+        string line = $"SLURM_CONF={Cluster.Configuration} scontrol suspend $SLURM_JOB_ID; "
+            + $"until [ -e {gate} ]; do sleep 0.1; done";
+        TestSite site = _net.Add("beta", new ExecutionOptions { BatchPollInterval = TimeSpan.FromSeconds(1) });
+        Task<ActivityOutcome>[] runs = [site.Start(Job(line, 20)), site.Start(Job($"{line}; sleep 600", 20))];
+
+        await Cluster.HoldsAsync(
+            () => Task.FromResult(site.Seen.OfType<AgentInput.RunAdvanced>().Select(seen => seen.Report)
+                .Where(one => one.State == ActivityState.StagingIn && one.Note.StartsWith("suspended as job"))
+                .DistinctBy(one => one.Activity).Count() == 2),
+            "both limits have elapsed");
+        await File.WriteAllTextAsync(gate, "");
+        await Cluster.RunAsync("scontrol", "resume", string.Join(',', await Cluster.JobsAsync()));
+
+        Assert.InRange(Assert.IsType<ActivityOutcome.Succeeded>(await runs[0]).Figures.RunMicros, 1, 19_000_000);
+        Assert.StartsWith(
+            "ran longer than its limit of 20 s", Assert.IsType<ActivityOutcome.Failed>(await runs[1]).Message);
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
@@ -108,26 +122,6 @@ public sealed class JobTimeTests(SlurmFixture slurm) : SlurmTestBase(slurm), ICl
             Outputs = [],
             TimeLimit = TimeSpan.FromSeconds(limitSeconds),
         });
-
-    private async Task<ActivityOutcome> RunSuspendedAsync(int limitSeconds)
-    {
-        string gate = Path.Combine(_site.Root, "gate");
-        Task<ActivityOutcome> run = _site.Start(Job(
-            $"echo $SLURM_JOB_ID >{gate}.new; mv {gate}.new {gate}; while [ -e {gate} ]; do sleep 0.1; done; "
-            + "touch -d '-2 hours' ../../job0/began",
-            limitSeconds));
-        await Cluster.HoldsAsync(() => Task.FromResult(File.Exists(gate)), "it runs");
-        string job = _site.Read("gate").Trim();
-
-        await Cluster.RunAsync("scontrol", "suspend", job);
-        await Cluster.HoldsAsync(
-            () => Task.FromResult(_site.Seen.OfType<AgentInput.RunAdvanced>().Any(seen =>
-                seen.Report.Note.StartsWith($"suspended as job {job}", StringComparison.Ordinal))),
-            "the suspension is reported");
-        await Cluster.RunAsync("scontrol", "resume", job);
-        File.Delete(gate);
-        return await run;
-    }
 
     // Leaves a job running without its attempt, and returns its folder.
     private async Task<string> DetachAsync(RunOrder order)

@@ -5,9 +5,6 @@ namespace Swarm.Agent.Execution.PluginCalls;
 /// <summary>Calls a <see cref="GuardedPlugin"/> for an attempt, and enforces the time limits.</summary>
 internal static class PluginCall
 {
-    private const string SuspensionHint =
-        ", which includes a suspension; to let the batch system count, replace .Within by .With(\"walltime\", …)";
-
     private static readonly TimeSpan s_timeLimitSlack = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_maxTimeLimit = TimeSpan.FromDays(40);
     private static readonly TimeSpan s_cancellationTimeout = TimeSpan.FromMinutes(5);
@@ -51,26 +48,15 @@ internal static class PluginCall
             return await CallAsync(context, RunAsync, cancellationToken);
         }
 
-        using CancellationTokenSource deadline = new(Timeout.InfiniteTimeSpan, context.Time);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        using CancellationTokenRegistration due = deadline.Token.Register(OnDue);
-
         // A batch system is late by up to a minute, so the agent enforces the limit of a job where it can.
-        progress.WhenStarted(() =>
-        {
-            if (IsLeftToBatchSystem() && Left() == TimeSpan.Zero)
-            {
-                progress.BeginOvertime();
-            }
-
-            deadline.CancelAfter(plugin.WaitsElsewhere ? Left() : limit + s_timeLimitSlack);
-        });
+        await using RunDeadline deadline = new(progress, limit, handle is not null, context.Time, cancellationToken);
+        progress.WhenStarted(() => deadline.Start(plugin.WaitsElsewhere ? null : limit + s_timeLimitSlack));
         try
         {
-            PluginOutcome? outcome = await CallAsync(context, RunAsync, either.Token);
+            PluginOutcome? outcome = await CallAsync(context, RunAsync, deadline.Token);
 
             // A job can overrun and end before the agent stops it.
-            return outcome is { Ran: var (start, end) } && end - start > limit && !IsLeftToBatchSystem()
+            return outcome is { Ran: var (start, end) } && end - start > limit && !deadline.IsLeftToBatchSystem
                 ? TimedOut() with { Usage = outcome.Usage, Ran = outcome.Ran } : outcome;
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
@@ -82,26 +68,7 @@ internal static class PluginCall
             progress.WhenStarted(null);
         }
 
-        // Only that knows how long a job has run that was suspended, or that no agent has watched.
-        bool IsLeftToBatchSystem() => progress.LimitIsWalltime && (progress.WasSuspended || handle is not null);
-
-        void OnDue()
-        {
-            if (IsLeftToBatchSystem())
-            {
-                progress.BeginOvertime();
-            }
-            else
-            {
-                either.Cancel();
-            }
-        }
-
-        PluginOutcome TimedOut() => new(
-            ErrorCode.TimedOut,
-            $"ran longer than its limit of {limit.TotalSeconds} s{(progress.WasSuspended ? SuspensionHint : "")}");
-
-        TimeSpan Left() => TimeSpan.FromTicks(Math.Max(0, (limit - context.Time.GetElapsedTime(progress.Since)).Ticks));
+        PluginOutcome TimedOut() => new(ErrorCode.TimedOut, $"ran longer than its limit of {limit.TotalSeconds} s");
 
         async ValueTask<PluginOutcome?> RunAsync(CancellationToken token) => handle is null
             ? await plugin.ExecuteAsync(context, token) : await plugin.AttachAsync(context, handle, token);

@@ -26,12 +26,15 @@ internal sealed class RunProgress(
     /// <summary>When the attempt began to run, or began to wait if it still does.</summary>
     internal long Since { get; private set; } = time.GetTimestamp();
 
-    internal bool WasSuspended { get; private set; }
+    internal bool IsSuspended { get; private set; }
+
+    /// <inheritdoc cref="ActivityProgress.Suspended"/>
+    internal TimeSpan Suspended { get; private set; }
 
     /// <inheritdoc cref="ActivityProgress.LimitIsWalltime"/>
     internal bool LimitIsWalltime { get; private set; }
 
-    /// <summary>Whether the time limit has passed, and is left to the batch system.</summary>
+    /// <summary>Whether the time limit has elapsed, but the job may not have run for all of it.</summary>
     internal bool IsInOvertime { get; private set; }
 
     internal void BeginOvertime()
@@ -63,7 +66,7 @@ internal sealed class RunProgress(
                 return;
             }
 
-            WasSuspended |= value.IsSuspended;
+            (Suspended, IsSuspended) = (value.Suspended > Suspended ? value.Suspended : Suspended, value.IsSuspended);
             LimitIsWalltime |= value.LimitIsWalltime;
             if (_latest.IsWaiting && !value.IsWaiting)
             {
