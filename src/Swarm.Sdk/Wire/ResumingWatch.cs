@@ -15,12 +15,16 @@ namespace Swarm.Sdk.Wire;
 /// <param name="highestSeen">The highest event number received from any agent before.</param>
 internal sealed class ResumingWatch(FailoverConnection link, string campaign, long after, long highestSeen)
 {
+    // A connection that comes back within a few tries is not worth a line.
+    private const int QuietFailures = 5;
+
     private readonly Reconnect _reconnect = new(link.Time);
     private IAsyncEnumerator<CampaignChange>? _changes;
     private long _last = after;
     private long _highestSeen = highestSeen;
     private bool _began = after > 0;
     private string _failedAgent = "";
+    private int _tries;
 
     // Whether a stream has just ended, and whether the last change on it was the campaign's end.
     private bool _wasClosed;
@@ -46,12 +50,9 @@ internal sealed class ResumingWatch(FailoverConnection link, string campaign, lo
 
     private async Task<CampaignEvent?> NextAsync(CancellationToken cancellationToken)
     {
-        // A connection that comes back within a few tries is not worth a line.
-        const int QuietFailures = 5;
-        int failures = 0;
         async Task<CampaignEvent?> TryAsync(CancellationToken token)
         {
-            if (failures++ == QuietFailures)
+            if (_tries++ == QuietFailures)
             {
                 link.OnNote?.Invoke("Note: the agent does not answer. "
                     + $"Waiting up to {(int)_reconnect.Limit.TotalMinutes} minutes for it; "
@@ -59,11 +60,7 @@ internal sealed class ResumingWatch(FailoverConnection link, string campaign, lo
             }
 
             CampaignEvent? next = await TryNextAsync(token).ConfigureAwait(false);
-            if (failures > QuietFailures)
-            {
-                link.OnNote?.Invoke("Note: the agent answers again.");
-            }
-
+            OnAnswered();
             return next;
         }
 
@@ -79,6 +76,14 @@ internal sealed class ResumingWatch(FailoverConnection link, string campaign, lo
                 $"{error.Message} The campaign is kept: follow it with 'swarm campaign watch {campaign}', or run its "
                 + $"file again with --id {campaign} to get its values and results.",
                 failure);
+        }
+    }
+
+    private void OnAnswered()
+    {
+        if (Interlocked.Exchange(ref _tries, 0) > QuietFailures)
+        {
+            link.OnNote?.Invoke("Note: the agent answers again.");
         }
     }
 
@@ -194,6 +199,7 @@ internal sealed class ResumingWatch(FailoverConnection link, string campaign, lo
                 + "catching up. Use another agent, or check this one with 'swarm agent doctor'.");
         }
 
+        OnAnswered();
         return CampaignMapper.Of(summary.State).IsFinal() && summary.LastChange <= _last;
     }
 }
