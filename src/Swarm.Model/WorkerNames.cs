@@ -22,6 +22,9 @@ internal static class WorkerNames
     /// <summary>How the note of an attempt begins whose own batch job is suspended.</summary>
     internal const string SuspendedAs = "suspended as ";
 
+    /// <summary>How the note of an attempt ends whose worker is awaited for that reason.</summary>
+    internal const string InSuspendedJob = ", whose job is suspended";
+
     /// <summary>The worker that a note or a message begins with; null for none.</summary>
     internal static string? In(string text) =>
         text.StartsWith(Prefix, StringComparison.Ordinal) ? text.Split([' ', ',', ':', ';'], 3)[1] : null;

@@ -148,6 +148,25 @@ public sealed class SlurmWorkerGroupTests(TestPrograms programs, SlurmFixture sl
     }
 
     [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
+    public async Task Work_that_a_suspended_worker_has_never_begun_moves_despite_its_lease()
+    {
+        await _swarm.AddAsync("login", new AgentLaunchOptions(
+            [], [new("SLURM_CONF", slurm.Cluster.Configuration)], ["--set", "workers.timeout=15s"]));
+        (await AddAsync("--min", "1", "--max", "2")).AssertSuccess();
+        await ShowsAsync("working", "worker", "list");
+        string suspend = $"export SLURM_CONF={slurm.Cluster.Configuration}; scontrol suspend $(squeue -h -t R -o %i)";
+
+        CommandResult run = await RunAsync(_swarm.Home, $$"""
+            var c = new Swarm.Sdk.Campaign("late");
+            c.Step("one").Bash("true").Lease(TimeSpan.FromHours(1));
+            System.Diagnostics.Process.Start("sh", ["-c", "{{suspend}}"]).WaitForExit();
+            await c.DispatchAsync();
+            """);
+
+        run.AssertSuccess();
+    }
+
+    [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
     public async Task A_node_without_a_worker_is_reported()
     {
         await StartAsync();

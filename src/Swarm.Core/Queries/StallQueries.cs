@@ -226,8 +226,10 @@ public sealed class StallQueries
             string worker = LeaseNote.Reported(note).Split(' ', ',') is ["worker", var name, ..] ? name : "NAME";
             return Create(
                 campaign, index, cause, $"at a worker of {holder}: {note}",
-                "repair the worker's network, unless 'swarm worker list' shows that its job is suspended; "
-                + $"if it is gone for good, run 'swarm worker revoke {worker}' at {holder}");
+                (note.EndsWith(WorkerNames.InSuspendedJob, StringComparison.Ordinal)
+                    ? "wait until the batch system resumes it; to start again elsewhere"
+                    : "repair the worker's network; if it is gone for good")
+                + $", run 'swarm worker revoke {worker}' at {holder}");
         }
 
         if (HasResult(campaign, index))

@@ -132,7 +132,7 @@ public sealed class WorkerOutageTests
         await using LendingAgent lender = await LendingAgent.StartAsync();
         await using WideAreaLink path = new(lender.Agent.Options.Port);
         lender.Start(new(await lender.NewTokenAsync()) { Address = path.Address });
-        await lender.SubmitAsync(Gated(lender, "a"));
+        CampaignId id = await lender.SubmitAsync(Gated(lender, "a"));
         await LendingAgent.UntilAsync(() => Runs(lender, "a"));
         WorkerRun run = Backdate(lender, TimeSpan.FromDays(2));
         await lender.AddAsync();
@@ -143,6 +143,7 @@ public sealed class WorkerOutageTests
         lender.Agent.Get<WorkerPool>().Uses.GetOrAdd(run.Place.Grant, _ => new()).OnListed(isSuspended: true, default);
 
         await LendingAgent.UntilAsync(() => MinutesLeft() / 60 is > 47.9 and < 48.1);
+        await lender.UntilAsync(queries => queries.Find(id)!.Activity(0).Note.EndsWith("whose job is suspended"));
     }
 
     [RequiresTool("nats-server")]

@@ -24,6 +24,9 @@ internal interface IWorkerLease : IDisposable
     /// <summary>The time since the attempt was placed on the worker.</summary>
     TimeSpan Age { get; }
 
+    /// <summary>Whether the batch system lists the worker's job as suspended.</summary>
+    bool IsSuspended { get; }
+
     /// <summary>Whether the worker uses the agent's own workspace, and not a copy.</summary>
     bool IsShared { get; }
 

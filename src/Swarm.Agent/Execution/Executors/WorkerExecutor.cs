@@ -99,7 +99,8 @@ internal sealed class WorkerExecutor(
 
     private ValueTask ReportAsync() => session.ReportAsync(
         _isRunning ? ActivityState.Running : ActivityState.StagingIn,
-        _awaitedUntil is { } end ? LeaseNote.Of(end.ToUnixTimeMilliseconds() * 1000, _note) : _note);
+        _awaitedUntil is not { } end ? _note : LeaseNote.Of(
+            end.ToUnixTimeMilliseconds() * 1000, worker.IsSuspended ? _note + WorkerNames.InSuspendedJob : _note));
 
     // No other report need follow when the time limit passes.
     private async Task ReportOvertimeAsync(Task call)

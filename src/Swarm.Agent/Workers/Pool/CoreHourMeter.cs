@@ -47,11 +47,20 @@ internal sealed class CoreHourMeter(string path, TimeProvider time)
     {
         lock (_groups)
         {
+            Advance(group).LostCoreHours += Refund(group, milliCores, lost);
+        }
+    }
+
+    /// <summary>Takes back time that was counted as used, and returns its core-hours.</summary>
+    internal double Refund(string group, int milliCores, TimeSpan span)
+    {
+        lock (_groups)
+        {
             V1.WorkerGroupStatus sums = Advance(group);
-            double hours = Math.Min(sums.UsedCoreHours, lost.TotalHours * milliCores / 1000);
+            double hours = Math.Min(sums.UsedCoreHours, span.TotalHours * milliCores / 1000);
             _isSaved = false;
             sums.UsedCoreHours -= hours;
-            sums.LostCoreHours += hours;
+            return hours;
         }
     }
 

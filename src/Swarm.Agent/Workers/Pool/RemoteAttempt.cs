@@ -42,6 +42,8 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
     public bool IsInOvertime =>
         Age - _ageAtStart > order.Spec.TimeLimit && (run.WasAwaited || Suspended > TimeSpan.Zero);
 
+    public bool IsSuspended => pool.Uses.GetValueOrDefault(run.Place.Grant)?.BackBy == DateTimeOffset.MaxValue;
+
     public bool DiffersFromAgent { get; private set; }
 
     public SwarmException? Fault { get; private set; }
@@ -190,8 +192,9 @@ internal sealed class RemoteAttempt(WorkerPool pool, WorkerRun run, RunOrder ord
     {
         if (pool.Runs.End(run))
         {
-            (_ended, _held) = (pool.Time.GetTimestamp(), Age);
+            (_ended, _held) = (pool.Time.GetTimestamp(), Age - run.Suspended);
             pool.Meter.CountBusy(run.Shape.Group, -run.MilliCores);
+            pool.Meter.Refund(run.Shape.Group, run.MilliCores, run.Suspended);
         }
     }
 

@@ -87,7 +87,8 @@ internal sealed class RunLink(
             // A call can notice the end of its connection before the session does.
             await (last is null ? Task.CompletedTask : Task.Delay(s_pause, pool.Time, last.Closed))
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            WorkerSession session = await new WorkerWait(pool, run, outputs.Workspace, holder).RunAsync(givenUp);
+            WorkerSession session =
+                await new WorkerWait(pool, run, outputs.Workspace, holder, _wasAnswered).RunAsync(givenUp);
             _calls = session == last ? _calls + broken : 1;
             AttemptCall call = _call = new AttemptCall(session, outputs);
             try

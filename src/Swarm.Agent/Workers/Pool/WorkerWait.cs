@@ -7,7 +7,9 @@ using Swarm.Core.Primitives;
 namespace Swarm.Agent.Workers.Pool;
 
 /// <summary>One run's wait for its unreachable worker, which lasts as long as <see cref="LeaseRule"/> says.</summary>
-internal sealed class WorkerWait(WorkerPool pool, WorkerRun run, Workspace workspace, IWorkerLease.IHolder holder)
+/// <param name="hasBegun">Whether the worker has answered. Until then an author's lease protects nothing.</param>
+internal sealed class WorkerWait(
+    WorkerPool pool, WorkerRun run, Workspace workspace, IWorkerLease.IHolder holder, bool hasBegun)
 {
     /// <summary>The time that a healthy worker needs to dial again.</summary>
     internal static readonly TimeSpan RedialTime = TimeSpan.FromMinutes(1);
@@ -51,7 +53,7 @@ internal sealed class WorkerWait(WorkerPool pool, WorkerRun run, Workspace works
 
     private DateTimeOffset EndOf(TimeSpan lost, bool canMove)
     {
-        ActivitySpec spec = workspace.Order.Spec;
+        ActivitySpec spec = hasBegun ? workspace.Order.Spec : workspace.Order.Spec with { Lease = null };
         TimeSpan lease = TimeSpan.FromMicroseconds(
             Math.Min(LeaseRule.Micros(spec, (long)lost.TotalMicroseconds, canMove), LinkCodec.MaxMicros));
         _movableSince = canMove && spec.Lease is null ? _movableSince ?? pool.Time.GetUtcNow() : null;
