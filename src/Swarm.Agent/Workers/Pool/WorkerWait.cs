@@ -7,7 +7,7 @@ using Swarm.Core.Primitives;
 namespace Swarm.Agent.Workers.Pool;
 
 /// <summary>One run's wait for its unreachable worker, which lasts as long as <see cref="LeaseRule"/> says.</summary>
-/// <param name="hasBegun">Whether the worker has answered. Until then an author's lease protects nothing.</param>
+/// <param name="hasBegun">Whether the worker has answered. Until then a longer lease protects nothing.</param>
 internal sealed class WorkerWait(
     WorkerPool pool, WorkerRun run, Workspace workspace, IWorkerLease.IHolder holder, bool hasBegun)
 {
@@ -53,9 +53,10 @@ internal sealed class WorkerWait(
 
     private DateTimeOffset EndOf(TimeSpan lost, bool canMove)
     {
-        ActivitySpec spec = hasBegun ? workspace.Order.Spec : workspace.Order.Spec with { Lease = null };
+        ActivitySpec spec = workspace.Order.Spec;
+        long MicrosOf(ActivitySpec one) => LeaseRule.Micros(one, (long)lost.TotalMicroseconds, canMove);
         TimeSpan lease = TimeSpan.FromMicroseconds(
-            Math.Min(LeaseRule.Micros(spec, (long)lost.TotalMicroseconds, canMove), LinkCodec.MaxMicros));
+            Math.Min(MicrosOf(spec), hasBegun ? LinkCodec.MaxMicros : MicrosOf(spec with { Lease = null })));
         _movableSince = canMove && spec.Lease is null ? _movableSince ?? pool.Time.GetUtcNow() : null;
         DateTimeOffset[] ends =
         [
