@@ -17,6 +17,9 @@ internal static class SeedRetry
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(200);
 
+    // A round costs TLS handshakes. At a fixed short pause they alone would starve a busy host, and extend the timeout.
+    private static readonly TimeSpan s_maxPause = TimeSpan.FromSeconds(2);
+
     /// <summary>Calls <paramref name="ask"/> for each seed until one succeeds.</summary>
     /// <exception cref="SwarmException">All seeds refuse, or none responds in time.</exception>
     internal static async Task<T> TryAsync<T>(
@@ -35,6 +38,8 @@ internal static class SeedRetry
                     && MayRetry(round.AttemptNumber + 1)),
                 MaxRetryAttempts = int.MaxValue,
                 Delay = s_pause,
+                BackoffType = DelayBackoffType.Linear,
+                MaxDelay = s_maxPause,
             })
             .Build();
         try
