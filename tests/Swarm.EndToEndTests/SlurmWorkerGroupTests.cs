@@ -115,6 +115,10 @@ public sealed class SlurmWorkerGroupTests(TestPrograms programs, SlurmFixture sl
         (await AddAsync("--min", "1", "--cores", "2")).AssertSuccess();
         await ShowsAsync("working", "worker", "list");
         string job = await slurm.Cluster.RunAsync("squeue", "-h", "-o", "%i");
+
+        // Slurm cancels a suspended job with SIGKILL, which would leave the runtime's pipes.
+        Assert.Contains(
+            "DOTNET_EnableDiagnostics=0", await slurm.Cluster.RunAsync("scontrol", "write", "batch_script", job, "-"));
         (string runs, string gate) = (_swarm.Home.File("runs", ""), _swarm.Home.File("gate"));
         string line = $"echo >> {runs}; until [ -e {gate} ]; do sleep 0.2; done; sleep 0.5";
         Task<CommandResult> run = RunAsync(_swarm.Home, $$"""

@@ -61,6 +61,9 @@ internal sealed partial class BatchAllocator(WorkerGroupOptions group, IPilotHos
         ];
         string runtime = Environment.GetEnvironmentVariable("DOTNET_ROOT") is { Length: > 0 } root
             ? $"export DOTNET_ROOT={JobEnclosure.Quote(root)}\n" : "";
+
+        // A killed .NET process would leave its debugger pipes in the node's /tmp.
+        runtime += "export DOTNET_EnableDiagnostics=0\n";
         string exports = string.Concat(Variables.Select(one => $"export {one.Key}={JobEnclosure.Quote(one.Value)}\n"));
         PilotOrder order = Write(name, script, excluded, $"{runtime}{exports}exec {JobEnclosure.Quote(words)}");
         return await host.SubmitPilotAsync(order, onWaiting, cancellationToken);
