@@ -14,12 +14,6 @@ public sealed record ActivityProgress(string Line, double? Fraction = null)
     /// <summary>In the first report that is not waiting: how long the attempt has already been running.</summary>
     internal TimeSpan Elapsed { get; init; }
 
-    /// <summary>Whether the batch system has suspended the attempt's job.</summary>
-    internal bool IsSuspended { get; init; }
-
-    /// <summary>How long the job has been suspended in all.</summary>
-    internal TimeSpan Suspended { get; init; }
-
-    /// <summary>Whether the batch system enforces the very time limit of the attempt.</summary>
-    internal bool LimitIsWalltime { get; init; }
+    /// <summary>What extends the time limit of a batch job; null for other attempts.</summary>
+    internal Batch.JobSuspensions? Suspensions { get; init; }
 }

@@ -92,10 +92,6 @@ internal sealed partial class BatchJobRequest
     /// <summary>How many elements may run at once; 0 for no limit.</summary>
     internal int AtOnce { get; }
 
-    /// <summary>Whether it is one job whose walltime is exactly the activity's time limit.</summary>
-    internal bool LimitIsWalltime =>
-        Elements == 0 && _activity.TimeLimit is { } limit && limit.TotalMinutes == Needs.WalltimeMinutes;
-
     /// <summary>The validation problems.</summary>
     internal IReadOnlyList<string> Problems => _problems;
 

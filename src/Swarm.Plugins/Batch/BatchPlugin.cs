@@ -345,7 +345,8 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
         PluginOutcome? end = null;
         try
         {
-            return end = await new JobMonitor(system, Queue, context, script, id).RunAsync(cancellationToken);
+            JobMonitor monitor = new(system, Queue, context, script, id, new JobSuspensions(Queue, context));
+            return end = await monitor.RunAsync(cancellationToken);
         }
         finally
         {

@@ -173,13 +173,16 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
     /// <summary>The ids of all jobs with this name, according to a fresh listing.</summary>
     internal async ValueTask<IEnumerable<string>> FindAsync(string name, CancellationToken cancellationToken)
     {
-        JobListing first;
-        using (_throttle.Suspend())
-        {
-            first = await FreshAsync(cancellationToken);
-        }
-
+        JobListing first = await PollNowAsync(cancellationToken);
         return (first.Error is null ? first : await WaitForListingAsync(_ => { }, cancellationToken)).IdsOf(name);
+    }
+
+    /// <summary>A fresh listing, without waiting for the poll interval.</summary>
+    internal async ValueTask<JobListing> PollNowAsync(CancellationToken cancellationToken)
+    {
+        using IDisposable prompt = _throttle.Suspend();
+        PollSoon();
+        return await FreshAsync(cancellationToken);
     }
 
     /// <summary>Waits for the first successful poll that starts after now.</summary>

@@ -8,7 +8,12 @@ namespace Swarm.Plugins.Batch;
 /// markers. The markers take precedence, because a batch system forgets old jobs.
 /// </summary>
 internal sealed class JobMonitor(
-    IBatchSystem system, BatchQueue queue, ActivityContext context, JobScript script, string id)
+    IBatchSystem system,
+    BatchQueue queue,
+    ActivityContext context,
+    JobScript script,
+    string id,
+    JobSuspensions suspensions)
 {
     private const int SignalBase = 128;
     private const int MaxTailBytes = 4096;
@@ -21,17 +26,10 @@ internal sealed class JobMonitor(
         ["exceeded memory limit", "exceeded job memory limit", "oom-kill", "oom_kill", "TERM_MEMLIMIT", "killed: mem"];
 
     private readonly string _name = BatchPlugin.NameOf(context);
-    private readonly JobSuspensions _suspensions = new(script.SuspensionsPath, context.Time);
     private JobRequirements? _needs;
 
-    private JobStartWatcher Start => field ??= new(
-        context,
-        script,
-        new($"running as job {id} of {system.Title}")
-        {
-            LimitIsWalltime = new BatchJobRequest(context.Spec, system).LimitIsWalltime,
-            Suspended = _suspensions.Total,
-        });
+    private JobStartWatcher Start =>
+        field ??= new(context, script, new($"running as job {id} of {system.Title}") { Suspensions = suspensions });
 
     /// <summary>Waits for a single job to end.</summary>
     /// <returns>The outcome; null if the batch system does not know the job and it left no exit record.</returns>
@@ -39,7 +37,7 @@ internal sealed class JobMonitor(
     {
         PluginOutcome? end = null;
         await FollowAsync([null], (_, outcome) => end = outcome, ReportStatus, cancellationToken);
-        return end;
+        return end is null ? null : SuspensionLog.Deduct(end, context.Folder);
     }
 
     /// <summary>Waits for all elements of an array to end.</summary>
@@ -59,7 +57,7 @@ internal sealed class JobMonitor(
             (status, pollError) =>
             {
                 // Once the array has started, the count of finished elements is the better progress report.
-                if (!hasBegun)
+                if (!hasBegun || status is { IsSuspended: true })
                 {
                     ReportStatus(status, pollError);
                     hasBegun = pollError is null && status is { State: not JobState.Queued, IsSuspended: false };
@@ -74,6 +72,7 @@ internal sealed class JobMonitor(
         Action<JobStatus?, string?> report,
         CancellationToken cancellationToken)
     {
+        suspensions.Add(id);
         long began = context.Time.GetTimestamp();
         List<Part> open = [.. indices.Select(index => new Part(index))];
         while (open.Count > 0)
@@ -94,19 +93,17 @@ internal sealed class JobMonitor(
                 // PBS has no arrays of one element: that is a plain job.
                 part.Status = IgnoreIfForeign(listing.Jobs.GetValueOrDefault((id, part.Index))
                     ?? (indices.Length == 1 ? listing.Jobs.GetValueOrDefault((id, null)) : null));
-                _suspensions.OnPolled(listing.Error is null ? part is { Index: null, Status.IsSuspended: true } : null);
                 (part.HasEnded, PluginOutcome? outcome) = CheckPart(part, listing, listing.PolledAt > began);
                 if (part.HasEnded)
                 {
-                    (DateTime, DateTime)? ran = _suspensions.Deduct(script.ReadTimes(part.Index));
-                    ended(part.Index, outcome is null ? null : outcome with { Ran = ran });
+                    ended(part.Index, outcome is null ? null : outcome with { Ran = script.ReadTimes(part.Index) });
                 }
             }
 
             open.RemoveAll(part => part.HasEnded);
             if (open.Count > 0)
             {
-                report(open[0].Status, listing.Error);
+                report((open.Find(part => part.Status is { IsSuspended: true }) ?? open[0]).Status, listing.Error);
             }
         }
     }
@@ -181,12 +178,7 @@ internal sealed class JobMonitor(
             : isWaiting ? $"queued as {job}{(note.Length > 0 ? $": {note}" : "")}{RemedyOf(status)}"
             : (status is { IsSuspended: true } ? WorkerNames.SuspendedAs : "running as ") + job
                 + (note.Length > 0 ? $" on {note}" : "");
-        context.Progress.Report(new ActivityProgress(line)
-        {
-            IsWaiting = isWaiting,
-            IsSuspended = _suspensions.IsSuspended,
-            Suspended = _suspensions.Total,
-        });
+        context.Progress.Report(new ActivityProgress(line) { IsWaiting = isWaiting, Suspensions = suspensions });
     }
 
     private PluginOutcome OutcomeOf(JobStatus status, int? index, int? exit)

@@ -31,11 +31,13 @@ internal sealed class JobScript(string folder)
 
         """;
 
-    private const string RecordExit = """
-        [ "$swarm_asked" ] && exit $code
+    // The usage is taken before the shell waits for the suspension log's loop, which would add to it.
+    private const string RecordExit = $$"""
+        [ "$swarm_asked" ] && { {{SuspensionLog.Stop}}; exit $code; }
         {
           times
           while read -r figure; do echo "$figure"; done </proc/$$/io
+          {{SuspensionLog.Stop}}
           echo $code
         } >>"$swarm_ended" 2>/dev/null
         exit $code
@@ -60,9 +62,6 @@ internal sealed class JobScript(string folder)
 
     /// <summary>The file for the batch system's own output about the job.</summary>
     internal string SystemLogPath => Below("words");
-
-    /// <summary>The file of <see cref="JobSuspensions"/>.</summary>
-    internal string SuspensionsPath => Below("suspended");
 
     /// <summary>Writes the script of a single job.</summary>
     /// <param name="job">The job's name, exported as <c>SWARM_JOB</c>.</param>
@@ -182,7 +181,7 @@ internal sealed class JobScript(string folder)
         script.Append("{ code=$(tail -n 1 \"$swarm_ended\"); [ \"$code\" -ge 0 ]; } 2>/dev/null && exit \"$code\"; ");
         script.Append("echo 'this job began before, or is no longer wanted' >&2; ");
         script.Append(CultureInfo.InvariantCulture, $"exit {SkippedExitCode}; }}\n");
-        script.Append(Prologue);
+        script.Append(SuspensionLog.Start).Append(Prologue);
 
         // The node's profile may have set these, which override the activity's LANG.
         script.Append("unset LANGUAGE LC_ALL LC_COLLATE LC_CTYPE LC_MESSAGES LC_MONETARY LC_NUMERIC LC_TIME ");

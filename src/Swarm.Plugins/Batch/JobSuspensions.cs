@@ -1,58 +1,64 @@
-using System.Globalization;
+using System.Collections.Concurrent;
+using Swarm.Model;
 
 namespace Swarm.Plugins.Batch;
 
 /// <summary>
-/// Sums the time for which a job is suspended. The time between two polls counts if either shows a suspension.
+/// Extends an attempt's time limit by the suspensions of its jobs. <see cref="SuspensionLog"/> has the past ones, and
+/// only the batch system knows of a current one.
 /// </summary>
-/// <param name="path">Keeps the seconds for the agent's next process, with a '+' during a suspension.</param>
-/// <param name="time">The clock.</param>
-internal sealed class JobSuspensions(string path, TimeProvider time)
+internal sealed class JobSuspensions(BatchQueue queue, ActivityContext context)
 {
-    private (TimeSpan Total, bool IsSuspended) _sum = Load(path);
-    private long _polledAt = time.GetTimestamp();
+    // A job is listed as running shortly before its node resumes it and it logs the suspension.
+    private static readonly TimeSpan s_resumeDelay = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_maxDelay = TimeSpan.FromDays(1);
 
-    internal bool IsSuspended => _sum.IsSuspended;
+    private readonly ConcurrentDictionary<string, bool> _ids = [];
 
-    internal TimeSpan Total => _sum.Total;
+    internal void Add(string id) => _ids[id] = true;
 
-    /// <param name="isSuspended">Null if the poll has failed.</param>
-    internal void OnPolled(bool? isSuspended)
+    /// <summary>Waits until the jobs have had all their suspended time back.</summary>
+    /// <param name="getOverdue">The time since the limit elapsed.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    internal async Task WaitOutAsync(Func<TimeSpan> getOverdue, CancellationToken cancellationToken)
     {
-        (bool wasSuspended, _sum.IsSuspended) = (IsSuspended, isSuspended ?? IsSuspended);
-        if (wasSuspended || IsSuspended)
+        while (true)
         {
-            _sum.Total += time.GetElapsedTime(_polledAt);
-            Save();
+            JobListing listing = await queue.PollNowAsync(cancellationToken);
+            bool wasSuspended = IsSuspendedIn(listing);
+            ControllerWait wait = queue.WaitOf(context);
+            while (listing.Error is null ? IsSuspendedIn(listing) : TryWait(wait, listing.Error))
+            {
+                wait = listing.Error is null ? queue.WaitOf(context) : wait;
+                listing = await queue.FreshAsync(cancellationToken);
+                wasSuspended |= IsSuspendedIn(listing);
+            }
+
+            await Task.Delay(wasSuspended ? s_resumeDelay : TimeSpan.Zero, context.Time, cancellationToken);
+            TimeSpan left = SuspensionLog.ReadTotal(context.Folder) - getOverdue();
+            if (left <= TimeSpan.Zero)
+            {
+                return;
+            }
+
+            await Task.Delay(left < s_maxDelay ? left : s_maxDelay, context.Time, cancellationToken);
         }
-
-        _polledAt = time.GetTimestamp();
     }
 
-    /// <summary>The times of a run as if it had begun later by its suspensions.</summary>
-    internal (DateTime Start, DateTime End)? Deduct((DateTime Start, DateTime End)? ran) =>
-        ran is var (start, end) ? (end - start > Total ? start + Total : end, end) : null;
-
-    private static (TimeSpan Total, bool IsSuspended) Load(string path)
-    {
-        FileInfo file = new(path);
-        string text = file is { Exists: true, Length: > 0 and < 16 } ? File.ReadAllText(path) : "";
-        _ = uint.TryParse(text.TrimEnd('+'), CultureInfo.InvariantCulture, out uint seconds);
-        return text.EndsWith('+')
-            ? (TimeSpan.FromSeconds(seconds) + SharedFiles.AgeOf(file.LastWriteTimeUtc, file.DirectoryName!), true)
-            : (TimeSpan.FromSeconds(seconds), false);
-    }
-
-    private void Save()
+    // A silent batch system could not cancel the job either, so waiting for it wastes nothing.
+    private static bool TryWait(ControllerWait wait, string error)
     {
         try
         {
-            File.WriteAllText($"{path}.new", $"{(uint)Total.TotalSeconds}{(IsSuspended ? "+" : "")}");
-            File.Move($"{path}.new", path, overwrite: true);
+            wait.OnSilent(error);
+            return true;
         }
-        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+        catch (SwarmException)
         {
-            // A full disk must not end the job, and this process still has the sum.
+            return false;
         }
     }
+
+    private bool IsSuspendedIn(JobListing listing) =>
+        listing.Jobs.Values.Any(job => job.IsSuspended && _ids.ContainsKey(job.Id));
 }

@@ -23,6 +23,7 @@ internal sealed class SubmittedArrays(
     private readonly Lock _gate = new();
     private readonly ElementTally _tally = new(journal, open, context.Progress);
     private readonly ElementLogs _logs = new(context);
+    private readonly JobSuspensions _suspensions = new(queue, context);
     private readonly CancellationTokenSource _stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
     private readonly List<(JobScript Script, string Id)> _jobs = [];
     private readonly List<Task> _watches = [];
@@ -44,7 +45,7 @@ internal sealed class SubmittedArrays(
     internal async Task<PluginOutcome> WaitAsync()
     {
         await Task.WhenAll(_watches);
-        return _tally.Sum();
+        return SuspensionLog.Deduct(_tally.Sum(), context.Folder);
     }
 
     /// <summary>Notes that the arrays were canceled, so that the rest of their output is collected.</summary>
@@ -63,7 +64,7 @@ internal sealed class SubmittedArrays(
     {
         IReadOnlyList<int> elements = script.ReadElements();
         PluginOutcome lost = new(ErrorCode.JobLost, $"{system.Title} no longer knows job {id}");
-        await new JobMonitor(system, queue, context, script, id).RunAsync(
+        await new JobMonitor(system, queue, context, script, id, _suspensions).RunAsync(
             elements.Count,
             (place, outcome) =>
             {

@@ -39,7 +39,8 @@ public sealed class JobTimeTests(SlurmFixture slurm) : SlurmTestBase(slurm), ICl
         string line = $"SLURM_CONF={Cluster.Configuration} scontrol suspend $SLURM_JOB_ID; "
             + $"until [ -e {gate} ]; do sleep 0.1; done";
         TestSite site = _net.Add("beta", new ExecutionOptions { BatchPollInterval = TimeSpan.FromSeconds(1) });
-        Task<ActivityOutcome>[] runs = [site.Start(Job(line, 20)), site.Start(Job($"{line}; sleep 600", 20))];
+        Task<ActivityOutcome>[] runs =
+            [site.Start(Job(line, 20, ("elements", "1"))), site.Start(Job($"{line}; sleep 600", 20))];
 
         await Cluster.HoldsAsync(
             () => Task.FromResult(site.Seen.OfType<AgentInput.RunAdvanced>().Select(seen => seen.Report)
@@ -57,10 +58,13 @@ public sealed class JobTimeTests(SlurmFixture slurm) : SlurmTestBase(slurm), ICl
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
     public async Task A_job_goes_on_that_was_suspended_beyond_its_limit_while_its_agent_was_away()
     {
-        RunOrder order = Job("while [ ! -e ../../go ]; do sleep 0.1; done", 600);
+        RunOrder order = Job("while [ ! -e ../../go ]; do sleep 0.1; done", 20, ("walltime", "1:00:00"));
         string folder = await DetachAsync(order);
-        string began = $"{folder}/job0/began";
-        Directory.SetLastWriteTimeUtc(began, Directory.GetLastWriteTimeUtc(began).AddHours(-2));
+        string job = Assert.Single(await Cluster.JobsAsync());
+        await Cluster.RunAsync("scontrol", "suspend", job);
+        DateTime due = Directory.GetLastWriteTimeUtc($"{folder}/job0/began").AddSeconds(21);
+        await Cluster.HoldsAsync(() => Task.FromResult(TimeProvider.System.GetUtcNow() > due), "the limit is over");
+        await Cluster.RunAsync("scontrol", "resume", job);
         RunReport[] Reports() => [.. _site.Seen.OfType<AgentInput.RunAdvanced>().Select(seen => seen.Report)
             .Where(report => report.Attempt.Number == 2 && report.Note.StartsWith("running as"))];
 
@@ -75,7 +79,7 @@ public sealed class JobTimeTests(SlurmFixture slurm) : SlurmTestBase(slurm), ICl
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
     public async Task A_job_that_ended_in_time_while_its_agent_was_away_succeeds_with_its_real_times()
     {
-        RunOrder order = Job("while [ ! -e ../../go ]; do sleep 0.1; done", 590);
+        RunOrder order = Job("while [ ! -e ../../go ]; do sleep 0.1; done", 600);
         string folder = await DetachAsync(order);
         await File.WriteAllTextAsync($"{folder}/go", "");
         await EarlierJobsAreGoneAsync();
@@ -93,7 +97,7 @@ public sealed class JobTimeTests(SlurmFixture slurm) : SlurmTestBase(slurm), ICl
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
     public async Task Reattaching_does_not_restart_the_limit()
     {
-        RunOrder order = Job("sleep 3000", 2990);
+        RunOrder order = Job("sleep 3000", 3000);
         string began = $"{await DetachAsync(order)}/job0/began";
         Directory.SetLastWriteTimeUtc(began, Directory.GetLastWriteTimeUtc(began).AddHours(-2));
 
@@ -104,7 +108,7 @@ public sealed class JobTimeTests(SlurmFixture slurm) : SlurmTestBase(slurm), ICl
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
     public async Task A_job_that_was_killed_while_its_agent_was_away_has_not_timed_out()
     {
-        RunOrder order = Job("sleep 3000", 2990);
+        RunOrder order = Job("sleep 3000", 3000);
         string began = $"{await DetachAsync(order)}/job0/began";
         await Cluster.RunAsync("scancel", await Cluster.JobsAsync());
         await EarlierJobsAreGoneAsync();

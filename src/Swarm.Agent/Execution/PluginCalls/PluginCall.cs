@@ -48,15 +48,15 @@ internal static class PluginCall
             return await CallAsync(context, RunAsync, cancellationToken);
         }
 
-        // A batch system is late by up to a minute, so the agent enforces the limit of a job where it can.
-        await using RunDeadline deadline = new(progress, limit, handle is not null, context.Time, cancellationToken);
+        // A batch system is late by up to a minute, so the agent enforces the limit of a job.
+        await using RunDeadline deadline = new(progress, limit, context.Time, cancellationToken);
         progress.WhenStarted(() => deadline.Start(plugin.WaitsElsewhere ? null : limit + s_timeLimitSlack));
         try
         {
             PluginOutcome? outcome = await CallAsync(context, RunAsync, deadline.Token);
 
             // A job can overrun and end before the agent stops it.
-            return outcome is { Ran: var (start, end) } && end - start > limit && !deadline.IsLeftToBatchSystem
+            return outcome is { Ran: var (start, end) } && end - start > limit
                 ? TimedOut() with { Usage = outcome.Usage, Ran = outcome.Ran } : outcome;
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)

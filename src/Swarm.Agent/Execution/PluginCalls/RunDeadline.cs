@@ -1,61 +1,67 @@
+using Swarm.Plugins.Batch;
+
 namespace Swarm.Agent.Execution.PluginCalls;
 
 /// <summary>Cancels a plugin's run at its time limit, which does not count the suspensions of a batch job.</summary>
-internal sealed class RunDeadline : IAsyncDisposable
+internal sealed class RunDeadline(
+    RunProgress progress, TimeSpan limit, TimeProvider time, CancellationToken cancellationToken) : IAsyncDisposable
 {
-    private static readonly TimeSpan s_recheck = TimeSpan.FromSeconds(1);
+    // A job that was never suspended is normally stopped within this time, and is not shown as waiting first.
+    private static readonly TimeSpan s_overtimeDelay = TimeSpan.FromSeconds(3);
 
-    private readonly RunProgress _progress;
-    private readonly TimeSpan _limit;
-    private readonly bool _isReattached;
-    private readonly TimeProvider _time;
-    private readonly CancellationTokenSource _ending;
-    private readonly ITimer _timer;
-
-    internal RunDeadline(
-        RunProgress progress, TimeSpan limit, bool isReattached, TimeProvider time, CancellationToken cancellationToken)
-    {
-        (_progress, _limit, _isReattached, _time) = (progress, limit, isReattached, time);
-        _ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        _timer = time.CreateTimer(_ => OnDue(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-    }
+    private readonly CancellationTokenSource _ending =
+        CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+    private readonly CancellationTokenSource _disposed = new();
+    private ITimer? _timer;
+    private Task _extending = Task.CompletedTask;
 
     internal CancellationToken Token => _ending.Token;
 
-    /// <summary>Only the batch system knows how long a job has run while no agent watched it.</summary>
-    internal bool IsLeftToBatchSystem => _isReattached && _progress.LimitIsWalltime;
-
-    private TimeSpan Left => _limit - _time.GetElapsedTime(_progress.Since);
-
-    private bool IsExtended => IsLeftToBatchSystem || _progress.IsSuspended
-        || (_progress.Suspended > TimeSpan.Zero && Left + _progress.Suspended > TimeSpan.Zero);
+    private TimeSpan Left => limit - time.GetElapsedTime(progress.Since);
 
     /// <param name="after">When it is due; null for the limit, counted from the start of the job.</param>
     internal void Start(TimeSpan? after)
     {
-        if (Left <= TimeSpan.Zero && IsExtended)
+        if (Left <= TimeSpan.Zero && progress.Suspensions is not null)
         {
-            _progress.BeginOvertime();
+            progress.BeginOvertime();
         }
 
-        _timer.Change(after ?? new TimeSpan(Math.Max(0, Left.Ticks)), s_recheck);
+        _timer = time.CreateTimer(
+            _ => OnDue(), null, after ?? new TimeSpan(Math.Max(0, Left.Ticks)), Timeout.InfiniteTimeSpan);
     }
 
     public async ValueTask DisposeAsync()
     {
-        await _timer.DisposeAsync();
+        await (_timer?.DisposeAsync() ?? default);
+        await _disposed.CancelAsync();
+        await _extending;
+        _disposed.Dispose();
         _ending.Dispose();
     }
 
     private void OnDue()
     {
-        if (!IsExtended)
+        if (progress.Suspensions is { } suspensions)
+        {
+            _extending = ExtendAsync(suspensions, _disposed.Token);
+        }
+        else
         {
             _ending.Cancel();
         }
-        else if (!_progress.IsInOvertime)
+    }
+
+    private async Task ExtendAsync(JobSuspensions suspensions, CancellationToken token)
+    {
+        await using (time.CreateTimer(_ => progress.BeginOvertime(), null, s_overtimeDelay, Timeout.InfiniteTimeSpan))
         {
-            _progress.BeginOvertime();
+            await suspensions.WaitOutAsync(() => -Left, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        if (!token.IsCancellationRequested)
+        {
+            await _ending.CancelAsync();
         }
     }
 }

@@ -1,4 +1,5 @@
 using Swarm.Plugins;
+using Swarm.Plugins.Batch;
 
 namespace Swarm.Agent.Execution.PluginCalls;
 
@@ -26,13 +27,8 @@ internal sealed class RunProgress(
     /// <summary>When the attempt began to run, or began to wait if it still does.</summary>
     internal long Since { get; private set; } = time.GetTimestamp();
 
-    internal bool IsSuspended { get; private set; }
-
-    /// <inheritdoc cref="ActivityProgress.Suspended"/>
-    internal TimeSpan Suspended { get; private set; }
-
-    /// <inheritdoc cref="ActivityProgress.LimitIsWalltime"/>
-    internal bool LimitIsWalltime { get; private set; }
+    /// <inheritdoc cref="ActivityProgress.Suspensions"/>
+    internal JobSuspensions? Suspensions { get; private set; }
 
     /// <summary>Whether the time limit has elapsed, but the job may not have run for all of it.</summary>
     internal bool IsInOvertime { get; private set; }
@@ -66,8 +62,7 @@ internal sealed class RunProgress(
                 return;
             }
 
-            (Suspended, IsSuspended) = (value.Suspended > Suspended ? value.Suspended : Suspended, value.IsSuspended);
-            LimitIsWalltime |= value.LimitIsWalltime;
+            Suspensions ??= value.Suspensions;
             if (_latest.IsWaiting && !value.IsWaiting)
             {
                 Since = time.GetTimestamp() - (long)(value.Elapsed.TotalSeconds * time.TimestampFrequency);

@@ -1,0 +1,27 @@
+using Swarm.Plugins.Batch;
+using Xunit;
+
+namespace Swarm.UnitTests.Plugins.Batch;
+
+public sealed class SuspensionLogTests : IDisposable
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("swarm-ut-");
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    [Theory]
+    [InlineData("", "", 0)]
+    [InlineData("10 100\n20 200\n", "", 30)]
+    [InlineData("10 100\n", "10 100\n", 10)]
+    [InlineData("10 100\n", "10 105\n", 15)]
+    [InlineData("10 100\n5 120\n", "50 130\n7 300\n", 57)]
+    [InlineData("172800+", "", 172800)]
+    [InlineData("x\n-5 100\n99999999999999999999 1\n\n6 50\n", "\0\0", 6)]
+    public void Overlapping_suspensions_count_once(string first, string second, int seconds)
+    {
+        File.WriteAllText($"{_folder.CreateSubdirectory("job0")}/suspended", first);
+        File.WriteAllText($"{_folder.CreateSubdirectory("job1")}/suspended7", second);
+
+        Assert.Equal(TimeSpan.FromSeconds(seconds), SuspensionLog.ReadTotal(_folder.FullName));
+    }
+}
