@@ -57,7 +57,7 @@ internal sealed class JobMonitor(
             (status, pollError) =>
             {
                 // Once the array has started, the count of finished elements is the better progress report.
-                if (!hasBegun || status is { IsSuspended: true })
+                if (!hasBegun || pollError is not null || status is { IsSuspended: true })
                 {
                     ReportStatus(status, pollError);
                     hasBegun = pollError is null && status is { State: not JobState.Queued, IsSuspended: false };
@@ -72,7 +72,7 @@ internal sealed class JobMonitor(
         Action<JobStatus?, string?> report,
         CancellationToken cancellationToken)
     {
-        suspensions.Add(id);
+        suspensions.Observe(id, isSuspended: false);
         long began = context.Time.GetTimestamp();
         List<Part> open = [.. indices.Select(index => new Part(index))];
         while (open.Count > 0)
@@ -103,7 +103,9 @@ internal sealed class JobMonitor(
             open.RemoveAll(part => part.HasEnded);
             if (open.Count > 0)
             {
-                report((open.Find(part => part.Status is { IsSuspended: true }) ?? open[0]).Status, listing.Error);
+                Part? suspended = open.Find(part => part.Status is { IsSuspended: true });
+                suspensions.Observe(id, suspended is not null);
+                report((suspended ?? open[0]).Status, listing.Error);
             }
         }
     }
@@ -167,13 +169,19 @@ internal sealed class JobMonitor(
 
     private void ReportStatus(JobStatus? status, string? pollError)
     {
+        if (pollError is not null && suspensions.ReportsOutage)
+        {
+            return;
+        }
+
         string job = $"job {id} of {system.Title}";
+        string silent = status is { IsSuspended: true } ? $"{WorkerNames.SuspendedAs}{job}, which" : system.Title;
         bool isListedWaiting = status is null or { State: JobState.Queued };
         bool isWaiting = isListedWaiting && !Start.HasStarted;
 
         // A listing can be older than the marker.
         string note = isWaiting == isListedWaiting ? status?.Note ?? "" : "";
-        string line = pollError is not null ? $"{system.Title} is not responding: {pollError}"
+        string line = pollError is not null ? $"{silent} is not responding: {pollError}"
             : status is null && isWaiting ? $"submitted as {job}"
             : isWaiting ? $"queued as {job}{(note.Length > 0 ? $": {note}" : "")}{RemedyOf(status)}"
             : (status is { IsSuspended: true } ? WorkerNames.SuspendedAs : "running as ") + job

@@ -130,6 +130,9 @@ internal sealed class JobScript(string folder)
             ? (began.LastWriteTimeUtc, ended.LastWriteTimeUtc) : null;
     }
 
+    /// <inheritdoc cref="SuspensionLog.ReadOne"/>
+    internal TimeSpan ReadSuspended(int index) => SuspensionLog.ReadOne(Below($"suspended{index}"));
+
     /// <summary>The time since the program or the first element started; null if none has.</summary>
     internal TimeSpan? ReadTimeSinceStart()
     {

@@ -10,55 +10,87 @@ namespace Swarm.Plugins.Batch;
 internal sealed class JobSuspensions(BatchQueue queue, ActivityContext context)
 {
     // A job is listed as running shortly before its node resumes it and it logs the suspension.
-    private static readonly TimeSpan s_resumeDelay = TimeSpan.FromSeconds(10);
+    private const int MaxResumeSeconds = 10;
+
     private static readonly TimeSpan s_maxDelay = TimeSpan.FromDays(1);
 
-    private readonly ConcurrentDictionary<string, bool> _ids = [];
+    // For each job's id, since when it has been listed as suspended.
+    private readonly ConcurrentDictionary<string, long?> _since = [];
 
-    internal void Add(string id) => _ids[id] = true;
+    /// <summary>Whether the limit is due, and the wait for a silent batch system is being reported.</summary>
+    internal bool ReportsOutage { get; private set; }
 
-    /// <summary>Waits until the jobs have had all their suspended time back.</summary>
+    private long Now => context.Time.GetUtcNow().ToUnixTimeSeconds();
+
+    internal void Observe(string id, bool isSuspended) =>
+        _since[id] = isSuspended ? _since.GetValueOrDefault(id) ?? Now : null;
+
+    /// <summary>The suspended time so far, also of a job that was killed before it could log it.</summary>
+    internal TimeSpan ReadTotal() =>
+        SuspensionLog.ReadTotal(context.Folder, _since.Values.OfType<long>().Select(since => (since, Now)));
+
+    /// <summary>
+    /// Waits until the jobs have had their suspended time back and are running, so that they can save a checkpoint.
+    /// </summary>
     /// <param name="getOverdue">The time since the limit elapsed.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     internal async Task WaitOutAsync(Func<TimeSpan> getOverdue, CancellationToken cancellationToken)
     {
-        while (true)
+        while (await AnswerAsync(await queue.PollNowAsync(cancellationToken), cancellationToken) is { } listing)
         {
-            JobListing listing = await queue.PollNowAsync(cancellationToken);
-            bool wasSuspended = IsSuspendedIn(listing);
-            ControllerWait wait = queue.WaitOf(context);
-            while (listing.Error is null ? IsSuspendedIn(listing) : TryWait(wait, listing.Error))
+            TimeSpan logged = SuspensionLog.ReadTotal(context.Folder);
+            if (logged - getOverdue() is { Ticks: > 0 } left)
             {
-                wait = listing.Error is null ? queue.WaitOf(context) : wait;
-                listing = await queue.FreshAsync(cancellationToken);
-                wasSuspended |= IsSuspendedIn(listing);
+                await Task.Delay(left < s_maxDelay ? left : s_maxDelay, context.Time, cancellationToken);
             }
-
-            await Task.Delay(wasSuspended ? s_resumeDelay : TimeSpan.Zero, context.Time, cancellationToken);
-            TimeSpan left = SuspensionLog.ReadTotal(context.Folder) - getOverdue();
-            if (left <= TimeSpan.Zero)
+            else if (!IsSuspendedIn(listing) || !await WaitForResumeAsync(logged, cancellationToken))
             {
                 return;
             }
-
-            await Task.Delay(left < s_maxDelay ? left : s_maxDelay, context.Time, cancellationToken);
         }
     }
 
-    // A silent batch system could not cancel the job either, so waiting for it wastes nothing.
-    private static bool TryWait(ControllerWait wait, string error)
+    // Returns false if the batch system stays silent.
+    private async Task<bool> WaitForResumeAsync(TimeSpan logged, CancellationToken cancellationToken)
+    {
+        while (await AnswerAsync(await queue.FreshAsync(cancellationToken), cancellationToken) is { } listing)
+        {
+            if (!IsSuspendedIn(listing))
+            {
+                for (int i = 0; i < MaxResumeSeconds && SuspensionLog.ReadTotal(context.Folder) == logged; i++)
+                {
+                    await Task.Delay(TimeSpan.FromSeconds(1), context.Time, cancellationToken);
+                }
+
+                return true;
+            }
+
+            logged = SuspensionLog.ReadTotal(context.Folder);
+        }
+
+        return false;
+    }
+
+    // This listing or the next that succeeds; null after the activity's limit on waiting. A silent batch system could
+    // not cancel the job either, so waiting for it wastes nothing.
+    private async Task<JobListing?> AnswerAsync(JobListing listing, CancellationToken cancellationToken)
     {
         try
         {
-            wait.OnSilent(error);
-            return true;
+            ReportsOutage = listing.Error is not null;
+            return ReportsOutage
+                ? await queue.WaitForListingAsync(queue.WaitOf(context).OnSilent, cancellationToken) : listing;
         }
         catch (SwarmException)
         {
-            return false;
+            return null;
+        }
+        finally
+        {
+            ReportsOutage = false;
         }
     }
 
     private bool IsSuspendedIn(JobListing listing) =>
-        listing.Jobs.Values.Any(job => job.IsSuspended && _ids.ContainsKey(job.Id));
+        listing.Jobs.Values.Any(job => job.IsSuspended && _since.ContainsKey(job.Id));
 }

@@ -27,6 +27,7 @@ internal sealed class SubmittedArrays(
     private readonly CancellationTokenSource _stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
     private readonly List<(JobScript Script, string Id)> _jobs = [];
     private readonly List<Task> _watches = [];
+    private TimeSpan _longest;
 
     /// <summary>The arrays, in the order of their submission.</summary>
     internal IReadOnlyList<(JobScript Script, string Id)> Jobs => _jobs;
@@ -45,7 +46,7 @@ internal sealed class SubmittedArrays(
     internal async Task<PluginOutcome> WaitAsync()
     {
         await Task.WhenAll(_watches);
-        return SuspensionLog.Deduct(_tally.Sum(), context.Folder);
+        return SuspensionLog.Deduct(_tally.Sum(), context.Folder, _longest);
     }
 
     /// <summary>Notes that the arrays were canceled, so that the rest of their output is collected.</summary>
@@ -69,8 +70,10 @@ internal sealed class SubmittedArrays(
             (place, outcome) =>
             {
                 _logs.End(script.Name, place);
+                TimeSpan ran = outcome?.Ran is var (start, end) ? end - start - script.ReadSuspended(place) : default;
                 lock (_gate)
                 {
+                    _longest = ran > _longest ? ran : _longest;
                     _tally.Add(elements[place], outcome ?? lost);
                 }
             },

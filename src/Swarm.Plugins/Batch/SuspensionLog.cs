@@ -17,9 +17,9 @@ internal static class SuspensionLog
             swarm_last=$swarm_over
             read -r swarm_now _ </proc/uptime || return
             swarm_gap=$((${swarm_now%.*} - ${swarm_was%.*})) swarm_was=$swarm_now
-            [ $swarm_gap -lt 5 ] || echo "$swarm_gap $(date +%s)" >>"$swarm_marks/suspended$swarm_element"
+            [ $swarm_gap -lt 3 ] || echo "$swarm_gap $(date +%s)" >>"$swarm_marks/suspended$swarm_element"
             [ -z "$swarm_last" ] && kill -0 $$ || return
-            sleep 2 &
+            sleep 1 &
             [ "$swarm_over" ] || wait $! || [ $? -gt 128 ] || return
             [ -z "$swarm_over" ] || { kill -s KILL $!; wait; }
           done
@@ -41,12 +41,27 @@ internal static class SuspensionLog
 
     private const int MaxBytes = 16 << 20;
 
-    /// <summary>The time for which at least one job or element of an attempt was suspended, and then resumed.</summary>
+    /// <summary>The time for which at least one job or element of an attempt was suspended.</summary>
     /// <param name="folder">The attempt's folder.</param>
-    internal static TimeSpan ReadTotal(string folder)
+    /// <param name="unlogged">Suspensions that have not ended in a resumption, in seconds since 1970.</param>
+    internal static TimeSpan ReadTotal(string folder, params IEnumerable<(long Start, long End)> unlogged) =>
+        LengthOf(ReadGaps(PathsIn(folder)).Concat(unlogged));
+
+    /// <summary>The time for which one job or element was suspended.</summary>
+    internal static TimeSpan ReadOne(string path) => LengthOf(ReadGaps([path]));
+
+    /// <summary>The outcome as if the run had begun later by its suspensions.</summary>
+    /// <param name="outcome">The outcome of the attempt.</param>
+    /// <param name="folder">The attempt's folder.</param>
+    /// <param name="least">The run time of the longest element, which goes on while others are suspended.</param>
+    internal static PluginOutcome Deduct(PluginOutcome outcome, string folder, TimeSpan least = default) =>
+        outcome.Ran is var (start, end) && end - start - ReadTotal(folder) is var ran
+            ? outcome with { Ran = (end - (ran > least ? ran : least), end) } : outcome;
+
+    private static TimeSpan LengthOf(IEnumerable<(long Start, long End)> gaps)
     {
         (long total, long covered) = (0, long.MinValue);
-        foreach ((long start, long end) in ReadGaps(folder).Order())
+        foreach ((long start, long end) in gaps.Order())
         {
             total += Math.Max(0, end - Math.Max(start, covered));
             covered = Math.Max(covered, end);
@@ -55,20 +70,24 @@ internal static class SuspensionLog
         return TimeSpan.FromSeconds(total);
     }
 
-    /// <summary>The outcome as if the run had begun later by its suspensions.</summary>
-    internal static PluginOutcome Deduct(PluginOutcome outcome, string folder) =>
-        outcome.Ran is var (start, end) && ReadTotal(folder) is var total
-            ? outcome with { Ran = (end - start > total ? start + total : end, end) } : outcome;
+    private static IEnumerable<string> PathsIn(string folder)
+    {
+        foreach (string job in Directory.EnumerateDirectories(folder, "job*"))
+        {
+            foreach (string path in Directory.EnumerateFiles(job, "suspended*"))
+            {
+                yield return path;
+            }
+        }
+    }
 
-    private static List<(long Start, long End)> ReadGaps(string folder)
+    private static List<(long Start, long End)> ReadGaps(IEnumerable<string> paths)
     {
         List<(long, long)> gaps = [];
         try
         {
-            IEnumerable<string> lines = Directory.EnumerateDirectories(folder, "job*")
-                .SelectMany(job => Directory.EnumerateFiles(job, "suspended*"))
-                .Where(path => SharedFiles.Revalidate(path)
-                    && new FileInfo(path) is { LinkTarget: null, Length: > 0 and < MaxBytes })
+            IEnumerable<string> lines = paths.Where(SharedFiles.Revalidate)
+                .Where(path => new FileInfo(path) is { LinkTarget: null, Length: > 0 and < MaxBytes })
                 .SelectMany(File.ReadLines);
             foreach (string[] words in lines.Select(line => line.Split(' ', '+')))
             {

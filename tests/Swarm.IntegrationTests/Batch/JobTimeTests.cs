@@ -56,9 +56,25 @@ public sealed class JobTimeTests(SlurmFixture slurm) : SlurmTestBase(slurm), ICl
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
+    public async Task A_killed_job_has_not_run_while_it_was_suspended()
+    {
+        RunOrder order = Job("sleep 3000", 600);
+        string marks = $"{await DetachAsync(order)}/job0";
+        Directory.SetLastWriteTimeUtc($"{marks}/began", Directory.GetLastWriteTimeUtc($"{marks}/began").AddHours(-3));
+        await File.WriteAllTextAsync($"{marks}/suspended", "7200 100000\n");
+
+        ActivityOutcome.Failed failed = await _site.Fail(order with { Attempt = new Attempt(2) });
+
+        Assert.Equal(ErrorCode.TimedOut, failed.Code);
+        Assert.Equal(1, failed.Figures.RunMicros / 3.6e9, 0.1);
+        await EarlierJobsAreGoneAsync();
+    }
+
+    [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
     public async Task A_job_goes_on_that_was_suspended_beyond_its_limit_while_its_agent_was_away()
     {
         RunOrder order = Job("while [ ! -e ../../go ]; do sleep 0.1; done", 20, ("walltime", "1:00:00"));
+        await EarlierJobsAreGoneAsync();
         string folder = await DetachAsync(order);
         string job = Assert.Single(await Cluster.JobsAsync());
         await Cluster.RunAsync("scontrol", "suspend", job);

@@ -98,7 +98,7 @@ internal sealed class PluginSession
     internal ProgramResult Evaluate(PluginOutcome outcome, StagedAttempt staged, IAttemptPrograms programs)
     {
         ProgramResult result = RunEvaluation.Of(
-            _attempt, staged, programs, outcome, _progress.Since, _keys?.UnnoticedMicros ?? 0, _refusals);
+            _attempt, staged, programs, outcome, _progress, _keys?.UnnoticedMicros ?? 0, _refusals);
         ActivityOutcome.Failed? failed = result.Failure as ActivityOutcome.Failed;
 
         // A failed run that still has a handle must be canceled, and one that met an outage runs again anyway.
@@ -134,10 +134,14 @@ internal sealed class PluginSession
         return _progress.EndAsync();
     }
 
-    private ValueTask<PluginOutcome?> RunInTimeAsync(PluginRequest request, CancellationToken cancellationToken) =>
-        request.PlaceEnforcesLimit
-            ? PluginCall.RunAsync(Plugin, request.Context, cancellationToken)
-            : PluginCall.RunInTimeAsync(Plugin, request.Context, _progress, request.Handle, cancellationToken);
+    private async ValueTask<PluginOutcome?> RunInTimeAsync(PluginRequest request, CancellationToken cancellationToken)
+    {
+        PluginOutcome? outcome = request.PlaceEnforcesLimit
+            ? await PluginCall.RunAsync(Plugin, request.Context, cancellationToken)
+            : await PluginCall.RunInTimeAsync(Plugin, request.Context, _progress, request.Handle, cancellationToken);
+        _progress.ReadSuspended();
+        return outcome;
+    }
 
     private async ValueTask<PluginOutcome?> RunAndFollowAsync(
         PluginRequest request, CancellationToken cancellationToken)

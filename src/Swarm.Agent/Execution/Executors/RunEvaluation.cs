@@ -1,5 +1,6 @@
 using Swarm.Agent.Execution.Context;
 using Swarm.Agent.Execution.Environments;
+using Swarm.Agent.Execution.PluginCalls;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Programs;
 using Swarm.Agent.Storage.Workspaces;
@@ -13,20 +14,20 @@ internal static class RunEvaluation
 {
     private const int MaxWarningLength = 400;
 
-    /// <param name="started">The timestamp at which the programs began to run.</param>
+    /// <param name="progress">Has the start of the programs, and the suspensions of a batch job.</param>
     internal static ProgramResult Of(
-        AttemptScope attempt, StagedAttempt staged, IAttemptPrograms programs, PluginOutcome outcome, long started,
-        long unnoticedMicros, RefusalLines refusals)
+        AttemptScope attempt, StagedAttempt staged, IAttemptPrograms programs, PluginOutcome outcome,
+        RunProgress progress, long unnoticedMicros, RefusalLines refusals)
     {
         Workspace workspace = attempt.Workspace;
         RefusedWrites refused = new(staged.Inputs);
         outcome = ScriptHints.Add(programs.Explain(outcome), workspace, refused.HintFor);
         outcome = staged.Secrets.IsEmpty ? outcome : Mask(outcome, staged.Secrets, workspace);
-        long suspendedMicros = (long)programs.Suspended.TotalMicroseconds;
+        long suspendedMicros = (long)(progress.Suspended ?? programs.Suspended).TotalMicroseconds;
         attempt.Meter.SetRun(
             outcome.Ran is var (start, end)
                 ? Math.Max(1, (long)(end - start).TotalMicroseconds)
-                : Math.Max(0, attempt.Meter.MicrosSince(started) - suspendedMicros - unnoticedMicros),
+                : Math.Max(0, attempt.Meter.MicrosSince(progress.Since) - suspendedMicros - unnoticedMicros),
             programs.Usage.Plus(outcome.Usage),
             outcome.Ran is { } ran
                 ? (long)SharedFiles.AgeOf(ran.End, workspace.Root).TotalMicroseconds : unnoticedMicros);

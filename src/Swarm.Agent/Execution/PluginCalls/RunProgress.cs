@@ -33,6 +33,12 @@ internal sealed class RunProgress(
     /// <summary>Whether the time limit has elapsed, but the job may not have run for all of it.</summary>
     internal bool IsInOvertime { get; private set; }
 
+    /// <summary>How long a batch job that has ended was suspended; null for other attempts.</summary>
+    internal TimeSpan? Suspended { get; private set; }
+
+    /// <summary>Reads <see cref="Suspended"/>, before the folder of a reattached job is removed.</summary>
+    internal void ReadSuspended() => Suspended = Suspensions?.ReadTotal();
+
     internal void BeginOvertime()
     {
         IsInOvertime = true;
@@ -62,7 +68,7 @@ internal sealed class RunProgress(
                 return;
             }
 
-            Suspensions ??= value.Suspensions;
+            Suspensions = value.Suspensions ?? Suspensions;
             if (_latest.IsWaiting && !value.IsWaiting)
             {
                 Since = time.GetTimestamp() - (long)(value.Elapsed.TotalSeconds * time.TimestampFrequency);

@@ -1,3 +1,4 @@
+using Swarm.Plugins;
 using Swarm.Plugins.Batch;
 using Xunit;
 
@@ -8,6 +9,20 @@ public sealed class SuspensionLogTests : IDisposable
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("swarm-ut-");
 
     public void Dispose() => _folder.Delete(recursive: true);
+
+    [Theory]
+    [InlineData(5, 10)]
+    [InlineData(21, 21)]
+    public void An_array_has_run_at_least_as_long_as_its_longest_element(int longest, int seconds)
+    {
+        File.WriteAllText($"{_folder.CreateSubdirectory("job0")}/suspended0", "50 55\n");
+        DateTime end = DateTime.UnixEpoch.AddMinutes(1);
+
+        PluginOutcome outcome = SuspensionLog.Deduct(
+            PluginOutcome.Done with { Ran = (DateTime.UnixEpoch, end) }, _folder.FullName, new(0, 0, longest));
+
+        Assert.Equal((end.AddSeconds(-seconds), end), outcome.Ran);
+    }
 
     [Theory]
     [InlineData("", "", 0)]
