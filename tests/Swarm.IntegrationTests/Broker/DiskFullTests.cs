@@ -18,7 +18,9 @@ namespace Swarm.IntegrationTests.Broker;
 public sealed class DiskFullTests
 {
     private static readonly CancellationToken None = CancellationToken.None;
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
+
+    // On a starved host, the three probes that find a hung server take 66 s.
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
 
     [SkippableFact]
     public async Task The_log_refuses_entries_on_a_nearly_full_disk_and_resumes_when_space_is_freed()
