@@ -54,7 +54,12 @@ public sealed class ReplicaReplacementTests(TestPrograms programs, ITestOutputHe
         CommandResult evicted = (await swarm.Home.RunAsync("agent", "evict", "c", "--agent", "a")).AssertSuccess();
 
         Assert.Contains("swarm pool replace c NEW", evicted.Error, StringComparison.Ordinal);
-        Assert.Contains("c is evicted, but", (await swarm.PoolAsync("a", "status")).Output, StringComparison.Ordinal);
+
+        // Its server stops, so the log may be unavailable until the others have failed over.
+        await Until.HoldsAsync(
+            async () => (await swarm.PoolAsync("a", "status")).Output.Contains("c is evicted, but"),
+            Replicas.Timeout,
+            "the status names the evicted replica");
 
         await Task.WhenAll(swarm["b"].KillHostAsync(), swarm["c"].KillHostAsync());
 
