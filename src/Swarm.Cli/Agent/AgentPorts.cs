@@ -9,6 +9,9 @@ internal static class AgentPorts
 {
     private const string PortFileName = "port";
 
+    // The three ports after an agent's own are for the log, and stay unbound until the agent hosts it.
+    private const int BlockSize = 4;
+
     private static readonly ConcurrentBag<Socket> s_claims = [];
 
     /// <summary>The port that <c>port: 0</c> chose last; null if there is none.</summary>
@@ -27,7 +30,9 @@ internal static class AgentPorts
 
         // The server binds the port seconds later. Until then any outgoing connection could take an ephemeral port, so
         // this range lies below those, and below the broker's.
-        int port = Enumerable.Range(0, 100).Select(_ => Random.Shared.Next(12_000, 20_000 - count)).FirstOrDefault(
+        IEnumerable<int> blocks =
+            Enumerable.Range(0, 100).Select(_ => Random.Shared.Next(12_000, 20_000) / BlockSize * BlockSize);
+        int port = blocks.FirstOrDefault(
             first => Enumerable.Range(first, count).All(one => Probe(address, one) is null && TryClaim(one)));
         if (port == 0)
         {

@@ -28,6 +28,11 @@ public sealed class AgentPortTests : IDisposable
     }
 
     [Fact]
+    public void No_agent_takes_a_port_that_another_may_need_for_the_log() => Assert.Distinct(
+        Enumerable.Range(0, 200).SelectMany(i => Enumerable.Range(
+            AgentPorts.ChooseAndSave(_state.CreateSubdirectory($"{i}").FullName, IPAddress.Loopback), 4)).ToList());
+
+    [Fact]
     public void Agents_that_do_not_listen_yet_choose_different_ports() => Assert.Distinct(
         Enumerable.Range(0, 100).SelectMany(i => Enumerable.Range(
             AgentPorts.ChooseAndSave(_state.CreateSubdirectory($"{i}").FullName, IPAddress.Loopback, 4), 4)).ToList());
