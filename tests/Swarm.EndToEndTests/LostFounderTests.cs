@@ -7,6 +7,9 @@ namespace Swarm.EndToEndTests;
 [Trait("Tier", "Full")]
 public sealed class LostFounderTests(TestPrograms programs) : IClassFixture<TestPrograms>
 {
+    // 3206 is the repair of a race in nats-server, which any start on a busy host may need (MuteReplicaTests).
+    private const string Failure = @" fail: | warn: .*(\[(300[1245]|1109|32(?!06)\d\d)\]|pool is full)";
+
     private static string[] Flags => ["--port", "0", "--set", "listen=127.0.0.1", .. Replicas.Launch.Flags];
 
     [RequiresTool(RequiresToolAttribute.ReplicatingNats)]
@@ -57,7 +60,7 @@ public sealed class LostFounderTests(TestPrograms programs) : IClassFixture<Test
         Assert.All(
             new[] { first.StateOf("first"), hpc.StateOf("hpc"), repo.StateOf("repo") }
                 .SelectMany(state => File.ReadAllLines($"{state}/agent.log")),
-            line => Assert.DoesNotMatch(@" fail: | warn: .*(\[(300[1245]|1109|32\d\d)\]|pool is full)", line));
+            line => Assert.False(Regex.IsMatch(line, Failure), line));
         await Task.WhenAll(Processes.EndAsync(first.Folder), Processes.EndAsync(repo.Folder));
         await RunAsync(hpc, (await WaitForRecoveryAdviceAsync(hpc)).Replace("NAME", "hpc", StringComparison.Ordinal));
         Assert.Matches("join-hpc", (await RunAsync(hpc, "campaign list")).Output);
