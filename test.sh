@@ -100,6 +100,10 @@ needs() {
 
 # 2. The builds, beside the parts that do not need the published command
 
+# The linters need no build, and fill the time in which it leaves a core idle.
+! has lint || start lint 19 scripts/lint.sh --quick
+! has analyzers || start analyzers 19 scripts/lint.sh --format
+
 say building
 if has analyzers; then
   projects=(Swarm.sln)
@@ -116,11 +120,9 @@ cores=$(nproc)
 # These test hosts would optimise much code that seldom runs again.
 frugal=(DOTNET_TC_CallCountThreshold=0x1000)
 
-# The simulations and linters have no deadlines, so they fill the time in which the other parts wait.
+# The simulations have no deadlines, so they fill the time in which the other parts wait.
 # What a simulation allocates dies young, and it runs long enough for profiling to pay.
 hang_limit=45m start_tests core 19 UnitTests "$cores" DOTNET_GCgen0size=0x4000000 DOTNET_TieredPGO=1
-! has lint || start lint 19 scripts/lint.sh --quick
-! has analyzers || start analyzers 19 scripts/lint.sh --format
 start_tests unit 0 UnitTests "$cores" "${frugal[@]}"
 # This part and end-to-end have real timeouts, and start more classes only while a core is free (tests/Scheduling).
 start_tests integration 0 IntegrationTests $((cores + 2)) "${frugal[@]}"
