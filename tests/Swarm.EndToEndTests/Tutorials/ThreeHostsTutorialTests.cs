@@ -42,9 +42,9 @@ public sealed class ThreeHostsTutorialTests(ITestOutputHelper output)
 
         _printed = await RunAsync(
             "hpc",
-            "until swarm status > said; grep -q 'pool replace' said && grep -q evict said; do :; done; cat said");
+            "until swarm status > said; grep -q 'pool replace' said && grep -q evict said; do sleep 1; done; cat said");
         await FollowAsync(3, onlyIfPrinted: true);
-        await RunAsync("hpc", "until swarm status; do :; done");
+        await RunAsync("hpc", "until swarm status; do sleep 1; done");
         await SubmitAsync("hpc", "", """campaign.Bash("owner", "true").On("spare");""");
         await SubmitAsync("laptop", "", """campaign.Bash("colleague", "true").On("spare");""");
         Assert.Contains("spare", await RunAsync("laptop", """

@@ -78,10 +78,7 @@ public sealed class ForgetfulSlurmTests : IAsyncLifetime, IDisposable
         TestSite site = SiteWith("touch hangs; exec sleep 9999", RunsNow);
         Task<OutputManifest> made = site.Succeed(Orders.Single(Job("echo 1 > x")));
         await TempFolder.WaitForFileAsync(_tools.Below("hangs"));
-        while (!time.FireOne())
-        {
-            await Task.Yield();
-        }
+        await Testbed.Until.HoldsAsync(time.FireOne, TimeSpan.FromMinutes(2), "the listing has a timeout");
 
         await made;
 
@@ -111,11 +108,11 @@ public sealed class ForgetfulSlurmTests : IAsyncLifetime, IDisposable
         string inTheWay = Path.Combine(site.Folders.Plugins, "slurm.jobs");
         Directory.CreateDirectory(inTheWay);
         Task<ActivityOutcome> end = site.Start(Orders.Single(Job("echo 1 > x")));
-        while (!end.IsCompleted && !site.Seen.OfType<AgentInput.RunAdvanced>().Any(
-            input => input.Report.Note.Contains("is not responding", StringComparison.Ordinal)))
-        {
-            await Task.Yield();
-        }
+        await Testbed.Until.HoldsAsync(
+            () => end.IsCompleted || site.Seen.OfType<AgentInput.RunAdvanced>().Any(
+                input => input.Report.Note.Contains("is not responding", StringComparison.Ordinal)),
+            TimeSpan.FromMinutes(2),
+            "the failed poll is reported");
 
         Directory.Delete(inTheWay);
 
@@ -159,11 +156,11 @@ public sealed class ForgetfulSlurmTests : IAsyncLifetime, IDisposable
         Write("sbatch", "echo x >> submissions; for script; do :; done; cp \"$script\" copy; echo 7");
         RunOrder order = Orders.Single(Job("echo 1 > x"));
         Task<ActivityOutcome> first = site.Start(order);
-        while (!site.Seen.OfType<AgentInput.RunAdvanced>().Any(
-            input => input.Report.Note.Contains("as job 7", StringComparison.Ordinal)))
-        {
-            await Task.Yield();
-        }
+        await Testbed.Until.HoldsAsync(
+            () => site.Seen.OfType<AgentInput.RunAdvanced>().Any(
+                input => input.Report.Note.Contains("as job 7", StringComparison.Ordinal)),
+            TimeSpan.FromMinutes(2),
+            "the job is reported");
 
         site.Runner.Cancel(order.Activity, order.Attempt, "the swarm went on without this agent", leavesJobs: true);
         _tools.Write("go", "");

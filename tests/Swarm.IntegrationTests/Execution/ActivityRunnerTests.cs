@@ -426,10 +426,10 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
     {
         RunOrder order = Orders.Single(Orders.Sh("slow", "echo begun; sleep 300"));
         Task<ActivityOutcome> end = _site.Start(order);
-        while (!File.Exists(_site.Folders.OutputLog(order.Activity, order.Attempt)))
-        {
-            await Task.Yield();
-        }
+        await Testbed.Until.HoldsAsync(
+            () => File.Exists(_site.Folders.OutputLog(order.Activity, order.Attempt)),
+            TimeSpan.FromMinutes(2),
+            "the log exists");
 
         _site.Runner.Cancel(order.Activity, order.Attempt, "no longer wanted");
         await _site.WaitUntilIdleAsync();
@@ -445,10 +445,10 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
         RunOrder order = Orders.Single(Orders.Sh("slow", "echo $$; exec sleep 300"));
         Task<ActivityOutcome> end = _site.Start(order);
         string log = _site.Folders.OutputLog(order.Activity, order.Attempt);
-        while (!File.Exists(log) || !(await File.ReadAllTextAsync(log)).EndsWith('\n'))
-        {
-            await Task.Yield();
-        }
+        await Testbed.Until.HoldsAsync(
+            () => File.Exists(log) && File.ReadAllText(log).EndsWith('\n'),
+            TimeSpan.FromMinutes(2),
+            "the log has a line");
 
         string pid = (await File.ReadAllTextAsync(log)).Trim();
         await _site.Runner.DisposeAsync();

@@ -320,10 +320,8 @@ public sealed class DetachedJobsTests : IAsyncLifetime, IDisposable
 
     private async Task CallsAsync(int count)
     {
-        while (_plugin.Calls.Count < count)
-        {
-            await Task.Yield();
-        }
+        await Testbed.Until.HoldsAsync(
+            () => _plugin.Calls.Count >= count, TimeSpan.FromMinutes(2), "the plugin is called");
     }
 
     // The core's effects when its agent is removed from the view and the log closes the attempt.

@@ -68,10 +68,7 @@ public sealed class EnclosureTests : IAsyncLifetime
         RunOrder order = Orders.Single(SpecWith(CommonOptions.Sandbox, "yes", Saving));
         Task<ActivityOutcome> end = site.Start(order);
         string log = site.Folders.OutputLog(order.Activity, order.Attempt);
-        while (!File.Exists(log))
-        {
-            await Task.Yield();
-        }
+        await Testbed.Until.HoldsAsync(() => File.Exists(log), TimeSpan.FromMinutes(2), "the log exists");
 
         site.Runner.Cancel(order.Activity, order.Attempt, "no longer wanted");
         await site.WaitUntilIdleAsync();
@@ -228,10 +225,8 @@ public sealed class EnclosureTests : IAsyncLifetime
 
         // The peak of a process counts for certain only once its shell has reaped it.
         string log = site.Folders.OutputLog(killed.Activity, killed.Attempt);
-        while (!File.Exists(log) || new FileInfo(log).Length == 0)
-        {
-            await Task.Yield();
-        }
+        await Testbed.Until.HoldsAsync(
+            () => File.Exists(log) && new FileInfo(log).Length > 0, TimeSpan.FromMinutes(2), "the log has output");
 
         // The container outlives the podman client.
         Process.GetProcessesByName("podman").Single(one => CommandOf(one).Contains(

@@ -123,11 +123,11 @@ public sealed class LimitTests : IAsyncLifetime
         string line = $"echo $$ > {file}.new; mv {file}.new {file}; head -c 50M /dev/zero | tail -c 50M > /dev/null";
         using Process parent = Process.Start("sh", ["-c", $"setsid sh -c '{line}' &"]);
         await parent.WaitForExitAsync();
-        while (!File.Exists(file)
-            || ProcessStat.Read(int.Parse(File.ReadAllText(file), CultureInfo.InvariantCulture)) is { IsGone: false })
-        {
-            await Task.Yield();
-        }
+        await Testbed.Until.HoldsAsync(
+            () => File.Exists(file) && ProcessStat.Read(int.Parse(File.ReadAllText(file), CultureInfo.InvariantCulture))
+                is not { IsGone: false },
+            TimeSpan.FromMinutes(2),
+            "the process has ended");
 
         await site.Succeed(Orders.Single(Orders.Sh("other", "true")));
 

@@ -76,10 +76,10 @@ public sealed class PluginFileTests : IAsyncLifetime, IDisposable
             echo '{"done":true}'
             """);
         Task<OutputManifest> run = site.Succeed(Orders.Single(new ActivitySpec { Name = "slow", Plugin = "slow" }));
-        while (!site.Seen.OfType<AgentInput.RunAdvanced>().Any(seen => seen.Report.Note == "50 %: 1 of 2"))
-        {
-            await Task.Yield();
-        }
+        await Testbed.Until.HoldsAsync(
+            () => site.Seen.OfType<AgentInput.RunAdvanced>().Any(seen => seen.Report.Note == "50 %: 1 of 2"),
+            TimeSpan.FromMinutes(2),
+            "the progress is reported");
 
         await File.WriteAllTextAsync(gate, "");
         await run;

@@ -125,10 +125,10 @@ public sealed class ProgramPluginTests : IAsyncLifetime, IDisposable
         TestSite site = await AddAsync(
             ("check", Accepts), ("run", """echo '{"handle":"J7","progress":"p"}'; sleep 60"""));
         site.Runner.Start(First);
-        while (!site.Seen.OfType<AgentInput.RunAdvanced>().Any(seen => seen.Report.Note == "p"))
-        {
-            await Task.Yield();
-        }
+        await Testbed.Until.HoldsAsync(
+            () => site.Seen.OfType<AgentInput.RunAdvanced>().Any(seen => seen.Report.Note == "p"),
+            TimeSpan.FromMinutes(2),
+            "the progress is reported");
 
         site.Runner.Cancel(First.Activity, First.Attempt, "not wanted");
         await site.WaitUntilIdleAsync();

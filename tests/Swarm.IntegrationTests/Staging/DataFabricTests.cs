@@ -111,10 +111,7 @@ public sealed class DataFabricTests : IAsyncLifetime
         _net.Hold = new TaskCompletionSource();
         Task[] uses = [.. Enumerable.Range(0, 8).Select(i =>
             _b.Succeed(Orders.Of(graph, $"use{i}", 1, ("make", _a.Agent, made))))];
-        while (_net.Opened.IsEmpty)
-        {
-            await Task.Yield();
-        }
+        await Testbed.Until.HoldsAsync(() => !_net.Opened.IsEmpty, TimeSpan.FromMinutes(2), "a transfer has begun");
 
         _net.Hold.SetResult();
         await Task.WhenAll(uses);

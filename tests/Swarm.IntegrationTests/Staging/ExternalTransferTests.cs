@@ -42,10 +42,10 @@ public sealed class ExternalTransferTests : IAsyncLifetime
                 Orders.Single(Orders.Sh("use", "true").Reads($"sftp://slow/{i}")))),
         ];
         await _mover.Begun.Task;
-        while (site.Seen.Count(seen => seen is AgentInput.RunAdvanced) < waiting.Length)
-        {
-            await Task.Yield();
-        }
+        await Testbed.Until.HoldsAsync(
+            () => site.Seen.Count(seen => seen is AgentInput.RunAdvanced) >= waiting.Length,
+            TimeSpan.FromMinutes(2),
+            "all attempts have reported");
 
         await ReadElsewhereAsync(site);
         Assert.All(waiting, one => Assert.False(one.IsCompleted));

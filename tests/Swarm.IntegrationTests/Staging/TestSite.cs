@@ -174,10 +174,7 @@ internal sealed class TestSite : IAsyncDisposable
     /// <summary>Waits until all started work has ended.</summary>
     internal async Task WaitUntilIdleAsync()
     {
-        while (Runner.PendingTasks > 0)
-        {
-            await Task.Yield();
-        }
+        await Testbed.Until.HoldsAsync(() => Runner.PendingTasks == 0, TimeSpan.FromMinutes(5), "the runner is idle");
     }
 
     public async ValueTask DisposeAsync()
