@@ -123,7 +123,10 @@ frugal=(DOTNET_TC_CallCountThreshold=0x1000)
 # The simulations have no deadlines, so they fill the time in which the other parts wait.
 # What a simulation allocates dies young, and it runs long enough for profiling to pay.
 hang_limit=45m start_tests core 19 UnitTests "$cores" DOTNET_GCgen0size=0x4000000 DOTNET_TieredPGO=1
-start_tests unit 0 UnitTests "$cores" "${frugal[@]}"
+start_unit() { start_tests unit 0 UnitTests "$cores" "${frugal[@]}"; }
+# The native compiler and the packaging use little more than one core. So the first runs beside the integration tests,
+# and the second beside the unit tests.
+[ -e "$results/native" ] || start_unit
 # This part and end-to-end have real timeouts, and start more classes only while a core is free (tests/Scheduling).
 start_tests integration 0 IntegrationTests $((cores + 2)) "${frugal[@]}"
 
@@ -136,6 +139,8 @@ if has end-to-end root browser; then
   fi
   export SWARM_PUBLISHED=$PWD/artifacts/swarm SWARM_PREBUILT=1
 fi
+
+[ ! -e "$results/native" ] || start_unit
 
 # 3. The parts that drive the published command
 
