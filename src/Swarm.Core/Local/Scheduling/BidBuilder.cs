@@ -197,6 +197,11 @@ internal sealed class BidBuilder(
 
     private Listing ListItems(ReadyScan scan, MemberKey self, int room, BidContext context)
     {
+        if (room <= 0 && !MayBeWorthWaitingFor(scan))
+        {
+            return new Listing { HasWork = RunnableIn(scan, self).Any() };
+        }
+
         // A policy that binds early needs the same activities from busy and free agents.
         int ahead = state.View.Members.Count * ((state.Policy.BindsEarly ? 0 : Math.Max(0, room) / 1000) + 1);
         int window = Math.Min(MaxItems, Math.Max(ahead, ViewStats().Cores) + Spare);
@@ -410,6 +415,11 @@ internal sealed class BidBuilder(
             + costs.SparedMicros(campaign, index, self);
         return state.Policy.BindsEarly || here < elsewhere || costs.ReadsOwnPath(campaign, index, self);
     }
+
+    // The same for a whole queue. It spares a busy agent the pricing of a backlog at every tick.
+    private bool MayBeWorthWaitingFor(ReadyScan scan) =>
+        state.Policy.BindsEarly || scan.MayMoveData
+        || settings.Capabilities.SpeedPermille > ViewStats().SlowestPermille;
 
     // Whether no other member could run it sooner, or at all.
     private bool IsBestPlaced(CampaignRecord campaign, BidItem item, AgentId self)

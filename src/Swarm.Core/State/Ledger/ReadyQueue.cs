@@ -12,6 +12,9 @@ internal sealed class ReadyQueue
     /// <summary>The number of activities.</summary>
     internal int Count { get; private set; }
 
+    /// <summary>How many of them have inputs or children.</summary>
+    internal int CountWithData { get; private set; }
+
     /// <summary>The groups, in no particular order. None is empty.</summary>
     internal Dictionary<(CampaignId Campaign, string Limits), Group>.ValueCollection Groups => _groups.Values;
 
@@ -29,6 +32,7 @@ internal sealed class ReadyQueue
 
         bool isNew = group.Rows.Add(ready);
         Count += isNew ? 1 : 0;
+        CountWithData += isNew && HasData(campaign.Graph, ready.Index) ? 1 : 0;
         _order?.OnChanged(group);
         return isNew;
     }
@@ -42,6 +46,7 @@ internal sealed class ReadyQueue
             return false;
         }
 
+        CountWithData -= HasData(campaign.Graph, ready.Index) ? 1 : 0;
         if (--Count == 0)
         {
             // Enumerating a dictionary costs as much as its largest size until it is cleared.
@@ -60,6 +65,10 @@ internal sealed class ReadyQueue
     /// <summary>Whether an activity is there, at this place of the order.</summary>
     internal bool Contains(CampaignRecord campaign, ReadyActivity ready) =>
         _groups.TryGetValue(KeyOf(campaign, ready.Index), out Group? group) && group.Rows.Contains(ready);
+
+    // It is constant while the activity is ready: an expansion adds children only to activities that have some.
+    private static bool HasData(CampaignGraph graph, int index) =>
+        graph.Activities[index].Inputs.Count > 0 || !graph.Children(index).IsEmpty;
 
     private static (CampaignId Campaign, string Limits) KeyOf(CampaignRecord campaign, int index)
     {

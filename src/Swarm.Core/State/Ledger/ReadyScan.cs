@@ -33,6 +33,9 @@ internal sealed class ReadyScan
         }
     }
 
+    /// <summary>Whether one of the activities has inputs or children.</summary>
+    internal bool MayMoveData => _queues.Exists(queue => queue.CountWithData > 0);
+
     /// <summary>The activities, in order. The queues must not change meanwhile.</summary>
     internal IEnumerable<ReadyActivity> Activities => _set.Override is not { } moved ? ByPolicy
         : Named(moved.First).Concat(ByPolicy.Where(ready => !moved.Moves(ready.Activity))).Concat(Named(moved.Last));
