@@ -163,7 +163,9 @@ internal static class StartCommand
         {
             try
             {
-                if (await client.StatusAsync(cancellationToken) is { State: "ready" } status)
+                // A failed connection makes the native program index all its methods, for the stack trace.
+                if (File.Exists(config.Socket)
+                    && await client.StatusAsync(cancellationToken) is { State: "ready" } status)
                 {
                     context.Terminal.WriteMessage(
                         $"Agent '{config.Name}' is ready at {status.Endpoint}, broker {status.Broker.Durability}. "
