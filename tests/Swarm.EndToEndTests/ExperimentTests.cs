@@ -161,6 +161,7 @@ public sealed class ExperimentTests
         string config = home.File($"sshd-{host}", $"""
             ListenAddress {hosts.Address(host)}
             HostKey {key}
+            KexAlgorithms curve25519-sha256
             AuthorizedKeysFile {key}.pub
             PidFile none
             PasswordAuthentication no

@@ -79,6 +79,7 @@ internal sealed class FabricSlice(TestHome home, NamespaceHosts hosts) : IAsyncD
         string config = home.File($"sshd-{host}", $"""
             ListenAddress {address}
             HostKey {home.File("host_key")}
+            KexAlgorithms curve25519-sha256
             AuthorizedKeysFile {home.File(key)}.pub
             PidFile none
             PasswordAuthentication no

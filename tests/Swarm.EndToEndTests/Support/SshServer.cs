@@ -49,6 +49,7 @@ internal sealed class SshServer : IAsyncDisposable
             Port {port}
             ListenAddress {address}
             HostKey {folder}/host
+            KexAlgorithms curve25519-sha256
             AuthorizedKeysFile {folder}/user.pub
             PidFile none
             PasswordAuthentication no

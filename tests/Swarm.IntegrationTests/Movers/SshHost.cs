@@ -37,6 +37,7 @@ internal sealed class SshHost : IAsyncDisposable
             "ListenAddress 127.0.0.1",
             $"HostKey {host._folder.Below("host_key")}",
             $"AuthorizedKeysFile {host._folder.Below("authorized_keys")}",
+            "KexAlgorithms curve25519-sha256", // the default takes a quarter of a second of CPU time
             "PidFile none",
             "PasswordAuthentication no",
             "UsePAM no",

@@ -24,11 +24,11 @@ internal static class CampaignGenerators
             id, name, activities, [new CarriedFile(BundledPath, 17, Digest.Of([1]), true)]);
 
     private static Gen<ActivitySpec> ActivityAt(int index) =>
-        from words in Gen.Elements("", "-x", "a b", "漢").ArrayOf()
+        from words in SomeOf(["", "-x", "a b", "漢"])
         from options in Pairs
         from environment in Pairs
-        from inputs in Gen.Elements(s_shared).ArrayOf()
-        from parents in Gen.Choose(0, index).ArrayOf()
+        from inputs in SomeOf(s_shared)
+        from parents in SomeOf([.. Enumerable.Range(0, index + 1)])
         from place in Gen.Elements("", "b-host", "tag:gpu", "Alias")
         from resources in ResourceRequests
         from times in Gen.Elements<long>(0, 1, 1500, 86_400_000_000).Two()
@@ -54,7 +54,7 @@ internal static class CampaignGenerators
         };
 
     private static Gen<Dictionary<string, string>> Pairs =>
-        from pairs in Gen.Choose(0, 9).ArrayOf()
+        from pairs in SomeOf([.. Enumerable.Range(0, 10)])
         select pairs.Distinct().ToDictionary(n => $"KEY_{n}", n => $"value {n}");
 
     private static Gen<Resources> ResourceRequests => Gen.Elements(
@@ -62,6 +62,12 @@ internal static class CampaignGenerators
         new Resources(1),
         new Resources(64_000, 1L << 40, 8),
         new Resources(int.MaxValue, long.MaxValue));
+
+    // Like Gen.Elements(choices).ArrayOf(), which costs more than the codec because it runs a generator per element.
+    private static Gen<T[]> SomeOf<T>(T[] choices) =>
+        from count in Gen.Sized(size => Gen.Choose(0, size + 1))
+        from seed in Gen.Choose(0, int.MaxValue)
+        select new Random(seed).GetItems(choices, count);
 
     private static string NameOf(int index) => $"activity {index} ä";
 
