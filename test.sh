@@ -85,8 +85,11 @@ start_tests() {
 
 # build NAME COMMAND...: a step without which the tests cannot go on. Its compilers collect garbage less often.
 # It gives way to the tests with timeouts, but not so far that it is left to run alone.
-build() {
+build() { start_build "$@"; finish_build "$1"; }
+start_build() {
   start "$1" 5 DOTNET_gcConcurrent=0 DOTNET_GCDynamicAdaptationMode=0 DOTNET_GCgen0size=0x8000000 "${@:2}"
+}
+finish_build() {
   finish "$1"
   grep -qsx 0 "$results/$1.code" || { echo "the build failed"; echo "0 passed, 1 failed"; exit 1; }
 }
@@ -123,24 +126,24 @@ frugal=(DOTNET_TC_CallCountThreshold=0x1000)
 # The simulations have no deadlines, so they fill the time in which the other parts wait.
 # What a simulation allocates dies young, and it runs long enough for profiling to pay.
 hang_limit=45m start_tests core 19 UnitTests "$cores" DOTNET_GCgen0size=0x4000000 DOTNET_TieredPGO=1
-start_unit() { start_tests unit 0 UnitTests "$cores" "${frugal[@]}"; }
-# The native compiler and the packaging use little more than one core. So the first runs beside the integration tests,
-# and the second beside the unit tests.
-[ -e "$results/native" ] || start_unit
+is_native() { has end-to-end root browser && [ -e "$results/native" ]; }
+is_native || start_tests unit 0 UnitTests "$cores" "${frugal[@]}"
 # This part and end-to-end have real timeouts, and start more classes only while a core is free (tests/Scheduling).
 start_tests integration 0 IntegrationTests $((cores + 2)) "${frugal[@]}"
 
 if has end-to-end root browser; then
   # The tests drive the published command. The demo and the packages copy it.
-  if [ -e "$results/native" ]; then
-    build publish scripts/publish.sh artifacts/swarm --native
+  if is_native; then
+    # The native compiler uses little more than one core, and outlasts the integration tests. The unit tests get the rest.
+    start_build publish scripts/publish.sh artifacts/swarm --native
+    finish integration
+    start_tests unit 0 UnitTests $((cores > 1 ? cores - 1 : 1)) "${frugal[@]}"
+    finish_build publish
   else
     build publish scripts/publish.sh artifacts/swarm
   fi
   export SWARM_PUBLISHED=$PWD/artifacts/swarm SWARM_PREBUILT=1
 fi
-
-[ ! -e "$results/native" ] || start_unit
 
 # 3. The parts that drive the published command
 
