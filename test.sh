@@ -67,6 +67,8 @@ export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 export DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0
 export DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0   # an idle thread that spins takes a core from another process
 export VSTEST_CONNECTION_TIMEOUT=900   # a test host of the lowest priority is slow to start
+# The C# compiler and most test hosts would optimise much code that seldom runs again.
+frugal=(DOTNET_TC_CallCountThreshold=0x1000)
 
 trap '{ stop_jobs; dotnet build-server shutdown; } >/dev/null 2>&1' EXIT
 trap 'exit 130' INT TERM
@@ -87,7 +89,8 @@ start_tests() {
 # It gives way to the tests with timeouts, but not so far that it is left to run alone.
 build() { start_build "$@"; finish_build "$1"; }
 start_build() {
-  start "$1" 5 DOTNET_gcConcurrent=0 DOTNET_GCDynamicAdaptationMode=0 DOTNET_GCgen0size=0x8000000 "${@:2}"
+  start "$1" 5 DOTNET_gcConcurrent=0 DOTNET_GCDynamicAdaptationMode=0 DOTNET_GCgen0size=0x8000000 \
+    "${frugal[@]}" "${@:2}"
 }
 finish_build() {
   finish "$1"
@@ -120,8 +123,6 @@ fi
 build build dotnet build "${projects[@]}" -c Release -nologo -v quiet -clp:NoSummary
 
 cores=$(nproc)
-# These test hosts would optimise much code that seldom runs again.
-frugal=(DOTNET_TC_CallCountThreshold=0x1000)
 
 # The simulations have no deadlines, so they fill the time in which the other parts wait.
 # What a simulation allocates dies young, and it runs long enough for profiling to pay.
