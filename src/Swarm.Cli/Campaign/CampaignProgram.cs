@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using Swarm.Agent.Platform;
@@ -24,7 +23,7 @@ internal sealed class CampaignProgram : IDisposable
     private static readonly TimeSpan s_drainTimeout = TimeSpan.FromSeconds(5);
 
     private readonly string _pipe;
-    private readonly Socket _listener;
+    private readonly NoticeListener _listener;
     private readonly Process _process;
     private readonly CommandContext _context;
     private readonly DotnetFolders? _folders;
@@ -40,10 +39,7 @@ internal sealed class CampaignProgram : IDisposable
         _folders = SdkReason is null ? null : DotnetFolders.Create(context.Variable);
         _uploads = new ProgressLine(context);
         _pipe = SocketFolder.CreateFor("pipe");
-        _listener = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-        _listener.Bind(new UnixDomainSocketEndPoint(_pipe));
-        OwnerOnly.Restrict(_pipe);
-        _listener.Listen();
+        _listener = new NoticeListener(_pipe);
         LaunchRequest request = LaunchRequests.For(launch, context);
         File.WriteAllBytes(RequestPath, JsonSerializer.SerializeToUtf8Bytes(request, LaunchJson.Default.LaunchRequest));
         _process = new Process { StartInfo = StartOf(launch, build, _pipe, context) };
@@ -54,6 +50,8 @@ internal sealed class CampaignProgram : IDisposable
 
     /// <summary>Why the .NET SDK builds the program; null if the built-in compiler did.</summary>
     internal string? SdkReason { get; }
+
+    private Task Exit => field ??= _process.WaitForExitAsync();
 
     // The folder is the user's alone, so parameters from a file appear in no process list.
     private string RequestPath => Path.Combine(Path.GetDirectoryName(_pipe)!, "launch.json");
@@ -101,23 +99,15 @@ internal sealed class CampaignProgram : IDisposable
     /// <summary>The next campaign that the program reports, or null once it has exited.</summary>
     internal async Task<(CampaignNotice Notice, byte[] Campaign)?> NextAsync(CancellationToken cancellationToken)
     {
-        using CancellationTokenSource done = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Task exit = _process.WaitForExitAsync(done.Token);
-        Task<Socket> accept = _listener.AcceptAsync(done.Token).AsTask();
-        await Task.WhenAny(accept, exit);
-        bool hasCaller = accept.IsCompletedSuccessfully || _listener.Poll(0, SelectMode.SelectRead);
-        using Socket? caller = hasCaller ? await accept : null;
-        await done.CancelAsync();
-        await Task.WhenAny(Task.WhenAll(accept, exit));
-        cancellationToken.ThrowIfCancellationRequested();
-        if (caller is null)
+        (CampaignNotice Notice, byte[] Campaign)? received = await _listener.NextAsync(Exit, cancellationToken);
+        if (received is not var (notice, _))
         {
+            // Ctrl-C also reaches the program, and may be why it has exited.
+            cancellationToken.ThrowIfCancellationRequested();
             return null;
         }
 
-        await using NetworkStream stream = new(caller);
-        (CampaignNotice Notice, byte[] Campaign)? received = await CampaignNotice.ReadAsync(stream, cancellationToken);
-        _toRemember?.Remember(received?.Notice.Program ?? "");
+        _toRemember?.Remember(notice.Program);
         _toRemember = null;
         return received;
     }
@@ -155,14 +145,9 @@ internal sealed class CampaignProgram : IDisposable
     {
         Kill();
         using CancellationTokenSource limit = new(s_drainTimeout, _context.Time);
-        while (_listener.Poll(0, SelectMode.SelectRead))
+        while (await _listener.NextAsync(Exit, limit.Token) is { } received)
         {
-            using Socket caller = await _listener.AcceptAsync(limit.Token);
-            await using NetworkStream stream = new(caller);
-            if (await CampaignNotice.ReadAsync(stream, limit.Token) is { } received)
-            {
-                yield return received.Notice;
-            }
+            yield return received.Notice;
         }
     }
 
