@@ -30,6 +30,7 @@ internal sealed class EventLogService(
     GrpcPeerTransport peers,
     RouteTable routes,
     ReplicaDirectory replicas,
+    RecoveryGossip gossip,
     ReplicaRegistration registration,
     ReplicaOffers offers,
     LogHosting hosting,
@@ -110,6 +111,7 @@ internal sealed class EventLogService(
             {
                 if (IsSuperseded)
                 {
+                    gossip.SaveForRestart();
                     throw Superseded();
                 }
 

@@ -57,8 +57,9 @@ internal sealed class LogLocatorService(
 
             if (log.IsSuperseded)
             {
+                gossip.SaveForRestart();
+
                 // An agent that fails leaves its servers running, which a retired replica must not be.
-                replicas.Save();
                 await hosting.StopAsync(evenIfUsed: true, cancellationToken);
                 await OrphanedBroker.EndAsync(options.State, time, cancellationToken);
                 throw log.Superseded();

@@ -31,6 +31,7 @@ internal sealed class RecoveryGossip(
     private readonly long _recoveryAtStart = directory.Current.RecoveredMicros;
     private readonly SeedFile _seeds = new(options.State);
     private readonly ConcurrentDictionary<AgentId, string> _callers = new();
+    private readonly ConcurrentDictionary<AgentId, string> _hostAddresses = new();
     private readonly ConcurrentDictionary<string, long> _recoveryKnownTo = new();
 
     private bool IsServer => directory.Current.Recoverable().Any(server => server.Agent == options.Name);
@@ -41,6 +42,12 @@ internal sealed class RecoveryGossip(
         if (IsServer)
         {
             _callers[peer] = endpoint;
+        }
+
+        // Any of them may be a survivor that has moved since it signed the recovery.
+        if (directory.Current.Hosts().Any(host => host.Agent == peer.Text))
+        {
+            _hostAddresses[peer] = endpoint;
         }
     }
 
@@ -54,10 +61,23 @@ internal sealed class RecoveryGossip(
             long recovery = directory.Current.RecoveredMicros;
             if (recovery != _recoveryAtStart && recovery == welcome.Replicas?.RecoveredMicros)
             {
-                // These may be the only addresses at which the next process can find the recovered swarm.
-                directory.Save();
-                _seeds.Write([endpoint, .. _seeds.Read().Union(_callers.Values).Take(MaxSeeds)]);
+                SaveForRestart(endpoint);
             }
+        }
+    }
+
+    /// <summary>
+    /// Saves the news of a recovery, from whichever source, with the addresses of the members that have been in touch.
+    /// These may be the only ones at which the next process can find the recovered swarm.
+    /// </summary>
+    /// <exception cref="SwarmException">The state folder cannot be written.</exception>
+    internal void SaveForRestart(params string[] informants)
+    {
+        lock (_gate)
+        {
+            directory.Save();
+            _seeds.Write(
+                [.. informants, .. _hostAddresses.Values, .. _seeds.Read().Union(_callers.Values).Take(MaxSeeds)]);
         }
     }
 

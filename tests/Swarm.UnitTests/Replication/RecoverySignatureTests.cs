@@ -47,7 +47,7 @@ public sealed class RecoverySignatureTests
         ReplicaSet RecoveredBy(AgentIdentity agent, long micros) => known.RecoveredBy(ReplicaOf(agent), micros);
     }
 
-    private static Replica ReplicaOf(AgentIdentity agent) => new()
+    internal static Replica ReplicaOf(AgentIdentity agent) => new()
     {
         Agent = agent.Agent.Text,
         Endpoint = "127.0.0.1:7411",
