@@ -276,6 +276,14 @@ internal sealed class EventLogService(
     // An agent that cannot start answers no 'swarm status', so its error names the remedy.
     private async Task<LogLocation> FindLogAsync(IReadOnlyList<string> seeds, CancellationToken cancellationToken)
     {
+        if (seeds.Count == 0)
+        {
+            throw new SwarmException(
+                ErrorCode.PeerRefused,
+                $"the only address to join, {options.Endpoint}, is this agent's own: name another member with --join, "
+                + "or remove 'join' if this agent is the founder");
+        }
+
         try
         {
             return await AskSeedsAsync(seeds, cancellationToken);
@@ -359,8 +367,20 @@ internal sealed class EventLogService(
                 ErrorCode.PeerUnreachable,
                 $"agent {host} runs the broker and is not currently in the swarm, so new agents cannot get access: "
                 + "start it");
-        PeerWelcome own = await peers.JoinAsync(host.Text, known.Endpoint, cancellationToken);
-        await registration.FollowSeedAsync(own, cancellationToken);
-        return own.BrokerHost == host ? own.BrokerUrl : welcome.BrokerUrl;
+        try
+        {
+            PeerWelcome own = await peers.JoinAsync(host.Text, known.Endpoint, cancellationToken);
+            await registration.FollowSeedAsync(own, cancellationToken);
+            return own.BrokerHost == host ? own.BrokerUrl : welcome.BrokerUrl;
+        }
+        catch (RejectedServerException other)
+        {
+            // The seed has accepted this agent, so its own enrolment is not at fault.
+            throw new SwarmException(
+                ErrorCode.PeerUnreachable,
+                $"agent {host} runs the broker, but the server at {known.Endpoint} has no valid certificate of this "
+                + $"swarm: start {host}, or run 'swarm agent doctor' on its host",
+                other);
+        }
     }
 }

@@ -201,7 +201,7 @@ internal sealed class PeerConnection : IDisposable
         }
 
         return _validator.Refusal is { } reason
-            ? new SwarmException(ErrorCode.PeerRefused, $"the server at {Endpoint} was rejected: {reason}", failed)
+            ? new RejectedServerException($"the server at {Endpoint} was rejected: {reason}", failed)
             : PeerErrors.Explain(Endpoint, failed);
     }
 

@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Peers.Contracts;
+using Swarm.Agent.Peers.Enrolment;
 using Swarm.Agent.Security.Sites;
 using Swarm.Agent.Security.Tls;
 using Swarm.Agent.Sites.Context;
@@ -31,23 +32,19 @@ internal sealed class SiteDialer(SiteContext context, SiteSessions sessions, Age
     /// <exception cref="SwarmException">No address answers as that site, or it refuses.</exception>
     internal async Task<SiteTrust> JoinAsync(SiteRequest link, Digest secret, CancellationToken cancellationToken)
     {
-        SwarmException? first = null;
-        foreach (string address in link.Addresses)
+        try
         {
-            try
-            {
-                return await JoinAsync(address, link, secret, cancellationToken);
-            }
-            catch (SwarmException failure) when (failure.Code is ErrorCode.PeerUnreachable or ErrorCode.NotReady)
-            {
-                first ??= failure;
-            }
+            return await SeedRound.AskAsync(
+                link.Addresses, address => JoinAsync(address, link, secret, cancellationToken));
         }
-
-        throw new SwarmException(
-            ErrorCode.PeerUnreachable,
-            $"site {link.Site} cannot be reached: {first?.Message}. Give another address with --address, or let that "
-            + "site use an invitation of this one if only it can open connections");
+        catch (SwarmException failure) when (SeedRound.IsTransient(failure))
+        {
+            throw new SwarmException(
+                ErrorCode.PeerUnreachable,
+                $"site {link.Site} cannot be reached: {failure.Message}. Give another address with --address, or let "
+                + "that site use an invitation of this one if only it can open connections",
+                failure);
+        }
     }
 
     /// <summary>Runs one connection until it ends.</summary>
@@ -87,8 +84,7 @@ internal sealed class SiteDialer(SiteContext context, SiteSessions sessions, Age
             V1.SiteIdentity identity = await new V1.Site.SiteClient(unverified.Invoker)
                 .IdentifyAsync(new() { Pin = ModelCodec.Encode(Digest.Of(secret.ToArray())) }, options);
             SiteTrust trust = SiteAuthority.Describe(identity.Trust) is { } given && given.Authority == link.Pin
-                ? given : throw new SwarmException(
-                    ErrorCode.PeerRefused,
+                ? given : throw new RejectedServerException(
                     $"the agent at {address} does not belong to the authority in the token: ask for a new token");
             using AgentChannel verified =
                 Open(address, ServerCertificateValidator.OfMember(context.Authority.StoreOf(trust), null));

@@ -58,7 +58,7 @@ public sealed class HostileFrameTests : TlsTestBase
         await using WebApplication evil = await StartEvilAsync();
         await using PeerNode bob = await PeerNode.StartAsync("bob", _swarm);
 
-        SwarmException refused = await Assert.ThrowsAsync<SwarmException>(
+        SwarmException refused = await Assert.ThrowsAsync<RejectedServerException>(
             () => bob.Transport.JoinAsync(new Uri(evil.Urls.Single()).Authority, Ct));
 
         Assert.Equal(ErrorCode.PeerRefused, refused.Code);

@@ -313,7 +313,7 @@ public sealed class PeerServiceTests : TlsTestBase
         await using PeerNode again = await PeerNode.StartAsync("alice", _swarm, port);
 
         await bob.Transport.KeepAsync(again.Name, endpoint, Digest.Of("x"u8), 1, Ct);
-        SwarmException other = await Assert.ThrowsAsync<SwarmException>(async () =>
+        SwarmException other = await Assert.ThrowsAsync<RejectedServerException>(async () =>
             await bob.Transport.KeepAsync(AgentId.Parse("carol"), endpoint, Digest.Of("x"u8), 1, Ct));
 
         Assert.Contains("not carol", other.Message, StringComparison.Ordinal);

@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Connections;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Lab;
 using Swarm.Agent.Peers;
+using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Peers.Links;
 using Swarm.Agent.Peers.Routing;
 using Swarm.Core.Messages;
@@ -229,7 +230,7 @@ public sealed class PeerTransportTests : TlsTestBase
         alice.Transport.Link([eve.AsMember with { Key = new MemberKey(bob, new Incarnation(1)) }]);
 
         alice.Transport.Send(bob, new PeerMessage.DataReply(1, null));
-        SwarmException refused = await Assert.ThrowsAsync<SwarmException>(
+        SwarmException refused = await Assert.ThrowsAsync<RejectedServerException>(
             async () => await alice.Transport.OpenAsync(
                 new DataOffer(bob, eve.Endpoint, 0, Digest.Of("x"u8), 0), 0, 0, Ct));
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using Swarm.Agent.Configuration;
+using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Peers.Relay;
 using Swarm.Agent.Platform;
 using Swarm.Core.Messages;
@@ -39,7 +40,8 @@ public sealed class RelayTests : TlsTestBase
         bob.Transport.Send(alice.Name, new PeerMessage.Heartbeat(7, 0, 0));
 
         byte[][] received = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => ReadAsync(bob, alice.Name)));
-        SwarmException other = await Assert.ThrowsAsync<SwarmException>(() => ReadAsync(bob, AgentId.Parse("carol")));
+        SwarmException other =
+            await Assert.ThrowsAsync<RejectedServerException>(() => ReadAsync(bob, AgentId.Parse("carol")));
 
         Assert.All(received, one => Assert.Equal(content, one));
         Assert.Contains("agent alice answers, not carol", other.Message, StringComparison.Ordinal);

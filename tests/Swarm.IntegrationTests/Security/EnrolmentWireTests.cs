@@ -182,7 +182,7 @@ public sealed class EnrolmentWireTests : TlsTestBase
         using EnrolmentKeys keys = new(IdentityFolder.OfAgent(selfSigned.NewState()), true, _log, TimeProvider.System);
         using EnrolmentClient caller = new(alice.Endpoint, new PeerOptions(), TimeProvider.System);
 
-        SwarmException refused = await Assert.ThrowsAsync<SwarmException>(
+        SwarmException refused = await Assert.ThrowsAsync<RejectedServerException>(
             () => caller.EnrolAsync(AgentId.Parse("eve"), wrong, keys.Request("eve"), Ct));
         Assert.Contains("--secret-file", refused.Message, StringComparison.Ordinal);
 
@@ -255,7 +255,7 @@ public sealed class EnrolmentWireTests : TlsTestBase
         using EnrolmentKeys keys = new(IdentityFolder.OfAgent(_swarm.NewState()), true, _log, TimeProvider.System);
         using EnrolmentClient caller = new(alice.Endpoint, new PeerOptions(), TimeProvider.System);
 
-        SwarmException refused = await Assert.ThrowsAsync<SwarmException>(
+        SwarmException refused = await Assert.ThrowsAsync<RejectedServerException>(
             () => caller.EnrolAsync(AgentId.Parse("bob"), _swarm.Secret, keys.Request("bob"), Ct));
 
         Assert.Contains("swarm ca join", refused.Message, StringComparison.Ordinal);

@@ -157,7 +157,7 @@ public sealed class PeerTlsTests : TlsTestBase
 
         // Eve rejects alice's certificate; if she accepts it anyway, alice rejects hers.
         SwarmException distrusted =
-            await Assert.ThrowsAsync<SwarmException>(() => eve.Transport.JoinAsync(alice.Endpoint, Ct));
+            await Assert.ThrowsAsync<RejectedServerException>(() => eve.Transport.JoinAsync(alice.Endpoint, Ct));
         RpcException refused = await Assert.ThrowsAsync<RpcException>(
             () => EnterWithoutValidationAsync(alice, eve.Identity.Credentials));
         Link(eve, alice);
@@ -185,7 +185,7 @@ public sealed class PeerTlsTests : TlsTestBase
             await Assert.ThrowsAsync<SwarmException>(() => bob.Transport.JoinAsync(alice.Endpoint, Ct));
         Link(bob, alice);
         SwarmException other =
-            await Assert.ThrowsAsync<SwarmException>(() => alice.Transport.JoinAsync(bob.Endpoint, Ct));
+            await Assert.ThrowsAsync<RejectedServerException>(() => alice.Transport.JoinAsync(bob.Endpoint, Ct));
 
         Assert.Equal(ErrorCode.PeerRefused, refused.Code);
         Assert.Contains("certificate of agent bob expired at", refused.Message, StringComparison.Ordinal);
@@ -208,7 +208,7 @@ public sealed class PeerTlsTests : TlsTestBase
             await Assert.ThrowsAsync<SwarmException>(() => bob.Transport.JoinAsync(alice.Endpoint, Ct));
         Link(bob, alice);
         SwarmException other =
-            await Assert.ThrowsAsync<SwarmException>(() => alice.Transport.JoinAsync(bob.Endpoint, Ct));
+            await Assert.ThrowsAsync<RejectedServerException>(() => alice.Transport.JoinAsync(bob.Endpoint, Ct));
 
         Assert.Contains("was revoked at", refused.Message, StringComparison.Ordinal);
         Assert.Contains("lost in a test", refused.Message, StringComparison.Ordinal);

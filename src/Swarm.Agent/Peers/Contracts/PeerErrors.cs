@@ -47,8 +47,8 @@ internal static class PeerErrors
             (_, StatusCode.Unauthenticated) => new SwarmException(
                 ErrorCode.PeerRefused, $"the agent at {endpoint} refuses: {detail}", failed),
             ({ } code, _) => new SwarmException(code, $"the agent at {endpoint} refuses: {detail}", failed),
-            (_, StatusCode.Unimplemented or StatusCode.Internal) => new SwarmException(
-                ErrorCode.PeerRefused, $"the server at {endpoint} is not a compatible agent: {detail}", failed),
+            (_, StatusCode.Unimplemented or StatusCode.Internal) => new RejectedServerException(
+                $"the server at {endpoint} is not a compatible agent: {detail}", failed),
             _ => new SwarmException(
                 ErrorCode.PeerUnreachable,
                 $"the agent at {endpoint} cannot be reached ({detail}): start it, or check address and tunnel",

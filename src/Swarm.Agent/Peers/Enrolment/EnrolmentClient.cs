@@ -106,15 +106,7 @@ internal sealed class EnrolmentClient : IDisposable
         AgentId self, SwarmSecret secret, EnrolmentRequest request, CancellationToken cancellationToken) =>
         TranslateErrorsAsync(async () =>
         {
-            HelloRequest hello = new()
-            {
-                NonceA = UnsafeByteOperations.UnsafeWrap(RandomBytes.New(Digest.SizeBytes)),
-                Agent = self.Text,
-                Version = PeerVersion.Text,
-                Protocol = PeerVersion.Protocol,
-            };
-            HelloReply reply = await _client.HelloAsync(hello, WithDeadline(cancellationToken));
-            SecretHandshake handshake = Check(hello, reply, self, secret);
+            (HelloReply reply, SecretHandshake handshake) = await RequireSecretAsync(self, secret, cancellationToken);
             EnrolRequest wire = EnrolmentWire.Write(request);
             wire.NonceB = reply.NonceB;
             wire.ProofA = UnsafeByteOperations.UnsafeWrap(handshake.ProveEnter(secret));
@@ -160,6 +152,29 @@ internal sealed class EnrolmentClient : IDisposable
         if (trust.Validate(_validator.Presented[0], [.. _validator.Presented.Skip(1)]).Reason is { } reason)
         {
             throw Refuse($"the server at {_endpoint} does not belong to the authority that the token names: {reason}");
+        }
+    }
+
+    // Until the server has proved that it knows the secret, its refusal may be that of another swarm.
+    private async Task<(HelloReply Reply, SecretHandshake Handshake)> RequireSecretAsync(
+        AgentId self, SwarmSecret secret, CancellationToken cancellationToken)
+    {
+        HelloRequest hello = new()
+        {
+            NonceA = UnsafeByteOperations.UnsafeWrap(RandomBytes.New(Digest.SizeBytes)),
+            Agent = self.Text,
+            Version = PeerVersion.Text,
+            Protocol = PeerVersion.Protocol,
+        };
+        try
+        {
+            HelloReply reply = await TranslateErrorsAsync(
+                async () => await _client.HelloAsync(hello, WithDeadline(cancellationToken)));
+            return (reply, Check(hello, reply, self, secret));
+        }
+        catch (SwarmException refused) when (refused.Code == ErrorCode.PeerRefused)
+        {
+            throw new RejectedServerException(refused.Message, refused);
         }
     }
 

@@ -1,5 +1,6 @@
 using Polly;
 using Polly.Retry;
+using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Platform;
 
 namespace Swarm.Agent.Peers.Enrolment;
@@ -21,7 +22,7 @@ internal static class SeedRetry
     private static readonly TimeSpan s_maxPause = TimeSpan.FromSeconds(2);
 
     /// <summary>Calls <paramref name="ask"/> for each seed until one succeeds.</summary>
-    /// <exception cref="SwarmException">All seeds refuse, or none responds in time.</exception>
+    /// <exception cref="SwarmException">A member refuses, no seed is a member, or none responds in time.</exception>
     internal static async Task<T> TryAsync<T>(
         IReadOnlyList<string> seeds, Func<string, Task<T>> ask, TimeProvider time, CancellationToken cancellationToken,
         TimeSpan? timeout = null)
@@ -34,8 +35,7 @@ internal static class SeedRetry
             .AddRetry(new RetryStrategyOptions
             {
                 ShouldHandle = round => new(round.Outcome.Exception is SwarmException refusal
-                    && refusal.Code is ErrorCode.BrokerUnavailable or ErrorCode.PeerUnreachable or ErrorCode.NotReady
-                    && MayRetry(round.AttemptNumber + 1)),
+                    && SeedRound.IsTransient(refusal) && MayRetry(round.AttemptNumber + 1)),
                 MaxRetryAttempts = int.MaxValue,
                 Delay = s_pause,
                 BackoffType = DelayBackoffType.Linear,
@@ -44,40 +44,19 @@ internal static class SeedRetry
             .Build();
         try
         {
-            return await rounds.ExecuteAsync(async _ => await TryEachAsync(seeds, ask), cancellationToken);
+            return await rounds.ExecuteAsync(async _ => await SeedRound.AskAsync(seeds, ask), cancellationToken);
+        }
+        catch (RejectedServerException rejected)
+        {
+            throw new SwarmException(
+                rejected.Code,
+                $"{rejected.Message}; or, if that is not a member's address, name one with --join",
+                rejected);
         }
         catch (SwarmException refusal) when (refusal.Code == ErrorCode.BrokerUnavailable)
         {
             // A remote broker may come back, unlike one that this host cannot start, so report it as unreachable.
             throw new SwarmException(ErrorCode.PeerUnreachable, refusal.Message, refusal);
-        }
-    }
-
-    // The first answer, or the refusal of the last seed. One that answered explains more than one that is down.
-    private static async Task<T> TryEachAsync<T>(IReadOnlyList<string> seeds, Func<string, Task<T>> ask)
-    {
-        SwarmException? notReady = null;
-        for (int i = 0; ; i++)
-        {
-            try
-            {
-                return await ask(seeds[i]);
-            }
-            catch (SwarmException refusal) when (i < seeds.Count - 1)
-            {
-                notReady ??= refusal.Code == ErrorCode.NotReady ? refusal : null;
-            }
-            catch (SwarmException down) when (down.Code == ErrorCode.PeerUnreachable && notReady is not null)
-            {
-                throw new SwarmException(down.Code, notReady.Message, down);
-            }
-            catch (SwarmException down) when (down.Code == ErrorCode.PeerUnreachable && i > 0)
-            {
-                throw new SwarmException(
-                    down.Code,
-                    $"{down.Message}; or start one of {string.Join(", ", seeds.Take(Math.Min(i, 5)))}",
-                    down);
-            }
         }
     }
 }
