@@ -11,7 +11,10 @@ namespace Swarm.Agent.Replication;
 /// The administrative requests of JetStream that the client library lacks, such as snapshots. Configurations stay JSON,
 /// so that settings which this version does not know survive a copy.
 /// </summary>
-/// <remarks>Every method throws <see cref="NatsException"/> if the server refuses or does not reply.</remarks>
+/// <remarks>
+/// Every method throws <see cref="NatsException"/> if the server refuses or does not reply. The requests of a backup or
+/// restore are repeated if a reload of the server loses them; the others belong to loops that try again.
+/// </remarks>
 internal sealed class JetStreamAdmin(BrokerConnection connection)
 {
     private const string Api = "$JS.API.";
@@ -25,7 +28,8 @@ internal sealed class JetStreamAdmin(BrokerConnection connection)
     {
         try
         {
-            return await RequestAsync($"{Api}STREAM.INFO.{stream}", null, s_queryTimeout, cancellationToken);
+            return await connection.QueryAsync(
+                token => AskAsync($"{Api}STREAM.INFO.{stream}", null, token), cancellationToken, s_queryTimeout);
         }
         catch (NatsJSApiException none) when (none.Error.ErrCode == BrokerErrors.StreamNotFound)
         {
@@ -36,13 +40,11 @@ internal sealed class JetStreamAdmin(BrokerConnection connection)
     internal Task UpdateAsync(JsonNode config, CancellationToken cancellationToken) =>
         RequestAsync($"{Api}STREAM.UPDATE.{config["name"]}", config, BrokerConnection.ApiTimeout, cancellationToken);
 
-    internal async Task DeleteAsync(string stream, CancellationToken cancellationToken)
-    {
-        if (await InfoAsync(stream, cancellationToken) is not null)
-        {
-            await RequestAsync($"{Api}STREAM.DELETE.{stream}", null, BrokerConnection.ApiTimeout, cancellationToken);
-        }
-    }
+    internal async Task DeleteAsync(string stream, CancellationToken cancellationToken) =>
+        await connection.RepeatIfLostAsync(
+            async token => await InfoAsync(stream, token) is null
+                ? null : await ChangeAsync($"{Api}STREAM.DELETE.{stream}", null, token),
+            cancellationToken);
 
     /// <summary>Removes the messages below a sequence, which must be in the stream.</summary>
     internal Task PurgeBelowAsync(string stream, ulong sequence, CancellationToken cancellationToken)
@@ -92,8 +94,37 @@ internal sealed class JetStreamAdmin(BrokerConnection connection)
         cancellationToken);
 
     /// <summary>Writes a snapshot of a stream, and returns the configuration and state that a restore needs.</summary>
-    internal async Task<JsonNode> SnapshotAsync(string stream, Stream destination, CancellationToken cancellationToken)
+    /// <param name="stream">The stream.</param>
+    /// <param name="destination">A seekable stream, whose content is replaced.</param>
+    /// <param name="cancellationToken">Ends the snapshot.</param>
+    internal ValueTask<JsonNode> SnapshotAsync(
+        string stream, Stream destination, CancellationToken cancellationToken) =>
+        connection.RepeatIfLostAsync(token => ReceiveSnapshotAsync(stream, destination, token), cancellationToken);
+
+    /// <summary>Creates a stream from a snapshot, with the same sequences and timestamps.</summary>
+    /// <returns>The state of the new stream at its leader.</returns>
+    internal async Task<JsonNode> RestoreAsync(
+        JsonNode description, Stream snapshot, CancellationToken cancellationToken)
     {
+        JsonNode accepted = await connection.RepeatIfLostAsync(
+            token => ChangeAsync($"{Api}STREAM.RESTORE.{description["config"]!["name"]}", description, token),
+            cancellationToken);
+        string subject = (string)accepted["deliver_subject"]!;
+        byte[] buffer = new byte[ChunkBytes];
+        while (await snapshot.ReadAtLeastAsync(buffer, ChunkBytes, false, cancellationToken) is > 0 and int length)
+        {
+            await connection.SendAsync(
+                token => ExchangeAsync(subject, buffer[..length], token), BrokerConnection.ApiTimeout,
+                cancellationToken);
+        }
+
+        return (await RequestAsync(subject, null, s_restoreTimeout, cancellationToken))["state"]!;
+    }
+
+    private async ValueTask<JsonNode> ReceiveSnapshotAsync(
+        string stream, Stream destination, CancellationToken cancellationToken)
+    {
+        destination.SetLength(0);
         await using INatsSub<byte[]> chunks = await ListenAsync(cancellationToken);
         JsonObject request = new()
         {
@@ -101,9 +132,7 @@ internal sealed class JetStreamAdmin(BrokerConnection connection)
             ["no_consumers"] = true,
             ["chunk_size"] = ChunkBytes,
         };
-        JsonNode reply =
-            await RequestAsync(
-                $"{Api}STREAM.SNAPSHOT.{stream}", request, BrokerConnection.ApiTimeout, cancellationToken);
+        JsonNode reply = await ChangeAsync($"{Api}STREAM.SNAPSHOT.{stream}", request, cancellationToken);
         while (true)
         {
             NatsMsg<byte[]> chunk = await NextAsync(chunks, BrokerConnection.ApiTimeout, cancellationToken);
@@ -126,24 +155,6 @@ internal sealed class JetStreamAdmin(BrokerConnection connection)
         }
     }
 
-    /// <summary>Creates a stream from a snapshot, with the same sequences and timestamps.</summary>
-    /// <returns>The state of the new stream at its leader.</returns>
-    internal async Task<JsonNode> RestoreAsync(
-        JsonNode description, Stream snapshot, CancellationToken cancellationToken)
-    {
-        JsonNode accepted = await RequestAsync(
-            $"{Api}STREAM.RESTORE.{description["config"]!["name"]}", description, BrokerConnection.ApiTimeout,
-            cancellationToken);
-        string subject = (string)accepted["deliver_subject"]!;
-        byte[] buffer = new byte[ChunkBytes];
-        while (await snapshot.ReadAtLeastAsync(buffer, ChunkBytes, false, cancellationToken) is > 0 and int length)
-        {
-            await SendAsync(subject, buffer[..length], BrokerConnection.ApiTimeout, cancellationToken);
-        }
-
-        return (await RequestAsync(subject, null, s_restoreTimeout, cancellationToken))["state"]!;
-    }
-
     private Task<JsonNode> PurgeAsync(string stream, JsonObject request, CancellationToken cancellationToken) =>
         RequestAsync($"{Api}STREAM.PURGE.{stream}", request, BrokerConnection.ApiTimeout, cancellationToken);
 
@@ -164,16 +175,20 @@ internal sealed class JetStreamAdmin(BrokerConnection connection)
 
     private async Task<JsonNode> RequestAsync(
         string subject, JsonNode? body, TimeSpan timeout, CancellationToken cancellationToken) =>
-        await SendAsync(subject, Encode(body), timeout, cancellationToken)
+        await connection.SendAsync(token => AskAsync(subject, body, token), timeout, cancellationToken);
+
+    private ValueTask<JsonNode> ChangeAsync(string subject, JsonNode? body, CancellationToken cancellationToken) =>
+        connection.ChangeAsync(token => AskAsync(subject, body, token), cancellationToken);
+
+    private async ValueTask<JsonNode> AskAsync(string subject, JsonNode? body, CancellationToken cancellationToken) =>
+        await ExchangeAsync(subject, Encode(body), cancellationToken)
         ?? throw new NatsException($"the reply to {subject} is empty");
 
-    private async Task<JsonNode?> SendAsync(
-        string subject, byte[] body, TimeSpan timeout, CancellationToken cancellationToken)
+    // It has no time limit of its own.
+    private async ValueTask<JsonNode?> ExchangeAsync(string subject, byte[] body, CancellationToken cancellationToken)
     {
-        NatsMsg<byte[]> reply = await connection.SendAsync(
-            token => connection.Client.RequestAsync<byte[], byte[]>(subject, body, cancellationToken: token),
-            timeout,
-            cancellationToken);
+        NatsMsg<byte[]> reply =
+            await connection.Client.RequestAsync<byte[], byte[]>(subject, body, cancellationToken: cancellationToken);
         if (reply.Data is not { Length: > 0 } data)
         {
             return null;

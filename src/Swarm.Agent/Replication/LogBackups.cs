@@ -301,6 +301,13 @@ internal sealed class LogBackups(
         {
             return await work();
         }
+        catch (NatsNoReplyException silent)
+        {
+            throw new SwarmException(
+                ErrorCode.BrokerRefused,
+                $"{failure}: the broker did not reply; check it with 'swarm pool status', and try again",
+                silent);
+        }
         catch (Exception e) when (e is NatsException or IOException or UnauthorizedAccessException)
         {
             throw new SwarmException(ErrorCode.BrokerRefused, $"{failure}: {e.Message}", e);

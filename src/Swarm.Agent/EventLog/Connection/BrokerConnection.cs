@@ -174,6 +174,15 @@ internal sealed class BrokerConnection : IAsyncDisposable
     }
 
     /// <summary>
+    /// Runs an exchange that starts with <see cref="ChangeAsync"/>, and repeats it once if a reply never comes.
+    /// Unlike <see cref="QueryAsync"/>, it does not overlap an attempt that is merely slow.
+    /// </summary>
+    /// <exception cref="NatsException">The broker refused, or did not reply.</exception>
+    internal ValueTask<T> RepeatIfLostAsync<T>(
+        Func<CancellationToken, ValueTask<T>> exchange, CancellationToken cancellationToken) =>
+        _onceMore.ExecuteAsync(exchange, cancellationToken);
+
+    /// <summary>
     /// Starts a request when the connection is open and all earlier ones have started, and awaits it.
     /// </summary>
     /// <exception cref="NatsNoReplyException">The time limit passed.</exception>
