@@ -8,6 +8,7 @@ namespace Swarm.EndToEndTests;
 [Trait("Tier", "Full")]
 public sealed class TakenAddressTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
+    private const int Unreachable = 3;
     private const int HostConfiguration = 78;
 
     [RequiresTool("nats-server")]
@@ -31,6 +32,24 @@ public sealed class TakenAddressTests(TestPrograms programs, ITestOutputHelper o
         await a.StartAsync(port);
 
         await Task.WhenAll(b.ReadyAsync(), c.ReadyAsync());
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task A_joiner_reports_the_host_of_the_broker_as_down()
+    {
+        await using TestSwarm swarm = TestSwarm.Empty(programs, output), other = TestSwarm.Empty(programs, output);
+        string[] port = ["--set", $"port={LoopbackPort.Reserve()}"];
+        TestAgent a = await swarm.AddAsync("a", port);
+        TestAgent b = await swarm.AddAsync("b");
+        await swarm.WaitForCommonViewAsync("a", "b");
+        await a.KillAsync();
+        await other.AddAsync("other", port);
+
+        await using TestAgent c = new(swarm.Home, "c");
+        c.Launch("--join", b.Endpoint, "--secret-file", swarm.SecretFile);
+
+        // On a busy host it tries for up to ten times its usual 15 s.
+        (await c.WaitForExitAsync(TimeSpan.FromMinutes(4))).AssertRefused(Unreachable, "agent a runs the broker");
     }
 
     [RequiresTool("nats-server")]
