@@ -54,6 +54,25 @@ public sealed class RecoveryTests(TestPrograms programs, ITestOutputHelper outpu
     }
 
     [RequiresTool(RequiresToolAttribute.ReplicatingNats)]
+    public async Task Replicas_that_run_the_old_log_stop_when_they_cannot_call_the_survivor_back()
+    {
+        await using TestSwarm swarm = TestSwarm.Empty(programs, output);
+        await swarm.AddCandidatesAsync("a", "b", "c");
+        await RecoverAsync(swarm);
+        TestAgent[] old = [swarm["a"], swarm["c"]];
+        await Task.WhenAll(old.Select(agent => agent.StartAsync()));
+
+        File.Delete(Path.Combine(swarm["b"].StateFolder, "port"));
+        await swarm["b"].StartAsync("--set", $"advertise=127.0.0.1:{LoopbackPort.Reserve()}");
+
+        foreach (TestAgent agent in old)
+        {
+            CommandResult ended = await agent.WaitForExitAsync(Replicas.Timeout);
+            Assert.Contains("the log was recovered from the copy on b", ended.Error, StringComparison.Ordinal);
+        }
+    }
+
+    [RequiresTool(RequiresToolAttribute.ReplicatingNats)]
     public async Task The_size_limit_stays_and_the_retention_is_suspended_until_it_is_set_again()
     {
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);

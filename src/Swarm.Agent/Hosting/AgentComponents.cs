@@ -344,6 +344,7 @@ internal static class AgentComponents
             Welcome = () => directory.Current is { } known ? log.Welcome(known) : null,
             AdmitAsync = provider.Get<LogHosting>().AdmitAsync,
             OnLinked = provider.Get<LogLocatorService>().OnLinked,
+            OnRecovery = provider.Get<RecoveryGossip>().Learn,
             OpenBlob = fabric.ServeBlob,
             OpenSmall = fabric.ServeSmall,
             Holds = fabric.HoldsAsync,

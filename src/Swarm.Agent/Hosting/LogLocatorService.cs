@@ -103,7 +103,7 @@ internal sealed class LogLocatorService(
         try
         {
             PeerWelcome welcome = await peers.JoinAsync(member, endpoint, cancellationToken);
-            gossip.Learn(endpoint, welcome);
+            gossip.Learn(welcome.Host, endpoint, welcome.Replicas);
             return welcome;
         }
         catch (Exception e) when (e is SwarmException

@@ -60,6 +60,9 @@ internal sealed class PeerConnection : IDisposable
     /// <summary>How to reach the peer if its address does not work; null for a seed, whose name is unknown.</summary>
     internal PeerRoute? Route { get; init; }
 
+    /// <summary>A recovery of the log that <see cref="EnterAsync"/> announces, with this agent's address.</summary>
+    internal ReplicaSet? Recovery { get; init; }
+
     /// <summary>The gRPC client. It uses a new channel after this agent's certificate is renewed.</summary>
     internal Peer.PeerClient Client => new(_newest!.Calls.Invoker);
 
@@ -76,7 +79,7 @@ internal sealed class PeerConnection : IDisposable
             RefreshChannel();
             using ITimer? overdue = _session is null ? Route?.Expect() : null;
             return _session ??= await CompleteHandshakeAsync(
-                await Client.EnterAsync(Greeting, WithDeadline(cancellationToken)), cancellationToken);
+                await Client.EnterAsync(CallGreeting, WithDeadline(cancellationToken)), cancellationToken);
         }
         catch (RpcException late) when (late.StatusCode == StatusCode.DeadlineExceeded && Route?.InUse is not null)
         {
@@ -312,6 +315,9 @@ internal sealed class PeerConnection : IDisposable
         Protocol = _identity.Protocols.Active,
         MaxProtocol = _identity.Protocols.Highest,
     };
+
+    private EnterRequest CallGreeting =>
+        Recovery is null ? Greeting : new(Greeting) { Endpoint = _identity.Endpoint, Recovery = Recovery };
 
     private async Task<PeerSession> CompleteHandshakeAsync(EnterReply entered, CancellationToken cancellationToken)
     {

@@ -51,15 +51,15 @@ internal sealed class RecoveryGossip(
         }
     }
 
-    /// <summary>Takes the news from a member's reply.</summary>
+    /// <summary>Takes the news from a member's reply or call.</summary>
     /// <exception cref="SwarmException">The state folder cannot be written.</exception>
-    internal void Learn(string endpoint, PeerWelcome welcome)
+    internal void Learn(AgentId member, string endpoint, ReplicaSet? reported)
     {
         lock (_gate)
         {
-            directory.AdoptFromMember(welcome.Host, welcome.Replicas);
+            directory.AdoptFromMember(member, reported);
             long recovery = directory.Current.RecoveredMicros;
-            if (recovery != _recoveryAtStart && recovery == welcome.Replicas?.RecoveredMicros)
+            if (recovery != _recoveryAtStart && recovery == reported?.RecoveredMicros)
             {
                 SaveForRestart(endpoint);
             }
@@ -113,11 +113,10 @@ internal sealed class RecoveryGossip(
 
     private Task AskAsync(IEnumerable<string> endpoints, CancellationToken cancellationToken) =>
         Task.WhenAll(endpoints.Select(endpoint => CallAsync(
-            endpoint,
-            null,
+            () => new(endpoint, null, identity, options.Peers, time),
             (_, welcome) =>
             {
-                Learn(endpoint, welcome);
+                Learn(welcome.Host, endpoint, welcome.Replicas);
                 return Task.CompletedTask;
             },
             cancellationToken)));
@@ -127,10 +126,16 @@ internal sealed class RecoveryGossip(
         long recovery = directory.Current.RecoveredMicros;
         if (retired.Agent != options.Name && _recoveryKnownTo.GetValueOrDefault(retired.Agent) < recovery)
         {
-            await CallAsync(retired.Endpoint, AgentId.Parse(retired.Agent), LinkIfUnawareAsync, cancellationToken);
+            await CallAsync(Connect, LinkIfUnawareAsync, cancellationToken);
         }
 
-        // A link announces this agent's address, which the replica then asks.
+        // The call itself carries the news, because the replica may be unable to call back.
+        PeerConnection Connect() => new(retired.Endpoint, AgentId.Parse(retired.Agent), identity, options.Peers, time)
+        {
+            Recovery = directory.Current,
+        };
+
+        // An agent before 0.4.0 ignores that. A link announces this agent's address, which it then asks.
         async Task LinkIfUnawareAsync(PeerConnection replica, PeerWelcome welcome)
         {
             _recoveryKnownTo[retired.Agent] = welcome.Replicas?.RecoveredMicros ?? 0;
@@ -141,13 +146,13 @@ internal sealed class RecoveryGossip(
         }
     }
 
-    private async Task CallAsync(
-        string endpoint, AgentId? expected, Func<PeerConnection, PeerWelcome, Task> handle,
+    private static async Task CallAsync(
+        Func<PeerConnection> connect, Func<PeerConnection, PeerWelcome, Task> handle,
         CancellationToken cancellationToken)
     {
         try
         {
-            using PeerConnection connection = new(endpoint, expected, identity, options.Peers, time);
+            using PeerConnection connection = connect();
             await handle(connection, (await connection.EnterAsync(cancellationToken)).Welcome);
         }
         catch (Exception e) when (e is SwarmException or IOException

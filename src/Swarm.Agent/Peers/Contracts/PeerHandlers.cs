@@ -20,6 +20,9 @@ internal sealed record PeerHandlers
     /// <summary>Receives the address that a peer advertises when it opens a link.</summary>
     internal Action<AgentId, string>? OnLinked { get; init; }
 
+    /// <summary>Receives a peer's address, and the recovery of the log that it announces.</summary>
+    internal Action<AgentId, string, V1.ReplicaSet>? OnRecovery { get; init; }
+
     /// <summary>
     /// Opens a blob positioned at an offset; the stream's length is the whole blob's. Null if it is not stored.
     /// </summary>

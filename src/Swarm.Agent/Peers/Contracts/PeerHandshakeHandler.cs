@@ -26,17 +26,19 @@ internal sealed class PeerHandshakeHandler(PeerIdentity identity, PeerHandlers h
             throw PeerErrors.Refusal(StatusCode.FailedPrecondition, ErrorCode.PeerRefused, problem);
         }
 
-        if (PeerAddress.IsValid(enter.Endpoint))
-        {
-            handlers.OnLinked?.Invoke(caller, enter.Endpoint);
-        }
-
-        PeerWelcome welcome = handlers.Welcome() ?? throw PeerErrors.Refusal(
-            StatusCode.Unavailable,
-            ErrorCode.NotReady,
-            $"agent {identity.Self} is not in a swarm yet: try again in a moment");
         try
         {
+            if (PeerAddress.IsValid(enter.Endpoint))
+            {
+                handlers.OnLinked?.Invoke(caller, enter.Endpoint);
+                if (enter.Recovery is not null)
+                {
+                    handlers.OnRecovery?.Invoke(caller, enter.Endpoint, enter.Recovery);
+                }
+            }
+
+            PeerWelcome welcome = handlers.Welcome() ?? throw new SwarmException(
+                ErrorCode.NotReady, $"agent {identity.Self} is not in a swarm yet: try again in a moment");
             await handlers.AdmitAsync(certificate, cancellationToken);
             return Write(welcome);
         }
