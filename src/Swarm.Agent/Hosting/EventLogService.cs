@@ -379,7 +379,7 @@ internal sealed class EventLogService(
             throw new SwarmException(
                 ErrorCode.PeerUnreachable,
                 $"agent {host} runs the broker, but the server at {known.Endpoint} has no valid certificate of this "
-                + $"swarm: start {host}, or run 'swarm agent doctor' on its host",
+                + $"swarm: start {host}; if it runs, correct its 'advertise'",
                 other);
         }
     }

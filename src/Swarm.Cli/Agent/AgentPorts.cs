@@ -60,7 +60,8 @@ internal static class AgentPorts
         if (Probe(address, port) is { } refused)
         {
             throw new HostConfigurationException(refused.SocketErrorCode == SocketError.AddressAlreadyInUse
-                ? $"Port {port} is in use by another program. Choose another with --port PORT; 0 takes any free one."
+                ? $"Port {port} is in use by another program. Choose another with --port PORT; 0 takes any free one. "
+                    + "If 'advertise' is set, as it is after 'swarm init' or 'join', change its port too."
                 : $"Port {port} of {address} cannot be bound: {refused.Message}. Correct 'port' or 'listen'.");
         }
     }

@@ -45,7 +45,8 @@ internal static class RememberedSettings
     internal static IEnumerable<string> NotesOn(AgentSettings settings) =>
         settings.SourceOf("Advertise") == SettingSource.Remembered && settings.Get("Advertise") is { } told
         && (IsMoved(settings) || Setup.OwnAddress.IsForeign(told))
-            ? [$"Peers are told the remembered address {told}. If it does not lead to this host, change 'advertise' "
+            ? [$"Peers are told the remembered address {told}. If its host or port does not lead to this agent, "
+                + "they cannot call it: change 'advertise' "
                 + $"({settings.Effective.First(one => one.Key == "Advertise").Place})."]
             : [];
 

@@ -54,8 +54,8 @@ public sealed class SeedRetryTests
     }
 
     [Theory]
-    [InlineData("down foreign", "start down. Only if foreign is a member's address: enrol")]
-    [InlineData("foreign down off", "start down; or start one of off. Only if foreign is a member's address: enrol")]
+    [InlineData("down foreign", "start down. Only if that does not help: enrol")]
+    [InlineData("foreign down off", "start down; or start one of off. Only if that does not help: enrol")]
     [InlineData("down starting", "not yet")]
     [InlineData("starting down", "not yet")]
     [InlineData("", "no address is known")]

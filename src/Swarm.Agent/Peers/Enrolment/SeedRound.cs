@@ -63,9 +63,9 @@ internal static class SeedRound
         }
 
         // It may also be this agent that has the wrong certificate or secret.
-        if (failures.Find(one => one.Error is RejectedServerException) is ({ } seed, { } rejected))
+        if (failures.Select(one => one.Error).OfType<RejectedServerException>().FirstOrDefault() is { } rejected)
         {
-            message += $". Only if {seed} is a member's address: {rejected.Message}";
+            message += $". Only if that does not help: {rejected.Message}";
         }
 
         return new SwarmException(ErrorCode.PeerUnreachable, message, main);
