@@ -71,6 +71,9 @@ public sealed class TakenAddressTests(TestPrograms programs, ITestOutputHelper o
         await using TestSwarm lab = TestSwarm.Empty(programs, output), hpc = TestSwarm.Empty(programs, output);
         await Task.WhenAll(lab.FoundSiteAsync("scope"), hpc.FoundSiteAsync("node"));
         string token = (await hpc.RunAsync("site", "invite", "lab", "--as", "hpc")).AssertSuccess().Output;
+        CommandResult refused = await lab.Home.RunWithInputAsync(
+            token, "site", "link", "-", "--agent", "scope", "--address", lab.Founder.Endpoint);
+        refused.AssertRefused(HostConfiguration, "has no such invitation", "--address");
 
         (await lab.Home.RunWithInputAsync(
             token, "site", "link", "-", "--agent", "scope",

@@ -184,7 +184,9 @@ internal sealed class SiteService(SiteContext agent, SiteSessions sessions) : V1
             && agent.Authority.Authenticate(ConnectionOf(context), link.Trust).Reason is null;
         return isLinked || (invitation?.Pin == pin && micros < invitation.ExpiresMicros)
             ? isLinked : throw new SwarmException(
-                ErrorCode.PeerRefused, "the invitation was used, has expired or was withdrawn: ask for a new token");
+                ErrorCode.PeerRefused,
+                "it has no such invitation. If that was used, has expired or was withdrawn, ask for a new token; if it "
+                + "came from another site, give that site's address with --address");
     }
 
     private async Task<SiteSession> SessionOfAsync(ServerCallContext context)

@@ -115,6 +115,7 @@ public sealed class EnrolmentWireTests : TlsTestBase
 
         Assert.Contains(
             "does not belong to the authority that the token names", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("--address", refused.Message, StringComparison.Ordinal);
         Assert.Empty(_log.Of(EnrolmentRefused));
         await HostEnrolment.JoinAsync(
             new HostEnrolmentRequest(good, "bob", _swarm.NewState()), TimeProvider.System, Ct);

@@ -56,7 +56,10 @@ internal static class EnrolmentValidator
                 trust.Bundle.Roots.FirstOrDefault(one => TrustBundle.FingerprintOf(one) == authority);
             return root is not null && trust.IsSignedBy([root])
                 ? TrustStore.Of(trust, NullLogger.Instance, time)
-                : throw Refuse("the server does not belong to the authority that the token names");
+                : throw new SwarmException(
+                    ErrorCode.PeerRefused,
+                    "the server does not belong to the authority that the token names: name a member of the right "
+                    + "swarm with --address, or ask the operator for a new token");
         }
         catch (FormatException e)
         {
