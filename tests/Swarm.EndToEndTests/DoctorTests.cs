@@ -118,6 +118,18 @@ public sealed class DoctorTests
     }
 
     [Fact]
+    public async Task A_setting_that_a_start_would_refuse_is_fatal()
+    {
+        await using TestHome home = new();
+
+        CommandResult result =
+            await home.RunAsync("agent", "doctor", "--port", "0", "--set", "cores=0", "--output", "table");
+
+        Assert.Equal(78, result.ExitCode);
+        Assert.Contains("settings: bad: The setting 'cores' is out of range", result.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Site_plugins_are_checked_too()
     {
         await using TestHome home = new();

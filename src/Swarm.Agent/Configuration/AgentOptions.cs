@@ -198,6 +198,9 @@ public sealed record AgentOptions
     /// <summary>The configuration errors in <see cref="Allow"/>, each naming its key.</summary>
     public IReadOnlyList<string> GetAllowProblems() => [.. Allow.SelectMany((one, i) => one.Problems($"allow.{i}"))];
 
+    internal IEnumerable<string> GetAdvertiseProblems() => Advertise is { } told && HostPort.Read(told) is null
+        ? [$"'advertise' is '{Printable.Of(told, 60)}'; write {HostPort.Forms}"] : [];
+
     /// <summary>The configuration errors in <see cref="Relays"/> and <see cref="Through"/>.</summary>
     public IReadOnlyList<string> GetRelayProblems() =>
     [

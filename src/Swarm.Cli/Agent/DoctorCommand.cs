@@ -48,7 +48,9 @@ internal static class DoctorCommand
         Options options, CommandContext context, CancellationToken cancellationToken)
     {
         ResolvedAgentConfig config = ResolvedAgentConfig.Resolve(options.CommandLine, context);
-        context.Terminal.Warn(config.Settings.Notes.Select(note => note.TrimEnd('.')));
+        context.Terminal.Warn(
+            config.Settings.Notes.Concat(RememberedSettings.NotesOn(config.Settings))
+                .Select(note => note.TrimEnd('.')));
         IReadOnlyList<DoctorFinding> ofHost = await new HostChecks(config, context).RunAsync(cancellationToken);
         IReadOnlyList<DoctorFinding> ofJob =
             options.Batch is { } job ? await job.RunAsync(config, context, cancellationToken) : [];

@@ -32,6 +32,8 @@ internal sealed class HostChecks(ResolvedAgentConfig config, CommandContext cont
 
     private async Task<IReadOnlyList<DoctorFinding>> RunAllAsync(CancellationToken cancellationToken) =>
     [
+        .. (new AgentOptionsValidator().Validate(null, Options).Failures ?? [])
+            .Select(problem => DoctorFinding.Error("settings", problem)),
         Folder(),
         Space("disk", config.StateFolder),
         .. Options.Fabric.Root.Length > 0 ? [DataRoot()] : Array.Empty<DoctorFinding>(),

@@ -54,6 +54,14 @@ public sealed class SetupTests : IDisposable
         added.Split(' '),
         NetworkDefaults.For(Resolve(given).Settings, 7411, IPAddress.Parse(own)).Select(one => one.Value));
 
+    [Theory]
+    [InlineData("hub")]
+    [InlineData("fd00::1")]
+    [InlineData("hub:0")]
+    public void An_advertised_address_without_a_port_is_refused_with_its_key(string address) => Assert.Contains(
+        $"'advertise' is '{address}'; write host:port",
+        Assert.Throws<HostConfigurationException>(() => AgentHost.Validate(new() { Advertise = address })).Message);
+
     [Fact]
     public async Task Remembered_members_serve_commands_for_the_swarm_but_not_those_for_one_agent()
     {
