@@ -69,6 +69,7 @@ public sealed class RecoveryTests(TestPrograms programs, ITestOutputHelper outpu
         {
             CommandResult ended = await agent.WaitForExitAsync(Replicas.Timeout);
             Assert.Contains("the log was recovered from the copy on b", ended.Error, StringComparison.Ordinal);
+            Assert.Equal(Sdk.ExitCode.Unreachable, ended.ExitCode);
         }
     }
 

@@ -113,11 +113,18 @@ public sealed class ReplicationTests(TestPrograms programs, ITestOutputHelper ou
 
         async Task RestoreAsync(string through)
         {
+            Task restarted = Task.WhenAll(swarm.Agents.Select(RestartAsync));
             (await swarm.PoolAsync(through, "restore", backup, "--force")).AssertSuccess();
-            await Task.WhenAll(swarm.Agents.Select(agent => agent.WaitForExitAsync(Replicas.Timeout)));
-            await Task.WhenAll(swarm.Agents.Select(agent => agent.StartAsync()));
+            await restarted;
             JsonElement campaign = Assert.Single((await swarm.JsonAsync("campaign", "list")).EnumerateArray());
             Assert.Equal(kept, campaign.GetProperty("id").GetString());
+        }
+
+        // As systemd does: at once, so also while the log is still missing, and never after 78.
+        static async Task RestartAsync(TestAgent agent)
+        {
+            Assert.Equal(Sdk.ExitCode.Unreachable, (await agent.WaitForExitAsync(Replicas.Timeout)).ExitCode);
+            await agent.StartAsync();
         }
     }
 

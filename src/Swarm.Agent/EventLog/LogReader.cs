@@ -23,6 +23,12 @@ namespace Swarm.Agent.EventLog;
 internal sealed class LogReader(
     BrokerConnection broker, LogStreams streams, LogSubjects subjects, PoolOptions options, ILogger log)
 {
+    /// <summary>
+    /// The code of an error that only a new start cures. The agent exits with 3, after which systemd restarts it; the
+    /// broker's codes would make that 78.
+    /// </summary>
+    internal const ErrorCode StartAgain = ErrorCode.NotReady;
+
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(200);
 
     private readonly ResiliencePipeline _untilAnswered = new ResiliencePipelineBuilder { TimeProvider = broker.Time }
@@ -50,6 +56,9 @@ internal sealed class LogReader(
     /// <summary>The last request for a snapshot that was read, valid or not.</summary>
     internal ulong LastSnapshotRequest { get; private set; }
 
+    // On an external broker a start would found an empty log in place of one that is being restored.
+    private ErrorCode LostLogCode => options.Url is null ? StartAgain : ErrorCode.BrokerRefused;
+
     /// <summary>Follows the log after a sequence.</summary>
     /// <exception cref="SwarmException">The log is gone, or has lost entries.</exception>
     internal async IAsyncEnumerable<AgentInput> ReadAsync(
@@ -59,7 +68,7 @@ internal sealed class LogReader(
         if (start.LastSeq < after)
         {
             throw new SwarmException(
-                ErrorCode.BrokerRefused,
+                LostLogCode,
                 $"the log ends at entry {start.LastSeq}, but {after} was read before: the broker lost entries; restart "
                 + "the agent to replay the log");
         }
@@ -149,7 +158,7 @@ internal sealed class LogReader(
             && (await RetryAsync(streams.StateAsync, cancellationToken)).FirstSeq >= next.Sequence)
         {
             throw new SwarmException(
-                ErrorCode.BrokerUnavailable,
+                StartAgain,
                 $"the log was trimmed up to entry {next.Sequence} while this agent was at entry {last}: start it "
                 + "again, and it continues from a checkpoint");
         }
@@ -252,6 +261,8 @@ internal sealed class LogReader(
         }
     }
 
-    private static SwarmException LogLost(string why, Exception? cause = null) => new(
-        ErrorCode.BrokerRefused, $"cannot continue reading the log: {why}; restart the agent to replay it", cause);
+    private SwarmException LogLost(string why, Exception? cause = null) => new(
+        LostLogCode,
+        $"cannot continue reading the log: {why}; restart the agent to replay it. This is expected after a restore",
+        cause);
 }

@@ -44,6 +44,13 @@ internal sealed class LogStreams(
             CheckRequiredSettings(await ConfigOfAsync(subjects.Stream, cancellationToken));
             await ConfigOfAsync(subjects.BlobStream, cancellationToken);
         }
+        catch (NatsJSApiException none) when (none.Error.ErrCode == BrokerErrors.StreamNotFound)
+        {
+            throw new SwarmException(
+                ErrorCode.BrokerUnavailable,
+                "the pool cannot be found on the broker: wait if it is being restored, or else restore a backup",
+                none);
+        }
         catch (NatsException e)
         {
             throw BrokerErrors.Explain("the pool cannot be found", e);

@@ -111,8 +111,7 @@ internal sealed class EventLogService(
             {
                 if (IsSuperseded)
                 {
-                    gossip.SaveForRestart();
-                    throw Superseded();
+                    return location;
                 }
 
                 if (backups.HasUnfinishedRestore)
@@ -132,6 +131,12 @@ internal sealed class EventLogService(
             time,
             cancellationToken,
             replicas.Current.Servers().Count == 0 ? null : s_quorumTimeout);
+        if (IsSuperseded)
+        {
+            gossip.SaveForRestart();
+            throw Superseded();
+        }
+
         Log.PoolFound(loggers.CreateLogger<EventLogService>(), Address, location.Broker.Durability.Text);
     }
 
@@ -172,7 +177,7 @@ internal sealed class EventLogService(
 
     /// <summary>The error that ends an agent which may have read entries that a recovery has lost.</summary>
     internal SwarmException Superseded() => new(
-        ErrorCode.BrokerRefused,
+        LogReader.StartAgain,
         $"the log was recovered from the copy on {replicas.Current.Survivor?.Agent}: restart the agent to replay it. "
         + RecoveryGossip.LostWork);
 

@@ -183,7 +183,7 @@ public sealed class SnapshotTests : IDisposable
         SwarmException failure =
             await Assert.ThrowsAsync<SwarmException>(async () => await log.ReadAsync(1, Ct).FirstAsync());
 
-        Assert.Equal(ErrorCode.BrokerUnavailable, failure.Code);
+        Assert.Equal(ErrorCode.NotReady, failure.Code);
         Assert.Contains("it continues from a checkpoint", failure.Message, StringComparison.Ordinal);
     }
 

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using NATS.Client.Core;
+using NATS.Client.JetStream;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.EventLog;
 using Swarm.Agent.EventLog.Broker;
@@ -218,7 +219,8 @@ public sealed class PowerCutTests
                 kept.Add(TestEntries.NumberOf(input));
             }
         }
-        catch (SwarmException e) when (e.Code == ErrorCode.BrokerRefused)
+        catch (SwarmException e) when (e.Code == ErrorCode.BrokerRefused
+            || e.InnerException is NatsJSApiException { Error.ErrCode: BrokerErrors.StreamNotFound })
         {
             // The stream itself did not survive: nothing is kept.
         }

@@ -437,7 +437,8 @@ public sealed class JetStreamEventLogTests : EventLogContract
 
         SwarmException refused = await Assert.ThrowsAsync<SwarmException>(() => pool.StartAsync(false, Ct));
 
-        Assert.Equal(ErrorCode.BrokerRefused, refused.Code);
+        // It is also missing during a restore, so the agent tries again.
+        Assert.Equal(ErrorCode.BrokerUnavailable, refused.Code);
     }
 
     [SkippableFact]
