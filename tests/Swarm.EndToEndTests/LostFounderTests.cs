@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.RegularExpressions;
 using Xunit;
 
@@ -23,6 +24,14 @@ public sealed class LostFounderTests(TestPrograms programs) : IClassFixture<Test
         (await hpc.RunAsync("pool", "recover", "--force")).AssertRefused(2, "still answers");
 
         await Processes.EndAsync(first.Folder);
+
+        // The status reports the file's time, which must not promise more than the backup holds.
+        string backup = $"{hpc.StateOf("hpc")}/standby.tar";
+        string created =
+            Regex.Match(File.ReadAllText(backup), "\"swarm\":[^,]*,\"created\":\"(.*?)\"").Groups[1].Value;
+        Assert.Equal(
+            DateTimeOffset.Parse(Regex.Unescape(created), CultureInfo.InvariantCulture).UtcDateTime,
+            File.GetLastWriteTimeUtc(backup));
 
         (await edge.RunAsync("pool", "recover", "--force")).AssertRefused(2, "no standby's backup");
         await RunAsync(hpc, await WaitForRecoveryAdviceAsync(edge));

@@ -35,8 +35,8 @@ internal sealed class StandbyBackup(
 
     internal bool IsStandby => directory.Current.Plan?.Standby?.Agent == options.Name;
 
-    /// <summary>When the backup arrived; null if there is none.</summary>
-    internal DateTimeOffset? ReceivedAt => File.Exists(_path) ? File.GetLastWriteTimeUtc(_path) : null;
+    /// <summary>When the backup was begun, which can be long before it arrived; null if there is none.</summary>
+    internal DateTimeOffset? TakenAt => File.Exists(_path) ? File.GetLastWriteTimeUtc(_path) : null;
 
     /// <summary>Why the latest attempt failed; null if it succeeded.</summary>
     internal string? Failure { get; private set; }
@@ -61,7 +61,7 @@ internal sealed class StandbyBackup(
                     File.Delete(_path);
                 }
                 else if (Source is { } host && await log.DescribeAsync(cancellationToken) is { } state
-                    && (state.LastSequence != _lastSequence || ReceivedAt is null))
+                    && (state.LastSequence != _lastSequence || TakenAt is null))
                 {
                     long began = time.GetTimestamp();
                     await FetchAsync(host, state.SizeBytes, cancellationToken);
@@ -115,6 +115,7 @@ internal sealed class StandbyBackup(
                 unverified,
                 file => peers.BackupAsync(AgentId.Parse(host.Agent), host.Endpoint, file, timeout, cancellationToken));
             LogBackup backup = await LogBackup.OpenAsync(unverified, cancellationToken);
+            File.SetLastWriteTimeUtc(unverified, backup.Created.UtcDateTime);
             hosting.SaveLogName();
             directory.Save();
             DurableFile.Rename(unverified, _path);

@@ -130,7 +130,7 @@ internal sealed class HostHealth(
             yield return Problem(Backup, _name, $"the standby {_name} cannot fetch a backup of the log", failure);
         }
 
-        if (standby.ReceivedAt is { } at)
+        if (standby.TakenAt is { } at)
         {
             yield return Problem(
                 Backup,
