@@ -110,8 +110,8 @@ public sealed class AgentLocator(Func<string, string?> variable)
 
     // An agent that is stopped removes its socket.
     private string? DescribeDead() => Sockets().Select(found => Printable.Of(found.Name)).FirstOrDefault() is { } name
-        ? $"Agent '{name}' has ended without being stopped. Start it as before, or with 'swarm agent start --name "
-            + $"{name} --detach', and its campaigns go on. For a private agent, add --local."
+        ? $"Agent '{name}' has ended without being stopped; its log says why. Start it as before, or with 'swarm "
+            + $"agent start --name {name} --detach', to continue. For a private agent, add --local."
         : null;
 
     private AgentAddress Parse(string text)

@@ -12,7 +12,6 @@ internal sealed class Reconnect(TimeProvider time, long? began = null)
 {
     private static readonly TimeSpan s_firstDelay = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan s_longestDelay = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan s_minLimit = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan s_maxLimit = TimeSpan.FromDays(3);
 
     // Longer than a connection takes to fail, and than its pings take to find a dead agent.
@@ -21,9 +20,12 @@ internal sealed class Reconnect(TimeProvider time, long? began = null)
     private readonly long _began = began ?? time.GetTimestamp();
     private long _lostAt;
 
+    /// <summary>The shortest wait for an agent.</summary>
+    internal static TimeSpan MinLimit => TimeSpan.FromMinutes(2);
+
     /// <summary>How long the current outage may last.</summary>
     internal TimeSpan Limit =>
-        TimeSpan.FromTicks(Math.Clamp(time.GetElapsedTime(_began, _lostAt).Ticks, s_minLimit.Ticks, s_maxLimit.Ticks));
+        TimeSpan.FromTicks(Math.Clamp(time.GetElapsedTime(_began, _lostAt).Ticks, MinLimit.Ticks, s_maxLimit.Ticks));
 
     /// <summary>Reads from a stream. One that was open for a while has ended an outage, even without data.</summary>
     internal async ValueTask<bool> MoveNextAsync<T>(IAsyncEnumerator<T> stream)

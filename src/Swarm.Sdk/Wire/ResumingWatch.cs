@@ -26,6 +26,9 @@ internal sealed class ResumingWatch(FailoverConnection link, string campaign, lo
     private string _failedAgent = "";
     private int _tries;
 
+    // Since when the only answer has been that the campaign is unknown.
+    private long? _unknownSince;
+
     // Whether a stream has just ended, and whether the last change on it was the campaign's end.
     private bool _wasClosed;
     private bool _sawEnd;
@@ -71,6 +74,15 @@ internal sealed class ResumingWatch(FailoverConnection link, string campaign, lo
         catch (RpcException failure)
         {
             SwarmException error = RpcErrors.Of(failure, _failedAgent);
+            if (_began && error.Code == ErrorCode.UnknownCampaign)
+            {
+                throw new SwarmException(
+                    error.Code,
+                    $"Campaign {campaign} is no longer in the log. If it was not deleted, a restore or recovery has "
+                    + "lost it: submit it again, and note that its activities may have run already.",
+                    failure);
+            }
+
             throw error.Code != ErrorCode.PeerUnreachable ? error : new SwarmException(
                 error.Code,
                 $"{error.Message} The campaign is kept: follow it with 'swarm campaign watch {campaign}', or run its "
@@ -81,6 +93,7 @@ internal sealed class ResumingWatch(FailoverConnection link, string campaign, lo
 
     private void OnAnswered()
     {
+        _unknownSince = null;
         if (Interlocked.Exchange(ref _tries, 0) > QuietFailures)
         {
             link.OnNote?.Invoke("Note: the agent answers again.");
@@ -141,6 +154,8 @@ internal sealed class ResumingWatch(FailoverConnection link, string campaign, lo
         catch (RpcException failure)
         {
             _failedAgent = link.Name;
+            _unknownSince = _began && RpcErrors.Of(failure, "").Code == ErrorCode.UnknownCampaign
+                ? _unknownSince ?? link.Time.GetTimestamp() : null;
             if (CanResume(failure))
             {
                 link.FailOver();
@@ -162,12 +177,12 @@ internal sealed class ResumingWatch(FailoverConnection link, string campaign, lo
 
     /// <summary>
     /// Whether the failure is transient. An agent that does not know a campaign whose events were already seen is
-    /// lagging.
+    /// lagging, unless all agents go on saying so.
     /// </summary>
     private bool CanResume(RpcException failure) =>
         RpcErrors.IsUnreachable(failure)
         || RpcErrors.Of(failure, "").Code is ErrorCode.NotReady or ErrorCode.Draining
-        || (_began && RpcErrors.Of(failure, "").Code == ErrorCode.UnknownCampaign);
+        || (_unknownSince is { } since && link.Time.GetElapsedTime(since) <= Reconnect.MinLimit);
 
     /// <summary>Whether a closed stream had delivered all events.</summary>
     /// <param name="otherwise">The result if no agent can confirm it.</param>

@@ -38,5 +38,8 @@ public sealed class CampaignSelectorTests
         Assert.Contains(
             "'campain'; did you mean 'campaign'?", MessageOf(() => CampaignSelector.Campaign(queries, "campain")));
         Assert.DoesNotContain("did you mean", MessageOf(() => CampaignSelector.Activity(campaign, "report")));
+        Assert.Contains(
+            "a restore or recovery has lost it",
+            MessageOf(() => CampaignSelector.Campaign(queries, "01a2d5d997a97b79b8f6b1773cd903e0")));
     }
 }

@@ -56,6 +56,26 @@ public sealed class LaggingAgentTests : IAsyncLifetime
         Assert.Empty(await NumbersAsync(client, 999_999));
     }
 
+    [Fact]
+    public async Task A_long_watch_of_a_lost_campaign_ends_after_two_minutes_and_says_why()
+    {
+        SkippingTime time = new();
+        _behind.Changes.AddRange([Change(1, ActivityState.Queued), Change(2, ActivityState.Running)]);
+        _behind.BreakAfter = 1;
+        using SwarmClient client = new([AgentAddress.OfSocket("behind", _behind.Socket)], time);
+        await using IAsyncEnumerator<CampaignEvent> watch = client.WatchAsync("c1").GetAsyncEnumerator();
+        Assert.True(await watch.MoveNextAsync());
+        time.Advance(TimeSpan.FromHours(1));
+        _behind.Refusal = Swarm.Model.ErrorCode.UnknownCampaign;
+
+        Swarm.Model.SwarmException lost =
+            await Assert.ThrowsAsync<Swarm.Model.SwarmException>(async () => await watch.MoveNextAsync());
+
+        Assert.Equal(Swarm.Model.ErrorCode.UnknownCampaign, lost.Code);
+        Assert.Contains("a restore or recovery has lost it", lost.Message, StringComparison.Ordinal);
+        Assert.InRange(time.Waits.Sum(), 120_000, 124_000);
+    }
+
     private static async Task<List<long>> NumbersAsync(SwarmClient client, long after)
     {
         using CancellationTokenSource limit = new(TimeSpan.FromSeconds(30));

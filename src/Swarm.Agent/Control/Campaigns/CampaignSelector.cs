@@ -11,6 +11,7 @@ internal static class CampaignSelector
 {
     private const int MinPrefix = 4;
     private const int MinCopiedPrefix = 6;
+    private const int GeneratedIdLength = 32;
 
     // The search blocks the event loop, and a campaign may have a million activities.
     private const int MaxCompared = 10_000;
@@ -41,12 +42,14 @@ internal static class CampaignSelector
         CampaignHeader[] meant = [.. BegunBy(all, selector).Take(MaxCompared)];
         meant = meant.Length > 0 ? meant : [.. all.Named(selector).NewestFirst().Take(1)];
         string count = meant.Length == MaxCompared ? $"at least {MaxCompared}" : $"{meant.Length}";
+        bool isId = selector.Length == GeneratedIdLength && selector.All(char.IsAsciiHexDigitLower);
         return meant.Length == 1
             ? meant[0]
             : throw new SwarmException(
                 ErrorCode.UnknownCampaign,
                 (meant.Length == 0
                     ? $"no campaign is called '{Printable.Of(selector, 60)}'{Hint(selector, NamesOf(all))}"
+                        + (isId ? " if this swarm had accepted it, a restore or recovery has lost it;" : "")
                     : $"'{Printable.Of(selector, 60)}' is a prefix of {count} ids; use a longer one;")
                 + " 'swarm campaign list' shows them");
     }
