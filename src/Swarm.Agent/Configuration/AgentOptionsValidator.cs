@@ -38,6 +38,7 @@ public sealed class AgentOptionsValidator : IValidateOptions<AgentOptions>
             .. rules.Where(rule => rule.IsWrong)
                 .Select(rule => $"The setting '{rule.Key}' is out of range; {rule.Allowed} is allowed."),
             .. options.GetAllowProblems().Concat(options.GetAdvertiseProblems()).Concat(options.GetRelayProblems())
+                .Concat(options.Agreement.GetProblems())
                 .Concat(options.Lab.GetProblems(options.Name))
                 .Concat(options.Webhooks.GetProblems())
                 .Concat(options.Execution.GetProblems())

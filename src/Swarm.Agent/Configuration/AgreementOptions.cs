@@ -67,6 +67,20 @@ public sealed record AgreementOptions
         && (micros == ReplayLimits.Original.LossWaitMicros || Protocol >= ProtocolVersion.FoundingLimits) ? micros
         : throw Invalid("'agreement.lossWait' needs protocol 5: remove it, or raise 'agreement.maxProtocol'");
 
+    /// <summary>The first configuration error, naming its key.</summary>
+    internal IEnumerable<string> GetProblems()
+    {
+        try
+        {
+            _ = (Rules, Protocol, DeadAfterMicros);
+            return [];
+        }
+        catch (SwarmException invalid)
+        {
+            return [invalid.Message];
+        }
+    }
+
     private static int Checked(string key, int value, int least, int most) => value >= least && value <= most ? value
         : throw Invalid($"'agreement.{key}' is {value}: use {least} to {most}");
 

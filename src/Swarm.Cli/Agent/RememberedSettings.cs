@@ -44,7 +44,8 @@ internal static class RememberedSettings
 
     internal static IEnumerable<string> NotesOn(AgentSettings settings) =>
         settings.SourceOf("Advertise") == SettingSource.Remembered && settings.Get("Advertise") is { } told
-        && (IsMoved(settings) || Setup.OwnAddress.IsForeign(told))
+        && (IsMoved(settings) || Setup.OwnAddress.IsForeign(told)
+            || (settings.Get("Port") is { } port && !told.EndsWith($":{port}", StringComparison.Ordinal)))
             ? [$"Peers are told the remembered address {told}. If its host or port does not lead to this agent, "
                 + "they cannot call it: change 'advertise' "
                 + $"({settings.Effective.First(one => one.Key == "Advertise").Place})."]

@@ -32,6 +32,16 @@ public sealed class SetupTests : IDisposable
         Assert.Contains("settings.yaml", Assert.Single(RememberedSettings.NotesOn(Resolve().Settings)));
     }
 
+    [Theory]
+    [InlineData(7411, 0)]
+    [InlineData(7600, 1)]
+    public async Task A_remembered_port_that_is_not_the_advertised_one_gets_a_note(int port, int notes)
+    {
+        await SaveAsync("name=hpc", "advertise=127.0.0.1:7411", $"port={port}");
+
+        Assert.Equal(notes, RememberedSettings.NotesOn(Resolve().Settings).Count());
+    }
+
     [Fact]
     public async Task A_name_or_a_state_folder_selects_the_remembered_agent()
     {

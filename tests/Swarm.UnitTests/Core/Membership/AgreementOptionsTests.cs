@@ -31,5 +31,10 @@ public sealed class AgreementOptionsTests
             StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void The_check_before_a_restart_finds_such_a_value() => Assert.Equal(
+        ["The setting 'agreement.deadAfter' is 0 s: use 1.5 s to 1 h."],
+        new AgentOptionsValidator().Validate(null, new() { Agreement = new() { DeadAfter = TimeSpan.Zero } }).Failures);
+
     private static string Refusal(Func<object> read) => Assert.Throws<SwarmException>(read).Message;
 }
