@@ -48,7 +48,8 @@ internal sealed class LogStreams(
         {
             throw new SwarmException(
                 ErrorCode.BrokerUnavailable,
-                "the pool cannot be found on the broker: wait if it is being restored, or else restore a backup",
+                $"the pool cannot be found ({none.Error.Description}): wait if it is being restored, or else restore a "
+                + "backup",
                 none);
         }
         catch (NatsException e)
