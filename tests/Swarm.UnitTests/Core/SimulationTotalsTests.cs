@@ -39,5 +39,5 @@ public sealed class SimulationTotalsTests
     }
 
     private static void Run(SimulationTotals totals, ulong end) =>
-        new SeedRunner(new SimOptions(), totals, _ => { }).Run(end, TimeSpan.FromMinutes(1), 2, stopsAtFailure: false);
+        new SeedRunner(new SimOptions(), totals, _ => { }).Run(end, TimeSpan.MaxValue, 2, stopsAtFailure: false);
 }
