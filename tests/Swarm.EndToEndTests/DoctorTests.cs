@@ -122,11 +122,12 @@ public sealed class DoctorTests
     {
         await using TestHome home = new();
 
-        CommandResult result =
-            await home.RunAsync("agent", "doctor", "--port", "0", "--set", "cores=0", "--output", "table");
+        CommandResult result = await home.RunAsync(
+            "agent", "doctor", "--port", "0", "--set", "cores=0", "--set", "broker.routePort=70000", "-o", "table");
 
         Assert.Equal(78, result.ExitCode);
         Assert.Contains("settings: bad: The setting 'cores' is out of range", result.Error, StringComparison.Ordinal);
+        Assert.Contains("settings: problem: The setting 'broker.routePort'", result.Error, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -201,6 +201,9 @@ public sealed record AgentOptions
     internal IEnumerable<string> GetAdvertiseProblems() => Advertise is { } told && HostPort.Read(told) is null
         ? [$"'advertise' is '{Printable.Of(told, 60)}'; write {HostPort.Forms}"] : [];
 
+    /// <summary>The ports that <see cref="Relays"/> opens.</summary>
+    public IEnumerable<int> GetRelayPorts() => Relayed.Select(one => one.Port);
+
     /// <summary>The configuration errors in <see cref="Relays"/> and <see cref="Through"/>.</summary>
     public IReadOnlyList<string> GetRelayProblems() =>
     [

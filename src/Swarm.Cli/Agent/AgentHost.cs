@@ -149,6 +149,7 @@ internal static class AgentHost
             throw new HostConfigurationException(string.Join('\n', problems));
         }
 
+        AddressChecks.Require(options, isStrict: false);
         if (HostPort.ReadAddress(options.Listen) is not { } address)
         {
             throw new HostConfigurationException(

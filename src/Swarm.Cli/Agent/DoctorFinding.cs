@@ -14,7 +14,7 @@ internal sealed record DoctorFinding(string Check, Tone Verdict, string What)
     /// <summary>The agent can run, with a caveat.</summary>
     internal static DoctorFinding Note(string check, string what) => new(check, Tone.Strong, what);
 
-    /// <summary>The agent can run, but <c>swarm status</c> reports this as a problem.</summary>
+    /// <summary>The agent can run, but this needs attention, like a problem in <c>swarm status</c>.</summary>
     internal static DoctorFinding Problem(string check, string what) => new(check, Tone.Bad, what) { IsProblem = true };
 
     /// <summary>The agent cannot run.</summary>

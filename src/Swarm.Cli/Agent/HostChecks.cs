@@ -34,6 +34,8 @@ internal sealed class HostChecks(ResolvedAgentConfig config, CommandContext cont
     [
         .. (new AgentOptionsValidator().Validate(null, Options).Failures ?? [])
             .Select(problem => DoctorFinding.Error("settings", problem)),
+        .. AddressChecks.Of(Options).Select(one =>
+            one.IsFatal ? DoctorFinding.Error("settings", one.Text) : DoctorFinding.Problem("settings", one.Text)),
         Folder(),
         Space("disk", config.StateFolder),
         .. Options.Fabric.Root.Length > 0 ? [DataRoot()] : Array.Empty<DoctorFinding>(),
@@ -94,8 +96,7 @@ internal sealed class HostChecks(ResolvedAgentConfig config, CommandContext cont
             StateFolder.Prepare(config.StateFolder);
             FileSystemKind kind = FileSystemKind.Of(config.StateFolder);
             string found = $"{config.StateFolder} is writable ({kind.Name})";
-            return kind.MayBeShared && Options is { Join.Count: 0, Pool.Url: null }
-                && !File.Exists(Path.Combine(config.StateFolder, "seeds"))
+            return kind.MayBeShared && StateFolder.IsOfFounder(Options)
                 ? DoctorFinding.Note(
                     "state folder", $"{found}, but may be refused for the log: {SharedStore.Remedy}")
                 : DoctorFinding.Ok("state folder", found);

@@ -28,6 +28,7 @@ internal static class RestartCheck
         AgentOptions options, string running, TimeProvider time, CancellationToken cancellationToken)
     {
         IPAddress address = AgentHost.Validate(options);
+        AddressChecks.Require(options, isStrict: true);
         (string[] before, string[] after) = (running.Split('\n'), Describe(options).Split('\n'));
         if (s_fixedKeys.Where((_, i) => before.ElementAtOrDefault(i) != after[i]).FirstOrDefault() is { } key)
         {

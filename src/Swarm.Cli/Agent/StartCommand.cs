@@ -87,6 +87,8 @@ internal static class StartCommand
             context.Terminal.WriteMessage(note);
         }
 
+        context.Terminal.WriteMessage(
+            AddressChecks.Of(settings).Where(one => !one.IsFatal).Select(one => $"Warning: {one.Text}"));
         StateFolder.Prepare(config.StateFolder);
         if (options.Detach)
         {

@@ -1,3 +1,4 @@
+using Swarm.Agent.Configuration;
 using Swarm.Model;
 using Swarm.Sdk;
 
@@ -6,6 +7,10 @@ namespace Swarm.Cli.Agent;
 /// <summary>An agent's state folder, which must be private, writable and used by one agent at a time.</summary>
 internal static class StateFolder
 {
+    /// <summary>Whether an agent knows no swarm to join, so that it runs the broker itself.</summary>
+    internal static bool IsOfFounder(AgentOptions options) =>
+        options is { Join.Count: 0, Pool.Url: null } && !File.Exists(Path.Combine(options.State, "seeds"));
+
     /// <summary>Creates and checks the folder.</summary>
     /// <exception cref="HostConfigurationException">It cannot be used; the message names the remedy.</exception>
     internal static void Prepare(string folder)

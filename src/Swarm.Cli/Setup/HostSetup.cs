@@ -43,6 +43,7 @@ internal sealed class HostSetup(AgentCommandLine commandLine, bool asService, Co
             : AgentPorts.ChooseAndSave(Config.StateFolder, IPAddress.Any, 1 + brokerPorts.Count);
         Add(NetworkDefaults.For(Config.Settings, port, OwnAddress.Find(member)));
         IPAddress listen = AgentHost.Validate(Options);
+        AddressChecks.Require(Options, isStrict: true);
         AgentPorts.RequireFree(listen, port);
         foreach (string key in brokerPorts)
         {
