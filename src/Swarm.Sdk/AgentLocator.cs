@@ -72,6 +72,11 @@ public sealed class AgentLocator(Func<string, string?> variable)
             return members;
         }
 
+        if (local.Count == 0 && DescribeStarting() is { } starting)
+        {
+            throw new SwarmException(ErrorCode.PeerUnreachable, starting);
+        }
+
         if (local.Count == 0)
         {
             throw new SwarmException(
@@ -104,9 +109,21 @@ public sealed class AgentLocator(Func<string, string?> variable)
 
     /// <summary>Says where to find an agent of a host that shares this home folder; null if there is none.</summary>
     /// <param name="name">The agent's name; null for any.</param>
-    internal string? DescribeElsewhere(string? name = null) => !Directory.Exists(StateRoot) ? null
-        : Directory.GetDirectories(StateRoot).Where(folder => name is null || Path.GetFileName(folder) == name)
-            .Order(StringComparer.Ordinal).Select(LeaseRecord.DescribeElsewhere).FirstOrDefault(one => one is not null);
+    internal string? DescribeElsewhere(string? name = null) =>
+        StateFolders(name).Select(LeaseRecord.DescribeElsewhere).FirstOrDefault(one => one is not null);
+
+    /// <summary>Says that an agent which does not answer has a process; null if it has none.</summary>
+    /// <param name="name">The agent's name; null for any.</param>
+    internal string? DescribeStarting(string? name = null) =>
+        StateFolders(name).Where(AgentProcess.IsAlive).Select(folder => Printable.Of(Path.GetFileName(folder)))
+            .FirstOrDefault() is { } found
+            ? $"Agent '{found}' is starting or stopping, so try again. 'swarm agent logs {found}' or its service's "
+                + "journal says what it waits for. If it has its own 'socket', pass that path to --agent."
+            : null;
+
+    private IEnumerable<string> StateFolders(string? name) =>
+        (Directory.Exists(StateRoot) ? Directory.GetDirectories(StateRoot) : []).Order(StringComparer.Ordinal)
+            .Where(folder => name is null || Path.GetFileName(folder) == name);
 
     // An agent that is stopped removes its socket.
     private string? DescribeDead() => Sockets().Select(found => Printable.Of(found.Name)).FirstOrDefault() is { } name

@@ -10,7 +10,7 @@ namespace Swarm.Cli.Agent;
 /// <param name="StartTicks">The start time in kernel ticks.</param>
 internal sealed record PidFile(int ProcessId, long StartTicks)
 {
-    private const string FileName = "agent.pid";
+    private const string FileName = Sdk.AgentProcess.FileName;
 
     // SOL_SOCKET and SO_PEERCRED, which returns the peer's pid, uid and gid.
     private const int SocketLevel = 1;

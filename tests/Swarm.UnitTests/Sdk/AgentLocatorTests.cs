@@ -43,6 +43,18 @@ public sealed class AgentLocatorTests : IDisposable
         Assert.DoesNotContain("dead", notes[0]);
     }
 
+    [Theory]
+    [InlineData(0, "Agent 'hpc' is starting")]
+    [InlineData(1, "No agent runs")]
+    public void An_agent_without_a_socket_is_starting_unless_its_process_id_was_reused(int later, string message)
+    {
+        var process = Swarm.Cli.Agent.PidFile.OfThisProcess;
+        (process with { StartTicks = process.StartTicks - later })
+            .Write(Directory.CreateDirectory(Locator.StateFolderOf("hpc")).FullName);
+
+        Assert.StartsWith(message, Assert.Throws<SwarmException>(() => Locator.Locate(null)).Message);
+    }
+
     [Fact]
     public void No_agent_gives_an_error_that_names_the_start_command()
     {
