@@ -70,7 +70,9 @@ internal sealed class SiteDialer(SiteContext context, SiteSessions sessions, Age
 
     // The validator's remedy is meant for an agent of this site.
     private static string? Reword(string? refusal) => refusal?.Split("this swarm's authority") is [var start, _, ..]
-        ? $"{start}an authority known for that site; {RotationRemedy}" : refusal;
+        ? $"{start}an authority known for that site; check that the site's own agent runs at this address, and not "
+            + $"another swarm's; or, {RotationRemedy}"
+        : refusal;
 
     private async Task<SiteTrust> JoinAsync(
         string address, SiteRequest link, Digest secret, CancellationToken cancellationToken)

@@ -38,7 +38,7 @@ internal sealed class OpenCampaigns(CommandContext context)
         string[] left = Submitting is null ? [.. _open] : [.. _open, Submitting];
         foreach (string id in left)
         {
-            context.Terminal.WriteMessage(cancels ? await CancelAsync(client, id, limit.Token) : Detached(id));
+            context.Terminal.WriteMessage(cancels ? await CancelAsync(client, id, limit.Token) : Interrupted(id));
         }
 
         if (left.Length == 0)
@@ -62,8 +62,11 @@ internal sealed class OpenCampaigns(CommandContext context)
     }
 
     /// <summary>The message that explains how to reattach to a running campaign.</summary>
-    internal string Detached(string id) =>
-        (id == Submitting ? $"Campaign {id} may have been accepted." : "Detached; the campaign keeps running.")
+    internal string Detached(string id) => $"Detached; the campaign keeps running.{NextSteps(id)}";
+
+    // The agent may be unreachable, or may have lost the campaign.
+    private string Interrupted(string id) =>
+        (id == Submitting ? $"Campaign {id} may have been accepted." : "Detached; this does not cancel the campaign.")
         + NextSteps(id);
 
     private string NextSteps(string id) =>

@@ -22,8 +22,9 @@ internal static class BrokerErrors
     internal const int MessageNotFound = 10037;
 
     /// <summary>What to do if a log that the agents replicate does not answer.</summary>
-    internal const string MajorityRemedy = "the log needs a majority of its replicas: start those that are down, or "
-        + "see 'swarm pool recover --help' if they are gone for good";
+    internal const string MajorityRemedy = "the log needs a majority of its replicas: start those that are down, and "
+        + "check that no firewall separates this host from those that run; see 'swarm pool recover --help' if they "
+        + "are gone for good";
 
     private const int NotEnabledForAccount = 10039;
     private const int StoreFailed = 10077;
