@@ -103,7 +103,7 @@ internal static class SwarmCommands
                 Pool.StatusCommand.Create(binder), Pool.ReplicateCommand.CreateReplicate(binder),
                 Pool.ReplicateCommand.CreateReplace(binder), Pool.BackupCommand.CreateBackup(binder),
                 Pool.BackupCommand.CreateRestore(binder), Pool.CheckpointCommand.Create(binder),
-                Pool.RecoverCommand.Create(binder)),
+                Pool.RecoverCommand.Create(binder), Pool.LostCommand.Create(binder)),
             Group(
                 "policy", "Show and set the scheduling policy",
                 binder.WithLocal(Policy.ShowCommand.Create(binder)),

@@ -19,6 +19,7 @@ internal static class HealthFindings
     internal const string Worker = "worker";
     internal const string DataSet = "dataset";
     internal const string Work = "work";
+    internal const string Lost = "lost";
 
     private const int NearlyFullPermille = 800;
     private const int FullPermille = 990;
@@ -26,6 +27,7 @@ internal static class HealthFindings
     internal static IReadOnlyList<string> Checks { get; } =
     [
         Log, Replica, Member, Link, Certificate, Disk, Copies, Backup, Retention, Trigger, Site, Worker, DataSet, Work,
+        Lost,
     ];
 
     internal static HealthFinding Problem(string check, string subject, string what, string remedy) =>

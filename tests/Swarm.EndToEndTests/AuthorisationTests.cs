@@ -326,6 +326,26 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
             "'allow.1.data' has '../elsewhere'", "'allow.1.hours'");
     }
 
+    [RequiresTool("nats-server")]
+    [Trait("Tier", "Full")]
+    public async Task Only_its_owner_or_an_operator_forgets_a_lost_campaign()
+    {
+        TestAgent a = await FoundAsync("allow: [{ owners: ['*'] }]");
+        (await AsAsync("olga", "pool", "backup", "log.tar")).AssertSuccess();
+        string anns = (await DispatchAsync("ann", "one")).AssertSuccess().Output.Trim();
+        string bobs = (await DispatchAsync("bob", "one")).AssertSuccess().Output.Trim();
+        (await AsAsync("olga", "pool", "restore", "log.tar", "--force")).AssertSuccess();
+        await a.WaitForExitAsync(s_limit);
+        await a.StartAsync();
+        string[] forget = ["pool", "lost", "--forget", "-o", "quiet"];
+
+        Assert.Contains("2 campaigns of ann, bob", (await AsAsync("nobody", "status")).Output);
+        (await AsAsync("nobody", forget)).AssertRefused(NotAllowed);
+        Assert.Equal(1, (await AsAsync("bob", [.. forget, anns])).ExitCode);
+        Assert.Equal(bobs, (await AsAsync("bob", forget)).AssertSuccess().Output.Trim());
+        Assert.Equal(anns, (await AsAsync("olga", forget)).AssertSuccess().Output.Trim());
+    }
+
     // Olga is the founder and operator, Ann is in the group lab, and Bob has no group.
     [RequiresTool("nats-server")]
     [Trait("Tier", "Full")]

@@ -49,6 +49,9 @@ public sealed class LostFounderTests(TestPrograms programs) : IClassFixture<Test
         Assert.Contains("'swarm ca revoke first --keep-enrolled'", (await hpc.RunAsync("status")).Output);
         await RunAsync(hpc, "ca revoke first --keep-enrolled");
         await RunAsync(edge, "agent restart");
+
+        // The campaign with which hpc checked its join may be newer than the backup.
+        Assert.DoesNotContain("join-edge", (await RunAsync(hpc, "pool lost --forget")).Output);
         Assert.DoesNotContain("revoke", (await RunAsync(hpc, "status")).Output);
     }
 

@@ -51,6 +51,12 @@ public sealed class RecoveryTests(TestPrograms programs, ITestOutputHelper outpu
         await swarm.WaitForCommonViewAsync("a", "b", "c");
         Assert.Equal("single", (await swarm.PoolAsync("a", "status")).Json.GetProperty("kind").GetString());
         Assert.Equal(0, (await swarm.JsonAsync("campaign", "list", "--agent", "a")).GetArrayLength());
+
+        // The survivor never saw the campaign.
+        Assert.Contains("has lost 1 campaign", (await swarm.RunAsync("status", "--agent", "b")).Output);
+        CommandResult forgotten = (await swarm.PoolAsync("b", "lost", "--forget")).AssertSuccess();
+        Assert.Equal("lost", Assert.Single(forgotten.Json.EnumerateArray()).GetProperty("name").GetString());
+        Assert.Equal(0, (await swarm.PoolAsync("c", "lost")).AssertSuccess().Json.GetArrayLength());
     }
 
     [RequiresTool(RequiresToolAttribute.ReplicatingNats)]

@@ -7,6 +7,7 @@ using Swarm.Agent.Control.Campaigns;
 using Swarm.Agent.Control.Data;
 using Swarm.Agent.Control.Health;
 using Swarm.Agent.Control.History;
+using Swarm.Agent.Control.Receipts;
 using Swarm.Agent.Rpc;
 using Swarm.Core.Authorisation;
 using Swarm.Protocol.Rpc;
@@ -40,6 +41,7 @@ internal sealed class ControlService(
     TrustRequestHandler trust,
     DeletionRequestHandler deletions,
     RetentionRequestHandler retention,
+    LostRequestHandler lost,
     ReadBarrier barrier,
     ControlAuthenticator callers) : V1.Control.ControlBase
 {
@@ -312,6 +314,9 @@ internal sealed class ControlService(
     public override Task<V1.CollectGarbageReply> CollectGarbage(
         V1.CollectGarbageRequest request, ServerCallContext context) =>
         HandleAsync(context, (_, token) => deletions.CollectAsync(request, token));
+
+    public override Task<V1.LostReply> LostSubmissions(V1.LostRequest request, ServerCallContext context) =>
+        CatchUpAsync(context, (_, token) => lost.HandleAsync(request, token));
 
     public override Task<V1.EvictReply> Evict(V1.EvictRequest request, ServerCallContext context) =>
         OperateAsync(context, affectsSwarm: true, token => members.EvictAsync(request, token));

@@ -225,6 +225,11 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
         }
     }
 
+    /// <inheritdoc cref="LogStreams.HasEntryAsync"/>
+    internal Task<bool?> HasEntryAsync(ulong sequence, long micros, CancellationToken cancellationToken) =>
+        BrokerErrors.ExplainAsync(
+            $"entry {sequence} cannot be read", _streams.HasEntryAsync(sequence, micros, cancellationToken));
+
     /// <summary>How far the broker's clock is ahead of this host's; null while the broker does not answer.</summary>
     internal async Task<TimeSpan?> ClockAheadAsync(CancellationToken cancellationToken)
     {

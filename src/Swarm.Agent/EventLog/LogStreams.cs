@@ -78,22 +78,14 @@ internal sealed class LogStreams(
     /// The payload of a stored message, from the stream's leader; null when there is no such message.
     /// </summary>
     internal async Task<ReadOnlyMemory<byte>?> GetMessageAsync(
-        string stream, StreamMsgGetRequest request, CancellationToken cancellationToken)
-    {
-        string subject = $"{broker.JetStream.Opts.Prefix}.STREAM.MSG.GET.{stream}";
-        try
-        {
-            StreamMsgGetResponse found = await broker.QueryAsync(
-                token => broker.JetStream.JSRequestResponseAsync<StreamMsgGetRequest, StreamMsgGetResponse>(
-                    subject, request, token),
-                cancellationToken);
-            return found.Message.Data;
-        }
-        catch (NatsJSApiException none) when (none.Error.ErrCode == BrokerErrors.MessageNotFound)
-        {
-            return null;
-        }
-    }
+        string stream, StreamMsgGetRequest request, CancellationToken cancellationToken) =>
+        (await GetStoredAsync(stream, request, cancellationToken))?.Data;
+
+    /// <summary>Whether the entry at a sequence has a timestamp; null if the log is trimmed past it.</summary>
+    internal async Task<bool?> HasEntryAsync(ulong sequence, long micros, CancellationToken cancellationToken) =>
+        await GetStoredAsync(subjects.Stream, new() { Seq = sequence }, cancellationToken) is { } stored
+            ? OrderedReader.HasTime(stored, micros)
+            : sequence < (await StateAsync(cancellationToken)).FirstSeq ? null : false;
 
     /// <summary>Whether entries and blobs may be purged, which trimming needs.</summary>
     internal async Task<bool> AllowsPurgeAsync(CancellationToken cancellationToken) =>
@@ -293,4 +285,22 @@ internal sealed class LogStreams(
         DenyPurge = DeniesPurge,
         AllowDirect = true,
     };
+
+    private async Task<StoredMessage?> GetStoredAsync(
+        string stream, StreamMsgGetRequest request, CancellationToken cancellationToken)
+    {
+        string subject = $"{broker.JetStream.Opts.Prefix}.STREAM.MSG.GET.{stream}";
+        try
+        {
+            StreamMsgGetResponse found = await broker.QueryAsync(
+                token => broker.JetStream.JSRequestResponseAsync<StreamMsgGetRequest, StreamMsgGetResponse>(
+                    subject, request, token),
+                cancellationToken);
+            return found.Message;
+        }
+        catch (NatsJSApiException none) when (none.Error.ErrCode == BrokerErrors.MessageNotFound)
+        {
+            return null;
+        }
+    }
 }

@@ -10,6 +10,7 @@ using Swarm.Agent.Control.Campaigns;
 using Swarm.Agent.Control.Data;
 using Swarm.Agent.Control.Health;
 using Swarm.Agent.Control.History;
+using Swarm.Agent.Control.Receipts;
 using Swarm.Agent.Copies;
 using Swarm.Agent.EventLog;
 using Swarm.Agent.Execution.Attempts;
@@ -207,6 +208,9 @@ internal static class AgentComponents
         .AddSingleton<DeletedCampaigns>()
         .AddSingleton<OrphanedCampaigns>()
         .AddAlias<IAgentEventListener, OrphanedCampaigns>()
+        .AddSingleton(OpenReceipts)
+        .AddSingleton<ReceiptKeeper>()
+        .AddSingleton<LostRequestHandler>()
         .AddSingleton<BrokerGarbage>()
         .AddSingleton<GarbageCollector>()
         .AddSingleton<DeletionRequestHandler>()
@@ -300,6 +304,15 @@ internal static class AgentComponents
         IsDualStack = IPAddress.Parse(options.Listen).Equals(IPAddress.IPv6Any),
     });
 
+    // A state folder may have served another swarm or log, whose submissions this one has not lost.
+    private static ReceiptFile OpenReceipts(IServiceProvider provider)
+    {
+        EventLogService log = provider.Get<EventLogService>();
+        return new ReceiptFile(
+            Path.Combine(provider.Get<AgentOptions>().State, "receipts", $"{log.SwarmMarker}-{log.Location.Swarm}"),
+            provider.Logger<ReceiptFile>());
+    }
+
     private static PeerMessageFilter CreatePeerVerifier(IServiceProvider provider)
     {
         AgentEventObserver observer = provider.Get<AgentEventObserver>();
@@ -357,6 +370,7 @@ internal static class AgentComponents
             DescribeCandidacy = provider.Get<ReplicaOffers>().DescribeCandidacyAsync,
             ServeBackup = provider.Get<StandbyBackup>().ServeAsync,
             Collect = provider.Get<DeletionRequestHandler>().CollectHereAsync,
+            ServeLost = provider.Get<LostRequestHandler>().ServeAsync,
             Import = provider.Get<SiteContent>().ServeAsync,
             OpenLogs = provider.Get<ActivityRequestHandler>().Pieces,
         };

@@ -72,6 +72,10 @@ internal sealed class EventLogService(
     /// <summary>Whether the log was recovered after this agent had found it.</summary>
     internal bool IsSuperseded => replicas.Current.RecoveredMicros != _recoveredMicros;
 
+    /// <summary>Identifies the swarm, also after its log was restored on a new host.</summary>
+    internal string SwarmMarker => Convert.ToHexStringLower(
+        Digest.Of(Encoding.UTF8.GetBytes(identity.Credentials.Trust.Bundle.Swarm)).ToArray()[..MarkBytes]);
+
     // The survivor of a recovery may be a joiner, whose pool.name is not the log's.
     private string OwnLogName =>
         replicas.Current.Survivor is null ? options.Pool.Name : LogHosting.ReadLogName(options);
@@ -222,8 +226,7 @@ internal sealed class EventLogService(
     private LogLocation LocationAt(BrokerAccess access) =>
         new(access, OwnLogName, options.Id)
         {
-            SwarmMarker = Convert.ToHexStringLower(
-                Digest.Of(Encoding.UTF8.GetBytes(identity.Credentials.Trust.Bundle.Swarm)).ToArray()[..MarkBytes]),
+            SwarmMarker = SwarmMarker,
             InheritsLimit = replicas.Current.Survivor is not null,
         };
 

@@ -1,4 +1,5 @@
 using Swarm.Agent.Control.History;
+using Swarm.Agent.Control.Receipts;
 using Swarm.Agent.EventLog;
 using Swarm.Agent.Peers;
 using Swarm.Agent.Security.Sites;
@@ -30,6 +31,10 @@ internal sealed class LogFeed(
                 replication.OnEntry(entry);
                 eventLog.SetLastSnapshot(entries.LastSnapshot);
                 await snapshots.PostAsync(entry, entries.LastSnapshot, cancellationToken);
+                if (ReceiptKeeper.IsSubmission(entry.Event))
+                {
+                    await snapshots.RecordAsync(entry, cancellationToken);
+                }
             }
             else
             {

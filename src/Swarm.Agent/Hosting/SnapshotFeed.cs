@@ -2,6 +2,7 @@ using Swarm.Agent.Configuration;
 using Swarm.Agent.Control.Campaigns;
 using Swarm.Agent.Control.Data;
 using Swarm.Agent.Control.History;
+using Swarm.Agent.Control.Receipts;
 using Swarm.Agent.Peers;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Security.Users;
@@ -29,7 +30,8 @@ internal sealed class SnapshotFeed(
     ReplicationFeed replication,
     LeftoverAttempts leftovers,
     DeletedCampaigns deleted,
-    OrphanedCampaigns orphans)
+    OrphanedCampaigns orphans,
+    ReceiptKeeper receipts)
 {
     private ulong _posted;
 
@@ -90,12 +92,20 @@ internal sealed class SnapshotFeed(
         return PostAsync(entry, cancellationToken);
     }
 
+    /// <summary>Keeps a receipt of the submission that was posted last.</summary>
+    internal async Task RecordAsync(AgentInput.LogEntryRead submission, CancellationToken cancellationToken)
+    {
+        await WhenAppliedAsync(cancellationToken);
+        await receipts.OnAppliedAsync(submission, cancellationToken);
+    }
+
     /// <summary>Tells the core that the replay has ended.</summary>
     internal async Task OnCaughtUpAsync(AgentInput.CaughtUp caughtUp, CancellationToken cancellationToken)
     {
         await WhenAppliedAsync(cancellationToken);
         await leftovers.SettleAsync(cancellationToken);
         await orphans.OnCaughtUpAsync(cancellationToken);
+        await receipts.OnCaughtUpAsync(cancellationToken);
         await mailbox.PostAsync(caughtUp, cancellationToken);
         saver.OnCaughtUp();
     }

@@ -339,6 +339,19 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
             cancellationToken);
     }
 
+    /// <summary>Passes on a user's request about lost submissions.</summary>
+    /// <exception cref="SwarmException">The agent is unreachable or too old.</exception>
+    internal async Task<LostReply> LostAsync(
+        AgentId peer, string endpoint, LostRequest request, CancellationToken cancellationToken)
+    {
+        using PeerConnectionPool.Lease lease = _connectionPool.Acquire(peer, endpoint);
+        return await PeerCalls.CallAsync(
+            lease.Connection,
+            client => client.LostSubmissionsAsync(
+                request, deadline: AgentChannel.DeadlineIn(s_surveyTimeout), cancellationToken: cancellationToken),
+            cancellationToken);
+    }
+
     /// <summary>Asks a gateway to bring content from its site.</summary>
     /// <exception cref="SwarmException">The gateway or the site is unreachable, or the content is lost.</exception>
     internal async Task<SiteImportReply> ImportAsync(

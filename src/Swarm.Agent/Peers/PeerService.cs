@@ -136,6 +136,9 @@ internal sealed class PeerService : Peer.PeerBase
         CollectGarbageRequest request, ServerCallContext context) =>
         _handlers.Collect(request, context.CancellationToken);
 
+    public override Task<LostReply> LostSubmissions(LostRequest request, ServerCallContext context) =>
+        _handlers.ServeLost(request, context.CancellationToken);
+
     public override async Task<SiteImportReply> Import(SiteImportRequest request, ServerCallContext context)
     {
         try

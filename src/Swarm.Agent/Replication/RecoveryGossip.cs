@@ -19,7 +19,7 @@ internal sealed class RecoveryGossip(
 {
     /// <summary>What a recovery means for the work of an agent that used the old log.</summary>
     internal const string LostWork = "Whatever the old replicas accepted after the end of that copy is lost: submit "
-        + "the campaigns that 'swarm campaign list' lacks again, and note that their activities may have run already";
+        + "the campaigns that 'swarm pool lost' then lists again, and note that their activities may have run already";
 
     private const int CallersPerTurn = 8;
     private const int MaxSeeds = 32;

@@ -97,6 +97,8 @@ internal static class CommandExamples
         "swarm pool backup log.tar --agent hpc",
         "swarm pool restore log.tar --force",
         "swarm pool recover --name hpc --force",
+        "swarm pool lost",
+        "swarm pool lost --forget",
         "swarm policy show",
         "swarm policy set weighted --weights makespan=3,waiting=1",
         "swarm policy set llm --adviser hpc --objectives fairness",

@@ -89,7 +89,8 @@ internal static class BackupCommand
             .Field("previousLog", "previous log saved as", previousLog)
             .WithQuiet($"{lastSequence}"));
         context.Terminal.WriteMessage(
-            "The agents exit because their log has changed. Start them again, unless systemd does.");
+            "The agents exit because their log has changed. Start them again, unless systemd does. Then 'swarm pool "
+            + "lost' lists what was submitted after the backup.");
         return ExitCode.Done;
     }
 }

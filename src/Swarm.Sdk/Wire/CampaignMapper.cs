@@ -91,6 +91,8 @@ internal static class CampaignMapper
     internal static TimeSpan Span(long micros) =>
         TimeSpan.FromTicks(long.CreateSaturating((Int128)micros * TimeSpan.TicksPerMicrosecond));
 
+    internal static DateTimeOffset At(long micros) => DateTimeOffset.UnixEpoch.AddMicroseconds(micros);
+
     private static Views.PlannedActivity Of(Protocol.V1.PlannedActivity wire) =>
         new(wire.Name, wire.Wave, [.. wire.Candidates.Select(Of)])
         {
@@ -106,6 +108,4 @@ internal static class CampaignMapper
         new(wire.Agent, ModelCodec.Decode(wire.Digest), (long)wire.SizeBytes);
 
     private static Model.ErrorCode Of(Protocol.V1.ErrorCode? wire) => (Model.ErrorCode)(wire?.Number ?? 0);
-
-    private static DateTimeOffset At(long micros) => DateTimeOffset.UnixEpoch.AddMicroseconds(micros);
 }

@@ -63,6 +63,16 @@ internal sealed class PoolClient(FailoverConnection connection)
         return new SwarmTrust(reply.List, reply.Holders, reply.AgentKeys);
     }
 
+    /// <summary>What a restore or recovery has lost.</summary>
+    internal Task<LostReport> ListLostAsync(CancellationToken cancellationToken) =>
+        AskLostAsync(new LostRequest(), cancellationToken);
+
+    /// <summary>Forgets those of some lost submissions that the user may, and returns them.</summary>
+    internal Task<LostReport> ForgetLostAsync(IReadOnlyList<string> ids, CancellationToken cancellationToken) =>
+        AskLostAsync(
+            new LostRequest { Forget = { ids }, Order = connection.ProveRequest($"forget {string.Join(' ', ids)}") },
+            cancellationToken);
+
     /// <summary>Takes a checkpoint, and returns when it is stable.</summary>
     internal async Task<PoolStatus.StableCheckpoint> TakeCheckpointAsync(CancellationToken cancellationToken) =>
         CheckpointOf(await connection
@@ -131,5 +141,17 @@ internal sealed class PoolClient(FailoverConnection connection)
                 replica.DelegationRequest.ToByteArray(), [.. proof.Certificates.Select(one => one.Memory)],
                 proof.Signature.Memory),
         };
+    }
+
+    private async Task<LostReport> AskLostAsync(LostRequest request, CancellationToken cancellationToken)
+    {
+        LostReply reply = await connection
+            .CallAsync((c, r, o) => c.LostSubmissionsAsync(r, o), request, cancellationToken).ConfigureAwait(false);
+        return new LostReport(
+            [
+                .. reply.Lost.Select(one => new LostReport.Submission(
+                    one.Id, one.IsTrigger, one.Name, one.Owner, CampaignMapper.At(one.AcceptedMicros))),
+            ],
+            reply.Problems);
     }
 }

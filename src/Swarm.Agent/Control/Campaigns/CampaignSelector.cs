@@ -49,9 +49,9 @@ internal static class CampaignSelector
                 ErrorCode.UnknownCampaign,
                 (meant.Length == 0
                     ? $"no campaign is called '{Printable.Of(selector, 60)}'{Hint(selector, NamesOf(all))}"
-                        + (isId ? " if this swarm had accepted it, a restore or recovery has lost it;" : "")
+                        + (isId ? " 'swarm pool lost' says if a restore or recovery has lost it;" : "")
                     : $"'{Printable.Of(selector, 60)}' is a prefix of {count} ids; use a longer one;")
-                + " 'swarm campaign list' shows them");
+                + " 'swarm campaign list' shows the campaigns");
     }
 
     /// <summary>

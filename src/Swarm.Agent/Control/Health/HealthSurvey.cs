@@ -24,17 +24,19 @@ internal sealed class HealthSurvey(GrpcPeerTransport peers, TimeProvider time)
         ConcurrentQueue<V1.HealthFinding[]> answers = [];
         ConcurrentQueue<V1.WorkerGroupStatus> workers = [];
         ConcurrentQueue<AgentId> draining = [];
+        ConcurrentQueue<IEnumerable<V1.LostSubmission>> lost = [];
         ConcurrentDictionary<string, V1.NetworkPaths> paths = [];
         await Parallel.ForEachAsync(
             members,
             new ParallelOptions { MaxDegreeOfParallelism = CallsAtOnce, CancellationToken = cancellationToken },
             async (member, token) => answers.Enqueue(time.GetElapsedTime(began) < s_limit
-                ? await AskAsync(member, workers, draining, paths, token)
+                ? await AskAsync(member, workers, draining, lost, paths, token)
                 : [Unchecked(member.Agent, "others took too long")]));
         V1.SwarmHealthReply all = new()
         {
             Findings = { answers.SelectMany(found => found) },
             Workers = { workers },
+            Lost = { lost.SelectMany(found => found) },
             Network = PathReports.Merge([.. paths.Values]),
         };
 
@@ -49,6 +51,7 @@ internal sealed class HealthSurvey(GrpcPeerTransport peers, TimeProvider time)
         V1.AgentEntry member,
         ConcurrentQueue<V1.WorkerGroupStatus> workers,
         ConcurrentQueue<AgentId> draining,
+        ConcurrentQueue<IEnumerable<V1.LostSubmission>> lost,
         ConcurrentDictionary<string, V1.NetworkPaths> paths,
         CancellationToken cancellationToken)
     {
@@ -66,6 +69,7 @@ internal sealed class HealthSurvey(GrpcPeerTransport peers, TimeProvider time)
                 workers.Enqueue(group);
             }
 
+            lost.Enqueue(reply.Lost);
             paths[name] = PathReports.Validate(name, reply.Network);
             if (reply.IsDraining)
             {

@@ -2,6 +2,7 @@ using Swarm.Agent.Configuration;
 using Swarm.Agent.Control.Administration;
 using Swarm.Agent.Control.Campaigns;
 using Swarm.Agent.Control.Data;
+using Swarm.Agent.Control.Receipts;
 using Swarm.Agent.Copies;
 using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Peers.Routing;
@@ -32,6 +33,7 @@ internal sealed class HostHealth(
     TriggerBacklogs backlogs,
     TriggerOverwrites overwrites,
     OrphanedCampaigns orphans,
+    ReceiptFile receipts,
     WorkerRequestHandler workers,
     RouteTable routes,
     TimeProvider time)
@@ -66,6 +68,7 @@ internal sealed class HostHealth(
                 CheckOverwrites(all),
             },
             Backlogs = { watched },
+            Lost = { receipts.Lost.Select(LostSubmissions.Encode) },
             Workers = { workers.Groups },
             Network = ReadPaths(),
             IsDraining = await reader.QueryAsync((core, _) => core.IsDraining, cancellationToken),

@@ -1,5 +1,6 @@
 using Swarm.Agent.Control.Administration;
 using Swarm.Agent.Control.Data;
+using Swarm.Agent.Control.Receipts;
 using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Security.Users;
@@ -94,6 +95,7 @@ internal sealed class SwarmHealth(
         [
             .. HealthFindings.OfLog(log),
             await retention,
+            LostSubmissions.Check(own.Lost.Concat(others.Lost)),
             seen.IsMember ? null : HealthFindings.Problem(
                 HealthFindings.Member, self, $"{self} is not a member", $"see 'swarm agent logs {self}' on its host"),
             .. seen.Agents.Select(agent => StateChecks.Of(

@@ -44,6 +44,10 @@ internal sealed class OrderedReader : IAsyncDisposable
         _filter = filter;
     }
 
+    /// <summary>Whether a message has the timestamp of a delivery, which is rounded differently.</summary>
+    internal static bool HasTime(StoredMessage stored, long micros) =>
+        Math.Abs(((stored.Time - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond) - micros) <= 1;
+
     /// <summary>Creates the first consumer, without waiting for an absent broker.</summary>
     /// <returns>How many messages it has to deliver.</returns>
     /// <exception cref="NatsException">The broker refused, or did not reply.</exception>
@@ -212,8 +216,7 @@ internal sealed class OrderedReader : IAsyncDisposable
         // A backup may have replaced the stream, which others have filled up again since.
         StreamMsgGetResponse stored = await _broker.QueryAsync(
             token => stream.GetAsync(new StreamMsgGetRequest { Seq = _last }, token), cancellationToken, timeout);
-        long micros = (stored.Message.Time - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
-        if (Math.Abs(micros - _lastRead.Micros) > 1)
+        if (!HasTime(stored.Message, _lastRead.Micros))
         {
             throw new NatsJSException(
                 $"entry {_last} of stream {_stream} is not the one that was read: a backup was restored");

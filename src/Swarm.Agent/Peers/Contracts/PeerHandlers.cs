@@ -64,6 +64,9 @@ internal sealed record PeerHandlers
     /// <summary>Brings content from a linked site to this agent, as its gateway.</summary>
     internal required Func<V1.SiteImportRequest, CancellationToken, Task<V1.SiteImportReply>> Import { get; init; }
 
+    /// <summary>Lists or forgets the lost submissions that this agent knows of.</summary>
+    internal required Func<V1.LostRequest, CancellationToken, Task<V1.LostReply>> ServeLost { get; init; }
+
     /// <summary>Collects garbage here for the user who signed the request.</summary>
     internal required Func<V1.CollectGarbageRequest, CancellationToken, Task<V1.CollectGarbageReply.Types.Agent>>
         Collect

@@ -1,0 +1,87 @@
+using Grpc.Core;
+using Swarm.Agent.Control.Campaigns;
+using Swarm.Agent.Peers;
+using Swarm.Agent.Runtime;
+using Swarm.Core.Authorisation;
+using Swarm.Core.Views;
+using V1 = Swarm.Protocol.V1;
+
+namespace Swarm.Agent.Control.Receipts;
+
+/// <summary>Lists or forgets the lost submissions at every member, since each may have seen different ones.</summary>
+internal sealed class LostRequestHandler(
+    LocalAgentInfo facts, ICoreReader reader, ReceiptFile file, SubmissionHandler submissions, GrpcPeerTransport peers)
+{
+    private const int CallsAtOnce = 16;
+
+    /// <exception cref="SwarmException">The agent is still starting, or cannot verify the caller.</exception>
+    internal async Task<V1.LostReply> HandleAsync(V1.LostRequest request, CancellationToken cancellationToken)
+    {
+        Member[] others = await reader.QueryAsync(
+            (core, _) => core.Queries.View.Members.Where(member => member.Agent != facts.Agent).ToArray(),
+            cancellationToken);
+        V1.LostReply own = await HandleHereAsync(request, cancellationToken);
+        var replies = new V1.LostReply[others.Length];
+        await Parallel.ForAsync(
+            0,
+            others.Length,
+            new ParallelOptions { MaxDegreeOfParallelism = CallsAtOnce, CancellationToken = cancellationToken },
+            async (i, token) => replies[i] = await AskAsync(others[i], request, token));
+        return new V1.LostReply
+        {
+            Lost = { LostSubmissions.Merge(replies.Append(own).SelectMany(reply => reply.Lost)) },
+            Problems = { replies.SelectMany(reply => reply.Problems) },
+        };
+    }
+
+    /// <summary>Answers a peer for this agent alone.</summary>
+    internal async Task<V1.LostReply> ServeAsync(V1.LostRequest request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await HandleHereAsync(request, cancellationToken);
+        }
+        catch (Exception refusal) when (refusal is SwarmException or FormatException)
+        {
+            return new V1.LostReply { Problems = { $"{facts.Agent}: {refusal.Message}" } };
+        }
+    }
+
+    private async Task<V1.LostReply> HandleHereAsync(V1.LostRequest request, CancellationToken cancellationToken)
+    {
+        // An agent joins only after it has compared its receipts with the log.
+        if (await reader.QueryAsync((core, _) => core.Self == default, cancellationToken))
+        {
+            throw new SwarmException(ErrorCode.NotReady, "the agent has not joined its swarm yet; try again soon");
+        }
+
+        return new V1.LostReply
+        {
+            Lost = { (request.Forget.Count > 0 ? Forget(request) : file.Lost).Select(LostSubmissions.Encode) },
+        };
+    }
+
+    private Receipt[] Forget(V1.LostRequest request)
+    {
+        CampaignOwner user =
+            submissions.Authenticate(string.Join(' ', ["forget", .. request.Forget]), request.Order).User;
+        HashSet<string> ids = [.. request.Forget];
+        return file.Forget(one => ids.Contains(one.Id)
+            && CampaignPermissions.GetRefusalReason(user, new CampaignOwner(one.Owner, []), "") is null);
+    }
+
+    private async Task<V1.LostReply> AskAsync(
+        Member member, V1.LostRequest request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await peers.LostAsync(member.Agent, member.Endpoint, request, cancellationToken);
+        }
+        catch (SwarmException failure)
+        {
+            // An older agent keeps no receipts.
+            return failure.InnerException is RpcException { StatusCode: StatusCode.Unimplemented }
+                ? new V1.LostReply() : new V1.LostReply { Problems = { $"{member.Agent}: {failure.Message}" } };
+        }
+    }
+}

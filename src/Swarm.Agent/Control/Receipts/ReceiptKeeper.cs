@@ -1,0 +1,126 @@
+using Microsoft.Extensions.Logging;
+using Swarm.Agent.EventLog;
+using Swarm.Agent.Runtime;
+using Swarm.Agent.Snapshots;
+using Swarm.Core.Messages;
+using Swarm.Core.Queries;
+
+namespace Swarm.Agent.Control.Receipts;
+
+/// <summary>
+/// Records users' submissions, and finds those that a restore or recovery has lost. An agent exits when its log is
+/// replaced, so it compares them once, after the replay. Only for the reader of the log.
+/// </summary>
+internal sealed class ReceiptKeeper(
+    ReceiptFile file,
+    ICoreReader reader,
+    EntryOutcomes outcomes,
+    JetStreamEventLog log,
+    TimeProvider time,
+    ILogger<ReceiptKeeper> logger)
+{
+    private const int MaxNameLength = 100;
+
+    // The file must not mix two histories, so these wait until it has been compared. Null afterwards.
+    private Queue<Receipt>? _replayed = new();
+
+    /// <summary>Whether an entry is a user's submission. A trigger repeats its lost firings by itself.</summary>
+    internal static bool IsSubmission(LogEntry entry) =>
+        entry is LogEntry.CampaignSubmitted { Firing: null } or LogEntry.TriggerAdded or LogEntry.TriggerUpdated;
+
+    /// <summary>Records a submission that the core has just passed, unless it was ignored.</summary>
+    internal async Task OnAppliedAsync(AgentInput.LogEntryRead entry, CancellationToken cancellationToken)
+    {
+        if (await reader.QueryAsync((core, _) => ReceiptOf(entry, core.Queries), cancellationToken) is not { } receipt)
+        {
+            return;
+        }
+
+        if (_replayed is null)
+        {
+            file.Add(receipt);
+            return;
+        }
+
+        _replayed.Enqueue(receipt);
+        if (_replayed.Count > ReceiptFile.Capacity)
+        {
+            _replayed.Dequeue();
+        }
+    }
+
+    /// <summary>Compares the receipts of earlier processes with the replayed log.</summary>
+    internal async Task OnCaughtUpAsync(CancellationToken cancellationToken)
+    {
+        Receipt[] accepted = file.Accepted;
+        int intact = await CountIntactAsync(accepted, cancellationToken);
+        List<Receipt> lost = [];
+        foreach (Receipt receipt in file.Lost.Concat(accepted.Skip(intact)))
+        {
+            if (!await reader.QueryAsync((core, _) => IsReplaced(receipt, core.Queries), cancellationToken))
+            {
+                lost.Add(receipt);
+            }
+        }
+
+        file.Settle(intact, lost);
+        foreach (Receipt receipt in _replayed ?? [])
+        {
+            file.Add(receipt);
+        }
+
+        _replayed = null;
+        if (file.Lost.Count > 0)
+        {
+            Log.SubmissionsLost(logger, file.Lost.Count);
+        }
+    }
+
+    private static CampaignHeader? HeaderOf(Receipt receipt, CoreQueries queries) =>
+        queries.HeaderOf(CampaignId.Parse(receipt.Id));
+
+    // Its owner has submitted it again, or another restore has brought it back.
+    private static bool IsReplaced(Receipt receipt, CoreQueries queries) => receipt.IsTrigger
+        ? queries.Triggers.Find(receipt.Id) is { } trigger && trigger.Owner.Name == receipt.Owner
+            && trigger.AddedMicros >= receipt.Micros
+        : HeaderOf(receipt, queries)?.Owner == receipt.Owner;
+
+    private Receipt? ReceiptOf(AgentInput.LogEntryRead entry, CoreQueries queries)
+    {
+        return outcomes.Of(entry.Sequence) is not WriteOutcome.Applied ? null : entry.Event switch
+        {
+            LogEntry.TriggerAdded added => OfTrigger(added.Trigger.Terms.Name, added.Owner.Name),
+            LogEntry.TriggerUpdated updated => OfTrigger(updated.Trigger.Terms.Name, updated.Owner.Name),
+
+            // A linked site follows its own work, whose headers are dropped in the end.
+            LogEntry.CampaignSubmitted submitted when queries.HeaderOf(submitted.Graph.Id) is { } header
+                && !header.Owner.Contains(SiteNames.OwnerSeparator) => new Receipt(
+                    false, header.Accepted, header.AcceptedMicros, header.Id.Text, header.Owner,
+                    Printable.Of(header.Name, MaxNameLength)),
+            _ => null,
+        };
+
+        Receipt OfTrigger(string name, string owner) => new(true, entry.Sequence, entry.BrokerMicros, name, owner, "");
+    }
+
+    // A log loses only its end, so an ordinary start checks one receipt.
+    private async Task<int> CountIntactAsync(Receipt[] accepted, CancellationToken cancellationToken)
+    {
+        int intact = accepted.Length;
+        bool? isInLog = null;
+        for (int i = accepted.Length - 1; i >= 0 && isInLog != true; i--)
+        {
+            isInLog = await IsInLogAsync(accepted[i], cancellationToken);
+            intact = isInLog == false ? i : intact;
+        }
+
+        return intact;
+    }
+
+    // A deleted campaign keeps its header. A removed trigger leaves only its entry, so null if that is trimmed.
+    private async Task<bool?> IsInLogAsync(Receipt receipt, CancellationToken cancellationToken) => receipt.IsTrigger
+        ? await BrokerRetry.UntilAnsweredAsync(
+            token => log.HasEntryAsync(receipt.Sequence, receipt.Micros, token), time, cancellationToken)
+        : await reader.QueryAsync(
+            (core, _) => HeaderOf(receipt, core.Queries)?.AcceptedMicros == receipt.Micros, cancellationToken);
+}

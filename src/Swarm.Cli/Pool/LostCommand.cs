@@ -1,0 +1,61 @@
+using System.CommandLine;
+using Swarm.Cli.Output;
+using Swarm.Model;
+using Swarm.Sdk;
+using Swarm.Sdk.Views;
+
+namespace Swarm.Cli.Pool;
+
+/// <summary><c>swarm pool lost</c>: lists or forgets what a restore or recovery has lost.</summary>
+internal static class LostCommand
+{
+    internal static Command Create(CommandBinder binder)
+    {
+        Argument<string[]> ids = new("ID") { Description = "Only these, as they are listed (default: all)" };
+        Option<bool> forget = new("--forget")
+        {
+            Description = "Take yours off the list and out of 'swarm status'; an operator forgets those of all users",
+        };
+        return binder.Bind(
+            new Command("lost", "List the campaigns and triggers that a restore or recovery has lost") { ids, forget },
+            parsed => new Options(parsed.GetValue(ids) ?? [], parsed.GetValue(forget)),
+            RunAsync);
+    }
+
+    private static async Task<int> RunAsync(
+        Options options, CommandContext context, CancellationToken cancellationToken)
+    {
+        using SwarmClient client = context.Connect();
+        LostReport report = await client.Pool.ListLostAsync(cancellationToken);
+        IReadOnlyList<LostReport.Submission> meant =
+            options.Ids.Count == 0 ? report.Lost : [.. options.Ids.SelectMany(id => Find(id, report)).Distinct()];
+        bool forgets = options.Forget && meant.Count > 0;
+        report = forgets
+            ? await client.Pool.ForgetLostAsync([.. meant.Select(one => one.Id)], cancellationToken)
+            : report with { Lost = meant };
+        context.Output.Write(Report.OfList(Grid.Of(
+            report.Lost,
+            new Column<LostReport.Submission>("id", "id", one => Cell.Id(one.Id), Rank: Rank.Whole),
+            new("kind", "kind", one => Cell.Of(one.IsTrigger ? "trigger" : "campaign"), Rank: Rank.High),
+            new("name", "name", one => Cell.Of(one.Name), Rank: Rank.High),
+            new("owner", "owner", one => Cell.Of(one.Owner), Rank: Rank.High),
+            new("submittedMicros", "submitted", one => Cell.Of((DateTimeOffset?)one.Submitted), Rank: Rank.High))));
+        context.Terminal.Warn(
+            report.Problems.Select(why => $"a member was left out, so repeat this later: {Printable.Of(why, 600)}"));
+        int left = meant.Count - report.Lost.Count;
+        context.Terminal.WriteMessage(
+            meant.Count == 0 ? "No running member knows of a lost campaign or trigger."
+            : !forgets ? "Their activities may have run. Submit again what you need, then repeat this with --forget."
+            : left > 0 ? $"Forgot {report.Lost.Count} of {meant.Count}. Only their owners or an operator can forget "
+                + "those of other users."
+            : $"Forgot {report.Lost.Count}.");
+        return report.Problems.Count > 0 || (left > 0 && options.Ids.Count > 0) ? ExitCode.Failed : ExitCode.Done;
+    }
+
+    private static LostReport.Submission[] Find(string id, LostReport report) =>
+        report.Lost.Where(one => one.Id == id || Cell.ShortId(one.Id) == id).ToArray() is [_, ..] found ? found
+        : throw new SwarmException(
+            ErrorCode.UnknownCampaign, $"'{Printable.Of(id, 60)}' is not an id that 'swarm pool lost' lists.");
+
+    private sealed record Options(IReadOnlyList<string> Ids, bool Forget);
+}
