@@ -21,6 +21,7 @@ internal sealed class ResumingWatch(FailoverConnection link, string campaign, lo
     private readonly Reconnect _reconnect = new(link.Time);
     private IAsyncEnumerator<CampaignChange>? _changes;
     private long _last = after;
+    private CampaignChange? _lastChange;
     private long _highestSeen = highestSeen;
     private bool _began = after > 0;
     private string _failedAgent = "";
@@ -28,13 +29,19 @@ internal sealed class ResumingWatch(FailoverConnection link, string campaign, lo
 
     // Since when the only answer has been that the campaign is unknown.
     private long? _unknownSince;
+    private bool _hasNotedUnknown;
 
     // Whether a stream has just ended, and whether the last change on it was the campaign's end.
     private bool _wasClosed;
     private bool _sawEnd;
 
+    private SeenChange? Seen => _lastChange is not { } last ? null
+        : new SeenChange { CampaignId = last.CampaignId, Number = last.Number, BrokerMicros = last.BrokerMicros };
+
     /// <summary>The events, each once, in order.</summary>
-    /// <exception cref="SwarmException">No agent has responded in time, or the campaign is unknown.</exception>
+    /// <exception cref="SwarmException">
+    /// No agent has responded in time, the campaign is unknown, or the log has lost events that were returned.
+    /// </exception>
     internal async IAsyncEnumerable<CampaignEvent> ReadAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -55,7 +62,13 @@ internal sealed class ResumingWatch(FailoverConnection link, string campaign, lo
     {
         async Task<CampaignEvent?> TryAsync(CancellationToken token)
         {
-            if (_tries++ == QuietFailures)
+            if (++_tries > QuietFailures && _unknownSince is not null && !_hasNotedUnknown)
+            {
+                _hasNotedUnknown = true;
+                link.OnNote?.Invoke("Note: the agent no longer knows this campaign; see 'swarm pool lost'. "
+                    + $"Waiting up to {(int)Reconnect.MinLimit.TotalMinutes} minutes in case it is only behind.");
+            }
+            else if (_tries == QuietFailures + 1)
             {
                 link.OnNote?.Invoke("Note: the agent does not answer. "
                     + $"Waiting up to {(int)_reconnect.Limit.TotalMinutes} minutes for it; "
@@ -93,7 +106,7 @@ internal sealed class ResumingWatch(FailoverConnection link, string campaign, lo
 
     private void OnAnswered()
     {
-        _unknownSince = null;
+        (_unknownSince, _hasNotedUnknown) = (null, false);
         if (Interlocked.Exchange(ref _tries, 0) > QuietFailures)
         {
             link.OnNote?.Invoke("Note: the agent answers again.");
@@ -114,7 +127,7 @@ internal sealed class ResumingWatch(FailoverConnection link, string campaign, lo
                     return null;
                 }
 
-                WatchCampaignRequest request = new() { Campaign = campaign, After = _last };
+                WatchCampaignRequest request = new() { Campaign = campaign, After = _last, Seen = Seen };
                 _changes = link.ReadAsync((c, r, o) => c.WatchCampaign(r, o), request, cancellationToken)
                     .GetAsyncEnumerator(cancellationToken);
             }
@@ -136,7 +149,7 @@ internal sealed class ResumingWatch(FailoverConnection link, string campaign, lo
             _began = true;
             if (change.Number > _last)
             {
-                _last = change.Number;
+                (_last, _lastChange) = (change.Number, change);
                 _highestSeen = Math.Max(_highestSeen, _last);
                 CampaignEvent next = CampaignMapper.Of(change);
                 _sawEnd = next.IsCampaignEnd;
@@ -154,8 +167,8 @@ internal sealed class ResumingWatch(FailoverConnection link, string campaign, lo
         catch (RpcException failure)
         {
             _failedAgent = link.Name;
-            _unknownSince = _began && RpcErrors.Of(failure, "").Code == ErrorCode.UnknownCampaign
-                ? _unknownSince ?? link.Time.GetTimestamp() : null;
+            bool isUnknown = _began && RpcErrors.Of(failure, "").Code == ErrorCode.UnknownCampaign;
+            _unknownSince = isUnknown ? _unknownSince ?? link.Time.GetTimestamp() : null;
             if (CanResume(failure))
             {
                 link.FailOver();
@@ -192,7 +205,7 @@ internal sealed class ResumingWatch(FailoverConnection link, string campaign, lo
         CampaignSummary summary;
         try
         {
-            ShowCampaignRequest request = new() { Campaign = campaign, Limit = 1, SkipPublished = -1 };
+            ShowCampaignRequest request = new() { Campaign = campaign, Limit = 1, SkipPublished = -1, Seen = Seen };
             summary = (await link.CallAsync((c, r, o) => c.ShowCampaignAsync(r, o), request, cancellationToken)
                 .ConfigureAwait(false)).Summary;
         }

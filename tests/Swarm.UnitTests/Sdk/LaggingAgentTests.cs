@@ -63,6 +63,8 @@ public sealed class LaggingAgentTests : IAsyncLifetime
         _behind.Changes.AddRange([Change(1, ActivityState.Queued), Change(2, ActivityState.Running)]);
         _behind.BreakAfter = 1;
         using SwarmClient client = new([AgentAddress.OfSocket("behind", _behind.Socket)], time);
+        List<string> notes = [];
+        client.Connection.OnNote = notes.Add;
         await using IAsyncEnumerator<CampaignEvent> watch = client.WatchAsync("c1").GetAsyncEnumerator();
         Assert.True(await watch.MoveNextAsync());
         time.Advance(TimeSpan.FromHours(1));
@@ -74,6 +76,7 @@ public sealed class LaggingAgentTests : IAsyncLifetime
         Assert.Equal(Swarm.Model.ErrorCode.UnknownCampaign, lost.Code);
         Assert.Contains("a restore or recovery has lost it", lost.Message, StringComparison.Ordinal);
         Assert.InRange(time.Waits.Sum(), 120_000, 124_000);
+        Assert.Contains("no longer knows this campaign", Assert.Single(notes), StringComparison.Ordinal);
     }
 
     private static async Task<List<long>> NumbersAsync(SwarmClient client, long after)

@@ -71,7 +71,10 @@ internal sealed class CampaignRequestHandler(
             (core, _) =>
             {
                 CampaignQueries found = CampaignSelector.Campaign(core.Queries, request.Campaign);
-                return (found.Graph, CampaignAccess.Has(caller, found));
+                return SeenChangeCheck.IsBehind(request.Seen, core.Queries, watch)
+                    ? throw new SwarmException(
+                        ErrorCode.NotReady, $"{facts.Agent} is behind the log; try again, or use another agent")
+                    : (found.Graph, CampaignAccess.Has(caller, found));
             },
             cancellationToken);
         Func<CampaignGraph> latestGraph = watch.TrackGraph(graph.Id);
@@ -177,6 +180,9 @@ internal sealed class CampaignRequestHandler(
     {
         CoreQueries queries = core.Queries;
         CampaignQueries campaign = CampaignSelector.Campaign(queries, request.Campaign);
+
+        // The summary tells the client if this agent is only behind.
+        _ = SeenChangeCheck.IsBehind(request.Seen, queries, watch);
         V1.ShowCampaignReply reply = new() { Summary = SummaryMapper.Of(campaign.Header, queries, now) };
         int limit = request.Limit > 0 ? request.Limit : DefaultPage;
         reply.Activities.AddRange(Enumerable.Range(0, campaign.Graph.Activities.Count)
