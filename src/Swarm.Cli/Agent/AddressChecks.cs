@@ -10,7 +10,7 @@ namespace Swarm.Cli.Agent;
 /// </summary>
 internal static class AddressChecks
 {
-    /// <exception cref="HostConfigurationException">There is a fatal problem, or any if the check is strict.</exception>
+    /// <exception cref="HostConfigurationException">There is a fatal problem, or any in a strict check.</exception>
     internal static void Require(AgentOptions options, bool isStrict)
     {
         if (Of(options).Where(one => isStrict || one.IsFatal).Select(one => one.Text).ToArray() is [_, ..] problems)
@@ -43,7 +43,8 @@ internal static class AddressChecks
             }
             else if (port is { } number && !taken.TryAdd(number, key))
             {
-                yield return ($"The settings '{taken[number]}' and '{key}' both use port {port}. Change one.", isNeeded);
+                yield return (
+                    $"The settings '{taken[number]}' and '{key}' both use port {port}. Change one.", isNeeded);
             }
         }
     }

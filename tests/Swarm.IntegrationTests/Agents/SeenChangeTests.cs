@@ -37,6 +37,7 @@ public sealed class SeenChangeTests
         }
 
         async Task<ErrorCode> RefusalAsync(V1.SeenChange seen) => WireProtocol.CodeOf(
-            (await Assert.ThrowsAsync<RpcException>(() => FirstAsync(seen))).Trailers.GetValue(WireProtocol.CodeTrailer));
+            (await Assert.ThrowsAsync<RpcException>(() => FirstAsync(seen)))
+                .Trailers.GetValue(WireProtocol.CodeTrailer));
     }
 }
