@@ -15,6 +15,9 @@ internal sealed class EntryOutcomes
     private ulong _read;
     private ulong _forgotten;
 
+    /// <summary>The last entry that the core has passed. Any thread may read it.</summary>
+    internal ulong LastRead => Volatile.Read(ref _read);
+
     /// <summary>Follows one step of the core.</summary>
     internal void OnStep(AgentInput input, IReadOnlyList<Effect> effects)
     {

@@ -40,6 +40,7 @@ internal sealed class LogWriter(
         string kind, Func<string, ValueTask<AppendOutcome>> append, TimeSpan limit, CancellationToken cancellationToken)
     {
         (string id, long began) = (RandomBytes.NewHex(IdBytes), time.GetTimestamp());
+        ulong readBefore = outcomes.LastRead;
         AppendOutcome outcome = await append(id);
         while (outcome is AppendOutcome.Unknown && time.GetElapsedTime(began) < limit)
         {
@@ -49,6 +50,10 @@ internal sealed class LogWriter(
 
         switch (outcome)
         {
+            case AppendOutcome.Stored stored when stored.Sequence <= readBefore:
+                // The entry that this agent applied at that sequence is another one. Its reader will soon end it.
+                return new WriteOutcome.Unknown(
+                    "the log was restored, so this agent must start again", stored.Sequence);
             case AppendOutcome.Stored stored:
                 Volatile.Write(ref _lastRefusal, null);
                 return await WhenAppliedAsync(stored.Sequence, limit - time.GetElapsedTime(began), cancellationToken);

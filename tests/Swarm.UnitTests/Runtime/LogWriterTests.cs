@@ -55,14 +55,24 @@ public sealed class LogWriterTests : IDisposable
     }
 
     [Fact]
+    public async Task An_entry_in_a_restored_log_does_not_get_the_outcome_of_the_one_that_it_replaces()
+    {
+        ulong old = _log.Apply(s_valid);
+        _log.Answer = _ => new AppendOutcome.Stored(old);
+
+        Assert.Equal(old, Assert.IsType<WriteOutcome.Unknown>(await RunLoopAsync(WriteAsync(s_invalid))).Sequence);
+    }
+
+    [Fact]
     public async Task A_lost_acknowledgement_is_repeated_with_the_same_id_and_gets_the_first_outcome()
     {
-        ulong first = _log.Apply(s_invalid);
-        _log.Apply(s_valid);
+        ulong first = _log.Next;
         _log.Answer = _ => _log.Ids.Count == 1 ? new AppendOutcome.Unknown("lost") : new AppendOutcome.Stored(first);
 
         Task<WriteOutcome> writing = _log.WriterOf(_log, _time).WriteAsync(s_invalid, s_limit, _hung.Token);
         Assert.Single(_log.Ids);
+        _log.Apply(s_invalid);
+        _log.Apply(s_valid);
         _time.Advance(LogWriter.RetryDelay);
 
         Assert.Equal(s_ignored, await writing);
