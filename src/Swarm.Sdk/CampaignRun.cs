@@ -22,6 +22,7 @@ public sealed class CampaignRun : IDisposable
         _ownsClient = ownsClient;
         Id = id.Text;
         Holders = new HolderWait(client, Id);
+        Values = new Wire.ReadValues(client, Id);
     }
 
     /// <summary>The campaign's id.</summary>
@@ -47,6 +48,8 @@ public sealed class CampaignRun : IDisposable
     internal SwarmClient Client => _client;
 
     internal HolderWait Holders { get; }
+
+    internal Wire.ReadValues Values { get; }
 
     /// <summary>Tells the futures that are awaited when their activities end.</summary>
     internal ActivityEnds Ends

@@ -39,6 +39,7 @@ internal sealed class ActivityEnds
     {
         await foreach (CampaignEvent change in run.Events().ConfigureAwait(false))
         {
+            run.Values.OnEvent(change);
             if (change is { Activity: { } name } && change.State.IsFinal())
             {
                 _ = change.State == ActivityState.Completed ? EndOf(name).TrySetResult() : EndOf(name).TrySetCanceled();

@@ -48,7 +48,7 @@ internal sealed class FutureReader(CampaignRun run, Type type, bool hasAttachmen
         try
         {
             return await run.Holders.FetchAsync(
-                activity, () => FetchAsync(run[activity].Output, isJoin, cancellationToken), cancellationToken)
+                activity, () => FetchAsync(activity, isJoin, cancellationToken), cancellationToken)
                 .ConfigureAwait(false);
         }
         catch (IOException refused)
@@ -63,8 +63,9 @@ internal sealed class FutureReader(CampaignRun run, Type type, bool hasAttachmen
     }
 
     // A program may await thousands of futures at once.
-    private async Task<object?[]> FetchAsync(DataHandle output, bool isJoin, CancellationToken cancellationToken)
+    private async Task<object?[]> FetchAsync(string activity, bool isJoin, CancellationToken cancellationToken)
     {
+        DataHandle output = run[activity].Output;
         object?[] values = [];
         await run.Client.Connection.Fetches.RunAsync(
             FetchSlots.MediumBytes,
@@ -73,6 +74,7 @@ internal sealed class FutureReader(CampaignRun run, Type type, bool hasAttachmen
                 : [await FetchAsync(output[ValueFiles.Value].Reference, null, new(""), cancellationToken)
                     .ConfigureAwait(false)],
             cancellationToken).ConfigureAwait(false);
+        await run.Values.ConfirmAsync(activity, cancellationToken).ConfigureAwait(false);
         return values;
     }
 

@@ -1,0 +1,53 @@
+using Swarm.Protocol.V1;
+using ActivityState = Swarm.Model.ActivityState;
+
+namespace Swarm.Sdk.Wire;
+
+/// <summary>Notices when the values that a program has read no longer belong to one run. Thread-safe.</summary>
+internal sealed class ReadValues(SwarmClient client, string campaign)
+{
+    // A restore ends every agent and so takes longer. Thousands of awaits therefore share a few requests.
+    private static readonly TimeSpan s_validity = TimeSpan.FromSeconds(1);
+
+    private readonly HashSet<string> _read = new(StringComparer.Ordinal);
+    private volatile CampaignEvent? _last;
+    private long _confirmedAt = client.Connection.Time.GetTimestamp();
+
+    /// <summary>Follows the campaign, and warns if a value that was read is replaced.</summary>
+    internal void OnEvent(CampaignEvent change)
+    {
+        _last = change;
+        lock (_read)
+        {
+            if (change is { State: ActivityState.Completed, Activity: { } name } && _read.Remove(name))
+            {
+                client.Connection.OnNote?.Invoke(
+                    $"Warning: '{Printable.Of(name, 60)}' ran again after this program read its value, and later "
+                    + $"steps use the new one. If the two can differ, run the file again with --id {campaign}.");
+            }
+        }
+    }
+
+    /// <summary>Records a value that has just been fetched.</summary>
+    /// <exception cref="SwarmException">A restore has lost the events, so it may be another run's.</exception>
+    internal async Task ConfirmAsync(string activity, CancellationToken cancellationToken)
+    {
+        TimeProvider time = client.Connection.Time;
+        long began = time.GetTimestamp();
+        if (_last is { } last && time.GetElapsedTime(Volatile.Read(ref _confirmedAt), began) > s_validity)
+        {
+            long micros = (last.Time - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
+            SeenChange seen = new() { CampaignId = campaign, Number = last.Number, BrokerMicros = micros };
+            await client.Connection.CallAsync(
+                (c, r, o) => c.ShowCampaignAsync(r, o),
+                new ShowCampaignRequest { Campaign = campaign, Limit = 1, SkipPublished = -1, Seen = seen },
+                cancellationToken).ConfigureAwait(false);
+            Volatile.Write(ref _confirmedAt, began);
+        }
+
+        lock (_read)
+        {
+            _read.Add(activity);
+        }
+    }
+}
