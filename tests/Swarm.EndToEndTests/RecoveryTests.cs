@@ -133,6 +133,23 @@ public sealed class RecoveryTests(TestPrograms programs, ITestOutputHelper outpu
         await swarm.WaitForViewAsync("d", "a", "d");
     }
 
+    [RequiresTool(RequiresToolAttribute.ReplicatingNats)]
+    public async Task A_member_that_boots_first_waits_for_the_replicas()
+    {
+        string[] replicas = ["a", "b", "c"];
+        await using TestSwarm swarm = TestSwarm.Empty(programs, output);
+        await swarm.AddCandidatesAsync([.. replicas, "d"]);
+        (await swarm.PoolAsync("a", ["replicate", .. replicas])).AssertSuccess();
+        await swarm.WaitForCopiesAsync("d", replicas);
+        await Task.WhenAll(swarm.Agents.Select(agent => agent.KillHostAsync()));
+
+        swarm["d"].Launch();
+        await swarm["d"].WaitForLogAsync("replication: the agent at");
+        await Task.WhenAll(replicas.Select(name => swarm[name].StartAsync()));
+
+        await swarm.WaitForViewAsync("a", "a", "b", "c", "d");
+    }
+
     private static async Task RecoverAsync(TestSwarm swarm)
     {
         string[] replicas = ["a", "b", "c"];

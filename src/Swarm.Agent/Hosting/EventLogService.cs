@@ -294,7 +294,7 @@ internal sealed class EventLogService(
 
         try
         {
-            return await AskSeedsAsync(seeds, cancellationToken);
+            return await WaitForSeedsAsync(seeds, cancellationToken);
         }
         catch (SwarmException down) when (down.Code == ErrorCode.PeerUnreachable
             && replicas.Current.Plan is { Host.Agent: var host, Standby.Agent: var standby })
@@ -304,6 +304,24 @@ internal sealed class EventLogService(
                 $"{down.Message}; if {host} is gone for good, run 'swarm pool recover --name {standby} --force' on the "
                 + $"host of {standby}",
                 down);
+        }
+    }
+
+    // Replicas answer only once they have a majority, so a member waits for them as long as they wait for each other.
+    private async Task<LogLocation> WaitForSeedsAsync(IReadOnlyList<string> seeds, CancellationToken cancellationToken)
+    {
+        long began = time.GetTimestamp();
+        while (true)
+        {
+            try
+            {
+                return await AskSeedsAsync(seeds, cancellationToken);
+            }
+            catch (SwarmException down) when (down.Code == ErrorCode.PeerUnreachable
+                && replicas.Current.Replicas.Count > 0 && time.GetElapsedTime(began) < s_quorumTimeout)
+            {
+                Replication.Log.ReplicationStepFailed(loggers.CreateLogger<EventLogService>(), down.Message);
+            }
         }
     }
 

@@ -84,7 +84,8 @@ internal sealed class DetachedAgent(ResolvedAgentConfig config, CommandContext c
         using LoadAwareTimeout timeout = new(ReadyTimeout, context.Time, processId);
         using ITimer notice = context.Time.CreateTimer(
             _ => context.Terminal.WriteMessage(
-                $"Agent '{config.Name}' is still starting. If other hosts are down, start them now: it may need them."),
+                $"Agent '{config.Name}' is still starting. It may need other hosts: start those that are down, and "
+                + "check that no firewall blocks the rest."),
             null,
             s_silence,
             Timeout.InfiniteTimeSpan);
