@@ -90,7 +90,11 @@ public sealed class AdoptionTests(TestPrograms programs, ITestOutputHelper outpu
         await swarm.DispatchAsync("a", "c", "--bash", "one", Waiting(swarm), "--bash", "two", Waiting(swarm));
         await Until.HoldsAsync(() => swarm.Executions().Count == 1, s_limit, "one runs");
 
-        foreach ((string key, string value) in new[] { ("cores", "0"), ("plugins", "no"), ("fabric.root", "other") })
+        using TcpListener taken = new(IPAddress.Loopback, 0);
+        taken.Start();
+        string port = $"{((IPEndPoint)taken.LocalEndpoint).Port}";
+        foreach ((string key, string value) in
+            new[] { ("cores", "0"), ("plugins", "no"), ("fabric.root", "other"), ("broker.port", port) })
         {
             swarm.Home.File("a.yaml", $"{key}: {value}");
             CommandResult refused = await swarm.RunAsync("agent", "restart", "a");

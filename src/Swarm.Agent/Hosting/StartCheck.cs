@@ -1,4 +1,5 @@
 using Swarm.Agent.Configuration;
+using Swarm.Agent.EventLog.Broker;
 using Swarm.Agent.Pilots;
 using Swarm.Agent.Security.Identity;
 using Swarm.Agent.Workers.Allocations;
@@ -35,5 +36,31 @@ public static class StartCheck
                 throw new SwarmException(ErrorCode.PluginRefused, $"{setting}: {string.Join("; ", problems)}");
             }
         }
+    }
+
+    /// <summary>The configured ports that this agent's server of the log would bind, and does not hold now.</summary>
+    /// <param name="options">The settings.</param>
+    /// <param name="isFounder">Whether it starts a single broker even if none runs now.</param>
+    public static IEnumerable<(string Key, int Port)> FindNewBrokerPorts(AgentOptions options, bool isFounder)
+    {
+        string? single = ConfigIfRunning(new BrokerFiles(options.State)) ?? (isFounder ? "" : null);
+        string? replica =
+            BrokerFiles.ReplicasIn(options.State).Select(ConfigIfRunning).FirstOrDefault(text => text is not null);
+        (string Key, int? Port, string? Config)[] ports =
+        [
+            ("broker.port", options.Broker.Port, single),
+            ("broker.replicaPort", options.Broker.ReplicaPort, replica),
+            ("broker.routePort", options.Broker.RoutePort, replica),
+        ];
+        return from one in ports
+               where one is { Port: > 0 and <= ushort.MaxValue, Config: { } config }
+                   && !BrokerConfig.ListensAt(config, one.Port.Value)
+               select (one.Key, one.Port.GetValueOrDefault());
+    }
+
+    private static string? ConfigIfRunning(BrokerFiles files)
+    {
+        using ServerProcess? server = ServerProcess.TryAdopt(files);
+        return server is not null && File.Exists(files.Config) ? File.ReadAllText(files.Config) : null;
     }
 }

@@ -1,6 +1,9 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Hosting;
+using Swarm.Model;
 
 namespace Swarm.Cli.Agent;
 
@@ -62,9 +65,21 @@ internal static class AgentPorts
             throw new HostConfigurationException(refused.SocketErrorCode == SocketError.AddressAlreadyInUse
                 ? $"Port {port} is in use by another program. Choose another with --port PORT; 0 takes any free one. "
                     + "If 'advertise' is set, as it is after 'swarm init' or 'join', change its port too."
-                : $"Port {port} of {address} cannot be bound: {refused.Message}. Correct 'port' or 'listen'.");
+                : $"{(port == 0 ? "The address" : $"Port {port} of")} {address} cannot be bound: {refused.Message}. "
+                    + "Correct 'port' or 'listen'.");
         }
     }
+
+    /// <summary>Why a port of the log's server cannot be bound; null if it can.</summary>
+    internal static string? GetBrokerError(IPAddress address, string key, int port) =>
+        Probe(address, port) is { } refused
+            ? $"Port {port} of {address} cannot be bound: {refused.Message}. Set '{key}' to another." : null;
+
+    /// <summary>The same for the ports that the next start would open for the log.</summary>
+    internal static IEnumerable<string> GetBrokerErrors(AgentOptions options) =>
+        HostPort.ReadAddress(options.Listen) is not { } address ? []
+        : StartCheck.FindNewBrokerPorts(options, StateFolder.IsOfFounder(options))
+            .Select(one => GetBrokerError(address, one.Key, one.Port)).OfType<string>();
 
     /// <summary>The error from binding the port; null if it is free.</summary>
     internal static SocketException? Probe(IPAddress address, int port)

@@ -42,6 +42,7 @@ internal sealed class HostChecks(ResolvedAgentConfig config, CommandContext cont
         Socket(),
         Running(),
         Port(),
+        .. AgentPorts.GetBrokerErrors(Options).Select(error => DoctorFinding.Error("broker port", error)),
         await BrokerAsync(cancellationToken),
         await DotnetAsync(cancellationToken),
         Clock(),

@@ -44,6 +44,11 @@ internal static class RestartCheck
             AgentPorts.RequireFreeForMetrics(options.Metrics.Listen, ToProbe(metrics));
         }
 
+        if (AgentPorts.GetBrokerErrors(options).FirstOrDefault() is { } unusable)
+        {
+            throw new HostConfigurationException(unusable);
+        }
+
         _ = options.Record is { } record ? AgentHost.RequireNew(Path.GetFullPath(record)) : null;
         StartCheck.Run(options, time);
         MoverTools tools = new(new HostProcessRunner(), options.Fabric.StallTimeout, time);

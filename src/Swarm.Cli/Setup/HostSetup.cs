@@ -3,6 +3,7 @@ using Swarm.Agent.Configuration;
 using Swarm.Agent.Execution;
 using Swarm.Agent.Security.Users;
 using Swarm.Cli.Agent;
+using Swarm.Cli.Configuration;
 using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk.Authoring;
@@ -47,7 +48,11 @@ internal sealed class HostSetup(AgentCommandLine commandLine, bool asService, Co
         AgentPorts.RequireFree(listen, port);
         foreach (string key in brokerPorts)
         {
-            AgentPorts.RequireFree(listen, int.TryParse(Config.Settings.Get(key), out int other) ? other : 0);
+            if (ushort.TryParse(Config.Settings.Get(key), out ushort other)
+                && AgentPorts.GetBrokerError(listen, KnownKeys.YamlOf(key), other) is { } error)
+            {
+                throw new HostConfigurationException($"{error} By default it follows --port.");
+            }
         }
 
         await (asService ? AgentService.PrepareAsync(cancellationToken) : Task.CompletedTask);

@@ -75,6 +75,12 @@ internal sealed record BrokerConfig(
     private string Optional() =>
         (MaxStoreBytes is { } bytes ? $"  max_file: {bytes}\n" : "") + (SyncAlways ? "  sync_interval: always\n" : "");
 
+    /// <summary>Whether the text of a configuration has a listener at a port.</summary>
+    internal static bool ListensAt(string text, int port) =>
+        text.Split('\n', StringSplitOptions.TrimEntries)
+            .Any(line => line.StartsWith("listen:", StringComparison.Ordinal)
+                && line.EndsWith($":{port}\"", StringComparison.Ordinal));
+
     private static string Quote(string text) =>
         $"\"{text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
 }

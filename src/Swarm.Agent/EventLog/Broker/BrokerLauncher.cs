@@ -91,7 +91,7 @@ internal sealed class BrokerLauncher(
             throw new SwarmException(
                 ErrorCode.BrokerUnavailable,
                 $"port {port} of {endpoint.Listen}, the broker's saved port, is in use by another "
-                + $"process: stop that process, or {remedy} to choose a new port");
+                + $"process or not permitted: stop that process, or {remedy} to choose a new port");
         }
 
         files.CleanUp();
