@@ -31,6 +31,7 @@ public sealed class LostWorkTests(TestPrograms programs, ITestOutputHelper outpu
         Assert.Equal(ExitCode.Failed, status.ExitCode);
         Assert.Contains("has lost 1 campaign of", status.Output);
         Assert.Equal([lost], await LostAsync(swarm, "a"));
+        (await swarm.RunAsync("campaign", "show", lost)).AssertRefused(ExitCode.NotFound, $"has lost campaign {lost}");
         (await swarm.PoolAsync("a", "lost", "--forget", kept)).AssertRefused(ExitCode.NotFound, "is not an id");
         Assert.Equal([lost], await LostAsync(swarm, "a", "--forget"));
         Assert.DoesNotContain("has lost", (await swarm.RunAsync("status")).Output);
@@ -74,6 +75,17 @@ public sealed class LostWorkTests(TestPrograms programs, ITestOutputHelper outpu
 
         await RestoreAsync(swarm, "late.tar");
         Assert.Equal([between], await LostAsync(swarm, "a"));
+
+        await swarm["b"].KillAsync();
+        await Until.HoldsAsync(
+            async () =>
+            {
+                CommandResult partial = await swarm.PoolAsync("a", "lost");
+                Assert.Equal(ExitCode.Failed, partial.ExitCode);
+                return partial.Error.Contains("b is absent", StringComparison.Ordinal);
+            },
+            Replicas.Timeout,
+            "b is named after its removal too");
 
         Task AddTriggerAsync(string name) => swarm.JsonAsync(
             "trigger", "add", name, TriggerTests.Template(swarm), "--watch", "a://in", "--agent", "a");

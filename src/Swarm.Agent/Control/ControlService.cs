@@ -400,7 +400,15 @@ internal sealed class ControlService(
                 }
             }
 
-            return await handle(caller, token);
+            try
+            {
+                return await handle(caller, token);
+            }
+            catch (SwarmException unknown)
+                when (unknown.Code == ErrorCode.UnknownCampaign && lost.ErrorFor(campaign?.Selector) is { } cause)
+            {
+                throw cause;
+            }
         });
 
     private async Task<T> HandleAsync<T>(

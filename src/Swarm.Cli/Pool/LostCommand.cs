@@ -35,7 +35,7 @@ internal static class LostCommand
             : report with { Lost = meant };
         context.Output.Write(Report.OfList(Grid.Of(
             report.Lost,
-            new Column<LostReport.Submission>("id", "id", one => Cell.Id(one.Id), Rank: Rank.Whole),
+            new Column<LostReport.Submission>("id", "id", one => Cell.Of(one.Id), Rank: Rank.Whole),
             new("kind", "kind", one => Cell.Of(one.IsTrigger ? "trigger" : "campaign"), Rank: Rank.High),
             new("name", "name", one => Cell.Of(one.Name), Rank: Rank.High),
             new("owner", "owner", one => Cell.Of(one.Owner), Rank: Rank.High),
@@ -49,11 +49,18 @@ internal static class LostCommand
             : left > 0 ? $"Forgot {report.Lost.Count} of {meant.Count}. Only their owners or an operator can forget "
                 + "those of other users."
             : $"Forgot {report.Lost.Count}.");
+        if (!forgets && meant.Any(one => one.IsTrigger))
+        {
+            context.Terminal.WriteMessage(
+                "A trigger that 'swarm trigger list' still shows has lost an update. Add any other again, with "
+                + "--existing if it is to take the files that are in its folder by now.");
+        }
+
         return report.Problems.Count > 0 || (left > 0 && options.Ids.Count > 0) ? ExitCode.Failed : ExitCode.Done;
     }
 
     private static LostReport.Submission[] Find(string id, LostReport report) =>
-        report.Lost.Where(one => one.Id == id || Cell.ShortId(one.Id) == id).ToArray() is [_, ..] found ? found
+        report.Lost.Where(one => one.Id == id).ToArray() is [_, ..] found ? found
         : throw new SwarmException(
             ErrorCode.UnknownCampaign, $"'{Printable.Of(id, 60)}' is not an id that 'swarm pool lost' lists.");
 

@@ -66,11 +66,11 @@ public sealed class ReceiptFileTests : IDisposable
     [InlineData("ann", 60, 0)]
     [InlineData("bob", 60, 1)]
     [InlineData("ann", 40, 1)]
-    public void Only_its_owners_later_definition_makes_up_for_a_lost_trigger(string owner, long micros, int left)
+    public void Only_its_owners_later_submission_makes_up_for_a_lost_one(string owner, long micros, int left)
     {
-        Open().Settle(0, [new Receipt(true, 5, 50, "frames", "ann", "")]);
+        Open().Settle(0, [new Receipt(false, 5, 50, "frames", "ann", "")]);
 
-        Open().Add(new Receipt(true, 3, micros, "frames", owner, ""));
+        Open().Add(new Receipt(false, 3, micros, "frames", owner, ""));
 
         Assert.Equal(left, Open().Lost.Count);
     }

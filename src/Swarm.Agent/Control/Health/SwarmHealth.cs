@@ -95,7 +95,9 @@ internal sealed class SwarmHealth(
         [
             .. HealthFindings.OfLog(log),
             await retention,
-            LostSubmissions.Check(own.Lost.Concat(others.Lost)),
+
+            // Until it has joined, an agent may have compared its receipts with a replica that lags.
+            seen.IsMember ? LostSubmissions.Check(own.Lost.Concat(others.Lost)) : null,
             seen.IsMember ? null : HealthFindings.Problem(
                 HealthFindings.Member, self, $"{self} is not a member", $"see 'swarm agent logs {self}' on its host"),
             .. seen.Agents.Select(agent => StateChecks.Of(

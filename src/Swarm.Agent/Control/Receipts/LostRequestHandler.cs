@@ -2,7 +2,9 @@ using Grpc.Core;
 using Swarm.Agent.Control.Campaigns;
 using Swarm.Agent.Peers;
 using Swarm.Agent.Runtime;
+using Swarm.Agent.Security.Users;
 using Swarm.Core.Authorisation;
+using Swarm.Core.Queries;
 using Swarm.Core.Views;
 using V1 = Swarm.Protocol.V1;
 
@@ -10,15 +12,22 @@ namespace Swarm.Agent.Control.Receipts;
 
 /// <summary>Lists or forgets the lost submissions at every member, since each may have seen different ones.</summary>
 internal sealed class LostRequestHandler(
-    LocalAgentInfo facts, ICoreReader reader, ReceiptFile file, SubmissionHandler submissions, GrpcPeerTransport peers)
+    LocalAgentInfo facts,
+    ICoreReader reader,
+    ReceiptFile file,
+    SubmissionHandler submissions,
+    UserAuthenticator users,
+    GrpcPeerTransport peers)
 {
     private const int CallsAtOnce = 16;
 
     /// <exception cref="SwarmException">The agent is still starting, or cannot verify the caller.</exception>
     internal async Task<V1.LostReply> HandleAsync(V1.LostRequest request, CancellationToken cancellationToken)
     {
-        Member[] others = await reader.QueryAsync(
-            (core, _) => core.Queries.View.Members.Where(member => member.Agent != facts.Agent).ToArray(),
+        (Member[] others, string[] absent) = await reader.QueryAsync(
+            (core, _) => (
+                core.Queries.View.Members.Where(member => member.Agent != facts.Agent).ToArray(),
+                DescribeAbsent(core.Queries).ToArray()),
             cancellationToken);
         V1.LostReply own = await HandleHereAsync(request, cancellationToken);
         var replies = new V1.LostReply[others.Length];
@@ -30,7 +39,7 @@ internal sealed class LostRequestHandler(
         return new V1.LostReply
         {
             Lost = { LostSubmissions.Merge(replies.Append(own).SelectMany(reply => reply.Lost)) },
-            Problems = { replies.SelectMany(reply => reply.Problems) },
+            Problems = { replies.SelectMany(reply => reply.Problems), absent },
         };
     }
 
@@ -46,6 +55,18 @@ internal sealed class LostRequestHandler(
             return new V1.LostReply { Problems = { $"{facts.Agent}: {refusal.Message}" } };
         }
     }
+
+    /// <summary>The error for the id of a campaign that this agent knows to be lost; null for any other.</summary>
+    internal SwarmException? ErrorFor(string? id) => !file.Lost.Any(one => !one.IsTrigger && one.Id == id) ? null : new(
+        ErrorCode.UnknownCampaign, $"a restore or recovery of the log has lost campaign {id}; see 'swarm pool lost'");
+
+    // Those that went without being stopped, apart from pilots, and those that are still joining.
+    private IEnumerable<string> DescribeAbsent(CoreQueries queries) =>
+        queries.Departures.Where(gone => !gone.HasLeft).Select(gone => gone.Member).Concat(queries.Candidates)
+            .Where(member => member.Capabilities.EndsMicros == 0).Select(member => member.Agent).Distinct()
+            .Where(agent => agent != facts.Agent && queries.View.Find(agent) is null
+                && queries.GetEvictionReason(agent) is null)
+            .Select(agent => $"{agent} is absent; if it is gone for good, run 'swarm agent evict {agent}'");
 
     private async Task<V1.LostReply> HandleHereAsync(V1.LostRequest request, CancellationToken cancellationToken)
     {
@@ -63,6 +84,14 @@ internal sealed class LostRequestHandler(
 
     private Receipt[] Forget(V1.LostRequest request)
     {
+        if (request.Order?.Proof is null && !users.IsLocal)
+        {
+            throw new SwarmException(
+                ErrorCode.NotAllowed,
+                "this account has no user certificate, and only an owner or an operator may forget a submission; if "
+                + "the CA's host is lost, run 'swarm ca restore'");
+        }
+
         CampaignOwner user =
             submissions.Authenticate(string.Join(' ', ["forget", .. request.Forget]), request.Order).User;
         HashSet<string> ids = [.. request.Forget];

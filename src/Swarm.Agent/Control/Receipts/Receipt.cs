@@ -29,7 +29,7 @@ internal sealed record Receipt(bool IsTrigger, ulong Sequence, long Micros, stri
         && long.TryParse(time, CultureInfo.InvariantCulture, out long micros)
             ? new Receipt(kind == "trigger", sequence, micros, id, owner, name) { IsLost = state == "lost" } : null;
 
-    /// <summary>Whether it submits the same campaign or trigger again. An older definition does not.</summary>
+    /// <summary>Whether it submits the same campaign or trigger again. An earlier submission does not.</summary>
     internal bool Repeats(Receipt lost) =>
-        IsTrigger == lost.IsTrigger && Id == lost.Id && Owner == lost.Owner && (!IsTrigger || Micros >= lost.Micros);
+        IsTrigger == lost.IsTrigger && Id == lost.Id && Owner == lost.Owner && Micros >= lost.Micros;
 }

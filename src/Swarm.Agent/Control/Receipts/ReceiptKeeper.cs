@@ -83,7 +83,8 @@ internal sealed class ReceiptKeeper(
     private static bool IsReplaced(Receipt receipt, CoreQueries queries) => receipt.IsTrigger
         ? queries.Triggers.Find(receipt.Id) is { } trigger && trigger.Owner.Name == receipt.Owner
             && trigger.AddedMicros >= receipt.Micros
-        : HeaderOf(receipt, queries)?.Owner == receipt.Owner;
+        : HeaderOf(receipt, queries) is { } header && header.Owner == receipt.Owner
+            && header.AcceptedMicros >= receipt.Micros;
 
     private Receipt? ReceiptOf(AgentInput.LogEntryRead entry, CoreQueries queries)
     {
