@@ -99,7 +99,7 @@ public sealed class AdoptionTests(TestPrograms programs, ITestOutputHelper outpu
             swarm.Home.File("a.yaml", $"{key}: {value}");
             CommandResult refused = await swarm.RunAsync("agent", "restart", "a");
             Assert.NotEqual(0, refused.ExitCode);
-            Assert.Matches($"was not restarted: .*(?i){key}", refused.Error);
+            Assert.Matches($"was not restarted: (?!swarm:).*(?i){key}", refused.Error);
         }
 
         swarm.Home.File("a.yaml", "cores: 2");

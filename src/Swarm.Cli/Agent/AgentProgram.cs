@@ -26,8 +26,10 @@ internal sealed class AgentProgram(IReadOnlyList<string> arguments) : IAgentProg
         };
         ProcessResult result = await new HostProcessRunner().RunAsync(check, cancellationToken);
         return result is { End: ProcessEnd.Exited, ExitCode: 0 } ? null
-            : result.ErrorTail.Trim() is [_, ..] error ? error.ReplaceLineEndings(" ")
+            : result.ErrorTail.Trim() is [_, ..] error ? string.Join(' ', error.Split('\n').Select(WithoutName))
             : $"'{words[0]}' exited with code {result.ExitCode}; install Swarm again";
+
+        static string WithoutName(string line) => line.Split(": ", 2) is ["swarm", var rest] ? rest : line;
     }
 
     public Exception Replace()

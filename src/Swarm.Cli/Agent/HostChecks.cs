@@ -34,8 +34,9 @@ internal sealed class HostChecks(ResolvedAgentConfig config, CommandContext cont
     [
         .. (new AgentOptionsValidator().Validate(null, Options).Failures ?? [])
             .Select(problem => DoctorFinding.Error("settings", problem)),
-        .. AddressChecks.Of(Options).Select(one =>
-            one.IsFatal ? DoctorFinding.Error("settings", one.Text) : DoctorFinding.Problem("settings", one.Text)),
+        .. AddressChecks.Of(Options).Select(one => one.IsFatal
+            ? DoctorFinding.Error("settings", one.Text)
+            : DoctorFinding.Problem("settings", $"{one.Text} Until then 'swarm agent restart' is refused.")),
         Folder(),
         Space("disk", config.StateFolder),
         .. Options.Fabric.Root.Length > 0 ? [DataRoot()] : Array.Empty<DoctorFinding>(),
