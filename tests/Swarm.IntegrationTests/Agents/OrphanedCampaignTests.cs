@@ -1,4 +1,5 @@
 using Swarm.Agent.Control.Data;
+using Swarm.Agent.Control.Receipts;
 using Swarm.Agent.Copies;
 using Swarm.Core.Authorisation;
 using Swarm.IntegrationTests.Broker;
@@ -46,6 +47,26 @@ public sealed class OrphanedCampaignTests
             await alpha.Get<GarbageCollector>().CollectAsync(CampaignOwner.Local, isDryRun: false, default);
             return Directory.GetDirectories(folders.AllLogs).Select(Path.GetFileName).Order();
         }
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task They_are_moved_aside_if_their_id_was_taken_while_the_agent_used_the_old_log()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("beta", "alpha");
+        await swarm["alpha"].RunAsync(Graph("kept", Step("make", "echo 1 > out") with { Placement = new("alpha") }));
+        var folders = swarm["alpha"].Store.Folders;
+        string both = folders.Campaign(CampaignId.Parse("both"));
+        File.WriteAllText($"{Directory.CreateDirectory($"{both}/make").FullName}/out", "old");
+        ReceiptFile receipts = swarm["alpha"].Get<ReceiptFile>();
+        receipts.Add(Assert.Single(receipts.Accepted) with { Id = "both", Sequence = 1000 });
+        await swarm["beta"].RunAsync(Graph("both", Step("make", "echo new > out") with { Placement = new("beta") }));
+
+        await swarm.CrashAsync("alpha");
+        await swarm.AddAsync("alpha");
+
+        await Until.HoldsAsync(() => !Directory.Exists(both), Limit, "the old files are moved");
+        Assert.Equal(
+            ["old"], Directory.GetFiles(folders.Orphaned, "out", SearchOption.AllDirectories).Select(File.ReadAllText));
     }
 
     [RequiresTool("nats-server")]

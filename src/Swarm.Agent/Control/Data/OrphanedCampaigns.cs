@@ -25,12 +25,21 @@ internal sealed class OrphanedCampaigns(ICoreReader reader, DiskContentStore sto
     /// <summary>Moves an orphan's files aside when a new campaign takes its id, so that the two do not mix.</summary>
     public void OnEvent(AgentEvent agentEvent)
     {
-        if (agentEvent is not AgentEvent.CampaignAccepted { Graph: { Id: var id } graph }
-            || !Remove(id) || !HasRun(graph))
+        if (agentEvent is AgentEvent.CampaignAccepted { Graph: var graph } && Remove(graph.Id))
+        {
+            MakeRoomFor(graph);
+        }
+    }
+
+    /// <summary>Moves aside the files under the id of a campaign that has not run at this agent yet.</summary>
+    internal void MakeRoomFor(CampaignGraph graph)
+    {
+        if (!HasRun(graph))
         {
             return;
         }
 
+        CampaignId id = graph.Id;
         string aside = Path.Combine(Folders.Orphaned, $"{id}-{RandomBytes.NewHex(4)}");
         foreach (string parent in Records.Prepend(Outputs)
             .Where(parent => Directory.Exists(Path.Combine(parent, id.Text))))

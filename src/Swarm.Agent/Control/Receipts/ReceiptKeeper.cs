@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Swarm.Agent.Control.Data;
 using Swarm.Agent.EventLog;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Snapshots;
@@ -15,6 +16,7 @@ internal sealed class ReceiptKeeper(
     ReceiptFile file,
     ICoreReader reader,
     EntryOutcomes outcomes,
+    OrphanedCampaigns orphans,
     JetStreamEventLog log,
     TimeProvider time,
     ILogger<ReceiptKeeper> logger)
@@ -54,6 +56,16 @@ internal sealed class ReceiptKeeper(
     {
         Receipt[] accepted = file.Accepted;
         int intact = await CountIntactAsync(accepted, cancellationToken);
+        foreach (Receipt receipt in accepted.Skip(intact).Where(one => !one.IsTrigger))
+        {
+            // Another campaign may have taken the id while this agent was away.
+            CampaignId id = CampaignId.Parse(receipt.Id);
+            if (await reader.QueryAsync((core, _) => core.Queries.Find(id)?.Graph, cancellationToken) is { } other)
+            {
+                orphans.MakeRoomFor(other);
+            }
+        }
+
         List<Receipt> lost = [];
         foreach (Receipt receipt in file.Lost.Concat(accepted.Skip(intact)))
         {
