@@ -54,6 +54,7 @@ internal sealed class EventLogService(
     private LogPath? _path;
     private long _recoveredMicros;
     private bool _hasReportedWait;
+    private bool _needsOperator;
 
     /// <summary>The client of the log.</summary>
     internal JetStreamEventLog EventLog => _eventLog ?? throw AgentServices.NotStarted(this);
@@ -317,7 +318,7 @@ internal sealed class EventLogService(
             {
                 return await AskSeedsAsync(seeds, cancellationToken);
             }
-            catch (SwarmException down) when (down.Code == ErrorCode.PeerUnreachable
+            catch (SwarmException down) when (down.Code == ErrorCode.PeerUnreachable && !_needsOperator
                 && replicas.Current.Replicas.Count > 0 && time.GetElapsedTime(began) < s_quorumTimeout)
             {
                 Replication.Log.ReplicationStepFailed(loggers.CreateLogger<EventLogService>(), down.Message);
@@ -344,6 +345,7 @@ internal sealed class EventLogService(
                 Protocol.V1.ReplicaSet set = replicas.Current;
                 if (GetDisagreement(set, welcome) is { } reason)
                 {
+                    _needsOperator = true;
                     throw new SwarmException(ErrorCode.NotReady, $"agent {welcome.Host} {reason}");
                 }
 
