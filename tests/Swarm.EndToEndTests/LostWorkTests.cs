@@ -63,13 +63,15 @@ public sealed class LostWorkTests(TestPrograms programs, ITestOutputHelper outpu
         (await swarm.PoolAsync("a", "checkpoint")).AssertSuccess();
         (await swarm.PoolAsync("a", "backup", "early.tar")).AssertSuccess();
         await AddTriggerAsync("frames");
+        await AddTriggerAsync("brief");
+        await swarm.JsonAsync("trigger", "remove", "brief");
         string later = await SubmitAsync(swarm, "later");
         await swarm.WaitForEndAsync(later, "b");
         (await swarm.PoolAsync("a", "backup", "late.tar")).AssertSuccess();
 
         await RestoreAsync(swarm, "early.tar");
-        Assert.Equal([later, "frames"], await LostAsync(swarm, "b"));
-        Assert.Contains("1 campaign and 1 trigger", (await swarm.RunAsync("status")).Output);
+        Assert.Equal([later, "brief", "frames"], await LostAsync(swarm, "b"));
+        Assert.Contains("1 campaign and 2 triggers", (await swarm.RunAsync("status")).Output);
         string between = await SubmitAsync(swarm, "between");
         await swarm.WaitForEndAsync(between, "b");
 

@@ -67,6 +67,11 @@ public sealed class OrphanedCampaignTests
         await Until.HoldsAsync(() => !Directory.Exists(both), Limit, "the old files are moved");
         Assert.Equal(
             ["old"], Directory.GetFiles(folders.Orphaned, "out", SearchOption.AllDirectories).Select(File.ReadAllText));
+
+        // The newer campaign does not make up for the lost one, at this start or the next.
+        await swarm.CrashAsync("alpha");
+        await swarm.AddAsync("alpha");
+        Assert.Equal("both", Assert.Single(swarm["alpha"].Get<ReceiptFile>().Lost).Id);
     }
 
     [RequiresTool("nats-server")]

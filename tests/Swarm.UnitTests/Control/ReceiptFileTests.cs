@@ -52,7 +52,7 @@ public sealed class ReceiptFileTests : IDisposable
     public void New_receipts_displace_old_ones_but_not_lost_ones()
     {
         ReceiptFile file = Open();
-        file.Settle(0, [Campaign(1)]);
+        file.Settle([], [Campaign(1)]);
         Receipt[] all = [.. Enumerable.Range(2, 6000).Select(Campaign)];
 
         Array.ForEach(all, file.Add);
@@ -68,7 +68,7 @@ public sealed class ReceiptFileTests : IDisposable
     [InlineData("ann", 40, 1)]
     public void Only_its_owners_later_submission_makes_up_for_a_lost_one(string owner, long micros, int left)
     {
-        Open().Settle(0, [new Receipt(false, 5, 50, "frames", "ann", "")]);
+        Open().Settle([], [new Receipt(false, 5, 50, "frames", "ann", "")]);
 
         Open().Add(new Receipt(false, 3, micros, "frames", owner, ""));
 
@@ -76,11 +76,22 @@ public sealed class ReceiptFileTests : IDisposable
     }
 
     [Fact]
+    public void A_receipt_that_another_restore_brings_back_can_be_lost_again()
+    {
+        Open().Settle([Campaign(1)], [Campaign(2)]);
+
+        Open().Settle([Campaign(1), .. Open().Lost, Campaign(1), Campaign(3)], []);
+
+        Assert.Equal([Campaign(1), Campaign(2), Campaign(3)], Open().Accepted);
+        Assert.Empty(Open().Lost);
+    }
+
+    [Fact]
     public void An_unwritable_file_refuses_to_forget_and_catches_up_later()
     {
         ReceiptFile file = Open();
         File.WriteAllText($"{_folder}/receipts", "in the way");
-        file.Settle(0, [Campaign(9)]);
+        file.Settle([], [Campaign(9)]);
         file.Add(Campaign(1));
 
         Assert.Contains("cannot be written", Assert.Throws<SwarmException>(() => file.Forget(_ => true)).Message);

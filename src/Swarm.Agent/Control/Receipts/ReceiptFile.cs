@@ -71,16 +71,20 @@ internal sealed class ReceiptFile
         }
     }
 
-    /// <summary>Keeps only the first accepted receipts, and replaces the lost ones.</summary>
-    internal void Settle(int intact, IEnumerable<Receipt> lost)
+    /// <summary>Replaces all receipts with the result of comparing them with the log.</summary>
+    internal void Settle(IEnumerable<Receipt> accepted, IEnumerable<Receipt> lost)
     {
+        List<Receipt> kept =
+        [
+            .. accepted.DistinctBy(one => one.Sequence).OrderBy(one => one.Sequence).TakeLast(Capacity)
+                .Select(one => one with { IsLost = false }),
+        ];
         Receipt[] marked = [.. lost.TakeLast(Capacity).Select(one => one with { IsLost = true })];
         lock (_gate)
         {
-            if (intact < _accepted.Count || !marked.SequenceEqual(_lost))
+            if (!kept.SequenceEqual(_accepted) || !marked.SequenceEqual(_lost))
             {
-                _accepted = _accepted[..intact];
-                _lost = marked;
+                (_accepted, _lost) = (kept, marked);
                 TryWrite(null);
             }
         }

@@ -66,37 +66,21 @@ internal sealed class ReceiptKeeper(
             }
         }
 
+        // A replayed submission with the same id may be other work from the other side of a split, so it replaces none.
         List<Receipt> lost = [];
-        foreach (Receipt receipt in file.Lost.Concat(accepted.Skip(intact)))
+        List<Receipt> restored = [];
+        foreach (Receipt receipt in file.Lost)
         {
-            if (!await reader.QueryAsync((core, _) => IsReplaced(receipt, core.Queries), cancellationToken))
-            {
-                lost.Add(receipt);
-            }
+            (await IsInLogAsync(receipt, cancellationToken) == true ? restored : lost).Add(receipt);
         }
 
-        file.Settle(intact, lost);
-        foreach (Receipt receipt in _replayed ?? [])
-        {
-            file.Add(receipt);
-        }
-
+        file.Settle([.. accepted[..intact], .. restored, .. _replayed ?? []], [.. lost, .. accepted[intact..]]);
         _replayed = null;
         if (file.Lost.Count > 0)
         {
             Log.SubmissionsLost(logger, file.Lost.Count);
         }
     }
-
-    private static CampaignHeader? HeaderOf(Receipt receipt, CoreQueries queries) =>
-        queries.HeaderOf(CampaignId.Parse(receipt.Id));
-
-    // Its owner has submitted it again, or another restore has brought it back.
-    private static bool IsReplaced(Receipt receipt, CoreQueries queries) => receipt.IsTrigger
-        ? queries.Triggers.Find(receipt.Id) is { } trigger && trigger.Owner.Name == receipt.Owner
-            && trigger.AddedMicros >= receipt.Micros
-        : HeaderOf(receipt, queries) is { } header && header.Owner == receipt.Owner
-            && header.AcceptedMicros >= receipt.Micros;
 
     private Receipt? ReceiptOf(AgentInput.LogEntryRead entry, CoreQueries queries)
     {
@@ -131,9 +115,14 @@ internal sealed class ReceiptKeeper(
     }
 
     // A deleted campaign keeps its header. A removed trigger leaves only its entry, so null if that is trimmed.
-    private async Task<bool?> IsInLogAsync(Receipt receipt, CancellationToken cancellationToken) => receipt.IsTrigger
-        ? await BrokerRetry.UntilAnsweredAsync(
-            token => log.HasEntryAsync(receipt.Sequence, receipt.Micros, token), time, cancellationToken)
-        : await reader.QueryAsync(
-            (core, _) => HeaderOf(receipt, core.Queries)?.AcceptedMicros == receipt.Micros, cancellationToken);
+    private async Task<bool?> IsInLogAsync(Receipt receipt, CancellationToken cancellationToken)
+    {
+        long? micros = await reader.QueryAsync(
+            (core, _) => receipt.IsTrigger ? core.Queries.Triggers.Find(receipt.Id)?.AddedMicros
+                : core.Queries.HeaderOf(CampaignId.Parse(receipt.Id))?.AcceptedMicros,
+            cancellationToken);
+        return micros == receipt.Micros || !receipt.IsTrigger ? micros == receipt.Micros
+            : await BrokerRetry.UntilAnsweredAsync(
+                token => log.HasEntryAsync(receipt.Sequence, receipt.Micros, token), time, cancellationToken);
+    }
 }
