@@ -45,6 +45,9 @@ public enum ErrorCode
     /// <summary>A source, a server or disk space did not come back within the activity's limit on waiting.</summary>
     WaitExpired = 110,
 
+    /// <summary>A restore or recovery of the log has lost a followed campaign, or progress that was seen.</summary>
+    LostFromLog = 111,
+
     /// <summary>The program exited with a nonzero code.</summary>
     ExitCode = 200,
 

@@ -57,7 +57,7 @@ public static class ExitCode
         ErrorCode.None => Done,
         ErrorCode.CampaignInvalid or ErrorCode.CampaignTooLarge or ErrorCode.CampaignConflict => Usage,
         ErrorCode.BadReference => Usage,
-        ErrorCode.UnknownCampaign or ErrorCode.UnknownActivity => NotFound,
+        ErrorCode.UnknownCampaign or ErrorCode.UnknownActivity or ErrorCode.LostFromLog => NotFound,
         ErrorCode.InputMissing or ErrorCode.NobodyCanRun => NotFound,
         ErrorCode.Canceled => Canceled,
         ErrorCode.NotAllowed => NotAllowed,

@@ -26,7 +26,8 @@ public sealed class LostWorkTests(TestPrograms programs, ITestOutputHelper outpu
         await RestoreAsync(swarm, "log.tar");
 
         SwarmException ended = await Assert.ThrowsAsync<SwarmException>(() => ReadUntilAsync(_ => false));
-        Assert.Contains($"has set campaign {kept} back", ended.Message);
+        Assert.Contains($"has lost progress of campaign {kept}", ended.Message);
+        Assert.Equal(ExitCode.NotFound, ExitCode.Of(ended));
         CommandResult status = await swarm.RunAsync("status");
         Assert.Equal(ExitCode.Failed, status.ExitCode);
         Assert.Contains("has lost 1 campaign of", status.Output);

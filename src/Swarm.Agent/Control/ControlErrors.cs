@@ -19,6 +19,7 @@ internal static class ControlErrors
             StatusCode.InvalidArgument,
         ErrorCode.CampaignConflict => StatusCode.AlreadyExists,
         ErrorCode.UnknownCampaign or ErrorCode.UnknownActivity or ErrorCode.InputMissing => StatusCode.NotFound,
+        ErrorCode.LostFromLog => StatusCode.NotFound,
         ErrorCode.NobodyCanRun or ErrorCode.NotDurable => StatusCode.FailedPrecondition,
         ErrorCode.PoolFull or ErrorCode.DiskFull => StatusCode.ResourceExhausted,
         ErrorCode.PeerRefused or ErrorCode.NotAllowed => StatusCode.PermissionDenied,

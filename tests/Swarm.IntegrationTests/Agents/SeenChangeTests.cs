@@ -19,20 +19,22 @@ public sealed class SeenChangeTests
         long first = (await FirstAsync(null)).BrokerMicros;
 
         Assert.Equal(2, (await FirstAsync(Seen(1, first))).Number);
-        Assert.Equal(ErrorCode.CampaignConflict, await RefusalAsync(Seen(1, first + 1)));
-        Assert.Equal(ErrorCode.CampaignConflict, await RefusalAsync(Seen(99, first)));
+        Assert.Equal(ErrorCode.LostFromLog, await RefusalAsync(Seen(1, first + 1)));
+        Assert.Equal(ErrorCode.LostFromLog, await RefusalAsync(Seen(99, first)));
         Assert.Equal(ErrorCode.NotReady, await RefusalAsync(Seen(99, long.MaxValue)));
+        Assert.Equal(ErrorCode.LostFromLog, await RefusalAsync(Seen(1, first, "gone")));
+        Assert.Equal(ErrorCode.UnknownCampaign, await RefusalAsync(Seen(1, long.MaxValue, "gone")));
         V1.ShowCampaignReply behind =
             await alpha.Client.ShowCampaignAsync(new() { Campaign = "one", Seen = Seen(99, long.MaxValue) });
         Assert.InRange(behind.Summary.LastChange, 2, 98);
 
-        static V1.SeenChange Seen(long number, long micros) =>
-            new() { CampaignId = "one", Number = number, BrokerMicros = micros };
+        static V1.SeenChange Seen(long number, long micros, string id = "one") =>
+            new() { CampaignId = id, Number = number, BrokerMicros = micros };
 
         async Task<V1.CampaignChange> FirstAsync(V1.SeenChange? seen)
         {
-            using var call =
-                alpha.Client.WatchCampaign(new() { Campaign = "one", After = seen?.Number ?? 0, Seen = seen });
+            using var call = alpha.Client.WatchCampaign(
+                new() { Campaign = seen?.CampaignId ?? "one", After = seen?.Number ?? 0, Seen = seen });
             return await call.ResponseStream.ReadAllAsync().FirstAsync();
         }
 

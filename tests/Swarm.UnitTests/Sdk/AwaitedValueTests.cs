@@ -19,11 +19,11 @@ public sealed class AwaitedValueTests
         await run.Ends.WaitForCampaignAsync(default);
         await run.Values.ConfirmAsync("a", default);
 
-        agent.Refusal = ErrorCode.CampaignConflict;
+        agent.Refusal = ErrorCode.LostFromLog;
         time.Advance(TimeSpan.FromSeconds(2));
 
         SwarmException refused = await Assert.ThrowsAsync<SwarmException>(() => run.Values.ConfirmAsync("b", default));
-        Assert.Equal(ErrorCode.CampaignConflict, refused.Code);
+        Assert.Equal(ErrorCode.LostFromLog, refused.Code);
     }
 
     [Theory]

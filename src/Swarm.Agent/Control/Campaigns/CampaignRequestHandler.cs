@@ -70,11 +70,11 @@ internal sealed class CampaignRequestHandler(
         (CampaignGraph graph, bool isOwn) = await reader.QueryAsync(
             (core, _) =>
             {
-                CampaignQueries found = CampaignSelector.Campaign(core.Queries, request.Campaign);
-                return SeenChangeCheck.IsBehind(request.Seen, core.Queries, watch)
+                CampaignQueries found = SeenChangeCheck.IsBehind(request.Seen, core.Queries, watch)
                     ? throw new SwarmException(
                         ErrorCode.NotReady, $"{facts.Agent} is behind the log; try again, or use another agent")
-                    : (found.Graph, CampaignAccess.Has(caller, found));
+                    : CampaignSelector.Campaign(core.Queries, request.Campaign);
+                return (found.Graph, CampaignAccess.Has(caller, found));
             },
             cancellationToken);
         Func<CampaignGraph> latestGraph = watch.TrackGraph(graph.Id);
@@ -179,10 +179,10 @@ internal sealed class CampaignRequestHandler(
         AgentCore core, Instant now, V1.ShowCampaignRequest request, CampaignOwner caller)
     {
         CoreQueries queries = core.Queries;
-        CampaignQueries campaign = CampaignSelector.Campaign(queries, request.Campaign);
 
         // The summary tells the client if this agent is only behind.
         _ = SeenChangeCheck.IsBehind(request.Seen, queries, watch);
+        CampaignQueries campaign = CampaignSelector.Campaign(queries, request.Campaign);
         V1.ShowCampaignReply reply = new() { Summary = SummaryMapper.Of(campaign.Header, queries, now) };
         int limit = request.Limit > 0 ? request.Limit : DefaultPage;
         reply.Activities.AddRange(Enumerable.Range(0, campaign.Graph.Activities.Count)

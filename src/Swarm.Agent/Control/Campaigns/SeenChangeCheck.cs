@@ -22,11 +22,21 @@ internal static class SeenChangeCheck
             return false;
         }
 
+        // The log's time never decreases, so an agent that is past the change's time is not merely behind.
+        bool isPast = queries.BrokerMicros > seen.BrokerMicros;
+
+        // A deleted campaign keeps its header.
+        if (isPast && CampaignId.TryParse(seen.CampaignId, out CampaignId gone) && queries.HeaderOf(gone) is null)
+        {
+            throw new SwarmException(
+                ErrorCode.LostFromLog,
+                $"a restore or recovery of the log has lost campaign {gone}: submit it again, and note that its "
+                + "activities may have run already");
+        }
+
         CampaignId id = CampaignSelector.Campaign(queries, seen.CampaignId).Graph.Id;
         CampaignChange? own = watch.Slice(id, seen.Number - 1, 1) is [var found] ? found : null;
-
-        // The log's time never decreases, so an agent that is past the change's time is not merely behind.
-        if (own is null && queries.BrokerMicros <= seen.BrokerMicros)
+        if (own is null && !isPast)
         {
             return true;
         }
@@ -34,10 +44,10 @@ internal static class SeenChangeCheck
         if (own?.BrokerMicros != seen.BrokerMicros)
         {
             throw new SwarmException(
-                ErrorCode.CampaignConflict,
-                $"a restore or recovery of the log has set campaign {id} back, and it goes on from there. What was "
-                + $"shown or saved so far may be outdated: follow it with 'swarm campaign watch {id}', or run its "
-                + $"file again with --id {id} to get its values and results");
+                ErrorCode.LostFromLog,
+                $"a restore or recovery of the log has lost progress of campaign {id}, so what was shown or saved so "
+                + $"far may be outdated. Follow the campaign that the log has now with 'swarm campaign watch {id}', "
+                + $"or run its file again with --id {id} to get its values and results");
         }
 
         return false;
