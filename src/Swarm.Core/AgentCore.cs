@@ -120,6 +120,9 @@ public sealed class AgentCore
     /// <summary>This process's member key; default until it has read its own join entry.</summary>
     public MemberKey Self => _membership.Key;
 
+    /// <summary>Whether it has replayed the entries that the log had when this process started.</summary>
+    public bool IsCaughtUp => _isCaughtUp;
+
     /// <summary>Whether decisions are pending, so that the host should tick more often.</summary>
     public bool IsDeciding =>
         _dataRequests.IsWaiting || _scheduler.IsActive(_now) || _overlay.Membership.IsPending

@@ -20,6 +20,9 @@ public static class WireProtocol
     /// <summary>The metadata key of the <c>CallerProof</c> that authenticates a caller on a Unix socket.</summary>
     public const string CallerMetadata = "swarm-user-bin";
 
+    /// <summary>The trailer with which a starting agent says that a call may be repeated at any agent.</summary>
+    internal const string StartingTrailer = "swarm-starting";
+
     /// <summary>Formats a code for <see cref="CodeTrailer"/>.</summary>
     public static string TextOf(ErrorCode code) => ((int)code).ToString(CultureInfo.InvariantCulture);
 

@@ -150,6 +150,30 @@ public sealed class RecoveryTests(TestPrograms programs, ITestOutputHelper outpu
         await swarm.WaitForViewAsync("a", "a", "b", "c", "d");
     }
 
+    [RequiresTool(RequiresToolAttribute.ReplicatingNats)]
+    public async Task A_replica_that_boots_alone_does_not_say_that_the_swarm_is_empty()
+    {
+        string[] replicas = ["a", "b", "c"];
+        await using TestSwarm swarm = TestSwarm.Empty(programs, output);
+        await swarm.AddCandidatesAsync(replicas);
+        (await swarm.PoolAsync("a", ["replicate", .. replicas])).AssertSuccess();
+        string id = await swarm.DispatchAsync("a", "kept", "--bash", "one", "true");
+        await swarm.WaitForCopiesAsync("a", replicas);
+        await Task.WhenAll(swarm.Agents.Select(agent => agent.KillHostAsync()));
+
+        swarm["a"].Launch();
+        await Until.HoldsAsync(
+            () => Sdk.AgentLocator.IsListening(swarm.Home.SocketOf("a")), Replicas.Timeout, "a listens");
+
+        string[][] commands = [["campaign", "list"], ["campaign", "show", id], ["trigger", "list"], ["agent", "list"]];
+        Assert.All(
+            await Task.WhenAll(commands.Select(words => swarm.RunAsync([.. words, "--agent", "a"]))),
+            result => result.AssertRefused(Sdk.ExitCode.Unreachable, "has not read the log yet"));
+        (await swarm.PoolAsync("a", "backup", "own.tar")).AssertSuccess();
+        await swarm["b"].StartAsync();
+        await swarm.WaitForEndAsync(id, "a");
+    }
+
     private static async Task RecoverAsync(TestSwarm swarm)
     {
         string[] replicas = ["a", "b", "c"];

@@ -13,6 +13,17 @@ internal static class ControlErrors
         return new RpcException(new Status(StatusOf(refusal.Code), refusal.Message, refusal), trailers);
     }
 
+    /// <summary>The refusal of an agent that has not replayed the log. Clients treat it like a short outage.</summary>
+    internal static RpcException Starting()
+    {
+        RpcException refusal = ToGrpc(new SwarmException(
+            ErrorCode.NotReady,
+            "the agent is starting and has not read the log yet: try again soon. 'swarm pool status' shows whether the "
+            + "log is available"));
+        refusal.Trailers.Add(WireProtocol.StartingTrailer, "1");
+        return refusal;
+    }
+
     private static StatusCode StatusOf(ErrorCode code) => code switch
     {
         ErrorCode.CampaignInvalid or ErrorCode.BadReference or ErrorCode.CampaignTooLarge =>

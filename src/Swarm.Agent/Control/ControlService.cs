@@ -65,10 +65,10 @@ internal sealed class ControlService(
         HandleAsync(context, (caller, token) => data.PutAsync(requestStream.ReadAllAsync(token), caller, token));
 
     public override Task<V1.SubmitReply> Submit(V1.SubmitRequest request, ServerCallContext context) =>
-        HandleAsync(context, (caller, token) => campaigns.SubmitAsync(request, caller, token));
+        ReplayAsync(context, (caller, token) => campaigns.SubmitAsync(request, caller, token));
 
     public override Task<V1.PlanReply> Plan(V1.SubmitRequest request, ServerCallContext context) =>
-        HandleAsync(context, (caller, token) => campaigns.PlanAsync(request, caller, token));
+        ReplayAsync(context, (caller, token) => campaigns.PlanAsync(request, caller, token));
 
     public override Task<V1.ListCampaignsReply> ListCampaigns(
         V1.ListCampaignsRequest request, ServerCallContext context) =>
@@ -180,7 +180,7 @@ internal sealed class ControlService(
 
     public override Task<V1.SwarmHistoryReply> SwarmHistory(
         V1.SwarmHistoryRequest request, ServerCallContext context) =>
-        HandleAsync(context, (_, token) => history.ReadSwarmHistoryAsync(token));
+        ReplayAsync(context, (_, token) => history.ReadSwarmHistoryAsync(token));
 
     public override Task<V1.PredictionsReply> ReadPredictions(
         V1.PredictionsRequest request, ServerCallContext context) =>
@@ -217,7 +217,7 @@ internal sealed class ControlService(
         HandleAsync(context, (caller, token) => health.AnswerAsync(request, caller, token));
 
     public override Task<V1.ListAgentsReply> ListAgents(V1.ListAgentsRequest request, ServerCallContext context) =>
-        HandleAsync(context, (_, token) => agents.ListAsync(request, token));
+        ReplayAsync(context, (_, token) => agents.ListAsync(request, token));
 
     public override Task<V1.ShowOverlayReply> ShowOverlay(V1.ShowOverlayRequest request, ServerCallContext context) =>
         HandleAsync(context, (_, token) => overlay.ShowAsync(request, token));
@@ -370,6 +370,11 @@ internal sealed class ControlService(
             return true;
         });
 
+    // For requests that are answered from the log, of which a starting agent may have read nothing.
+    private Task<T> ReplayAsync<T>(ServerCallContext context, Func<CampaignOwner, CancellationToken, Task<T>> handle) =>
+        HandleAsync(context, async (caller, token) =>
+            await barrier.HasReplayedAsync(token) ? await handle(caller, token) : throw ControlErrors.Starting());
+
     // For requests about what another agent may have accepted a moment ago.
     private Task<T> CatchUpAsync<T>(
         ServerCallContext context, Func<CampaignOwner, CancellationToken, Task<T>> handle) =>
@@ -378,7 +383,7 @@ internal sealed class ControlService(
     // The same, and the handler gets the id of the campaign that this caller means by 'last' or by a name.
     private Task<T> SelectAsync<T>(
         ServerCallContext context, CampaignField? campaign, Func<CampaignOwner, CancellationToken, Task<T>> handle) =>
-        HandleAsync(context, async (caller, token) =>
+        ReplayAsync(context, async (caller, token) =>
         {
             if (ReferenceEquals(campaign, CampaignField.None))
             {

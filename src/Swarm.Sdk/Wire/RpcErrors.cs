@@ -12,7 +12,8 @@ internal static class RpcErrors
     /// <summary>Whether the call may succeed with another agent, or with this one later.</summary>
     internal static bool IsUnreachable(RpcException failure) =>
         failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded
-        && WireProtocol.CodeOf(failure.Trailers.GetValue(WireProtocol.CodeTrailer)) == ErrorCode.None;
+        && (WireProtocol.CodeOf(failure.Trailers.GetValue(WireProtocol.CodeTrailer)) == ErrorCode.None
+            || failure.Trailers.Get(WireProtocol.StartingTrailer) is not null);
 
     /// <summary>Recovers the agent's error from the call's status and trailers.</summary>
     internal static SwarmException Of(RpcException failure, string agent)

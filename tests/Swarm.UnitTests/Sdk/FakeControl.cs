@@ -131,6 +131,9 @@ public sealed class FakeControl : IAsyncDisposable
     /// <summary>The message of the refusal.</summary>
     public string RefusalText { get; set; } = "no";
 
+    /// <summary>Whether the refusal is that of an agent which has not replayed the log.</summary>
+    public bool IsStarting { get; set; }
+
     /// <summary>Creates a client for it.</summary>
     public SwarmClient Connect() => SwarmClient.Connect([AgentAddress.OfSocket(Name, Socket)]);
 
@@ -158,7 +161,8 @@ public sealed class FakeControl : IAsyncDisposable
     {
         Metadata trailers = [];
         trailers.Add(WireProtocol.CodeTrailer, WireProtocol.TextOf(Refusal));
-        return new RpcException(new Status(StatusCode.FailedPrecondition, RefusalText), trailers);
+        return IsStarting ? Swarm.Agent.Control.ControlErrors.Starting()
+            : new RpcException(new Status(StatusCode.FailedPrecondition, RefusalText), trailers);
     }
 
     private async Task<PutReply> PutAsync(IAsyncEnumerable<PutChunk> chunks, ServerCallContext call)

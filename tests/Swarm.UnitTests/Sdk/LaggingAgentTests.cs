@@ -48,6 +48,18 @@ public sealed class LaggingAgentTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_call_passes_over_an_agent_that_has_not_replayed_the_log()
+    {
+        (_behind.Refusal, _behind.IsStarting) = (Swarm.Model.ErrorCode.NotReady, true);
+        using SwarmClient client = SwarmClient.Connect(
+            [AgentAddress.OfSocket("behind", _behind.Socket), AgentAddress.OfSocket("ahead", _ahead.Socket)]);
+
+        await client.ListCampaignsAsync();
+
+        Assert.Equal("ahead", client.Agent);
+    }
+
+    [Fact]
     public async Task A_change_number_beyond_the_end_is_not_waited_for()
     {
         _behind.Campaign = ReplyAfter(Change(2, ActivityState.Failed));

@@ -1,4 +1,5 @@
 using Swarm.Agent.Runtime;
+using Swarm.Core;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
 
@@ -13,7 +14,20 @@ internal sealed class ReadBarrier(
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(5);
 
-    /// <summary>Waits in the same way, and then replaces <c>last</c> or a name by the id that a caller means.</summary>
+    private volatile bool _hasReplayed;
+
+    /// <summary>Whether the state is more than the start of the log. It waits five seconds for the replay.</summary>
+    internal async ValueTask<bool> HasReplayedAsync(CancellationToken cancellationToken)
+    {
+        if (!_hasReplayed && await TryWaitAsync(token => WhenAsync(core => core.IsCaughtUp, token), cancellationToken))
+        {
+            _hasReplayed = true;
+        }
+
+        return _hasReplayed;
+    }
+
+    /// <summary>Catches up, and then replaces <c>last</c> or a name by the id that a caller means.</summary>
     /// <returns>The selector to use and, if it fell back to another user's campaign, a clause that says so.</returns>
     internal async Task<(string Selector, string? Fallback)> ResolveAsync(
         string selector, CampaignOwner caller, CancellationToken cancellationToken)
@@ -44,22 +58,35 @@ internal sealed class ReadBarrier(
     /// </summary>
     internal async Task WaitAsync(string selector, CancellationToken cancellationToken)
     {
-        if (IsKnownId(selector))
+        if (!IsKnownId(selector))
         {
-            return;
+            await TryWaitAsync(
+                async token =>
+                {
+                    ulong end = await endOfLog(token);
+                    await WhenAsync(core => core.Queries.AppliedSequence >= end, token);
+                },
+                cancellationToken);
         }
+    }
 
+    private Task<bool> WhenAsync(Func<AgentCore, bool> condition, CancellationToken cancellationToken) =>
+        reader.WaitAsync(condition, Timeout.InfiniteTimeSpan, cancellationToken);
+
+    // False if the wait timed out.
+    private async Task<bool> TryWaitAsync(Func<CancellationToken, Task> wait, CancellationToken cancellationToken)
+    {
         using CancellationTokenSource limit = new(s_limit, time);
         using CancellationTokenSource either =
             CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {
-            ulong end = await endOfLog(either.Token);
-            await reader.WaitAsync(core => core.Queries.AppliedSequence >= end, Timeout.InfiniteTimeSpan, either.Token);
+            await wait(either.Token);
+            return true;
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            // The wait timed out.
+            return false;
         }
     }
 

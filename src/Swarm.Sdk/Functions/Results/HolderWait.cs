@@ -57,8 +57,8 @@ internal sealed class HolderWait(SwarmClient client, string campaign)
         }
     }
 
-    private static bool IsMissing(Exception failure) => failure
-        is SwarmException { Code: ErrorCode.InputMissing or ErrorCode.PeerUnreachable or ErrorCode.TransferFailed };
+    private static bool IsMissing(Exception failure) => (failure as SwarmException)?.Code
+        is ErrorCode.InputMissing or ErrorCode.PeerUnreachable or ErrorCode.TransferFailed or ErrorCode.NotReady;
 
     // Null if nothing shows that the value may come back.
     private async Task<string?> FindAwaitedAsync(string activity, CancellationToken cancellationToken)
