@@ -16,6 +16,7 @@ public sealed class LostWorkTests(TestPrograms programs, ITestOutputHelper outpu
         string kept = await SubmitAsync(swarm, "kept", "sleep 600");
         (await swarm.PoolAsync("a", "backup", "log.tar")).AssertSuccess();
         string lost = await SubmitAsync(swarm, "later");
+        (await swarm.PoolAsync("a", "checkpoint")).AssertSuccess();
         await swarm.JsonAsync("campaign", "cancel", kept);
         await swarm.JsonAsync("campaign", "retry", kept);
         using SwarmClient client = SwarmClient.Connect([AgentAddress.OfSocket("a", swarm.Home.SocketOf("a"))]);
@@ -28,6 +29,7 @@ public sealed class LostWorkTests(TestPrograms programs, ITestOutputHelper outpu
         SwarmException ended = await Assert.ThrowsAsync<SwarmException>(() => ReadUntilAsync(_ => false));
         Assert.Contains($"has lost progress of campaign {kept}", ended.Message);
         Assert.Equal(ExitCode.NotFound, ExitCode.Of(ended));
+        Assert.Empty(File.ReadAllText($"{swarm["a"].StateFolder}/checkpoints"));
         CommandResult status = await swarm.RunAsync("status");
         Assert.Equal(ExitCode.Failed, status.ExitCode);
         Assert.Contains("has lost 1 campaign of", status.Output);

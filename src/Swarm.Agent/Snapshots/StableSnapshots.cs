@@ -57,15 +57,7 @@ internal sealed class StableSnapshots
                 .. all.SkipLast(Recent).DistinctBy(one => one.BrokerMicros / SpacingMicros).TakeLast(MaxCount),
                 .. all.TakeLast(Recent),
             ];
-            try
-            {
-                DurableFile.Replace(
-                    _path, string.Concat(_all.Select(one => $"{one.Sequence} {one.BrokerMicros} {one.Digest}\n")));
-            }
-            catch (SwarmException e)
-            {
-                Log.RecordUnusable(_log, _path, e.Message);
-            }
+            Save();
         }
 
         _changed.Raise();
@@ -76,7 +68,11 @@ internal sealed class StableSnapshots
     {
         lock (_gate)
         {
-            _all = [.. _all.Where(one => one.Sequence != sequence)];
+            if (_all.Any(one => one.Sequence == sequence))
+            {
+                _all = [.. _all.Where(one => one.Sequence != sequence)];
+                Save();
+            }
         }
     }
 
@@ -84,4 +80,17 @@ internal sealed class StableSnapshots
         line.Split(' ') is [var position, var time, var name] && ulong.TryParse(position, out ulong sequence)
         && sequence > 1 && long.TryParse(time, out long micros) && Digest.TryParse(name, out Digest digest)
             ? new StableSnapshot(sequence, micros, digest) : null;
+
+    private void Save()
+    {
+        try
+        {
+            DurableFile.Replace(
+                _path, string.Concat(_all.Select(one => $"{one.Sequence} {one.BrokerMicros} {one.Digest}\n")));
+        }
+        catch (SwarmException e)
+        {
+            Log.RecordUnusable(_log, _path, e.Message);
+        }
+    }
 }
