@@ -83,8 +83,9 @@ internal sealed record CommandContext
     internal AgentAddress Locate(string? name) => name is null && UsesMembers
         ? throw new SwarmException(
             ErrorCode.PeerUnreachable,
-            "No agent runs on this machine, and this command is for one agent. Name it with --agent HOST:PORT; "
-            + "'swarm agent list' shows the addresses.")
+            Locator.DescribeStarting()
+                ?? "No agent runs on this machine, and this command is for one agent. Name it with --agent HOST:PORT; "
+                + "'swarm agent list' shows the addresses.")
         : LocateAll(name)[0];
 
     /// <summary>The addresses of the selected agents, which are interchangeable.</summary>

@@ -46,7 +46,8 @@ internal static class RpcErrors
             ErrorCode.PeerUnreachable,
             $"No agent answers at {agent}{why}. "
             + (here.Length > 0 ? $"Running here: {string.Join(", ", here)}. " : "")
-            + (AgentLocator.Default.DescribeElsewhere(agent) ?? AgentLocator.Default.DescribeStarting(agent)
+            + (AgentLocator.Default.DescribeElsewhere(agent)
+                ?? AgentLocator.Default.DescribeStarting(here.Length > 0 ? agent : null)
                 ?? "Start one with 'swarm agent start', or name another with --agent or SWARM_AGENT."),
             failure);
     }
