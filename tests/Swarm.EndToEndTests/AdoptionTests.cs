@@ -102,6 +102,14 @@ public sealed class AdoptionTests(TestPrograms programs, ITestOutputHelper outpu
             Assert.Matches($"was not restarted: (?!swarm:).*(?i){key}", refused.Error);
         }
 
+        Assert.Contains(
+            $"port: bad: {port} is in use",
+            (await swarm.RunAsync("agent", "doctor", "--name", "a", "--port", port, "-o", "table")).Error);
+        string own = File.ReadAllText($"{swarm["a"].StateFolder}/port").Trim();
+        Assert.Contains(
+            $"{own} is in use, as it should be",
+            (await swarm.RunAsync("agent", "doctor", "--name", "a", "--port", own, "-o", "json")).Output);
+
         swarm.Home.File("a.yaml", "cores: 2");
         (await swarm.RunAsync("agent", "restart", "a")).AssertSuccess();
         await Until.HoldsAsync(() => swarm.Executions().Count == 2, s_limit, "the new core is used");

@@ -176,7 +176,7 @@ internal sealed class HostChecks(ResolvedAgentConfig config, CommandContext cont
         {
             null => DoctorFinding.Ok("port", port == 0 ? "any free port" : $"{port} is free"),
             { SocketErrorCode: SocketError.AddressAlreadyInUse } =>
-                PidFile.Read(config.StateFolder) is { } pid && pid.IsAlive()
+                PidFile.Read(config.StateFolder) is { } pid && pid.IsAlive() && pid.HoldsPort(port) != false
                     ? DoctorFinding.Note("port", $"{port} is in use, as it should be while the agent runs")
                     : DoctorFinding.Error(
                         "port", $"{port} is in use; choose another with --port, or 0 for any free one"),

@@ -64,6 +64,25 @@ internal sealed record PidFile(int ProcessId, long StartTicks)
     /// <summary>Whether this process is still running. A zombie is not.</summary>
     internal bool IsAlive() => StartTicksOf(ProcessId) == StartTicks;
 
+    /// <summary>Whether it has a TCP socket at a local port; null if that cannot be seen.</summary>
+    internal bool? HoldsPort(int port)
+    {
+        try
+        {
+            HashSet<string?> open = [.. Directory.GetFiles($"/proc/{ProcessId}/fd").Select(TargetOf)];
+            return Directory.GetFiles($"/proc/{ProcessId}/net", "tcp*").SelectMany(File.ReadLines)
+                .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+                .Any(row => row is [_, var local, _, _, _, _, _, _, _, var inode, ..]
+                    && local.EndsWith($":{port:X4}", StringComparison.Ordinal) && open.Contains($"socket:[{inode}]"));
+        }
+        catch (Exception hidden) when (hidden is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+
+        static string? TargetOf(string descriptor) => new FileInfo(descriptor).LinkTarget;
+    }
+
     private static long? StartTicksOf(int processId) =>
         ProcessStat.Read(processId) is { IsGone: false } seen ? seen.Start : null;
 }
