@@ -70,6 +70,7 @@ public sealed class LostWorkTests(TestPrograms programs, ITestOutputHelper outpu
         await swarm.JsonAsync("trigger", "remove", "brief");
         string later = await SubmitAsync(swarm, "later");
         await swarm.WaitForEndAsync(later, "b");
+        string folder = Directory.CreateDirectory($"{swarm["a"].StateFolder}/data/campaigns/{later}").FullName;
         (await swarm.PoolAsync("a", "backup", "late.tar")).AssertSuccess();
 
         await RestoreAsync(swarm, "early.tar");
@@ -77,6 +78,11 @@ public sealed class LostWorkTests(TestPrograms programs, ITestOutputHelper outpu
         Assert.Contains("1 campaign and 2 triggers", (await swarm.RunAsync("status")).Output);
         string between = await SubmitAsync(swarm, "between");
         await swarm.WaitForEndAsync(between, "b");
+        Directory.CreateDirectory($"{swarm["a"].StateFolder}/data/campaigns/{between}");
+        string folders = (await swarm.PoolAsync("b", "lost", "--folders")).AssertSuccess().Output;
+        Assert.Contains(folder, folders);
+        Assert.DoesNotContain(between, folders);
+        (await swarm.PoolAsync("b", "lost", "--folders", "--forget")).AssertRefused(ExitCode.Usage, "omit --forget");
 
         await RestoreAsync(swarm, "late.tar");
         Assert.Equal([between], await LostAsync(swarm, "a"));

@@ -16,11 +16,40 @@ internal static class LostCommand
         {
             Description = "Take yours off the list and out of 'swarm status'; an operator forgets those of all users",
         };
+        Option<bool> folders = new("--folders") { Description = "List the folders with their outputs instead" };
         return binder.Bind(
-            new Command("lost", "List the campaigns and triggers that a restore or recovery has lost") { ids, forget },
-            parsed => new Options(parsed.GetValue(ids) ?? [], parsed.GetValue(forget)),
-            RunAsync);
+            new Command("lost", "List the campaigns and triggers that a restore or recovery has lost")
+            {
+                ids, forget, folders,
+            },
+            parsed => new Options(parsed.GetValue(ids) ?? [], parsed.GetValue(forget), parsed.GetValue(folders)),
+            (options, context, token) =>
+                options.Folders ? ListFoldersAsync(options, context, token) : RunAsync(options, context, token));
     }
+
+    private static async Task<int> ListFoldersAsync(
+        Options options, CommandContext context, CancellationToken cancellationToken)
+    {
+        if (options.Forget || options.Ids.Count > 0)
+        {
+            throw new FormatException("--folders lists all folders and removes none: omit --forget and the ids.");
+        }
+
+        using SwarmClient client = context.Connect();
+        LostReport report = await client.Pool.ListLostFoldersAsync(cancellationToken);
+        context.Output.Write(Report.OfList(Grid.Of(
+            report.Folders,
+            new Column<LostReport.Folder>("path", "path", one => Cell.Of(one.Path), Rank: Rank.Whole),
+            new("agent", "agent", one => Cell.Of(one.Agent), Rank: Rank.Whole))));
+        WarnOfAbsent(report, context);
+        context.Terminal.WriteMessage(report.Folders.Count == 0
+            ? "No running member has outputs of a lost campaign."
+            : "Save what you need, remove the folders on their hosts, and repeat this until it lists none.");
+        return report.Problems.Count > 0 ? ExitCode.Failed : ExitCode.Done;
+    }
+
+    private static void WarnOfAbsent(LostReport report, CommandContext context) => context.Terminal.Warn(
+        report.Problems.Select(why => $"a member was left out, so repeat this later: {Printable.Of(why, 600)}"));
 
     private static async Task<int> RunAsync(
         Options options, CommandContext context, CancellationToken cancellationToken)
@@ -40,8 +69,7 @@ internal static class LostCommand
             new("name", "name", one => Cell.Of(one.Name), Rank: Rank.High),
             new("owner", "owner", one => Cell.Of(one.Owner), Rank: Rank.High),
             new("submittedMicros", "submitted", one => Cell.Of((DateTimeOffset?)one.Submitted), Rank: Rank.High))));
-        context.Terminal.Warn(
-            report.Problems.Select(why => $"a member was left out, so repeat this later: {Printable.Of(why, 600)}"));
+        WarnOfAbsent(report, context);
         int left = meant.Count - report.Lost.Count;
         context.Terminal.WriteMessage(
             meant.Count == 0 ? "No running member knows of a lost campaign or trigger."
@@ -64,5 +92,5 @@ internal static class LostCommand
         : throw new SwarmException(
             ErrorCode.UnknownCampaign, $"'{Printable.Of(id, 60)}' is not an id that 'swarm pool lost' lists.");
 
-    private sealed record Options(IReadOnlyList<string> Ids, bool Forget);
+    private sealed record Options(IReadOnlyList<string> Ids, bool Forget, bool Folders);
 }

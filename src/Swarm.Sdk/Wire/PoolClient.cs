@@ -67,6 +67,10 @@ internal sealed class PoolClient(FailoverConnection connection)
     internal Task<LostReport> ListLostAsync(CancellationToken cancellationToken) =>
         AskLostAsync(new LostRequest(), cancellationToken);
 
+    /// <summary>The folders that lost campaigns have left at the members.</summary>
+    internal Task<LostReport> ListLostFoldersAsync(CancellationToken cancellationToken) =>
+        AskLostAsync(new LostRequest { Folders = true }, cancellationToken);
+
     /// <summary>Forgets those of some lost submissions that the user may, and returns them.</summary>
     internal Task<LostReport> ForgetLostAsync(IReadOnlyList<string> ids, CancellationToken cancellationToken) =>
         AskLostAsync(
@@ -152,6 +156,9 @@ internal sealed class PoolClient(FailoverConnection connection)
                 .. reply.Lost.Select(one => new LostReport.Submission(
                     one.Id, one.IsTrigger, one.Name, one.Owner, CampaignMapper.At(one.AcceptedMicros))),
             ],
-            reply.Problems);
+            reply.Problems)
+        {
+            Folders = [.. reply.Folders.Select(one => new LostReport.Folder(one.Agent, one.Path))],
+        };
     }
 }

@@ -103,7 +103,8 @@ internal sealed class HostHealth(
                 Disk,
                 _name,
                 $"{_name} has outputs of campaigns that are not in the log: {first}{more}",
-                "save what you need, remove the folders, and run 'swarm data gc'").AsNote();
+                "see 'swarm pool lost --folders', save what you need, remove the folders, and run 'swarm data gc'")
+                .AsNote();
         }
 
         if (backups.Failure is { } failure)

@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Swarm.Agent.Control.Campaigns;
+using Swarm.Agent.Control.Data;
 using Swarm.Agent.Peers;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Security.Users;
@@ -15,6 +16,7 @@ internal sealed class LostRequestHandler(
     LocalAgentInfo facts,
     ICoreReader reader,
     ReceiptFile file,
+    OrphanedCampaigns orphans,
     SubmissionHandler submissions,
     UserAuthenticator users,
     GrpcPeerTransport peers)
@@ -39,6 +41,7 @@ internal sealed class LostRequestHandler(
         return new V1.LostReply
         {
             Lost = { LostSubmissions.Merge(replies.Append(own).SelectMany(reply => reply.Lost)) },
+            Folders = { replies.Prepend(own).SelectMany(reply => reply.Folders).Take(ReceiptFile.Capacity) },
             Problems = { replies.SelectMany(reply => reply.Problems), absent },
         };
     }
@@ -74,6 +77,15 @@ internal sealed class LostRequestHandler(
         if (await reader.QueryAsync((core, _) => core.Self == default, cancellationToken))
         {
             throw new SwarmException(ErrorCode.NotReady, "the agent has not joined its swarm yet; try again soon");
+        }
+
+        if (request.Folders)
+        {
+            IEnumerable<string> paths = orphans.FindFolders().Take(ReceiptFile.Capacity);
+            return new V1.LostReply
+            {
+                Folders = { paths.Select(path => new V1.LostFolder { Agent = facts.Agent.Text, Path = path }) },
+            };
         }
 
         return new V1.LostReply
