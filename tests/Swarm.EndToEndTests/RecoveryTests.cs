@@ -165,9 +165,10 @@ public sealed class RecoveryTests(TestPrograms programs, ITestOutputHelper outpu
         await Until.HoldsAsync(
             () => Sdk.AgentLocator.IsListening(swarm.Home.SocketOf("a")), Replicas.Timeout, "a listens");
 
-        string[][] commands = [["campaign", "list"], ["campaign", "show", id], ["trigger", "list"], ["agent", "list"]];
+        string[] commands =
+            ["campaign list", $"campaign show {id}", "trigger list", "agent list", "data gc", "agent evict c"];
         Assert.All(
-            await Task.WhenAll(commands.Select(words => swarm.RunAsync([.. words, "--agent", "a"]))),
+            await Task.WhenAll(commands.Select(line => swarm.RunAsync([.. line.Split(' '), "--agent", "a"]))),
             result => result.AssertRefused(Sdk.ExitCode.Unreachable, "has not read the log yet"));
         (await swarm.PoolAsync("a", "backup", "own.tar")).AssertSuccess();
         await swarm["b"].StartAsync();

@@ -223,7 +223,7 @@ internal sealed class ControlService(
         HandleAsync(context, (_, token) => overlay.ShowAsync(request, token));
 
     public override Task<V1.DrainReply> Drain(V1.DrainRequest request, ServerCallContext context) =>
-        OperateAsync(context, affectsSwarm: false, token => agents.DrainAsync(request, token));
+        ManageAsync(context, affectsSwarm: false, token => agents.DrainAsync(request, token));
 
     public override Task Retire(
         V1.RetireRequest request, IServerStreamWriter<V1.RetireProgress> responseStream, ServerCallContext context) =>
@@ -243,31 +243,31 @@ internal sealed class ControlService(
             workers.List(caller.IsInGroup(CampaignOwner.Operators) || context.GetHttpContext().IsLocal())));
 
     public override Task<V1.WorkerTokenReply> WorkerToken(V1.WorkerTokenRequest request, ServerCallContext context) =>
-        OperateAsync(context, affectsSwarm: false, token => workers.TokenAsync(request, token));
+        ManageAsync(context, affectsSwarm: false, token => workers.TokenAsync(request, token));
 
     public override Task<V1.ChangeWorkerGroupReply> ChangeWorkerGroup(
-        V1.ChangeWorkerGroupRequest request, ServerCallContext context) => OperateAsync(
+        V1.ChangeWorkerGroupRequest request, ServerCallContext context) => ManageAsync(
         context, affectsSwarm: false, token => groups.ChangeAsync(request, context.GetHttpContext().IsLocal(), token));
 
     public override Task<V1.StopReply> Stop(V1.StopRequest request, ServerCallContext context) =>
-        OperateAsync(context, affectsSwarm: false, token => agents.StopAsync(request, token));
+        ManageAsync(context, affectsSwarm: false, token => agents.StopAsync(request, token));
 
     public override Task<V1.RestartReply> Restart(V1.RestartRequest request, ServerCallContext context) =>
-        OperateAsync(context, affectsSwarm: false, agents.RestartAsync);
+        ManageAsync(context, affectsSwarm: false, agents.RestartAsync);
 
     public override Task<V1.PoolStatusReply> PoolStatus(V1.PoolStatusRequest request, ServerCallContext context) =>
         HandleAsync(context, (_, token) => pool.StatusAsync(token));
 
     public override Task<V1.ReplicaSet> ChangeReplicas(V1.ChangeReplicasRequest request, ServerCallContext context) =>
-        OperateAsync(context, affectsSwarm: true, token => pool.ChangeAsync(request, token));
+        ManageAsync(context, affectsSwarm: true, token => pool.ChangeAsync(request, token));
 
     public override Task<V1.KeepInvitationReply> KeepInvitation(
         V1.KeepInvitationRequest request, ServerCallContext context) =>
-        OperateAsync(context, affectsSwarm: true, token => invitations.KeepAsync(request, token));
+        ManageAsync(context, affectsSwarm: true, token => invitations.KeepAsync(request, token));
 
     public override Task<V1.GrantDelegationReply> GrantDelegation(
         V1.GrantDelegationRequest request, ServerCallContext context) =>
-        OperateAsync(context, affectsSwarm: true, token => pool.GrantAsync(request, token));
+        ManageAsync(context, affectsSwarm: true, token => pool.GrantAsync(request, token));
 
     public override Task<V1.ExchangeTrustReply> ExchangeTrust(
         V1.ExchangeTrustRequest request, ServerCallContext context) =>
@@ -275,7 +275,7 @@ internal sealed class ControlService(
 
     public override Task Backup(
         V1.BackupRequest request, IServerStreamWriter<V1.BackupChunk> responseStream, ServerCallContext context) =>
-        OperateAsync(context, affectsSwarm: true, async token =>
+        ManageAsync(context, affectsSwarm: true, async token =>
         {
             await responseStream.WriteAllAsync(pool.BackupAsync(token), token);
             return true;
@@ -283,7 +283,7 @@ internal sealed class ControlService(
 
     public override Task<V1.RestoreReply> Restore(
         IAsyncStreamReader<V1.BackupChunk> requestStream, ServerCallContext context) =>
-        OperateAsync(context, affectsSwarm: true, token => pool.RestoreAsync(requestStream.ReadAllAsync(token), token));
+        ManageAsync(context, affectsSwarm: true, token => pool.RestoreAsync(requestStream.ReadAllAsync(token), token));
 
     public override Task<V1.StableCheckpoint> TakeCheckpoint(
         V1.TakeCheckpointRequest request, ServerCallContext context) =>
@@ -313,7 +313,7 @@ internal sealed class ControlService(
 
     public override Task<V1.CollectGarbageReply> CollectGarbage(
         V1.CollectGarbageRequest request, ServerCallContext context) =>
-        HandleAsync(context, (_, token) => deletions.CollectAsync(request, token));
+        ReplayAsync(context, (_, token) => deletions.CollectAsync(request, token));
 
     public override Task<V1.LostReply> LostSubmissions(V1.LostRequest request, ServerCallContext context) =>
         CatchUpAsync(context, (_, token) => lost.HandleAsync(request, token));
@@ -350,8 +350,14 @@ internal sealed class ControlService(
     public override Task<V1.ListPluginsReply> ListPlugins(V1.ListPluginsRequest request, ServerCallContext context) =>
         HandleAsync(context, (_, token) => agents.PluginsAsync(request, token));
 
-    // For operators only: changes the agent itself, or the swarm.
+    // For operators only, and only once the log is replayed.
     private Task<T> OperateAsync<T>(
+        ServerCallContext context, bool affectsSwarm, Func<CancellationToken, Task<T>> handle) =>
+        ManageAsync(context, affectsSwarm, async token =>
+            await barrier.HasReplayedAsync(token) ? await handle(token) : throw ControlErrors.Starting());
+
+    // For operators only: changes the agent's process, its files or the log's servers, also while the log is down.
+    private Task<T> ManageAsync<T>(
         ServerCallContext context, bool affectsSwarm, Func<CancellationToken, Task<T>> handle) =>
         HandleAsync(context, (caller, token) =>
         {
