@@ -91,15 +91,15 @@ internal sealed class ResumingWatch(FailoverConnection link, string campaign, lo
             {
                 throw new SwarmException(
                     error.Code,
-                    $"Campaign {campaign} is no longer in the log. If it was not deleted, a restore or recovery has "
-                    + "lost it: submit it again, and note that its activities may have run already.",
+                    $"No agent that answers knows campaign {campaign} any more. It was deleted, or they are behind the "
+                    + "log; 'swarm pool lost' says if a restore or recovery has lost it.",
                     failure);
             }
 
-            throw error.Code != ErrorCode.PeerUnreachable ? error : new SwarmException(
+            throw error.Code is not (ErrorCode.PeerUnreachable or ErrorCode.NotReady) ? error : new SwarmException(
                 error.Code,
-                $"{error.Message} The campaign is kept: follow it with 'swarm campaign watch {campaign}', or run its "
-                + $"file again with --id {campaign} to get its values and results.",
+                $"{error.Message.TrimEnd('.')}. The campaign is kept: follow it with 'swarm campaign watch {campaign}',"
+                + $" or run its file again with --id {campaign} to get its values and results.",
                 failure);
         }
     }

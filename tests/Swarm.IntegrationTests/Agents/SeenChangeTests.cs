@@ -23,7 +23,7 @@ public sealed class SeenChangeTests
         Assert.Equal(ErrorCode.LostFromLog, await RefusalAsync(Seen(99, first)));
         Assert.Equal(ErrorCode.NotReady, await RefusalAsync(Seen(99, long.MaxValue)));
         Assert.Equal(ErrorCode.LostFromLog, await RefusalAsync(Seen(1, first, "gone")));
-        Assert.Equal(ErrorCode.UnknownCampaign, await RefusalAsync(Seen(1, long.MaxValue, "gone")));
+        Assert.Equal(ErrorCode.NotReady, await RefusalAsync(Seen(1, long.MaxValue, "gone")));
         V1.ShowCampaignReply behind =
             await alpha.Client.ShowCampaignAsync(new() { Campaign = "one", Seen = Seen(99, long.MaxValue) });
         Assert.InRange(behind.Summary.LastChange, 2, 98);

@@ -26,9 +26,9 @@ internal static class SeenChangeCheck
         bool isPast = queries.BrokerMicros > seen.BrokerMicros;
 
         // A deleted campaign keeps its header.
-        if (isPast && CampaignId.TryParse(seen.CampaignId, out CampaignId gone) && queries.HeaderOf(gone) is null)
+        if (CampaignId.TryParse(seen.CampaignId, out CampaignId gone) && queries.HeaderOf(gone) is null)
         {
-            throw new SwarmException(
+            return !isPast ? true : throw new SwarmException(
                 ErrorCode.LostFromLog,
                 $"a restore or recovery of the log has lost campaign {gone}: submit it again, and note that its "
                 + "activities may have run already");
