@@ -58,7 +58,7 @@ internal sealed class DetachedAgent(ResolvedAgentConfig config, CommandContext c
         context.Terminal.WriteMessage(
             $"Agent '{config.Name}' runs as process {process.Id} but is not ready after "
             + $"{Quantities.Duration(context.Time.GetElapsedTime(began))}. "
-            + $"See 'swarm agent logs {config.Name}'; stop it with 'swarm agent stop {config.Name}'.");
+            + $"See 'swarm agent logs {config.Name}'; stop it with 'swarm agent stop {config.Name} --now'.");
         return ExitCode.Unreachable;
     }
 
