@@ -16,7 +16,7 @@ internal sealed class ReadBarrier(
 
     private volatile bool _hasReplayed;
 
-    /// <summary>Whether the state is more than the start of the log. It waits five seconds for the replay.</summary>
+    /// <summary>Whether the agent has replayed the log since it started. It waits five seconds for that.</summary>
     internal async ValueTask<bool> HasReplayedAsync(CancellationToken cancellationToken)
     {
         if (!_hasReplayed && await TryWaitAsync(token => WhenAsync(core => core.IsCaughtUp, token), cancellationToken))
