@@ -171,6 +171,13 @@ public sealed class RecoveryTests(TestPrograms programs, ITestOutputHelper outpu
             await Task.WhenAll(commands.Select(line => swarm.RunAsync([.. line.Split(' '), "--agent", "a"]))),
             result => result.AssertRefused(Sdk.ExitCode.Unreachable, "has not read the log yet"));
         (await swarm.PoolAsync("a", "backup", "own.tar")).AssertSuccess();
+
+        // Another swarm stands in for a majority from which the replica is cut off.
+        await using TestSwarm other = await TestSwarm.StartAsync(programs, output, "z");
+        string both = $"a,{other.Home.SocketOf("z")}";
+        CommandResult[] views =
+            await Task.WhenAll(swarm.RunAsync("status", "--agent", both), swarm.PoolAsync(both, "status"));
+        Assert.All(views, view => view.AssertSuccess());
         await swarm["b"].StartAsync();
         await swarm.WaitForEndAsync(id, "a");
     }

@@ -15,6 +15,11 @@ internal static class StatusCommand
         {
             using SwarmClient client = context.Connect();
             PoolStatus status = await client.Pool.StatusAsync(cancellationToken);
+            if (!status.IsAvailable && await client.Pool.TrySwitchToLogAsync(cancellationToken))
+            {
+                status = await client.Pool.StatusAsync(cancellationToken);
+            }
+
             HealthReport? health = status.IsAvailable ? await client.Health.OfSwarmAsync(cancellationToken) : null;
             IEnumerable<HealthReport.Finding> ofHosts = (health?.Findings ?? []).Where(one =>
                 one.Check is "disk" or "backup" or "certificate" && status.Copies.Any(copy => copy.Agent == one.Subject));
@@ -27,11 +32,12 @@ internal static class StatusCommand
         .Field("available", "available", status.IsAvailable ? Cell.Of(true) : new Cell(false, "no", Tone.Bad))
         .Field("leader", "leader", status.Copies.FirstOrDefault(copy => copy.Role is "leader" or "single")?.Agent ?? "")
         .Field("standby", "backup at", status.Standby)
-        .Field("lastSequence", "last entry", Cell.Of(status.LastSequence))
-        .Field("firstSequence", "first entry", Cell.Of(status.FirstSequence))
+        .Field("lastSequence", "last entry", IfKnown(status, Cell.Of(status.LastSequence)))
+        .Field("firstSequence", "first entry", IfKnown(status, Cell.Of(status.FirstSequence)))
         .Field("checkpoint", "checkpoint", status.Checkpoint is { } newest
-            ? new Cell(newest.Sequence, $"entry {newest.Sequence}, {newest.Time:u}") : new Cell(0L, "none yet"))
-        .Field("sizeBytes", "size", Cell.Bytes(status.SizeBytes))
+            ? new Cell(newest.Sequence, $"entry {newest.Sequence}, {newest.Time:u}")
+            : IfKnown(status, new Cell(0L, "none yet")))
+        .Field("sizeBytes", "size", IfKnown(status, Cell.Bytes(status.SizeBytes)))
         .Table("replicas", "copies", Grid.Of(
             status.Copies,
             new Column<PoolStatus.Copy>("agent", "agent", copy => Cell.Of(copy.Agent)),
@@ -42,4 +48,6 @@ internal static class StatusCommand
             new("routePort", "route port", copy => Cell.Count(copy.RoutePort), IsNumber: true)))
         .Lines("warnings", "warnings", [.. status.Findings.Select(one => $"{one}")], Tone.Bad)
         .WithQuiet(status.Copies.Select(copy => copy.Agent));
+
+    private static Cell IfKnown(PoolStatus status, Cell cell) => status.IsAvailable ? cell : cell with { Text = "-" };
 }

@@ -20,6 +20,7 @@ internal sealed class FailoverConnection : IDisposable
 
     private static readonly TimeSpan s_recently = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_callTimeout = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan s_switchTimeout = TimeSpan.FromSeconds(10);
     private static readonly AgentChannelOptions s_options = new() { PingDelay = TimeSpan.FromSeconds(10) };
 
     private readonly AgentAddress[] _addresses;
@@ -128,6 +129,35 @@ internal sealed class FailoverConnection : IDisposable
         catch (SwarmException refusal) when (refusal.Code != ErrorCode.PeerUnreachable)
         {
             // An agent that refuses is reachable, and will give its reason on the real call.
+        }
+    }
+
+    /// <summary>Asks all other agents at once, and switches to the first that is suitable.</summary>
+    /// <returns>False if none is.</returns>
+    internal async Task<bool> TrySwitchAsync(
+        Func<ControlClient, CallOptions, Task<bool>> isSuitable, CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource rest = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        int used = CurrentIndex;
+        await Task.WhenAll(Enumerable.Range(0, _addresses.Length).Except([used]).Select(AskAsync))
+            .ConfigureAwait(false);
+        cancellationToken.ThrowIfCancellationRequested();
+        return CurrentIndex != used;
+
+        async Task AskAsync(int index)
+        {
+            try
+            {
+                if (await isSuitable(Client(index), Options(s_switchTimeout, rest.Token)).ConfigureAwait(false))
+                {
+                    Interlocked.CompareExchange(ref _current, index, used);
+                    await rest.CancelAsync().ConfigureAwait(false);
+                }
+            }
+            catch (Exception failure) when (failure is RpcException or OperationCanceledException)
+            {
+                // It is down, or another was faster.
+            }
         }
     }
 
