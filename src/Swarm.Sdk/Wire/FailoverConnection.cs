@@ -248,6 +248,7 @@ internal sealed class FailoverConnection : IDisposable
         CancellationToken cancellationToken)
     {
         needed = [.. needed, .. Features.UsedByRequest(request!)];
+        RpcException? starting = null;
         for (int tries = 1; ; tries++)
         {
             int used = Volatile.Read(ref _current);
@@ -268,9 +269,15 @@ internal sealed class FailoverConnection : IDisposable
             }
             catch (RpcException failure) when (!cancellationToken.IsCancellationRequested)
             {
-                if (!RpcErrors.IsUnreachable(failure) || tries >= _addresses.Length)
+                if (!RpcErrors.IsUnreachable(failure))
                 {
                     throw RpcErrors.Of(failure, AddressesTried(tries));
+                }
+
+                starting ??= RpcErrors.IsStarting(failure) ? failure : null;
+                if (tries >= _addresses.Length)
+                {
+                    throw RpcErrors.Of(starting ?? failure, AddressesTried(tries));
                 }
 
                 FailOver(used);

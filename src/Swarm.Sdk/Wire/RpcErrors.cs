@@ -13,7 +13,11 @@ internal static class RpcErrors
     internal static bool IsUnreachable(RpcException failure) =>
         failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded
         && (WireProtocol.CodeOf(failure.Trailers.GetValue(WireProtocol.CodeTrailer)) == ErrorCode.None
-            || failure.Trailers.Get(WireProtocol.StartingTrailer) is not null);
+            || IsStarting(failure));
+
+    /// <summary>Whether the agent has not replayed the log yet.</summary>
+    internal static bool IsStarting(RpcException failure) =>
+        failure.Trailers.Get(WireProtocol.StartingTrailer) is not null;
 
     /// <summary>Recovers the agent's error from the call's status and trailers.</summary>
     internal static SwarmException Of(RpcException failure, string agent)

@@ -57,6 +57,11 @@ public sealed class LaggingAgentTests : IAsyncLifetime
         await client.ListCampaignsAsync();
 
         Assert.Equal("ahead", client.Agent);
+        using SwarmClient alone = SwarmClient.Connect(
+            [AgentAddress.OfSocket("behind", _behind.Socket), AgentAddress.OfSocket("down", $"{_ahead.Socket}.no")]);
+        Assert.Contains(
+            "has not read the log",
+            (await Assert.ThrowsAsync<Swarm.Model.SwarmException>(() => alone.ListCampaignsAsync())).Message);
     }
 
     [Fact]
