@@ -44,12 +44,13 @@ internal sealed class ReplicaChooser(TimeProvider time)
         return plan;
     }
 
+    // Links that are still opening look like a firewall, and they only matter once there are three hosts.
     private static string? GetProblem(ReplicaCandidate[] agents) =>
         agents.Where(one => one.Reply.Problem.Length > 0).Select(one => $"{one.Name}: {one.Reply.Problem}")
             .Concat(
                 from one in agents
                 from other in agents
-                where one.Reply.Indirect.Contains(other.Name)
+                where agents.Length > 2 && one.Reply.Indirect.Contains(other.Name)
                 select $"{one.Name} and {other.Name} cannot dial each other: open their ports, or add a host")
             .FirstOrDefault();
 }

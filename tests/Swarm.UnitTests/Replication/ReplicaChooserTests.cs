@@ -19,6 +19,7 @@ public sealed class ReplicaChooserTests
     [InlineData("b c", "c", "c", "a b c", "")]
     [InlineData("b! c d", null, "c", "a c d", "")]
     [InlineData("b c/b", null, "b", "", "c and b cannot dial each other: open their ports, or add a host")]
+    [InlineData("b/a", null, "b", "", "")]
     [InlineData("b c/b d", null, "b", "a b d", "")]
     public void It_takes_suitable_members_that_dial_each_other(
         string members, string? before, string? standby, string chosen, string problem)
