@@ -104,6 +104,11 @@ internal sealed class ServerErrorInterceptor(ILogger<ServerErrorInterceptor> log
             return new RpcException(badFrame);
         }
 
+        if (failure is System.Threading.Channels.ChannelClosedException)
+        {
+            return new RpcException(new Status(StatusCode.Unavailable, "the agent is stopping"));
+        }
+
         // The library sets this status when the deadline passes, before it cancels the token.
         bool isLate = context.Status.StatusCode == StatusCode.DeadlineExceeded;
         bool isOver = isLate || context.GetHttpContext().RequestAborted.IsCancellationRequested;

@@ -59,6 +59,15 @@ public sealed class ServerErrorTests : IAsyncLifetime, IDisposable
         Assert.Equal((3100, "secret"), (entry.EventId, entry.Exception?.Message));
     }
 
+    [Fact]
+    public async Task An_agent_whose_event_loop_has_ended_is_unavailable_and_logs_no_fault()
+    {
+        RpcException failure = await Assert.ThrowsAsync<RpcException>(async () => await Client.DrainAsync(new()));
+
+        Assert.Equal(StatusCode.Unavailable, failure.StatusCode);
+        Assert.Empty(_log.Entries);
+    }
+
     [Theory]
     [InlineData("x", 4096)]
     [InlineData("𝄞", 341)]
@@ -158,6 +167,9 @@ public sealed class ServerErrorTests : IAsyncLifetime, IDisposable
 
         public override Task<StopReply> Stop(StopRequest request, ServerCallContext context) =>
             throw new InvalidOperationException("secret");
+
+        public override Task<DrainReply> Drain(DrainRequest request, ServerCallContext context) =>
+            throw new ChannelClosedException();
 
         public override Task<EvictReply> Evict(EvictRequest request, ServerCallContext context) =>
             throw new RpcException(
