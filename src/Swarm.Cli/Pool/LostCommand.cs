@@ -73,7 +73,8 @@ internal static class LostCommand
         int left = meant.Count - report.Lost.Count;
         context.Terminal.WriteMessage(
             meant.Count == 0 ? "No running member knows of a lost campaign or trigger."
-            : !forgets ? "Their activities may have run. Submit again what you need, then repeat this with --forget."
+            : !forgets ? "Their activities may have run. Submit again what you need, with a new id if the old one is "
+                + "taken. Then repeat this with --forget."
             : left > 0 ? $"Forgot {report.Lost.Count} of {meant.Count}. Only their owners or an operator can forget "
                 + "those of other users."
             : $"Forgot {report.Lost.Count}.");
