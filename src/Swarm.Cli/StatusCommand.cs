@@ -18,12 +18,6 @@ internal static class StatusCommand
             using SwarmClient client = (context with { Notices = null }).Connect();
             HealthReport health = await client.Health.OfSwarmAsync(cancellationToken) ?? throw new SwarmException(
                 ErrorCode.PeerRefused, "This agent is too old for 'swarm status'. Upgrade it, or use --agent.");
-            if (health.Problems.Any(one => one.Check == "log")
-                && await client.Pool.TrySwitchToLogAsync(cancellationToken))
-            {
-                health = await client.Health.OfSwarmAsync(cancellationToken) ?? health;
-            }
-
             context.Output.Write(ReportOf(health, context.Form));
             return health.Problems.Count == 0 ? ExitCode.Done : ExitCode.Failed;
         });

@@ -23,6 +23,9 @@ public static class WireProtocol
     /// <summary>The trailer with which a starting agent says that a call may be repeated at any agent.</summary>
     internal const string StartingTrailer = "swarm-starting";
 
+    /// <summary>The response header of an agent that could not catch up with the log before it answered.</summary>
+    internal const string OutdatedHeader = "swarm-outdated";
+
     /// <summary>Formats a code for <see cref="CodeTrailer"/>.</summary>
     public static string TextOf(ErrorCode code) => ((int)code).ToString(CultureInfo.InvariantCulture);
 

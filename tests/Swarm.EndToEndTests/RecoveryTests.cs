@@ -180,6 +180,13 @@ public sealed class RecoveryTests(TestPrograms programs, ITestOutputHelper outpu
         Assert.All(views, view => view.AssertSuccess());
         await swarm["b"].StartAsync();
         await swarm.WaitForEndAsync(id, "a");
+
+        await swarm["b"].KillHostAsync();
+        await Until.HoldsAsync(
+            async () => (await swarm.RunAsync("campaign", "list")).AssertSuccess().Error.Contains("may be outdated"),
+            Replicas.Timeout,
+            "a says that it is cut off");
+        (await swarm.RunAsync("campaign", "show", "new")).AssertRefused(Sdk.ExitCode.NotFound, "ask another too");
     }
 
     private static async Task RecoverAsync(TestSwarm swarm)

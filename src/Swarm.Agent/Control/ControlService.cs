@@ -391,11 +391,13 @@ internal sealed class ControlService(
         ServerCallContext context, CampaignField? campaign, Func<CampaignOwner, CancellationToken, Task<T>> handle) =>
         ReplayAsync(context, async (caller, token) =>
         {
-            if (ReferenceEquals(campaign, CampaignField.None))
+            bool isOutdated = campaign is not null && !await barrier.WaitAsync(campaign.Selector, token);
+            if (isOutdated)
             {
-                await barrier.WaitAsync("", token);
+                context.GetHttpContext().Response.Headers[Protocol.WireProtocol.OutdatedHeader] = "1";
             }
-            else if (campaign is not null)
+
+            if (campaign is not null && !ReferenceEquals(campaign, CampaignField.None))
             {
                 (string selector, string? fallback) = await barrier.ResolveAsync(campaign.Selector, caller, token);
                 campaign.Replace(selector);
@@ -419,6 +421,13 @@ internal sealed class ControlService(
                 when (unknown.Code == ErrorCode.UnknownCampaign && lost.ErrorFor(campaign?.Selector) is { } cause)
             {
                 throw cause;
+            }
+            catch (SwarmException unknown) when (unknown.Code == ErrorCode.UnknownCampaign && isOutdated)
+            {
+                throw new SwarmException(
+                    unknown.Code,
+                    $"this agent does not reach the log or is behind it, so ask another too: {unknown.Message}",
+                    unknown);
             }
         });
 

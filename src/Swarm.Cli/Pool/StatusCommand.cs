@@ -15,11 +15,6 @@ internal static class StatusCommand
         {
             using SwarmClient client = context.Connect();
             PoolStatus status = await client.Pool.StatusAsync(cancellationToken);
-            if (!status.IsAvailable && await client.Pool.TrySwitchToLogAsync(cancellationToken))
-            {
-                status = await client.Pool.StatusAsync(cancellationToken);
-            }
-
             HealthReport? health = status.IsAvailable ? await client.Health.OfSwarmAsync(cancellationToken) : null;
             IEnumerable<HealthReport.Finding> ofHosts = (health?.Findings ?? []).Where(one =>
                 one.Check is "disk" or "backup" or "certificate" && status.Copies.Any(copy => copy.Agent == one.Subject));

@@ -12,7 +12,7 @@ namespace Swarm.Sdk.Wire;
 
 /// <summary>
 /// A connection to one of several equivalent agents, which all read the same log. It fails over to the next agent when
-/// the current one is unreachable.
+/// the current one is unreachable, and prefers one that reaches the log.
 /// </summary>
 internal sealed class FailoverConnection : IDisposable
 {
@@ -20,7 +20,6 @@ internal sealed class FailoverConnection : IDisposable
 
     private static readonly TimeSpan s_recently = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_callTimeout = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan s_switchTimeout = TimeSpan.FromSeconds(10);
     private static readonly AgentChannelOptions s_options = new() { PingDelay = TimeSpan.FromSeconds(10) };
 
     private readonly AgentAddress[] _addresses;
@@ -28,6 +27,7 @@ internal sealed class FailoverConnection : IDisposable
     private readonly AgentChannel?[] _uploadChannels;
     private readonly Lazy<UserIdentity?>[] _users;
     private string? _lastFallback;
+    private bool _hasWarned;
     private int _current;
     private long _answeredAt = NoAnswer;
 
@@ -39,7 +39,11 @@ internal sealed class FailoverConnection : IDisposable
         _users = [.. _addresses.Select(address => new Lazy<UserIdentity?>(() => UserIdentity.Of(address)))];
         Time = time;
         Features = features;
+        LogReach = _addresses.Length > 1 ? new LogReachCheck(_addresses.Length, Client) : null;
     }
+
+    /// <summary>Null if there is no other agent to prefer.</summary>
+    internal LogReachCheck? LogReach { get; }
 
     internal TimeProvider Time { get; }
 
@@ -132,35 +136,6 @@ internal sealed class FailoverConnection : IDisposable
         }
     }
 
-    /// <summary>Asks all other agents at once, and switches to the first that is suitable.</summary>
-    /// <returns>False if none is.</returns>
-    internal async Task<bool> TrySwitchAsync(
-        Func<ControlClient, CallOptions, Task<bool>> isSuitable, CancellationToken cancellationToken)
-    {
-        using CancellationTokenSource rest = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        int used = CurrentIndex;
-        await Task.WhenAll(Enumerable.Range(0, _addresses.Length).Except([used]).Select(AskAsync))
-            .ConfigureAwait(false);
-        cancellationToken.ThrowIfCancellationRequested();
-        return CurrentIndex != used;
-
-        async Task AskAsync(int index)
-        {
-            try
-            {
-                if (await isSuitable(Client(index), Options(s_switchTimeout, rest.Token)).ConfigureAwait(false))
-                {
-                    Interlocked.CompareExchange(ref _current, index, used);
-                    await rest.CancelAsync().ConfigureAwait(false);
-                }
-            }
-            catch (Exception failure) when (failure is RpcException or OperationCanceledException)
-            {
-                // It is down, or another was faster.
-            }
-        }
-    }
-
     /// <summary>Reads a stream from the agent in use. The caller is responsible for resuming a broken stream.</summary>
     /// <exception cref="RpcException">The stream broke or was refused.</exception>
     internal async IAsyncEnumerable<TReply> ReadAsync<TRequest, TReply>(
@@ -168,6 +143,7 @@ internal sealed class FailoverConnection : IDisposable
         TRequest request,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        await PreferLogAsync(cancellationToken).ConfigureAwait(false);
         ControlClient client = Current;
         await RequireAsync(client, Features.UsedByRequest(request!), cancellationToken).ConfigureAwait(false);
         using AsyncServerStreamingCall<TReply> call =
@@ -175,15 +151,25 @@ internal sealed class FailoverConnection : IDisposable
 
         // Waiting for the headers first would report a cancellation as a failure of the call.
         bool hasNext = await call.ResponseStream.MoveNext(CancellationToken.None).ConfigureAwait(false);
-        if (CampaignFallback.In(await call.ResponseHeadersAsync.ConfigureAwait(false)) is { } clause)
-        {
-            ReportFallback(clause);
-        }
-
+        ReadHeaders(await call.ResponseHeadersAsync.ConfigureAwait(false), ReportFallback);
         for (; hasNext; hasNext = await call.ResponseStream.MoveNext(CancellationToken.None).ConfigureAwait(false))
         {
             yield return call.ResponseStream.Current;
         }
+    }
+
+    /// <summary>Leaves an agent that is cut off from the log for one that is not.</summary>
+    /// <returns>The index of the agent in use.</returns>
+    internal async ValueTask<int> PreferLogAsync(CancellationToken cancellationToken)
+    {
+        int used = CurrentIndex;
+        if (LogReach is not null
+            && await LogReach.FindBetterAsync(used).WaitAsync(cancellationToken).ConfigureAwait(false) is { } better)
+        {
+            Interlocked.CompareExchange(ref _current, better, used);
+        }
+
+        return CurrentIndex;
     }
 
     /// <summary>The generated client of the agent in use, for calls that do not fail over.</summary>
@@ -248,6 +234,7 @@ internal sealed class FailoverConnection : IDisposable
         CancellationToken cancellationToken)
     {
         needed = [.. needed, .. Features.UsedByRequest(request!)];
+        await PreferLogAsync(cancellationToken).ConfigureAwait(false);
         RpcException? starting = null;
         for (int tries = 1; ; tries++)
         {
@@ -260,11 +247,7 @@ internal sealed class FailoverConnection : IDisposable
                 using AsyncUnaryCall<TReply> call = method(client, request, Options(limit, cancellationToken));
                 TReply reply = await call.ResponseAsync.ConfigureAwait(false);
                 Volatile.Write(ref _answeredAt, Time.GetTimestamp());
-                if (CampaignFallback.In(await call.ResponseHeadersAsync.ConfigureAwait(false)) is { } clause)
-                {
-                    onFallback(clause);
-                }
-
+                ReadHeaders(await call.ResponseHeadersAsync.ConfigureAwait(false), onFallback);
                 return reply;
             }
             catch (RpcException failure) when (!cancellationToken.IsCancellationRequested)
@@ -282,6 +265,21 @@ internal sealed class FailoverConnection : IDisposable
 
                 FailOver(used);
             }
+        }
+    }
+
+    private void ReadHeaders(Metadata headers, Action<string> onFallback)
+    {
+        if (CampaignFallback.In(headers) is { } clause)
+        {
+            onFallback(clause);
+        }
+
+        if (headers.Get(Protocol.WireProtocol.OutdatedHeader) is not null
+            && !Interlocked.Exchange(ref _hasWarned, true))
+        {
+            OnNote?.Invoke(
+                $"Note: {Name} does not reach the log or is behind it, so this may be outdated. See 'swarm status'.");
         }
     }
 

@@ -31,15 +31,6 @@ internal sealed class PoolClient(FailoverConnection connection)
         };
     }
 
-    /// <summary>Switches to another agent that reaches the log, since the one in use may only be cut off.</summary>
-    internal Task<bool> TrySwitchToLogAsync(CancellationToken cancellationToken) => connection.TrySwitchAsync(
-        async (agent, options) =>
-        {
-            using Grpc.Core.AsyncUnaryCall<PoolStatusReply> call = agent.PoolStatusAsync(new(), options);
-            return (await call.ResponseAsync.ConfigureAwait(false)).IsAvailable;
-        },
-        cancellationToken);
-
     /// <summary>Requests these replicas. Returns the change, or null if they are the replicas already.</summary>
     internal async Task<PoolStatus.Change?> ChangeAsync(
         IReadOnlyList<string> agents, CancellationToken cancellationToken)

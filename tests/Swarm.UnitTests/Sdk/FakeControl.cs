@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.AspNetCore.Builder;
@@ -134,6 +135,12 @@ public sealed class FakeControl : IAsyncDisposable
     /// <summary>Whether the refusal is that of an agent which has not replayed the log.</summary>
     public bool IsStarting { get; set; }
 
+    /// <summary>Whether <c>PoolStatus</c> says that the log is available.</summary>
+    public bool ReachesLog { get; set; } = true;
+
+    /// <summary>Whether a watch stays open after the last change.</summary>
+    public bool FallsSilent { get; set; }
+
     /// <summary>Creates a client for it.</summary>
     public SwarmClient Connect() => SwarmClient.Connect([AgentAddress.OfSocket(Name, Socket)]);
 
@@ -204,7 +211,8 @@ public sealed class FakeControl : IAsyncDisposable
         return reply;
     }
 
-    private async IAsyncEnumerable<CampaignChange> WatchAsync(WatchCampaignRequest request)
+    private async IAsyncEnumerable<CampaignChange> WatchAsync(
+        WatchCampaignRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         Watches.Enqueue(request.After);
         Watched.TrySetResult();
@@ -224,6 +232,8 @@ public sealed class FakeControl : IAsyncDisposable
 
             yield return change;
         }
+
+        await (FallsSilent ? new TaskCompletionSource().Task.WaitAsync(cancellationToken) : Task.CompletedTask);
     }
 
     private async IAsyncEnumerable<FetchChunk> FetchAsync(FetchRequest request)
@@ -283,7 +293,10 @@ public sealed class FakeControl : IAsyncDisposable
             WatchCampaignRequest request,
             IServerStreamWriter<CampaignChange> responseStream,
             ServerCallContext context) =>
-            WriteAllAsync(fake.WatchAsync(request), responseStream);
+            WriteAllAsync(fake.WatchAsync(request, context.CancellationToken), responseStream);
+
+        public override Task<PoolStatusReply> PoolStatus(PoolStatusRequest request, ServerCallContext context) =>
+            Task.FromResult(new PoolStatusReply { Replicas = new(), IsAvailable = fake.ReachesLog });
 
         public override Task<CancelCampaignReply> CancelCampaign(
             CancelCampaignRequest request, ServerCallContext context) =>

@@ -64,6 +64,39 @@ public sealed class LaggingAgentTests : IAsyncLifetime
             (await Assert.ThrowsAsync<Swarm.Model.SwarmException>(() => alone.ListCampaignsAsync())).Message);
     }
 
+    [Theory]
+    [InlineData(true, true, "behind")]
+    [InlineData(false, true, "ahead")]
+    [InlineData(false, false, "behind")]
+    public async Task A_client_leaves_its_agent_only_for_one_that_reaches_the_log(bool first, bool second, string used)
+    {
+        (_behind.ReachesLog, _ahead.ReachesLog) = (first, second);
+        using SwarmClient client = SwarmClient.Connect(
+            [AgentAddress.OfSocket("behind", _behind.Socket), AgentAddress.OfSocket("ahead", _ahead.Socket)]);
+
+        await client.ListCampaignsAsync();
+
+        Assert.Equal(used, Assert.Single([_behind, _ahead], one => one.Calls.Contains("ListCampaigns")).Name);
+    }
+
+    [Fact]
+    public async Task A_watch_leaves_an_agent_that_is_cut_off_later()
+    {
+        _ahead.Changes.AddRange([Change(1, ActivityState.Running), Change(2, ActivityState.Completed)]);
+        _ahead.Campaign = ReplyAfter(_ahead.Changes[1]);
+        _behind.Changes.Add(_ahead.Changes[0]);
+        _behind.FallsSilent = true;
+        using SwarmClient client = SwarmClient.Connect(
+            [AgentAddress.OfSocket("behind", _behind.Socket), AgentAddress.OfSocket("ahead", _ahead.Socket)]);
+        client.Connection.LogReach!.Interval = TimeSpan.FromMilliseconds(20);
+        Task<List<long>> numbers = NumbersAsync(client, 0);
+        await _behind.Watched.Task;
+
+        _behind.ReachesLog = false;
+
+        Assert.Equal([1, 2], await numbers);
+    }
+
     [Fact]
     public async Task A_change_number_beyond_the_end_is_not_waited_for()
     {

@@ -27,7 +27,7 @@ internal sealed class ReadBarrier(
         return _hasReplayed;
     }
 
-    /// <summary>Catches up, and then replaces <c>last</c> or a name by the id that a caller means.</summary>
+    /// <summary>Replaces <c>last</c> or a name by the id that a caller means, after the wait.</summary>
     /// <returns>The selector to use and, if it fell back to another user's campaign, a clause that says so.</returns>
     internal async Task<(string Selector, string? Fallback)> ResolveAsync(
         string selector, CampaignOwner caller, CancellationToken cancellationToken)
@@ -37,7 +37,6 @@ internal sealed class ReadBarrier(
             return (selector, null);
         }
 
-        await WaitAsync(selector, cancellationToken);
         CampaignHeader? meant = await reader.QueryAsync(
             (core, _) => CampaignSelector.MeantBy(core.Queries, selector, caller), cancellationToken);
         if (meant is null || meant.Owner == caller.Name || meant.Owner.Length == 0)
@@ -56,17 +55,16 @@ internal sealed class ReadBarrier(
     /// Waits until the entries that are in the log now have been applied, unless the selector is a known id. After
     /// five seconds it returns anyway, and the request is answered from the state that the agent has.
     /// </summary>
-    internal async Task WaitAsync(string selector, CancellationToken cancellationToken)
+    /// <returns>False if that state may be outdated.</returns>
+    internal async Task<bool> WaitAsync(string selector, CancellationToken cancellationToken)
     {
-        if (!IsKnownId(selector))
+        ulong end = 0;
+        return IsKnownId(selector) || (await TryWaitAsync(CatchUpAsync, cancellationToken) && end > 0);
+
+        async Task CatchUpAsync(CancellationToken token)
         {
-            await TryWaitAsync(
-                async token =>
-                {
-                    ulong end = await endOfLog(token);
-                    await WhenAsync(core => core.Queries.AppliedSequence >= end, token);
-                },
-                cancellationToken);
+            end = await endOfLog(token);
+            await WhenAsync(core => core.Queries.AppliedSequence >= end, token);
         }
     }
 
