@@ -209,7 +209,7 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
     public async ValueTask<Stream?> OpenAsync(Digest digest, CancellationToken cancellationToken) =>
         await Blobs.OpenAsync(digest, cancellationToken);
 
-    /// <summary>The log's last sequence number; 0 while the broker does not answer.</summary>
+    /// <summary>The log's last sequence number; 0 while the broker does not answer or has no leader.</summary>
     internal async Task<ulong> EndOfLogAsync(CancellationToken cancellationToken)
     {
         using CancellationTokenSource timeout = new(QueryTimeout, _time);
@@ -217,7 +217,7 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
             CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            return IsConnected ? (await _streams.StateAsync(either.Token)).LastSeq : 0;
+            return IsConnected ? await _streams.EndAsync(either.Token) : 0;
         }
         catch (Exception e) when (e is NatsException or SwarmException || IsTimeout(e, timeout))
         {

@@ -74,6 +74,10 @@ internal sealed class LogStreams(
     internal async Task<StreamState> StateAsync(CancellationToken cancellationToken) =>
         (await InfoOfAsync(subjects.Stream, cancellationToken)).State;
 
+    /// <summary>The log's last sequence; 0 if a replica without a leader answers from its own copy.</summary>
+    internal async Task<ulong> EndAsync(CancellationToken cancellationToken) =>
+        await InfoOfAsync(subjects.Stream, cancellationToken) is var info && LacksLeader(info) ? 0 : info.State.LastSeq;
+
     /// <summary>
     /// The payload of a stored message, from the stream's leader; null when there is no such message.
     /// </summary>
@@ -110,7 +114,7 @@ internal sealed class LogStreams(
         StreamInfo info = await InfoOfAsync(subjects.Stream, cancellationToken);
         StreamInfo blobs = await InfoOfAsync(subjects.BlobStream, cancellationToken);
         bool isClustered = info.Config.NumReplicas > 1;
-        return isClustered && info.Cluster?.Leader is null or "" ? null : new LogState(
+        return LacksLeader(info) ? null : new LogState(
             (long)info.State.LastSeq,
             info.State.Bytes + blobs.State.Bytes,
             isClustered ? info.Cluster!.Leader! : "",
@@ -123,6 +127,9 @@ internal sealed class LogStreams(
                 .Max(one => one.Config.MaxBytes > 0 ? one.State.Bytes * 1000 / one.Config.MaxBytes : 0),
         };
     }
+
+    private static bool LacksLeader(StreamInfo info) =>
+        info.Config.NumReplicas > 1 && info.Cluster?.Leader is null or "";
 
     // The server flags a crashed peer only after minutes. A peer answers every second; zero means that it never has.
     private static bool IsOnline(PeerInfo peer) => !peer.Offline && peer.Active.TotalSeconds is > 0 and < 5;
